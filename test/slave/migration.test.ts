@@ -81,6 +81,27 @@ describe('an order to grow', () => {
     expect(a.sentOf('copy-begin')).to.have.length(1);
   });
 
+  for (const [how, end] of Object.entries<(owner: SlaveBench) => void>({
+    'was refused': (owner) => grow(owner, { base: 2 }),
+    'was taken back': (owner) => owner.control({ kind: 'drop-grow', partition: P, epoch: epoch(4) }),
+    'made no progress': (owner) => {
+      grow(owner);
+      for (let ticks = 0; ticks < 25; ticks += 1) {
+        owner.wait(490);
+        owner.tick();
+      }
+    },
+  }))
+    it(`that comes again after it ${how} stays dropped, and a new one is carried out`, () => {
+      const [a] = pair();
+      end(a);
+      grow(a);
+      expect(a.toldOf('grow-dropped').map((told) => told.epoch)).to.deep.equal([4, 4]);
+      expect(a.picture.grow).to.equal(undefined);
+      grow(a, { number: 5 });
+      expect(a.picture.grow?.epoch).to.equal(5);
+    });
+
   it('that comes when it was carried out is answered with what is', () => {
     const [a, c] = pair();
     grow(a);

@@ -38,21 +38,15 @@ type Order = ToSlave & { readonly kind: 'grow' };
 type CopyState = PeerMessage & { readonly kind: 'copy-state' };
 
 export function onGrow(replica: Replica, order: Order, host: Host): void {
-  const { partition, epoch } = order;
+  const { epoch } = order;
   if (replica.configuration.epoch === epoch) return tellGrown(replica, host);
   const { role } = replica;
   if (growOf(replica)?.epoch === epoch) return;
   const why = refusalOf(replica, order);
   const known = new Set(replica.configuration.members.map(({ slave }) => slave));
   const learner = order.members.find(({ slave }) => !known.has(slave));
-  if (role.kind !== 'owner' || why !== undefined || learner === undefined) {
-    return host.out.tell({
-      kind: 'grow-dropped',
-      partition,
-      epoch,
-      why: why ?? 'the new configuration adds no slave',
-    });
-  }
+  if (role.kind !== 'owner' || why !== undefined || learner === undefined)
+    return tellDropped(replica, epoch, why ?? 'the new configuration adds no slave', host);
   startGrow(replica, role, { epoch, learner, start: undefined, instead: undefined }, host);
 }
 
@@ -94,7 +88,7 @@ export function startGrow(
 function refusalOf(replica: Replica, { epoch, base }: Order): string | undefined {
   if (!isOpen(replica) || isFenced(replica)) return 'the owner does not serve the partition now';
   if (replica.configuration.epoch !== base) return 'the configuration has changed meanwhile';
-  if (epoch <= replica.fence) return 'the order is out of date';
+  if (epoch <= replica.fence || epoch <= replica.droppedGrow) return 'the order is out of date';
   return undefined;
 }
 
@@ -302,7 +296,13 @@ export function onDropGrow(replica: Replica, epoch: Grow['epoch'], host: Host): 
   // The larger configuration is on its way to the disk and cannot be taken back. The answer will be `grown`.
   if (grow?.epoch === epoch && grow.stage === 'adopting') return;
   if (grow?.epoch === epoch) dropGrow(replica, host);
-  host.out.tell({ kind: 'grow-dropped', partition: replica.partition, epoch, why: 'the copy was cancelled' });
+  tellDropped(replica, epoch, 'the copy was cancelled', host);
+}
+
+/** The coordination server then forgets the number, so the order must not be carried out if it comes again (G3). */
+function tellDropped(replica: Replica, epoch: Grow['epoch'], why: string, host: Host): void {
+  if (epoch > replica.droppedGrow) replica.droppedGrow = epoch;
+  host.out.tell({ kind: 'grow-dropped', partition: replica.partition, epoch, why });
 }
 
 export function dropGrow(replica: Replica, host: Host): void {
@@ -315,8 +315,7 @@ export function dropGrow(replica: Replica, host: Host): void {
  */
 export function giveUp(replica: Replica, { epoch, learner }: Grow, host: Host): void {
   dropGrow(replica, host);
-  const why = `${learner.member.slave} makes no progress`;
-  host.out.tell({ kind: 'grow-dropped', partition: replica.partition, epoch, why });
+  tellDropped(replica, epoch, `${learner.member.slave} makes no progress`, host);
 }
 
 /** Reminds a silent learner, and lets writes go on that were held back long enough. */

@@ -124,6 +124,8 @@ export interface Bonds {
   /** The highest fence that is durable. What depends on an oath waits until this has caught up. */
   swornFence: Epoch;
   configuration: Configuration;
+  /** The highest grow that it has said to be dropped. It need not be durable: a restarted owner carries none out (F5). */
+  droppedGrow: Epoch;
   /** The other members of the configuration. */
   peers: Map<SlaveId, Progress>;
   /** How many of them must hold a write before it is committed, and give leases. */
@@ -181,6 +183,7 @@ export function emptyReplica(partition: Partition): Replica {
     fence: epoch(0),
     swornFence: epoch(0),
     configuration: NEVER_FOUNDED,
+    droppedGrow: epoch(0),
     peers: new Map(),
     needed: 0,
     given: new Map(),
