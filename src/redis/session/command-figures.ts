@@ -144,5 +144,5 @@ function add(figures: Float64Array, place: number, more: number): void {
 /** The first word of an error. */
 function codeOf(reply: Reply, raw: Buffer | undefined): string {
   const text = reply instanceof Failure ? reply.text : (raw?.toString('latin1', 1, 32) ?? '');
-  return /^[A-Z]+(?= )/.exec(text)?.[0] ?? 'ERR';
+  return /^[A-Z][A-Z0-9_]*(?= )/.exec(text)?.[0] ?? 'ERR';
 }

@@ -41,6 +41,11 @@ describe('the figures of commands', () => {
     });
   });
 
+  it('count the errors of scripts under the codes that these have chosen', () => {
+    note('EVAL text 0', new Failure('OUT_OF_STOCK2 nothing is left'));
+    expect(found()).to.include({ errorstat_OUT_OF_STOCK2: 'count=1' });
+  });
+
   it('say how many keys were found, whether the answer is encoded already or not', () => {
     const table: readonly (readonly [string, Reply, hits: number, misses: number])[] = [
       ['GET a', bytes('x'), 1, 0],
