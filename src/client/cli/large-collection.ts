@@ -19,7 +19,7 @@ import { levelOf } from '../../common/level.ts';
 import { OK, type Reply } from '../../common/reply.ts';
 import { slotOf } from '../../common/slot.ts';
 import { VALUE_BYTES_MAX } from '../../redis/commands/limits.ts';
-import { doubleText } from '../../redis/protocol/double-text.ts';
+import { doubleText } from '../../redis/lua/numbers.ts';
 import { RefusedError } from '../errors.ts';
 import type { Words } from '../words.ts';
 import type { Context } from './commands/command.ts';

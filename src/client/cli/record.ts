@@ -23,7 +23,7 @@ import type { KeyRecord } from '../../common/key-record.ts';
 import { messageOf } from '../../common/thrown.ts';
 import { doubleOf } from '../../redis/commands/double.ts';
 import { ELEMENTS_MAX, VALUE_BYTES_MAX } from '../../redis/commands/limits.ts';
-import { doubleText } from '../../redis/protocol/double-text.ts';
+import { doubleText } from '../../redis/lua/numbers.ts';
 import type { FoundKey } from '../scan-page.ts';
 
 export { isUtf8 };

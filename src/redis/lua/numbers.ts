@@ -50,6 +50,9 @@ export function general(value: number, digits: number, isWhole = false): string 
   return `${trimmed(mantissa)}e${power < 0 ? '-' : '+'}${String(Math.abs(power)).padStart(2, '0')}`;
 }
 
+/** `%.17g`: as Redis writes scores, and the numbers that scripts give to commands. So 0.1 is 0.10000000000000001. */
+export const doubleText = (value: number): string => general(value, 17);
+
 const NUMERAL =
   /^[ \t-\r]*([-+]?)(?:0[xX]([0-9a-fA-F]*)(?:\.([0-9a-fA-F]*))?(?:[pP]([-+]?\d+))?|((?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)|(inf(?:inity)?)|nan)[ \t-\r]*(?:\0|$)/i;
 

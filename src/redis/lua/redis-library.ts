@@ -1,7 +1,7 @@
 /** The library `redis`, as far as it needs no commands. `redis.call` asks whoever runs the script. */
 import { Failure, type Reply } from '../../common/reply.ts';
 import { wholeAt } from './arguments.ts';
-import { general } from './numbers.ts';
+import { doubleText } from './numbers.ts';
 import { numberOf, textOf } from './operators.ts';
 import { errorTable, valueOf } from './replies.ts';
 import { sha1 } from './sha1.ts';
@@ -11,9 +11,6 @@ import { LuaError, type LuaFunction, NONE, type Run, tableOf, type Value } from 
 export function refuse(text: string): never {
   throw new LuaError(errorTable(`ERR ${text}`));
 }
-
-/** Numbers are sent with 17 digits, so that none loses any. */
-const ARGUMENT_DIGITS = 17;
 
 const NOTHING_CALLED = 'Please specify at least one argument for this redis lib call';
 const NO_ARGUMENT = 'Lua redis lib command arguments must be strings or integers';
@@ -27,7 +24,7 @@ function wordsOf(run: Run, args: readonly Value[]): readonly Buffer[] | string {
   const words: Buffer[] = [];
   run.budget.spend(CALL_STEPS);
   for (const arg of args) {
-    const text = typeof arg === 'number' ? general(arg, ARGUMENT_DIGITS) : arg;
+    const text = typeof arg === 'number' ? doubleText(arg) : arg;
     if (typeof text !== 'string') return NO_ARGUMENT;
     run.budget.take(text.length);
     words.push(Buffer.from(text, 'latin1'));

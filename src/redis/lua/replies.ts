@@ -19,6 +19,7 @@ import {
   Simple,
 } from '../../common/reply.ts';
 import { wholeOf } from './arguments.ts';
+import { doubleText } from './numbers.ts';
 import { newTable, type Run, Table, tableOf, type Value } from './values.ts';
 
 export const errorTable = (text: string): Table => tableOf({ err: text });
@@ -47,7 +48,7 @@ type Rare = bigint | Double | Pairs | Members | Rows | Push | readonly Reply[];
 function valueOfRare(run: Run, reply: Rare): Value {
   if (typeof reply === 'bigint') return Number(reply);
   if (reply instanceof Double)
-    return run.protocol === 3 ? tableOf({ double: reply.value }) : String(reply.value);
+    return run.protocol === 3 ? tableOf({ double: reply.value }) : doubleText(reply.value);
   if (reply instanceof Pairs) return valueOfPairs(run, reply);
   if (reply instanceof Members && run.protocol === 3) return valueOfSet(run, reply);
   if (reply instanceof Rows) return valueOfList(run, run.protocol === 3 ? reply.rows : reply.rows.flat());

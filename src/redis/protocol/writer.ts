@@ -27,7 +27,7 @@ import {
   Simple,
   type Reply,
 } from '../../common/reply.ts';
-import { doubleText } from './double-text.ts';
+import { doubleText } from '../lua/numbers.ts';
 
 export type Protocol = 2 | 3;
 

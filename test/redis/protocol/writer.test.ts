@@ -1,6 +1,17 @@
 import { expect } from 'chai';
 
-import { Double, Failure, NO_LIST, OK, Pairs, type Reply, Simple } from '../../../src/common/reply.ts';
+import {
+  Double,
+  Failure,
+  Members,
+  NO_LIST,
+  OK,
+  Pairs,
+  type Reply,
+  Rows,
+  Simple,
+} from '../../../src/common/reply.ts';
+import { decodeReply } from '../../../src/redis/protocol/scanner.ts';
 import {
   encodeCommand,
   encodeReply,
@@ -145,5 +156,21 @@ describe('command', () => {
     expect(encodeCommand(['λ', 'x'.repeat(1000)]).toString()).to.equal(
       `*2\r\n$2\r\nλ\r\n$1000\r\n${'x'.repeat(1000)}\r\n`,
     );
+  });
+});
+
+describe('a reply with a form of its own', () => {
+  const scored = new Rows([[Buffer.from('a'), new Double(0.5)]]);
+  const wire = (protocol: 2 | 3, reply: Parameters<typeof encodeReply>[0]): string =>
+    encodeReply(reply, protocol).toString('latin1').replaceAll('\r\n', ' ');
+
+  it('is a set, a map or a list of lists only in RESP3', () => {
+    expect([wire(2, new Members([1])), wire(3, new Members([1]))]).to.deep.equal(['*1 :1 ', '~1 :1 ']);
+    expect([wire(2, scored), wire(3, scored)]).to.deep.equal(['*2 $1 a $3 0.5 ', '*1 *2 $1 a ,0.5 ']);
+  });
+
+  it('is the same after it was read, also if a name in a map is no text', () => {
+    const all = encodeReply([new Pairs([[Buffer.from([0xff]), new Members([1])]]), scored], 3);
+    expect(encodeReply(decodeReply(all), 3).equals(all)).to.equal(true);
   });
 });

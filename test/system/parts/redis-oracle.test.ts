@@ -194,6 +194,22 @@ const name = 'the commands beside a real Redis';
       it(`answer ${COMMANDS} random commands alike in RESP${spoken}, with collections ${form}, and leave the same keys`, () =>
         answersAlike(spoken, recordBytes));
 
+    it('answer alike if a script calls them, and passes on what it gets', async () => {
+      const script = command('EVAL', 'return redis.pcall(unpack(ARGV))', '0');
+      const model = new Model();
+      const random = randomCommands(prng(SEED));
+      for (let count = 0; count < COMMANDS / 4; count += BATCH) {
+        // Redis says of these what it remembers of the command before (`READ_ANOTHER`).
+        const batch = Array.from({ length: BATCH }, random.next).filter(
+          ([word]) => !/^sort/i.test(`${word}`),
+        );
+        const calls = batch.map((args) => [...script, ...args]);
+        model.now = stamp(Date.now());
+        const mine = calls.map((args) => wireOf(model.answer(args)));
+        expectAlike(batch, mine, await redis.connection.ask(calls));
+      }
+    });
+
     it('answer alike about parts of large sorted sets on pages', async () => {
       const model = new Model();
       model.recordBytes = 0;

@@ -2,7 +2,7 @@
 import { scoreOfMember } from '../../../../common/collection.ts';
 import { key } from '../../../../common/ids.ts';
 import { Failure } from '../../../../common/reply.ts';
-import { doubleText } from '../../../protocol/double-text.ts';
+import { doubleText } from '../../../lua/numbers.ts';
 import { syntaxError } from '../../errors.ts';
 import { read, type Row } from '../../row.ts';
 import { isWord } from '../../word.ts';
