@@ -513,3 +513,7 @@ export const isAlive = (state: State, slave: SlaveId): boolean => {
   const stage = state.view.slaves.get(slave)?.stage;
   return stage !== undefined && stage !== 'dead';
 };
+
+/** Whether it may be given something to hold: it is alive, and its removal is not on its way to the journal. */
+export const isAvailable = (state: State, slave: SlaveId): boolean =>
+  isAlive(state, slave) && !state.parting.has(slave);

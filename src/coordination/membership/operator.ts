@@ -19,6 +19,7 @@ import type { Order, Refusal, SharedOrder } from './order.ts';
 import {
   holdersNow,
   type Input,
+  isAvailable,
   note,
   noteSeldom,
   partitionsText,
@@ -167,8 +168,8 @@ function forfeitLost(state: State, partitions: readonly Partition[]): Refusal {
   if (partitions.length === 0) return 'no partition was named';
   if (served.length > 0)
     return `only lost partitions can be forfeited, and these are not lost: ${served.join(', ')}`;
-  const isAnyAlive = [...state.view.slaves.values()].some(({ stage }) => stage !== 'dead');
-  if (!isAnyAlive) return 'no slave is alive to take the new, empty partitions';
+  if (![...state.view.slaves.keys()].some((slave) => isAvailable(state, slave)))
+    return 'no slave is alive to take the new, empty partitions';
   forfeit(state, [...new Set(partitions)]);
   return undefined;
 }

@@ -20,7 +20,7 @@ import type { Situation, Step } from './situation.ts';
 import { conclude, journal } from './results.ts';
 import {
   configurationAt,
-  isAlive,
+  isAvailable,
   nextLife,
   nextNumber,
   note,
@@ -76,7 +76,7 @@ export function plan(state: State): void {
 
 function situationOf(state: State): Situation {
   const { view, target, intentions, unfit } = state;
-  const alive = new Set([...view.slaves.keys()].filter((slave) => isAlive(state, slave)));
+  const alive = new Set([...view.slaves.keys()].filter((slave) => isAvailable(state, slave)));
   const full = new Set(
     [...state.sessions.values()].filter(({ report }) => report?.isLowOnSpace).map(({ slave }) => slave),
   );
@@ -186,7 +186,7 @@ function startAgain(state: State, partition: Partition, number: Epoch): Configur
 
 const liveMember = (state: State, slave: SlaveId): Member | undefined => {
   const record = state.view.slaves.get(slave);
-  return record !== undefined && isAlive(state, slave) ? { slave, store: record.store } : undefined;
+  return record !== undefined && isAvailable(state, slave) ? { slave, store: record.store } : undefined;
 };
 
 function found(state: State, steps: readonly (Step & { kind: 'found' })[]): void {

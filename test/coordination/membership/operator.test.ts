@@ -354,4 +354,14 @@ describe('a slave that is leaving', () => {
     bench.tick();
     expect(bench.state.parting.size).to.equal(0);
   });
+
+  it('gets no forfeited partition while its removal is on its way to the journal', () => {
+    const { bench, owner, copy, other } = cast('abcd');
+    for (const name of [owner, copy]) bench.kill(name);
+    bench.wait(100);
+    expect(drain(bench, other)).to.equal('taken');
+    for (const name of 'abcd') if (![owner, copy, other].includes(name)) bench.kill(name);
+    expect([...bench.state.parting]).to.deep.equal([other]);
+    expect(forfeit(bench, P)).to.contain('no slave is alive');
+  });
 });
