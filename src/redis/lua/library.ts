@@ -48,7 +48,7 @@ export class LibraryFunction {
   run(task: Task): Ending {
     const run = runOf(task, CHUNK);
     return endingOf(run, this.name, () =>
-      this.#callback(run, listOfTexts(task.keys), listOfTexts(task.args)),
+      this.#callback(run, listOfTexts(run, task.keys), listOfTexts(run, task.args)),
     );
   }
 }

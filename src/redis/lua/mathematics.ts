@@ -43,12 +43,13 @@ const modf: LuaFunction = (run, ...args) => {
 };
 
 /** What `lrand48` of C and of Redis gives after a seed. */
-export const seeded = (value: number): bigint => (BigInt.asUintN(32, BigInt(value)) << 16n) | 0x330en;
+const seeded = (value: number): bigint => (BigInt.asUintN(32, BigInt(value)) << 16n) | 0x330en;
 
 const RANDOM_MAX = 0x7fffffff;
 
 const random: LuaFunction = (run, ...args) => {
-  run.seed = BigInt.asUintN(48, run.seed * 0x5deece66dn + 11n);
+  const state = typeof run.seed === 'number' ? seeded(run.seed) : run.seed;
+  run.seed = BigInt.asUintN(48, state * 0x5deece66dn + 11n);
   const part = (Number(run.seed >> 17n) % RANDOM_MAX) / RANDOM_MAX;
   if (args.length === 0) return part;
   if (args.length > 2) fail(run, 'wrong number of arguments');
@@ -59,7 +60,7 @@ const random: LuaFunction = (run, ...args) => {
 };
 
 const randomseed: LuaFunction = (run, ...args) => {
-  run.seed = seeded(wholeAt(run, args, 1));
+  run.seed = wholeAt(run, args, 1);
   return NONE;
 };
 

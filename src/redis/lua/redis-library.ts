@@ -3,7 +3,7 @@ import { Failure, type Reply } from '../../common/reply.ts';
 import { wholeAt } from './arguments.ts';
 import { doubleText } from './numbers.ts';
 import { numberOf, textOf } from './operators.ts';
-import { errorTable, valueOf } from './replies.ts';
+import { errorTable, statusTable, valueOf } from './replies.ts';
 import { sha1 } from './sha1.ts';
 import { LuaError, type LuaFunction, NONE, type Run, tableOf, type Value } from './values.ts';
 
@@ -27,7 +27,7 @@ function wordsOf(run: Run, args: readonly Value[]): readonly Buffer[] | string {
     const text = typeof arg === 'number' ? doubleText(arg) : arg;
     if (typeof text !== 'string') return NO_ARGUMENT;
     run.budget.take(text.length);
-    words.push(Buffer.from(text, 'latin1'));
+    words.push(run.words.of(text));
   }
   return words;
 }
@@ -126,7 +126,7 @@ const fields: Readonly<Record<string, Value>> = {
   set_repl: setRepl,
   setresp,
   sha1hex,
-  status_reply: replying((text) => tableOf({ ok: text })),
+  status_reply: replying(statusTable),
 };
 
 export const redisLibrary = tableOf(fields);

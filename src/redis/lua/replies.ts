@@ -12,6 +12,7 @@ import {
   Failure,
   Members,
   NO_LIST,
+  OK,
   Pairs,
   Push,
   type Reply,
@@ -23,6 +24,12 @@ import { doubleText } from './numbers.ts';
 import { newTable, type Run, Table, tableOf, type Value } from './values.ts';
 
 export const errorTable = (text: string): Table => tableOf({ err: text });
+
+export function statusTable(text: string): Table {
+  const table = new Table();
+  table.define('ok', text);
+  return table;
+}
 
 /** Nested replies take some of the stack. */
 const LEVELS_A_REPLY = 3;
@@ -38,7 +45,7 @@ export function valueOf(run: Run, reply: Reply): Value {
     run.budget.takeString(reply.length);
     return reply.toString('latin1');
   }
-  if (reply instanceof Simple) return tableOf({ ok: bytesOf(reply.text) });
+  if (reply instanceof Simple) return statusTable(reply === OK ? OK.text : bytesOf(reply.text));
   if (reply instanceof Failure) return errorTable(bytesOf(reply.text));
   return valueOfRare(run, reply);
 }

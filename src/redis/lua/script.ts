@@ -43,8 +43,9 @@ export class Script {
   }
 
   run(task: Task): Ending {
-    const { keys, args } = task;
-    const run = runOf(task, CHUNK, { keys: listOfTexts(keys), args: listOfTexts(args) });
+    const run = runOf(task, CHUNK);
+    run.keys = listOfTexts(run, task.keys);
+    run.args = listOfTexts(run, task.args);
     return endingOf(run, this.sha, () => {
       const main = this.#code({ run, locals: [], boxes: [], outer: [], varargs: NONE });
       return typeof main === 'function' ? main(run) : undefined;

@@ -1,7 +1,6 @@
 /** One run of a script or of a function: what it is called with, and how it ends. */
 import type { Reply } from '../../common/reply.ts';
 import { type Budget, Exhausted } from './budget.ts';
-import { seeded } from './mathematics.ts';
 import { textOf } from './operators.ts';
 import { failureOf, replyOf } from './replies.ts';
 import { strings } from './strings.ts';
@@ -31,24 +30,10 @@ export interface Ending {
   readonly isBroken: boolean;
 }
 
-export const listOfTexts = (words: readonly Buffer[]): Table =>
-  new Table(words.map((word) => word.toString('latin1')));
+export const listOfTexts = (run: Run, words: readonly Buffer[]): Table => new Table(run.words.textsOf(words));
 
-/** `variables`: what `KEYS` and `ARGV` are, if there are such. */
-export const runOf = (
-  host: Host & Pick<Task, 'budget' | 'seed'>,
-  chunk: Chunk,
-  variables: Pick<Run, 'keys' | 'args'> = { keys: undefined, args: undefined },
-): Run =>
-  new Run({
-    keys: variables.keys,
-    args: variables.args,
-    budget: host.budget,
-    host,
-    strings,
-    seed: seeded(host.seed),
-    site: { chunk, line: 0, name: '?' },
-  });
+export const runOf = (host: Host & Pick<Task, 'budget' | 'seed'>, chunk: Chunk): Run =>
+  new Run({ budget: host.budget, host, strings, seed: host.seed, site: { chunk, line: 0, name: '?' } });
 
 /** `name`: how errors call what runs. */
 export function endingOf(run: Run, name: string, action: () => Result): Ending {

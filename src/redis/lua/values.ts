@@ -8,6 +8,7 @@
  */
 import type { Reply } from '../../common/reply.ts';
 import type { Budget } from './budget.ts';
+import { Words } from './words.ts';
 
 /** `cjson.null`: a value that is neither nil nor false. */
 export class Null {
@@ -95,8 +96,9 @@ export class Run {
   readonly budget: Budget;
   readonly host: Host;
   /** `KEYS` and `ARGV`, which functions of libraries do not have. */
-  readonly keys: Table | undefined;
-  readonly args: Table | undefined;
+  keys: Table | undefined;
+  args: Table | undefined;
+  readonly words = new Words();
   /** The library `string`: what `("x"):rep(3)` looks in. */
   readonly strings: Table;
   site: Site;
@@ -104,8 +106,8 @@ export class Run {
   caller: Site;
   levels = 0;
   protocol: 2 | 3 = 2;
-  /** The state of `math.random`. */
-  seed: bigint;
+  /** Where `math.random` begins, or its state once it was used. */
+  seed: number | bigint;
   json: JsonSettings | undefined;
   /** By name, while a library is loaded. Undefined in every other run. */
   registered: Map<string, Registered> | undefined;
@@ -114,11 +116,9 @@ export class Run {
   /** What `tostring` has said of tables and functions, if it was asked. */
   addresses: Map<Value, string> | undefined;
 
-  constructor(of: Pick<Run, 'budget' | 'host' | 'keys' | 'args' | 'strings' | 'site' | 'seed'>) {
+  constructor(of: Pick<Run, 'budget' | 'host' | 'strings' | 'site' | 'seed'>) {
     this.budget = of.budget;
     this.host = of.host;
-    this.keys = of.keys;
-    this.args = of.args;
     this.strings = of.strings;
     this.site = of.site;
     this.caller = of.site;

@@ -11,6 +11,7 @@ import { databaseFrom } from '../commands/database.ts';
 import type { Draft } from '../commands/data/draft.ts';
 import { type CommandSpec, commandOf, nameOf } from '../commands/registry.ts';
 import { runPart } from '../commands/part.ts';
+import { KNOWN_MAX } from '../lua/words.ts';
 import { denialOf, refusalOfPatterns } from '../users/permission.ts';
 
 const unknown = new Failure('ERR Unknown Redis command called from script');
@@ -42,7 +43,7 @@ export interface CallsOptions {
 /** Runs a script's commands on its draft. */
 export class Calls {
   readonly #draft: Draft;
-  readonly #named: ReadonlySet<Key>;
+  #named: ReadonlySet<Key> | undefined;
   readonly #options: CallsOptions;
   /** The script may select another one for the rest of its commands. */
   #database: number;
@@ -51,7 +52,6 @@ export class Calls {
     this.#draft = draft;
     this.#options = options;
     this.#database = draft.database;
-    this.#named = new Set(keysIn(draft.database, options.named.map(key)));
   }
 
   /** Whether the script's user may run this; undefined if there is no such command. */
@@ -71,11 +71,24 @@ export class Calls {
     if (refusal !== undefined) return refusal;
     if (spec.kind !== 'read' && spec.kind !== 'write') return this.#beside(spec, args);
     if (spec.kind === 'write' && this.#options.isReadOnly) return onlyReads;
+    if (!this.#isOnNamed(spec, args) && !this.#reaches(spec, args)) return elsewhere;
+    return runPart(this.#draft, { spec, args, database: this.#database });
+  }
+
+  /** The usual case: its one key is passed on from the script's command, which has come to where that key is. */
+  #isOnNamed({ onlyKey }: CommandSpec, args: readonly Buffer[]): boolean {
+    const only = onlyKey > 0 && this.#database === this.#draft.database ? args[onlyKey] : undefined;
+    return only !== undefined && this.#options.named.lastIndexOf(only, KNOWN_MAX - 1) !== -1;
+  }
+
+  /** Whether all its keys are in the script's partition. */
+  #reaches(spec: CommandSpec, args: readonly Buffer[]): boolean {
     const keys = keysIn(this.#database, keysOf(spec, args));
     this.#options.onKeys?.(keys);
-    if (!keys.every((name) => this.#draft.holds(name))) return elsewhere;
-    if (!keys.every((name) => this.#named.has(name))) this.#draft.stray();
-    return runPart(this.#draft, { spec, args, database: this.#database });
+    if (!keys.every((name) => this.#draft.holds(name))) return false;
+    const named = (this.#named ??= new Set(keysIn(this.#draft.database, this.#options.named.map(key))));
+    if (!keys.every((name) => named.has(name))) this.#draft.stray();
+    return true;
   }
 
   /** Why the script's user may not do this. */

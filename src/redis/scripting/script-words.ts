@@ -26,15 +26,15 @@ export const scriptWordsIn = (args: readonly Buffer[]): ScriptWords | Failure =>
 /** The same for a function. */
 export const functionWordsIn = (args: readonly Buffer[]): ScriptWords | Failure => wordsIn(args, badNumber);
 
-function wordsIn(
-  [, , number = EMPTY, ...words]: readonly Buffer[],
-  noNumber: Failure,
-): ScriptWords | Failure {
-  const count = integerOf(number);
+const FIRST_KEY = 3;
+
+function wordsIn(args: readonly Buffer[], noNumber: Failure): ScriptWords | Failure {
+  const count = integerOf(args[FIRST_KEY - 1] ?? EMPTY);
   if (count === undefined) return noNumber;
-  if (count > words.length) return tooManyKeys;
+  if (count > args.length - FIRST_KEY) return tooManyKeys;
   if (count < 0) return negativeKeys;
-  return { keys: words.slice(0, Number(count)), args: words.slice(Number(count)) };
+  const end = FIRST_KEY + Number(count);
+  return { keys: args.slice(FIRST_KEY, end), args: args.slice(end) };
 }
 
 /** `EVAL_RO`, `EVALSHA_RO` and `FCALL_RO` */
