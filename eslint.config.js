@@ -105,6 +105,10 @@ const refusedInSource = [
     message:
       'Name every kind, and end in `default: return unreachable(…)`: a new kind then fails to compile here.',
   },
+  {
+    selector: "CallExpression[callee.property.name='push'] > SpreadElement",
+    message: 'Some hundred thousand arguments exhaust the stack. Use `addAll`.',
+  },
 ];
 
 const refusedInPureRooms = [

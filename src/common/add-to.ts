@@ -4,3 +4,8 @@ export function addTo<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   if (list === undefined) lists.set(key, [value]);
   else list.push(value);
 }
+
+/** Appends all of them. `push(...values)` puts them on the stack, and some hundred thousand end the process. */
+export function addAll<V>(list: V[], values: Iterable<V>): void {
+  for (const value of values) list.push(value);
+}

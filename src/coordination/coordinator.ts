@@ -13,6 +13,7 @@
  *   1. The view holds only what the journal holds. The stages of slaves are the exception: nothing relies on them.
  *   2. Every number is used once, and is in the journal before anybody hears of it.
  */
+import { addAll } from '../common/add-to.ts';
 import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
 import type { FromSlave, ToSlave } from '../common/message/control.ts';
@@ -442,7 +443,7 @@ function announce(state: State): void {
 function journalEvents(state: State): void {
   const { chronicle } = state;
   if (!isBehind(chronicle)) return;
-  state.changes.push(...changesOf(chronicle));
+  addAll(state.changes, changesOf(chronicle));
   const { journaled } = chronicle;
   state.continuations.push(() => {
     chronicle.durable = journaled;

@@ -7,6 +7,7 @@
  * Any moment is the scene at the beginning of its reel with the changes up to then. A reel is short, so that this takes
  * about a millisecond even with thousands of partitions.
  */
+import { addAll } from '../common/add-to.ts';
 import type { ClusterEvent } from '../common/message/admin.ts';
 import {
   type Head,
@@ -130,7 +131,10 @@ export class Film {
   /** A picture repeats the newest events. */
   #note(events: readonly ClusterEvent[]): void {
     const last = this.#events.at(-1)?.number ?? 0;
-    this.#events.push(...events.filter(({ number }) => number > last));
+    addAll(
+      this.#events,
+      events.filter(({ number }) => number > last),
+    );
     if (this.#events.length > EVENTS_MAX) this.#events = this.#events.slice(-EVENTS_MAX);
   }
 }

@@ -4,6 +4,7 @@
  *     Grüße             valid text                    shown as it is
  *     \x89PNG\r\n       anything else                 shown with escapes, as redis-cli does
  */
+import { addAll } from '../common/add-to.ts';
 import { partitionOf, slotOf } from '../common/slot.ts';
 
 /** Many characters at a time, because a function cannot take millions of arguments. */
@@ -92,7 +93,7 @@ export function levelOf(keys: readonly string[], prefix: string): Level {
   }
   const folders: Folder[] = [];
   for (const [name, group] of groups) {
-    if (group.length === 1) single.push(...group);
+    if (group.length === 1) addAll(single, group);
     else folders.push({ prefix: name, keys: group.length });
   }
   return {

@@ -2,6 +2,7 @@
  * Scripts on their way to a slave. Commands only name them, and the link sends each text once (`sent-scripts.ts`). The gateway
  * remembers the texts, so its clients never hear `NOSCRIPT` for a script that was loaded or has run there.
  */
+import { addAll } from '../common/add-to.ts';
 import { EMPTY } from '../common/empty.ts';
 import { type Key, keysIn } from '../common/ids.ts';
 import { Failure, type Reply } from '../common/reply.ts';
@@ -57,7 +58,7 @@ export function allByName(
   const commands = queued.map((command) => {
     const named = isScript(command.spec) ? byName(command.args, known) : noScript;
     if (named instanceof Failure) return command;
-    scripts.push(...named.scripts);
+    addAll(scripts, named.scripts);
     return { ...command, args: named.args };
   });
   return { commands, scripts };

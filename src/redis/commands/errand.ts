@@ -9,7 +9,7 @@
  *
  * A command that speaks for the whole ring fails as soon as one partition cannot answer (protocol W6).
  */
-import { addTo } from '../../common/add-to.ts';
+import { addAll, addTo } from '../../common/add-to.ts';
 import { EMPTY } from '../../common/empty.ts';
 import { isUncertain, uncertain } from '../../common/fault.ts';
 import { type Key, key, type Partition, type Slot, SLOTS } from '../../common/ids.ts';
@@ -89,7 +89,7 @@ function* scan({ cursor, count, match, type: named }: ScanOptions, { book, ...ar
   for (let visited = 0; place !== undefined && seen < count && visited < PARTITIONS_A_SCAN; visited += 1) {
     const round = yield* look([place], { count: count - seen, match, type, ...around });
     if (round instanceof Failure) return round;
-    found.push(...round.keys);
+    addAll(found, round.keys);
     seen += round.seen;
     place = round.left[0] ?? nextPartition(place.slot, around.partitions);
   }
@@ -113,8 +113,8 @@ function* keysOfRing(match: string, { keysMax, ...around }: Around): Errand {
   for (const places = startsOf(around.partitions); places.length > 0;) {
     const round = yield* look(places.splice(0, TOGETHER), { count: PAGE_KEYS, match, ...around });
     if (round instanceof Failure) return round;
-    found.push(...round.keys);
-    places.push(...round.left);
+    addAll(found, round.keys);
+    addAll(places, round.left);
     if (found.length > keysMax) return tooMany;
   }
   return found;
@@ -131,7 +131,7 @@ function* randomKey({ random, ...around }: Around): Errand {
     const round = yield* look(places.splice(0, width), { count: 16, match: '*', ...around });
     if (round instanceof Failure) return round;
     // There may be more that this client may see.
-    places.push(...round.left);
+    addAll(places, round.left);
     if (round.keys.length > 0) return round.keys[Math.floor(random * 1e9) % round.keys.length];
   }
   return undefined;
@@ -178,7 +178,7 @@ export function* flush(partitions: number, database: number | undefined): Errand
       hasDeleted ||= replies.some((reply) => !(reply instanceof Failure) || isUncertain(reply));
       const failed = replies.find((reply) => reply instanceof Failure);
       if (failed !== undefined) return end(failed);
-      places.push(...round.left);
+      addAll(places, round.left);
     }
   }
   return OK;
@@ -267,7 +267,10 @@ function* look(
     if (reply instanceof Failure) return reply;
     const page = pageOf(reply);
     if (page === undefined) return invalidReply;
-    keys.push(...page.keys.filter((name) => isVisible(key(name))));
+    addAll(
+      keys,
+      page.keys.filter((name) => isVisible(key(name))),
+    );
     seen += page.seen;
     if (page.next !== undefined) left.push({ slot: slotOf(page.next), after: page.next });
   }

@@ -8,7 +8,7 @@
  * the change, so the client is told again after that answer. In this way, no cached value outlives the message about
  * its change. If changes may have been missed, all clients are told to forget everything.
  */
-import { addTo } from '../../common/add-to.ts';
+import { addAll, addTo } from '../../common/add-to.ts';
 import { EMPTY } from '../../common/empty.ts';
 import type { Key } from '../../common/ids.ts';
 import { Failure, OK, Pairs, Push, type Reply } from '../../common/reply.ts';
@@ -242,7 +242,7 @@ function lose(follower: Follower): void {
 function readNow(follower: Follower, { name }: CommandSpec, keys: readonly Key[]): readonly Key[] {
   const { gathered } = follower;
   if (gathered !== undefined && name !== 'exec' && name !== 'discard') {
-    gathered.push(...keys);
+    addAll(gathered, keys);
     return [];
   }
   follower.gathered = undefined;

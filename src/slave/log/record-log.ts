@@ -7,6 +7,7 @@
  * Invariants
  *   1. Records are dropped oldest first, and never one with an entry that is not in its table yet.
  */
+import { addAll } from '../../common/add-to.ts';
 import type { Partition } from '../../common/ids.ts';
 import { Deque } from '../../common/deque.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
@@ -75,7 +76,7 @@ export function trimRecords(
     if (!entries.every(({ partition, seq }) => isFilled(partition, seq))) break;
     log.records.shift();
     log.bytes -= record.bytes;
-    dropped.push(...entries);
+    addAll(dropped, entries);
   }
   const first = log.records.at(0)?.index ?? log.nextIndex;
   if (oldest !== undefined && first > oldest.index) {

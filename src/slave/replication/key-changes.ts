@@ -6,6 +6,7 @@
  * The events are neither in the log nor sent to copies. A copy says only that a key has changed, for the clients that
  * have read it there. What a new owner finds in its predecessor's log it reports as `set` or `del`.
  */
+import { addAll } from '../../common/add-to.ts';
 import { isHidden, type Partition } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import type { Effect } from '../../redis/commands/data/draft.ts';
@@ -27,7 +28,7 @@ export class News {
   draft(partition: Partition, at: Position, changes: readonly KeyChange[]): void {
     const drafted = this.#drafted.get(partition) ?? [];
     const last = drafted.at(-1);
-    if (last !== undefined && samePosition(last.at, at)) last.changes.push(...changes);
+    if (last !== undefined && samePosition(last.at, at)) addAll(last.changes, changes);
     else drafted.push({ at, changes: [...changes] });
     this.#drafted.set(partition, drafted);
   }
@@ -35,7 +36,7 @@ export class News {
   /** The entry is committed here, so its changes can be told. */
   settle(partition: Partition, at: Position, effects: readonly Effect[], isOwner: boolean): void {
     const drafted = this.#draftedAt(partition, at);
-    if (isOwner && drafted !== undefined) this.#told.push(...drafted);
+    if (isOwner && drafted !== undefined) addAll(this.#told, drafted);
     else for (const effect of effects) if (!isHidden(effect.key)) this.#told.push(changeOf(effect, isOwner));
   }
 

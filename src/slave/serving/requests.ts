@@ -8,6 +8,7 @@
  * does, until everything on top of which it was evaluated is committed: its answer reveals state (W1). A read that
  * meets an expired key removes the key first, so that it can never reappear (W4).
  */
+import { addAll } from '../../common/add-to.ts';
 import { Draft } from '../../redis/commands/data/draft.ts';
 import { runOn } from '../../redis/commands/run.ts';
 import type { Message } from '../../redis/session/channels.ts';
@@ -178,7 +179,7 @@ const waitingOf = ({ ticket, from, at }: Request, seq: number, reply: Reply, isL
 const publishing = (waiting: Waiting, messages: readonly Message[]): Waiting => ({
   ...waiting,
   read({ out }) {
-    out.published.push(...messages);
+    addAll(out.published, messages);
     return waiting.reply;
   },
 });

@@ -21,8 +21,8 @@ export const work: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/commands/data/draft.ts',
-        find: '    for (const effect of effects) this.#add(effect);\n',
-        replace: '    for (const effect of effects.slice(0, 1)) this.#add(effect);\n',
+        find: 'for (const effect of part.#effects.values()) this.#add(effect);\n',
+        replace: 'for (const effect of part.effects.slice(0, 1)) this.#add(effect);\n',
       },
     ],
   },

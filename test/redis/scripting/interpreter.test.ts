@@ -37,6 +37,12 @@ describe('a script', () => {
     expect([reply, left]).to.deep.equal(['7', ['k=7']]);
   });
 
+  it('may call more commands than a function can have arguments', () => {
+    const scripts = new Interpreter({ clock: () => 0, log: () => undefined }).within(1);
+    const text = "for i = 1, 150000 do redis.call('incr', KEYS[1]) end return redis.call('get', 'k')";
+    expect(run(text, {}, { scripts }).reply).to.equal('"150000"');
+  }).timeout(20_000);
+
   it('that an error ends has done nothing, and one that returns an error keeps what it did', () => {
     const count = "redis.call('incr', 'k') ";
     expect(run(`${count} error('no')`)).to.deep.include({ reply: 'ERR user_script:1: no', left: [] });

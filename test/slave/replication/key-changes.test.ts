@@ -36,6 +36,14 @@ describe('news of keys', () => {
     expect(newsOf(b)).to.deep.equal([K1, K1, K2]);
   });
 
+  it('are told if one entry has more of them than a call can have arguments', () => {
+    const tag = `{${K1}}`;
+    const pairs = Array.from({ length: 30_000 }, (_, number) => `${tag}${number} x`).join(' ');
+    a.ask(...Array.from({ length: 5 }, () => `MSET ${pairs}`));
+    settle();
+    expect(newsOf(a)).to.have.length(150_000);
+  }).timeout(20_000);
+
   it('are told before the write is answered', () => {
     a.ask(`SET ${K1} 1`);
     a.persist();

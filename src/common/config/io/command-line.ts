@@ -8,6 +8,7 @@ import { existsSync, readFileSync } from 'node:fs';
 
 import yargs, { type Options } from 'yargs';
 
+import { addAll } from '../../add-to.ts';
 import { createLog, writeAll } from '../../io/log.ts';
 import { isUtf8, NOT_UTF8, plainBytes } from '../../io/plain-text.ts';
 import { wrongWords } from '../../io/wrong-words.ts';
@@ -93,7 +94,7 @@ function split(program: Program, argv: readonly string[]): Words {
   const extra: string[] = [];
   for (const [name, value] of Object.entries(parsed as Readonly<Record<string, unknown>>)) {
     if (name === '_' || name === '--')
-      extra.push(...(value as readonly unknown[]).map(String)); // the lists of words that are not options
+      addAll(extra, (value as readonly unknown[]).map(String)); // the lists of words that are not options
     else if (name !== '$0' && value !== undefined) options[name] = textsOf(value);
   }
   if (extra.length > 0)

@@ -13,6 +13,7 @@
  */
 import { randomBytes } from 'node:crypto';
 
+import { addAll } from '../../add-to.ts';
 import { encodeCommit, GENERATION_BYTES } from '../commit-record.ts';
 import { invariant } from '../../invariant.ts';
 import type { Change } from '../ordered-store.ts';
@@ -328,7 +329,10 @@ export class SegmentLog {
     this.#flushed = { sequence, number };
     this.#flushedBytes = bytes;
     this.#young = this.#young.filter((young) => young.sequence > sequence);
-    this.#free.push(...this.#outdated.splice(0).map(({ file }) => file));
+    addAll(
+      this.#free,
+      this.#outdated.splice(0).map(({ file }) => file),
+    );
     for (let [oldest] = this.#live; oldest !== undefined; [oldest] = this.#live) {
       if (oldest.number >= number || oldest.logEnd > logStart) return;
       this.#free.push(oldest.file);

@@ -7,6 +7,7 @@
  */
 import type { IncomingMessage } from 'node:http';
 
+import { addAll } from '../../../common/add-to.ts';
 import type { Address } from '../../../common/address.ts';
 import { commandOf } from '../../../redis/commands/registry.ts';
 import { EMPTY } from '../../../common/empty.ts';
@@ -96,7 +97,10 @@ function ask(
     const gateway = new ClientConnection(at, {
       opened: () => gateway.send(Buffer.concat(commands.map((words) => encodeCommand(words)))),
       replies: (some) => {
-        replies.push(...some.map((raw) => decodeReply(raw)));
+        addAll(
+          replies,
+          some.map((raw) => decodeReply(raw)),
+        );
         if (replies.length < commands.length) return;
         resolve(replies);
         gateway.close('done');

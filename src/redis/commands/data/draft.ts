@@ -18,6 +18,7 @@
  *   2. No effect puts a value that has already expired. It deletes the key instead, or there is no effect.
  *   3. No effect puts an empty collection.
  */
+import { addAll } from '../../../common/add-to.ts';
 import { type Collection, decodeCollection } from '../../../common/collection.ts';
 import { EMPTY } from '../../../common/empty.ts';
 import { type Key, keyIn } from '../../../common/ids.ts';
@@ -363,11 +364,12 @@ export class Draft implements Data, Ground {
    * to know, if it had no parts of its own.
    */
   adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
-    const { effects, messages, planted: roots } = part;
-    if (roots.length > 0) (this.#planted ??= []).push(...roots);
-    for (const effect of effects) this.#add(effect);
-    (this.#changes ??= []).push(...(part.#changes ?? [() => changesIn(effects)]));
-    for (const message of messages) this.publish(message);
+    const changes = (this.#changes ??= []);
+    if (part.#planted !== undefined) addAll((this.#planted ??= []), part.#planted);
+    if (part.#effects !== undefined) for (const effect of part.#effects.values()) this.#add(effect);
+    if (part.#changes !== undefined) addAll(changes, part.#changes);
+    else if (part.#effects !== undefined) changes.push(() => changesIn(part.effects));
+    if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
   }
 
   #write(key: Key, opened: Opened | undefined): void {
@@ -388,7 +390,7 @@ export class Draft implements Data, Ground {
     const bytes = texts.reduce((sum, { length }) => sum + length, 8 * scores.length);
     if (bytes <= this.recordBytes) return recordOf(collection);
     const record = save(planted(collection, this.#onPages));
-    (this.#planted ??= []).push(...rootsOf(record));
+    addAll((this.#planted ??= []), rootsOf(record));
     return record;
   }
 

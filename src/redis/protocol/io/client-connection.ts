@@ -13,6 +13,7 @@
 import { createConnection, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 
+import { addAll } from '../../../common/add-to.ts';
 import { codeOf, messageOf } from '../../../common/thrown.ts';
 import { ReplyScanner, SIGN } from '../scanner.ts';
 import { encodeCommand } from '../writer.ts';
@@ -118,7 +119,7 @@ export class ClientConnection {
     const replies: Buffer[] = [];
     let next = this.#scanner.next();
     while (next?.kind === 'reply') {
-      if (this.#isLoggingIn) replies.push(...this.#onLogin(next.raw));
+      if (this.#isLoggingIn) addAll(replies, this.#onLogin(next.raw));
       else replies.push(this.#refusal === undefined ? next.raw : told(next.raw, this.#refusal));
       next = this.#scanner.next();
     }

@@ -15,6 +15,7 @@
  *   1. No page is empty, except the root.
  *   2. All pages with elements are equally far from the root.
  */
+import { addAll } from '../../../../common/add-to.ts';
 import { EMPTY } from '../../../../common/empty.ts';
 import {
   type Branch,
@@ -329,9 +330,12 @@ export class Tree {
     if (before === undefined || behind === undefined) return;
     const [left, right] = [this.#page(before.id), this.#page(behind.id)];
     if (bytesIn(left) + bytesIn(right) > PAGE_BYTES_MAX) return;
-    left.elements.push(...right.elements);
+    addAll(left.elements, right.elements);
     // The first one may have got keys below its `low`, but none below that of its page.
-    left.branches.push(...right.branches.map((one, at) => (at === 0 ? { ...one, low: behind.low } : one)));
+    addAll(
+      left.branches,
+      right.branches.map((one, at) => (at === 0 ? { ...one, low: behind.low } : one)),
+    );
     left.isChanged = true;
     before.count += behind.count;
     branches.splice(place, 1);
