@@ -11,6 +11,7 @@ import Redlock from 'redlock';
 import { lock } from 'simple-redis-mutex';
 
 import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
+import { until } from '../../support/program.ts';
 import { PATIENT } from '../../support/shared-cluster.ts';
 import { toolOutput } from '../../support/tools.ts';
 
@@ -28,14 +29,14 @@ for ($i = 0; $i < TURNS; $i += 1) {
   session_id('visitor');
   session_start();
   $_SESSION['count'] = ($_SESSION['count'] ?? 0) + 1;
-  usleep(2000);
+  usleep(20000);
   session_write_close();
 }
 session_start();
 echo $_SESSION['count'];
 `;
 
-describe('scripts of packages', function () {
+describe('scripts of packages, while the owner of their keys is killed', function () {
   this.timeout(60_000);
   let cluster: ClusterProcesses;
   let redis: Redis;
@@ -66,54 +67,80 @@ describe('scripts of packages', function () {
     return Number(await redis.get(name));
   }
 
-  it('redlock lets one in at a time, while the owner of its key is killed', async () => {
-    const redlock = new Redlock([redis], { retryCount: 1_000, retryDelay: 20 });
-    let turns = 0;
-    const { owner } = await cluster.where('locks:red');
-    const total = await count('red', async (work) => {
-      const held = await redlock.lock('locks:red', 20_000);
-      if ((turns += 1) === WORKERS) await cluster.kill(owner.id);
-      await work();
-      await held.unlock();
-    });
-    expect(total).to.equal(WORKERS * TURNS);
-    await cluster.startSlave(owner.id);
-  });
+  /** All keys have one owner, which is started again when the test is over. */
+  async function withKill(test: (kill: () => Promise<void>) => Promise<void>): Promise<void> {
+    const { owner } = await cluster.where('any');
+    await test(() => cluster.kill(owner.id));
+    expect(cluster.slave(owner.id).isOver).to.equal(true);
+    await cluster.startAll();
+  }
 
-  it('simple-redis-mutex lets one in, and tells the others when it is free', async () => {
-    const client = createClient({ url: `redis://${HOST}:${cluster.ports.port}` });
-    await client.connect();
-    try {
-      const total = await count('mutex', async (work) => {
-        const release = await lock(client as never, 'mutex');
+  it('redlock lets one in at a time', () =>
+    withKill(async (kill) => {
+      const redlock = new Redlock([redis], { retryCount: 1_000, retryDelay: 20 });
+      let turns = 0;
+      const total = await count('red', async (work) => {
+        const held = await redlock.lock('locks:red', 20_000);
+        if ((turns += 1) === WORKERS) await kill();
         await work();
-        await release();
+        await held.unlock();
       });
       expect(total).to.equal(WORKERS * TURNS);
-    } finally {
-      client.destroy();
-    }
-  });
+    }));
 
-  it('rate-limiter-flexible and rate-limit-redis count exactly', async () => {
-    const limiter = new RateLimiterRedis({ storeClient: redis, points: 5, duration: 60 });
-    const asked = await Promise.allSettled(Array.from({ length: 9 }, () => limiter.consume('ann')));
-    expect(asked.filter(({ status }) => status === 'fulfilled')).to.have.length(5);
-    const store = new RedisStore({
-      sendCommand: (command: string, ...args: string[]) => redis.call(command, ...args) as Promise<number>,
-    });
-    store.init({ windowMs: 60_000 } as never);
-    const hits = await Promise.all(Array.from({ length: 9 }, () => store.increment('ann')));
-    expect(hits.map(({ totalHits }) => totalHits)).to.deep.equal([1, 2, 3, 4, 5, 6, 7, 8, 9]);
-    await store.resetKey('ann');
-    expect((await store.increment('ann')).totalHits).to.equal(1);
-  });
+  it('simple-redis-mutex lets one in, and tells the others when it is free', () =>
+    withKill(async (kill) => {
+      const client = createClient({ url: `redis://${HOST}:${cluster.ports.port}` });
+      await client.connect();
+      let turns = 0;
+      try {
+        const total = await count('mutex', async (work) => {
+          const release = await lock(client as never, 'mutex');
+          if ((turns += 1) === WORKERS) await kill();
+          await work();
+          await release();
+        });
+        expect(total).to.equal(WORKERS * TURNS);
+      } finally {
+        client.destroy();
+      }
+    }));
 
-  it('PHP sessions wait for each other', async () => {
-    const program = PHP.replace('HOST', HOST)
-      .replace('PORT', `${cluster.ports.port}`)
-      .replace('TURNS', `${TURNS}`);
-    const told = await Promise.all(Array.from({ length: 4 }, () => toolOutput('php', ['-r', program])));
-    expect(Math.max(...told.map(Number)), told.join()).to.equal(4 * TURNS);
-  });
+  it('rate-limiter-flexible and rate-limit-redis count exactly', () =>
+    withKill(async (kill) => {
+      const limiter = new RateLimiterRedis({ storeClient: redis, points: 15, duration: 60 });
+      const store = new RedisStore({
+        sendCommand: (command: string, ...args: string[]) => redis.call(command, ...args) as Promise<number>,
+      });
+      store.init({ windowMs: 60_000 } as never);
+      const ask = () =>
+        Promise.all([
+          limiter.consume('ann').then(
+            () => 'let in',
+            (why) => (why instanceof Error ? why : 'refused'),
+          ),
+          store.increment('ann'),
+        ]);
+      const nine = () => Promise.all(Array.from({ length: 9 }, ask));
+      const before = await nine();
+      const [during] = await Promise.all([nine(), kill()]);
+      const asked = [...before, ...during, ...(await nine())];
+      expect(asked.map(([outcome]) => outcome)).to.deep.equal(
+        asked.map((_, at) => (at < 15 ? 'let in' : 'refused')),
+      );
+      expect(asked.map(([, { totalHits }]) => totalHits)).to.deep.equal(asked.map((_, at) => at + 1));
+      await store.resetKey('ann');
+      expect((await store.increment('ann')).totalHits).to.equal(1);
+    }));
+
+  it('PHP sessions wait for each other', () =>
+    withKill(async (kill) => {
+      const program = PHP.replace('HOST', HOST)
+        .replace('PORT', `${cluster.ports.port}`)
+        .replace('TURNS', `${TURNS}`);
+      const visits = Promise.all(Array.from({ length: 4 }, () => toolOutput('php', ['-r', program])));
+      await until('a visit is counted', async () => (await redis.exists('PHPREDIS_SESSION:visitor')) === 1);
+      const [told] = await Promise.all([visits, kill()]);
+      expect(Math.max(...told.map(Number)), told.join()).to.equal(4 * TURNS);
+    }));
 });
