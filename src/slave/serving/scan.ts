@@ -132,7 +132,8 @@ export function keysPageOf(
   const keys: Reply[] = [];
   for (const { key: name, stored } of records) {
     const isWanted = type === undefined || typeOf(stored) === type;
-    if (isWanted && !isPast(stored.expiresAt, now) && matchesExactly(match, name)) keys.push(keyBytes(name));
+    if (isWanted && !isPast(stored.expiresAt, now) && matchesExactly(match, nameOf(name)))
+      keys.push(keyBytes(name));
   }
   return [next === undefined ? undefined : keyBytes(keyOfData(next)), records.length, keys];
 }

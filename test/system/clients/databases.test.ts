@@ -68,6 +68,18 @@ describe('databases', function () {
       ...args,
     ]);
 
+  it('have keys that patterns find, at the gateway and at slaves', async () => {
+    await fill();
+    const ports = cluster.ids.map((id) => cluster.seat(id).port);
+    const wanted = NAMES.filter((name) => /^name1.$/.test(name));
+    for (const db of DATABASES) {
+      const atSlaves = await Promise.all(ports.map((port) => connect(db, port).keys('name1?')));
+      const scanned = await connect(db).scanStream({ match: 'name1?' }).toArray();
+      for (const found of [await connect(db).keys('name1?'), scanned.flat(), atSlaves.flat()])
+        expect(found, `database ${db}`).to.have.members(wanted);
+    }
+  });
+
   it('are told apart in events, by MONITOR, in CLIENT INFO and in INFO', async () => {
     const [client, listener, monitor] = [connect(1), connect(0), connect(0)];
     const heard: string[] = [];
