@@ -142,7 +142,9 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   },
   {
     kind: 'warning',
-    holds: ({ partitions, withSlaves }) => withSlaves < 2 || partitions >= PARTITIONS_PER_SLAVE * withSlaves,
+    // Who chooses one partition wants all keys at one slave.
+    holds: ({ partitions, withSlaves }) =>
+      withSlaves < 2 || partitions === 1 || partitions >= PARTITIONS_PER_SLAVE * withSlaves,
     otherwise: ({ partitions, withSlaves }) =>
       `--partitions ${partitions} is low for --with-slaves ${withSlaves}: the slaves get uneven shares`,
   },
