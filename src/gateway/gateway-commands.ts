@@ -255,10 +255,11 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   onTransaction({ connection }: GatewayClient, step: OwnerStep, finish: Finish | undefined): void {
     const named = allByName(step.kind === 'execute' ? step.commands : NOTHING, this.#scripts);
     const { commands: done, scripts } = named;
-    const hasScripts = done.some(({ spec }) => isScript(spec));
-    const encode = done.some(({ spec }) => spec.shaped)
-      ? (words: Words): Buffer => this.#shaped(connection, hasScripts ? inNameOf(connection, words) : words)
-      : encodeCommand;
+    const findsKeys = done.some(({ spec }) => isScript(spec) || spec.kind === 'ring');
+    const encode =
+      findsKeys || done.some(({ spec }) => spec.shaped)
+        ? (words: Words): Buffer => this.#shaped(connection, findsKeys ? inNameOf(connection, words) : words)
+        : encodeCommand;
     const told = step.kind === 'execute' ? { ...step, commands: done } : step;
     const routed = naming(scripts, routeStep(this.#tickets.next, told, this.#options.partitions, encode));
     const plain = connection.protocol === 3 ? withNulls : undefined;

@@ -165,6 +165,8 @@ export interface State {
    * done.
    */
   readonly unsure: Set<Replica>;
+  /** Replicas whose requests are parked until the slave has rested from slow scripts. */
+  readonly resting: Set<Replica>;
   askedAt: Instant;
   /** Owners that finish what is under way before they are handed over (F7). */
   readonly calming: Set<Replica>;
@@ -246,6 +248,7 @@ export function init(config: Config, tables: TableStore, { now, wall }: Timed): 
     tablesUnderWay: new Deque(),
     parked: new Map(),
     unsure: new Set(),
+    resting: new Set(),
     askedAt: NEVER,
     calming: new Set(),
     pauses: new Map(),

@@ -38,15 +38,12 @@ const LIBRARIES: readonly (readonly [what: string, remark: string])[] = [
   ["`connect-redis` with `express-session`, `unstorage`'s redis driver", 'everything'],
   ['`redlock`, `rate-limiter-flexible`, `rate-limit-redis`', 'everything'],
   ['`simple-redis-mutex`', 'with `--partitions 1`'],
+  ['Sidekiq 6.4, RQ 1.11, `bull` 4', 'with `--partitions 1`, by their own tests'],
   [
-    'Sidekiq 6.4, RQ 1.11, `bull` 4',
-    'with `--partitions 1`, by their own tests. `Queue.empty` and patterns in `removeJobs` of `bull` look through all keys, which a transaction or a script cannot do here',
+    'Celery 5.2, `django-redis` 5.2, the cache, locks and queues of Laravel 8',
+    'with `--partitions 1`, and a database in the URL',
   ],
   ['`prometheus-redis-exporter`', 'at the gateway and at each slave'],
-  [
-    "Redis 7.0's own tests",
-    'with `--partitions 1 --allow-flush yes`, those for what Piazza has. They fail where they also need what is [not available](#not-available), `DEBUG` or a [setting](#settings-of-redis) that is refused, use `FLUSHALL` in a transaction, set all that `CONFIG GET *` shows, look for their own bytes in `CLIENT LIST`, wait for the event `new`, or expect less of [caches](#caches-at-clients): no message before the `OK` of an own write, none at all with `NOLOOP`, and one with `BCAST`',
-  ],
 ];
 
 const ABSENT: readonly (readonly [what: string, why: string])[] = [
@@ -105,6 +102,21 @@ A hash, a list, a set or a sorted set can have millions of elements, and a chang
 \`HKEYS\`, \`HVALS\`, \`LRANGE\`, \`SMEMBERS\` and \`ZRANGE\` with its relatives answer with any number, up to 512 MiB, and serve others
 meanwhile. Any other command, and each in a script or a transaction, reads or removes at most ${ELEMENTS_MAX.toLocaleString('en')} of them.
 \`COPY\`, \`DUMP\` and \`SORT … STORE\` take as many, up to 16 MiB. What exceeds this is refused with \`LIMIT\`, and nothing is done.
+`;
+
+const REDIS_TESTS = `Redis 7.0's own tests pass with \`--partitions 1 --allow-flush yes\`, except those that
+
+| need | reason |
+| --- | --- |
+| what is [not available](#not-available), \`DEBUG\`, \`SYNC\`, or a refused [setting](#settings-of-redis) such as \`maxmemory\` | Piazza has its own disks and copies, and evicts nothing |
+| a key of more than 1 KiB, or the error of Redis for a value that is too large | Piazza has [other limits](guarantees.md#errors) |
+| \`BUSY\`, \`SCRIPT KILL\`, or a script that runs for long | a script ends by itself, before others take its slave for dead |
+| coroutines or \`string.dump\` in Lua | its Lua is its own, and scripts of packages do without them |
+| \`FLUSHDB\` in a transaction | it deletes keys one after the other |
+| the commands of a script in \`MONITOR\` | they run at a slave, as parts of one write |
+| the event \`new\` | a plain \`SET\` would have to read the key first |
+| a message about a changed key exactly once, behind the \`OK\`, or not at all with \`NOLOOP\` | [caches](#caches-at-clients) are told early, and rather too often |
+| the insides of Redis: buffers in \`CLIENT LIST\`, \`REFCOUNT\`, hidden settings, the number of scripts in \`INFO\`, the order of a large hash | Piazza is built differently |
 `;
 
 const NOTIFICATIONS = `## Keyspace notifications
@@ -195,6 +207,7 @@ export function compatibilityPage(): string {
     '| --- | --- |',
     ...LIBRARIES.map(([what, remark]) => `| ${what} | ${remark} |`),
     '',
+    REDIS_TESTS,
     '## Not available',
     '',
     '| | |',

@@ -16,9 +16,9 @@ export function openAccounts(): Accounts {
   return accounts;
 }
 
-/** The clock stands still while its scripts run, so their steps are limited. */
-export const interpreter = (): Interpreter =>
-  new Interpreter({ clock: () => 0, log: () => undefined, steps: 1_000_000 });
+/** Unless it gets a clock, time stands still while its scripts run. So their steps are limited. */
+export const interpreter = (clock = (): number => 0): Interpreter =>
+  new Interpreter({ clock, log: () => undefined, steps: 1_000_000 });
 
 export const deskOptionsOf = (clock: Clock): DeskOptions => ({
   ...{ version: '0.1.0', configuration: new Settings(), clock },

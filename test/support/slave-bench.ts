@@ -122,6 +122,10 @@ export class SlaveBench {
   effects: Effect[] = [];
   #tickets = 0;
 
+  /** So long it takes until a script looks at the clock again. */
+  lookMs = 0;
+  #looks = 0;
+
   constructor(
     name: string,
     {
@@ -144,7 +148,7 @@ export class SlaveBench {
       nonce: `${name}.${boot}`,
       logKeepBytes,
       copyRate,
-      scripts: interpreter(),
+      scripts: interpreter(() => this.now + (this.#looks += this.lookMs)),
     };
     this.state = init(config, tables, { now: instant(now), wall: stamp(WALL_AT_START + now) });
     recover(this.state, disk);

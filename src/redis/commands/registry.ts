@@ -74,7 +74,7 @@ export const specIn = (spec: CommandSpec, [, word]: readonly Buffer[]): CommandS
 /** The name of a command that has passed `checkCommand`, or of its subcommand if it has one. */
 export const nameOf = (spec: CommandSpec, args: readonly Buffer[]): string => specIn(spec, args).name;
 
-/** Undefined unless the command's kind is `read` or `write`. */
+/** Undefined unless the owner of a partition can run it, by itself or as a part of a write. */
 export const runOf = (spec: CommandSpec): Run | undefined => runs[spec.index];
 
 const withName = (spec: CommandSpec | undefined, name: Buffer): CommandSpec | undefined =>

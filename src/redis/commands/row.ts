@@ -68,7 +68,7 @@ export interface Row extends Omit<Writing, 'takes'> {
   readonly name: string;
   readonly kind: CommandKind;
   readonly summary: string;
-  /** Undefined unless the kind is `read` or `write`. */
+  /** Undefined unless it can be a part of a write: `read`, `write`, and those of `ring` that change nothing. */
   readonly run?: Run;
 }
 

@@ -5,7 +5,8 @@
  *     little is free     a connection with less than its share goes on, one with more waits for answers
  *
  * A new command waits for nearly everything that is open. So a few clients that send writes without end would delay
- * everybody else's, if each of them could have as much open as a client that is alone (docs/decisions.md).
+ * everybody else's, if each of them could have as much open as a client that is alone. A smaller limit for each connection
+ * would slow down that one.
  */
 
 /** What all connections have open together. */

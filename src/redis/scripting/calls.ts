@@ -1,7 +1,7 @@
 /**
  * The commands that a script calls, with `redis.call`: each runs as a part of the script's draft, on top of those before it.
  *
- * Commands on keys can be called, and those that need nothing but the time or a channel. Others are refused by name.
+ * Commands on keys can be called, those that look at all keys, and those that need nothing but the time or a channel. Others are refused by name.
  */
 import { EMPTY } from '../../common/empty.ts';
 import { type Key, key, keysIn } from '../../common/ids.ts';
@@ -9,7 +9,7 @@ import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
 import { checkCommand, keysOf } from '../commands/check.ts';
 import { databaseFrom } from '../commands/database.ts';
 import type { Draft } from '../commands/data/draft.ts';
-import { type CommandSpec, commandOf, nameOf } from '../commands/registry.ts';
+import { type CommandSpec, commandOf, nameOf, runOf } from '../commands/registry.ts';
 import { runPart } from '../commands/part.ts';
 import { KNOWN_MAX } from '../lua/words.ts';
 import { denialOf, refusalOfPatterns } from '../users/permission.ts';
@@ -29,6 +29,9 @@ const denials = {
     "ERR The user executing the script can't publish to the channel mentioned in the command",
   ),
 } as const;
+
+/** For a script that needs an owner, and names no key: that of any partition may run it. */
+export const ANYWHERE = key(EMPTY);
 
 const PONG = new Simple('PONG');
 
@@ -69,7 +72,7 @@ export class Calls {
     if (spec.flags.includes('noscript')) return notAllowed;
     const refusal = this.#refusalOf(spec, args);
     if (refusal !== undefined) return refusal;
-    if (spec.kind !== 'read' && spec.kind !== 'write') return this.#beside(spec, args);
+    if (runOf(spec) === undefined) return this.#beside(spec, args);
     if (spec.kind === 'write' && this.#options.isReadOnly) return onlyReads;
     if (!this.#isOnNamed(spec, args) && !this.#reaches(spec, args)) return elsewhere;
     return runPart(this.#draft, { spec, args, database: this.#database });
@@ -83,8 +86,10 @@ export class Calls {
 
   /** Whether all its keys are in the script's partition. */
   #reaches(spec: CommandSpec, args: readonly Buffer[]): boolean {
+    if (spec.kind === 'ring') this.#options.onKeys?.([ANYWHERE]);
     const keys = keysIn(this.#database, keysOf(spec, args));
-    this.#options.onKeys?.(keys);
+    // A command without any, as `SINTERCARD 0 a`, is refused wherever it runs.
+    if (keys.length > 0) this.#options.onKeys?.(keys);
     if (!keys.every((name) => this.#draft.holds(name))) return false;
     const named = (this.#named ??= new Set(keysIn(this.#draft.database, this.#options.named.map(key))));
     if (!keys.every((name) => named.has(name))) this.#draft.stray();

@@ -11,7 +11,7 @@
  */
 import { EMPTY } from '../../common/empty.ts';
 import { isUncertain, refusalIn } from '../../common/fault.ts';
-import { type Key, key } from '../../common/ids.ts';
+import type { Key } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { keysOf } from '../commands/check.ts';
 import type { Part } from '../commands/part.ts';
@@ -19,8 +19,9 @@ import type { Draft, Scripts } from '../commands/data/draft.ts';
 import { Budget } from '../lua/budget.ts';
 import type { LibraryFunction } from '../lua/library.ts';
 import type { Script } from '../lua/script.ts';
-import { Calls, type CallsOptions } from './calls.ts';
+import { ANYWHERE, Calls, type CallsOptions } from './calls.ts';
 import { noLibraries } from './libraries.ts';
+import { Rest } from './rest.ts';
 import { ScriptBook } from './script-book.ts';
 import {
   functionIn,
@@ -60,6 +61,9 @@ const mayWrite = new Failure('ERR Can not execute a script with write flag using
 /** A server that only looks for the first key has others to serve, and scripts ask for it at once. */
 const BEGIN_MS = 20;
 
+/** Queues send thousands of quicker scripts in one transaction, and those must not be refused on a busy machine. */
+const SLOW_MS = 10;
+
 /** Some seconds. */
 const STEPS_MAX = 100_000_000;
 
@@ -76,9 +80,6 @@ class KeysNamed extends Error {
   }
 }
 
-/** For a script that works for long before it asks for a key, or without one: the owner of any partition may run it. */
-const ANYWHERE = key(EMPTY);
-
 /** For a script whose command names no key. */
 export type Beginning =
   /** The first keys that it asks for say where it must run. It has done nothing yet. */
@@ -88,6 +89,7 @@ export type Beginning =
 
 export class Interpreter {
   readonly book: ScriptBook;
+  readonly rest: Rest;
   /** Those of the cluster, as far as this server has heard. */
   libraries = noLibraries;
   readonly #options: InterpreterOptions;
@@ -96,11 +98,12 @@ export class Interpreter {
   constructor(options: InterpreterOptions) {
     this.#options = options;
     this.book = options.book ?? new ScriptBook();
+    this.rest = new Rest(options.clock);
   }
 
   /** For scripts that may run so long. */
   within(timeMs: number): Scripts {
-    return { run: (args, draft) => this.#run(args, draft, { timeMs }) };
+    return { timeMs, run: (args, draft) => this.#run(args, draft, { timeMs }) };
   }
 
   /** From now on it says whether this time is over. */
@@ -133,18 +136,33 @@ export class Interpreter {
     }
   }
 
-  #run(args: readonly Buffer[], draft: Draft, { timeMs, onKeys, onEnd }: RunOptions): Reply {
+  /** Compiling counts for the rest, too. */
+  #run(args: readonly Buffer[], draft: Draft, options: RunOptions): Reply {
+    const { clock } = this.#options;
+    const began = clock();
+    try {
+      return this.#runUntil(began + options.timeMs, args, draft, options);
+    } finally {
+      const ended = clock();
+      this.rest.note(began, ended);
+      if (ended - began >= SLOW_MS) draft.slowMs += ended - began;
+    }
+  }
+
+  #runUntil(end: number, args: readonly Buffer[], draft: Draft, { onKeys, onEnd }: RunOptions): Reply {
     const wanted = functionIn(args) === undefined ? this.#scriptIn(args) : this.#functionIn(args);
     if (wanted instanceof Failure) return wanted;
     const own = draft.begin();
+    const { clock, log } = this.#options;
+    const isTimeOver = (): boolean => clock() >= end;
+    own.limitTo(() => isTimeOver() || draft.timer()());
     const { keys, code } = wanted;
     const calls = new Calls(own, { isReadOnly: wanted.isReadOnly, named: keys, onKeys });
-    const { log } = this.#options;
     this.#runs += 1;
     const ending = code.run({
       keys,
       args: wanted.args,
-      budget: this.#budget(timeMs, onEnd),
+      budget: this.#budget(isTimeOver, onEnd),
       seed: this.#runs,
       call: (command) => calls.call(command),
       mayCall: (command) => calls.mayCall(command),
@@ -171,9 +189,8 @@ export class Interpreter {
     return called(args, words, code);
   }
 
-  #budget(timeMs: number, onEnd?: () => void): Budget {
+  #budget(isTimeOver: () => boolean, onEnd?: () => void): Budget {
     const { steps = STEPS_MAX } = this.#options;
-    const isTimeOver = this.timer(timeMs);
     return new Budget({
       steps,
       bytes: BYTES_MAX,

@@ -12,8 +12,7 @@
  *   2. A command that is held back has had no effect, and is later handled again from the start.
  */
 import type { Accounts } from '../users/accounts.ts';
-import { maySee } from '../users/permission.ts';
-import type { User } from '../users/rights.ts';
+import { maySee, type User } from '../users/rights.ts';
 import { checkCommand, keysOf, withOneKey } from '../commands/check.ts';
 import { timeoutIn } from '../commands/timeout.ts';
 import { databaseFrom } from '../commands/database.ts';
@@ -35,6 +34,7 @@ import { Draft, nowhere } from '../commands/data/draft.ts';
 import { isScript } from '../scripting/script-words.ts';
 import type { Interpreter } from '../scripting/interpreter.ts';
 import type { Libraries } from '../scripting/libraries.ts';
+import { takeInTurn } from '../scripting/rest.ts';
 import type { ScriptBook } from '../scripting/script-book.ts';
 import { Audience, type Spectator } from './audience.ts';
 import type { Message } from './channels.ts';
@@ -144,6 +144,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   readonly #book: ScanBook;
   readonly #doorkeeper: Doorkeeper;
   readonly #clients = new Map<number, C>();
+  readonly #resting = new Set<Patient>();
   #commands = 0;
   #watches = 0;
 
@@ -248,11 +249,26 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const client = this.#clients.get(id);
     invariant(client !== undefined, 'commands come on open connections');
     for (const request of requests) {
+      if (this.#holdsForRest(client.connection)) break;
       this.#commands += 1;
       this.#receive(client, request);
       if (!client.connection.isOpen) break;
     }
     this.#role.batchTaken(client);
+  }
+
+  /** Scripts that only read, or name no key, run right here. So after slow ones, clients wait. */
+  #holdsForRest(connection: Patient): boolean {
+    const { clock, scripts } = this.#options;
+    const { leftMs } = scripts.rest;
+    if (leftMs === 0) return false;
+    if (this.#resting.size === 0)
+      clock.after(Math.ceil(leftMs), () => {
+        for (const patient of takeInTurn(this.#resting)) patient.letGo();
+      });
+    this.#resting.add(connection);
+    connection.holdBack();
+    return true;
   }
 
   /**
@@ -318,6 +334,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const client = this.#clients.get(connection.id);
     this.audience.forget(connection);
     this.pause.forget(connection);
+    this.#resting.delete(connection);
     this.#doorkeeper.forget(connection);
     this.#clients.delete(connection.id);
     if (client !== undefined) this.#role.closed(client);

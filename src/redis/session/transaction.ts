@@ -14,7 +14,7 @@ import { keysOf, slotOfKeys } from '../commands/check.ts';
 import { crossSlot } from '../commands/errors.ts';
 import { helpOf } from '../commands/help.ts';
 import type { Part } from '../commands/part.ts';
-import { type CommandSpec, nameOf } from '../commands/registry.ts';
+import { type CommandSpec, nameOf, runOf } from '../commands/registry.ts';
 import { areTogether, slotOf } from '../../common/slot.ts';
 
 export type Queued = Part;
@@ -202,8 +202,8 @@ export class Transaction {
 
   #refusalOf({ spec, args, keys }: Taken): Failure | undefined {
     const name = nameOf(spec, args);
-    if (spec.kind === 'ring' || APART.has(name))
-      return new Failure(`ERR '${name}' cannot be part of a transaction`);
+    const isSpread = spec.kind === 'ring' && (runOf(spec) === undefined || this.#partitions() > 1);
+    if (isSpread || APART.has(name)) return new Failure(`ERR '${name}' cannot be part of a transaction`);
     this.#bytes = args.reduce((sum, { length }) => sum + length, this.#bytes);
     if ((this.#commands?.length ?? 0) >= COMMANDS_MAX || this.#bytes > BYTES_MAX) return tooLong;
     return isOnKeys({ spec, args }) ? this.#claim(keys ?? keysOf(spec, args)) : undefined;
@@ -244,7 +244,7 @@ export class Transaction {
 }
 
 const isOnKeys = ({ spec, args }: Queued): boolean =>
-  (spec.kind === 'read' || spec.kind === 'write') && helpOf(spec, args) === undefined;
+  runOf(spec) !== undefined && helpOf(spec, args) === undefined;
 
 /**
  * The reply to EXEC if not all commands are on keys. The owner has answered those that are (`theirs`). The others run

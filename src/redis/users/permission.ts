@@ -8,7 +8,7 @@ import { isWord } from '../commands/word.ts';
 import { key } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { isAbsent } from './powers.ts';
-import type { KeyPattern, User } from './rights.ts';
+import { mayUse, type Use, type User } from './rights.ts';
 import { hasEveryChannel, hasEveryKey } from './user.ts';
 
 export interface Denial {
@@ -75,22 +75,11 @@ const followsAllKeys = (name: string, args: readonly Buffer[]): boolean =>
   name === 'client|tracking' && args.some((word) => isWord(word, 'bcast'));
 
 /** What a command does with a key. */
-interface Use {
-  readonly reads: boolean;
-  readonly writes: boolean;
-}
-
 function useOf({ flags }: KeySearch, name: string, args: readonly Buffer[]): Use {
   // SET reads only if it is to return the old value.
   const reads = name === 'set' ? args.slice(3).some((word) => isWord(word, 'get')) : flags.includes('access');
   return { reads, writes: ['insert', 'update', 'delete'].some((flag) => flags.includes(flag)) };
 }
-
-const mayUse = (patterns: readonly KeyPattern[], key: string, { reads, writes }: Use): boolean =>
-  patterns.some(
-    ({ glob, mayRead, mayWrite }) =>
-      (mayRead || !reads) && (mayWrite || !writes) && matchesExactly(glob, key),
-  );
 
 /** Patterns of SORT read keys that it does not name. So they are, as in Redis, only for users who may read every key. */
 export function refusalOfPatterns(
@@ -105,10 +94,6 @@ export function refusalOfPatterns(
   const option = options.by === undefined ? 'GET' : 'BY';
   return new Failure(`ERR ${option} option of SORT denied due to insufficient ACL permissions.`);
 }
-
-/** Whether SCAN and KEYS may show this key. Characters are bytes. */
-export const maySee = (user: User, key: string): boolean =>
-  user.mayDoAll || mayUse(user.keys, key, { reads: true, writes: false });
 
 function denialOfChannels(user: User, { name }: CommandSpec, args: readonly Buffer[]): Denial | undefined {
   if (hasEveryChannel(user)) return undefined;

@@ -1,4 +1,5 @@
-/** The types of users and their rules, which say what a client may do (`user.ts`). */
+/** The types of users and their rules, which say what a client may do (`user.ts`), and which keys it may use. */
+import { matchesExactly } from '../commands/glob.ts';
 
 /** The first rule is `+@all` or `-@all`. */
 export type CommandRules = readonly string[];
@@ -32,3 +33,18 @@ export interface User extends Rules {
   /** As in `ACL LIST`. */
   readonly line: string;
 }
+
+export interface Use {
+  readonly reads: boolean;
+  readonly writes: boolean;
+}
+
+export const mayUse = (patterns: readonly KeyPattern[], key: string, { reads, writes }: Use): boolean =>
+  patterns.some(
+    ({ glob, mayRead, mayWrite }) =>
+      (mayRead || !reads) && (mayWrite || !writes) && matchesExactly(glob, key),
+  );
+
+/** Whether SCAN and KEYS may show this key. Characters are bytes. */
+export const maySee = (user: User, key: string): boolean =>
+  user.mayDoAll || mayUse(user.keys, key, { reads: true, writes: false });

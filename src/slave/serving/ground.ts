@@ -4,6 +4,7 @@
  *     draft of a command ─► [uncommitted writes] ─► answer cache ─► committed, in memory ─► store
  */
 import { databasesOf, hasEarlier, isAtLevel } from '../../redis/commands/database.ts';
+import type { Changed, Committed } from '../../redis/commands/data/entry.ts';
 import type { Ground, Scripts, Time } from '../../redis/commands/data/draft.ts';
 import { isHidden, type Key } from '../../common/ids.ts';
 import type { Prng } from '../../common/prng.ts';
@@ -12,7 +13,7 @@ import type { Stamp } from '../../common/time.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 import type { StoredValue } from '../storage/record.ts';
-import { storedAt } from './scan.ts';
+import { committedOf, storedAt } from './scan.ts';
 
 /**
  * Of the time for which others keep their promises. These are renewed in time if at least half of it is left, so no script
@@ -21,7 +22,7 @@ import { storedAt } from './scan.ts';
 const SCRIPT_SHARE = 2 / 5;
 
 /**
- * The same for a SORT that looks for keys. With a window as long as such a promise, or longer, nobody takes the slave for dead
+ * The same for a SORT that looks for keys, and for KEYS in a transaction. With a window as long as such a promise, or longer, nobody takes the slave for dead
  * before it has also sorted and answered.
  */
 const SEARCH_SHARE = 3 / 5;
@@ -103,6 +104,13 @@ export class PartitionGround implements Ground {
       close: () => store?.close(),
       ...{ now, aheadMs, random },
     };
+  }
+
+  below(changed: Changed): Committed | undefined {
+    if (this.#state.view?.settings.partitions !== 1) return undefined;
+    if (!this.#isCommitted)
+      for (const [key, { stored }] of this.#replica.prepared) if (!changed.has(key)) changed.set(key, stored);
+    return committedOf(this.#state, this.#replica);
   }
 
   stray(): void {

@@ -2,12 +2,14 @@
  * Requests that wait before they are evaluated, those of each partition in order.
  *
  *     held back      while a learner catches up, a hand-over begins, or too much is on its way to the copies
+ *     resting        after slow scripts (`redis/scripting/rest.ts`)
  *     not yet sure   while others are asked whether this slave may still answer (`authority.ts`)
  *
  * Nothing has been done for any of them. So when their time is over, they get a definite refusal (W2).
  */
 import { addTo } from '../../common/add-to.ts';
 import { after, type Instant } from '../../common/time.ts';
+import { takeInTurn } from '../../redis/scripting/rest.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../replication/history.ts';
 import { ping } from '../replication/leases.ts';
 import type { Replica } from '../replication/replica.ts';
@@ -47,8 +49,18 @@ export function giveUpParked(state: State): void {
   }
 }
 
+/** Parks a request if the slave rests, or others of its partition still wait for that. Returns whether it did. */
+export function parksForRest(state: State, replica: Replica, request: Request): boolean {
+  if (!state.resting.has(replica) && state.config.scripts.rest.leftMs === 0) return false;
+  state.resting.add(replica);
+  park(state, replica, request);
+  return true;
+}
+
 /** Takes out the requests that may be looked at again. */
-export function takeReleased({ host, parked }: State): readonly Request[] {
+export function takeReleased({ host, parked, resting, config }: State): readonly Request[] {
+  if (resting.size > 0 && config.scripts.rest.leftMs === 0)
+    for (const replica of takeInTurn(resting)) host.released.add(replica);
   if (host.released.size === 0) return [];
   const requests: Request[] = [];
   for (const replica of host.released) {

@@ -29,7 +29,7 @@ import { isOwnerNow, isVouchedFor, isWorthAsking, mayReadHere, redirect, refusal
 import { readCommitted, readHere, readingOf } from './committed-reads.ts';
 import { judge } from './known-writes.ts';
 import { isLong, promise, runInPart } from './long-answers.ts';
-import { park, takeReleased } from './parked.ts';
+import { park, parksForRest, takeReleased } from './parked.ts';
 import { isPaused } from './pause.ts';
 import type { Look, Request } from './request.ts';
 import { isTaken } from './kept-answers.ts';
@@ -55,6 +55,7 @@ function onRequest(state: State, turn: Turn, request: Request): void {
   const { partition, at } = request;
   const replica = state.replicas[partition];
   if (replica === undefined) return host.out.answer(request.ticket, redirect(state, partition, request.slot));
+  if (parksForRest(state, replica, request)) return;
   if (!isOwnerNow(replica, host.now, at)) return takeUnsure(state, replica, request);
   if (mustWait(state, replica)) park(state, replica, request);
   else if (turn.isFull) {

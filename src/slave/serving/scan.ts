@@ -16,6 +16,7 @@ import {
   nameOf,
   type Partition,
   type Slot,
+  slot as slotAt,
 } from '../../common/ids.ts';
 import { fault } from '../../common/fault.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
@@ -39,7 +40,7 @@ import { decodeRecord, type StoredValue } from '../storage/record.ts';
 import { countKeys, lookup, snapshotPart, storedRange, type Table } from '../storage/tables.ts';
 import { toldInstant } from '../../redis/commands/data/expiry-time.ts';
 import { isPast, type Time } from '../../redis/commands/data/draft.ts';
-import { typeOf } from '../../redis/commands/data/entry.ts';
+import { type Committed, typeOf } from '../../redis/commands/data/entry.ts';
 import { type EntryPart, partOfEntry } from '../../redis/commands/data/pages/planting.ts';
 
 /** The most keys in one page. More would hold up all other clients. */
@@ -137,6 +138,32 @@ export function keysPageOf(
   }
   return [next === undefined ? undefined : keyBytes(keyOfData(next)), records.length, keys];
 }
+
+/** All that a partition has committed, for transactions and scripts. */
+export function committedOf(state: State, replica: Replica): Committed {
+  const { tables } = state.host;
+  const { partition, table } = replica;
+  return {
+    countIn: (database) => keysOfDatabase(state, [replica], database),
+    has: (name) => lookup(tables, table, name) !== undefined,
+    *entriesIn(database, first) {
+      const limit = {
+        records: ENTRIES_AT_ONCE,
+        bytes: PAGE_BYTES,
+        within: databaseSpan(partition, database),
+      };
+      let from = before(partition, database, { slot: slotAt(first), after: undefined });
+      do {
+        const { records, next } = snapshotPart(tables, table, from, limit);
+        for (const { key: name, stored } of records) yield [name, stored];
+        from = next;
+      } while (from !== undefined);
+    },
+  };
+}
+
+/** What a SCAN there looks at, and the rest of its last slot. */
+const ENTRIES_AT_ONCE = 1_280;
 
 /** What a snapshot of the tables' store holds of a partition. */
 export interface StoredPart {
@@ -244,8 +271,11 @@ export function countOwned(state: State, database: number, now: Instant, since =
     if (replica === undefined || !isOwnerNow(replica, now, since)) return CLUSTERDOWN;
     owned.push(replica);
   }
-  return countIn(state, owned).find(([number]) => number === database)?.[1].keys ?? 0;
+  return keysOfDatabase(state, owned, database);
 }
+
+const keysOfDatabase = (state: State, replicas: readonly Replica[], database: number): number =>
+  countIn(state, replicas).find(([number]) => number === database)?.[1].keys ?? 0;
 
 /** A fenced copy may be the next owner and not have heard of it yet. The one before has perhaps, and counts its keys no more. */
 const mayBeOurs = (replica: Replica | undefined): boolean =>

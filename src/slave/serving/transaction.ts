@@ -7,8 +7,10 @@
  */
 import type { Queued } from '../../redis/session/transaction.ts';
 import type { Key } from '../../common/ids.ts';
-import { NO_LIST } from '../../common/reply.ts';
-import type { Entry, Write } from '../../redis/commands/data/draft.ts';
+import { NO_LIST, type Reply } from '../../common/reply.ts';
+import type { Draft, Entry, Write } from '../../redis/commands/data/draft.ts';
+import { TOO_SLOW } from '../../redis/commands/data/refusal.ts';
+import { isScript } from '../../redis/scripting/script-words.ts';
 import { runPart } from '../../redis/commands/part.ts';
 
 /** A key, and the fingerprint of what it held. */
@@ -28,8 +30,14 @@ export const transactionOf =
   (commands: readonly Queued[], watched: readonly Watched[] | undefined, printOf: Fingerprint): Write =>
   (_, draft) => {
     const isAsItWas = watched?.every(({ key, print }) => printOf(draft.find(key)) === print) ?? false;
-    return isAsItWas ? commands.map((command) => runPart(draft, command)) : NO_LIST;
+    return isAsItWas ? commands.map((command) => runInTime(draft, command)) : NO_LIST;
   };
+
+/** No rest can come between the scripts of a transaction. So none begins when they have had the time of one (L4). */
+function runInTime(draft: Draft, command: Queued): Reply {
+  if (isScript(command.spec) && draft.slowMs >= (draft.scripts?.timeMs ?? Infinity)) throw TOO_SLOW;
+  return runPart(draft, command);
+}
 
 /**
  * The most keys that the watches of one connection, or of a gateway's link, remember: ten times what one client may

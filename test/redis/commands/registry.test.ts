@@ -55,11 +55,10 @@ describe('the registry', () => {
     expect(get && subcommandOf(get, Buffer.from('setname'))).to.equal(undefined);
   });
 
-  it('has the function of each read and each write, and of nothing else', () => {
+  it('has the function of each read and each write, of what looks at all keys, and of nothing else', () => {
     for (const spec of commands) {
-      expect(runOf(spec)?.kind, spec.name).to.equal(
-        spec.kind === 'read' || spec.kind === 'write' ? spec.kind : undefined,
-      );
+      const kind = ['keys', 'scan', 'dbsize', 'randomkey'].includes(spec.name) ? 'read' : spec.kind;
+      expect(runOf(spec)?.kind, spec.name).to.equal(kind === 'read' || kind === 'write' ? kind : undefined);
     }
   });
 

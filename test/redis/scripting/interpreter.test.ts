@@ -78,6 +78,20 @@ describe('a script', () => {
     expect(run(hoard, {}, { scripts: patient }).reply).to.equal('ERR the script takes too much memory');
   });
 
+  it('has no more time for commands that search', () => {
+    let time = 0;
+    const scripts = new Interpreter({ clock: () => time, log: () => undefined }).within(200);
+    function* entriesIn() {
+      for (; time < 10_000; time += 1 / 4)
+        yield [key(`${time}`), { value: Buffer.alloc(0), isCollection: false, expiresAt: 0 }] as const;
+    }
+    const below = () => ({ entriesIn, countIn: () => 0, has: () => true });
+    expect(run("return redis.call('keys', 'a')", {}, { scripts, below }).reply).to.match(
+      /^LIMIT there are too many keys/,
+    );
+    expect(time).to.be.within(200, 300);
+  });
+
   it('is told the time of clients, which stands still', () => {
     const { reply } = run("local a, b = redis.call('time'), redis.call('time') return {a[1], a[2], b[2]}");
     expect(reply).to.equal('["3" "500000" "500000"]');
@@ -147,8 +161,8 @@ describe('a script', () => {
     expect(answer('EVAL', "return redis.pcall('eval', 'return 1', 0)")).to.match(
       /is not allowed from script$/,
     );
-    expect(answer('EVAL', "return redis.pcall('keys', '*')")).to.equal(
-      "ERR a script cannot call 'keys' here",
+    expect(answer('EVAL', "return redis.pcall('flushdb')")).to.equal(
+      "ERR a script cannot call 'flushdb' here",
     );
     expect(answer('EVAL', "return redis.pcall('nonesuch')")).to.match(/^ERR Unknown Redis command/);
     expect(answer('EVAL', "return redis.pcall('get')")).to.match(/^ERR Wrong number of args/);
@@ -196,6 +210,8 @@ describe('a script', () => {
     const scripts = interpreter();
     const begin = (text: string) => scripts.begin(words('EVAL', text, '0'), new Draft(nowhere(stamp(0))));
     expect(begin("pcall(redis.call, 'get', 'a') return 1")).to.deep.equal({ kind: 'keys', keys: ['a'] });
+    expect(begin("return redis.call('dbsize')")).to.deep.equal({ kind: 'keys', keys: [''] });
+    expect(begin("return type(redis.pcall('sintercard', 0, 'a'))")).to.include({ kind: 'done' });
     expect(begin('return 5')).to.deep.equal({ kind: 'done', reply: 5 });
   });
 

@@ -13,7 +13,7 @@ import {
 } from '../../../src/redis/session/front-desk.ts';
 import { type OwnerStep, Transaction } from '../../../src/redis/session/transaction.ts';
 import { DeskClient } from '../../support/desk-client.ts';
-import { deskOptionsOf } from '../../support/desk-options.ts';
+import { deskOptionsOf, interpreter } from '../../support/desk-options.ts';
 import { HandClock } from '../../support/hand-clock.ts';
 
 const ABORTED = '-EXECABORT Transaction discarded because of previous errors.';
@@ -104,6 +104,25 @@ describe('the front desk', () => {
     role = new FakeRole();
     desk = new FrontDesk(role, deskOptionsOf(clock));
     client = new DeskClient(desk);
+  });
+
+  it('holds clients back after slow scripts, and lets the first one go last', () => {
+    const scripts = interpreter(() => clock.now());
+    desk = new FrontDesk(role, { ...deskOptionsOf(clock), scripts });
+    const clients = [1, 2].map((id) => new DeskClient(desk, { id }));
+    const order: number[] = [];
+    scripts.rest.note(-200, 0);
+    for (const one of clients) {
+      expect(one.say('PING')).to.deep.equal([]);
+      const letGo = one.connection.letGo.bind(one.connection);
+      one.connection.letGo = () => {
+        order.push(one.connection.id);
+        letGo();
+      };
+    }
+    clock.ring();
+    expect([clock.now(), order]).to.deep.equal([50, [2, 1]]);
+    expect(clients.flatMap((one) => one.heard())).to.deep.equal(['+PONG', '+PONG']);
   });
 
   it('leaves to the role what depends on it, and answers the rest', () => {

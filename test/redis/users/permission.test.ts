@@ -1,7 +1,8 @@
 /** What a user may do, by the words of its rules. */
 import { expect } from 'chai';
 
-import { denialOf, denialOfOurs, maySee, refusalOfPatterns } from '../../../src/redis/users/permission.ts';
+import { denialOf, denialOfOurs, refusalOfPatterns } from '../../../src/redis/users/permission.ts';
+import { maySee } from '../../../src/redis/users/rights.ts';
 import { Mistake } from '../../../src/redis/users/rules.ts';
 import type { User } from '../../../src/redis/users/rights.ts';
 import { openUsers, withUser } from '../../../src/redis/users/users.ts';

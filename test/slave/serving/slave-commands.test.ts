@@ -5,6 +5,7 @@ import { key } from '../../../src/common/ids.ts';
 import { decodeSpans } from '../../../src/common/message/trace.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { instant, stamp } from '../../../src/common/time.ts';
+import { linesOf, openUsers, usersFrom } from '../../../src/redis/users/users.ts';
 import { SlaveCommands } from '../../../src/slave/serving/slave-commands.ts';
 import { DeskClient } from '../../support/desk-client.ts';
 import { deskOptionsOf } from '../../support/desk-options.ts';
@@ -254,6 +255,116 @@ describe('commands at a slave', () => {
       ...['*2 $1 0 *1 $1 f', '*2 $0  *6 $1 f *1 $6 \u0001\0\u0001f\u0001v :0 $1 g $1 x :0'],
       ...['*3 $-1 :2 *1 $1 f', '*3 $-1 :2 *1 $1 g', '*3 $-1 :2 *0'],
     ]);
+  });
+
+  describe('that are endless scripts', () => {
+    const ENDLESS = `EVAL while(1)do\tend 1 ${K1}`;
+    const ENDED = /^-ERR the script takes too much time/;
+
+    beforeEach(() => {
+      bench.lookMs = 1;
+    });
+
+    it('run one in a step, with a rest after each, and what came behind them keeps its place', () => {
+      expect(say(client, ENDLESS, ENDLESS, `SET ${K1} 1`, `GET ${K1}`)).to.have.length(1);
+      const heard = [10, 50, 10, 50].map((ms) => {
+        bench.wait(ms);
+        bench.tick();
+        return say(client).map((answer) => answer.replace(ENDED, 'ended').slice(0, 5));
+      });
+      expect(heard).to.deep.equal([[], ['ended'], [], ['+OK', '$1 1']]);
+    });
+
+    it('undo a transaction that has another script behind one, but thousands of quick ones do not', () => {
+      const quick = Array.from({ length: 2_000 }, () => `EVAL return(redis.call('incr',KEYS[1])) 1 ${K1}`);
+      expect(say(client, 'MULTI', ...quick, 'EXEC').at(-1)).to.match(/^\*2000 :1 .* :2000$/);
+      bench.wait(10_000);
+      const [exec] = say(client, 'MULTI', `DEL ${K1}`, ENDLESS, ENDLESS, 'EXEC').slice(-1);
+      expect(exec).to.match(/^-LIMIT the scripts of this transaction take too much time together/);
+      bench.wait(100);
+      expect(say(client, `GET ${K1}`)).to.deep.equal(['$4 2000']);
+    });
+  });
+
+  /** The user `ann` may use keys that begin with K1. */
+  function admitAnn(): void {
+    const users = usersFrom([...linesOf(openUsers), `user ann on nopass ~${K1}* &* +@all`]);
+    slave.desk.accounts.replace(users);
+  }
+
+  it('let a script in a transaction do only what its user may, also for a gateway', () => {
+    admitAnn();
+    const script = `EVAL return(redis.pcall('get','${K2}')) 1 ${K1}`;
+    const denied = /^\*1 -ERR The user executing the script can't access/;
+    expect(say(client, `PIAZZA AS ann PIAZZA TRANSACT ${slotOf(K1)} 0 4 ${script}`)[0]).to.match(denied);
+    expect(say(client, 'AUTH ann any', 'MULTI', script, 'EXEC').at(-1)).to.match(denied);
+  });
+
+  describe('that look at all keys as parts of a write', () => {
+    const together = (): void => {
+      const { view } = bench.state;
+      bench.state.view = view && { ...view, settings: { ...view.settings, partitions: 1 } };
+    };
+
+    it('see what is stored, committed, on its way, and done just before, in their database', () => {
+      together();
+      say(client, 'MSET stored x gone x', 'SET expired x PX 5', 'SELECT 1', 'SET other x', 'SELECT 0');
+      bench.fill();
+      say(client, 'HSET committed f v');
+      bench.wait(10);
+      const parts = [
+        'DEL gone',
+        'SET own x',
+        'KEYS *',
+        'SCAN 0 MATCH *ed TYPE hash',
+        'DEL expired',
+        'SELECT 1',
+      ];
+      const [exec = ''] = say(
+        client,
+        'SET sent x',
+        'MULTI',
+        ...parts,
+        'KEYS o*',
+        'RANDOMKEY',
+        'DBSIZE',
+        'EXEC',
+      ).slice(-1);
+      const [, all = '', rest] = /^\*9 :1 \+OK \*4 ((?:\$\d+ \w+ ){4})(.*)/.exec(exec) ?? [];
+      expect(all.match(/[a-z]+/g), exec).to.have.members(['stored', 'committed', 'sent', 'own']);
+      expect(rest).to.equal('*2 $1 0 *1 $9 committed :0 +OK *1 $5 other $5 other :1');
+    });
+
+    it('go through thousands of keys once, while the script deletes them', () => {
+      together();
+      const names = Array.from({ length: 3_000 }, (_, number) =>
+        number % 2 ? `k${number}` : `{k}${number}`,
+      );
+      say(client, `MSET ${names.slice(0, 2_500).join(' x ')} x`);
+      bench.fill();
+      say(client, `MSET ${names.slice(2_500).join(' x ')} x`);
+      const script = [
+        "local\tc,n,calls='0',0,0",
+        "repeat\tlocal\tr=redis.call('scan',c)c=r[1]calls=calls+1",
+        "for\t_,k\tin\tipairs(r[2])do\tn=n+1\tredis.call('del',k)end",
+        "until\tc=='0'return{n,calls>1,redis.call('dbsize')}",
+      ].join('\n');
+      expect(say(client, `EVAL ${script} 0`, 'DBSIZE')).to.deep.equal(['*3 :3000 :1 :0', ':0']);
+    });
+
+    it('show a user only the keys that it may read', () => {
+      together();
+      admitAnn();
+      say(client, `MSET ${K1} x ${K2} x`, 'AUTH ann any');
+      const heard = say(client, "EVAL_RO return(redis.call('keys','*')) 0", 'MULTI', 'KEYS *', 'EXEC');
+      expect(heard).to.deep.equal([`*1 $1 ${K1}`, '+OK', '+QUEUED', `*1 *1 $1 ${K1}`]);
+    });
+
+    it('are refused where keys are spread', () => {
+      const heard = say(client, `EVAL return(redis.pcall('keys','*')) 1 ${K1}`, 'MULTI', 'KEYS *');
+      expect(heard[0]).to.match(/^-ERR a script can look at all keys only if .* --partitions 1$/);
+      expect(heard[2]).to.equal("-ERR 'keys' cannot be part of a transaction");
+    });
   });
 
   it('make strings only, while servers of the version before may hold the data', () => {

@@ -27,17 +27,17 @@ import { type Prng, prng } from '../../../common/prng.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Stamp } from '../../../common/time.ts';
 import type { Message } from '../../session/channels.ts';
-import type { User } from '../../users/rights.ts';
+import { maySee, type User } from '../../users/rights.ts';
 import { KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../limits.ts';
 import type { AnswerPart } from './answer-part.ts';
 import { type Elements, elementsIn, type Kind, recordOf } from './elements.ts';
-import type { Effect, Entry } from './entry.ts';
+import type { AllKeys, Changed, Committed, Effect, Entry } from './entry.ts';
 import { pagesOf, removePage, type Under } from './pages/draft-pages.ts';
 import { isLarge, isLargeEntry, largeIn, rootsOf, save } from './pages/large.ts';
 import type { PageId } from './pages/page.ts';
 import { planted, wholeOf } from './pages/planting.ts';
 import type { Pages } from './pages/tree.ts';
-import { ELSEWHERE, ONLY_STRINGS, TOO_LONG, TOO_MUCH, WRONG_TYPE } from './refusal.ts';
+import { ELSEWHERE, ONLY_STRINGS, SPREAD, TOO_LONG, TOO_MUCH, WRONG_TYPE } from './refusal.ts';
 
 export type { Effect, Entry } from './entry.ts';
 
@@ -54,6 +54,8 @@ export interface Time {
 
 /** Runs the scripts of EVAL and its relatives. `args` begins with the command's name. */
 export interface Scripts {
+  /** How long each may run. */
+  readonly timeMs: number;
   run(args: readonly Buffer[], draft: Draft): Reply;
 }
 
@@ -76,6 +78,8 @@ export interface Ground extends Time {
   stray?(): void;
   /** For a command that comes upon many keys: from now on it says whether they take too long. */
   timer?(): () => boolean;
+  /** Adds what it has changed, unless that has changed again above it. Undefined, or left out: it has only some of all keys. */
+  below?(changed: Changed): Committed | undefined;
 }
 
 /** What a command that only reads needs. */
@@ -102,6 +106,8 @@ export interface Data extends Time, Pick<Ground, 'random'> {
    * @throws Refusal if the key is in another partition, or if such keys have taken too long.
    */
   beside(name: Key): Entry | undefined;
+  /** @throws Refusal if they are in several partitions. */
+  allKeys(): AllKeys;
   /** Which part of a long answer is wanted. Undefined: all of it. */
   readonly answerPart?: AnswerPart | undefined;
   /** Runs a script that `args` call. */
@@ -161,6 +167,8 @@ export class Draft implements Data, Ground {
   readonly user: User | undefined;
   /** Only for the command itself, not for those that it calls. */
   answerPart: AnswerPart | undefined = undefined;
+  /** How long the slow ones among its scripts have run. */
+  slowMs = 0;
   readonly #ground: Ground;
   /** The last effect on each key. */
   #effects: Map<Key, Effect> | undefined;
@@ -270,6 +278,22 @@ export class Draft implements Data, Ground {
     return this.find(key);
   }
 
+  allKeys(): AllKeys {
+    const changed: Changed = new Map();
+    const committed = this.below(changed);
+    if (committed === undefined) throw SPREAD;
+    this.stray();
+    const { database, user } = this;
+    const isVisible = (name: Key): boolean => user === undefined || maySee(user, name);
+    return { committed, changed, database, isVisible, isLate: this.timer() };
+  }
+
+  below(changed: Changed): Committed | undefined {
+    for (const [key, effect] of this.#effects ?? NOTHING)
+      if (!changed.has(key)) changed.set(key, effect.kind === 'put' ? effect : undefined);
+    return this.#ground.below?.(changed);
+  }
+
   /** Removes pages to which nothing leads any more (`abandonment`). Returns how many records that changes. */
   removePage(note: Key): number {
     return removePage(note, this.#under);
@@ -332,6 +356,11 @@ export class Draft implements Data, Ground {
     return (this.#isLate ??= this.#ground.timer?.() ?? never);
   }
 
+  /** This says from now on whether its parts have searched for too long. */
+  limitTo(isLate: () => boolean): void {
+    this.#isLate = isLate;
+  }
+
   publish(message: Message): void {
     (this.#messages ??= []).push(message);
   }
@@ -364,6 +393,7 @@ export class Draft implements Data, Ground {
    * to know, if it had no parts of its own.
    */
   adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
+    this.slowMs += part.slowMs;
     const changes = (this.#changes ??= []);
     if (part.#planted !== undefined) addAll((this.#planted ??= []), part.#planted);
     if (part.#effects !== undefined) for (const effect of part.#effects.values()) this.#add(effect);

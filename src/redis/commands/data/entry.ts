@@ -16,6 +16,26 @@ export type Effect =
   /** `isEmptied`: the last element of a collection was taken. */
   | { readonly kind: 'delete'; readonly key: Key; readonly isEmptied?: true };
 
+/** What is committed, also if it has expired. */
+export interface Committed {
+  countIn(database: number): number;
+  has(key: Key): boolean;
+  /** From the beginning of this slot on, in the order of the slots. */
+  entriesIn(database: number, slot: number): Iterable<readonly [Key, Entry]>;
+}
+
+/** What has happened on top of that. Undefined: the key is deleted. */
+export type Changed = Map<Key, Entry | undefined>;
+
+export interface AllKeys {
+  readonly committed: Committed;
+  readonly changed: Changed;
+  readonly database: number;
+  /** Whether the command's user may know of this name. */
+  readonly isVisible: (name: Key) => boolean;
+  readonly isLate: () => boolean;
+}
+
 /** As TYPE says it. */
 export const typeOf = ({ isCollection, value }: Pick<Entry, 'isCollection' | 'value'>): string =>
   isCollection ? (typeOfCollection(value) ?? 'unknown') : 'string';

@@ -25,8 +25,20 @@ export const ELSEWHERE = new Refusal(
     'ERR BY or GET of SORT found a key in another partition than the sorted one: with the same {tag} in all keys, they are together',
   ),
 );
+export const SPREAD = new Refusal(
+  new Failure('ERR a script can look at all keys only if they are together, as with --partitions 1'),
+);
+export const TOO_MANY_KEYS = new Refusal(
+  fault(
+    'LIMIT',
+    'there are too many keys to look at all of them in a script or a transaction: use SCAN outside',
+  ),
+);
 export const TOO_MUCH = new Refusal(
   fault('LIMIT', 'a command, a transaction or a script writes at most 64 MiB'),
+);
+export const TOO_SLOW = new Refusal(
+  fault('LIMIT', 'the scripts of this transaction take too much time together'),
 );
 export const TOO_LONG = new Refusal(
   fault('LIMIT', 'BY or GET of SORT took too long to find all keys: sort fewer elements'),

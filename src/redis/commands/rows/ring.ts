@@ -1,20 +1,24 @@
 /** The commands that look at all keys. */
-import { command, type Row } from '../row.ts';
+import { dbsize, keys, randomkey, scan } from '../data/all-keys.ts';
+import type { Read } from '../data/draft.ts';
+import { command, read, type Row } from '../row.ts';
+
+/** Its function is for transactions and scripts. */
+const look = (name: string, run: Read, summary: string, remark: string): Row => ({
+  ...read(name, run, summary, { remark }),
+  kind: 'ring',
+});
 
 export const ring: readonly Row[] = [
-  command('ring', 'dbsize', 'How many keys there are', {
-    remark: 'an error while a partition is lost',
-  }),
-  command('ring', 'scan', 'Go through all keys, some at a time', {
-    remark:
-      'at the gateway over all keys, at a slave over those that it owns. A cursor stays valid through a failover',
-  }),
-  command('ring', 'keys', 'All keys with such names', {
-    remark: 'at most a million keys; at a slave a hundred thousand',
-  }),
-  command('ring', 'randomkey', 'Any one of the keys', {
-    remark: 'any key, but not each with the same probability',
-  }),
+  look('dbsize', dbsize, 'How many keys there are', 'an error while a partition is lost'),
+  look(
+    'scan',
+    scan,
+    'Go through all keys, some at a time',
+    'at the gateway over all keys, at a slave over those that it owns. A cursor stays valid through a failover',
+  ),
+  look('keys', keys, 'All keys with such names', 'at most a million keys; at a slave a hundred thousand'),
+  look('randomkey', randomkey, 'Any one of the keys', 'any key, but not each with the same probability'),
   command('ring', 'flushall', 'Remove all keys; refused unless --allow-flush says yes', {
     remark:
       'refused unless the server was started with `--allow-flush yes`. At the gateway it deletes all keys, at a slave those that it owns; one after the other, not all at once',

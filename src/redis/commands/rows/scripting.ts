@@ -12,7 +12,7 @@ export const scripting: readonly Row[] = [
   write('eval', run, 'Run a script', {
     ...writing,
     remark:
-      'an error that ends the script undoes it; all its keys must be in one partition, declared or not; it may run for two fifths of `--promise`; it can call commands on keys, and `TIME`, `PUBLISH`, `SPUBLISH`, `SELECT`, `PING`, `ECHO`',
+      'an error that ends the script undoes it; all its keys must be in one partition, declared or not; it may run for two fifths of `--promise`, and a transaction whose slow scripts need more together is refused as a whole; it can call commands on keys, those about all keys that `MULTI` takes, and `TIME`, `PUBLISH`, `SPUBLISH`, `SELECT`, `PING`, `ECHO`',
   }),
   write('evalsha', run, 'Run a script that the server knows', writing),
   read('eval_ro', look, 'Run a script that only reads', { shaped: true }),
