@@ -60,7 +60,7 @@ const execAlone = new Failure('ERR EXEC without MULTI');
 const discardAlone = new Failure('ERR DISCARD without MULTI');
 const watchInside = new Failure('ERR WATCH inside MULTI is not allowed');
 const aborted = new Failure('EXECABORT Transaction discarded because of previous errors.');
-const tooLong = new Failure('ERR a transaction can hold at most 4096 commands and 16 MiB');
+const tooLong = new Failure('ERR a transaction can hold at most 16384 commands and 16 MiB');
 const tooManyWatched = new Failure(
   'LIMIT a connection can watch at most 10000 keys: release them with EXEC, DISCARD or UNWATCH; nothing was done',
 );
@@ -71,7 +71,8 @@ const ANY_SLOT = slotOf(key(EMPTY));
 /** What a word takes besides its bytes. */
 const WORD_BYTES = 128;
 
-const COMMANDS_MAX = 4_096;
+/** Pipelines of redis-py are transactions, and ten thousand commands in one are usual. */
+const COMMANDS_MAX = 16_384;
 const BYTES_MAX = 16 << 20;
 
 /**

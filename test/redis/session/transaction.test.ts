@@ -37,6 +37,14 @@ describe('MULTI', () => {
     expect(step.commands.map(({ spec }) => spec.name)).to.deep.equal(['set', 'get']);
   });
 
+  it('takes a long pipeline, and refuses one that is too long as a whole', () => {
+    const transaction = new Transaction();
+    const many = Array.from({ length: 16_384 }, () => 'GET a');
+    expect(textOf(said(transaction, 'MULTI', ...many))).to.equal('QUEUED');
+    expect(textOf(said(transaction, 'GET a'))).to.match(/^ERR a transaction can hold at most 16384 commands/);
+    expect(textOf(said(transaction, 'EXEC'))).to.match(/^EXECABORT/);
+  });
+
   it('leaves everything else alone', () => {
     expect(answers('GET a')).to.equal('its usual way');
     expect(answers('MULTI', 'GET a')).to.equal('QUEUED');
