@@ -233,6 +233,17 @@ describe('commands at the gateway', () => {
     expect(fed.flat()).to.have.length(2);
   });
 
+  it('that may come upon any key say for whom they are, unless that user may do everything', () => {
+    gateway.desk.accounts.replace(
+      usersFrom(['user default on nopass ~* &* +@all', 'user ann on nopass ~a* +@all']),
+    );
+    const script = 'EVAL return 1 a';
+    const lines = [script, `PIAZZA ONCE 0123456789abcdef 1 5 ${script}`, 'MULTI', script, 'EXEC'];
+    client.say(...lines, 'AUTH ann any', ...lines);
+    const named = fed.flat().map((sent) => sent.kind === 'single' && sent.bytes.includes('AS\r\n$3\r\nann'));
+    expect(named).to.deep.equal([false, false, false, true, true, true]);
+  });
+
   it('that call a script only name it, once the gateway has heard the text', () => {
     expect(client.say(`EVALSHA ${'0'.repeat(40)} 1 a`)[0]).to.match(/^-NOSCRIPT/);
     const text = `--${'x'.repeat(40_000)}`;

@@ -1,7 +1,7 @@
 /** Reads at every node of a chain: what is settled here is answered here, of the rest the tail knows how far it is. */
 import { expect } from 'chai';
 
-import { epoch, partition } from '../../../src/common/ids.ts';
+import { epoch, key, partition } from '../../../src/common/ids.ts';
 import { chainOfThree, pass, readAt, renewPromises } from '../../support/chain-bench.ts';
 import { configuration, exchange, K1, K2, P } from '../../support/slave-bench.ts';
 
@@ -27,6 +27,17 @@ describe('a read in a chain', () => {
       expect(readAt(bench, K1)()).to.equal('x');
       expect(bench.sentOf('query')).to.deep.equal([]);
     }
+  });
+
+  it('by a script, of a key that its command does not name, is left to the head', () => {
+    const [, b] = chainThatRenews();
+    const answers = [K1, K2].map((name) => {
+      const script = `EVAL_RO return(redis.call('get','${name}')) 1 ${K2}`;
+      const request = b.request(script, { isAtCopy: true, keys: [key(Buffer.from(K2))] });
+      b.feed({ kind: 'requests', requests: [request] });
+      return b.answers.get(request.ticket);
+    });
+    expect(answers).to.deep.equal(['MOVED', '(absent)']);
   });
 
   it('of one that is not is answered as the tail has it: old as long as the tail has not got the new one', () => {

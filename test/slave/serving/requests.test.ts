@@ -285,3 +285,17 @@ describe('a slave that does not answer for a slot', () => {
     expect(answersOf(a, [other.ticket, own.ticket])).to.deep.equal(['CLUSTERDOWN', '0']);
   });
 });
+
+describe('what a script publishes', () => {
+  it('is sent when all copies have what it wrote, and before its answer', () => {
+    const [a, b] = pair();
+    const told = (): readonly string[] =>
+      a.effects.map(({ kind }) => kind).filter((kind) => kind === 'publish' || kind === 'answer');
+    a.effects = [];
+    a.ask(`EVAL redis.call('set',KEYS[1],1)redis.call('publish','news','x') 1 ${K1}`);
+    a.persist();
+    expect(told()).to.deep.equal([]);
+    exchange([a, b]);
+    expect(told()).to.deep.equal(['publish', 'answer']);
+  });
+});

@@ -257,6 +257,19 @@ describe('commands at a slave', () => {
     ]);
   });
 
+  it('that wait take nothing once their client has gone', () => {
+    const [gone, staying] = [8, 9].map((id) => new DeskClient(slave.desk, { id })) as [
+      DeskClient,
+      DeskClient,
+    ];
+    for (const waiter of [gone, staying]) expect(say(waiter, `BLPOP ${K1} 0`)).to.deep.equal([]);
+    slave.desk.closed(gone.connection);
+    say(client, `RPUSH ${K1} one two`);
+    slave.desk.audience.missed();
+    expect(say(staying)).to.deep.equal([`*2 $1 ${K1} $3 one`]);
+    expect(say(client, `LLEN ${K1}`)).to.deep.equal([':1']);
+  });
+
   describe('that are endless scripts', () => {
     const ENDLESS = `EVAL while(1)do\tend 1 ${K1}`;
     const ENDED = /^-ERR the script takes too much time/;
