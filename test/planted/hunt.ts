@@ -71,6 +71,9 @@ async function hunt(workshop: Workshop, bug: Bug): Promise<Find> {
   while (left.most > 0 && left.boundMs > 0) {
     const found = await search(tree, left);
     ms += found.ms;
+    // Nothing checks the types of a bug, and such an end would count as a find.
+    if (found.complaint?.includes('ReferenceError') === true)
+      throw new Error(`${bug.name} names something that the code does not have: ${found.complaint}`);
     if (found.complaint === undefined || (await isSurvivedWithout(workshop, found.seed, bug))) {
       workshop.remove(tree);
       return { ...found, bug, unsound, ms };

@@ -14,7 +14,7 @@ export const grow: readonly Bug[] = [
       {
         file: SENDER,
         find: '  if (lack === 0) return startAdoption(replica, grow, host);\n',
-        replace: '  if (lack <= NEARLY_LEVEL_ENTRIES) return startAdoption(replica, grow, host);\n',
+        replace: '  if (lack <= host.limits.nearlyLevelEntries) return startAdoption(replica, grow, host);\n',
       },
     ],
   },

@@ -28,7 +28,7 @@ export const once: readonly Bug[] = [
         file: REQUESTS,
         find: '  const verdict = judge(doneWrites, request, now);\n',
         replace:
-          '  const verdict = judge(replica.table.doneWrites, { ...request, once: once && { ...once, after: 0 } }, now);\n',
+          '  const verdict = judge(replica.table.doneWrites, { ...request, once: request.once && { ...request.once, after: 0 } }, now);\n',
       },
     ],
   },
