@@ -5,12 +5,15 @@
  *
  *     engine    processor time of one warm run, with its commands on a table in memory; beside `usec_per_call` of redis-server
  *     gateway   a rate limiter's script a second, beside INCRBY a second, in a cluster of three slaves
+ *
+ * It is bundled like the servers: tsx names each function as it is made, which makes scripts half as slow again.
  */
 import { parseArgs } from 'node:util';
 
 import { Redis } from 'ioredis';
 
 import { Draft, type Entry, nowhere } from '../../src/redis/commands/data/draft.ts';
+import { keepGarbageYoung } from '../../src/common/io/garbage.ts';
 import { stamp } from '../../src/common/time.ts';
 import { Failure } from '../../src/common/reply.ts';
 import { sha1 } from '../../src/redis/lua/sha1.ts';
@@ -131,6 +134,7 @@ function rowOf({ name, aim, rounds }: Work): readonly string[] {
   return [name, aim, `${median.toFixed(2)} (${min.toFixed(2)} to ${max.toFixed(2)})`, ...medians];
 }
 
+keepGarbageYoung();
 const facts = machineFacts();
 const works: Work[] = [];
 for (const [name, measure] of Object.entries({ engine: besideRedis, gateway: throughGateway }))
