@@ -37,5 +37,5 @@ export const LIMITS: Limits = {
   nearlyLevelEntries: 64,
   parkedRequests: 10_000,
   recordBytes: RECORD_BYTES_MAX,
-  answer: { wholeElements: 4_096, elements: 1_024, bytes: 1 << 20 },
+  answer: { wholeElements: 4_096, elements: 512, bytes: 1 << 20 },
 };

@@ -53,11 +53,24 @@ export function storeSnapshotContract(open: () => Promise<SnapshotsUnderTest>): 
     await write(put('a', '2'), put('b', '2'), { kind: 'delete', key: bytes('d') }, put('y', '2'));
     await write(put('b', '3'), { kind: 'delete-range', from: bytes('e'), to: bytes('g') });
     expect(textsOf(snapshot)).to.deep.equal(['b=1', 'd=1', 'f=1']);
+    const found = ['a', 'b', 'd', 'f'].map((name) => snapshot.get(bytes(name)));
+    expect(found.map((value) => value?.toString())).to.deep.equal([undefined, '1', '1', '1']);
     expect(textsOf(snapshot, 'c', 'f')).to.deep.equal(['d=1']);
     expect(textsOf(snapshot, 'a', 'z', { records: 2, bytes: 100 })).to.deep.equal(['b=1', 'd=1']);
     expect(now()).to.deep.equal(['a=2', 'b=3', 'y=2']);
     snapshot.close();
     expect(now()).to.deep.equal(['a=2', 'b=3', 'y=2']);
+  });
+
+  it('gives values of any size, which later reads do not change', async () => {
+    const values = [1, 5_000, 70_000, 3_000_000].map((length, index) => `${index}`.repeat(length));
+    await write(...values.map((value, index) => put(`k${index}`, value)));
+    const snapshot = subject.store.snapshot();
+    const found = values.map((_, index) => snapshot.get(bytes(`k${index}`)));
+    snapshot.close();
+    await write(...values.map((value, index) => put(`k${index}`, 'x'.repeat(value.length))));
+    now();
+    expect(found.every((value, index) => value?.toString() === values[index])).to.equal(true);
   });
 
   it('has the last commit that was done, although the store was read before in the same turn', async () => {

@@ -23,6 +23,7 @@ import { Bug } from '../invariant.ts';
 import { messageOf } from '../thrown.ts';
 import type { Instant } from '../time.ts';
 import { now } from './clock.ts';
+import { keepGarbageYoung } from './garbage.ts';
 import { type Log, oneLine, writeAll } from './log.ts';
 import { letOthersFinish, raisePriority } from './priority.ts';
 
@@ -116,6 +117,7 @@ class Life {
     });
     this.#watchParent();
     raisePriority();
+    keepGarbageYoung();
 
     const ending: Ending = {
       end: (why, status = 0) => this.#stop(why, status, this.#patienceMs),

@@ -30,6 +30,13 @@ export class MemorySnapshot implements StoreSnapshot {
     if (this.#before.get(name) === undefined) this.#before.set(name, { value });
   }
 
+  get(key: Buffer): Buffer | undefined {
+    invariant(this.#isOpen, 'a snapshot that was closed is not read');
+    const name = key.toString('latin1');
+    const before = this.#before.get(name);
+    return before === undefined ? this.#records.get(name) : before.value;
+  }
+
   range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
     invariant(this.#isOpen, 'a snapshot that was closed is not read');
     checkBounds(from, to);

@@ -49,7 +49,7 @@ export interface OrderedStore {
 }
 
 /** What a store held at one moment. Later commits do not show. */
-export interface StoreSnapshot extends Pick<OrderedStore, 'range'> {
+export interface StoreSnapshot extends Pick<OrderedStore, 'get' | 'range'> {
   /** To be called once, and nothing is read afterwards. Until then, the store cannot reuse the space of what is replaced. */
   close(): void;
 }

@@ -167,7 +167,7 @@ const ENTRIES_AT_ONCE = 1_280;
 
 /** What a snapshot of the tables' store holds of a partition. */
 export interface StoredPart {
-  readonly store: Pick<StoreSnapshot, 'range'>;
+  readonly store: Pick<StoreSnapshot, 'get' | 'range'>;
   readonly partition: Partition;
   readonly database: number;
   /** What has expired by then is left out. */
@@ -230,9 +230,9 @@ export function storedAt(
   { store, partition }: Pick<StoredPart, 'store' | 'partition'>,
   name: Key,
 ): StoredValue | undefined {
-  const from = dataKey(partition, name);
-  const [record] = store.range(from, keyAbove(from), { records: 1, bytes: 0 });
-  return record && decodeRecord(record.key, record.value);
+  const storeKey = dataKey(partition, name);
+  const record = store.get(storeKey);
+  return record && decodeRecord(storeKey, record);
 }
 
 /** In which databases other than 0 the partition has keys. */

@@ -67,7 +67,7 @@ describe('a long answer of a slave', () => {
         scene.bench.fill();
       }
       expect(found).to.deep.equal(words);
-      expect(parts).to.equal(10);
+      expect(parts).to.equal(20);
       expect(ask(`PIAZZA PART ${name} 0`)).to.match(/^-CLUSTERDOWN .*forgotten/);
     });
 

@@ -33,7 +33,7 @@ const DATA = { keyEncoding: 'binary', encoding: 'binary' } as const;
 const LOWEST_KEY = Buffer.from([0]);
 
 /** What a tree held at one moment. */
-export interface LmdbView extends Pick<LmdbTree, 'entries'> {
+export interface LmdbView extends Pick<LmdbTree, 'get' | 'entries'> {
   close(): void;
 }
 
@@ -62,6 +62,7 @@ export class LmdbTree {
   view(): LmdbView {
     const transaction = this.#db.useReadTransaction();
     return {
+      get: (key) => this.#db.get(key, { transaction }),
       entries: (from, to) => entriesOf(this.#db.getRange({ start: startOf(from), end: to, transaction })),
       close: () => {
         transaction.done();

@@ -64,11 +64,16 @@ export class LmdbTables implements TableStore {
   snapshot(): StoreSnapshot {
     const view = this.#keeper.reading(() => this.#tree.view());
     this.#views.add(view);
+    const open = (): LmdbView => {
+      invariant(this.#views.has(view), 'a snapshot that was closed is not read');
+      return view;
+    };
     return {
-      range: (from, to, limit) => {
-        invariant(this.#views.has(view), 'a snapshot that was closed is not read');
-        return this.#rangeOf(view, from, to, limit);
+      get: (key) => {
+        const read = open();
+        return this.#keeper.reading(() => read.get(key));
       },
+      range: (from, to, limit) => this.#rangeOf(open(), from, to, limit),
       close: () => {
         if (this.#views.delete(view)) view.close();
       },
