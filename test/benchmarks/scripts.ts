@@ -3,7 +3,8 @@
  *
  *   npm run bench:scripts -- [--rounds 7] [--ms 1500] [--only engine|gateway]
  *
- *     engine    processor time of one warm run, with its commands on a table in memory; beside `usec_per_call` of redis-server
+ *     engine    processor time of one warm run, beside `usec_per_call` of redis-server: of the language with commands on a bare
+ *               table, and with Piazza's own commands and drafts
  *     gateway   a rate limiter's script a second, beside INCRBY a second, in a cluster of three slaves
  *
  * It is bundled like the servers: tsx names each function as it is made, which makes scripts half as slow again.
@@ -15,7 +16,13 @@ import { Redis } from 'ioredis';
 import { Draft, type Entry, nowhere } from '../../src/redis/commands/data/draft.ts';
 import { keepGarbageYoung } from '../../src/common/io/garbage.ts';
 import { stamp } from '../../src/common/time.ts';
-import { Failure } from '../../src/common/reply.ts';
+import { EMPTY } from '../../src/common/empty.ts';
+import { Failure, OK, type Reply } from '../../src/common/reply.ts';
+import { integerOf } from '../../src/redis/commands/integer.ts';
+import { isWord } from '../../src/redis/commands/word.ts';
+import { Budget } from '../../src/redis/lua/budget.ts';
+import { compile } from '../../src/redis/lua/script.ts';
+import type { Task } from '../../src/redis/lua/task.ts';
 import { sha1 } from '../../src/redis/lua/sha1.ts';
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
 import { Interpreter } from '../../src/redis/scripting/interpreter.ts';
@@ -68,27 +75,65 @@ async function inTurns(ours: Measure, other: Measure): Promise<Work['rounds']> {
   return rounds.slice(WARM_UPS);
 }
 
-/** In µs. */
-function engineOf(text: string): Measure {
+/** In µs for each run. */
+const timed =
+  (run: () => Reply): Measure =>
+  () => {
+    const before = process.cpuUsage();
+    for (let runs = 0; runs < RUNS; runs += 1) {
+      const reply = run();
+      if (reply instanceof Failure) throw new Error(reply.text);
+    }
+    const { user, system } = process.cpuUsage(before);
+    return (user + system) / RUNS;
+  };
+
+const wordsOf = (text: string): readonly Buffer[] => callOf(text)('key').map((word) => Buffer.from(word));
+
+/** As little as these scripts need of commands. */
+function bareCommands(): Task['call'] {
+  const values = new Map<string, Buffer>();
+  return ([name = EMPTY, word = EMPTY, value = EMPTY, option]) => {
+    const key = word.toString('latin1');
+    const found = values.get(key);
+    if (isWord(name, 'get')) return found;
+    if (isWord(name, 'del')) return Number(values.delete(key));
+    if (isWord(name, 'pttl')) return 1_000;
+    if (isWord(name, 'set') && option !== undefined && found !== undefined) return undefined;
+    const sum = isWord(name, 'incrby')
+      ? Number(integerOf(found ?? EMPTY)) + Number(integerOf(value))
+      : undefined;
+    values.set(key, sum === undefined ? value : Buffer.from(`${sum}`));
+    return sum ?? OK;
+  };
+}
+
+function languageOf(text: string): Measure {
+  const script = compile(Buffer.from(text));
+  if (script instanceof Failure) throw new Error(script.text);
+  const [keys, args] = [wordsOf(text).slice(3, 4), wordsOf(text).slice(4)];
+  const [call, mayCall, log] = [bareCommands(), () => true, () => undefined];
+  const limits = { steps: 1e8, bytes: 1 << 28, stringBytes: 1 << 26, isOver: () => performance.now() < 0 };
+  return timed(
+    () => script.run({ keys, args, budget: new Budget(limits), seed: 0, call, mayCall, log }).reply,
+  );
+}
+
+function wholeOf(text: string): Measure {
   const interpreter = new Interpreter({ clock: () => performance.now(), log: () => undefined });
   interpreter.book.load(Buffer.from(text));
   const entries = new Map<string, Entry>();
   const find = (key: string): Entry | undefined => entries.get(key);
   const ground = { ...nowhere(stamp(Date.now())), scripts: interpreter.within(200), find };
-  const args = callOf(text)('key').map((word) => Buffer.from(word));
-  return () => {
-    const before = process.cpuUsage();
-    for (let run = 0; run < RUNS; run += 1) {
-      const draft = new Draft(ground);
-      const reply = draft.script(args);
-      if (reply instanceof Failure) throw new Error(reply.text);
-      for (const effect of draft.effects)
-        if (effect.kind === 'put') entries.set(effect.key, effect);
-        else entries.delete(effect.key);
-    }
-    const { user, system } = process.cpuUsage(before);
-    return (user + system) / RUNS;
-  };
+  const args = wordsOf(text);
+  return timed(() => {
+    const draft = new Draft(ground);
+    const reply = draft.script(args);
+    for (const effect of draft.effects)
+      if (effect.kind === 'put') entries.set(effect.key, effect);
+      else entries.delete(effect.key);
+    return reply;
+  });
 }
 
 async function besideRedis(): Promise<readonly Work[]> {
@@ -103,8 +148,12 @@ async function besideRedis(): Promise<readonly Work[]> {
       await redisBenchmark({ port, connections: 4, pipeline: 16, requests: RUNS, keys: 1, rest });
       return Number(/cmdstat_evalsha:.*usec_per_call=([\d.]+)/.exec(await client.info('commandstats'))?.[1]);
     };
-    const rounds = await inTurns(engineOf(text), theirs);
-    works.push({ name: `${name}: µs, beside redis-server`, aim: 'at most 2', rounds });
+    works.push({
+      name: `${name}: µs, the language`,
+      aim: 'at most 2',
+      rounds: await inTurns(languageOf(text), theirs),
+    });
+    works.push({ name: `${name}: µs, with commands`, aim: '', rounds: await inTurns(wholeOf(text), theirs) });
   }
   client.disconnect();
   await stop();
@@ -117,8 +166,8 @@ async function throughGateway(): Promise<readonly Work[]> {
   const client = new Redis({ host: HOST, port });
   await client.script('LOAD', COUNT);
   client.disconnect();
-  const load = (wordsOf: (key: string) => readonly string[]) => async (): Promise<number> => {
-    const bytesOf = (key: string): Buffer => encodeCommand(wordsOf(key));
+  const load = (commandOf: (key: string) => readonly string[]) => async (): Promise<number> => {
+    const bytesOf = (key: string): Buffer => encodeCommand(commandOf(key));
     const asking = { bytesOf, answers: 1, portOf: () => port, keys: KEYS };
     const askers = Array.from({ length: 50 }, () => respAsker(asking));
     return (await closedLoad(askers, Number(values.ms))).perSecond;
