@@ -1,5 +1,5 @@
 /**
- * The libraries of functions in a dump: those of the cluster go into its backup, and a restore loads them.
+ * The libraries of functions in a dump: those of the cluster go into its backups and exports, and a restore loads them.
  *
  * They are loaded all at once, and before the first key. So if the cluster refuses them, nothing was written.
  */
@@ -19,13 +19,15 @@ import type { Context } from './commands/command.ts';
 /** What becomes of those that the cluster has, too. Undefined: there may be none. */
 type Merge = 'keep' | 'replace' | undefined;
 
-/** The texts for a new dump. If this user may not see them, there are none, and the reason is said. */
-export async function librariesForDump(context: Context): Promise<readonly Buffer[]> {
+/** The texts for a new file. If this user may not see them, there are none, and the reason is said. */
+export async function librariesFor(file: 'backup' | 'export', context: Context): Promise<readonly Buffer[]> {
   try {
     return (await textsOf(context)).map((text) => Buffer.from(text, 'latin1'));
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
-    context.world.complain(`the backup is without functions: ${error.message}`);
+    // A server of a version that has none leaves nothing out.
+    if (!error.message.includes('unknown command'))
+      context.world.complain(`the ${file} is without functions: ${error.message}`);
     return [];
   }
 }
@@ -91,6 +93,7 @@ export class DumpedLibraries {
 
 async function textsOf({ cluster, call }: Context): Promise<readonly string[]> {
   const reply = await cluster.command(['FUNCTION', 'DUMP'], { ...call, purpose: 'read' });
+  if (reply === undefined) return [];
   const texts = Buffer.isBuffer(reply) ? textsIn(reply) : undefined;
   if (texts === undefined || texts instanceof Failure)
     throw new AnswerError('FUNCTION DUMP was answered with something that is no such dump');

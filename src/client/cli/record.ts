@@ -5,6 +5,7 @@
  *     {"key":"photo","value":"/9j/4AAQ","encoding":"base64","expiresAt":1767225600000}
  *     {"key":"colour","value":"umber","encoding":"utf8","db":1}
  *     {"key":"user:7","type":"hash","value":["name","Ada","born","1815"],"encoding":"utf8"}
+ *     {"library":"#!lua name=shop\n…","encoding":"utf8"}                  functions: the only line without a key
  *
  * `encoding` is that of the value. A key that is not valid UTF-8 also has `"keyEncoding":"base64"`. `expiresAt` is in
  * milliseconds since 1970, and `db` the key's database, if that is not 0. Any bytes survive an export and import unchanged.
@@ -31,6 +32,7 @@ export { isUtf8 };
 export type ParsedRecord =
   /** Several if it is a collection that is too large for one write. */
   | { readonly kind: 'records'; readonly records: readonly Part[] }
+  | { readonly kind: 'library'; readonly text: Buffer }
   | { readonly kind: 'complaint'; readonly text: string };
 
 /** All but the last one say that the collection goes on, and all but the first that some of it was in the one before. */
@@ -70,6 +72,12 @@ export function recordText(record: FoundKey & Pick<KeyRecord, 'database'>): stri
   });
 }
 
+/** The line for a library of functions. */
+export function libraryText(text: Buffer): string {
+  const encoding = encodingOf(text);
+  return JSON.stringify({ library: text.toString(encoding), encoding });
+}
+
 /** The score of a member follows it. */
 const textsOf = ({ texts, scores }: Collection): readonly Buffer[] =>
   scores.length === 0
@@ -96,7 +104,15 @@ export function parseRecord(line: string): ParsedRecord {
   const written = fieldsIn(text);
   const twice = contradictionIn(written.filter(({ name }) => FIELDS.has(name)));
   if (twice !== undefined) return complaint(`has "${twice}" twice, and not with the same value`);
-  return recordOf(new Map<string, unknown>(Object.entries(content)), written);
+  const fields = new Map<string, unknown>(Object.entries(content));
+  return fields.has('library') && !fields.has('key') ? libraryOf(fields) : recordOf(fields, written);
+}
+
+function libraryOf(fields: ReadonlyMap<string, unknown>): ParsedRecord {
+  const text = bytesOf(fields.get('library'), fields.get('encoding') ?? 'utf8');
+  return typeof text === 'string'
+    ? complaint(`has no valid "library", which ${text}`)
+    : { kind: 'library', text };
 }
 
 const OWN_LINE = 'put each object on a line of its own';

@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 
 import { expect } from 'chai';
 
+import { dumpOf } from '../../../src/redis/scripting/library-dump.ts';
 import { RefusedError, UnreachableError } from '../../../src/client/errors.ts';
 import { decodeCollection } from '../../../src/common/collection.ts';
 import { valueIn } from '../../../src/common/dump/payload.ts';
@@ -209,6 +210,34 @@ describe('export', () => {
     there.files.set('f', world.files.get('f') ?? '');
     expect((await told(there, 'import', 'f')).status).to.equal(0);
     expect(other.table).to.deep.equal(cluster.table);
+  });
+
+  it('has the functions, which import loads, and it stops at those that are refused', async () => {
+    const texts = ['#!lua name=one\n-- "é"', '#!lua name=two\n-- \xff'];
+    const cluster = mapCluster({
+      command: ([name]) => Promise.resolve(name === 'FUNCTION' ? dumpOf(texts) : undefined),
+    });
+    await cluster.put('a', 'ochre');
+    const world = stringWorld(cluster);
+    expect(await told(world, 'export', 'f')).to.deep.equal({ status: 0, out: '', err: ['1 exported'] });
+
+    const asked: string[] = [];
+    const other = mapCluster({
+      command: (words) => {
+        asked.push(words.map((word) => Buffer.from(word).toString('latin1')).join(' '));
+        return asked.length === 2
+          ? Promise.reject(new RefusedError('ERR', 'no'))
+          : Promise.resolve(undefined);
+      },
+    });
+    const there = stringWorld(other);
+    there.files.set('f', world.files.get('f') ?? '');
+    const { status, err } = await told(there, 'import', 'f');
+    expect(asked).to.deep.equal(texts.map((text) => `FUNCTION LOAD REPLACE ${text}`));
+    expect([status, err.at(-1)]).to.deep.equal([
+      1,
+      'stopped: line 2 has functions that were answered with "no"; nothing after it was stored',
+    ]);
   });
 
   it('leaves no file behind when the cluster refuses half way', async () => {

@@ -12,7 +12,7 @@ import { DumpWriter } from '../../../common/dump/writer.ts';
 import { EMPTY } from '../../../common/empty.ts';
 import { RefusedError, UsageError } from '../../errors.ts';
 import type { ScanRecord } from '../../scan-page.ts';
-import { librariesForDump } from '../dumped-libraries.ts';
+import { librariesFor } from '../dumped-libraries.ts';
 import { usersField } from '../dumped-users.ts';
 import { ExactSnapshots } from '../exact-snapshots.ts';
 import { LostPartitions } from '../lost-partitions.ts';
@@ -108,7 +108,7 @@ async function make(context: Context, path: string, lost: LostPartitions, wish: 
   const total = await totalOf(context);
   const { partitions } = await context.cluster.ring(context.call);
   const users = await usersField(context);
-  const libraries = await librariesForDump(context);
+  const libraries = await librariesFor('backup', context);
   for (let tries = 1; ; tries += 1) {
     lost.forget();
     const plan = { backup: randomBytes(8).toString('hex'), partitions, lost };

@@ -1,12 +1,13 @@
 /**
- * export FILE: writes every key as a line of NDJSON.
+ * export FILE: writes every library of functions and every key as a line of NDJSON.
  *
  * The file appears under its name when it is complete. It is not a snapshot of one instant: each key is as it was at
  * some moment during the export. While a partition is lost, an export fails.
  */
 import { databasesWithKeys } from '../databases.ts';
+import { librariesFor } from '../dumped-libraries.ts';
 import { Progress } from '../progress.ts';
-import { recordText } from '../record.ts';
+import { libraryText, recordText } from '../record.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type Sink } from '../world.ts';
 import { RefusedError } from '../../errors.ts';
@@ -27,7 +28,11 @@ export const exportFile: Command = (parser, run) =>
         const { world } = context;
         const path = plainWord(file);
         // Before the file is touched, so that a refusal leaves no file behind.
-        const source = { total: await totalOf(context), databases: await databasesWithKeys(context) };
+        const source = {
+          total: await totalOf(context),
+          databases: await databasesWithKeys(context),
+          libraries: await librariesFor('export', context),
+        };
         const sink = await world.openSink(path);
         const keys = await pour(context, sink, source);
         // With `-`, standard output carries only the data.
@@ -40,11 +45,13 @@ export const exportFile: Command = (parser, run) =>
 interface Source {
   readonly total: number | undefined;
   readonly databases: readonly number[];
+  readonly libraries: readonly Buffer[];
 }
 
-async function pour(context: Context, sink: Sink, { total, databases }: Source): Promise<number> {
+async function pour(context: Context, sink: Sink, { total, databases, libraries }: Source): Promise<number> {
   const progress = new Progress('export', context.world);
   try {
+    if (libraries.length > 0) await sink.write(linesFor(libraries.map(libraryText)));
     let keys = 0;
     for await (const lines of pagesOf(context, databases)) {
       keys += lines.length;

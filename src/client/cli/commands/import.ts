@@ -5,7 +5,7 @@
  * came. What it writes may be repeated, so an import that stopped may be run again.
  */
 import { NOT_UTF8 } from '../../../common/io/plain-text.ts';
-import { PiazzaError } from '../../errors.ts';
+import { PiazzaError, RefusedError } from '../../errors.ts';
 import type { Item } from '../batches.ts';
 import { isPart, takesLarge } from '../large-collection.ts';
 import { TOO_EARLY } from '../misfits.ts';
@@ -89,7 +89,20 @@ class Load {
       this.#complaint = parsed.text;
       return false;
     }
-    return this.#put(parsed.records);
+    return parsed.kind === 'library' ? this.#load(parsed.text) : this.#put(parsed.records);
+  }
+
+  /** One of the same name is replaced, as a key is. Returns false to stop. */
+  async #load(library: Buffer): Promise<boolean> {
+    const { cluster, call } = this.#context;
+    try {
+      await cluster.command(['FUNCTION', 'LOAD', 'REPLACE', library], call);
+      return true;
+    } catch (error) {
+      if (!(error instanceof RefusedError)) throw error;
+      this.#complaint = `has functions that were answered with "${error.message}"`;
+      return false;
+    }
   }
 
   /** Returns false to stop. */
