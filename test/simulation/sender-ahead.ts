@@ -74,7 +74,8 @@ export class SenderAhead {
 
   #send(command: readonly string[]): void {
     const line = this.#line;
-    if (line === undefined || line.isLeft || line.flights.length >= AHEAD_MAX) return;
+    if (line === undefined || line.isLeft || line.flights.length >= AHEAD_MAX)
+      return this.#workload.wishes.work.ended(command);
     const { server, connection, flights } = line;
     const asked = this.#workload.asked(command);
     flights.push({ asked, sent: send(this.#cluster, server, connection, { command }) });

@@ -49,6 +49,8 @@ export class Work {
   readonly #value: () => string;
   /** By key: how many writes have no known outcome. */
   readonly #open = new Map<string, number>();
+  /** These count while they are on their way: one crash can leave all of them open at once. */
+  readonly #sentAhead = new Set<Command>();
 
   constructor(random: Prng, value: () => string) {
     this.#random = random;
@@ -57,7 +59,16 @@ export class Work {
 
   /** To be told of each write whose outcome is not known. */
   leftOpen(command: Command): void {
-    for (const name of keysOf(command)) this.#open.set(name, (this.#open.get(name) ?? 0) + 1);
+    this.#count(command, 1);
+  }
+
+  /** To be told of each command that has ended in whatever way, or is not sent after all. */
+  ended(command: Command): void {
+    if (this.#sentAhead.delete(command)) this.#count(command, -1);
+  }
+
+  #count(command: Command, more: number): void {
+    for (const name of keysOf(command)) this.#open.set(name, (this.#open.get(name) ?? 0) + more);
   }
 
   /** Undefined: all keys of that job are worn out. */
@@ -76,7 +87,10 @@ export class Work {
   ahead(isBrought: boolean): Command | undefined {
     const [queue] = this.#keysIn(AHEAD) ?? [];
     if (queue === undefined) return undefined;
-    return isBrought ? ['RPUSH', queue, this.#value()] : ['LPOP', queue];
+    const command = isBrought ? ['RPUSH', queue, this.#value()] : ['LPOP', queue];
+    this.#sentAhead.add(command);
+    this.#count(command, 1);
+    return command;
   }
 
   #keysIn({ turns }: Place): readonly string[] | undefined {

@@ -109,6 +109,7 @@ export class Workload {
   /** One outcome, as its client saw it. */
   note(client: string, { id, command, began }: Asked, outcome: Outcome): void {
     const { world, coverage } = this.#cluster;
+    this.wishes.work.ended(command);
     if (outcome === 'refused') {
       coverage.refusals += 1;
       return;
