@@ -114,6 +114,7 @@ const REDIS_TESTS = `Redis 7.0's own tests pass with \`--partitions 1 --allow-fl
 | coroutines or \`string.dump\` in Lua | its Lua is its own, and scripts of packages do without them |
 | \`FLUSHDB\` in a transaction | it deletes keys one after the other |
 | the commands of a script in \`MONITOR\` | they run at a slave, as parts of one write |
+| a client that waits to have its element before the next command of who brought it | its server asks for it a moment later |
 | the event \`new\` | a plain \`SET\` would have to read the key first |
 | a message about a changed key exactly once, behind the \`OK\`, or not at all with \`NOLOOP\` | [caches](#caches-at-clients) are told early, and rather too often |
 | the insides of Redis: buffers in \`CLIENT LIST\`, \`REFCOUNT\`, hidden settings, the number of scripts in \`INFO\`, the order of a large hash | Piazza is built differently |
