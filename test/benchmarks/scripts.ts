@@ -93,7 +93,8 @@ const wordsOf = (text: string): readonly Buffer[] => callOf(text)('key').map((wo
 /** As little as these scripts need of commands. */
 function bareCommands(): Task['call'] {
   const values = new Map<string, Buffer>();
-  return ([name = EMPTY, word = EMPTY, value = EMPTY, option]) => {
+  return (args) => {
+    const [name, word, value, option] = args as [Buffer, Buffer, Buffer, Buffer?];
     const key = word.toString('latin1');
     const found = values.get(key);
     if (isWord(name, 'get')) return found;

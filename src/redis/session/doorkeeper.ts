@@ -3,6 +3,7 @@
  * wrong passwords. The rules are in `redis/users`.
  */
 import type { Accounts } from '../users/accounts.ts';
+import type { User } from '../users/rights.ts';
 import { type Denial, denialOfAbsent, denialOfOurs } from '../users/permission.ts';
 import { hostIn } from '../../common/address.ts';
 import { checkCommand } from '../commands/check.ts';
@@ -52,6 +53,16 @@ export class Doorkeeper {
     connection.holdBack();
     this.#clock.after(waitMs, () => connection.letGo());
     return true;
+  }
+
+  /** Who a client is when the users have changed. Undefined if it has to log in, or to do so again. */
+  userNow(connection: Session, isFirst: boolean): User | undefined {
+    const accounts = this.#accounts;
+    const { user } = connection;
+    if (user !== undefined && !isFirst) return accounts.users.get(user.name);
+    const first = accounts.firstUserOf(connection);
+    const isSame = accounts.users.size === 1 && first?.line === user?.line;
+    return isFirst && !isSame ? undefined : first;
   }
 
   forget(connection: Session): void {

@@ -12,7 +12,7 @@
  *   2. A command that is held back has had no effect, and is later handled again from the start.
  */
 import type { Accounts } from '../users/accounts.ts';
-import { maySee, type User } from '../users/rights.ts';
+import { maySee } from '../users/rights.ts';
 import { checkCommand, keysOf, withOneKey } from '../commands/check.ts';
 import { timeoutIn } from '../commands/timeout.ts';
 import { databaseFrom } from '../commands/database.ts';
@@ -34,7 +34,6 @@ import { Draft, nowhere } from '../commands/data/draft.ts';
 import { isScript } from '../scripting/script-words.ts';
 import type { Interpreter } from '../scripting/interpreter.ts';
 import type { Libraries } from '../scripting/libraries.ts';
-import { takeInTurn } from '../scripting/rest.ts';
 import type { ScriptBook } from '../scripting/script-book.ts';
 import { Audience, type Spectator } from './audience.ts';
 import type { Message } from './channels.ts';
@@ -44,6 +43,7 @@ import { CommandFigures } from './command-figures.ts';
 import { Doorkeeper } from './doorkeeper.ts';
 import { isLibrariesChange } from './functions.ts';
 import type { InfoSection } from './info.ts';
+import { RestingClients } from './resting-clients.ts';
 import type { Session, Standing, Surroundings } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './settings.ts';
@@ -144,7 +144,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   readonly #book: ScanBook;
   readonly #doorkeeper: Doorkeeper;
   readonly #clients = new Map<number, C>();
-  readonly #resting = new Set<Patient>();
+  readonly #resting: RestingClients;
   #commands = 0;
   #watches = 0;
 
@@ -159,6 +159,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     this.#book = new ScanBook(1 + Math.floor(random() * 2 ** 31));
     this.#doorkeeper = new Doorkeeper(accounts, clock, (session) => this.standingOf(session));
     this.pause = new ClientPause(clock);
+    this.#resting = new RestingClients(scripts.rest, clock);
     this.audience = new Audience({
       nowMs: () => clock.wall(),
       passOn: (message) => role.publish(message),
@@ -249,26 +250,12 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const client = this.#clients.get(id);
     invariant(client !== undefined, 'commands come on open connections');
     for (const request of requests) {
-      if (this.#holdsForRest(client.connection)) break;
+      if (this.#resting.holds(client.connection)) break;
       this.#commands += 1;
       this.#receive(client, request);
       if (!client.connection.isOpen) break;
     }
     this.#role.batchTaken(client);
-  }
-
-  /** Scripts that only read, or name no key, run right here. So after slow ones, clients wait. */
-  #holdsForRest(connection: Patient): boolean {
-    const { clock, scripts } = this.#options;
-    const { leftMs } = scripts.rest;
-    if (leftMs === 0) return false;
-    if (this.#resting.size === 0)
-      clock.after(Math.ceil(leftMs), () => {
-        for (const patient of takeInTurn(this.#resting)) patient.letGo();
-      });
-    this.#resting.add(connection);
-    connection.holdBack();
-    return true;
   }
 
   /**
@@ -309,7 +296,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   #review(client: C, isFirst: boolean): void {
     const { connection, transaction } = client;
     const before = connection.user;
-    const user = this.#userNow(connection, isFirst);
+    const user = this.#doorkeeper.userNow(connection, isFirst);
     if (before !== undefined && (user === undefined || !this.audience.isFit(connection, user))) {
       this.audience.forget(connection);
       return connection.closeAfterReplies();
@@ -320,21 +307,11 @@ export class FrontDesk<C extends Client> implements Surroundings {
     if (user?.line !== before?.line && transaction.queued.some(isRefused)) transaction.spoil();
   }
 
-  /** Undefined if the client has to log in, or to log in again. */
-  #userNow(connection: C['connection'], isFirst: boolean): User | undefined {
-    const { accounts } = this;
-    const { user } = connection;
-    if (user !== undefined && !isFirst) return accounts.users.get(user.name);
-    const first = accounts.firstUserOf(connection);
-    const isSame = accounts.users.size === 1 && first?.line === user?.line;
-    return isFirst && !isSame ? undefined : first;
-  }
-
   closed(connection: C['connection']): void {
     const client = this.#clients.get(connection.id);
     this.audience.forget(connection);
     this.pause.forget(connection);
-    this.#resting.delete(connection);
+    this.#resting.forget(connection);
     this.#doorkeeper.forget(connection);
     this.#clients.delete(connection.id);
     if (client !== undefined) this.#role.closed(client);

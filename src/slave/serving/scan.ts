@@ -7,6 +7,7 @@
 import { matchesExactly } from '../../redis/commands/glob.ts';
 import { KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 import type { Place } from '../../redis/commands/scan-book.ts';
+import { addAll } from '../../common/add-to.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
 import {
   DATABASES_MAX,
@@ -80,7 +81,7 @@ export function pageOf(state: State, { partition, database, after, count }: Page
     // All of it is of one moment, so it comes at once.
     const whole = partOfEntry(stored, { from: 0, bytes: WHOLE_BYTES_MAX }, find);
     if (whole.next > 0) return tooLarge(name);
-    items.push(keyBytes(name), ...toldEntry(whole, time));
+    addAll(items, [keyBytes(name), ...toldEntry(whole, time)]);
     left -= whole.entry.value.length - stored.value.length;
     if (left <= 0) return pageTo(dataKey(partition, name));
   }
@@ -217,7 +218,7 @@ function toldStored(
     const stored = decodeRecord(storeKey, bytes);
     if (isPast(stored.expiresAt, part.time.now)) continue;
     const some = partOfEntry(stored, { from, bytes: left }, (page) => storedAt(part, page));
-    items.push(keyBytes(keyOfData(storeKey)), ...toldEntry(some, part.time));
+    addAll(items, [keyBytes(keyOfData(storeKey)), ...toldEntry(some, part.time)]);
     from = 0;
     left -= some.entry.value.length - stored.value.length;
     if (some.next > 0 || left <= 0) return { items, end: storeKey };
