@@ -110,13 +110,18 @@ export class Connection implements DeskConnection {
     const cameAt = this.#world.now;
     this.nextAnswer += 1;
     this.#owed.push(owed);
-    const answer = (reply: Reply): void => {
-      this.answered(inHand, reply, cameAt);
+    const give = (reply: Reply): void => {
       owed.isKnown = true;
       owed.reply = reply;
       this.#flush();
     };
-    return { answer, answerRaw: (raw) => answer(decodeReply(raw)) };
+    const answer = (reply: Reply): void => {
+      this.answered(inHand, reply, cameAt);
+      give(reply);
+    };
+    // A slave gives bytes only for a long answer. It may have lost the partition while it read the parts (D4), so only the
+    // judges of the history look at that.
+    return { answer, answerRaw: (raw) => give(decodeReply(raw)) };
   }
 
   /** Brings something to the slave, behind what was brought before. */
