@@ -393,6 +393,7 @@ describe('the client', function () {
     const folder = mkdtempSync(join(tmpdir(), 'piazza-export-'));
     const server = await fakeServer(([, word, cursor]) => {
       if (word === 'STATUS') return { reply: Buffer.from(JSON.stringify(healthy)) };
+      if (word === 'DUMP') return { reply: new Failure("ERR unknown command 'FUNCTION'") };
       const next = cursor === '0' ? 'x1' : '0';
       return { reply: [Buffer.from(next), [Buffer.from(`key${cursor ?? ''}`), Buffer.from([0xff]), 0]] };
     });
