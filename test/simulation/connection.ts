@@ -57,7 +57,8 @@ export class Connection implements DeskConnection {
   again: (() => void) | undefined;
   /** The command that its server has in hand, and who is shown the answer to it. */
   inHand: readonly Buffer[] = [];
-  answered: (args: readonly Buffer[], reply: Reply, cameAt: number) => void = () => undefined;
+  answered: (args: readonly Buffer[], reply: Reply, cameAt: number, isRaw?: boolean) => void = () =>
+    undefined;
   /** Its server has closed it, and the other end hears so. */
   ended: () => void = () => undefined;
   /** A server that stands still for a moment gives its answers when that is over. */
@@ -110,18 +111,13 @@ export class Connection implements DeskConnection {
     const cameAt = this.#world.now;
     this.nextAnswer += 1;
     this.#owed.push(owed);
-    const give = (reply: Reply): void => {
+    const answer = (reply: Reply, isRaw = false): void => {
+      this.answered(inHand, reply, cameAt, isRaw);
       owed.isKnown = true;
       owed.reply = reply;
       this.#flush();
     };
-    const answer = (reply: Reply): void => {
-      this.answered(inHand, reply, cameAt);
-      give(reply);
-    };
-    // A slave gives bytes only for a long answer. It may have lost the partition while it read the parts (D4), so only the
-    // judges of the history look at that.
-    return { answer, answerRaw: (raw) => give(decodeReply(raw)) };
+    return { answer, answerRaw: (raw) => answer(decodeReply(raw), true) };
   }
 
   /** Brings something to the slave, behind what was brought before. */

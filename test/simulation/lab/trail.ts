@@ -56,9 +56,9 @@ export class Follower implements Onlooker {
     });
     let answered: (() => void) | undefined;
     const { answered: judged } = connection;
-    connection.answered = (args, reply, cameAt) => {
+    connection.answered = (args, reply, ...more) => {
       answered = this.#step(asked.id, CLIENT, textOf(reply));
-      judged(args, reply, cameAt);
+      judged(args, reply, ...more);
     };
     connection.carry(() =>
       asked.process.to(() => {
