@@ -4,6 +4,7 @@
 import { Failure, type Reply } from '../../src/common/reply.ts';
 import { traits } from '../../src/common/replication.ts';
 import { partitionOf } from '../../src/common/slot.ts';
+import { noView } from '../../src/redis/commands/errors.ts';
 import { answerOf } from '../judge/answer.ts';
 import { isRead, keysOf } from '../judge/command-facts.ts';
 import type { Cluster } from './cluster.ts';
@@ -68,8 +69,8 @@ export interface Sent {
   readonly at: number;
   readonly pauses: number;
   readonly isToPaused: boolean;
-  /** As whose it is judged, if a copy may have answered for the gateway. */
-  readonly copy: string | undefined;
+  /** Takes note of its answer. Returns as whose that is judged, if a copy may have answered for the gateway. */
+  answered(reply: Reply): string | undefined;
 }
 
 /** Sends a command to a server, behind what was sent on this connection before. `words`: as what it is sent. */
@@ -88,23 +89,27 @@ export function send(
   });
   return {
     ...{ at: cluster.world.now, pauses: process.pauses, isToPaused: process.isPaused },
-    copy: isSlave(server) ? undefined : copyBehind(cluster, connection, command),
+    answered: (reply) => (isSlave(server) ? undefined : copyBehind(cluster, connection, { command, reply })),
   };
 }
 
-/** Partitions to which each connection to the gateway has sent a write: from then on it reads at their owners. */
+/**
+ * Partitions to which each connection to the gateway has sent a write: from then on it reads at their owners. A gateway
+ * that does not know the cluster yet knows no partitions either, so what it turns away does not count.
+ */
 const written = new WeakMap<Connection, Set<number>>();
 
 function copyBehind(
   { arrangement: { readFrom }, settings }: Cluster,
   connection: Connection,
-  command: readonly string[],
+  { command, reply }: { readonly command: readonly string[]; readonly reply: Reply },
 ): string | undefined {
   if (readFrom === 'owner' || traits[settings.replication].isReadAnywhere) return undefined;
   const places = written.get(connection) ?? new Set();
   written.set(connection, places);
   const place = placeOf(command, settings.partitions);
-  if (!isRead(command)) places.add(place);
+  const isTurnedAway = reply instanceof Failure && reply.text === noView.text;
+  if (!isRead(command) && !isTurnedAway) places.add(place);
   return places.has(place) ? undefined : 'the gateway';
 }
 

@@ -140,8 +140,9 @@ export class Customer {
     if (wish === undefined || this.#connection !== connection) return;
     this.#workload.hear(wish, reply);
     const outcome = outcomeOf(reply);
+    const copy = this.#copyThatAnswered(reply);
     if (outcome === 'unknown' && wish.isNumbered) return this.#doubt(wish);
-    if (outcome !== 'refused') return wish.settle(asReadAt(this.#copyThatAnswered(), outcome));
+    if (outcome !== 'refused') return wish.settle(asReadAt(copy, outcome));
     if (!this.#isAtGateway) this.#leave();
     if (this.#manner === 'copy') return wish.settle('refused');
     const named = movedTo(reply);
@@ -150,10 +151,10 @@ export class Customer {
   }
 
   /** Undefined: the answer is as strong as the owner's. */
-  #copyThatAnswered(): string | undefined {
+  #copyThatAnswered(reply: Reply): string | undefined {
     const isWeak = !traits[this.#cluster.settings.replication].isReadAnywhere;
     const server = this.#server;
-    return this.#manner === 'copy' && isWeak && isSlave(server) ? server.id : this.#sent?.copy;
+    return this.#manner === 'copy' && isWeak && isSlave(server) ? server.id : this.#sent?.answered(reply);
   }
 
   /** The write may or may not have been done. */

@@ -95,7 +95,7 @@ export class SenderAhead {
     const flight = line.flights.shift();
     if (flight === undefined) return;
     this.#workload.hear(flight.asked, reply);
-    const outcome = asReadAt(flight.sent.copy, outcomeOf(reply));
+    const outcome = asReadAt(flight.sent.answered(reply), outcomeOf(reply));
     this.#workload.note(line.name, flight.asked, outcome);
     if (outcome === 'refused' && !this.#isAtGateway) line.isLeft = true;
     if (line.isLeft && line.flights.length === 0) this.#leave(line);
