@@ -3,6 +3,7 @@ import { expect } from 'chai';
 
 import { epoch, slaveId } from '../../src/common/ids.ts';
 import { Bug } from '../../src/common/invariant.ts';
+import { instant } from '../../src/common/time.ts';
 import type { Heartbeat } from '../../src/common/wire/datagram.ts';
 import { checkInvariants, wakeAt } from '../../src/coordination/coordinator.ts';
 import { CLUSTER_ID, type CoordinatorBench, founded } from '../support/coordinator-bench.ts';
@@ -30,6 +31,16 @@ function heartbeat(bench: CoordinatorBench, name: string, more: Partial<Heartbea
   bench.feed({ kind: 'heartbeat', heartbeat: beat, from: { host: 'x', port: 1 } });
   return bench.of('answer-heartbeat')[0]?.answer.verdict;
 }
+
+it('confirms to nobody but the owner that it still is the owner (P7)', () => {
+  const { bench, owner, copy } = cast();
+  const confirmed = (name: string): unknown => {
+    bench.says(name, { kind: 'confirm', askedAt: instant(0), partitions: [P] });
+    bench.persist();
+    return bench.sent(name, 'confirmed').at(-1)?.partitions;
+  };
+  expect([confirmed(owner), confirmed(copy)]).to.deep.equal([[P], []]);
+});
 
 describe('a slave that falls silent', () => {
   it('is suspected, then declared dead after a window; its partitions are fenced', () => {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
-import { Keeper, type Question } from '../../../src/common/journal/keeper.ts';
+import { type Answer, Keeper, type Question } from '../../../src/common/journal/keeper.ts';
 import { BEGINNING, type Mark } from '../../../src/common/journal/votes.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
@@ -84,7 +84,7 @@ class Bench {
     const registration = { kind: 'register', slave, store: store(name), clusterId, keeper } as Registration;
     this.#now = instant(now);
     this.leadership.registered(link, { registration, machine: '' }, this.#now);
-    this.#flush();
+    this.flush();
     return link;
   }
 
@@ -110,11 +110,11 @@ class Bench {
     for (let now = from; now <= until; now += 200) {
       this.#now = instant(now);
       this.leadership.look(this.#now);
-      this.#flush();
+      this.flush();
     }
   }
 
-  #flush(): void {
+  flush(): void {
     for (;;) {
       const arrived = this.#net.splice(0);
       const busy = this.#disks.filter(({ pending }) => pending > 0);
@@ -216,6 +216,21 @@ describe('a coordination server with a journal', () => {
     bench.look(400, 5_000);
     expect([bench.keepers, bench.asked.includes('deposed')]).to.deep.equal(['P', false]);
   });
+});
+
+it('supports no other server while it hears a leader (J9)', () => {
+  const bench = new Bench(markOf(1, 'PQR'));
+  const answers: Answer[] = [];
+  const ask = (server: string, question: Question, now: number): void => {
+    bench.leadership.asked(server, question, (answer) => answers.push(answer), instant(now));
+    bench.flush();
+  };
+  ask('Q', { kind: 'support', term: 2, leader: 'Q.1' }, 0);
+  ask('Q', { kind: 'sure', term: 2, number: 1 }, 100);
+  ask('R', { kind: 'support', term: 3, leader: 'R.1' }, 200);
+  expect(answers.at(-1)).to.include({ kind: 'supported', isGiven: false });
+  ask('R', { kind: 'support', term: 3, leader: 'R.1' }, 60_000);
+  expect(answers.at(-1)).to.include({ kind: 'supported', isGiven: true });
 });
 
 it('gives its journal more keepers', () => {

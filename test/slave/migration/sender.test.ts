@@ -5,6 +5,8 @@ import { START } from '../../../src/slave/log/position.ts';
 import { epoch, key, type Key } from '../../../src/common/ids.ts';
 import type { FromSlave } from '../../../src/common/message/control.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
+import { stamp } from '../../../src/common/time.ts';
+import { onceOfClient } from '../../../src/slave/log/done-writes.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { isHeldBack } from '../../../src/slave/migration/sender.ts';
 import { lookup } from '../../../src/slave/storage/tables.ts';
@@ -17,6 +19,7 @@ import {
   K3,
   P,
   type SlaveBench,
+  WALL_AT_START,
 } from '../../support/slave-bench.ts';
 
 function grow(owner: SlaveBench, { number = 4, base = 3, names = 'ac' } = {}): void {
@@ -152,6 +155,41 @@ describe('an owner that is told to grow', () => {
     expect(c.replica.log.end.seq).to.equal(2);
   });
 
+  it('answers no write without the newcomer that comes while the larger list is on its way to the disk (G2)', () => {
+    const [a, c] = pair();
+    grow(a);
+    while (a.picture.grow?.stage !== 'adopting') {
+      for (const { message } of a.sent.splice(0)) c.from('a', message);
+      c.persist();
+      expect(c.sent, 'the learner answers').to.not.be.empty;
+      for (const { message } of c.sent.splice(0)) a.from('c', message);
+    }
+    const [ticket = 0] = a.ask(`SET ${K2} two`);
+    a.persist();
+    expect(a.replica.configuration.epoch).to.equal(4);
+    expect(a.answers.has(ticket)).to.equal(false);
+    exchange([a, c]);
+    expect(a.answers.get(ticket)).to.equal('OK');
+  });
+
+  it('tells the learner the time, so that it remembers clients as long as their writes may come again (E6)', () => {
+    const [a, c] = pair();
+    const own = {
+      once: onceOfClient({ writer: 'client-1', number: 1 }),
+      until: stamp(WALL_AT_START + 60_000),
+    };
+    a.feed({ kind: 'requests', requests: [a.request(`INCR ${K2}`, { own })] });
+    a.persist();
+    grow(a);
+    exchange([a, c]);
+    a.ask(`SET ${K3} three`);
+    exchange([a, c]);
+    a.ask(`SET ${K3} four`);
+    exchange([a, c]);
+    c.fill();
+    expect(c.replica.table.doneWrites.judge(own.once)).to.deep.equal({ kind: 'done', answer: 1 });
+  });
+
   it('adopts the larger list only when that is durable', () => {
     const [a, c] = pair();
     grow(a);
@@ -227,6 +265,45 @@ describe('an owner that is told to grow', () => {
   });
 });
 
+describe('a former member that offers what it has (G4)', () => {
+  const lesson = { partition: P, epoch: epoch(3), grow: epoch(4) };
+  let a: SlaveBench;
+
+  const offer = (number: number, seq: number): PeerMessage & { kind: 'copy-begin' } => {
+    a.from('c', { kind: 'copy-offer', ...lesson, has: { epoch: epoch(number), seq } });
+    return a.lastSent('copy-begin');
+  };
+
+  /** The learner says how it has begun. Returns what it is sent then. */
+  const begun = (isOnward: boolean, seq: number): readonly string[] => {
+    a.sent = [];
+    a.from('c', { kind: 'copy-state', ...lesson, next: 0, isOnward, base: { epoch: epoch(3), seq } });
+    return a.sent.map(({ message }) => message.kind);
+  };
+
+  beforeEach(() => {
+    [a] = cluster(configuration(3, 'a'), { logKeepBytes: 1 << 20 }, 'ac') as [SlaveBench];
+    for (let count = 1; count <= 3; count += 1) a.run(`SET ${K1} ${count}`);
+    grow(a);
+  });
+
+  it('gets the log alone, if that is part of the history', () => {
+    expect(offer(3, 2)).to.deep.include({ mode: 'onward', base: { epoch: 3, seq: 2 } });
+    expect(begun(true, 2)).to.deep.equal(['append']);
+  });
+
+  it('begins anew if its entry is of another epoch, or not committed', () => {
+    expect(offer(2, 2).mode).to.equal('anew');
+    a.ask(`SET ${K1} 4`);
+    expect(offer(3, 4).mode).to.equal('anew');
+  });
+
+  it('gets a snapshot if it has begun anew, whatever a late offer has made of the plan', () => {
+    expect(offer(3, 2).mode).to.equal('onward');
+    expect(begun(false, 3)).to.deep.equal(['copy-part']);
+  });
+});
+
 describe('a part of a snapshot that is sent twice', () => {
   const stateOf = (next: number): PeerMessage => ({
     kind: 'copy-state',
@@ -270,8 +347,9 @@ describe('a part of a snapshot that is sent twice', () => {
       const { benches, left, parts } = readTwice();
       const [a, c] = benches;
       expect(parts.length).to.equal(2);
-      exchange(benches);
+      // Before the log: a part that is behind what it has applied would be refused.
       c.from('a', ...parts.slice(taken, taken + 1));
+      expect(c.picture.learning?.next, 'it is taken').to.equal(1);
       exchange(benches);
       a.wait(600);
       a.tick();

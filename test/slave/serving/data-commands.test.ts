@@ -6,7 +6,10 @@ import { uncertain, type Uncertainty } from '../../../src/common/fault.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { OK, type Reply } from '../../../src/common/reply.ts';
 import { instant, stamp } from '../../../src/common/time.ts';
+import type { WriterId } from '../../../src/slave/log/account-lines.ts';
+import { TRYAGAIN } from '../../../src/slave/replication/history.ts';
 import { Client, DataCommands } from '../../../src/slave/serving/data-commands.ts';
+import { LinkOrder } from '../../../src/slave/serving/link-order.ts';
 import {
   cluster,
   configuration,
@@ -48,6 +51,12 @@ class Scene {
   /** From now on the client is a gateway. */
   greet(): void {
     this.#client.isServer = true;
+  }
+
+  /** The same, and it sends commands ahead. */
+  keepOrder(): void {
+    this.greet();
+    this.#client.order = new LinkOrder({ writer: 'gateway1' as WriterId, start: 1, hears: true }); // Eight characters.
   }
 
   /** Returns the ticket. */
@@ -94,6 +103,18 @@ describe('a read that waited while the leases ran out', () => {
     scene.answer(read, Buffer.from('old'));
     expect(scene.asked).to.deep.equal([write]);
     expect(scene.heard).to.deep.equal(['OK', 'TRYAGAIN']);
+  });
+});
+
+describe("a gateway's link", () => {
+  it('has nothing answered behind a refused write of the same partition: the read would not show it (W2)', () => {
+    const scene = new Scene();
+    scene.isAwake = true;
+    scene.keepOrder();
+    scene.say(`GET ${K1}`);
+    scene.answer(scene.say(`SET ${K1} new`), TRYAGAIN);
+    scene.say(`GET ${K1}`);
+    expect(scene.heard).to.deep.equal(['(absent)', 'TRYAGAIN', 'TRYAGAIN']);
   });
 });
 

@@ -15,8 +15,10 @@ const VALUE = Buffer.alloc(60_000);
 function fullAccounts(): DoneWrites {
   const accounts = new DoneWrites();
   const once = (number: number): Once => ({ ...GATEWAY, number });
-  for (let number = 1; accounts.canKeep(once(number), costToKeep(once(number), VALUE)); number += 1)
+  for (let number = 1; accounts.canKeep(once(number), costToKeep(once(number), VALUE)); number += 1) {
+    expect(accounts.kept.shelves, 'each answer is kept').to.be.at.least((number - 1) * VALUE.length);
     accounts.note(once(number), VALUE, stamp(WALL_AT_START), true);
+  }
   accounts.takeUnlogged();
   return accounts;
 }

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { epoch } from '../../../../src/common/ids.ts';
 import { LEASE_MS, RaftGroup } from '../../../support/raft-group.ts';
-import { P, type SlaveBench } from '../../../support/slave-bench.ts';
+import { exchange, P, type SlaveBench } from '../../../support/slave-bench.ts';
 
 const endOf = ({ replica: { log } }: SlaveBench): string => `${log.end.epoch}.${log.end.seq}`;
 
@@ -74,18 +74,28 @@ describe('raft', () => {
     expect(group.run(group.owners, 'GET f')).to.equal('1');
   });
 
-  it('§6.4: a new leader serves nothing before an entry of its term is committed', () => {
+  it('§3.6.2, §6.4: a new leader commits and serves nothing before a majority holds an entry of its term (R8)', () => {
     const group = new RaftGroup();
-    group.cutOff('a');
-    const [b, c] = [group.at('b'), group.at('c')];
-    for (
-      let turns = 0;
-      turns < 100 && b.picture.phase === 'closed' && c.picture.phase === 'closed';
-      turns += 1
-    )
-      group.pass(20);
-    const owner = group.owner;
-    expect(owner.replica.log.epochAt(owner.replica.committed)).to.equal(owner.replica.configuration.epoch);
+    const others = [group.at('b'), group.at('c')];
+    group.at('a').ask('SET f 1');
+    // Both get the entry, and neither hears that it is committed.
+    for (const { to, message } of group.at('a').sent.splice(0)) group.at(to).from('a', message);
+    const { committed } = group.at('b').replica;
+    for (let ms = 0; ms < 2 * LEASE_MS; ms += 20) {
+      for (const bench of others) {
+        bench.wait(20);
+        bench.tick();
+      }
+      exchange(others, (_, { message }) => message.kind === 'ack');
+    }
+    const [owner, copy] = others[0].picture.phase === 'closed' ? others.toReversed() : others;
+    const { end } = owner.replica.log;
+    const acknowledge = (seq: number): void =>
+      owner.from(copy.name, { kind: 'ack', items: [{ partition: P, ...end, seq, echo: 0, isGap: false }] });
+    acknowledge(end.seq - 1);
+    expect(owner.picture).to.include({ phase: 'levelling', committed });
+    acknowledge(end.seq);
+    expect(owner.picture).to.include({ phase: 'open', committed: end.seq });
   });
 
   it('§6.4: if its leases have run out, the leader asks a majority before it answers', () => {
