@@ -4,10 +4,7 @@
  * The simulator is worth what it finds. Each of these is a mistake that a good programmer could make, and each must
  * be found out; the product itself holds no switch for any of them.
  */
-import type { Replication } from '../../src/common/replication.ts';
-import type { FaultKind } from '../simulation/faults.ts';
-
-export type World = 'cluster' | 'store';
+import type { Choice } from '../simulation/plan.ts';
 
 export interface Edit {
   readonly file: string;
@@ -22,20 +19,15 @@ export interface Bug {
   readonly rule: string;
   /** What is no longer done, and what comes of it. */
   readonly leavesOut: string;
-  /** The replication of the worlds in which it is hunted; left out: as each seed draws it. */
-  readonly replication?: Replication;
-  /** How many coordination servers these worlds have; left out: as each seed draws it. */
-  readonly servers?: number;
-  /** Kinds of faults that show it; left out: as each seed draws them. */
-  readonly faults?: readonly FaultKind[];
-  /** 'store': the bug shows in an attack on the store alone; left out: in a simulated cluster. */
-  readonly world?: World;
+  /** The worlds in which it is hunted; what is left out is as each seed draws it. */
+  readonly worlds?: Choice;
+  /** It shows in an attack on the store alone, and not in a simulated cluster. */
+  readonly isOfStore?: true;
+  /** The unit test that must fail with it, where simulated worlds show it too seldom. */
+  readonly test?: string;
   /** Several, where the rule is guarded more than once: one guard left standing would hide the bug. */
   readonly edits: readonly Edit[];
-  /**
-   * What stands in for the rule, so that by itself its absence changes nothing that anybody could see. Such a bug is
-   * hunted by name only; one that is found then is news.
-   */
+  /** What stands in for the rule, so that no world can show its absence. Such a bug has a `test`. */
   readonly guardedBy?: string;
 }
 

@@ -17,6 +17,10 @@ describe('planted bugs', () => {
     expect(names).to.deep.equal([...new Set(names)]);
   });
 
+  it('name tests that are there', () => {
+    for (const { test } of bugs) if (test !== undefined) expect(textOf(test), test).to.include('it(');
+  });
+
   it('each leave out a rule that the protocol has', () => {
     const rules = new Set(
       [...textOf('docs/protocol.md').matchAll(/^ *- \*\*(\w+)\.?\*\*/gm)].map(([, rule]) => rule),

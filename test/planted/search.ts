@@ -1,90 +1,77 @@
-/** Worlds of one private copy, in a process of its own, under a bound: the seed at which they complain, and of what. */
-import { spawn } from 'node:child_process';
-import { join } from 'node:path';
+/** A private copy is tried in a process of its own, under a bound: by simulated worlds, or by a unit test. */
+import { execFile, spawn } from 'node:child_process';
+import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 
-import type { Replication } from '../../src/common/replication.ts';
-import type { FaultKind } from '../simulation/faults.ts';
-import type { World } from './bug.ts';
-import type { Line } from './seeds.ts';
+import type { Line, Order } from './seeds.ts';
 
-/** One world takes some seconds; one that takes so long never ends. */
-const SEED_MS_MAX = 120_000;
+/** One world takes some seconds, and so does a test; one that takes so long never ends. */
+const TRY_MS_MAX = 120_000;
 
 /** In MiB: a bug that fills the memory dies of it alone. */
-const HEAP_MAX = 1_024;
+const HEAP = ['--max-old-space-size=1024', '--max-semi-space-size=64'];
 
-export interface Seeds {
-  readonly first: number;
-  readonly most: number;
-  /** Undefined: as each seed draws it. */
-  readonly replication: Replication | undefined;
-  readonly servers: number | undefined;
-  readonly faults: readonly FaultKind[] | undefined;
-  readonly world: World;
+const MOCHA = createRequire(import.meta.url).resolve('mocha/bin/mocha.js');
+
+export interface Bounds {
   /** The search is given up after so long. */
-  readonly boundMs: number;
+  readonly ms: number;
   /** Ends it at once. */
   readonly signal: AbortSignal;
 }
 
 export interface Search {
   /** The last world that was begun. */
-  readonly seed: number;
+  readonly seed: number | undefined;
   /** Undefined: nobody has noticed anything. */
   readonly complaint: string | undefined;
-  readonly ms: number;
 }
 
-export function search(
-  tree: string,
-  { first, most, replication, servers, faults, world, boundMs, signal }: Seeds,
-): Promise<Search> {
-  const began = performance.now();
-  const program = join(tree, 'test/planted/seeds.js');
-  const child = spawn(
-    process.execPath,
-    [
-      `--max-old-space-size=${HEAP_MAX}`,
-      program,
-      `${first}`,
-      `${most}`,
-      replication ?? '',
-      faults?.join(',') ?? '',
-      world,
-      `${servers ?? ''}`,
-    ],
-    {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      signal,
-      killSignal: 'SIGKILL',
-    },
-  );
-  let seed = first;
-  let complaint: string | undefined;
-  let isGivenUp = false;
-  let last = '';
-  const stuck = setTimeout(() => {
-    complaint = `the world of this seed did not end within ${SEED_MS_MAX / 1_000} s`;
-    child.kill('SIGKILL');
-  }, SEED_MS_MAX);
-  const bound = setTimeout(() => {
-    isGivenUp = true;
-    child.kill('SIGKILL');
-  }, boundMs);
-  createInterface({ input: child.stdout }).on('line', (text) => {
-    const line = JSON.parse(text) as Line; // Written by seeds.ts.
-    stuck.refresh();
-    ({ seed, complaint } = { complaint: undefined, ...line });
+/**
+ * The seed at which the worlds complain, and of what.
+ * @throws Error when a world does not end, or ends its process: that is no judge's verdict.
+ */
+export function search(program: string, order: Order, { ms, signal }: Bounds): Promise<Search> {
+  const child = spawn(process.execPath, [...HEAP, program, JSON.stringify(order)], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    signal,
+    killSignal: 'SIGKILL',
   });
-  child.stderr.on('data', (chunk: Buffer) => (last = chunk.toString().trim()));
+  let found: Search = { seed: undefined, complaint: undefined };
+  let isGivenUp = false;
+  const stuck = setTimeout(() => child.kill('SIGKILL'), TRY_MS_MAX);
+  const bound = setTimeout(() => (isGivenUp = child.kill('SIGKILL')), ms);
+  createInterface({ input: child.stdout }).on('line', (text) => {
+    found = { complaint: undefined, ...(JSON.parse(text) as Line) }; // Written by seeds.ts.
+    stuck.refresh();
+  });
   return new Promise((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (status) => {
       clearTimeout(stuck);
       clearTimeout(bound);
-      if (status !== 0 && !isGivenUp) complaint ??= `the process ended with ${status ?? 'a signal'}: ${last}`;
-      resolve({ seed, complaint, ms: performance.now() - began });
+      if (status === 0 || isGivenUp) resolve(found);
+      else reject(new Error(`the world of seed ${found.seed} came to no verdict`));
+    });
+  });
+}
+
+interface Report {
+  readonly failures: readonly { readonly fullTitle: string }[];
+}
+
+/**
+ * The title of the first test that fails. Undefined: all pass.
+ * @throws Error when the tests do not end, or cannot be loaded.
+ */
+export function failureIn(tests: string, { signal }: Bounds): Promise<string | undefined> {
+  const words = [MOCHA, '--no-config', '--bail', '--exit', '--timeout=10000', '--reporter=json', tests];
+  const options = { signal, timeout: TRY_MS_MAX, killSignal: 'SIGKILL', maxBuffer: 1 << 28 } as const;
+  return new Promise((resolve, reject) => {
+    execFile(process.execPath, words, options, (_, report, errors) => {
+      if (report.startsWith('{'))
+        resolve((JSON.parse(report) as Report).failures[0]?.fullTitle); // By mocha.
+      else reject(new Error(`the tests came to no verdict ${errors}`));
     });
   });
 }

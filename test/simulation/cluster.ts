@@ -200,7 +200,7 @@ export class Cluster {
     const id = slaveId(name);
     const slave = new SlaveProcess({ id, zone: this.#zoneOf(this.slaves.size) }, this.world, this.#names, {
       send: (to, message) => {
-        this.truths.votes.noteSent(id, message);
+        this.truths.checkSent(slave, message);
         this.stranger.overhearPeer(message);
         this.peers.send(slave, to, message);
       },

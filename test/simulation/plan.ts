@@ -152,6 +152,10 @@ export interface Choice {
   readonly replicas?: number | undefined;
   readonly partitions?: number | undefined;
   readonly weather?: Weather;
+  readonly pace?: Pace;
+  readonly clients?: readonly Manner[];
+  /** How long it is from one fault to the next, on average. */
+  readonly everyMs?: number;
   /** How long there is trouble. */
   readonly troubledMs?: number;
 }
@@ -165,10 +169,10 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
   const weather = choice.weather ?? weatherOf(between);
   const troubledMs = choice.troubledMs ?? 96_000;
   // Some runs have few faults far apart, some many at once.
-  const everyMs = oneOf([400, 1_000, 2_500, 6_000], between);
+  const everyMs = chosenOr(choice.everyMs, [400, 1_000, 2_500, 6_000], between);
   const kinds = choice.kinds ?? someOf(between);
   const aims = aimsOf(between);
-  const pace = oneOf(PACES, between);
+  const pace = chosenOr(choice.pace, PACES, between);
   // Now and then the cluster is not even founded when it begins.
   const quietMs = between(0, 3) === 0 ? between(0, 1_500) : QUIET_MS;
   const faults: Fault[] = [];
@@ -178,9 +182,9 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
   // Few, so that much happens to each; now and then more than can be healed at once.
   const partitions = choice.partitions ?? (between(0, 7) === 0 ? 64 : 8);
   const readFrom: Plan['readFrom'] = between(0, 3) === 0 ? 'any' : 'owner';
-  const clients = clientsOf(between, readFrom);
+  const clients = clientsOf(choice, between, readFrom);
   const [zones, graces] = [oneOf(ZONES, between), oneOf(GRACES, between)];
-  const replication = replicationOf(choice, between);
+  const replication = chosenOr(choice.replication, REPLICATIONS, between);
   const span = { from: quietMs, to: QUIET_MS + troubledMs, aims };
   const more = moreFaults({ choice, kinds }, span, between);
   const { servers, faults: ofServers } = serversOf(seed, { choice, kinds }, span);
@@ -203,11 +207,12 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
 const copiesWith = (replication: Replication, slaves: number, replicas: number): number =>
   traits[replication].isSelfGoverned ? (slaves >= 5 && replicas === 3 ? 5 : 3) : replicas;
 
-const replicationOf = ({ replication }: Choice, between: Between): Replication =>
-  replication ?? oneOf(REPLICATIONS, between);
+const chosenOr = <Item>(chosen: Item | undefined, items: readonly Item[], between: Between): Item =>
+  chosen ?? oneOf(items, between);
 
 /** A few or a crowd, of all manners or of some: what one of them needs another may hide. */
-function clientsOf(between: Between, readFrom: Plan['readFrom']): readonly Manner[] {
+function clientsOf(choice: Choice, between: Between, readFrom: Plan['readFrom']): readonly Manner[] {
+  if (choice.clients !== undefined) return choice.clients;
   const some = between(0, 1) === 0 ? MANNERS : MANNERS.filter(() => between(0, 1) === 0);
   const manners = some.length > 0 ? some : MANNERS;
   const count = [4, 8, 8, 12, 30][between(0, 4)] ?? 8;

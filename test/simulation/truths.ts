@@ -3,7 +3,7 @@
  *
  *     one authority        no two slaves may answer for a partition at the same time
  *     one history          what one replica calls committed, all others that commit there commit too
- *     first on disk        nobody takes for history what its own disk does not have yet
+ *     first on disk        nobody takes for history, or supports in an election, what its own disk does not have yet
  *     one meaning          an epoch of a partition names one configuration, for ever
  *     no step back         what was announced for a partition is never followed by an older epoch, also not by a coordination
  *                          server that was started again, or by another one (`leader-truths.ts`)
@@ -23,6 +23,7 @@ import { invariant } from '../../src/common/invariant.ts';
 import { traits } from '../../src/common/replication.ts';
 import type { Configuration, View } from '../../src/common/view.ts';
 import type { Position } from '../../src/slave/log/position.ts';
+import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { isAuthority, isMember, isOpen, type Replica } from '../../src/slave/replication/replica.ts';
 import { checkLeasesKept } from './leases-kept.ts';
 import type { Happening } from './coordination.ts';
@@ -87,6 +88,19 @@ export class Truths {
   /** A slave answers one of its clients. */
   checkAnswer(slave: SlaveProcess, given: Given): void {
     this.#promises.checkAnswer(slave, given);
+  }
+
+  /** A slave sends this to another. */
+  checkSent({ id, state }: SlaveProcess, message: PeerMessage): void {
+    this.votes.noteSent(id, message);
+    if (message.kind !== 'support') return;
+    for (const { partition, epoch, isGiven, isTrial } of message.items) {
+      const sworn = state.replicas[partition]?.swornFence ?? 0;
+      invariant(
+        !isGiven || isTrial || epoch <= sworn,
+        () => `${id} supports epoch ${epoch} of partition ${partition}, and its disk knows ${sworn}`,
+      );
+    }
   }
 
   /** Something has happened to this slave. */

@@ -1,5 +1,6 @@
 /** A chain without one of its rules. */
 import type { Bug } from '../bug.ts';
+import { CRASHES, CUTS } from '../worlds.ts';
 
 const CHAIN = 'src/slave/replication/chain/chain.ts';
 const READS = 'src/slave/replication/reads.ts';
@@ -11,6 +12,11 @@ const bugs: readonly Bug[] = [
     name: 'chain-answers-dirty',
     rule: 'chain',
     leavesOut: 'A node answers what is committed there, though somebody may have seen a newer version.',
+    worlds: {
+      ...CUTS,
+      kinds: ['slow-link', 'slow-disk', 'rush'],
+      clients: ['copy', 'copy', 'copy', 'copy', 'direct', 'direct'],
+    },
     edits: [
       {
         file: READS,
@@ -23,6 +29,7 @@ const bugs: readonly Bug[] = [
     name: 'chain-answers-what-is-not-committed',
     rule: 'chain',
     leavesOut: 'A node believes that the tail has all that it has itself, and answers the newest version.',
+    worlds: CRASHES,
     edits: [
       {
         file: READS,
@@ -48,6 +55,7 @@ const bugs: readonly Bug[] = [
     name: 'chain-acknowledged-by-the-head',
     rule: 'chain',
     leavesOut: 'A node takes for held by all behind it what it holds itself.',
+    worlds: CRASHES,
     edits: [
       {
         file: CHAIN,
@@ -61,6 +69,7 @@ const bugs: readonly Bug[] = [
     rule: 'chain',
     leavesOut:
       'A node sends on what its own disk does not have yet: the tail calls history what those before it may lose.',
+    worlds: CRASHES,
     edits: [
       { file: CHAIN, find: 'entry && entry.seq <= durable;', replace: 'entry && entry.seq <= log.end.seq;' },
       {
@@ -89,14 +98,14 @@ const bugs: readonly Bug[] = [
     rule: 'W5',
     leavesOut:
       'A node goes on answering what is settled there, though the others may have gone on without it.',
+    worlds: CUTS,
     edits: [{ file: READS, find: 'now < replica.authorityUntil ||', replace: 'now < Infinity ||' }],
   },
   {
     name: 'chain-counts-an-older-answer',
     rule: 'chain',
     leavesOut: 'What the tail said before a read came answers it: a write in between is not seen.',
-    // It takes a tail that is heard late, and clients that ask each other's keys within that time.
-    faults: ['slow-link', 'rush'],
+    test: 'test/slave/replication/reads.test.ts',
     edits: [{ file: READS, find: 'first.at > heardAt) return;', replace: 'heardAt < 0) return;' }],
   },
   {
@@ -104,13 +113,14 @@ const bugs: readonly Bug[] = [
     rule: 'chain',
     leavesOut:
       'A tail that was just brought level answers before its disk has what it was brought level with.',
+    test: 'test/slave/replication/reads.test.ts',
     edits: [{ file: READS, find: ' && committed >= role.levelledTo', replace: '' }],
   },
   {
     name: 'chain-copy-calls-expired-gone',
     rule: 'W4',
     leavesOut: 'A copy says by its own clock that a key is gone, and the owner shows it again.',
-    guardedBy: 'the judge: how far the clocks of a partition may lie apart, he forgives.',
+    test: 'test/slave/replication/reads.test.ts',
     edits: [
       {
         file: 'src/slave/serving/committed-reads.ts',
@@ -121,4 +131,7 @@ const bugs: readonly Bug[] = [
   },
 ];
 
-export const chain: readonly Bug[] = bugs.map((bug) => ({ ...bug, replication: 'chain' }));
+export const chain: readonly Bug[] = bugs.map((bug) => ({
+  ...bug,
+  worlds: { ...bug.worlds, replication: 'chain' },
+}));

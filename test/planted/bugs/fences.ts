@@ -1,5 +1,6 @@
 /** Changes of ownership without one of their rules: what a fence tells, whom it waits for, what is history after it. */
 import type { Bug } from '../bug.ts';
+import { COPYING, CRASHES, CUTS, KEEPING, LONG_PROMISES } from '../worlds.ts';
 
 const RESULTS = 'src/coordination/reconfiguration/results.ts';
 const FENCING = 'src/coordination/reconfiguration/fencing.ts';
@@ -21,6 +22,7 @@ export const fences: readonly Bug[] = [
     name: 'leaves-with-copies',
     rule: 'N3',
     leavesOut: 'A slave may leave when it owns nothing, though it holds copies that nobody else has.',
+    worlds: COPYING,
     edits: [
       {
         file: 'src/coordination/reconfiguration/holders.ts',
@@ -53,6 +55,7 @@ export const fences: readonly Bug[] = [
     name: 'fence-forgotten-by-a-restart',
     rule: 'N2',
     leavesOut: 'A restarted slave remembers what it adopted, but not what it was fenced for.',
+    worlds: CRASHES,
     edits: [
       {
         file: OATH,
@@ -92,6 +95,7 @@ export const fences: readonly Bug[] = [
     rule: 'F3',
     leavesOut:
       'The new configuration is announced while a slave that did not answer still reads on promises.',
+    worlds: CUTS,
     edits: [
       { file: FENCING, find: '    if (state.now < leasesEnd(round.answers)) continue;\n', replace: '' },
     ],
@@ -100,6 +104,7 @@ export const fences: readonly Bug[] = [
     name: 'waits-for-the-dead-only',
     rule: 'F3',
     leavesOut: 'Only promises to the dead are waited for: who was merely too slow to answer still reads.',
+    worlds: CUTS,
     edits: [
       {
         file: FENCING,
@@ -117,6 +122,7 @@ export const fences: readonly Bug[] = [
       'Promises to those whom the journal does not list are not waited for: a grow may be in force all the same.',
     guardedBy:
       'P4: only the owner reads as the authority, and no grow changes it, so the journal lists it; for an older one the fence that ended it has waited.',
+    test: 'test/coordination/reconfiguration/fencing.test.ts',
     edits: [
       {
         file: FENCING,
@@ -142,6 +148,7 @@ export const fences: readonly Bug[] = [
     name: 'promises-forgotten-once-told',
     rule: 'F1',
     leavesOut: 'What was promised under another epoch, or told to a fence before, is not told again.',
+    worlds: { ...CUTS, kinds: ['cut-off', 'crash-coordination-behind', 'slow-control', 'crash'] },
     edits: [
       {
         file: OATH,
@@ -159,6 +166,7 @@ export const fences: readonly Bug[] = [
     name: 'restarted-promised-nobody',
     rule: 'F1',
     leavesOut: 'A slave that has just started says that it promised nobody: it has only forgotten.',
+    worlds: { ...CRASHES, pace: LONG_PROMISES, kinds: ['crash-behind', 'crash', 'cut-off'] },
     edits: [
       {
         file: OATH,
@@ -173,6 +181,7 @@ export const fences: readonly Bug[] = [
     leavesOut: 'The best log is the longest: a long tail of an old epoch covers what was acknowledged since.',
     guardedBy:
       'F3: only members of the newest configuration are asked, and each was level with it before anything was written.',
+    test: 'test/slave/log/position.test.ts',
     edits: [
       {
         file: 'src/slave/log/position.ts',
@@ -187,6 +196,7 @@ export const fences: readonly Bug[] = [
     leavesOut: 'A new owner makes its own log history, whoever has a better one.',
     guardedBy:
       'F6: what the others have beyond it is cut; it was acknowledged to nobody, since that needs every member.',
+    test: 'test/slave/replication/owner.test.ts',
     edits: [OWN_LOG_FOR_THE_BEST],
   },
   {
@@ -194,6 +204,7 @@ export const fences: readonly Bug[] = [
     rule: 'F4',
     leavesOut:
       'A new owner neither fetches what others have beyond its log, nor are they told to cut it off.',
+    worlds: CRASHES,
     edits: [
       OWN_LOG_FOR_THE_BEST,
       {
@@ -207,6 +218,7 @@ export const fences: readonly Bug[] = [
     name: 'prepared-tail-discarded',
     rule: 'F4',
     leavesOut: 'A new owner discards what it does not know to be committed: some of it was acknowledged.',
+    worlds: CRASHES,
     edits: [
       {
         file: OWNER,
@@ -224,6 +236,7 @@ export const fences: readonly Bug[] = [
     name: 'restarted-owner-goes-on',
     rule: 'F5',
     leavesOut: 'An owner that restarts goes on under its old epoch: a copy holds what it sent and lost.',
+    worlds: CRASHES,
     edits: [
       {
         file: 'src/coordination/reconfiguration/replicate.ts',
@@ -254,6 +267,7 @@ export const fences: readonly Bug[] = [
     rule: 'N1',
     leavesOut:
       'A configuration is announced before the journal holds it: a crash gives its number to another.',
+    worlds: KEEPING,
     edits: [
       {
         file: RESULTS,
@@ -272,6 +286,7 @@ export const fences: readonly Bug[] = [
     rule: 'N1',
     leavesOut:
       'A number is journaled with its result only: a restarted coordination server gives it out again.',
+    worlds: KEEPING,
     edits: [
       {
         file: RESULTS,

@@ -10,7 +10,7 @@ export const flushes: readonly Bug[] = [
     rule: 'I3',
     leavesOut:
       'After a flush that failed, the log is only flushed again, without what the system has dropped.',
-    world: 'store',
+    isOfStore: true,
     edits: [
       {
         file: STORE,
@@ -24,7 +24,7 @@ export const flushes: readonly Bug[] = [
     rule: 'I3',
     leavesOut:
       'After a flush that failed, the last commits are written again, and what was dropped before them is not.',
-    world: 'store',
+    isOfStore: true,
     edits: [
       {
         file: LOG,
@@ -37,7 +37,7 @@ export const flushes: readonly Bug[] = [
     name: 'root-only-flushed-again',
     rule: 'I6',
     leavesOut: 'The root of a transaction is not written again when its flush has failed.',
-    world: 'store',
+    isOfStore: true,
     edits: [
       {
         file: 'src/common/store/io/lmdb-roots.ts',
@@ -50,14 +50,14 @@ export const flushes: readonly Bug[] = [
     name: 'segment-overwritten-too-soon',
     rule: 'I9',
     leavesOut: 'A file is written from its start before what it held is on disk elsewhere.',
-    world: 'store',
+    isOfStore: true,
     edits: [{ file: LOG, find: 'if (isEmpty) this.#free', replace: 'if (isEmpty || true) this.#free' }],
   },
   {
     name: 'lost-end-not-missed',
     rule: 'I9',
     leavesOut: 'A segment counts although the end of the one before it is lost.',
-    world: 'store',
+    isOfStore: true,
     edits: [
       {
         file: 'src/common/store/segments.ts',

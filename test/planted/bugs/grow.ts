@@ -1,5 +1,6 @@
 /** Grow without one of its rules: when a learner counts, what it must hold, and who it is. */
 import type { Bug } from '../bug.ts';
+import { COPYING, CRASHES, LONG_PROMISES } from '../worlds.ts';
 
 const FENCING = 'src/coordination/reconfiguration/fencing.ts';
 const SENDER = 'src/slave/migration/sender.ts';
@@ -22,6 +23,7 @@ export const grow: readonly Bug[] = [
     name: 'learner-counted-without-its-snapshot',
     rule: 'G1',
     leavesOut: 'A learner counts as level by its log alone, though its snapshot is not whole.',
+    worlds: COPYING,
     edits: [
       {
         file: SENDER,
@@ -39,6 +41,7 @@ export const grow: readonly Bug[] = [
     name: 'part-counted-before-its-disk',
     rule: 'G1',
     leavesOut: 'A learner says that it has a part of the snapshot before its disk has it.',
+    worlds: { ...CRASHES, kinds: ['crash-behind', 'crash', 'stalled-tables', 'slow-disk'] },
     edits: [
       {
         file: 'src/slave/migration/receiver.ts',
@@ -63,6 +66,7 @@ export const grow: readonly Bug[] = [
     rule: 'G1',
     leavesOut:
       'A part that is sent again may end further on than the first time; the next one begins there, though the learner took the first.',
+    test: 'test/slave/migration/sender.test.ts',
     edits: [
       {
         file: SENDER,
@@ -77,6 +81,7 @@ export const grow: readonly Bug[] = [
     leavesOut: 'A learner that has begun anew acknowledges what it had before: that is gone.',
     guardedBy:
       'The order of a link and of a disk: such an acknowledgement leaves before the word that the learner is empty and ready, and behind that word its owner counts anew (startStream).',
+    test: 'test/slave/migration/receiver.test.ts',
     edits: [
       {
         file: 'src/slave/replication/copy.ts',
@@ -89,6 +94,7 @@ export const grow: readonly Bug[] = [
     name: 'newcomer-not-asked-for-what-is-in-flight',
     rule: 'G2',
     leavesOut: 'Writes that are under way when the larger list is adopted are answered without the newcomer.',
+    test: 'test/slave/migration/sender.test.ts',
     edits: [
       {
         file: OATH,
@@ -110,6 +116,7 @@ export const grow: readonly Bug[] = [
       'The owner tells of the larger list before it is durable: a crash brings the smaller one back.',
     guardedBy:
       'F5: after that crash it serves nobody before a fence, and the journal, or whoever has adopted the larger list, tells of it there (F1).',
+    test: 'test/slave/migration/sender.test.ts',
     edits: [
       {
         file: SENDER,
@@ -124,6 +131,11 @@ export const grow: readonly Bug[] = [
     rule: 'N3',
     leavesOut:
       'Members are compared by slave id: a slave that returns empty is taken for the one that was full.',
+    worlds: {
+      ...CRASHES,
+      kinds: ['wipe', 'wipe', 'crash-coordination', 'slow-control'],
+      pace: LONG_PROMISES,
+    },
     edits: [
       {
         file: 'src/common/view.ts',
@@ -177,6 +189,7 @@ export const grow: readonly Bug[] = [
     rule: 'G4',
     leavesOut:
       'A learner is led on as its owner decided last, and not as it began: an offer that came twice, or late, may have changed that.',
+    test: 'test/slave/migration/sender.test.ts',
     edits: [
       {
         file: 'src/slave/migration/sender.ts',
@@ -200,6 +213,7 @@ export const grow: readonly Bug[] = [
     rule: 'G4',
     leavesOut:
       'An owner leads a former member on from what it has, whether that is part of the history or not.',
+    test: 'test/slave/migration/sender.test.ts',
     edits: [
       {
         file: 'src/slave/migration/sender.ts',
@@ -217,6 +231,7 @@ export const grow: readonly Bug[] = [
     name: 'half-a-copy-offered',
     rule: 'G4',
     leavesOut: 'What a learner had copied by half is kept when it is left out, and offered like a whole.',
+    worlds: COPYING,
     edits: [
       {
         file: 'src/slave/replication/oath.ts',

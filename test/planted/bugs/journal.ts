@@ -1,5 +1,6 @@
 /** The coordination server's journal without one of its rules: what is durable, who keeps it, and who may lead. */
 import type { Bug } from '../bug.ts';
+import { KEEPING, RIVALS } from '../worlds.ts';
 
 const KEEPER = 'src/common/journal/keeper.ts';
 const LEADERSHIP = 'src/coordination/leading/leadership.ts';
@@ -7,14 +8,12 @@ const LEADING = 'src/coordination/leading/leading.ts';
 const RESEATING = 'src/coordination/leading/reseating.ts';
 const WRITER = 'src/coordination/leading/writer.ts';
 
-const RARE =
-  'chance: two leaders seldom write to the same keepers at once. test/coordination/leading/writer.test.ts finds it.';
-
 export const journal: readonly Bug[] = [
   {
     name: 'journal-told-before-a-majority-has-it',
     rule: 'J1',
     leavesOut: 'A change is announced as soon as one keeper has it: it is lost together with that directory.',
+    worlds: KEEPING,
     edits: [
       {
         file: WRITER,
@@ -27,6 +26,7 @@ export const journal: readonly Bug[] = [
     name: 'keeper-answers-before-its-disk',
     rule: 'J1',
     leavesOut: 'A keeper says that it has what a crash can still make it forget.',
+    worlds: KEEPING,
     edits: [
       {
         file: KEEPER,
@@ -39,6 +39,7 @@ export const journal: readonly Bug[] = [
     name: 'journal-change-on-top-of-anything',
     rule: 'J2',
     leavesOut: 'A keeper takes a change wherever it stands: what was changed before is missing there.',
+    worlds: KEEPING,
     edits: [
       {
         file: KEEPER,
@@ -56,7 +57,7 @@ export const journal: readonly Bug[] = [
     name: 'two-leaders-for-a-term',
     rule: 'J3',
     leavesOut: 'A keeper supports whoever asks, also under a term that it has given to another server.',
-    servers: 3,
+    worlds: RIVALS,
     edits: [
       {
         file: KEEPER,
@@ -69,7 +70,7 @@ export const journal: readonly Bug[] = [
     name: 'keeper-obeys-an-older-term',
     rule: 'J3',
     leavesOut: 'A keeper takes changes of a leader, although it has supported a later one.',
-    guardedBy: RARE,
+    test: 'test/coordination/leading/writer.test.ts',
     edits: [
       {
         file: KEEPER,
@@ -82,6 +83,7 @@ export const journal: readonly Bug[] = [
     name: 'own-journal-for-the-newest',
     rule: 'J4',
     leavesOut: 'A server goes on with the journal in its own directory, whoever has a newer one.',
+    worlds: RIVALS,
     edits: [
       {
         file: LEADING,
@@ -94,7 +96,7 @@ export const journal: readonly Bug[] = [
     name: 'only-the-new-keepers-count',
     rule: 'J6',
     leavesOut: 'While the keepers change, a majority of the new ones is enough.',
-    guardedBy: RARE,
+    test: 'test/coordination/leading/writer.test.ts',
     edits: [
       {
         file: 'src/common/journal/votes.ts',
@@ -108,8 +110,7 @@ export const journal: readonly Bug[] = [
     rule: 'J6',
     leavesOut:
       'The keepers change although nobody knows whether those who stay are there, and have everything.',
-    guardedBy:
-      'the rest of J6: a change that a majority does not have is never told. test/coordination/leading/reseating.test.ts finds it.',
+    test: 'test/coordination/leading/reseating.test.ts',
     edits: [
       {
         file: RESEATING,
@@ -122,8 +123,7 @@ export const journal: readonly Bug[] = [
     name: 'released-keeper-forgets-everything',
     rule: 'J7',
     leavesOut: 'A directory that is no longer a keeper does not remember who has replaced it.',
-    guardedBy:
-      'J6: whoever is left of the old keepers is rarely a majority. test/common/journal/keeper.test.ts finds it.',
+    test: 'test/common/journal/keeper.test.ts',
     edits: [
       {
         file: KEEPER,
@@ -137,7 +137,7 @@ export const journal: readonly Bug[] = [
     rule: 'J9',
     leavesOut:
       'A server wants to lead whether it and the others hear a leader or not: healthy ones are replaced.',
-    servers: 3,
+    worlds: { servers: 3 },
     edits: [
       {
         file: LEADERSHIP,
@@ -155,7 +155,7 @@ export const journal: readonly Bug[] = [
     name: 'supports-others-beside-its-leader',
     rule: 'J9',
     leavesOut: 'A keeper that hears its leader supports another server as well.',
-    servers: 3,
+    test: 'test/coordination/leading/leadership.test.ts',
     edits: [
       {
         file: LEADERSHIP,
@@ -168,8 +168,7 @@ export const journal: readonly Bug[] = [
     name: 'leader-that-hears-nobody-stays',
     rule: 'J10',
     leavesOut: 'A leader that can be heard, but hears nobody, never steps aside, so nobody can replace it.',
-    guardedBy:
-      'cuts that heal: soon the leader hears the others again. test/coordination/leading/hearing.test.ts finds it.',
+    test: 'test/coordination/leading/hearing.test.ts',
     edits: [
       {
         file: LEADERSHIP,
@@ -182,8 +181,7 @@ export const journal: readonly Bug[] = [
     name: 'leaders-word-without-a-question',
     rule: 'J8',
     leavesOut: 'A leader gives its word without asking whether somebody else leads.',
-    servers: 3,
-    faults: ['cut-server', 'cut-server', 'pause-server', 'cut', 'slow-server-links'],
+    worlds: { servers: 3, kinds: ['cut-server', 'cut-server', 'pause-server', 'cut', 'slow-server-links'] },
     edits: [
       {
         file: WRITER,

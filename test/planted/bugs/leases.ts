@@ -1,5 +1,6 @@
 /** Promises without one of their rules: from when, for what and how long they count, and who looks at them. */
 import type { Bug } from '../bug.ts';
+import { CRASHES, CUTS, LONGEST_PROMISES } from '../worlds.ts';
 
 const FENCING = 'src/coordination/reconfiguration/fencing.ts';
 const LEASES = 'src/slave/replication/leases.ts';
@@ -12,6 +13,7 @@ export const leases: readonly Bug[] = [
     name: 'serves-on-expired-promises',
     rule: 'P4',
     leavesOut: 'An open owner answers whether its promises are over or not.',
+    worlds: CUTS,
     edits: [
       {
         file: REPLICA,
@@ -25,6 +27,7 @@ export const leases: readonly Bug[] = [
     rule: 'P4',
     leavesOut:
       'Authority is looked at before a read and not after it: the process may have stood still in between.',
+    test: 'test/slave/serving/data-commands.test.ts',
     edits: [
       {
         file: DATA_COMMANDS,
@@ -37,6 +40,7 @@ export const leases: readonly Bug[] = [
     name: 'no-look-after-the-wait',
     rule: 'P4',
     leavesOut: 'What waited in the machine and tells of state is answered without a look at the promises.',
+    worlds: CUTS,
     edits: [
       {
         file: 'src/slave/replication/history.ts',
@@ -54,6 +58,7 @@ export const leases: readonly Bug[] = [
     name: 'confirmed-before-it-was-asked',
     rule: 'P4',
     leavesOut: 'A request is answered on what others said to a question that left before the request came.',
+    worlds: CUTS,
     edits: [
       {
         file: REPLICA,
@@ -66,6 +71,7 @@ export const leases: readonly Bug[] = [
     name: 'vouched-for-before-it-was-asked',
     rule: 'P7',
     leavesOut: 'A closed owner reads on an older word of the coordination server.',
+    worlds: CUTS,
     edits: [{ file: AUTHORITY, find: 'role.vouchedAt >= since', replace: 'role.vouchedAt >= 0' }],
   },
   {
@@ -74,6 +80,7 @@ export const leases: readonly Bug[] = [
     leavesOut: 'The coordination server says yes without looking whether somebody else has become the owner.',
     guardedBy:
       'The order of a link: a slave hears of the newer configuration before it gets this answer, and then it no longer asks as the owner.',
+    test: 'test/coordination/coordinator.test.ts',
     edits: [
       {
         file: 'src/coordination/coordinator.ts',
@@ -87,6 +94,7 @@ export const leases: readonly Bug[] = [
     rule: 'P7',
     leavesOut:
       'A new owner reads while it levels: the one before may have answered more than it knows to be committed.',
+    worlds: CRASHES,
     edits: [
       {
         file: 'src/slave/replication/role.ts',
@@ -112,6 +120,7 @@ export const leases: readonly Bug[] = [
     rule: 'P2',
     leavesOut:
       'Promises are given to a slave, whatever epoch it names: an old owner lives on its former copy.',
+    worlds: CUTS,
     edits: [
       {
         file: LEASES,
@@ -130,6 +139,7 @@ export const leases: readonly Bug[] = [
     name: 'drift-not-counted-off',
     rule: 'P1',
     leavesOut: 'Clocks are taken to run alike: a slow one keeps a promise that a fast one has seen end.',
+    worlds: { ...CUTS, pace: LONGEST_PROMISES },
     edits: [
       {
         file: LEASES,
@@ -148,6 +158,7 @@ export const leases: readonly Bug[] = [
     name: 'promises-outlive-a-sleep',
     rule: 'P5',
     leavesOut: 'A machine that slept takes up its promises where its clock stood still.',
+    worlds: { ...CUTS, kinds: ['sleep'] },
     edits: [
       {
         file: 'src/slave/slave.ts',
@@ -161,6 +172,7 @@ export const leases: readonly Bug[] = [
     rule: 'P5',
     leavesOut:
       'A sleep too short to be seen is taken for none: the promise of him who did not sleep ends before.',
+    worlds: { ...CUTS, kinds: ['nap'], everyMs: 200 },
     edits: [
       {
         file: LEASES,

@@ -1,5 +1,6 @@
 /** Writes that are sent again, without one of the rules by which they take effect once. */
 import type { Bug } from '../bug.ts';
+import { RESENDING } from '../worlds.ts';
 
 const ACCOUNTS = 'src/slave/log/done-writes.ts';
 const REQUESTS = 'src/slave/serving/requests.ts';
@@ -23,6 +24,7 @@ export const once: readonly Bug[] = [
     name: 'known-write-sought-in-history-only',
     rule: 'E2',
     leavesOut: 'A write that is logged and not committed yet counts as new when it comes again.',
+    worlds: RESENDING,
     edits: [
       {
         file: REQUESTS,
@@ -36,6 +38,7 @@ export const once: readonly Bug[] = [
     name: 'known-answer-given-at-once',
     rule: 'E2',
     leavesOut: 'The answer to a write that comes again does not wait until the write is committed.',
+    test: 'test/slave/serving/request.test.ts',
     edits: [
       {
         file: REQUESTS,
@@ -48,6 +51,7 @@ export const once: readonly Bug[] = [
     name: 'idle-writes-forgotten',
     rule: 'E4',
     leavesOut: 'A write that changed nothing is not remembered: it is done later, behind what came after it.',
+    test: 'test/slave/serving/request.test.ts',
     edits: [
       {
         file: ACCOUNTS,
@@ -66,6 +70,7 @@ export const once: readonly Bug[] = [
     rule: 'E1',
     leavesOut:
       'A write is done although the one before it on its link was refused: that one is never done then.',
+    test: 'test/slave/serving/request.test.ts',
     edits: [
       { file: ACCOUNTS, find: '    return after > done ? REFUSED : NEW;\n', replace: '    return NEW;\n' },
     ],
@@ -74,6 +79,7 @@ export const once: readonly Bug[] = [
     name: 'accounts-not-copied',
     rule: 'E6',
     leavesOut: 'A new copy knows the data and not which writes were done: as the owner it does them again.',
+    test: 'test/slave/migration/receiver.test.ts',
     edits: [
       {
         file: 'src/slave/storage/tables.ts',
@@ -87,6 +93,7 @@ export const once: readonly Bug[] = [
     rule: 'E6',
     leavesOut:
       'A new copy does not know when its accounts last changed, and forgets those of clients at once.',
+    test: 'test/slave/migration/sender.test.ts',
     edits: [
       {
         file: 'src/slave/migration/sender.ts',
@@ -112,6 +119,7 @@ export const once: readonly Bug[] = [
     rule: 'O1',
     leavesOut:
       'A write that its client has numbered, and that did nothing, is not logged: it may be done later.',
+    test: 'test/slave/serving/request.test.ts',
     edits: [
       {
         file: REQUESTS,
@@ -125,6 +133,7 @@ export const once: readonly Bug[] = [
     rule: 'O2',
     leavesOut:
       'A write that its client has numbered is done however late it comes, also if it was done before.',
+    test: 'test/slave/serving/request.test.ts',
     edits: [
       { file: KNOWN, find: "  if (now >= until) return untimely(now, 'its time is over');\n", replace: '' },
     ],
@@ -145,7 +154,7 @@ export const once: readonly Bug[] = [
     name: 'long-answers-are-dropped',
     rule: 'E10',
     leavesOut: 'Long answers are not kept: if one is lost, nobody ever gets the value that it took away.',
-    faults: ['crash-behind', 'rush'],
+    test: 'test/slave/serving/request.test.ts',
     edits: [
       {
         file: ACCOUNTS,
@@ -159,7 +168,7 @@ export const once: readonly Bug[] = [
     rule: 'E10',
     leavesOut:
       'The gateway says that it has all answers up to its last write, though some are still on their way.',
-    faults: ['crash-behind', 'rush'],
+    worlds: { kinds: ['crash-behind', 'rush'] },
     edits: [
       {
         file: 'src/gateway/heard.ts',
@@ -172,6 +181,7 @@ export const once: readonly Bug[] = [
     name: 'last-refusal-believed',
     rule: 'E9',
     leavesOut: 'A write that may have been done before is refused for certain, because the last attempt was.',
+    worlds: RESENDING,
     edits: [
       {
         file: LANE,

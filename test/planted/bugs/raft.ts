@@ -1,22 +1,25 @@
 /** Raft without one of its rules. */
 import type { Bug } from '../bug.ts';
+import { CRASHES, CUTS } from '../worlds.ts';
 
 const ELECTIONS = 'src/slave/replication/raft/elections.ts';
 const MEMBERS = 'src/slave/replication/raft/members.ts';
 const RAFT = 'src/slave/replication/raft/raft.ts';
 const OATH = 'src/slave/replication/oath.ts';
 
-const bugs: readonly Omit<Bug, 'replication'>[] = [
+const bugs: readonly Bug[] = [
   {
     name: 'supports-two-in-an-epoch',
     rule: 'R1',
     leavesOut: 'A member supports everybody who asks under the same epoch: there may be two owners.',
+    worlds: CUTS,
     edits: [{ file: ELECTIONS, find: 'item.epoch > sworn || isRepeated', replace: 'item.epoch >= sworn' }],
   },
   {
     name: 'support-not-durable',
     rule: 'R1',
     leavesOut: 'A member says yes before its disk has it, and supports another candidate after a crash.',
+    worlds: CRASHES,
     edits: [
       {
         file: ELECTIONS,
@@ -32,6 +35,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     name: 'supports-a-shorter-log',
     rule: 'R1',
     leavesOut: 'A candidate is supported whatever it lacks.',
+    worlds: CUTS,
     edits: [
       {
         file: ELECTIONS,
@@ -44,6 +48,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     name: 'supports-in-spite-of-its-lease',
     rule: 'R2',
     leavesOut: 'A lease does not keep its giver from electing another owner.',
+    worlds: CUTS,
     edits: [
       {
         file: ELECTIONS,
@@ -56,6 +61,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     name: 'stands-in-spite-of-its-lease',
     rule: 'R2',
     leavesOut: 'A member that has heard from the owner again goes on with its election.',
+    worlds: CUTS,
     edits: [
       { file: ELECTIONS, find: 'if (!isBound(replica, host.self.slave, released, host))\n', replace: '\n' },
     ],
@@ -64,6 +70,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     name: 'supports-right-after-its-start',
     rule: 'R3',
     leavesOut: 'A member that has restarted believes that it gave no lease.',
+    test: 'test/slave/replication/raft/elections.test.ts',
     edits: [
       {
         file: ELECTIONS,
@@ -77,6 +84,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     rule: 'R5',
     leavesOut:
       'A member that has lost its log to a new copy supports candidates that lack what it had acknowledged.',
+    test: 'test/slave/replication/raft/elections.test.ts',
     edits: [
       {
         file: OATH,
@@ -89,6 +97,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     name: 'commits-an-older-epoch',
     rule: 'R8',
     leavesOut: 'An entry of an older epoch is committed as soon as a majority holds it.',
+    test: 'test/slave/replication/raft/raft.test.ts',
     edits: [
       {
         file: RAFT,
@@ -107,6 +116,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     name: 'leads-without-leases',
     rule: 'R9',
     leavesOut: 'An owner answers as long as nobody tells it that there is another one.',
+    worlds: CUTS,
     edits: [
       {
         file: 'src/slave/replication/leases.ts',
@@ -119,6 +129,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     name: 'goes-on-after-take-over',
     rule: 'R10',
     leavesOut: 'An owner that has named its heir goes on answering.',
+    test: 'test/slave/replication/raft/members.test.ts',
     edits: [
       {
         file: MEMBERS,
@@ -132,6 +143,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     name: 'binds-for-ever',
     rule: 'R11',
     leavesOut: 'An owner that hears nobody goes on asking for leases, and is given them.',
+    test: 'test/slave/replication/raft/elections.test.ts',
     edits: [
       {
         file: ELECTIONS,
@@ -144,6 +156,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     name: 'says-nothing-of-a-newer-epoch',
     rule: 'R12',
     leavesOut: 'A member that has sworn to a newer epoch ignores the owner, and is never brought in sync.',
+    test: 'test/slave/replication/raft/elections.test.ts',
     edits: [
       {
         file: ELECTIONS,
@@ -156,6 +169,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     name: 'changes-members-before-it-is-open',
     rule: 'R13',
     leavesOut: 'An owner changes its list again before anybody can know of the last change.',
+    test: 'test/slave/replication/raft/members.test.ts',
     edits: [
       {
         file: MEMBERS,
@@ -174,6 +188,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
     rule: 'R8',
     leavesOut:
       'An owner writes to its tables what its own log does not have yet: after a crash the two do not match.',
+    test: 'test/slave/replication/raft/raft.test.ts',
     edits: [
       {
         file: 'src/slave/replication/filling.ts',
@@ -184,4 +199,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
   },
 ];
 
-export const raft: readonly Bug[] = bugs.map((bug) => ({ ...bug, replication: 'raft' }));
+export const raft: readonly Bug[] = bugs.map((bug) => ({
+  ...bug,
+  worlds: { ...bug.worlds, replication: 'raft' },
+}));

@@ -1,5 +1,6 @@
 /** Reads without one of their rules: the clock by which keys expire, and what a copy may show. */
 import type { Bug } from '../bug.ts';
+import { COPYING, CRASHES, CUTS, MORTALS } from '../worlds.ts';
 
 const PLAIN_READS = 'src/slave/serving/plain-reads.ts';
 const REPLICA = 'src/slave/replication/replica.ts';
@@ -10,6 +11,7 @@ export const reads: readonly Bug[] = [
     rule: 'W4',
     leavesOut:
       "A partition's clock follows the wall clock of its owner back, and what has expired is not removed: it reappears.",
+    worlds: { ...CRASHES, kinds: ['wall-jump', 'wall-slip', 'crash', 'drain'], clients: MORTALS },
     edits: [
       {
         file: REPLICA,
@@ -28,7 +30,7 @@ export const reads: readonly Bug[] = [
     rule: 'W4',
     leavesOut:
       'An instant that a client names is compared with a clock that was wrong once, and so ahead for ever.',
-    faults: ['wall-slip', 'crash'],
+    worlds: { kinds: ['wall-slip', 'crash'] },
     edits: [
       {
         file: 'src/redis/commands/data/draft.ts',
@@ -41,6 +43,7 @@ export const reads: readonly Bug[] = [
     name: 'expired-not-removed',
     rule: 'W4',
     leavesOut: 'A key whose time is over is answered absent before its removal is history.',
+    test: 'test/slave/serving/requests.test.ts',
     edits: [
       {
         file: 'src/slave/serving/committed-reads.ts',
@@ -54,6 +57,7 @@ export const reads: readonly Bug[] = [
     rule: 'W5',
     leavesOut:
       'A copy answers READONLY reads without a live promise of its owner: cut off, it shows the past for ever.',
+    worlds: CUTS,
     edits: [
       {
         file: REPLICA,
@@ -66,6 +70,7 @@ export const reads: readonly Bug[] = [
     name: 'learner-answers-reads',
     rule: 'W5',
     leavesOut: 'A learner answers READONLY reads, though its snapshot is not whole.',
+    worlds: COPYING,
     edits: [
       {
         file: REPLICA,
@@ -79,8 +84,7 @@ export const reads: readonly Bug[] = [
     name: 'plain-reads-before-the-clock',
     rule: 'P4',
     leavesOut: 'Plain reads are answered if the leases held before they were read, not after.',
-    guardedBy:
-      'the order of events: the command had come before the first look, so its client sees a value that was current while it waited.',
+    test: 'test/slave/serving/plain-reads.test.ts',
     edits: [{ file: PLAIN_READS, find: '(now >= this.#until', replace: '(this.#now >= this.#until' }],
   },
   {

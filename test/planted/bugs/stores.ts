@@ -1,5 +1,6 @@
 /** Stores and starts that are believed without a look, and tables that are not what the log says. */
 import type { Bug } from '../bug.ts';
+import { COPYING, CRASHES } from '../worlds.ts';
 
 const CLAIMS = 'src/common/message/claims.ts';
 const TABLES = 'src/slave/storage/tables.ts';
@@ -10,6 +11,7 @@ export const stores: readonly Bug[] = [
     rule: 'I2',
     leavesOut:
       'A store whose count of starts the journal has passed is let in: it lacks what it acknowledged since.',
+    worlds: { ...CRASHES, kinds: ['old-copy', 'old-copy-alone'], everyMs: 4_000 },
     edits: [
       {
         file: 'src/coordination/membership/registration.ts',
@@ -22,7 +24,7 @@ export const stores: readonly Bug[] = [
     name: 'registration-not-proven',
     rule: 'I8',
     leavesOut: 'Whoever names a store is registered as its slave, and may declare its disk broken.',
-    faults: ['stranger'],
+    worlds: { kinds: ['stranger'] },
     edits: [
       {
         file: CLAIMS,
@@ -35,7 +37,7 @@ export const stores: readonly Bug[] = [
     name: 'greeting-not-proven',
     rule: 'I8',
     leavesOut: 'Whoever names a slave of the cluster is taken for it by the others.',
-    faults: ['stranger'],
+    worlds: { kinds: ['stranger'] },
     edits: [
       {
         file: CLAIMS,
@@ -48,6 +50,7 @@ export const stores: readonly Bug[] = [
     name: 'table-not-checked',
     rule: 'I5',
     leavesOut: 'A table that was down is believed without its checksums, its count and its digest.',
+    worlds: { ...CRASHES, kinds: ['flipped-byte'] },
     edits: [
       {
         file: TABLES,
@@ -73,6 +76,7 @@ export const stores: readonly Bug[] = [
     name: 'log-not-checked',
     rule: 'I5',
     leavesOut: 'Records of the log are believed without their checksums.',
+    worlds: { ...CRASHES, kinds: ['flipped-byte'] },
     edits: [
       {
         file: 'src/slave/log/entry.ts',
@@ -87,6 +91,7 @@ export const stores: readonly Bug[] = [
     name: 'table-of-an-earlier-life-believed',
     rule: 'I5',
     leavesOut: 'A table that was wiped since it was stored is believed after a restart.',
+    worlds: { ...CRASHES, kinds: ['crash-behind', 'crash', 'stalled-tables', 'slow-disk'] },
     edits: [
       {
         file: TABLES,
@@ -103,6 +108,7 @@ export const stores: readonly Bug[] = [
     name: 'leftovers-not-cleared',
     rule: 'I5',
     leavesOut: 'What an earlier life of a table left in the store is read as if it were of this one.',
+    worlds: COPYING,
     edits: [
       {
         file: TABLES,
@@ -115,6 +121,7 @@ export const stores: readonly Bug[] = [
     name: 'forfeited-data-reappears',
     rule: 'N5',
     leavesOut: 'Who returns with what was forfeited is taken for a member that has it still.',
+    worlds: { ...CRASHES, kinds: ['forfeit'], everyMs: 6_000 },
     edits: [
       {
         file: 'src/slave/replication/oath.ts',
@@ -127,6 +134,7 @@ export const stores: readonly Bug[] = [
     name: 'log-dropped-before-it-is-filled',
     rule: 'I5',
     leavesOut: 'The log lets go of what is applied, though no table on disk holds it yet.',
+    worlds: { ...CRASHES, kinds: ['crash-behind', 'crash', 'stalled-tables', 'slow-disk'] },
     edits: [
       {
         file: 'src/slave/housekeeping.ts',

@@ -4,7 +4,7 @@ import type { Bug } from '../bug.ts';
 const VOTING = 'src/slave/replication/two-phase/voting.ts';
 const READS = 'src/slave/replication/reads.ts';
 
-const bugs: readonly Omit<Bug, 'replication'>[] = [
+const bugs: readonly Bug[] = [
   {
     name: 'logged-before-the-vote',
     rule: 'V1',
@@ -76,4 +76,7 @@ const bugs: readonly Omit<Bug, 'replication'>[] = [
   },
 ];
 
-export const twoPhase: readonly Bug[] = bugs.map((bug) => ({ ...bug, replication: 'two-phase' }));
+export const twoPhase: readonly Bug[] = bugs.map((bug) => ({
+  ...bug,
+  worlds: { ...bug.worlds, replication: 'two-phase' },
+}));

@@ -1,6 +1,8 @@
 /** Scripts, and clients that wait for elements, without one of their rules. */
 import type { Bug } from '../bug.ts';
 
+const DRAFT = 'src/redis/commands/data/draft.ts';
+
 export const work: readonly Bug[] = [
   {
     name: 'failed-script-leaves-its-writes',
@@ -17,13 +19,16 @@ export const work: readonly Bug[] = [
   {
     name: 'script-done-by-half',
     rule: 'L1',
-    leavesOut: 'Of all keys that a script has written, only the first gets into the log.',
+    leavesOut: 'Of all strings that a script has written, only the first gets into the log.',
     edits: [
       {
-        file: 'src/redis/commands/data/draft.ts',
+        file: DRAFT,
         find: 'for (const effect of part.#effects.values()) this.#add(effect);\n',
-        replace: 'for (const effect of part.effects.slice(0, 1)) this.#add(effect);\n',
+        replace: `for (const [place, effect] of part.effects.entries())
+      if (place === 0 || effect.kind !== 'put' || effect.isCollection || isHidden(effect.key)) this.#add(effect);
+`,
       },
+      { file: DRAFT, find: 'import { type Key, keyIn }', replace: 'import { isHidden, type Key, keyIn }' },
     ],
   },
   {

@@ -1,5 +1,6 @@
 /** Writes without one of their rules: when they count as done, how copies stay alike, what a client is told of them. */
 import type { Bug } from '../bug.ts';
+import { RESENDING } from '../worlds.ts';
 
 const COPY = 'src/slave/replication/copy.ts';
 const HISTORY = 'src/slave/replication/history.ts';
@@ -107,6 +108,7 @@ export const writes: readonly Bug[] = [
     leavesOut: 'A copy that returns keeps the tail that never became history.',
     guardedBy:
       'F4: the best log of all members is history, so no member has a tail beyond it; and who is left out is wiped.',
+    test: 'test/slave/replication/copy.test.ts',
     edits: [{ file: COPY, find: '  cutAfter(replica, item.end.seq, host);\n', replace: '' }],
   },
   {
@@ -145,6 +147,7 @@ export const writes: readonly Bug[] = [
     name: 'nothing-to-do-answered-at-once',
     rule: 'W1',
     leavesOut: 'A command that changes nothing is answered at once, though what it saw is only prepared.',
+    worlds: RESENDING,
     edits: [
       {
         file: 'src/slave/serving/requests.ts',
@@ -158,6 +161,7 @@ export const writes: readonly Bug[] = [
     name: 'lateness-called-definite',
     rule: 'W2',
     leavesOut: 'A write whose time is over is refused for certain, though it is in the log.',
+    worlds: { ...RESENDING, kinds: ['slow-link', 'slow-disk', 'cut'] },
     edits: [
       {
         file: HISTORY,
@@ -170,6 +174,7 @@ export const writes: readonly Bug[] = [
     name: 'cut-called-definite',
     rule: 'W2',
     leavesOut: 'A write that is cut off here is refused for certain, though others may hold it.',
+    worlds: RESENDING,
     edits: [
       {
         file: HISTORY,
@@ -211,6 +216,7 @@ export const writes: readonly Bug[] = [
     rule: 'W2',
     leavesOut:
       'The gateway sends a read again although a write of the same client came behind it: the read shows that write.',
+    worlds: RESENDING,
     edits: [
       {
         file: LANE,
@@ -236,6 +242,7 @@ export const writes: readonly Bug[] = [
     rule: 'W2',
     leavesOut:
       "A slave answers what a gateway's link brings behind a refused command: it overtakes the refused one.",
+    test: 'test/slave/serving/data-commands.test.ts',
     edits: [
       {
         file: 'src/slave/serving/data-commands.ts',
@@ -249,7 +256,7 @@ export const writes: readonly Bug[] = [
     rule: 'P4',
     leavesOut:
       'A read whose leases ran out is evaluated again, though a later write of its own connection is done by now.',
-    replication: 'chain',
+    test: 'test/slave/serving/data-commands.test.ts',
     edits: [
       {
         file: 'src/slave/serving/data-commands.ts',
