@@ -31,7 +31,7 @@ type Begin = PeerMessage & { readonly kind: 'copy-begin' };
 export function onCopyBegin(replica: Replica, owner: Member, begin: Begin, host: Host): void {
   const { configuration } = replica;
   const learning = learningOf(replica);
-  if (learning?.grow === begin.grow) {
+  if (learning !== undefined && isRepeated(begin, learning)) {
     if (learning.next === 0) sayState(replica, host);
     return;
   }
@@ -44,6 +44,10 @@ export function onCopyBegin(replica: Replica, owner: Member, begin: Begin, host:
     begin.grow > replica.fence && learning?.owner.slave === owner.slave && begin.epoch <= learning.base;
   if (!isLate) host.protocol.elections?.refuse(replica, owner.slave, begin.epoch, host);
 }
+
+/** An owner that numbers its copies itself may come to the same number again when it is elected anew. */
+const isRepeated = ({ grow, epoch }: Begin, learning: Learning): boolean =>
+  grow === learning.grow && epoch <= learning.base;
 
 function startLesson(replica: Replica, owner: Member, begin: Begin, host: Host): void {
   const { mode, base, epoch, grow } = begin;

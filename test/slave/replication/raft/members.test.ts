@@ -70,7 +70,7 @@ describe('members that govern themselves', () => {
     expect(growOf(group.owner.replica)).to.deep.include({ start: 'd.2', part: -1 });
   });
 
-  it('tells an owner that begins to copy under a number below one that the newcomer had from it before (R12)', () => {
+  it('tells an owner that begins to copy under a number that the newcomer had from it before, or a lower one (R12)', () => {
     const group = new RaftGroup('ab', 'abc');
     const newcomer = group.at('c');
     const begin = (owner: number, grow: number): void => {
@@ -82,8 +82,14 @@ describe('members that govern themselves', () => {
     newcomer.sent = [];
     begin(3, 49);
     expect(newcomer.sentOf('support'), 'it came late').to.deep.equal([]);
-    begin(5, 49);
-    expect(newcomer.lastSent('support', 'a').items[0]?.highest).to.equal(51);
+    begin(3, 51);
+    expect(newcomer.sentOf('support'), 'it came twice').to.deep.equal([]);
+    for (const grow of [49, 51]) {
+      newcomer.sent = [];
+      begin(5, grow);
+      expect(newcomer.sent.map(({ message }) => message.kind)).to.deep.equal(['support']);
+      expect(newcomer.lastSent('support', 'a').items[0]?.highest).to.equal(51);
+    }
   });
 
   it('§4.1: a server is removed, and keeps nobody from going on', () => {
