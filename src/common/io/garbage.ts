@@ -5,10 +5,13 @@
  * kinds. Old garbage then keeps young objects alive: while a large collection is read, each scavenge copies
  * 15 MB and stops the server for 15 ms, instead of half a millisecond. Writes cost the same either way.
  *
- * Node 20 to 26 have this flag (`node --v8-options`); one that lacks it only prints a line.
+ * Little survives a scavenge, so to wake helper threads for it, and to wait until these have a processor, costs more than they save.
+ *
+ * Node 20 to 26 have these flags (`node --v8-options`); one that lacks them only prints a line.
  */
 import { setFlagsFromString } from 'node:v8';
 
 export function keepGarbageYoung(): void {
   setFlagsFromString('--no-allocation-site-pretenuring');
+  setFlagsFromString('--no-parallel-scavenge');
 }
