@@ -31,7 +31,11 @@ export class Arrivals {
 
   flush(): void {
     if (this.#waiting.length === 0) return;
-    const inputs = this.#waiting.flatMap((take) => take() ?? []);
+    const inputs: Arrival[] = [];
+    for (const take of this.#waiting) {
+      const arrival = take();
+      if (arrival !== undefined) inputs.push(arrival);
+    }
     this.#waiting = [];
     const [first] = inputs;
     if (first !== undefined) this.#host.feed(inputs.length === 1 ? first : { kind: 'turn', inputs });

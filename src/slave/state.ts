@@ -281,7 +281,7 @@ export const replicasOf = (state: State): readonly Replica[] =>
 
 /** The replicas of these partitions, as far as there are any. */
 export const replicasAmong = ({ replicas }: State, partitions: readonly Partition[]): readonly Replica[] =>
-  partitions.flatMap((index) => replicas[index] ?? []);
+  partitions.map((index) => replicas[index]).filter((replica) => replica !== undefined);
 
 /** Whether a number from the wire is a partition of this cluster. */
 export const isPartition = (state: State, index: number): boolean =>

@@ -18,6 +18,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { connect as connectSecurely, createServer as createSecureServer, TLSSocket } from 'node:tls';
 
 import { formatAddress } from '../address.ts';
+import { roomFor } from '../short-copy.ts';
 import { codeOf } from '../thrown.ts';
 import type { Input } from '../wire/in-place.ts';
 import type { ClusterSecret } from './cluster-secret.ts';
@@ -195,9 +196,13 @@ export class Link {
   }
 }
 
-/** In memory of its own: what is kept of it must keep nothing else. */
+/** Short frames are read and forgotten, and to get memory for each would cost more than that. */
+const POOLED_BYTES_MAX = 512;
+
+/** A longer one is in memory of its own: what is kept of it must keep nothing else. */
 function copyOf(chunk: Buffer): Buffer {
-  const copy = Buffer.allocUnsafeSlow(chunk.length);
+  const { length } = chunk;
+  const copy = length > POOLED_BYTES_MAX ? Buffer.allocUnsafeSlow(length) : roomFor(length);
   chunk.copy(copy);
   return copy;
 }

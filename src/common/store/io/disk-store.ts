@@ -280,9 +280,10 @@ export class DiskStore implements DurableStore {
       return;
     }
     this.#hasWritten = true;
+    // The loop need not go round for this alone.
     setImmediate(() => {
       this.#hasWritten = false;
-    });
+    }).unref();
     process.nextTick(write);
   }
 

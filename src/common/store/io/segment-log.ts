@@ -15,6 +15,7 @@ import { randomBytes } from 'node:crypto';
 
 import { addAll } from '../../add-to.ts';
 import { encodeCommit, GENERATION_BYTES } from '../commit-record.ts';
+import { addAll } from '../../add-to.ts';
 import { invariant } from '../../invariant.ts';
 import type { Change } from '../ordered-store.ts';
 import { nameOf, type Put, Records } from '../records.ts';
@@ -202,9 +203,10 @@ export class SegmentLog {
   }
 
   #encode(commits: readonly Commit[]): readonly Buffer[] {
-    return commits.flatMap((changes, index) =>
-      encodeCommit(changes, this.#sequence + 1 + index, this.#generation),
-    );
+    const pieces: Buffer[] = [];
+    let sequence = this.#sequence;
+    for (const changes of commits) addAll(pieces, encodeCommit(changes, (sequence += 1), this.#generation));
+    return pieces;
   }
 
   /** The next commit that was appended counts from now on, also for readers. */
