@@ -15,7 +15,6 @@ import { randomBytes } from 'node:crypto';
 
 import { addAll } from '../../add-to.ts';
 import { encodeCommit, GENERATION_BYTES } from '../commit-record.ts';
-import { addAll } from '../../add-to.ts';
 import { invariant } from '../../invariant.ts';
 import type { Change } from '../ordered-store.ts';
 import { nameOf, type Put, Records } from '../records.ts';
