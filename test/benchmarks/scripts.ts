@@ -14,7 +14,7 @@ import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
 
 import { Draft, type Entry, nowhere } from '../../src/redis/commands/data/draft.ts';
-import { keepGarbageYoung } from '../../src/common/io/garbage.ts';
+import { tuneCollector } from '../../src/common/io/garbage.ts';
 import { stamp } from '../../src/common/time.ts';
 import { EMPTY } from '../../src/common/empty.ts';
 import { Failure, OK, type Reply } from '../../src/common/reply.ts';
@@ -184,7 +184,7 @@ function rowOf({ name, aim, rounds }: Work): readonly string[] {
   return [name, aim, `${median.toFixed(2)} (${min.toFixed(2)} to ${max.toFixed(2)})`, ...medians];
 }
 
-keepGarbageYoung();
+tuneCollector();
 const facts = machineFacts();
 const works: Work[] = [];
 for (const [name, measure] of Object.entries({ engine: besideRedis, gateway: throughGateway }))

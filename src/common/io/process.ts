@@ -23,7 +23,7 @@ import { Bug } from '../invariant.ts';
 import { messageOf } from '../thrown.ts';
 import type { Instant } from '../time.ts';
 import { now } from './clock.ts';
-import { keepGarbageYoung } from './garbage.ts';
+import { tuneCollector } from './garbage.ts';
 import { type Log, oneLine, writeAll } from './log.ts';
 import { letOthersFinish, raisePriority } from './priority.ts';
 
@@ -117,7 +117,7 @@ class Life {
     });
     this.#watchParent();
     raisePriority();
-    keepGarbageYoung();
+    tuneCollector();
 
     const ending: Ending = {
       end: (why, status = 0) => this.#stop(why, status, this.#patienceMs),
