@@ -23,7 +23,7 @@ export interface Bug {
   readonly worlds?: Choice;
   /** It shows in an attack on the store alone, and not in a simulated cluster. */
   readonly isOfStore?: true;
-  /** The unit test that must fail with it, where simulated worlds show it too seldom. */
+  /** The test that must fail with it, where simulated worlds show it too seldom. */
   readonly test?: string;
   /** Several, where the rule is guarded more than once: one guard left standing would hide the bug. */
   readonly edits: readonly Edit[];

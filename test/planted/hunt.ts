@@ -1,7 +1,7 @@
 /**
  * `npm run planted -- [--only NAME] [--seeds 300] [--first 1]`: is each planted bug found?
  *
- *     for each bug:   a private copy with the bug   ─► seeds 1, 2, 3 … until somebody complains, or its unit test
+ *     for each bug:   a private copy with the bug   ─► seeds 1, 2, 3 … until somebody complains, or its test
  *                     the same without the bug      ─► must pass: else it was not the bug that was found
  *
  * A bug that survives means that the world is too kind, a judge too blind, or the rule not needed.

@@ -1,4 +1,4 @@
-/** A private copy is tried in a process of its own, under a bound: by simulated worlds, or by a unit test. */
+/** A private copy is tried in a process of its own, under a bound: by simulated worlds, or by a test. */
 import { execFile, spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';

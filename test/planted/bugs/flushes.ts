@@ -50,7 +50,7 @@ export const flushes: readonly Bug[] = [
     name: 'segment-overwritten-too-soon',
     rule: 'I9',
     leavesOut: 'A file is written from its start before what it held is on disk elsewhere.',
-    isOfStore: true,
+    test: 'test/system/parts/segment-log.test.ts',
     edits: [{ file: LOG, find: 'if (isEmpty) this.#free', replace: 'if (isEmpty || true) this.#free' }],
   },
   {
