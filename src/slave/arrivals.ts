@@ -31,6 +31,7 @@ export class Arrivals {
 
   flush(): void {
     if (this.#waiting.length === 0) return;
+    // Not `flatMap`, which is slow enough to show in what a lone write takes.
     const inputs: Arrival[] = [];
     for (const take of this.#waiting) {
       const arrival = take();

@@ -1,13 +1,13 @@
 /** The laboratory with a bug that was planted on purpose. */
-import { copyFileSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
 
-import { build, type Plugin } from 'esbuild';
+import { build } from 'esbuild';
 
 import { worldOptions } from '../../build/world.ts';
 import type { Bound } from '../../src/common/io/ports.ts';
-import { type Bug, planted } from '../planted/bug.ts';
 import { bugs } from '../planted/bugs.ts';
+import { plantedIn } from '../planted/workshop.ts';
 import { serveFolder } from '../support/folder-server.ts';
 
 /** Where `npm run build` puts the pages. */
@@ -21,14 +21,3 @@ export async function serveWorldWith(name: string, folder: string): Promise<Boun
   for (const file of ['lab.html', 'lab.js', 'style.css']) copyFileSync(join(PAGES, file), join(folder, file));
   return serveFolder(folder);
 }
-
-const plantedIn = (bug: Bug): Plugin => ({
-  name: 'planted',
-  setup(build) {
-    const texts = planted(bug, (file) => readFileSync(file, 'utf8'));
-    build.onLoad({ filter: /\/src\/.*\.ts$/ }, ({ path }) => {
-      const contents = texts.get(relative('', path));
-      return contents === undefined ? undefined : { contents, loader: 'ts' };
-    });
-  },
-});

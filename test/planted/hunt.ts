@@ -56,6 +56,12 @@ function seedsFor({ name }: Bug): readonly number[] {
   return last === undefined ? all : [...new Set([last, ...all])];
 }
 
+/** Nothing checks the types of a bug, and such an end would count as a find. */
+function checkNames(complaint: string | undefined): void {
+  if (complaint?.includes('ReferenceError') === true)
+    throw new Error(`it names something that the code does not have: ${complaint}`);
+}
+
 /** By world: what is wrong with the product as it is. */
 const sound = new Map<string, Promise<Search>>();
 
@@ -64,12 +70,10 @@ async function huntInWorlds(bug: Bug): Promise<Search> {
   const order = { ...(worlds && { worlds }), ...(isOfStore && { isOfStore }), seeds: seedsFor(bug) };
   const found = await search(await workshop.bundle(SEEDS, bug), order, bounds);
   if (found.seed === undefined || found.complaint === undefined) return found;
-  // Nothing checks the types of a bug.
-  if (found.complaint.includes('ReferenceError'))
-    throw new Error(`it names something that the code does not have: ${found.complaint}`);
+  checkNames(found.complaint);
   const world = { ...order, seeds: [found.seed] };
   const name = JSON.stringify(world);
-  const without = sound.get(name) ?? workshop.bundle(SEEDS).then((path) => search(path, world, bounds));
+  const without = sound.get(name) ?? workshop.sound(SEEDS).then((path) => search(path, world, bounds));
   sound.set(name, without);
   const { complaint } = await without;
   if (complaint !== undefined) throw new Error(`seed ${found.seed} fails without it, too: ${complaint}`);
@@ -78,9 +82,11 @@ async function huntInWorlds(bug: Bug): Promise<Search> {
 }
 
 async function huntByTest(bug: Bug, test: string): Promise<Search> {
-  const without = await failureIn(await workshop.bundle(test), bounds);
+  const without = await failureIn(await workshop.sound(test), bounds);
   if (without !== undefined) throw new Error(`"${without}" fails without it, too`);
-  return { seed: undefined, complaint: await failureIn(await workshop.bundle(test, bug), bounds) };
+  const complaint = await failureIn(await workshop.bundle(test, bug), bounds);
+  checkNames(complaint);
+  return { seed: undefined, complaint };
 }
 
 const cells = (name: string, rule: string, seed: string, ms: string): string =>

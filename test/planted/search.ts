@@ -57,11 +57,14 @@ export function search(program: string, order: Order, { ms, signal }: Bounds): P
 }
 
 interface Report {
-  readonly failures: readonly { readonly fullTitle: string }[];
+  readonly failures: readonly { readonly fullTitle: string; readonly err: { readonly stack?: string } }[];
 }
 
+const failureOf = ({ failures: [first] }: Report): string | undefined =>
+  first && `${first.fullTitle}\n${first.err.stack ?? ''}`;
+
 /**
- * The title of the first test that fails. Undefined: all pass.
+ * The title of the first test that fails, and below it why. Undefined: all pass.
  * @throws Error when the tests do not end, or cannot be loaded.
  */
 export function failureIn(tests: string, { signal }: Bounds): Promise<string | undefined> {
@@ -70,7 +73,7 @@ export function failureIn(tests: string, { signal }: Bounds): Promise<string | u
   return new Promise((resolve, reject) => {
     execFile(process.execPath, words, options, (_, report, errors) => {
       if (report.startsWith('{'))
-        resolve((JSON.parse(report) as Report).failures[0]?.fullTitle); // By mocha.
+        resolve(failureOf(JSON.parse(report) as Report)); // By mocha.
       else reject(new Error(`the tests came to no verdict ${errors}`));
     });
   });

@@ -12,21 +12,27 @@ import { build, type Plugin } from 'esbuild';
 import { textOf } from '../support/source-tree.ts';
 import { type Bug, planted } from './bug.ts';
 
-const ROOT = resolve(import.meta.dirname, '../..');
-
 export class Workshop {
   readonly #folder = mkdtempSync(join(tmpdir(), 'piazza-planted-'));
+  readonly #sound = new Map<string, Promise<string>>();
   #count = 0;
 
   constructor() {
-    symlinkSync(join(ROOT, 'node_modules'), join(this.#folder, 'node_modules'));
+    symlinkSync(resolve('node_modules'), join(this.#folder, 'node_modules'));
   }
 
-  /** Returns the path of a program with the bug in it, or without any. */
-  async bundle(program: string, bug: Pick<Bug, 'edits'> = { edits: [] }): Promise<string> {
+  /** The path of a program as it is. */
+  sound(program: string): Promise<string> {
+    const path = this.#sound.get(program) ?? this.bundle(program, { edits: [] });
+    this.#sound.set(program, path);
+    return path;
+  }
+
+  /** Returns the path of a program with the bug in it. */
+  async bundle(program: string, bug: Pick<Bug, 'edits'>): Promise<string> {
     const outfile = join(this.#folder, `${(this.#count += 1)}.mjs`);
     await build({
-      ...{ entryPoints: [join(ROOT, program)], outfile, plugins: [reading(planted(bug, textOf))] },
+      ...{ entryPoints: [program], outfile, plugins: [plantedIn(bug)] },
       ...{ bundle: true, platform: 'node', format: 'esm', packages: 'external', logLevel: 'error' },
     });
     return outfile;
@@ -37,12 +43,13 @@ export class Workshop {
   }
 }
 
-/** Takes these texts in the place of their files. */
-const reading = (texts: ReadonlyMap<string, string>): Plugin => ({
+/** Makes a bundler read the sources with this bug in them. */
+export const plantedIn = (bug: Pick<Bug, 'edits'>): Plugin => ({
   name: 'planted',
   setup(bundler) {
+    const texts = planted(bug, textOf);
     bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
-      const contents = texts.get(relative(ROOT, path));
+      const contents = texts.get(relative('', path));
       return contents === undefined ? undefined : { contents, loader: 'ts' };
     });
   },

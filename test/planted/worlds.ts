@@ -1,15 +1,15 @@
 /** Worlds in which one kind of thing happens all the time. They show in a few seeds what mixed ones show in hundreds. */
-import { type Choice, type Pace, USUAL_PACE } from '../simulation/plan.ts';
+import type { Replication } from '../../src/common/replication.ts';
+import { type Choice, LONG_PROMISES } from '../simulation/plan.ts';
 import type { Manner } from '../simulation/workload.ts';
+import type { Bug } from './bug.ts';
+
+/** The same bugs, hunted only in worlds with this replication. */
+export const under = (replication: Replication, bugs: readonly Bug[]): readonly Bug[] =>
+  bugs.map((bug) => ({ ...bug, worlds: { ...bug.worlds, replication } }));
 
 /** Few machines, so that much happens to each, and that a world is quickly over. */
 const SMALL = { servers: 1, slaves: 4, partitions: 8, everyMs: 1_000 } satisfies Choice;
-
-/** Whoever is declared dead still has promises for a while. */
-export const LONG_PROMISES: Pace = { ...USUAL_PACE, promiseMs: 1_400 };
-
-/** Long enough for clocks that run apart to show. */
-export const LONGEST_PROMISES: Pace = { ...USUAL_PACE, heartbeatMs: 500, windowMs: 2_000, promiseMs: 5_000 };
 
 export const MORTALS: readonly Manner[] = [
   'gateway-mortal',

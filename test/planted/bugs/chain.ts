@@ -1,6 +1,6 @@
 /** A chain without one of its rules. */
 import type { Bug } from '../bug.ts';
-import { CRASHES, CUTS } from '../worlds.ts';
+import { CRASHES, CUTS, under } from '../worlds.ts';
 
 const CHAIN = 'src/slave/replication/chain/chain.ts';
 const READS = 'src/slave/replication/reads.ts';
@@ -121,6 +121,7 @@ const bugs: readonly Bug[] = [
     rule: 'W4',
     leavesOut: 'A copy says by its own clock that a key is gone, and the owner shows it again.',
     test: 'test/slave/replication/reads.test.ts',
+    guardedBy: 'the judge: how far the clocks of a partition may lie apart, he forgives.',
     edits: [
       {
         file: 'src/slave/serving/committed-reads.ts',
@@ -131,7 +132,4 @@ const bugs: readonly Bug[] = [
   },
 ];
 
-export const chain: readonly Bug[] = bugs.map((bug) => ({
-  ...bug,
-  worlds: { ...bug.worlds, replication: 'chain' },
-}));
+export const chain = under('chain', bugs);

@@ -1,6 +1,7 @@
 /** Changes of ownership without one of their rules: what a fence tells, whom it waits for, what is history after it. */
+import { LONG_PROMISES } from '../../simulation/plan.ts';
 import type { Bug } from '../bug.ts';
-import { COPYING, CRASHES, CUTS, KEEPING, LONG_PROMISES } from '../worlds.ts';
+import { COPYING, CRASHES, CUTS, KEEPING } from '../worlds.ts';
 
 const RESULTS = 'src/coordination/reconfiguration/results.ts';
 const FENCING = 'src/coordination/reconfiguration/fencing.ts';

@@ -1,6 +1,7 @@
 /** Grow without one of its rules: when a learner counts, what it must hold, and who it is. */
+import { LONG_PROMISES } from '../../simulation/plan.ts';
 import type { Bug } from '../bug.ts';
-import { COPYING, CRASHES, LONG_PROMISES } from '../worlds.ts';
+import { COPYING, CRASHES } from '../worlds.ts';
 
 const FENCING = 'src/coordination/reconfiguration/fencing.ts';
 const SENDER = 'src/slave/migration/sender.ts';

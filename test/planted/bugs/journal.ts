@@ -111,6 +111,7 @@ export const journal: readonly Bug[] = [
     leavesOut:
       'The keepers change although nobody knows whether those who stay are there, and have everything.',
     test: 'test/coordination/leading/reseating.test.ts',
+    guardedBy: 'the rest of J6: a change that a majority does not have is never told.',
     edits: [
       {
         file: RESEATING,
@@ -124,6 +125,7 @@ export const journal: readonly Bug[] = [
     rule: 'J7',
     leavesOut: 'A directory that is no longer a keeper does not remember who has replaced it.',
     test: 'test/common/journal/keeper.test.ts',
+    guardedBy: 'J6: whoever is left of the old keepers is rarely a majority.',
     edits: [
       {
         file: KEEPER,
@@ -169,6 +171,7 @@ export const journal: readonly Bug[] = [
     rule: 'J10',
     leavesOut: 'A leader that can be heard, but hears nobody, never steps aside, so nobody can replace it.',
     test: 'test/coordination/leading/hearing.test.ts',
+    guardedBy: 'cuts that heal: soon the leader hears the others again.',
     edits: [
       {
         file: LEADERSHIP,

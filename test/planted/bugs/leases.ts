@@ -1,6 +1,7 @@
 /** Promises without one of their rules: from when, for what and how long they count, and who looks at them. */
+import { LONGEST_PROMISES } from '../../simulation/plan.ts';
 import type { Bug } from '../bug.ts';
-import { CRASHES, CUTS, LONGEST_PROMISES } from '../worlds.ts';
+import { CRASHES, CUTS } from '../worlds.ts';
 
 const FENCING = 'src/coordination/reconfiguration/fencing.ts';
 const LEASES = 'src/slave/replication/leases.ts';

@@ -1,6 +1,6 @@
 /** Raft without one of its rules. */
 import type { Bug } from '../bug.ts';
-import { CRASHES, CUTS } from '../worlds.ts';
+import { CRASHES, CUTS, under } from '../worlds.ts';
 
 const ELECTIONS = 'src/slave/replication/raft/elections.ts';
 const MEMBERS = 'src/slave/replication/raft/members.ts';
@@ -199,7 +199,4 @@ const bugs: readonly Bug[] = [
   },
 ];
 
-export const raft: readonly Bug[] = bugs.map((bug) => ({
-  ...bug,
-  worlds: { ...bug.worlds, replication: 'raft' },
-}));
+export const raft = under('raft', bugs);

@@ -85,6 +85,8 @@ export const reads: readonly Bug[] = [
     rule: 'P4',
     leavesOut: 'Plain reads are answered if the leases held before they were read, not after.',
     test: 'test/slave/serving/plain-reads.test.ts',
+    guardedBy:
+      'the order of events: the command had come before the first look, so its client sees a value that was current while it waited.',
     edits: [{ file: PLAIN_READS, find: '(now >= this.#until', replace: '(this.#now >= this.#until' }],
   },
   {

@@ -1,5 +1,6 @@
 /** Two-phase replication without one of its rules. */
 import type { Bug } from '../bug.ts';
+import { under } from '../worlds.ts';
 
 const VOTING = 'src/slave/replication/two-phase/voting.ts';
 const READS = 'src/slave/replication/reads.ts';
@@ -76,7 +77,4 @@ const bugs: readonly Bug[] = [
   },
 ];
 
-export const twoPhase: readonly Bug[] = bugs.map((bug) => ({
-  ...bug,
-  worlds: { ...bug.worlds, replication: 'two-phase' },
-}));
+export const twoPhase = under('two-phase', bugs);
