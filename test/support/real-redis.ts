@@ -1,5 +1,5 @@
 /** A real Redis to compare with: it keeps nothing on disk, and leaves nothing behind. */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -13,15 +13,51 @@ const PATIENCE_MS = 5_000;
 
 export interface RealRedis {
   readonly port: number;
+  readonly pid: number | undefined;
   stop(): void;
 }
 
-/** It answers when this resolves. */
-export async function startRedis(...options: readonly string[]): Promise<RealRedis> {
+/** A server that Debian does not have. `.ci/run` installs it from conda-forge, and names it in a variable. */
+export interface LaterServer {
+  readonly name: string;
+  /** Left out if it is not installed. */
+  readonly program: string | undefined;
+}
+
+function laterServer(name: string, candidate: string, version: RegExp): LaterServer {
+  const { status, stdout } = spawnSync(candidate, ['--version'], { encoding: 'utf8' });
+  return { name, program: status === 0 && version.test(stdout) ? candidate : undefined };
+}
+
+export const redis8 = (): LaterServer =>
+  laterServer('Redis 8', process.env['REDIS_8_SERVER'] ?? 'redis-server', / v=8\./);
+
+export const valkey9 = (): LaterServer =>
+  laterServer('Valkey 9', process.env['VALKEY_9_SERVER'] ?? 'valkey-server', / v=9\./);
+
+/** Tests that need this server; without it they are skipped by name. */
+export function describeWith(
+  { name, program }: LaterServer,
+  title: string,
+  tests: (this: Mocha.Suite, program: string) => void,
+): void {
+  (program === undefined ? describe.skip : describe)(
+    program === undefined ? `${title} (${name} is not installed)` : title,
+    function () {
+      tests.call(this, program ?? '');
+    },
+  );
+}
+
+/** The `redis-server` on the PATH. It answers when this resolves. */
+export const startRedis = (...options: readonly string[]): Promise<RealRedis> =>
+  startServer('redis-server', ...options);
+
+export async function startServer(program: string, ...options: readonly string[]): Promise<RealRedis> {
   const port = await freePort();
   const dir = mkdtempSync(join(tmpdir(), 'piazza-redis-'));
   const where = ['--port', `${port}`, '--bind', HOST, '--dir', dir];
-  const child = spawn('redis-server', [...where, '--save', '', '--appendonly', 'no', ...options], {
+  const child = spawn(program, [...where, '--save', '', '--appendonly', 'no', ...options], {
     stdio: 'ignore',
   });
   const stop = (): void => {
@@ -34,7 +70,7 @@ export async function startRedis(...options: readonly string[]): Promise<RealRed
     stop();
     throw error;
   }
-  return { port, stop };
+  return { port, pid: child.pid, stop };
 }
 
 export async function connected(port: number): Promise<Socket> {

@@ -50,6 +50,7 @@ const suites = {
   system: { ...mocha('system', 'test/system/*.test.ts'), boundMs: 1_000_000, comfortMs: 360_000 },
   browser: { ...mocha('browser'), boundMs: 240_000, comfortMs: 90_000 },
   alone: { ...mocha('system', 'test/system/alone/*.test.ts'), boundMs: 200_000, comfortMs: 60_000 },
+  long: { ...mocha('system', 'test/system/long/*.test.ts'), boundMs: 900_000, comfortMs: 420_000 },
 } as const satisfies Readonly<Record<string, Suite>>;
 
 export type SuiteName = keyof typeof suites;
