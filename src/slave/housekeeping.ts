@@ -5,31 +5,22 @@
  * All of this runs on the tick, each task at its own pace. Safety needs none of it. The work in one tick is bounded, so
  * that it never holds up a turn.
  */
-import type { Key, SlaveId } from '../common/ids.ts';
+import type { SlaveId } from '../common/ids.ts';
 import { after, FOREVER, type Instant, sooner } from '../common/time.ts';
-import { isHeldBack, sendWaiting, tickGrow } from './migration/sender.ts';
+import { sendWaiting, tickGrow } from './migration/sender.ts';
 import { fillSome } from './replication/filling.ts';
 import { trimRecords } from './log/record-log.ts';
 import { discard } from './replication/oath.ts';
 import { giveUpLate } from './replication/history.ts';
 import { remindPeers } from './replication/owner.ts';
 import { renew } from './replication/renewal.ts';
-import {
-  growOf,
-  type Host,
-  isAuthority,
-  isOpen,
-  isRetired,
-  type Replica,
-  stampNow,
-} from './replication/replica.ts';
+import { growOf, type Host, isOpen, isRetired, type Replica } from './replication/replica.ts';
 import { giveUpParked, remindOthers } from './serving/parked.ts';
-import { isPaused, pausesEndAt } from './serving/pause.ts';
-import { removeExpired } from './serving/requests.ts';
+import { pausesEndAt } from './serving/pause.ts';
 import { replicasOf, type State, TICK_MS, URGENT_TICK_MS } from './state.ts';
 import { DatabaseCounts } from '../common/database-counts.ts';
-import { expiredKeys, nextExpiryOf } from './storage/expired.ts';
 import { countKeys, isDirty } from './storage/tables.ts';
+import { sweepSome, sweepWithin } from './sweep.ts';
 
 /**
  * How often a table is filled, each at its own moment. Seldom, so that a later write of a key can replace an earlier
@@ -46,11 +37,6 @@ const FILL_BYTES = 32 << 20;
  * How often fills may begin. Each time costs a transaction of the tables' store, and the log goes to disk before it.
  */
 const FILL_ROUND_MS = 500;
-/** The most expired keys removed from one partition in one tick. */
-const EXPIRED_KEYS_MAX = 64;
-/** The most partitions searched for expired keys at one time, and how often that is done. */
-const SWEPT_MAX = 64;
-const SWEEP_EVERY_MS = 80;
 const REPORT_EVERY_MS = 500;
 /**
  * How long a former member keeps its data. A machine that restarts is back by then, and lacks only what has changed.
@@ -86,7 +72,7 @@ export function tick(state: State): void {
   remindOthers(state);
   sendWaiting(host);
   renewLeases(state, replicas);
-  sweep(state, replicas);
+  sweepSome(state, replicas);
   fillTables(state, replicas);
   discardRetired(state, replicas);
   report(state, replicas);
@@ -101,10 +87,10 @@ function nextWorkAt(state: State): Instant {
   const isUrgent = parked.size > 0 || calming.size > 0 || replicas.some(isChanging);
   if (isUrgent) return after(host.now, URGENT_TICK_MS);
   const isWaiting = replicas.some((replica) => replica !== undefined && isBusy(replica, host));
-  if (isWaiting) return after(host.now, TICK_MS);
+  if (isWaiting) return after(host.now, state.sweep.isBehind ? URGENT_TICK_MS : TICK_MS);
   const isDue =
     state.isReportDue || replicas.some((replica) => replica !== undefined && isDirty(replica.table));
-  const next = sooner(leasesDueAt(state), after(host.now, expiryWithin(state)));
+  const next = sooner(leasesDueAt(state), after(host.now, sweepWithin(state)));
   return isDue ? sooner(next, after(host.now, FILL_ROUND_MS)) : next;
 }
 
@@ -211,38 +197,6 @@ function lackedAfter(replica: Replica): number {
   const grow = growOf(replica);
   if (grow === undefined) return Infinity;
   return Math.max(grow.learner.acked, grow.begin.seq);
-}
-
-/** In how many ms this slave must remove the next expired key. */
-function expiryWithin(state: State): number {
-  const { host, replicas } = state;
-  let least = Infinity;
-  for (const replica of replicas) {
-    if (replica === undefined || !isOpen(replica)) continue;
-    least = Math.min(least, nextExpiryOf(replica.table) - stampNow(replica, host));
-  }
-  return Math.max(SWEEP_EVERY_MS, least);
-}
-
-/** Removes expired keys of the owned partitions, a few keys of a few partitions at a time. */
-function sweep(state: State, replicas: readonly Replica[]): void {
-  const { host } = state;
-  if (host.now - state.sweptAt < SWEEP_EVERY_MS || isPaused(state)) return;
-  state.sweptAt = host.now;
-  const hasExpired = ({ table }: Replica): boolean => host.wall > nextExpiryOf(table);
-  const due = replicas.filter((replica) => isOpen(replica) && hasExpired(replica) && !isHeldBack(replica));
-  const owned = due.filter((replica) => isAuthority(replica, host.now));
-  // Removing a key needs leases, like any write.
-  if (owned.length < due.length) state.usedAt = host.now;
-  const found = new Map<Replica, readonly Key[]>();
-  for (let count = 0; count < Math.min(SWEPT_MAX, owned.length); count += 1) {
-    state.sweptTo = (state.sweptTo + 1) % owned.length;
-    const replica = owned[state.sweptTo];
-    if (replica === undefined) continue;
-    const keys = expiredKeys(host.tables, replica.table, stampNow(replica, host), EXPIRED_KEYS_MAX);
-    if (keys.length > 0) found.set(replica, keys);
-  }
-  if (found.size > 0) removeExpired(state, found);
 }
 
 function report(state: State, replicas: readonly Replica[]): void {

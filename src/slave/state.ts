@@ -146,6 +146,17 @@ export interface LongAnswer {
   close(): void;
 }
 
+/** How far the removal of expired keys has come (`sweep.ts`). */
+export interface Sweep {
+  at: Instant;
+  /** The partition that had its turn last. */
+  last: number;
+  /** Whether more was due than it could remove. */
+  isBehind: boolean;
+  /** The entry with each partition's last removal. */
+  readonly logged: Map<Partition, number>;
+}
+
 export interface State {
   readonly config: Config;
   readonly host: Host;
@@ -189,9 +200,7 @@ export interface State {
   reportedAt: Instant;
   /** Whether anything has happened since the last report. */
   isReportDue: boolean;
-  /** How far the search for expired keys has come among the owned partitions. */
-  sweptTo: number;
-  sweptAt: Instant;
+  readonly sweep: Sweep;
   filledAt: Instant;
   /** Effects that do not come from a replica. */
   extra: Effect[];
@@ -263,8 +272,7 @@ export function init(config: Config, tables: TableStore, { now, wall }: Timed): 
     pingedAt: now,
     reportedAt: now,
     isReportDue: true,
-    sweptTo: 0,
-    sweptAt: now,
+    sweep: { at: now, last: -1, isBehind: false, logged: new Map() },
     filledAt: now,
     extra: [],
     usersVersion: undefined,

@@ -1,7 +1,14 @@
 /** The largest key, the largest value, and the largest number of clients. */
+import { type Key, nameStartOf } from '../../common/ids.ts';
 
-/** The longest key in bytes. With its partition and slot, it must fit into a key of the store. */
+/** The longest key in bytes. */
 export const KEY_BYTES_MAX = 1024;
+
+/** The longest key that fits into a key of the store as it is. Longer ones are written from level 4 of the cluster on. */
+export const SHORT_KEY_BYTES_MAX = 1024;
+
+export const isLongKey = (key: Key): boolean =>
+  key.length > SHORT_KEY_BYTES_MAX && key.length - nameStartOf(key) > SHORT_KEY_BYTES_MAX;
 
 /** The longest value in bytes. Every copy holds a value in memory while it writes it. */
 export const VALUE_BYTES_MAX = 16 * 1024 * 1024;

@@ -60,6 +60,11 @@ export class PartitionGround implements Ground {
     return view !== undefined && hasEarlier(view);
   }
 
+  get hasShortKeysOnly(): boolean {
+    const { view } = this.#state;
+    return view !== undefined && !isAtLevel(view, 4);
+  }
+
   get recordBytes(): number {
     const { view, host } = this.#state;
     return view === undefined || isAtLevel(view, 3) ? host.limits.recordBytes : Infinity;

@@ -13,7 +13,6 @@ import { Draft } from '../../redis/commands/data/draft.ts';
 import { runOn } from '../../redis/commands/run.ts';
 import type { Message } from '../../redis/session/channels.ts';
 import { fault, refusalIn } from '../../common/fault.ts';
-import { isHidden, type Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { type Failure, OK, type Reply } from '../../common/reply.ts';
 import { weightOf } from '../../redis/protocol/writer.ts';
@@ -274,23 +273,4 @@ function wait({ host }: State, replica: Replica, waiting: Waiting): void {
   const { ticket, seq, reply, read } = waiting;
   if (seq > replica.committed) replica.waiting.push(waiting);
   else host.out.answer(ticket, read === undefined ? reply : read(host));
-}
-
-/** Of collections that are gone. The rest is left for the next time. */
-const REMOVED_PAGES_MAX = 1_000;
-
-/** Proposes the removal of expired keys, and of pages that nobody needs. */
-export function removeExpired(state: State, expired: ReadonlyMap<Replica, readonly Key[]>): void {
-  const turn = new Turn(state);
-  let pages = 0;
-  for (const [replica, keys] of expired) {
-    const growing = turn.growing(replica);
-    const draft = new Draft(growing.ground);
-    for (const key of keys) {
-      if (!isHidden(key)) draft.find(key);
-      else if (pages < REMOVED_PAGES_MAX) pages += draft.removePage(key);
-    }
-    turn.add(growing, draft, []);
-  }
-  turn.propose();
 }

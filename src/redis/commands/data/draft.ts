@@ -28,7 +28,7 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Stamp } from '../../../common/time.ts';
 import type { Message } from '../../session/channels.ts';
 import { maySee, type User } from '../../users/rights.ts';
-import { KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../limits.ts';
+import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../limits.ts';
 import type { AnswerPart } from './answer-part.ts';
 import { type Elements, elementsIn, type Kind, recordOf } from './elements.ts';
 import type { AllKeys, Changed, Committed, Effect, Entry } from './entry.ts';
@@ -37,7 +37,15 @@ import { isLarge, isLargeEntry, largeIn, rootsOf, save } from './pages/large.ts'
 import type { PageId } from './pages/page.ts';
 import { planted, wholeOf } from './pages/planting.ts';
 import type { Pages } from './pages/tree.ts';
-import { ELSEWHERE, ONLY_STRINGS, SPREAD, TOO_LONG, TOO_MUCH, WRONG_TYPE } from './refusal.ts';
+import {
+  ELSEWHERE,
+  ONLY_SHORT_KEYS,
+  ONLY_STRINGS,
+  SPREAD,
+  TOO_LONG,
+  TOO_MUCH,
+  WRONG_TYPE,
+} from './refusal.ts';
 
 export type { Effect, Entry } from './entry.ts';
 
@@ -70,6 +78,8 @@ export interface Ground extends Time {
   readonly hasEarlier?: boolean | undefined;
   /** A collection with more bytes is kept on pages, so that a change costs the same however large it is. */
   readonly recordBytes?: number | undefined;
+  /** Whether servers may hold the data that know no key above `SHORT_KEY_BYTES_MAX`. */
+  readonly hasShortKeysOnly?: boolean | undefined;
   /** Also finds what has expired. */
   find(key: Key): Entry | undefined;
   /** Whether the key is in the partition of this data. Left out: every key is. */
@@ -155,8 +165,11 @@ const NOTHING: readonly never[] = [];
 
 const never = (): boolean => false;
 
+const bytesOf = (effect: Effect): number =>
+  (isLongKey(effect.key) ? effect.key.length : 0) + (effect.kind === 'put' ? effect.value.length : 0);
+
 const sizeOf = (effects: readonly Effect[]): number =>
-  effects.reduce((sum, effect) => sum + (effect.kind === 'put' ? effect.value.length : 0), 0);
+  effects.reduce((sum, effect) => sum + bytesOf(effect), 0);
 
 const noScripts = new Failure('ERR there are no scripts here');
 
@@ -179,7 +192,7 @@ export class Draft implements Data, Ground {
   #messages: Message[] | undefined;
   #pages: Pages | undefined;
   #planted: PageId[] | undefined;
-  /** Of all values that were put, also if others have taken their places. */
+  /** Of all values and long keys that were written, also if others have taken their places. */
   #bytes = 0;
   #isLate: (() => boolean) | undefined;
 
@@ -207,6 +220,10 @@ export class Draft implements Data, Ground {
 
   get hasEarlier(): boolean | undefined {
     return this.#ground.hasEarlier;
+  }
+
+  get hasShortKeysOnly(): boolean | undefined {
+    return this.#ground.hasShortKeysOnly;
   }
 
   get recordBytes(): number {
@@ -426,7 +443,8 @@ export class Draft implements Data, Ground {
 
   #add(effect: Effect): void {
     if (effect.kind === 'put' && effect.isCollection && this.hasEarlier === true) throw ONLY_STRINGS;
-    this.#bytes += effect.kind === 'put' ? effect.value.length : 0;
+    if (isLongKey(effect.key) && this.hasShortKeysOnly === true) throw ONLY_SHORT_KEYS;
+    this.#bytes += bytesOf(effect);
     const effects = (this.#effects ??= new Map<Key, Effect>());
     const isMadeHere = effect.kind === 'delete' && effects.has(effect.key);
     if (isMadeHere && this.#ground.find(effect.key) === undefined) effects.delete(effect.key);

@@ -20,6 +20,9 @@ export class Refusal extends Error {
 
 export const WRONG_TYPE = new Refusal(wrongType);
 export const ONLY_STRINGS = new Refusal(onlyStrings);
+export const ONLY_SHORT_KEYS = new Refusal(
+  fault('LIMIT', 'a key has at most 1 KiB until all servers of the cluster run the new version'),
+);
 export const ELSEWHERE = new Refusal(
   new Failure(
     'ERR BY or GET of SORT found a key in another partition than the sorted one: with the same {tag} in all keys, they are together',

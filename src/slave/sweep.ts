@@ -1,0 +1,94 @@
+/**
+ * The sweep: an owner removes keys that have expired and that nobody asks for, and the pages of collections that are gone.
+ *
+ * One budget serves all partitions of a slave, in turn. While a sweep uses it up the next one follows soon, so a single partition
+ * keeps up with its writers, and clients are served in between. A removal is a write like any other (W4).
+ */
+import { isHidden } from '../common/ids.ts';
+import { noteProgress } from '../common/progress.ts';
+import { Draft } from '../redis/commands/data/draft.ts';
+import { isHeldBack } from './migration/sender.ts';
+import { isAuthority, isOpen, type Replica, stampNow } from './replication/replica.ts';
+import { isPaused } from './serving/pause.ts';
+import { Turn } from './serving/turn.ts';
+import { type State, URGENT_TICK_MS } from './state.ts';
+import { expiredKeys, nextExpiryOf } from './storage/expired.ts';
+
+/** The most keys that one sweep removes. That takes some milliseconds. */
+const BUDGET = 2_048;
+
+/** What it costs to search a partition, and to remove a page, counted in keys. */
+const SEARCH_COST = 8;
+const PAGE_COST = 2;
+
+/** How often keys are looked for while the sweep keeps up. */
+const SWEEP_EVERY_MS = 80;
+
+const pauseOf = ({ sweep }: State): number => (sweep.isBehind ? URGENT_TICK_MS : SWEEP_EVERY_MS);
+
+/** In how many ms the next sweep is due. */
+export function sweepWithin(state: State): number {
+  const { host, replicas } = state;
+  let least = Infinity;
+  for (const replica of replicas) {
+    if (replica === undefined || !isOpen(replica)) continue;
+    least = Math.min(least, nextExpiryOf(replica.table) - stampNow(replica, host));
+  }
+  return Math.max(pauseOf(state), least);
+}
+
+export function sweepSome(state: State, replicas: readonly Replica[]): void {
+  const { host, sweep } = state;
+  if (host.now - sweep.at < pauseOf(state) || isPaused(state)) return;
+  sweep.at = host.now;
+  const due = dueAmong(state, replicas);
+  const ready = due.filter((replica) => !isRemoving(state, replica));
+  const turn = new Turn(state);
+  let left = BUDGET;
+  for (const replica of inTurn(ready, sweep.last)) {
+    if (left <= 0) break;
+    sweep.last = replica.partition;
+    left -= SEARCH_COST + removeFrom(state, turn, replica, left);
+  }
+  turn.propose();
+  sweep.isBehind = left <= 0 || (sweep.isBehind && ready.length < due.length);
+}
+
+/** The partitions that may have expired keys, and that this slave may write to. */
+function dueAmong(state: State, replicas: readonly Replica[]): readonly Replica[] {
+  const { host } = state;
+  const hasExpired = ({ table }: Replica): boolean => host.wall > nextExpiryOf(table);
+  const due = replicas.filter((replica) => isOpen(replica) && hasExpired(replica) && !isHeldBack(replica));
+  const owned = due.filter((replica) => isAuthority(replica, host.now));
+  // Removing a key needs leases, like any write.
+  if (owned.length < due.length) state.usedAt = host.now;
+  return owned;
+}
+
+/** Whether its last removal is not committed yet. Its table would name the same keys again. The log may have been cut since. */
+const isRemoving = ({ sweep }: State, { partition, committed, log }: Replica): boolean =>
+  committed < Math.min(sweep.logged.get(partition) ?? 0, log.end.seq);
+
+const inTurn = (replicas: readonly Replica[], last: number): readonly Replica[] => [
+  ...replicas.filter(({ partition }) => partition > last),
+  ...replicas.filter(({ partition }) => partition <= last),
+];
+
+/** Returns how much of the budget that takes. */
+function removeFrom(state: State, turn: Turn, replica: Replica, budget: number): number {
+  const { host, sweep } = state;
+  const keys = expiredKeys(host.tables, replica.table, stampNow(replica, host), budget);
+  if (keys.length === 0) return 0;
+  const growing = turn.growing(replica);
+  const draft = new Draft(growing.ground);
+  let cost = 0;
+  for (const key of keys) {
+    if (cost >= budget) break;
+    noteProgress();
+    if (!isHidden(key)) draft.find(key);
+    cost += isHidden(key) ? PAGE_COST * draft.removePage(key) : 1;
+  }
+  turn.add(growing, draft, []);
+  sweep.logged.set(replica.partition, turn.seqOf(growing));
+  return cost;
+}
