@@ -80,6 +80,7 @@ export function pageOf(state: State, { partition, database, after, count }: Page
     if (isPast(stored.expiresAt, time.now)) continue;
     // All of it is of one moment, so it comes at once.
     const whole = partOfEntry(stored, { from: 0, bytes: WHOLE_BYTES_MAX }, find);
+    if (whole instanceof Failure) return unreadable(name, whole);
     if (whole.next > 0) return tooLarge(name);
     addAll(items, [keyBytes(name), ...toldEntry(whole, time)]);
     left -= whole.entry.value.length - stored.value.length;
@@ -96,6 +97,9 @@ const tooLarge = (name: Key): Failure =>
     'LIMIT',
     `${nameOf(name).slice(0, SHOWN_MAX)} has too many elements to be scanned with all others: make a backup`,
   );
+
+const unreadable = (name: Key, { text }: Failure): Failure =>
+  new Failure(`${text} (${JSON.stringify(nameOf(name).slice(0, SHOWN_MAX))})`);
 
 const SHOWN_MAX = 100;
 
@@ -193,7 +197,9 @@ export function storedPageOf(part: StoredPart, place: StoredPlace): Reply {
   // The last one may be large itself, and is then alone in the next page.
   const records = isLarge && found.length > 1 ? found.slice(0, -1) : found;
   const isWhole = !isLarge && found.length < STORED_PAGE.records;
-  const { items, end } = toldStored(part, records, place.element);
+  const told = toldStored(part, records, place.element);
+  if (told instanceof Failure) return told;
+  const { items, end } = told;
   const next = end ?? (isWhole ? undefined : records.at(-1)?.key);
   if (next !== undefined) return [keyBytes(keyOfData(next)), items];
   const others = database === 0 ? storedElsewhere(part) : [];
@@ -211,13 +217,14 @@ function toldStored(
   part: StoredPart,
   records: readonly StoredRecord[],
   element: number,
-): { readonly items: readonly Reply[]; readonly end?: Buffer } {
+): { readonly items: readonly Reply[]; readonly end?: Buffer } | Failure {
   const items: Reply[] = [];
   let [from, left] = [element, PAGE_BYTES];
   for (const { key: storeKey, value: bytes } of records) {
     const stored = decodeRecord(storeKey, bytes);
     if (isPast(stored.expiresAt, part.time.now)) continue;
     const some = partOfEntry(stored, { from, bytes: left }, (page) => storedAt(part, page));
+    if (some instanceof Failure) return unreadable(keyOfData(storeKey), some);
     addAll(items, [keyBytes(keyOfData(storeKey)), ...toldEntry(some, part.time)]);
     from = 0;
     left -= some.entry.value.length - stored.value.length;

@@ -36,7 +36,7 @@ import { pagesOf, removePage, type Under } from './pages/draft-pages.ts';
 import { isLarge, isLargeEntry, largeIn, rootsOf, save } from './pages/large.ts';
 import type { PageId } from './pages/page.ts';
 import { planted, wholeOf } from './pages/planting.ts';
-import type { Pages } from './pages/tree.ts';
+import type { Pages } from './pages/open-pages.ts';
 import {
   ELSEWHERE,
   ONLY_SHORT_KEYS,

@@ -18,7 +18,7 @@ import { tooLarge, tooMany } from '../errors.ts';
 import { ELEMENTS_MAX, VALUE_BYTES_MAX } from '../limits.ts';
 import type { Entry } from './entry.ts';
 import { isLarge, type Large, largeIn, sizeOfLarge } from './pages/large.ts';
-import type { Pages } from './pages/tree.ts';
+import type { Pages } from './pages/open-pages.ts';
 import { Refusal, WRONG_TYPE } from './refusal.ts';
 
 /** With a longer text, Redis would not keep a hash or a sorted set as a listpack. */

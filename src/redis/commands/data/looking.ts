@@ -17,7 +17,7 @@ import { typeOf } from './entry.ts';
 import { Hash } from './hashes/hash.ts';
 import { List } from './lists/list.ts';
 import { isLargeEntry } from './pages/large.ts';
-import { bytesOfElement } from './pages/page.ts';
+import { bytesOfElement } from './packed.ts';
 import { MemberSet } from './sets/member-set.ts';
 import { SortedSet } from './sorted-sets/sorted-set.ts';
 

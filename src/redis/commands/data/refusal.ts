@@ -19,6 +19,9 @@ export class Refusal extends Error {
 }
 
 export const WRONG_TYPE = new Refusal(wrongType);
+export const DAMAGED = new Refusal(
+  new Failure('ERR this key is damaged and cannot be read: it can be deleted or replaced'),
+);
 export const ONLY_STRINGS = new Refusal(onlyStrings);
 export const ONLY_SHORT_KEYS = new Refusal(
   fault('LIMIT', 'a key has at most 1 KiB until all servers of the cluster run the new version'),

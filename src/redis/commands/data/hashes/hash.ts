@@ -4,7 +4,7 @@ import { EMPTY } from '../../../../common/empty.ts';
 import { type Elements, type Kind, LISTPACK_BYTES_MAX, nameOf } from '../elements.ts';
 import { type Items, itemsOn, type Part, partOn, type Scan } from '../pages/items.ts';
 import { type Large, nameIn, namedKey } from '../pages/large.ts';
-import type { Element } from '../pages/page.ts';
+import type { Element } from '../packed.ts';
 
 export type Field = readonly [field: Buffer, value: Buffer];
 
@@ -103,7 +103,7 @@ class LargeHash implements Hash {
   }
 
   get(field: Buffer): Buffer | undefined {
-    return this.#held.elements.find(namedKey(field))?.[1];
+    return this.#held.elements.get(namedKey(field));
   }
 
   set(field: Buffer, value: Buffer): boolean {

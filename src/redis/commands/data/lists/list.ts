@@ -4,7 +4,7 @@ import { EMPTY } from '../../../../common/empty.ts';
 import type { Elements, Kind } from '../elements.ts';
 import { type Items, itemsOn, boundsOf } from '../pages/items.ts';
 import type { Large } from '../pages/large.ts';
-import type { Element } from '../pages/page.ts';
+import type { Element } from '../packed.ts';
 
 export type End = 'left' | 'right';
 

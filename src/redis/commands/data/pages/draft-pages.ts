@@ -4,8 +4,8 @@ import { ABANDONED, type Key, keyElsewhere, nameOf, PAGES } from '../../../../co
 import { invariant } from '../../../../common/invariant.ts';
 import { below, type Prng } from '../../../../common/prng.ts';
 import type { Effect, Entry } from '../entry.ts';
-import { heightOf, idsBelow, PAGE_ID_BYTES, type PageId } from './page.ts';
-import type { Pages } from './tree.ts';
+import { HEIGHT_MAX, heightOf, idsBelow, idsIn, PAGE_ID_BYTES, type PageId } from './page.ts';
+import type { Pages } from './open-pages.ts';
 
 export const pageKey = (id: PageId): Key => keyElsewhere(PAGES, id as Key); // It has one character for each byte.
 
@@ -31,12 +31,23 @@ export function removePage(note: Key, under: Pick<Under, 'find' | 'add'>): numbe
   under.add({ kind: 'delete', key: note });
   if (page === undefined) return 1;
   under.add({ kind: 'delete', key: pageKey(id) });
-  const isLowest = heightOf(page) === 1;
-  const below = idsBelow(page);
+  const below = heightOf(page) > 0 ? idsBelow(page) : idsBelowOverflow(page, under.find);
+  const isLowest =
+    heightOf(page) === 1 && !below.slice(0, 1).some((first) => hasOverflowed(first, under.find));
   for (const lower of below)
     under.add(isLowest ? { kind: 'delete', key: pageKey(lower) } : abandonment(lower));
   return 2 + below.length;
 }
+
+/** A page whose height has overflowed its byte seems to have elements, but leads to pages (`open-pages.ts`). */
+function idsBelowOverflow(page: Buffer, find: Under['find']): readonly PageId[] {
+  const ids = idsIn(page);
+  const isHighest = (id: PageId): boolean => heightOf(find(pageKey(id))?.value ?? EMPTY) === HEIGHT_MAX;
+  return ids.every(isHighest) ? ids : [];
+}
+
+const hasOverflowed = (id: PageId, find: Under['find']): boolean =>
+  idsBelowOverflow(find(pageKey(id))?.value ?? EMPTY, find).length > 0;
 
 export interface Under {
   readonly random: Prng;

@@ -2,7 +2,7 @@
 import { fault } from '../../../../common/fault.ts';
 import { ELEMENTS_MAX } from '../../limits.ts';
 import { Refusal } from '../refusal.ts';
-import type { Element } from './page.ts';
+import type { Element } from '../packed.ts';
 import type { Tree } from './tree.ts';
 
 export interface Items<Item> {

@@ -26,8 +26,10 @@ import {
 } from '../../../../common/collection.ts';
 import { putBytes, roomFor } from '../../../../common/short-copy.ts';
 import type { Entry } from '../entry.ts';
-import { type Element, PAGE_ID_BYTES, type PageId } from './page.ts';
-import { type Form, type Pages, Tree } from './tree.ts';
+import type { Element } from '../packed.ts';
+import type { Pages } from './open-pages.ts';
+import { PAGE_ID_BYTES, type PageId } from './page.ts';
+import { type Form, Tree } from './tree.ts';
 
 const ON_PAGES = 1;
 
@@ -85,14 +87,19 @@ export interface Large {
   readonly version: number;
 }
 
+/** @throws Refusal if it is damaged. */
 export function largeIn(record: Buffer, pages: Pages): Large {
   const type = typeOfCollection(record) ?? 'list';
-  const [root = '', ranks] = rootsOf(record);
+  const [root = '', ranksRoot] = rootsOf(record);
+  const size = sizeOfLarge(record);
+  const ranks = ranksRoot === undefined ? undefined : new Tree(pages, RANKS, ranksRoot, size);
+  // The keys of other trees begin with a checksum, so their lows are short.
+  ranks?.checkHeight();
   return {
     type,
     isOutgrown: isOutgrown(record),
-    elements: new Tree(pages, FORMS[type], root),
-    ranks: ranks === undefined ? undefined : new Tree(pages, RANKS, ranks),
+    elements: new Tree(pages, FORMS[type], root, size),
+    ranks,
     version: record.readUInt32BE(VERSION_AT),
   };
 }

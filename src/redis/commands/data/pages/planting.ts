@@ -4,12 +4,14 @@ import { EMPTY } from '../../../../common/empty.ts';
 import type { Key } from '../../../../common/ids.ts';
 import { invariant } from '../../../../common/invariant.ts';
 import { prng } from '../../../../common/prng.ts';
+import type { Failure } from '../../../../common/reply.ts';
+import { Refusal } from '../refusal.ts';
 import type { Entry } from '../entry.ts';
 import { pagesOf } from './draft-pages.ts';
 import { isLargeEntry, type Large, largeIn, nameIn, namedKey, newLarge } from './large.ts';
-import { bytesOfElement, type Element } from './page.ts';
+import { bytesOfElement, type Element } from '../packed.ts';
 import { memberIn, rankOf, scoreIn, scoreOf } from './ranks.ts';
-import type { Pages } from './tree.ts';
+import type { Pages } from './open-pages.ts';
 
 export function planted(collection: Collection, pages: Pages): Large {
   const { type, texts, scores } = collection;
@@ -69,7 +71,16 @@ export interface EntryPart {
 }
 
 /** What a key holds from this element on, up to about so many bytes. `find`: what is below a key. */
-export function partOfEntry(
+export function partOfEntry(...asked: Parameters<typeof wholePartOf>): EntryPart | Failure {
+  try {
+    return wholePartOf(...asked);
+  } catch (error) {
+    if (error instanceof Refusal) return error.failure;
+    throw error;
+  }
+}
+
+function wholePartOf(
   entry: Entry,
   { from, bytes }: { readonly from: number; readonly bytes: number },
   find: (key: Key) => Entry | undefined,

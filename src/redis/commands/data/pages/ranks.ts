@@ -6,16 +6,27 @@ const SCORE_BYTES = 8;
 
 export function rankOf(score: number, member = EMPTY): Buffer {
   const bytes = roomFor(SCORE_BYTES + member.length);
-  bytes.writeDoubleBE(score);
+  // A zero has no sign: this takes it away.
+  bytes.writeDoubleBE(score + 0);
   turn(bytes, score < 0);
   putBytes(bytes, SCORE_BYTES, member);
   return bytes;
 }
 
+const turned = Buffer.alloc(SCORE_BYTES);
+
 export function scoreIn(rank: Buffer): number {
-  const bytes = Buffer.from(rank.subarray(0, SCORE_BYTES));
-  turn(bytes, (bytes[0] ?? 0) < 0x80);
-  return bytes.readDoubleBE();
+  for (let at = 0; at < SCORE_BYTES; at += 1) turned[at] = rank[at] ?? 0;
+  turn(turned, (turned[0] ?? 0) < 0x80);
+  // An earlier version has stored a zero with a sign as bytes that are no number.
+  return turned.readDoubleBE() || 0;
+}
+
+/** `score`: as `scoreOf` has it. */
+export function rankWith(score: Buffer, member: Buffer): Buffer {
+  const bytes = roomFor(SCORE_BYTES + member.length);
+  putBytes(bytes, putBytes(bytes, 0, score), member);
+  return bytes;
 }
 
 /** The part without the member. */

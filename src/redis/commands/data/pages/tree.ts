@@ -1,5 +1,5 @@
 /**
- * The elements of a large collection, in order, on pages of about a kilobyte.
+ * The elements of a large collection, in order, on pages of about a kilobyte: a B+ tree.
  *
  *                          ┌─► elements, elements …
  *     root ─► pages below ─┼─► elements …
@@ -15,31 +15,26 @@
  *   1. No page is empty, except the root.
  *   2. All pages with elements are equally far from the root.
  */
-import { addAll } from '../../../../common/add-to.ts';
 import { EMPTY } from '../../../../common/empty.ts';
+import { noteProgress } from '../../../../common/progress.ts';
+import { bytesOfElement, type Element, type Packed } from '../packed.ts';
+import { OpenPages, type Pages } from './open-pages.ts';
 import {
   type Branch,
-  bytesIn,
-  bytesOfBranch,
-  bytesOfElement,
+  countAt,
+  countBefore,
   countIn,
-  decodePage,
-  type Element,
-  encodePage,
+  HALF_MIN,
+  idAt,
+  insertBranch,
+  isOverfull,
+  isSparse,
   type Page,
   type PageId,
+  setCount,
+  setId,
+  setLow,
 } from './page.ts';
-
-/** Where pages are kept. */
-export interface Pages {
-  /** The id of a page that does not exist. */
-  fresh(): PageId;
-  read(id: PageId): Buffer;
-  write(id: PageId, bytes: Buffer): void;
-  delete(id: PageId): void;
-  /** Deletes this page and all below it, by and by. */
-  abandon(id: PageId): void;
-}
 
 /** What a tree consists of. */
 export interface Form {
@@ -49,368 +44,367 @@ export interface Form {
   readonly isSorted: boolean;
 }
 
-/** A larger page is divided. */
-export const PAGE_BYTES_MAX = 1_024;
+/** Gets the elements of a page between two of its places. `before`: how many the pages before it have. Returns whether to go on. */
+export type Visit = (elements: Packed, from: number, to: number, before: number) => boolean;
 
-/** A smaller page is united with its neighbour, if both have room on one. */
-const PAGE_BYTES_MIN = PAGE_BYTES_MAX / 4;
-
-/** The way to an element. */
-interface Way {
-  /** Which of these pages it leads to. */
-  through(branches: readonly Branch[]): number;
-  /** Which of these elements it means; or before which one there is room for it. */
-  within(elements: readonly Element[]): number;
+/** Places, the second not included, and the direction in which they are visited. */
+export interface Span {
+  readonly from: number;
+  readonly to: number;
+  readonly isReversed?: boolean;
 }
+
+/** A page on the way to an element, and the place in it. */
+interface Step {
+  readonly page: Page;
+  readonly place: number;
+  readonly above: Step | undefined;
+}
+
+/** Only branches that are longer on average have made a tree so tall that its height overflowed. */
+const LONG_BRANCH_BYTES = 128;
 
 export class Tree {
   readonly root: PageId;
-  readonly #pages: Pages;
+  readonly #pages: OpenPages;
   readonly #form: Form;
-  readonly #known = new Map<PageId, Page>();
+  #size: number;
 
-  constructor(pages: Pages, form: Form, root: PageId) {
+  constructor(pages: Pages, form: Form, root: PageId, size: number) {
     this.root = root;
-    this.#pages = pages;
+    this.#pages = new OpenPages(pages, form.width);
     this.#form = form;
+    this.#size = size;
   }
 
   /** One that has these elements, in their order, on full pages. */
-  static plant(pages: Pages, form: Form, elements: readonly Element[] = []): Tree {
-    const tree = new Tree(pages, form, pages.fresh());
-    let level: readonly Content[] = runsOf(elements, bytesOfElement).map(withElements);
-    let height = 0;
-    for (; level.length > 1; height += 1)
-      level = runsOf(tree.#branchesTo(level, height), bytesOfBranch).map(withBranches);
-    Object.assign(tree.#add(tree.root, height), level[0]);
+  static plant(pages: Pages, form: Form, elements: Iterable<Element> = []): Tree {
+    const tree = new Tree(pages, form, pages.fresh(), 0);
+    tree.#pages.add(0, tree.root);
+    tree.append(elements);
     return tree;
   }
 
-  /** Makes a page for each of these. */
-  #branchesTo(level: readonly Content[], height: number): readonly Branch[] {
-    let before: Page | undefined;
-    return level.map((content) => {
-      const page = Object.assign(this.#add(this.#pages.fresh(), height), content);
-      const low = before === undefined ? EMPTY : this.#lowOf(before, page);
-      before = page;
-      return { id: page.id, count: countIn(page), low };
-    });
+  get size(): number {
+    return this.#size;
   }
 
-  get size(): number {
-    return countIn(this.#page(this.root));
+  /** @throws Refusal if its height has overflowed. Any way down shows that. */
+  checkHeight(): void {
+    const { items } = this.#root;
+    if (items.length > LONG_BRANCH_BYTES * items.size) this.#byPlace(0, false);
   }
 
   at(index: number): Element | undefined {
-    return this.slice(index, index + 1)[0];
+    if (index >= this.#size) return undefined;
+    const { page, place } = this.#byPlace(index, false);
+    return page.items.elementAt(place);
   }
 
   /** Both ends must be places; the second is not included. */
   slice(from: number, to: number): readonly Element[] {
     const found: Element[] = [];
-    this.#collect(this.#page(this.root), from, to, found);
+    this.visit({ from, to }, (elements, first, last) => {
+      for (let place = first; place < last; place += 1) found.push(elements.elementAt(place));
+      return true;
+    });
     return found;
+  }
+
+  /** Page by page. The tree must not change meanwhile. */
+  visit(span: Span, visit: Visit): void {
+    if (span.from < span.to) this.#visit(this.#root, 0, span, visit);
   }
 
   /** How many elements are before this key. In a sorted tree. */
   placeOf(key: Buffer): number {
-    const way = byKey(key);
-    let page = this.#page(this.root);
-    let before = 0;
-    while (page.height > 0) {
-      const at = way.through(page.branches);
-      for (let index = 0; index < at; index += 1) before += page.branches[index]?.count ?? 0;
-      page = this.#below(page, at);
-    }
-    return before + way.within(page.elements);
+    return placeAt(this.#byKey(key));
   }
 
-  /** The element with this key. In a sorted tree. */
-  find(key: Buffer): Element | undefined {
-    const way = byKey(key);
-    let page = this.#page(this.root);
-    while (page.height > 0) page = this.#below(page, way.through(page.branches));
-    const found = page.elements[way.within(page.elements)];
-    return isNamed(found, key) ? found : undefined;
+  /** In a sorted tree. */
+  has(key: Buffer): boolean {
+    return isAt(this.#byKey(key), key);
+  }
+
+  /** The second text of the element with this key. In a sorted tree. */
+  get(key: Buffer): Buffer | undefined {
+    const step = this.#byKey(key);
+    return isAt(step, key) ? step.page.items.valueAt(step.place) : undefined;
   }
 
   /** Puts an element in its place, and replaces the one with its key. In a sorted tree. */
   put(element: Element): void {
-    this.#put(byKey(element[0] ?? EMPTY), element, false);
+    const key = element[0] ?? EMPTY;
+    const step = this.#byKey(key);
+    this.#put(step, element, isAt(step, key));
   }
 
   /** Returns whether there was an element with this key. In a sorted tree. */
   delete(key: Buffer): boolean {
-    if (this.find(key) === undefined) return false;
-    const place = this.placeOf(key);
+    const step = this.#byKey(key);
+    if (!isAt(step, key)) return false;
+    const place = placeAt(step);
     this.cut(place, place + 1);
     return true;
   }
 
   /** Before the one that is there now. In a tree that is not sorted. */
   insert(index: number, element: Element): void {
-    this.#put(byPlace(index, true), element, false);
+    this.#put(this.#byPlace(index, true), element, false);
   }
 
   /** In a tree that is not sorted. */
   replace(index: number, element: Element): void {
-    this.#put(byPlace(index, false), element, true);
+    this.#put(this.#byPlace(index, false), element, true);
   }
 
-  /** Removes the elements with these keys. All of them must be there, and in order. In a sorted tree. */
-  deleteAll(keys: readonly Buffer[]): void {
-    if (keys.length > 0) this.#shrink((root) => this.#deleteBelow(root, keys));
+  /** Adds these at its end. In a sorted tree that must be their place. */
+  append(elements: Iterable<Element>): void {
+    let end: Step | undefined;
+    let added = 0;
+    // The pages above learn of a page's new elements when it is full.
+    const count = (): void => {
+      if (end !== undefined) this.#grow(end, added);
+      [end, added] = [undefined, 0];
+    };
+    for (const element of elements) {
+      const { items } = (end ??= this.#byPlace(this.#size, true)).page;
+      if (isOverfull(0, items.size + 1, items.length + bytesOfElement(element))) {
+        count();
+        this.insert(this.#size, element);
+      } else {
+        items.put(items.size, items.size, element);
+        added += 1;
+      }
+    }
+    count();
   }
 
   /** Removes the elements between these places. */
   cut(from: number, to: number): void {
-    if (from < to) this.#shrink((root) => this.#cut(root, from, to));
+    if (from >= to) return;
+    this.#cut(this.#root, from, to);
+    this.#size -= to - from;
+    while (this.#root.height > 0 && this.#root.items.size < 2) this.#lower(this.#root);
   }
 
-  #shrink(remove: (root: Page) => void): void {
-    const root = this.#page(this.root);
-    remove(root);
-    while (root.height > 0 && root.branches.length < 2) this.#lower(root);
+  /** Writes its pages once more, with other ids, and returns that of the root. */
+  copyTo(pages: Pick<Pages, 'fresh' | 'write'>): PageId {
+    const copy = (page: Page): PageId => {
+      const items = page.items.copy();
+      for (let place = 0; page.height > 0 && place < items.size; place += 1)
+        setId(items, place, copy(this.#pages.passed(page, place)));
+      const id = pages.fresh();
+      pages.write(id, items.encoded());
+      return id;
+    };
+    return copy(this.#root);
   }
 
   /** Writes what has changed. */
   save(): void {
-    for (const page of this.#known.values()) {
-      if (page.isChanged) this.#pages.write(page.id, encodePage(page));
-      page.isChanged = false;
+    this.#pages.save();
+  }
+
+  get #root(): Page {
+    return this.#pages.root(this.root, this.#size);
+  }
+
+  /** To the element with this key, or to the one before which there is room for it. */
+  #byKey(key: Buffer): Step {
+    noteProgress();
+    let above: Step | undefined;
+    let page = this.#root;
+    while (page.height > 0) {
+      above = { page, place: branchFor(page.items, key), above };
+      page = this.#pages.below(page, above.place);
+    }
+    return { page, place: countBelow(page.items, key), above };
+  }
+
+  /** To the element at this place; `isRoom`: to the room before it, so also behind the last one. */
+  #byPlace(index: number, isRoom: boolean): Step {
+    noteProgress();
+    let above: Step | undefined;
+    let page = this.#root;
+    let left = index;
+    while (page.height > 0) {
+      let place = 0;
+      for (const last = page.items.size - 1; place < last; place += 1) {
+        const count = countAt(page.items, place);
+        if (left < count || (isRoom && left === count)) break;
+        left -= count;
+      }
+      above = { page, place, above };
+      page = this.#pages.below(page, place);
+    }
+    return { page, place: left, above };
+  }
+
+  #visit(page: Page, before: number, span: Span, visit: Visit): boolean {
+    noteProgress();
+    const { items, height } = page;
+    const { from, to, isReversed = false } = span;
+    if (height === 0)
+      return visit(items, Math.max(0, from - before), Math.min(items.size, to - before), before);
+    let start = isReversed ? before + countIn(page) : before;
+    for (let done = 0; done < items.size; done += 1) {
+      const place = isReversed ? items.size - 1 - done : done;
+      const count = countAt(items, place);
+      const first = isReversed ? start - count : start;
+      start = isReversed ? first : first + count;
+      if (first >= to || first + count <= from) continue;
+      if (!this.#visit(this.#pages.passed(page, place), first, span, visit)) return false;
+    }
+    return true;
+  }
+
+  #put(step: Step, element: Element, isReplaced: boolean): void {
+    const { page, place } = step;
+    page.items.put(place, isReplaced ? place + 1 : place, element);
+    this.#grow(step, isReplaced ? 0 : 1);
+    this.#divide(step);
+  }
+
+  /** The page at the end of this way has changed, and has so many elements more. */
+  #grow({ page, above }: Step, added: number): void {
+    this.#pages.change(page);
+    this.#size += added;
+    for (let step = above; step !== undefined && added > 0; step = step.above) {
+      const { items } = step.page;
+      setCount(items, step.place, countAt(items, step.place) + added);
+      this.#pages.change(step.page);
     }
   }
 
-  #page(id: PageId): Page {
-    let page = this.#known.get(id);
-    if (page === undefined)
-      this.#known.set(id, (page = decodePage(id, this.#pages.read(id), this.#form.width)));
-    return page;
+  /** Divides a page that has grown too much at this place. At an end it will go on there, so the others keep a full page. */
+  #divide({ page, place, above }: Step): void {
+    const { height, items } = page;
+    if (!isOverfull(height, items.size, items.length)) return;
+    const least = height === 0 ? 1 : HALF_MIN;
+    const middle = place === items.size - 1 ? items.size - least : place < least ? least : items.size >> 1;
+    const low = this.#lowAt(page, middle);
+    const right = this.#pages.add(height);
+    right.items.append(items, middle);
+    if (height > 0) setLow(right.items, 0, EMPTY);
+    items.cut(middle, items.size);
+    const branch = { id: right.id, count: countIn(right), low };
+    if (above === undefined) return this.#raise(page, branch);
+    setCount(above.page.items, above.place, countIn(page));
+    insertBranch(above.page.items, above.place + 1, branch);
+    this.#pages.change(above.page);
+    this.#divide({ page: above.page, place: above.place + 1, above: above.above });
   }
 
-  #below({ branches }: Page, index: number): Page {
-    return this.#page((branches[index] as Branch).id); // In bounds.
+  /** Of a page that is to begin with this item. */
+  #lowAt({ height, items }: Page, place: number): Buffer {
+    if (height > 0) return items.textAt(place);
+    return this.#form.isSorted ? lowBetween(items.textAt(place - 1), items.textAt(place)) : EMPTY;
   }
 
-  #add(id: PageId, height: number): Page {
-    const page: Page = { id, height, elements: [], branches: [], isChanged: true };
-    this.#known.set(id, page);
-    return page;
+  /** The root was divided: what it has left goes to a new page below it. */
+  #raise(root: Page, right: Branch): void {
+    const left = this.#pages.add(root.height);
+    left.items = root.items;
+    const { items } = this.#pages.add(root.height + 1, root.id);
+    insertBranch(items, 0, { id: left.id, count: countIn(left), low: EMPTY });
+    insertBranch(items, 1, right);
   }
 
-  #delete({ id }: Pick<Page, 'id'>): void {
-    this.#known.delete(id);
-    this.#pages.delete(id);
-  }
-
-  #collect(page: Page, from: number, to: number, found: Element[]): void {
-    if (page.height === 0) for (const element of page.elements.slice(from, to)) found.push(element);
-    let start = 0;
-    for (const { id, count } of page.branches) {
-      if (start >= to) return;
-      if (start + count > from)
-        this.#collect(this.#page(id), Math.max(0, from - start), Math.min(count, to - start), found);
-      start += count;
-    }
-  }
-
-  #put(way: Way, element: Element, isReplaced: boolean): void {
-    const root = this.#page(this.root);
-    const right = this.#putBelow(root, { way, element, isReplaced });
-    if (right === undefined) return;
-    const left = this.#add(this.#pages.fresh(), root.height);
-    Object.assign(left, { elements: root.elements, branches: root.branches });
-    root.height += 1;
-    root.elements = [];
-    root.branches = [{ id: left.id, count: countIn(left), low: EMPTY }, right];
-  }
-
-  /** Returns what the page above must know if this one was divided. */
-  #putBelow(
-    page: Page,
-    put: { readonly way: Way; readonly element: Element; readonly isReplaced: boolean },
-  ): Branch | undefined {
-    page.isChanged = true;
-    if (page.height === 0) {
-      const { way, element, isReplaced } = put;
-      const index = way.within(page.elements);
-      const isThere =
-        isReplaced || (this.#form.isSorted && isNamed(page.elements[index], element[0] ?? EMPTY));
-      page.elements.splice(index, isThere ? 1 : 0, element);
-      return this.#divide(page, index);
-    }
-    const index = put.way.through(page.branches);
-    const below = this.#below(page, index);
-    const right = this.#putBelow(below, put);
-    (page.branches[index] as Branch).count = countIn(below); // In bounds.
-    if (right === undefined) return undefined;
-    page.branches.splice(index + 1, 0, right);
-    return this.#divide(page, index + 1);
-  }
-
-  /** `grown`: where it has grown. At an end it will go on there, so the others keep a full page. */
-  #divide(page: Page, grown: number): Branch | undefined {
-    const items = page.height === 0 ? page.elements : page.branches;
-    const last = items.length - 1;
-    if (last === 0 || bytesIn(page) <= PAGE_BYTES_MAX) return undefined;
-    const middle = grown === last ? last : grown === 0 ? 1 : items.length >> 1;
-    const right = this.#add(this.#pages.fresh(), page.height);
-    right.elements = page.elements.splice(middle);
-    right.branches = page.branches.splice(middle);
-    return { id: right.id, count: countIn(right), low: this.#lowOf(page, right) };
-  }
-
-  #lowOf(left: Page, { branches: [first], elements }: Page): Buffer {
-    if (first !== undefined) return first.low;
-    return this.#form.isSorted ? lowBetween(left.elements.at(-1)?.[0], elements[0]?.[0]) : EMPTY;
-  }
-
+  /** Pages of which nothing stays are not read. */
   #cut(page: Page, from: number, to: number): void {
-    page.isChanged = true;
-    page.elements.splice(from, to - from);
-    let [start, first, last] = [0, 0, 0];
-    const goneOf = ({ count }: Branch): number => {
-      [first, last] = [Math.max(0, from - start), Math.min(count, to - start)];
+    const { height, items } = page;
+    this.#pages.change(page);
+    if (height === 0) return items.cut(from, to);
+    const shorter: number[] = [];
+    for (let place = 0, start = 0; start < to;) {
+      noteProgress();
+      const count = countAt(items, place);
+      const first = Math.max(0, from - start);
+      const last = Math.min(count, to - start);
       start += count;
-      return Math.max(0, last - first);
-    };
-    this.#thin(page, goneOf, (below) => this.#cut(below, first, last));
-  }
-
-  #deleteBelow(page: Page, keys: readonly Buffer[]): void {
-    page.isChanged = true;
-    const gone = keys.values();
-    let next = gone.next().value;
-    page.elements = page.elements.filter((element) => {
-      const isGone = next !== undefined && isNamed(element, next);
-      if (isGone) next = gone.next().value;
-      return !isGone;
-    });
-    let [from, to] = [0, 0];
-    const goneOf = (_: Branch, index: number): number => {
-      from = to;
-      if (from === keys.length) return 0;
-      const low = page.branches[index + 1]?.low;
-      to = low === undefined ? keys.length : countWhile(keys, (key) => Buffer.compare(key, low) < 0);
-      return to - from;
-    };
-    this.#thin(page, goneOf, (below) => this.#deleteBelow(below, keys.slice(from, to)));
-  }
-
-  /** `goneOf` says how many elements below a branch go. If others stay, `cut` removes them. */
-  #thin(page: Page, goneOf: (branch: Branch, index: number) => number, cut: (below: Page) => void): void {
-    const kept: Branch[] = [];
-    const shorter: Branch[] = [];
-    for (const [index, branch] of page.branches.entries()) {
-      const gone = goneOf(branch, index);
-      if (gone === branch.count) this.#drop(branch.id, page.height - 1);
-      else kept.push(branch);
-      if (gone === 0 || gone === branch.count) continue;
-      cut(this.#page(branch.id));
-      branch.count -= gone;
-      shorter.unshift(branch);
+      if (last - first === count) {
+        this.#drop(page, place);
+        continue;
+      }
+      if (first < last) {
+        this.#cut(this.#pages.below(page, place), first, last);
+        setCount(items, place, count - (last - first));
+        shorter.unshift(place);
+      }
+      place += 1;
     }
-    page.branches = kept;
-    for (const branch of shorter) this.#unite(page, kept.indexOf(branch));
+    for (const place of shorter) this.#unite(page, Math.min(place, items.size - 1));
   }
 
-  /** What has changed below an abandoned page is written, so that all of it is found later. */
-  #drop(id: PageId, height: number): void {
-    if (height > 0) return this.#pages.abandon(id);
-    this.#known.delete(id);
-    this.#pages.delete(id);
+  #drop({ height, items }: Page, place: number): void {
+    if (height > 1) this.#pages.abandon(idAt(items, place));
+    else this.#pages.delete(idAt(items, place));
+    items.cut(place, place + 1);
   }
 
   /** Unites a page that has become small with the one before or behind it. */
-  #unite({ branches }: Page, index: number): void {
-    const small = this.#known.get(branches[index]?.id ?? '');
-    const place = Math.max(1, index);
-    const [before, behind] = [branches[place - 1], branches[place]];
-    if (small?.isChanged !== true || bytesIn(small) > PAGE_BYTES_MIN) return;
-    if (before === undefined || behind === undefined) return;
-    const [left, right] = [this.#page(before.id), this.#page(behind.id)];
-    if (bytesIn(left) + bytesIn(right) > PAGE_BYTES_MAX) return;
-    addAll(left.elements, right.elements);
-    // The first one may have got keys below its `low`, but none below that of its page.
-    addAll(
-      left.branches,
-      right.branches.map((one, at) => (at === 0 ? { ...one, low: behind.low } : one)),
-    );
-    left.isChanged = true;
-    before.count += behind.count;
-    branches.splice(place, 1);
-    this.#delete(right);
+  #unite(above: Page, small: number): void {
+    const branches = above.items;
+    if (branches.size < 2 || !isSparse(this.#pages.below(above, small))) return;
+    const place = Math.max(1, small);
+    const [left, right] = [this.#pages.below(above, place - 1), this.#pages.below(above, place)];
+    const { height, items } = left;
+    const { size } = items;
+    const low = height > 0 ? branches.textAt(place) : EMPTY;
+    if (isOverfull(height, size + right.items.size, items.length + right.items.length + low.length)) return;
+    items.append(right.items, 0);
+    // The low of a first branch says nothing. No key below it is lower than that of its page.
+    if (height > 0) setLow(items, size, low);
+    setCount(branches, place - 1, countIn(left));
+    branches.cut(place, place + 1);
+    this.#pages.change(left);
+    this.#pages.delete(right.id);
   }
 
   /** The root takes the place of the only page below it. */
   #lower(root: Page): void {
-    const [only] = root.branches;
-    if (only === undefined) return void Object.assign(root, { height: 0 });
-    const { height, elements, branches } = this.#page(only.id);
-    Object.assign(root, { height, elements, branches });
-    this.#delete(only);
+    if (root.items.size === 0) return void this.#pages.add(0, root.id);
+    const only = this.#pages.below(root, 0);
+    this.#pages.add(only.height, root.id).items = only.items;
+    this.#pages.delete(only.id);
   }
 }
 
-type Content = Pick<Page, 'elements' | 'branches'>;
+const isAt = ({ page: { items }, place }: Step, key: Buffer): boolean =>
+  place < items.size && items.isAt(place, key);
 
-const withElements = (elements: Element[]): Content => ({ elements, branches: [] });
-const withBranches = (branches: Branch[]): Content => ({ elements: [], branches });
-
-/** Each has room on one page. */
-function runsOf<Item>(items: readonly Item[], bytesOf: (item: Item) => number): Item[][] {
-  const runs: Item[][] = [];
-  let left = 0;
-  for (const item of items) {
-    const bytes = bytesOf(item);
-    if (bytes > left) {
-      runs.push([]);
-      left = PAGE_BYTES_MAX;
-    }
-    runs.at(-1)?.push(item);
-    left -= bytes;
-  }
-  return runs;
+/** How many elements are before the end of this way. */
+function placeAt({ place, above }: Step): number {
+  let before = place;
+  for (let step = above; step !== undefined; step = step.above)
+    before += countBefore(step.page.items, step.place);
+  return before;
 }
 
-const isNamed = (element: Element | undefined, key: Buffer): boolean => element?.[0]?.equals(key) === true;
-
-const byKey = (key: Buffer): Way => ({
-  through: (branches) => Math.max(0, countWhile(branches, ({ low }) => Buffer.compare(low, key) <= 0) - 1),
-  within: (elements) => countWhile(elements, ([name = EMPTY]) => Buffer.compare(name, key) < 0),
-});
-
-/** How many this is true for: first come all of them, and then those for which it is not. */
-function countWhile<Item>(items: readonly Item[], isTrue: (item: Item) => boolean): number {
-  let [from, to] = [0, items.length];
-  while (from < to) {
+/** The last one whose low is not above the key. */
+function branchFor(branches: Packed, key: Buffer): number {
+  let from = 1;
+  for (let to = branches.size; from < to;) {
     const middle = (from + to) >>> 1;
-    if (isTrue(items[middle] as Item))
-      from = middle + 1; // In bounds.
+    if (branches.compareAt(middle, key) <= 0) from = middle + 1;
+    else to = middle;
+  }
+  return from - 1;
+}
+
+function countBelow(elements: Packed, key: Buffer): number {
+  let from = 0;
+  for (let to = elements.size; from < to;) {
+    const middle = (from + to) >>> 1;
+    if (elements.compareAt(middle, key) < 0) from = middle + 1;
     else to = middle;
   }
   return from;
 }
 
-/** To the element at this place; `isRoom`: to the room before it, so also behind the last one. Each way can be gone once. */
-function byPlace(index: number, isRoom: boolean): Way {
-  let left = index;
-  return {
-    through: (branches) => {
-      let at = 0;
-      for (; at < branches.length - 1; at += 1) {
-        const count = branches[at]?.count ?? 0;
-        if (left < count || (isRoom && left === count)) break;
-        left -= count;
-      }
-      return at;
-    },
-    within: () => left,
-  };
-}
-
 /** The shortest text that is above the first one, and not above the second. */
-function lowBetween(last: Buffer = EMPTY, first: Buffer = EMPTY): Buffer {
+function lowBetween(last: Buffer, first: Buffer): Buffer {
   let same = 0;
   while (same < last.length && last[same] === first[same]) same += 1;
   return first.subarray(0, same + 1);

@@ -5,7 +5,7 @@ import { integerOf } from '../../integer.ts';
 import { type Elements, type Kind, nameOf } from '../elements.ts';
 import { type Items, itemsOn, type Part, partOn, type Scan } from '../pages/items.ts';
 import { type Large, nameIn, namedKey } from '../pages/large.ts';
-import type { Element } from '../pages/page.ts';
+import type { Element } from '../packed.ts';
 
 export interface MemberSet extends Elements {
   readonly members: Items<Buffer>;
@@ -99,7 +99,7 @@ class LargeSet implements MemberSet {
   }
 
   has(member: Buffer): boolean {
-    return this.#held.elements.find(namedKey(member)) !== undefined;
+    return this.#held.elements.has(namedKey(member));
   }
 
   add(member: Buffer): boolean {

@@ -4,8 +4,8 @@ import { EMPTY } from '../../../../common/empty.ts';
 import { type Elements, type Kind, LISTPACK_BYTES_MAX, nameOf } from '../elements.ts';
 import { type Items, itemsOn, type Part, partOn, type Scan } from '../pages/items.ts';
 import { type Large, nameIn, namedKey } from '../pages/large.ts';
-import type { Element } from '../pages/page.ts';
-import { memberIn, rankOf, scoreIn } from '../pages/ranks.ts';
+import type { Element } from '../packed.ts';
+import { memberIn, rankOf, rankWith, scoreIn } from '../pages/ranks.ts';
 import type { Tree } from '../pages/tree.ts';
 
 export interface Scored {
@@ -171,39 +171,38 @@ class LargeSortedSet implements SortedSet {
   }
 
   scoreOf(member: Buffer): number | undefined {
-    const score = this.#held.elements.find(namedKey(member))?.[1];
+    const score = this.#held.elements.get(namedKey(member));
     return score && scoreIn(score);
   }
 
   rankOf(member: Buffer): number | undefined {
-    const score = this.scoreOf(member);
-    return score === undefined ? undefined : this.#ranks.placeOf(rankOf(score, member));
+    const score = this.#held.elements.get(namedKey(member));
+    return score && this.#ranks.placeOf(rankWith(score, member));
   }
 
   countBelow(score: number, isIncluded: boolean): number {
-    const rank = rankOf(score + 0); // Without the sign of a zero.
+    const rank = rankOf(score);
     // That of the next higher score: none lies between the two.
     if (isIncluded) rank.writeBigUInt64BE(rank.readBigUInt64BE() + 1n);
     return this.#ranks.placeOf(rank);
   }
 
   set(member: Buffer, given: number): boolean {
-    // A zero has no sign: this takes it away.
-    const score = given + 0;
-    const known = this.scoreOf(member);
-    if (known === score) return false;
-    if (known !== undefined) this.#ranks.delete(rankOf(known, member));
-    this.#ranks.put([rankOf(score, member)]);
-    this.#held.elements.put([namedKey(member), rankOf(score)]);
+    const [name, score] = [namedKey(member), rankOf(given)];
+    const known = this.#held.elements.get(name);
+    if (known?.equals(score) === true) return false;
+    if (known !== undefined) this.#ranks.delete(rankWith(known, member));
+    this.#ranks.put([rankWith(score, member)]);
+    this.#held.elements.put([name, score]);
     this.#held.isOutgrown ||= outgrows(this.size, member);
     this.isChanged = true;
     return true;
   }
 
   delete(member: Buffer): boolean {
-    const known = this.scoreOf(member);
+    const known = this.#held.elements.get(namedKey(member));
     if (known === undefined) return false;
-    this.#ranks.delete(rankOf(known, member));
+    this.#ranks.delete(rankWith(known, member));
     this.#held.elements.delete(namedKey(member));
     this.isChanged = true;
     return true;
@@ -212,8 +211,7 @@ class LargeSortedSet implements SortedSet {
   take(from: number, to: number): readonly Scored[] {
     const taken = this.members.slice(from, to);
     if (taken.length === 0) return taken;
-    const names = taken.map(({ member }) => namedKey(member));
-    this.#held.elements.deleteAll(names.sort((a, b) => Buffer.compare(a, b)));
+    for (const { member } of taken) this.#held.elements.delete(namedKey(member));
     this.#ranks.cut(from, to);
     this.isChanged = true;
     return taken;

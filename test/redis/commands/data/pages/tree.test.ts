@@ -1,7 +1,16 @@
 import { expect } from 'chai';
+import fc from 'fast-check';
 
-import { encodePage, idsBelow, type PageId } from '../../../../../src/redis/commands/data/pages/page.ts';
-import { PAGE_BYTES_MAX, type Pages, Tree } from '../../../../../src/redis/commands/data/pages/tree.ts';
+import type { Pages } from '../../../../../src/redis/commands/data/pages/open-pages.ts';
+import {
+  emptyPage,
+  heightOf,
+  idsBelow,
+  insertBranch,
+  PAGE_BYTES_MAX,
+  type PageId,
+} from '../../../../../src/redis/commands/data/pages/page.ts';
+import { Tree } from '../../../../../src/redis/commands/data/pages/tree.ts';
 import { below, prng } from '../../../../../src/common/prng.ts';
 
 const SORTED = { width: 2, isSorted: true };
@@ -51,7 +60,7 @@ const text = (word: string | number): Buffer => Buffer.from(String(word), 'latin
 /** As the next command finds it. */
 function reopened(shelf: Shelf, tree: Tree, form: typeof SORTED): Tree {
   tree.save();
-  return new Tree(shelf, form, tree.root);
+  return new Tree(shelf, form, tree.root, tree.size);
 }
 
 describe('a tree of pages', () => {
@@ -80,7 +89,7 @@ describe('a tree of pages', () => {
         tree.cut(from, to);
       }
       if (step % 7 === 0) tree = reopened(shelf, tree, SORTED);
-      expect(tree.find(text(name))?.[1]?.toString('latin1')).to.equal(wanted.get(name));
+      expect(tree.get(text(name))?.toString('latin1')).to.equal(wanted.get(name));
       if (step % 500 > 0) continue;
       const held = tree.slice(0, tree.size).map((element) => element.map((part) => part.toString('latin1')));
       expect(held).to.deep.equal(inOrder());
@@ -127,7 +136,7 @@ describe('a tree of pages', () => {
     expect(tree.slice(0, tree.size).map(([part]) => part?.toString('latin1'))).to.deep.equal(wanted);
   });
 
-  it('loses any of its elements at once, wherever they are', () => {
+  it('loses any of its elements, wherever they are', () => {
     const random = prng(3);
     const shelf = new Shelf();
     let left = Array.from({ length: 9_000 }, (_, index) => String(index)).sort();
@@ -143,7 +152,7 @@ describe('a tree of pages', () => {
       const isGone = left.map((_, place) =>
         place > from && place < from + 900 ? true : below(random, oneIn * 3) === 0,
       );
-      tree.deleteAll(left.filter((_, place) => isGone[place]).map(text));
+      for (const name of left.filter((_, place) => isGone[place])) tree.delete(text(name));
       left = left.filter((_, place) => isGone[place] !== true);
       tree = reopened(shelf, tree, SORTED);
       expect(tree.slice(0, tree.size).map(([name]) => name?.toString('latin1'))).to.deep.equal(left);
@@ -184,13 +193,87 @@ describe('a tree of pages', () => {
   });
 
   it('writes a page as its description says', () => {
-    const page = {
-      id: '',
-      height: 1,
-      elements: [],
-      branches: [{ id: 'abcdefgh', count: 7, low: text('x') }],
-      isChanged: false,
-    };
-    expect(encodePage(page).toString('latin1')).to.equal('\x01abcdefgh\0\0\0\x07\x01x');
+    const { items } = emptyPage('', 1, 1);
+    insertBranch(items, 0, { id: 'abcdefgh', count: 7, low: text('x') });
+    expect(items.encoded().toString('latin1')).to.equal('\x01abcdefgh\0\0\0\x07\x01x');
+  });
+
+  it('makes no page whose height does not fit into its byte', () => {
+    expect(() => emptyPage('', 256, 1)).to.throw(/height/);
+  });
+});
+
+describe('a tree of keys that are long, alike or empty', () => {
+  const KEYS = { width: 1, isSorted: true };
+
+  const shapes = fc.record({
+    seed: fc.integer({ min: 1, max: 1e9 }),
+    beginnings: fc.array(fc.constantFrom(0, 1, 60, 130, 400, 600, 1_100, 5_000), {
+      minLength: 1,
+      maxLength: 3,
+    }),
+    order: fc.constantFrom('rising', 'falling', 'random'),
+    planted: fc.nat(100),
+  });
+
+  const keysOf = (tree: Tree): readonly string[] =>
+    tree.slice(0, tree.size).map(([name]) => name?.toString('latin1') ?? '');
+
+  it('holds what a set holds, is of logarithmic height, and leaves no page behind', () => {
+    fc.assert(
+      fc.property(shapes, ({ seed, beginnings, order, planted }) => {
+        const random = prng(seed);
+        const nameOf = (step: number): string => {
+          const number = { rising: step, falling: 999 - step, random: below(random, 1_000) }[order];
+          const beginning = 'a'.repeat(beginnings[below(random, beginnings.length)] ?? 0);
+          return below(random, 50) === 0 ? beginning : beginning + String(number).padStart(3, '0');
+        };
+        const shelf = new Shelf();
+        const wanted = new Set(Array.from({ length: planted }, (_, step) => nameOf(step)));
+        let tree = Tree.plant(
+          shelf,
+          KEYS,
+          [...wanted].sort().map((name) => [text(name)]),
+        );
+        for (let step = planted; step < 300; step += 1) {
+          const name = nameOf(step);
+          tree.put([text(name)]);
+          wanted.add(name);
+          if (below(random, 5) === 0) {
+            const from = below(random, tree.size);
+            const gone = tree.slice(from, from + (below(random, 20) === 0 ? 40 : 1));
+            for (const [key] of gone) wanted.delete(key?.toString('latin1') ?? '');
+            tree.cut(from, from + gone.length);
+          }
+          if (below(random, 10) === 0) tree = reopened(shelf, tree, KEYS);
+        }
+        tree = reopened(shelf, tree, KEYS);
+        const inOrder = [...wanted].sort();
+        expect(keysOf(tree).join()).to.equal(inOrder.join());
+        expect(inOrder.map((name) => tree.placeOf(text(name)))).to.deep.equal([...inOrder.keys()]);
+        expect(heightOf(shelf.read(tree.root))).to.be.at.most(4);
+        expect(inOrder.every((name) => tree.delete(text(name)))).to.equal(true);
+        tree.save();
+        shelf.sweep(...shelf.abandoned);
+        expect([...shelf.pages.keys()]).to.deep.equal([tree.root]);
+      }),
+    );
+  });
+
+  it('has pages of at most two lows if each is a megabyte', () => {
+    const shelf = new Shelf();
+    const names = Array.from({ length: 20 }, (_, number) => 'a'.repeat(1 << 20) + String(10 + number));
+    const tree = reopened(
+      shelf,
+      Tree.plant(
+        shelf,
+        KEYS,
+        names.map((name) => [text(name)]),
+      ),
+      KEYS,
+    );
+    expect(names.map((name) => tree.placeOf(text(name)))).to.deep.equal([...names.keys()]);
+    expect(heightOf(shelf.read(tree.root))).to.be.at.most(4);
+    expect(Math.max(...[...shelf.pages.values()].map(({ length }) => length))).to.be.below(2.1 * 2 ** 20);
   });
 });
