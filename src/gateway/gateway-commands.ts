@@ -10,7 +10,8 @@
 import { notHere, type UsersRequest, usersRequestIn } from '../redis/users/change.ts';
 import { keysOf } from '../redis/commands/check.ts';
 import { databasesOf, hasEarlier, isAtLevel } from '../redis/commands/database.ts';
-import { flushedBy } from '../redis/commands/errand.ts';
+import { isFlush } from '../redis/commands/data/flush.ts';
+import { flushedBy, refusalToQueueFlush } from '../redis/commands/errand.ts';
 import { type Answerer, viewCommand } from '../redis/commands/cluster-commands.ts';
 import { crossSlot, noView, textOf, wrongArity } from '../redis/commands/errors.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
@@ -336,23 +337,29 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     return keys.length === 0 ? ticket : after(() => tracking.changed(keys), ticket);
   }
 
+  refusalOf({ transaction }: GatewayClient, spec: CommandSpec): Failure | undefined {
+    const isQueued = transaction.isOpen && isFlush(spec);
+    return isQueued ? refusalToQueueFlush(spec, this.view, this.#options.allowFlush) : undefined;
+  }
+
   onAllKeys(client: GatewayClient, spec: CommandSpec, args: readonly Buffer[]): void {
     const { connection } = client;
     if (spec.name === 'dbsize')
       return this.#forward(connection, { kind: 'census', request: this.#tickets.next, bytes: CENSUS });
     const { partitions, allowFlush: isAllowed } = this.#options;
     const database = flushedBy(spec, connection.database, this.databases());
+    const isBelowLevel4 = this.view === undefined || !isAtLevel(this.view, 4);
     const errand =
       this.desk.errandOf(client, spec, args, {
         partitions,
         hasEarlier: this.#hasEarlier,
         keysMax: KEYS_MAX,
-      }) ?? flushOf(args, { partitions, database, isAllowed });
+      }) ?? flushOf(args, { partitions, database, isAllowed, isBelowLevel4 });
     if (errand instanceof Failure) return connection.reply(errand);
     if (this.#isStopping) return connection.reply(stopping);
     // The client's earlier commands go first.
     this.batchTaken(client);
-    const ticket = spec.name.startsWith('flush') ? this.#flushing(connection) : connection.defer();
+    const ticket = isFlush(spec) ? this.#flushing(connection) : connection.defer();
     runErrand(this.#errands, { errand, client: connection.id, ticket });
   }
 

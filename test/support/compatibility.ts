@@ -112,7 +112,6 @@ const REDIS_TESTS = `Redis 7.0's own tests pass with \`--partitions 1 --allow-fl
 | a key of more than 1 KiB, or the error of Redis for a value that is too large | Piazza has [other limits](guarantees.md#errors) |
 | \`BUSY\`, \`SCRIPT KILL\`, or a script that runs for long | a script ends by itself, before others take its slave for dead |
 | coroutines or \`string.dump\` in Lua | its Lua is its own, and scripts of packages do without them |
-| \`FLUSHDB\` in a transaction | it deletes keys one after the other |
 | the commands of a script in \`MONITOR\` | they run at a slave, as parts of one write |
 | a client that waits to have its element before the next command of who brought it | its server asks for it a moment later |
 | the event \`new\` | a plain \`SET\` would have to read the key first |

@@ -20,12 +20,13 @@ export interface GatewayName {
 const ID_DIGITS = 16;
 
 /**
- * What it says first on a link for commands. The last words: it will say which answers it has (`gateway/heard.ts`), and asks for
- * the parts of long ones.
+ * What it says first on a link for commands. The last words: it will say which answers it has (`gateway/heard.ts`), asks for
+ * the parts of long ones, and may let its clients' scripts and transactions delete all keys.
  */
-export const greetingOf = ({ id, start }: GatewayName): readonly string[] => [
+export const greetingOf = ({ id, start }: GatewayName, allowFlush = false): readonly string[] => [
   ...['PIAZZA', 'GATEWAY'],
   ...[id.slice(0, ID_DIGITS), `${start}`, 'HEARD', 'PARTS'],
+  ...(allowFlush ? ['FLUSH'] : []),
 ];
 
 /** As in `slave-connections.ts`. */
@@ -39,8 +40,7 @@ export class CommandLinks {
   readonly #usual: SlaveConnections;
   readonly #large: SlaveConnections;
 
-  constructor(name: GatewayName, secret: ClusterSecret | undefined, events: LinkEvents) {
-    const greeting = greetingOf(name);
+  constructor(greeting: readonly string[], secret: ClusterSecret | undefined, events: LinkEvents) {
     this.#usual = new SlaveConnections(greeting, secret, events);
     this.#large = new SlaveConnections(greeting, secret, {
       opened: (slave) => events.opened(largeLinkOf(slave)),

@@ -41,7 +41,7 @@ import {
 } from '../gateway.ts';
 import { GatewayCommands, type GatewayHost } from '../gateway-commands.ts';
 import { isLargeLink, LARGE_BYTES } from '../state.ts';
-import { CommandLinks } from './command-links.ts';
+import { CommandLinks, greetingOf } from './command-links.ts';
 import { Interpreter } from '../../redis/scripting/interpreter.ts';
 import type { Gateway, GatewayCounters, GatewayOptions } from './port.ts';
 import { Relay } from './relay.ts';
@@ -125,7 +125,7 @@ class GatewayServer implements Gateway {
         tick: () => this.#runner.feed({ kind: 'tick', slackMs: options.callbacks.slackMs?.() ?? 0 }),
       },
     );
-    this.#slaves = new CommandLinks(options.name, secret, {
+    this.#slaves = new CommandLinks(greetingOf(options.name, options.allowFlush), secret, {
       opened: (slave) => {
         this.#runner.feed({ kind: 'link-opened', slave });
         if (!isLargeLink(slave)) options.callbacks.linkChanged?.(slave, true, '');

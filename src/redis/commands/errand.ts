@@ -15,15 +15,17 @@ import { isUncertain, uncertain } from '../../common/fault.ts';
 import { type Key, key, type Partition, type Slot, SLOTS } from '../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
-import { syntaxError } from './errors.ts';
+import type { View } from '../../common/view.ts';
+import { flushNotAllowed } from './data/flush.ts';
+import { isAtLevel } from './database.ts';
+import { noView } from './errors.ts';
 import type { CommandSpec } from './registry.ts';
-import { isWord } from './word.ts';
 import type { Place, ScanBook } from './scan-book.ts';
 import { type ScanOptions, scanOptionsOf } from './scan-options.ts';
 
 /**
  * `keys`: a page of a partition's keys, from a certain place on. `delete`: delete these keys, which are all in one
- * slot. `databases`: in which databases the partition has keys, and how many.
+ * partition. `databases`: in which databases the partition has keys, and how many.
  */
 export type Question =
   | {
@@ -35,6 +37,8 @@ export type Question =
       readonly match: string;
       /** Only keys of this type, in the words of TYPE. */
       readonly type: string | undefined;
+      /** Also keys that have expired. */
+      readonly hasExpired?: boolean | undefined;
     }
   | {
       readonly kind: 'delete';
@@ -127,25 +131,37 @@ function* randomKey({ random, ...around }: Around): Errand {
   const starts = startsOf(partitions);
   const behind = starts.splice(partitionOf(drawn, partitions));
   const places = [{ slot: drawn, after: undefined }, ...behind.slice(1), ...starts, ...behind.slice(0, 1)];
-  for (let width = 1; places.length > 0; width *= 2) {
-    const round = yield* look(places.splice(0, width), { count: 16, match: '*', ...around });
+  for (let [width, count] = [1, 16]; places.length > 0; width *= 2) {
+    const asked = places.splice(0, Math.min(width, Math.floor((TOGETHER * PAGE_KEYS) / count)));
+    const round = yield* look(asked, { count, match: '*', ...around });
     if (round instanceof Failure) return round;
-    // There may be more that this client may see.
+    // There may be more that have not expired, or that this client may see.
     addAll(places, round.left);
+    if (round.left.length > 0) count = Math.min(4 * count, PAGE_KEYS);
     if (round.keys.length > 0) return round.keys[Math.floor(random * 1e9) % round.keys.length];
   }
   return undefined;
 }
 
-/** Why `FLUSHALL [ASYNC | SYNC]` or FLUSHDB is refused; undefined if it may run. ASYNC and SYNC make no difference. */
-export function flushRefusal(
-  [, word, ...more]: readonly Buffer[],
+/**
+ * Why FLUSHALL or FLUSHDB cannot be queued in a transaction. That is said at once, so that the rest is not done without it. A slave
+ * below level 4 would leave it out.
+ */
+export function refusalToQueueFlush(
+  { name }: CommandSpec,
+  view: View | undefined,
   isAllowed: boolean,
-  notAllowed: Failure,
 ): Failure | undefined {
-  const isFlush = more.length === 0 && (word === undefined || isWord(word, 'async') || isWord(word, 'sync'));
-  if (!isFlush) return syntaxError;
-  return isAllowed ? undefined : notAllowed;
+  if (view === undefined) return noView;
+  if (view.settings.partitions > 1)
+    return new Failure(
+      `ERR '${name}' cannot be part of a transaction unless all keys are together, as with --partitions 1`,
+    );
+  if (!isAtLevel(view, 4))
+    return new Failure(
+      `ERR '${name}' cannot be part of a transaction until all servers of the cluster run the new version`,
+    );
+  return isAllowed ? undefined : flushNotAllowed;
 }
 
 /**
@@ -160,9 +176,9 @@ export const flushedBy = (
 
 /**
  * Deletes all keys of a database that exist when it begins, and perhaps some that are written while it runs. `database`
- * undefined: those of all databases.
+ * undefined: those of all databases. `isBelowLevel4`: there may be slaves that name no expired keys, and delete in one slot at a time.
  */
-export function* flush(partitions: number, database: number | undefined): Errand {
+export function* flush(partitions: number, database: number | undefined, isBelowLevel4 = false): Errand {
   let hasDeleted = false;
   // A refusal says that nothing was done. This is no longer true once keys have been deleted.
   const end = (failure: Failure): Failure => (hasDeleted ? uncertain('partial') : failure);
@@ -171,10 +187,10 @@ export function* flush(partitions: number, database: number | undefined): Errand
   if (left instanceof Failure) return left;
   for (const { places, ...where } of left) {
     while (places.length > 0) {
-      const around = { partitions, ...where };
+      const around = { partitions, hasExpired: !isBelowLevel4, ...where };
       const round = yield* look(places.splice(0, TOGETHER), { count: PAGE_KEYS, match: '*', ...around });
       if (round instanceof Failure) return end(round);
-      const replies = yield deletionsOf(round.keys, around);
+      const replies = yield deletionsOf(round.keys, around, isBelowLevel4 ? SLOTS : partitions);
       hasDeleted ||= replies.some((reply) => !(reply instanceof Failure) || isUncertain(reply));
       const failed = replies.find((reply) => reply instanceof Failure);
       if (failed !== undefined) return end(failed);
@@ -213,15 +229,17 @@ function* populated(
 /** Of `[database, keys]`. Slaves of the version before name only the database. */
 const databaseOf = (one: Reply): number => Number(Array.isArray(one) ? one[0] : one);
 
+/** One for each of so many equal runs of slots that has keys. */
 function deletionsOf(
   keys: readonly Buffer[],
   { partitions, database }: Pick<Wanted, 'partitions' | 'database'>,
+  runs: number,
 ): readonly Question[] {
-  const bySlot = new Map<Slot, Buffer[]>();
-  for (const name of keys) addTo(bySlot, slotOf(key(name)), name);
-  return Array.from(bySlot, ([slot, theirs]) => ({
+  const byRun = new Map<Partition, Buffer[]>();
+  for (const name of keys) addTo(byRun, partitionOf(slotOf(key(name)), runs), name);
+  return Array.from(byRun, ([run, theirs]) => ({
     kind: 'delete',
-    partition: partitionOf(slot, partitions),
+    partition: partitionOf(slotsOf(run, runs).first, partitions),
     database,
     keys: theirs,
   }));
@@ -240,6 +258,7 @@ interface Wanted {
   readonly count: number;
   readonly match: string;
   readonly type?: string | undefined;
+  readonly hasExpired?: boolean;
   readonly isVisible?: Around['isVisible'];
 }
 
@@ -254,11 +273,11 @@ interface Round {
 /** Asks each of these partitions for one page. */
 function* look(
   places: readonly Place[],
-  { partitions, database, count, match, type, isVisible = () => true }: Wanted,
+  { partitions, database, count, match, type, hasExpired, isVisible = () => true }: Wanted,
 ): Generator<readonly Question[], Round | Failure, readonly Reply[]> {
   const questions = places.map((place) => ({
     ...({ kind: 'keys', partition: partitionOf(place.slot, partitions) } as const),
-    ...{ database, place, count, match, type },
+    ...{ database, place, count, match, type, hasExpired },
   }));
   const keys: Buffer[] = [];
   const left: Place[] = [];

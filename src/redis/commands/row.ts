@@ -68,7 +68,7 @@ export interface Row extends Omit<Writing, 'takes'> {
   readonly name: string;
   readonly kind: CommandKind;
   readonly summary: string;
-  /** Undefined unless it can be a part of a write: `read`, `write`, and those of `ring` that change nothing. */
+  /** Undefined unless it can be a part of a write: `read`, `write`, and `ring`. */
   readonly run?: Run;
 }
 

@@ -72,8 +72,9 @@ export class Calls {
     if (spec.flags.includes('noscript')) return notAllowed;
     const refusal = this.#refusalOf(spec, args);
     if (refusal !== undefined) return refusal;
-    if (runOf(spec) === undefined) return this.#beside(spec, args);
-    if (spec.kind === 'write' && this.#options.isReadOnly) return onlyReads;
+    const run = runOf(spec);
+    if (run === undefined) return this.#beside(spec, args);
+    if (run.kind === 'write' && this.#options.isReadOnly) return onlyReads;
     if (!this.#isOnNamed(spec, args) && !this.#reaches(spec, args)) return elsewhere;
     return runPart(this.#draft, { spec, args, database: this.#database });
   }

@@ -32,6 +32,8 @@ export interface User extends Rules {
   readonly mayDoAll: boolean;
   /** As in `ACL LIST`. */
   readonly line: string;
+  /** A server that was started with `--allow-flush yes` adds this for a script or a transaction. The rules count as well. */
+  readonly mayFlush?: true;
 }
 
 export interface Use {

@@ -20,6 +20,7 @@ import { refusalWithoutKeys } from '../../redis/commands/run.ts';
 import type { Message } from '../../redis/session/channels.ts';
 import type { Beginning } from '../../redis/scripting/interpreter.ts';
 import type { User } from '../../redis/users/rights.ts';
+import { SERVER } from '../../redis/users/user.ts';
 import type { Finish } from '../../redis/session/front-desk.ts';
 import { Transaction } from '../../redis/session/transaction.ts';
 import { causeOf, fault, type Uncertainty, uncertain } from '../../common/fault.ts';
@@ -100,6 +101,8 @@ export class Client<Connection extends Answering = Answering> {
   isServer = false;
   /** Whether it asks for the parts of long answers itself. */
   takesParts = false;
+  /** Whether `--allow-flush` says yes at the server to which the client itself is connected. */
+  mayFlush = false;
   /** For a gateway's link only. */
   order: LinkOrder<Handed> | undefined;
   readonly pending = new Pending();
@@ -113,6 +116,12 @@ export class Client<Connection extends Answering = Answering> {
   constructor(connection: Connection, partitions?: () => number) {
     this.connection = connection;
     this.transaction = new Transaction(partitions);
+  }
+
+  /** As whom its scripts and transactions run. */
+  get user(): User | undefined {
+    const { user } = this.connection;
+    return this.mayFlush ? { mayFlush: true, ...(user ?? SERVER) } : user;
   }
 }
 
@@ -187,7 +196,8 @@ export class DataCommands {
     words: readonly Buffer[],
     { isTraced = false, own }: { readonly isTraced?: boolean; readonly own?: Own } = {},
   ): void {
-    const { database, user } = client.connection;
+    const { database } = client.connection;
+    const { user } = spec.group === 'scripting' ? client : client.connection;
     const args = client.scripts.spelledOut({ spec, args: words });
     const keys = this.#keysOf(client, spec, args);
     if (keys === undefined) return;

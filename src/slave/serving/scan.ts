@@ -121,12 +121,14 @@ export interface KeysPage {
   readonly match: string;
   /** Only keys of this type; undefined: of any. */
   readonly type: string | undefined;
+  /** Also keys that have expired. */
+  readonly hasExpired?: boolean | undefined;
 }
 
 /** Returns `[key after which to go on, or nil at the end, how many keys were looked at, those that match]`. */
 export function keysPageOf(
   state: State,
-  { partition, database, place, count, match, type }: KeysPage,
+  { partition, database, place, count, match, type, hasExpired = false }: KeysPage,
   { now }: Pick<Time, 'now'>,
 ): Reply {
   const replica = state.replicas[partition];
@@ -138,7 +140,7 @@ export function keysPageOf(
   const keys: Reply[] = [];
   for (const { key: name, stored } of records) {
     const isWanted = type === undefined || typeOf(stored) === type;
-    if (isWanted && !isPast(stored.expiresAt, now) && matchesExactly(match, nameOf(name)))
+    if (isWanted && (hasExpired || !isPast(stored.expiresAt, now)) && matchesExactly(match, nameOf(name)))
       keys.push(keyBytes(name));
   }
   return [next === undefined ? undefined : keyBytes(keyOfData(next)), records.length, keys];

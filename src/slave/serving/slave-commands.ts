@@ -26,7 +26,8 @@
 import { checkCommand } from '../../redis/commands/check.ts';
 import { tellsOwners, viewCommand } from '../../redis/commands/cluster-commands.ts';
 import { databasesOf, hasEarlier } from '../../redis/commands/database.ts';
-import { flushedBy, flushRefusal } from '../../redis/commands/errand.ts';
+import { flushRefusal, isFlush } from '../../redis/commands/data/flush.ts';
+import { flushedBy, refusalToQueueFlush } from '../../redis/commands/errand.ts';
 import { noView, wrongArity } from '../../redis/commands/errors.ts';
 import { partitionIn } from '../../redis/commands/place-words.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
@@ -172,7 +173,9 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   }
 
   clientOf(connection: Connection): SlaveClient {
-    return new Client(connection, () => this.#state.view?.settings.partitions ?? SLOTS);
+    const client = new Client(connection, () => this.#state.view?.settings.partitions ?? SLOTS);
+    client.mayFlush = this.#options.allowFlush;
+    return client;
   }
 
   databases(): number | undefined {
@@ -246,7 +249,9 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   }
 
   /** At the port for reads even the owner refuses writes, so that clients learn where to send them. */
-  refusalOf({ connection }: SlaveClient, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+  refusalOf(client: SlaveClient, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+    const { connection, transaction, mayFlush } = client;
+    if (transaction.isOpen && isFlush(spec)) return refusalToQueueFlush(spec, this.#state.view, mayFlush);
     return connection.isForReads && spec.kind === 'write' ? this.data.writeRefusalOf(spec, args) : undefined;
   }
 
@@ -274,7 +279,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
 
   /** Answers for the keys that this slave owns. */
   onAllKeys(client: SlaveClient, spec: CommandSpec, args: readonly Buffer[]): void {
-    if (spec.name.startsWith('flush')) return this.#flush(client, spec, args);
+    if (isFlush(spec)) return this.#flush(client, spec, args);
     // Now, since the client may have selected another database when it is answered.
     const answer = this.#answerFor(client, spec, args);
     this.data.replyForAll(client, (since) => answer(this.#host.now(), since));
@@ -431,6 +436,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     if (greeting === 'gateway' && sender === undefined) return client.connection.reply(badGreeting);
     client.isServer = true;
     client.takesParts = rest.some((one) => isWord(one, 'parts'));
+    client.mayFlush = rest.some((one) => isWord(one, 'flush'));
     client.connection.user = SERVER;
     if (client.connection.open !== undefined) client.connection.open.isForMany = true;
     if (sender !== undefined) client.order ??= new LinkOrder(sender);

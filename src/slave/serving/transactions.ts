@@ -96,7 +96,7 @@ export class Transactions {
       keys: commands.flatMap(({ spec, args, database = 0 }) => keysIn(database, keysOf(spec, args))),
       // They say how much memory this takes. Texts of scripts are there in any case.
       args: queued.flatMap(({ args }) => args),
-      user: client.connection.user,
+      user: client.user,
       run: {
         kind: 'write',
         write: (args, draft) => {

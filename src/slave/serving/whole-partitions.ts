@@ -47,18 +47,20 @@ const scanPart: Question = (state, partition, { args, database }) => {
   return (at) => pageOf(state, page, at);
 };
 
-/** `PIAZZA KEYSPART partition slot count pattern [TYPE type] [key after which to begin]` */
+/** `PIAZZA KEYSPART partition slot count pattern [TYPE type | EXPIRED YES] [key after which to begin]` */
 const keysPart: Question = (state, partition, { args, database }) => {
   if (args.length < 4 || args.length > 7) return wrongArity('piazza|keyspart');
   const [, slotWord, countText, match = EMPTY, ...more] = args;
-  const type = more.length > 1 ? textOf(more[1]) : undefined;
-  const after = more[type === undefined ? 0 : 2];
+  const option = more.length > 1 ? more[0] : undefined;
+  const hasExpired = option !== undefined && isWord(option, 'expired');
+  const type = option === undefined || hasExpired ? undefined : textOf(more[1]);
+  const after = more[option === undefined ? 0 : 2];
   const count = countOf(countText);
   if (count === undefined) return badCount;
   const slot = slotIn(slotWord, partition, state.view?.settings.partitions);
   if (slot === undefined || (after !== undefined && after.length > KEY_BYTES_MAX)) return badPlace;
   const place = { slot, after: after && key(after) };
-  const page = { partition, database, place, count, match: match.toString('latin1'), type };
+  const page = { partition, database, place, count, match: match.toString('latin1'), type, hasExpired };
   return (at) => keysPageOf(state, page, at);
 };
 

@@ -52,7 +52,7 @@ class Ring {
     if (question.kind === 'delete') {
       if (this.down.has(partition)) return fault('CLUSTERDOWN');
       const gone = new Set(question.keys.map((name) => key(name)));
-      expect(new Set([...gone].map(slotOf)).size, 'keys of one slot').to.equal(1);
+      for (const name of gone) expect(partitionOf(slotOf(name), PARTITIONS)).to.equal(partition);
       this.keys = this.keys.filter((name) => !gone.has(name));
       return gone.size;
     }
@@ -171,10 +171,18 @@ describe('RANDOMKEY', () => {
 });
 
 describe('FLUSHALL', () => {
-  it('deletes every key, those of one slot with one command', () => {
+  it('deletes every key, those of one partition with one command', () => {
     const ring = new Ring([...names(300), ...names(20, '{same}')]);
     expect(ring.run(flush(PARTITIONS, 0))).to.have.property('text', 'OK');
     expect(ring.keys).to.deep.equal([]);
+    expect(ring.questions).to.equal(2 * PARTITIONS);
+  });
+
+  it('deletes slot by slot while there may be slaves of earlier versions', () => {
+    const ring = new Ring([...names(300), ...names(20, '{same}')]);
+    const slots = new Set(ring.keys.map(slotOf)).size;
+    expect(ring.run(flush(PARTITIONS, 0, true))).to.have.property('text', 'OK');
+    expect([ring.keys.length, ring.questions]).to.deep.equal([0, PARTITIONS + slots]);
   });
 
   it('is refused where nothing was deleted, and uncertain where something was', () => {
@@ -187,6 +195,13 @@ describe('FLUSHALL', () => {
 });
 
 describe('a client that may not see every key', () => {
+  it('hears after few questions that there is no random one for it', () => {
+    const ring = new Ring(names(20_000, '{same}'));
+    ring.isVisible = () => false;
+    expect(ring.command('RANDOMKEY')).to.equal(undefined);
+    expect(ring.questions).to.be.below(30);
+  });
+
   it('is shown only the others, by SCAN, KEYS and RANDOMKEY', () => {
     const ring = new Ring(names(400));
     const visible = ['key:300', 'key:7'];

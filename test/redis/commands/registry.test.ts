@@ -57,7 +57,8 @@ describe('the registry', () => {
 
   it('has the function of each read and each write, of what looks at all keys, and of nothing else', () => {
     for (const spec of commands) {
-      const kind = ['keys', 'scan', 'dbsize', 'randomkey'].includes(spec.name) ? 'read' : spec.kind;
+      const onAll = spec.name.startsWith('flush') ? 'write' : 'read';
+      const kind = spec.kind === 'ring' ? onAll : spec.kind;
       expect(runOf(spec)?.kind, spec.name).to.equal(kind === 'read' || kind === 'write' ? kind : undefined);
     }
   });

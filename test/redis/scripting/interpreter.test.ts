@@ -161,9 +161,8 @@ describe('a script', () => {
     expect(answer('EVAL', "return redis.pcall('eval', 'return 1', 0)")).to.match(
       /is not allowed from script$/,
     );
-    expect(answer('EVAL', "return redis.pcall('flushdb')")).to.equal(
-      "ERR a script cannot call 'flushdb' here",
-    );
+    expect(answer('EVAL', "return redis.pcall('flushdb')")).to.match(/--allow-flush yes$/);
+    expect(answer('EVAL_RO', "return redis.pcall('flushdb')")).to.match(/^ERR Write commands are not/);
     expect(answer('EVAL', "return redis.pcall('nonesuch')")).to.match(/^ERR Unknown Redis command/);
     expect(answer('EVAL', "return redis.pcall('get')")).to.match(/^ERR Wrong number of args/);
   });

@@ -1,11 +1,17 @@
 /** The commands that look at all keys. */
 import { dbsize, keys, randomkey, scan } from '../data/all-keys.ts';
-import type { Read } from '../data/draft.ts';
-import { command, read, type Row } from '../row.ts';
+import type { Read, Write } from '../data/draft.ts';
+import { flushall, flushdb } from '../data/flush.ts';
+import { read, type Row, write } from '../row.ts';
 
 /** Its function is for transactions and scripts. */
 const look = (name: string, run: Read, summary: string, remark: string): Row => ({
   ...read(name, run, summary, { remark }),
+  kind: 'ring',
+});
+
+const flush = (name: string, run: Write, summary: string, remark: string): Row => ({
+  ...write(name, run, summary, { remark }),
   kind: 'ring',
 });
 
@@ -19,16 +25,16 @@ export const ring: readonly Row[] = [
   ),
   look('keys', keys, 'All keys with such names', 'at most a million keys; at a slave a hundred thousand'),
   look('randomkey', randomkey, 'Any one of the keys', 'any key, but not each with the same probability'),
-  command('ring', 'flushall', 'Remove all keys; refused unless --allow-flush says yes', {
-    remark:
-      'refused unless the server was started with `--allow-flush yes`. At the gateway it deletes all keys, at a slave those that it owns; one after the other, not all at once',
-  }),
-  command(
-    'ring',
+  flush(
+    'flushall',
+    flushall,
+    'Remove all keys; refused unless --allow-flush says yes',
+    'refused unless the server was started with `--allow-flush yes`. At the gateway it deletes all keys, at a slave those that it owns; one after the other. In a transaction or a script it needs `--partitions 1`, and deletes all at once',
+  ),
+  flush(
     'flushdb',
+    flushdb,
     'Remove all keys of the selected database; refused unless --allow-flush says yes',
-    {
-      remark: 'as `FLUSHALL`, in one database',
-    },
+    'as `FLUSHALL`, in one database',
   ),
 ];
