@@ -14,8 +14,8 @@
  */
 import { invariant } from '../invariant.ts';
 
-/** The largest frame, including its type byte. It has room for a command of 64 MiB and the batch that comes with it. */
-export const FRAME_MAX = 96 * 1024 * 1024;
+/** The largest frame, including its type byte. It has room for the largest entry: what a write does, and its answer. */
+export const FRAME_MAX = 1024 * 1024 * 1024;
 
 const HEADER_BYTES = 4;
 
@@ -62,7 +62,7 @@ export class FrameCutter {
       frames.push(chunk.subarray(bodyAt, bodyAt + length));
       return bodyAt + length;
     }
-    // The buffer is not filled with zeros. So memory is only used as bytes arrive, and not 96 MiB for a mere claim to
+    // The buffer is not filled with zeros. So memory is only used as bytes arrive, and not 1 GiB for a mere claim to
     // send as much. All of it is overwritten before the frame is handed over.
     this.#body = Buffer.allocUnsafeSlow(length);
     this.#bodyFill = 0;

@@ -30,8 +30,8 @@ import { takeOver } from './sockets/sockets.ts';
 import { WaitingRoom } from './waiting-room.ts';
 
 /**
- * A peer with more than this waiting for it is not slow but gone. It is several times the largest frame, and small
- * compared with a machine's memory.
+ * A peer with more than this waiting for it, besides the largest frame, is not slow but gone. It is small compared with a
+ * machine's memory.
  */
 const LINK_WAITING_BYTES_MAX = 256 * 1024 * 1024;
 
@@ -79,6 +79,8 @@ export class Link {
   #sentBytes = 0;
   #why: string | undefined;
   /** Cuts the link if it does not end by itself. */
+  /** Of the largest frame that may still be waiting. */
+  #largestBytes = 0;
   #cut: NodeJS.Timeout | undefined;
 
   /** To be called in the turn in which the socket was connected. */
@@ -134,6 +136,7 @@ export class Link {
     let length = 0;
     for (const part of parts) length += part.length;
     const header = frameHeader(length);
+    this.#largestBytes = Math.max(length, Math.min(this.#largestBytes, this.waitingBytes));
     if (this.#outgoing.length === 0) {
       process.nextTick(() => {
         this.#flush();
@@ -143,7 +146,7 @@ export class Link {
     for (const part of parts) this.#outgoing.push(part);
     this.#outgoingBytes += header.length + length;
     this.#sentBytes += header.length + length;
-    if (this.waitingBytes > this.#waitingBytesMax) {
+    if (this.waitingBytes - this.#largestBytes > this.#waitingBytesMax) {
       this.destroy(`the other side has stopped reading, and ${this.waitingBytes} bytes were waiting for it`);
     }
   }

@@ -8,6 +8,7 @@
  * Bytes that are no valid reply give a `Failure` that begins with MALFORMED, a code that no server sends. Bulk strings
  * are slices of `raw`: copy them if you keep them for long.
  */
+import { noteProgress } from '../../common/progress.ts';
 import { Double, Failure, Members, Pairs, type Reply, Simple } from '../../common/reply.ts';
 import { DEPTH_MAX, isLine, lengthAt, SIGN } from './sign.ts';
 
@@ -51,6 +52,7 @@ class Decoder {
   }
 
   #bare(depth: number): Reply {
+    noteProgress();
     const at = this.#at;
     const stop = this.#line();
     if (stop === -1) return this.#fail('it is incomplete');

@@ -19,8 +19,8 @@ import { DEPTH_MAX, isLine, lengthAt, LINE_BYTES_MAX, SIGN } from './sign.ts';
 export { decodeReply } from './decoder.ts';
 export { SIGN } from './sign.ts';
 
-/** A command may have 64 MiB, and so may a reply, with some room for framing. */
-export const REPLY_BYTES_MAX = 65 * 1024 * 1024;
+/** 512 MiB, with some room for framing. Slaves refuse a command whose reply would be longer (`commands/reply-size.ts`). */
+export const REPLY_BYTES_MAX = 513 * 1024 * 1024;
 
 const CR = 0x0d;
 const LF = 0x0a;

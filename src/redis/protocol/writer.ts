@@ -12,6 +12,7 @@
  *   2. Texts cannot break the framing, since line breaks in them become blanks.
  */
 import { invariant } from '../../common/invariant.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { putBytes, putText } from '../../common/short-copy.ts';
 import { lengthened } from '../../common/short-list.ts';
 import type { Output } from '../../common/wire/in-place.ts';
@@ -42,6 +43,9 @@ const COPIED_BYTES_MAX = 4 * 1024;
 
 /** The space around a bulk string: `$`, up to twelve digits, and two line ends. */
 const FRAME_BYTES = 24;
+
+/** Up to 24 characters, as a bulk string. */
+const DOUBLE_BYTES = 32;
 
 /** More than the longest answer that is written in place. */
 const ROOM_BYTES = 2 * COPIED_BYTES_MAX;
@@ -120,7 +124,10 @@ export class RespWriter {
     if (reply === NO_LIST) return this.#short(protocol === 3 ? encodedNull3 : encodedNoList2);
     const elements = elementsOf(reply, protocol);
     this.#header(protocol === 3 ? signOf(reply) : '*', elements.length);
-    for (const element of elements) this.write(element, protocol);
+    for (const element of elements) {
+      noteProgress();
+      this.write(element, protocol);
+    }
   }
 
   /** Writes bytes that are already encoded in the connection's version of RESP. */
@@ -177,6 +184,7 @@ export class RespWriter {
     if (protocol === 3) this.#header('%', entries.length);
     else this.#header('*', 2 * entries.length);
     for (const [name, value] of entries) {
+      noteProgress();
       this.#bulk(typeof name === 'string' ? Buffer.from(name, 'utf8') : name);
       this.write(value, protocol);
     }
@@ -284,15 +292,19 @@ function lineEnd(buffer: Buffer, at: number): number {
 const headerBytes = (count: number): number => String(count).length + 3;
 const bulkBytes = (length: number): number => headerBytes(length) + length + 2;
 
-/** The approximate size of a reply in bytes, for limits on what is waiting. It is never far too low. */
+/** The approximate size of a reply in bytes, for limits on what is waiting. It is never too low. */
 export function weightOf(reply: Reply): number {
   if (Buffer.isBuffer(reply)) return reply.length + FRAME_BYTES;
   const isShort = typeof reply === 'number' || typeof reply === 'bigint';
-  if (reply === undefined || isShort || reply instanceof Double) return FRAME_BYTES;
-  if (reply instanceof Simple || reply instanceof Failure) return reply.text.length + 3;
+  if (reply === OK) return encodedOk.length;
+  if (reply === undefined || isShort) return FRAME_BYTES;
+  if (reply instanceof Double) return DOUBLE_BYTES;
+  if (reply instanceof Simple || reply instanceof Failure) return Buffer.byteLength(reply.text) + 3;
+  noteProgress();
   let weight = FRAME_BYTES;
   if (reply instanceof Pairs) {
-    for (const [name, value] of reply.entries) weight += FRAME_BYTES + name.length + weightOf(value);
+    for (const [name, value] of reply.entries)
+      weight += FRAME_BYTES + Buffer.byteLength(name) + weightOf(value);
   } else {
     for (const element of elementsOf(reply, 3)) weight += weightOf(element);
   }

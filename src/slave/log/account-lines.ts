@@ -4,6 +4,7 @@
  *     account   8 bytes: the writer │ u48 start │ u48 done │ u16 answers │ answer …
  *     answer    u48 number │ u16 length │ RESP2      length 65,535: it was too long to keep
  *                                                           65,534: it is forgotten, with all before it
+ *                                                           65,533: it is long, and a u32 length follows (from level 4 on)
  *                                                                0: OK
  */
 import type { Brand } from '../../common/ids.ts';
@@ -29,8 +30,12 @@ export const ID_BYTES = 8;
 export const HEAD_BYTES = ID_BYTES + 6 + 6 + 2;
 const ANSWER_HEAD_BYTES = 6 + 2;
 
-/** The longest answer that there is room for. One more length is left for a form in which longer ones have a place. */
-export const ANSWER_LENGTH_MAX = 0xfffc;
+/** The longest answer whose length has 16 bits. */
+export const SHORT_LENGTH_MAX = 0xfffc;
+const LONG_MARK = 0xfffd;
+const LONG_LENGTH_BYTES = 4;
+
+export const isLong = ({ length }: Buffer): boolean => length > SHORT_LENGTH_MAX;
 
 /** These stand for answers that are not kept. */
 export const TOO_LONG = Buffer.from('too long');
@@ -74,7 +79,8 @@ export function idAt(buffer: Buffer, at: number, guess: WriterId | undefined): W
 
 function bytesOf({ answers }: Lines): number {
   let bytes = HEAD_BYTES + answers.length * ANSWER_HEAD_BYTES;
-  for (const answer of answers) bytes += markOf(answer) === undefined ? answer.length : 0;
+  for (const answer of answers)
+    if (markOf(answer) === undefined) bytes += answer.length + (isLong(answer) ? LONG_LENGTH_BYTES : 0);
   return bytes;
 }
 
@@ -90,24 +96,32 @@ function put(target: Buffer, from: number, { writer, start, done, numbers, answe
   for (const [place, answer] of answers.entries()) {
     const mark = markOf(answer);
     writeU48(target, at, numbers[place] ?? 0);
-    target.writeUInt16BE(mark ?? answer.length, at + 6);
+    target.writeUInt16BE(mark ?? Math.min(answer.length, LONG_MARK), at + 6);
     at += ANSWER_HEAD_BYTES;
+    if (isLong(answer)) at = target.writeUInt32BE(answer.length, at);
     if (mark === undefined) at = putBytes(target, at, answer);
   }
   return at;
 }
 
-/** Where the answer ends that begins here. */
+/** Where the answer ends that begins here. Behind the buffer: it is not whole. */
 export function endOfAnswer(buffer: Buffer, at: number): number {
   const length = buffer.readUInt16BE(at + 6);
-  return at + ANSWER_HEAD_BYTES + (length < FORGOTTEN_MARK ? length : 0);
+  const from = at + ANSWER_HEAD_BYTES;
+  if (length !== LONG_MARK) return from + (length < LONG_MARK ? length : 0);
+  const body = from + LONG_LENGTH_BYTES;
+  return body > buffer.length ? body : body + buffer.readUInt32BE(from);
 }
 
 export function answerAt(buffer: Buffer, at: number): Buffer {
   const length = buffer.readUInt16BE(at + 6);
   if (length === TOO_LONG_MARK) return TOO_LONG;
   if (length === FORGOTTEN_MARK) return FORGOTTEN;
-  return copyOfPart(buffer, at + ANSWER_HEAD_BYTES, at + ANSWER_HEAD_BYTES + length);
+  const from = at + ANSWER_HEAD_BYTES + (length === LONG_MARK ? LONG_LENGTH_BYTES : 0);
+  const to = endOfAnswer(buffer, at);
+  // What fills most of its buffer keeps little else in memory.
+  const isMost = length === LONG_MARK && 2 * (to - from) > buffer.buffer.byteLength;
+  return isMost ? buffer.subarray(from, to) : copyOfPart(buffer, from, to);
 }
 
 /** Whether these bytes are accounts and nothing else. So they can be read without further checks. */

@@ -37,13 +37,13 @@ import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
 import { readU48 } from '../../common/u48.ts';
 import {
   AccountChanges,
-  ANSWER_LENGTH_MAX,
   answerAt,
   endOfAnswer,
   FORGOTTEN,
   HEAD_BYTES,
   ID_BYTES,
   idAt,
+  isLong,
   type Lines,
   TOO_LONG,
   type WriterId,
@@ -72,8 +72,9 @@ interface Account extends Lines {
   at: Stamp;
   numbers: number[];
   answers: Buffer[];
-  /** What its answers cost that count in `Kept`. */
+  /** What its answers cost that count in `Kept`: the short ones, and the long ones. */
   bytes: number;
+  longBytes: number;
 }
 
 /**
@@ -86,16 +87,21 @@ const ANSWERS_MIN = 512;
 const ANSWER_BYTES_MAX = 1_024;
 
 /**
- * Answers that have taken something away may cost so much for each gateway, and for all clients together. As much of the
+ * Answers of up to 64 KiB that have taken something away may cost so much for each gateway, and for all clients together. As much of the
  * log may be on its way to the copies, and a gateway tells what it has heard after a quarter of it.
  */
 const KEPT_BYTES_MAX = 16 << 20;
 
-/** What the answers cost that must be kept, roughly: long ones for clients, and all on the shelves of gateways. */
+/** What the answers cost that must be kept, roughly: those above 1 KiB for clients, and all on the shelves of gateways. */
 export interface Kept {
   clients: number;
   shelves: number;
+  /** Those above 64 KiB count here instead. */
+  longClients: number;
+  longShelves: number;
 }
+
+export const nothingKept = (): Kept => ({ clients: 0, shelves: 0, longClients: 0, longShelves: 0 });
 
 /** What an answer costs besides its bytes. With it, the number of answers on a shelf also fits its 16 bits. */
 const ANSWER_COST = 300;
@@ -116,15 +122,9 @@ export const onceOfClient = ({ writer, number }: { writer: string; number: numbe
   after: 0,
 });
 
-/**
- * What it costs to keep an answer that has taken something away. 0: there is always room for it, or never, because it is
- * too long for a log entry.
- */
-export function costToKeep(once: Once, reply: Reply): number {
-  const bytes = weightOf(reply);
-  const isShort = bytes <= ANSWER_BYTES_MAX;
-  return bytes > ANSWER_LENGTH_MAX || (isShort && isOfClient(once)) ? 0 : bytes + ANSWER_COST;
-}
+/** What it costs to keep an answer of this weight that has taken something away. 0: there is always room for it. */
+export const costToKeep = (once: Once, bytes: number): number =>
+  bytes <= ANSWER_BYTES_MAX && isOfClient(once) ? 0 : bytes + ANSWER_COST;
 
 /** Also true of shelves: slaves of the version before take them for clients. */
 const isOfClient = ({ start }: Pick<Once, 'start'>): boolean => start >= CLIENTS_FROM;
@@ -158,7 +158,7 @@ export class DoneWrites {
   #last: Account | undefined;
   /** Those that have changed since the last entry was logged. */
   #unlogged: Account[] = [];
-  readonly #kept: Kept = { clients: 0, shelves: 0 };
+  readonly #kept = nothingKept();
 
   get kept(): Readonly<Kept> {
     return this.#kept;
@@ -179,7 +179,7 @@ export class DoneWrites {
 
   /**
    * The write was evaluated. What it did is in the next entry of the log, and so is this answer. `isTaken`: what it tells
-   * is not in the data any more.
+   * is not in the data any more, and there is room for it, however long it is.
    */
   note({ writer, start, number, hears, protocol }: Once, reply: Reply, at: Stamp, isTaken = false): void {
     const account = this.#accountOf(writer, start, at);
@@ -187,10 +187,11 @@ export class DoneWrites {
     if (account.done === 0 && !isOfClient(account)) this.#clearShelf(writer, Infinity, at);
     this.#setDone(account, number);
     if (reply === OK) return;
-    const answer = keptOf(reply, isTaken ? ANSWER_LENGTH_MAX : ANSWER_BYTES_MAX, protocol);
-    const isHere = isOfClient(account) || weightOf(reply) <= ANSWER_BYTES_MAX;
+    const isHere = weightOf(reply) <= ANSWER_BYTES_MAX || (isTaken && isOfClient(account));
+    const isShelved = isTaken && hears === true;
+    const answer = isHere || isShelved ? encodeReply(reply, protocol ?? 2) : TOO_LONG;
     this.#keep(account, number, isHere ? answer : TOO_LONG);
-    if (!isTaken || hears !== true || answer === TOO_LONG) return;
+    if (!isShelved) return;
     const shelf = this.#find(shelfOf(writer)) ?? this.#accountOf(shelfOf(writer), shelfStartAt(at), at);
     shelf.at = laterStamp(shelf.at, at);
     this.#setDone(shelf, number);
@@ -225,8 +226,23 @@ export class DoneWrites {
     return new AccountChanges([...this.#accounts.values()]).encode();
   }
 
-  /** Takes in what was encoded here or at another slave, of the same time or later. It may come twice. */
-  take(buffer: Buffer, from: number, to: number, at: Stamp): void {
+  /** All but `longAccounts`, which are too large to be written again and again. */
+  encodeShort(): Buffer {
+    return new AccountChanges(
+      [...this.#accounts.values()].filter(({ longBytes }) => longBytes === 0),
+    ).encode();
+  }
+
+  /** Those with an answer above 64 KiB. Such an account changes only together with its start, or with what is done. */
+  get longAccounts(): readonly Lines[] {
+    return [...this.#accounts.values()].filter(({ longBytes }) => longBytes > 0);
+  }
+
+  /**
+   * Takes in what was encoded here or at another slave, of the same time or later. It may come twice. `areWhole`: these are
+   * accounts and no changes, so they also bring answers from before those that are known here.
+   */
+  take(buffer: Buffer, from: number, to: number, at: Stamp, areWhole = false): void {
     for (let next = from; next < to;) {
       const writer = idAt(buffer, next, this.#last?.writer);
       const start = readU48(buffer, next + ID_BYTES);
@@ -234,6 +250,7 @@ export class DoneWrites {
       const count = buffer.readUInt16BE(next + HEAD_BYTES - 2);
       next += HEAD_BYTES;
       const known = this.#find(writer);
+      if (areWhole && known?.start === start && known.done <= done) this.#delete(known);
       const account =
         known !== undefined && start < known.start ? undefined : this.#accountOf(writer, start, at);
       for (let left = count; left > 0; left -= 1) {
@@ -249,8 +266,12 @@ export class DoneWrites {
 
   copy(): DoneWrites {
     const copy = new DoneWrites();
-    const bytes = this.encode();
-    copy.take(bytes, 0, bytes.length, this.#latest());
+    const at = this.#latest();
+    for (const { writer, start, done, numbers, answers } of this.#accounts.values()) {
+      const account = copy.#accountOf(writer, start, at);
+      account.done = account.logged = done;
+      for (const [place, answer] of answers.entries()) copy.#keep(account, numbers[place] ?? 0, answer);
+    }
     return copy;
   }
 
@@ -294,8 +315,9 @@ export class DoneWrites {
     let account = this.#find(writer);
     if (account?.start !== start) {
       if (account === undefined && !isOfClient({ start })) this.#makeRoom();
-      if (account !== undefined) this.#count(account, -account.bytes);
-      this.#last = account = { writer, start, done: 0, logged: 0, at, numbers: [], answers: [], bytes: 0 };
+      if (account !== undefined) this.#count(account, -account.bytes, -account.longBytes);
+      account = { writer, start, done: 0, logged: 0, at, numbers: [], answers: [], bytes: 0, longBytes: 0 };
+      this.#last = account;
       this.#accounts.set(writer, account);
     }
     account.at = laterStamp(account.at, at);
@@ -311,7 +333,7 @@ export class DoneWrites {
   }
 
   #delete(account: Account): void {
-    this.#count(account, -account.bytes);
+    this.#count(account, -account.bytes, -account.longBytes);
     this.#accounts.delete(account.writer);
     this.#last = undefined;
   }
@@ -325,24 +347,31 @@ export class DoneWrites {
     account.numbers.push(number);
     account.answers.push(answer);
     const isCounted = isShelf(account) || (isOfClient(account) && answer.length > ANSWER_BYTES_MAX);
-    if (isCounted) this.#count(account, answer.length + ANSWER_COST);
+    if (isLong(answer)) this.#count(account, 0, answer.length + ANSWER_COST);
+    else if (isCounted) this.#count(account, answer.length + ANSWER_COST, 0);
     else if (account.numbers.length > 2 * ANSWERS_MIN) forget(account, ANSWERS_MIN);
   }
 
-  #count(account: Account, bytes: number): void {
+  #count(account: Account, bytes: number, longBytes: number): void {
     account.bytes += bytes;
+    account.longBytes += longBytes;
     this.#kept[isShelf(account) ? 'shelves' : 'clients'] += bytes;
+    this.#kept[isShelf(account) ? 'longShelves' : 'longClients'] += longBytes;
   }
 
-  /** Begins the gateway's shelf anew, with the answers behind this number. Returns whether there was anything to forget. */
+  /** Begins the gateway's shelf anew, with the answers behind this number. Returns whether anything is forgotten. */
   #clearShelf(writer: WriterId, upTo: number, at: Stamp): boolean {
     const before = this.#find(shelfOf(writer));
     const [first] = before?.numbers ?? [];
     if (before === undefined || first === undefined || first > upTo) return false;
-    const { numbers, answers, done } = before;
+    const { numbers, answers, done, longBytes } = before;
+    const firstLeft = placeAfter(numbers, upTo);
+    // What is left is logged once more. With long answers that waits until as much is forgotten.
+    const left = answers.slice(firstLeft).filter(isLong);
+    if (2 * left.reduce((sum, { length }) => sum + length, 0) > longBytes) return false;
     const shelf = this.#accountOf(before.writer, Math.max(before.start + 1, shelfStartAt(at)), at);
     this.#setDone(shelf, done);
-    for (let place = placeAfter(numbers, upTo); place < numbers.length; place += 1)
+    for (let place = firstLeft; place < numbers.length; place += 1)
       this.#keep(shelf, numbers[place] ?? 0, answers[place] ?? FORGOTTEN);
     return true;
   }
@@ -384,12 +413,6 @@ function placeAfter(numbers: readonly number[], number: number): number {
   let place = numbers.length;
   while (place > 0 && (numbers[place - 1] ?? 0) > number) place -= 1;
   return place;
-}
-
-function keptOf(reply: Reply, bytesMax: number, protocol: Once['protocol'] = 2): Buffer {
-  if (weightOf(reply) > bytesMax) return TOO_LONG;
-  const answer = encodeReply(reply, protocol);
-  return answer.length > ANSWER_LENGTH_MAX ? TOO_LONG : answer;
 }
 
 const NO_NUMBERS: readonly number[] = [];

@@ -190,6 +190,7 @@ function sendPart(replica: Replica, grow: Grow, host: Host): void {
   grow.askedAt = host.now;
   const bytes = bytesOf(records);
   host.copiedBytes += bytes;
+  const { doneWrites } = replica.table;
   const part = {
     partition,
     epoch: grow.base,
@@ -197,7 +198,7 @@ function sendPart(replica: Replica, grow: Grow, host: Host): void {
     number: grow.part,
     committed,
     records: records.map(({ key, stored }) => ({ kind: 'put', key, ...stored }) as const),
-    accounts: replica.table.doneWrites.encode(),
+    accounts: grow.isLastPart ? doneWrites.encode() : doneWrites.encodeShort(),
     stamp: clockOf(replica, host.now),
     isLast: grow.isLastPart,
   };

@@ -1,27 +1,42 @@
 /**
  * Answers that may be all that is left of what they tell: a `GETDEL` takes the value away. A partition keeps them until
- * they have arrived (`log/done-writes.ts`). So a write is refused before it does anything if there is no room for its answer.
+ * they have arrived (`log/done-writes.ts`). So a write is refused before it does anything if there is no room for its answer, or
+ * if that could not be sent.
  */
 import type { Effect } from '../../redis/commands/data/draft.ts';
+import { isAtLevel } from '../../redis/commands/database.ts';
+import { replyTooLarge } from '../../redis/commands/reply-size.ts';
+import { REPLY_BYTES_MAX } from '../../redis/protocol/scanner.ts';
+import { weightOf } from '../../redis/protocol/writer.ts';
 import { fault } from '../../common/fault.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
-import { type DoneWrites, costToKeep, type Kept } from '../log/done-writes.ts';
+import { SHORT_LENGTH_MAX } from '../log/account-lines.ts';
+import { type DoneWrites, costToKeep, type Kept, nothingKept } from '../log/done-writes.ts';
 import { answersKeptMs } from '../replication/filling.ts';
 import { stampNow } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 import type { Request } from './request.ts';
 
+/** The longest answer that is kept, with room for its framing. It is in one entry of the log, beside what the write has done. */
+const ANSWER_BYTES_MAX = 257 << 20;
+
 /**
- * How much they may take for all partitions that this slave owns: so much for gateways, and so much for clients. A part of
- * a snapshot brings all answers of its partition. With 16 MiB for clients and one large value it still fits in a frame.
+ * How much they may take for all partitions that this slave owns. Long ones have room of their own, so that short ones never wait
+ * for them. The last part of a snapshot brings all answers of its partition, so together they must fit in a frame.
  */
-const KEPT_BYTES_MAX = 48 << 20;
+const KEPT_MAX: Readonly<Kept> = {
+  ...{ shelves: 48 << 20, clients: 48 << 20 },
+  ...{ longShelves: ANSWER_BYTES_MAX + (32 << 20), longClients: ANSWER_BYTES_MAX + (32 << 20) },
+};
+
+const KINDS = ['shelves', 'clients', 'longShelves', 'longClients'] as const;
 
 const notHeard = fault('TRYAGAIN', 'too many answers to writes of this gateway have not arrived yet');
 const noRoom = fault('NOTONCE', 'too many answers are kept for clients that number their writes');
+const tooLong = fault('LIMIT', 'a write answers with at most 256 MiB');
 
 /** Whether the answer tells what is not in the data any more. `GETEX` usually leaves the value where it was. */
-export const isTaken = ({ run }: Request, reply: Reply, effects: readonly Effect[]): boolean =>
+const isTaken = ({ run }: Request, reply: Reply, effects: readonly Effect[]): boolean =>
   run.kind === 'write' &&
   run.takes === true &&
   effects.length > 0 &&
@@ -37,26 +52,48 @@ export class KeptAnswers {
     this.#state = state;
   }
 
+  /** Whether the answer to this write is kept until it has arrived, or why the write is refused. */
+  admit(
+    doneWrites: DoneWrites,
+    request: Request,
+    reply: Reply,
+    effects: readonly Effect[],
+  ): boolean | Failure {
+    const bytes = weightOf(reply);
+    if (bytes > REPLY_BYTES_MAX) return replyTooLarge;
+    if (!isTaken(request, reply, effects) || (bytes > SHORT_LENGTH_MAX && !this.#keepsLong)) return false;
+    return bytes > ANSWER_BYTES_MAX ? tooLong : (this.#reserve(doneWrites, request, bytes) ?? true);
+  }
+
+  /** Slaves below this level would misread them. */
+  get #keepsLong(): boolean {
+    const { view } = this.#state;
+    return view !== undefined && isAtLevel(view, 4);
+  }
+
   /**
-   * Why such an answer cannot be kept; undefined: it will be, or nobody would ask for it again. After TRYAGAIN the gateway
-   * sends the write again. By then it has told which answers it has.
+   * Why there is no room; undefined: there is, or nobody would ask for the answer again. After TRYAGAIN the gateway sends the
+   * write again. By then it has told which answers it has.
    */
-  refusalOf(doneWrites: DoneWrites, { once, own }: Request, reply: Reply): Failure | undefined {
+  #reserve(doneWrites: DoneWrites, { once, own }: Request, bytes: number): Failure | undefined {
     const writer = own?.once ?? once;
     if (writer === undefined || (own === undefined && writer.hears !== true)) return undefined;
-    const cost = costToKeep(writer, reply);
+    const cost = costToKeep(writer, bytes);
     if (cost === 0) return undefined;
-    const whose = own === undefined ? 'shelves' : 'clients';
+    const [short, long, refusal] = own === undefined ? OF_GATEWAYS : OF_CLIENTS;
+    const kind = bytes > SHORT_LENGTH_MAX ? long : short;
     const kept = (this.#kept ??= this.#count());
-    kept[whose] += cost;
-    if (kept[whose] <= KEPT_BYTES_MAX && doneWrites.canKeep(writer, cost)) return undefined;
-    kept[whose] -= cost;
-    return own === undefined ? notHeard : noRoom;
+    // What is weighed as long may turn out short, so those must not be above their limit either.
+    const shortCost = kind === short ? cost : 0;
+    const hasRoom = kept[short] <= KEPT_MAX[short] && doneWrites.canKeep(writer, shortCost);
+    if (!hasRoom || kept[kind] + cost > KEPT_MAX[kind]) return refusal;
+    kept[kind] += cost;
+    return undefined;
   }
 
   #count(): Kept {
     const kept = this.#sum();
-    if (Math.max(kept.clients, kept.shelves) <= KEPT_BYTES_MAX / 2) return kept;
+    if (KINDS.every((kind) => kept[kind] <= KEPT_MAX.shelves / 2)) return kept;
     // Where nothing is written, nobody has looked yet for answers that were kept for long enough.
     const { host, replicas } = this.#state;
     for (const replica of replicas)
@@ -66,13 +103,18 @@ export class KeptAnswers {
   }
 
   #sum(): Kept {
-    const sum = { clients: 0, shelves: 0 };
+    const sum = nothingKept();
     for (const replica of this.#state.replicas) {
       if (replica?.role.kind !== 'owner') continue;
-      const { clients, shelves } = replica.role.doneWrites.kept;
+      const { clients, shelves, longClients, longShelves } = replica.role.doneWrites.kept;
       sum.clients += clients;
       sum.shelves += shelves;
+      sum.longClients += longClients;
+      sum.longShelves += longShelves;
     }
     return sum;
   }
 }
+
+const OF_GATEWAYS = ['shelves', 'longShelves', notHeard] as const;
+const OF_CLIENTS = ['clients', 'longClients', noRoom] as const;

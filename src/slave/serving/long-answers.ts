@@ -16,6 +16,7 @@
  */
 import { Draft } from '../../redis/commands/data/draft.ts';
 import { partFrom } from '../../redis/commands/data/answer-part.ts';
+import { sendable } from '../../redis/commands/reply-size.ts';
 import { runOn } from '../../redis/commands/run.ts';
 import { fault } from '../../common/fault.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
@@ -37,7 +38,7 @@ const gone = fault('CLUSTERDOWN', 'the slave has forgotten the rest of this answ
 export function runInPart({ host }: State, draft: Draft, { args, run, trace }: Reading): Reply {
   const { wholeElements: elements, bytes } = host.limits.answer;
   if (trace === undefined) draft.answerPart = partFrom(0, { elements, bytes });
-  return runOn(draft, run, args);
+  return sendable(runOn(draft, run, args));
 }
 
 /** Whether there is more than this part. */

@@ -31,7 +31,6 @@ import { isLong, promise, runInPart } from './long-answers.ts';
 import { park, parksForRest, takeReleased } from './parked.ts';
 import { isPaused } from './pause.ts';
 import type { Look, Request } from './request.ts';
-import { isTaken } from './kept-answers.ts';
 import { doneWritesOf, Turn } from './turn.ts';
 
 const NOREPLICAS = fault('NOREPLICAS');
@@ -146,9 +145,8 @@ function evaluateNew(state: State, turn: Turn, replica: Replica, request: Reques
   const { now } = growing.ground;
   const draft = new Draft(growing.ground, request.database, request.user);
   const reply = runOn(draft, run, request.args);
-  const isKept = isTaken(request, reply, draft.effects);
-  const refusal = isKept ? turn.kept.refusalOf(doneWrites, request, reply) : undefined;
-  if (refusal !== undefined) return refusal;
+  const isKept = turn.kept.admit(doneWrites, request, reply, draft.effects);
+  if (typeof isKept !== 'boolean') return isKept;
   // A write that its client has numbered is logged even if it did nothing. Otherwise another gateway, which still has it,
   // could bring it when the next owner does not know it (O1).
   const isLogged = turn.add(growing, draft, request.args) || own !== undefined;

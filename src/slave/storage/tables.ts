@@ -47,6 +47,12 @@ import {
   sumKey,
 } from '../log/store-layout.ts';
 import { DatabaseCounts } from '../../common/database-counts.ts';
+import {
+  longAccountsSpan,
+  recoverLongAccounts,
+  type StoredAccounts,
+  storeLongAccounts,
+} from './long-accounts.ts';
 import { decodeSum, encodeSum, SUM_BYTES } from './table-sum.ts';
 
 /** What a key costs in memory besides its bytes, roughly. */
@@ -114,6 +120,7 @@ export interface Table {
   count: number;
   /** What the gateways' writes were answered, as of `applied`. */
   readonly doneWrites: DoneWrites;
+  longAccounts: StoredAccounts;
   /** Whether it may have collections on pages. */
   hasPages: boolean;
   /** How many records in the store have a time to live. */
@@ -145,6 +152,7 @@ export const emptyTable = (partition: Partition, at: Position = START, incarnati
   stamp: stamp(0),
   count: 0,
   doneWrites: new DoneWrites(),
+  longAccounts: new Map(),
   hasPages: false,
   expiring: 0,
   elsewhere: new DatabaseCounts(),
@@ -227,7 +235,7 @@ export function takeIn(table: Table, { records, accounts, stamp: at }: Taken, me
     hold(table, writtenBy(effect));
   }
   table.stamp = laterStamp(table.stamp, at);
-  table.doneWrites.take(accounts, 0, accounts.length, at);
+  table.doneWrites.take(accounts, 0, accounts.length, at, true);
 }
 
 function writtenBy(effect: Effect): Written {
@@ -316,8 +324,9 @@ export function fill(store: OrderedStore, table: Table): Fill {
   }
   const { incarnation, changes: upToChange } = table;
   const sum = { filled: table.applied, stamp: table.stamp, count, digest, incarnation };
-  const value = encodeSum(sum, table.doneWrites.encode());
+  const value = encodeSum(sum, table.doneWrites.encodeShort());
   changes.push({ kind: 'put', key: sumKey(table.partition), value });
+  storeLongAccounts(table, changes);
   return {
     table,
     upTo: table.applied,
@@ -360,7 +369,7 @@ export function filled({ table, upTo, count, expiring, elsewhere, digest, upToCh
  * to.
  */
 export const leftovers = ({ partition }: Table): readonly Change[] => [
-  ...[dataSpan(partition), ...expirySpans(partition)].map(
+  ...[longAccountsSpan(partition), dataSpan(partition), ...expirySpans(partition)].map(
     (span) => ({ kind: 'delete-range', ...span }) as const,
   ),
   { kind: 'delete', key: sumKey(partition) },
@@ -499,6 +508,7 @@ export function recoverTable(store: OrderedStore, index: Partition, incarnation:
     table.count = sum.count;
     table.digest = sum.digest;
     table.doneWrites.take(bytes, SUM_BYTES, bytes.length, sum.stamp);
+    recoverLongAccounts(store, table);
   }
   const { count, expiring, elsewhere, digest } = sumOf(store, dataSpan(index));
   if (table.count !== count || table.digest !== digest) {

@@ -83,7 +83,7 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/storage/tables.ts',
-        find: '  table.doneWrites.take(accounts, 0, accounts.length, at);\n',
+        find: '  table.doneWrites.take(accounts, 0, accounts.length, at, true);\n',
         replace: '',
       },
     ],
@@ -158,8 +158,8 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: ACCOUNTS,
-        find: '    const answer = keptOf(reply, isTaken ? ANSWER_LENGTH_MAX : ANSWER_BYTES_MAX, protocol);\n',
-        replace: '    const answer = keptOf(reply, ANSWER_BYTES_MAX, protocol);\n',
+        find: '    const isShelved = isTaken && hears === true;\n',
+        replace: '    const isShelved = isTaken && hears === true && isHere;\n',
       },
     ],
   },

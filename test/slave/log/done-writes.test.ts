@@ -118,19 +118,51 @@ describe('accounts of gateways', () => {
       for (const known of [accounts, copy]) expect(known.judge(once(1))).to.deep.equal(done(value('x', 10)));
     });
 
-    it('keep values of up to 65,500 bytes: an entry has no room for longer answers', () => {
-      accounts.note(once(1, 0, hears), value('a', 65_500), NOW, true);
-      accounts.note(once(2, 0, hears), value('b', 65_533), NOW, true);
-      const copy = follow(new DoneWrites());
-      expect(copy.judge(once(1))).to.deep.equal(done(value('a', 65_500)));
-      expect(copy.judge(once(2))).to.deep.equal(LOST);
+    it('keep them at each length around what 16 bits can say, and far above', () => {
+      const lengths = [65_521, 65_522, 65_523, 65_524, 65_525, 65_526, 1 << 20];
+      for (const length of lengths) accounts.note(once(length, 0, hears), value('a', length), NOW, true);
+      for (const known of [follow(new DoneWrites()), accounts.copy()])
+        for (const length of lengths)
+          expect(known.judge(once(length))).to.deep.equal(done(value('a', length)));
+    });
+
+    it('are no accounts if a long answer is cut off anywhere in its head or at its end', () => {
+      accounts.note(onceOfClient({ writer: OTHER, number: 1 }), value('a', 70_000), NOW, true);
+      const bytes = accounts.encode();
+      for (const end of [29, 30, 31, 33, 34, bytes.length - 1])
+        expect(areAccounts(bytes.subarray(0, end), 0, end), `at ${end}`).to.equal(false);
+    });
+
+    it('log what is left once more only when as much is forgotten', () => {
+      for (const number of [1, 2, 3]) accounts.note(once(number, 0, hears), value('a', 1 << 20), NOW, true);
+      accounts.takeUnlogged();
+      expect([1, 2, 3].map((number) => accounts.hear(once(0), number, NOW))).to.deep.equal([
+        false,
+        true,
+        true,
+      ]);
+      expect(accounts.kept.longShelves).to.equal(0);
+    });
+
+    it('reach a learner with the last part of a snapshot, though the log has brought later ones', () => {
+      accounts.note(once(1, 0, hears), value('a', 70_000), NOW, true);
+      accounts.takeUnlogged();
+      const learner = taken(accounts.encodeShort());
+      expect(accounts.encodeShort().length).to.be.below(100);
+      accounts.note(once(2, 0, hears), value('b'), NOW, true);
+      follow(learner);
+      const all = accounts.encode();
+      learner.take(all, 0, all.length, NOW, true);
+      expect(learner.judge(once(1))).to.deep.equal(done(value('a', 70_000)));
+      expect(learner.judge(once(2))).to.deep.equal(done(value('b')));
+      expect(learner.kept).to.deep.equal(accounts.kept);
     });
 
     it('do not give them to a newer start of the gateway, or let an older one forget them', () => {
       accounts.note(once(5, 0, hears), value('old'), NOW, true);
       const copy = follow(new DoneWrites());
       const newer = { ...hears, start: 2 };
-      accounts.note(once(5, 0, newer), value('too long', 70_000), NOW, true);
+      accounts.note(once(5, 0, newer), value('not taken'), NOW);
       accounts.note(once(6, 0, newer), value('new'), NOW, true);
       follow(copy);
       expect(accounts.hear(once(0), 6, NOW)).to.equal(false);
@@ -170,7 +202,7 @@ describe('accounts of gateways', () => {
     it('have room for 16 MiB for each gateway', () => {
       let number = 0;
       const one = value('x');
-      while (accounts.canKeep(once(number, 0, hears), costToKeep(once(number), one)))
+      while (accounts.canKeep(once(number, 0, hears), costToKeep(once(number), one.length + 24)))
         accounts.note(once((number += 1), 0, hears), one, NOW, true);
       expect(number).to.equal(Math.floor((16 << 20) / 60_300));
       expect(accounts.canKeep(once(1, 0, { writer: OTHER }), 60_000), 'another gateway').to.equal(true);

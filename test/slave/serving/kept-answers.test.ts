@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { invariant } from '../../../src/common/invariant.ts';
+import { Failure } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
 import type { WriterId } from '../../../src/slave/log/account-lines.ts';
 import { DoneWrites, costToKeep, type Once, onceOfClient } from '../../../src/slave/log/done-writes.ts';
@@ -10,12 +11,13 @@ import { cluster, configuration, K1, type SlaveBench, WALL_AT_START } from '../.
 
 const GATEWAY = { writer: 'gateway1' as WriterId, start: 1, after: 0, hears: true }; // Eight characters.
 const VALUE = Buffer.alloc(60_000);
+const REMOVAL = [{ kind: 'delete', key: K1 }] as const;
 
 /** A partition that keeps as much for a gateway as it may. */
 function fullAccounts(): DoneWrites {
   const accounts = new DoneWrites();
   const once = (number: number): Once => ({ ...GATEWAY, number });
-  for (let number = 1; accounts.canKeep(once(number), costToKeep(once(number), VALUE)); number += 1) {
+  for (let number = 1; accounts.canKeep(once(number), costToKeep(once(number), VALUE.length)); number += 1) {
     expect(accounts.kept.shelves, 'each answer is kept').to.be.at.least((number - 1) * VALUE.length);
     accounts.note(once(number), VALUE, stamp(WALL_AT_START), true);
   }
@@ -30,9 +32,11 @@ describe('answers that are kept in several partitions', () => {
     const own = replicas.find((replica) => replica?.role.kind === 'owner');
     invariant(own?.role.kind === 'owner', 'it owns a partition');
     const { role } = own;
-    const refusalTo = (more: Parameters<SlaveBench['request']>[1]): string | undefined =>
-      new KeptAnswers(bench.state).refusalOf(role.doneWrites, bench.request(`GETDEL ${K1}`, more), VALUE)
-        ?.text;
+    const refusalTo = (more: Parameters<SlaveBench['request']>[1]): string | undefined => {
+      const request = bench.request(`GETDEL ${K1}`, more);
+      const verdict = new KeptAnswers(bench.state).admit(role.doneWrites, request, VALUE, REMOVAL);
+      return verdict instanceof Failure ? verdict.text : undefined;
+    };
     const once = { ...GATEWAY, number: 1 };
     for (let others = 1; others <= 3; others += 1) {
       expect(refusalTo({ once }), `with ${others - 1} others`).to.equal(undefined);

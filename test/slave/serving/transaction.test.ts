@@ -5,7 +5,9 @@ import { checkCommand } from '../../../src/redis/commands/check.ts';
 import type { Queued } from '../../../src/redis/session/transaction.ts';
 import { key } from '../../../src/common/ids.ts';
 import { Failure, NO_LIST } from '../../../src/common/reply.ts';
-import { Draft, type Entry } from '../../../src/redis/commands/data/draft.ts';
+import { replyTooLarge } from '../../../src/redis/commands/reply-size.ts';
+import { runOn } from '../../../src/redis/commands/run.ts';
+import { Draft, type Entry, type Write } from '../../../src/redis/commands/data/draft.ts';
 import { transactionOf, type Watched, Watches } from '../../../src/slave/serving/transaction.ts';
 import { argsOf, expectTalk, textOf } from '../../redis/commands/data/model.ts';
 
@@ -44,6 +46,22 @@ describe('a transaction', () => {
       '[ERR value is not an integer or out of range OK]',
       ['put b'],
     ]);
+  });
+
+  it('is refused as a whole if one of its commands meets a limit', () => {
+    const draft = new Draft(expectTalk('SET a 1 → OK'));
+    const write = transactionOf(['DEL a', 'SETRANGE b 16777216 x'].map(queued), [], printOf);
+    expect(textOf(runOn(draft, { kind: 'write', write }, []))).to.match(/^LIMIT /);
+    expect(draft.effects).to.deep.equal([]);
+  });
+
+  it('reads no further, and does nothing, when its reply is too large', () => {
+    const draft = new Draft(expectTalk('SETRANGE a 16777215 x → 16777216'));
+    const write = (gets: number): Write =>
+      transactionOf([...Array<string>(gets).fill('GET a'), 'DEL a'].map(queued), [], printOf);
+    expect(runOn(draft, { kind: 'write', write: write(33) }, [])).to.equal(replyTooLarge);
+    expect(draft.effects).to.deep.equal([]);
+    expect(runOn(draft, { kind: 'write', write: write(32) }, [])).to.have.length(33);
   });
 
   it('does nothing when a watched key has changed, or nobody remembers it', () => {

@@ -6,6 +6,7 @@
 import { key } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { wrongArity } from '../errors.ts';
+import { repliesTo } from '../reply-size.ts';
 import { read, type Row, write } from '../row.ts';
 import { FORMS, positiveInstantOf, type TimeForm } from './expiry-time.ts';
 import { argument, type Draft, type Entry, NEVER, type Read, type Time, type Write } from './draft.ts';
@@ -14,14 +15,11 @@ import { getexOptionsOf, type Options, setOptionsOf } from './set-options.ts';
 const get: Read = (args, data) => data.get(key(argument(args, 1)))?.value;
 
 /** What is no string counts as absent, as in Redis. */
-const mget: Read = (args, data) => {
-  const values: Reply[] = [];
-  for (let index = 1; index < args.length; index += 1) {
-    const found = data.entry(key(argument(args, index)));
-    values.push(found?.isCollection === false ? found.value : undefined);
-  }
-  return values;
-};
+const mget: Read = (args, data) =>
+  repliesTo(args.slice(1), (name) => {
+    const found = data.entry(key(name));
+    return found?.isCollection === false ? found.value : undefined;
+  });
 
 export const set: Write = (args, draft) => {
   if (args.length > 3) {

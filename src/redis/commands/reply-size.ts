@@ -1,0 +1,28 @@
+/** How large a reply may be. It is in memory as a whole, at the slave and at the gateway. */
+import { fault } from '../../common/fault.ts';
+import { noteProgress } from '../../common/progress.ts';
+import type { Reply } from '../../common/reply.ts';
+import { REPLY_BYTES_MAX } from '../protocol/scanner.ts';
+import { weightOf } from '../protocol/writer.ts';
+import { Refusal } from './data/refusal.ts';
+
+export const replyTooLarge = fault('LIMIT', 'a reply has at most 512 MiB');
+const TOO_LARGE = new Refusal(replyTooLarge);
+
+/** The reply to a read, or the error if it cannot be sent. */
+export const sendable = (reply: Reply): Reply => (weightOf(reply) > REPLY_BYTES_MAX ? replyTooLarge : reply);
+
+/**
+ * A reply for each item.
+ * @throws Refusal as soon as they are too large together, so that the rest is never read.
+ */
+export function repliesTo<Item>(items: readonly Item[], replyTo: (item: Item) => Reply): readonly Reply[] {
+  let bytes = 0;
+  return items.map((item) => {
+    noteProgress();
+    const reply = replyTo(item);
+    bytes += weightOf(reply);
+    if (bytes > REPLY_BYTES_MAX) throw TOO_LARGE;
+    return reply;
+  });
+}

@@ -1,0 +1,73 @@
+/**
+ * Accounts with long answers, in the store of the tables. A table's sum has all other accounts, and is written with each fill.
+ * These are written only when they have changed, in the same transaction.
+ *
+ *     the key of the sum │ writer          u32 checksum │ account (`log/account-lines.ts`)
+ */
+import { checksum } from '../../common/checksum.ts';
+import type { Partition } from '../../common/ids.ts';
+import type { Change, OrderedStore } from '../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
+import type { Stamp } from '../../common/time.ts';
+import { AccountChanges, ID_BYTES, type Lines, type WriterId } from '../log/account-lines.ts';
+import type { DoneWrites } from '../log/done-writes.ts';
+import { type Span, sumKey } from '../log/store-layout.ts';
+
+/** The version of each that the store has, or gets with the fill that is under way. */
+export type StoredAccounts = ReadonlyMap<WriterId, string>;
+
+/** As much of a table as matters here. */
+interface Accounts {
+  readonly partition: Partition;
+  readonly stamp: Stamp;
+  readonly doneWrites: DoneWrites;
+  longAccounts: StoredAccounts;
+}
+
+const CHECKSUM_BYTES = 4;
+
+const keyOf = (partition: Partition, writer: string): Buffer =>
+  Buffer.concat([sumKey(partition), Buffer.from(writer, 'latin1')]);
+
+export const longAccountsSpan = (partition: Partition): Span => ({
+  from: keyOf(partition, '\x00'),
+  to: keyOf(partition, '\xff'.repeat(ID_BYTES + 1)),
+});
+
+/** A learner may hear of earlier answers later. */
+const versionOf = ({ start, done, numbers }: Lines): string => `${start} ${done} ${numbers.length}`;
+
+const versionsOf = (accounts: readonly Lines[]): StoredAccounts =>
+  new Map(accounts.map((account) => [account.writer, versionOf(account)]));
+
+/** Adds to the changes of a fill. */
+export function storeLongAccounts(table: Accounts, changes: Change[]): void {
+  const { partition, longAccounts: before } = table;
+  const accounts = table.doneWrites.longAccounts;
+  table.longAccounts = versionsOf(accounts);
+  for (const writer of before.keys())
+    if (!table.longAccounts.has(writer)) changes.push({ kind: 'delete', key: keyOf(partition, writer) });
+  for (const account of accounts)
+    if (before.get(account.writer) !== versionOf(account))
+      changes.push({ kind: 'put', key: keyOf(partition, account.writer), value: recordOf(account) });
+}
+
+function recordOf(account: Lines): Buffer {
+  const lines = new AccountChanges([account]);
+  const record = Buffer.alloc(CHECKSUM_BYTES + lines.length);
+  lines.putInto(record, CHECKSUM_BYTES);
+  record.writeUInt32BE(checksum(record.subarray(CHECKSUM_BYTES)), 0);
+  return record;
+}
+
+/** @throws BrokenStore when a checksum does not match. */
+export function recoverLongAccounts(store: OrderedStore, table: Accounts): void {
+  const { from, to } = longAccountsSpan(table.partition);
+  // What a partition keeps is limited (`serving/kept-answers.ts`).
+  for (const { value } of store.range(from, to, { records: Infinity, bytes: Infinity })) {
+    if (value.length < CHECKSUM_BYTES || checksum(value.subarray(CHECKSUM_BYTES)) !== value.readUInt32BE(0))
+      throw new BrokenStore(`an account of partition ${table.partition} does not match its checksum`);
+    table.doneWrites.take(value, CHECKSUM_BYTES, value.length, table.stamp);
+  }
+  table.longAccounts = versionsOf(table.doneWrites.longAccounts);
+}
