@@ -22,8 +22,14 @@ export const RECORD_BYTES_MAX = 4_096;
  */
 export const ELEMENTS_MAX = 131_072;
 
-/** The most that one command, transaction or script can write: every copy holds it in memory, and gets it in one piece. */
-export const WRITTEN_BYTES_MAX = 4 * VALUE_BYTES_MAX;
+/**
+ * The most that one command, transaction or script can write: 256 MiB, and some room for keys. Every copy holds it in memory, and
+ * gets it in one piece.
+ */
+export const WRITTEN_BYTES_MAX = 257 << 20;
+
+/** The same below level 4 of the cluster: 64 MiB, and room for keys. Servers of that time take no frame above 96 MiB. */
+export const EARLIER_WRITTEN_BYTES_MAX = 72 << 20;
 
 /** The longest argument: the longest value, as RESTORE takes it. There, lengths and a checksum take more room. */
 export const PAYLOAD_BYTES_MAX = VALUE_BYTES_MAX + (VALUE_BYTES_MAX >> 6) + 64;

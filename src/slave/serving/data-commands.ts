@@ -51,7 +51,7 @@ import { Watches } from './transaction.ts';
 /** The most unanswered requests of all connections, including those of connections that have closed. */
 const REQUESTS_MAX = 50_000;
 
-/** How much memory those may take. Connections have their own limits; this counts what outlives them. */
+/** How much memory those may take, besides the last one. Connections have their own limits; this counts what outlives them. */
 const REQUEST_BYTES_MAX = 256 << 20;
 
 /** Leases are renewed while clients need them. The machine does not see reads, so it is told of them this often. */
@@ -340,7 +340,7 @@ export class DataCommands {
     finish?: Finish,
   ): void {
     const bytes = bytesOf(args);
-    if (this.#handed.size >= REQUESTS_MAX || this.#handedBytes + bytes > REQUEST_BYTES_MAX) {
+    if (this.#handed.size >= REQUESTS_MAX || this.#handedBytes > REQUEST_BYTES_MAX) {
       return this.#reply(client, partition, tooMany, finish);
     }
     const { connection, pending, order } = client;

@@ -6,6 +6,7 @@
 import { databasesOf, hasEarlier, isAtLevel } from '../../redis/commands/database.ts';
 import type { Changed, Committed } from '../../redis/commands/data/entry.ts';
 import type { Ground, Scripts, Time } from '../../redis/commands/data/draft.ts';
+import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { isHidden, type Key } from '../../common/ids.ts';
 import type { Prng } from '../../common/prng.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
@@ -63,6 +64,11 @@ export class PartitionGround implements Ground {
   get hasShortKeysOnly(): boolean {
     const { view } = this.#state;
     return view !== undefined && !isAtLevel(view, 4);
+  }
+
+  get writtenBytesMax(): number {
+    const { view } = this.#state;
+    return view === undefined || isAtLevel(view, 4) ? WRITTEN_BYTES_MAX : EARLIER_WRITTEN_BYTES_MAX;
   }
 
   get recordBytes(): number {

@@ -80,6 +80,8 @@ export interface Ground extends Time {
   readonly recordBytes?: number | undefined;
   /** Whether servers may hold the data that know no key above `SHORT_KEY_BYTES_MAX`. */
   readonly hasShortKeysOnly?: boolean | undefined;
+  /** The most that is written at once. */
+  readonly writtenBytesMax?: number | undefined;
   /** Also finds what has expired. */
   find(key: Key): Entry | undefined;
   /** Whether the key is in the partition of this data. Left out: every key is. */
@@ -165,8 +167,11 @@ const NOTHING: readonly never[] = [];
 
 const never = (): boolean => false;
 
+/** What an effect takes in the log besides its key and its value, roughly. */
+const EFFECT_BYTES = 16;
+
 const bytesOf = (effect: Effect): number =>
-  (isLongKey(effect.key) ? effect.key.length : 0) + (effect.kind === 'put' ? effect.value.length : 0);
+  EFFECT_BYTES + effect.key.length + (effect.kind === 'put' ? effect.value.length : 0);
 
 const sizeOf = (effects: readonly Effect[]): number =>
   effects.reduce((sum, effect) => sum + bytesOf(effect), 0);
@@ -228,6 +233,10 @@ export class Draft implements Data, Ground {
 
   get recordBytes(): number {
     return this.#ground.recordBytes ?? RECORD_BYTES_MAX;
+  }
+
+  get writtenBytesMax(): number {
+    return this.#ground.writtenBytesMax ?? WRITTEN_BYTES_MAX;
   }
 
   get scripts(): Scripts | undefined {
@@ -397,7 +406,8 @@ export class Draft implements Data, Ground {
    */
   end(): void {
     if (this.#opened !== undefined) for (const [key, opened] of this.#opened) this.#write(key, opened);
-    if (this.#bytes > WRITTEN_BYTES_MAX && sizeOf(this.effects) > WRITTEN_BYTES_MAX) throw TOO_MUCH;
+    const { writtenBytesMax } = this;
+    if (this.#bytes > writtenBytesMax && sizeOf(this.effects) > writtenBytesMax) throw TOO_MUCH;
   }
 
   /** The command was refused. What it found expired remains so. */

@@ -41,7 +41,10 @@ export const TOO_MANY_KEYS = new Refusal(
   ),
 );
 export const TOO_MUCH = new Refusal(
-  fault('LIMIT', 'a command, a transaction or a script writes at most 64 MiB'),
+  fault(
+    'LIMIT',
+    'a command, a transaction or a script writes at most 256 MiB (64 MiB until an upgrade is finished)',
+  ),
 );
 export const TOO_SLOW = new Refusal(
   fault('LIMIT', 'the scripts of this transaction take too much time together'),

@@ -133,14 +133,14 @@ describe('a key with a hash', () => {
 });
 
 describe('a command', () => {
-  it('is refused when it would write more than 64 MiB, and writes nothing', () => {
+  it('is refused when it would write more than 256 MiB, and writes nothing', () => {
     const model = new Model();
-    const value = Buffer.alloc(15 << 20);
+    const value = Buffer.alloc(16 << 20);
     const pairs = (count: number): readonly Buffer[] =>
       Array.from({ length: count }, (_, index) => [Buffer.from(`${index}`), value]).flat();
-    const answers = [5, 4].map((count) => textOf(model.answer([Buffer.from('MSET'), ...pairs(count)])));
-    expect(answers[0]).to.match(/^LIMIT a command, a transaction or a script writes at most 64 MiB/);
-    expect([answers[1], model.entries.size]).to.deep.equal(['OK', 4]);
+    const answers = [17, 16].map((count) => textOf(model.answer([Buffer.from('MSET'), ...pairs(count)])));
+    expect(answers[0]).to.match(/^LIMIT a command, a transaction or a script writes at most 256 MiB/);
+    expect([answers[1], model.entries.size]).to.deep.equal(['OK', 16]);
   });
 });
 
