@@ -7,8 +7,8 @@ import { isWord } from './word.ts';
 const badTimeout = new Failure('ERR timeout is not a float or out of range');
 const negative = new Failure('ERR timeout is negative');
 
-/** Timers of Node end at once if they are set for longer: that is 24 days. */
-const MS_MAX = 2 ** 31 - 1;
+/** Redis counts milliseconds in a signed integer of 64 bits. */
+const MS_MAX = 2 ** 63;
 
 /** In milliseconds; 0: for ever. The timeout stands last, or first before a number of keys. */
 export function timeoutIn(args: readonly Buffer[]): number | Failure {
@@ -18,7 +18,7 @@ export function timeoutIn(args: readonly Buffer[]): number | Failure {
   const found = longDoubleOf(word);
   const seconds = found?.kind === 'infinite' ? Infinity : found && Number(text);
   if (seconds === undefined || Number.isNaN(seconds)) return badTimeout;
+  const ms = Math.ceil(seconds * 1_000);
   // Redis says so of too large ones, too.
-  if (seconds < 0 || seconds > Number.MAX_SAFE_INTEGER / 1_000) return negative;
-  return Math.min(MS_MAX, Math.ceil(seconds * 1_000));
+  return ms < 0 || ms >= MS_MAX ? negative : Math.abs(ms);
 }

@@ -207,7 +207,6 @@ export class Audience {
   /** For a connection that has closed or was reset. */
   forget(client: Spectator): void {
     this.tracking.forget(client);
-    this.waits.forget(client);
     if (client.subscriptions > 0) this.#channels.forget(client);
     this.#monitors.delete(client);
   }
@@ -222,9 +221,11 @@ export class Audience {
   }
 
   #leave(client: Spectator, kind: Listening, [word = EMPTY, ...given]: readonly Buffer[]): void {
-    const all = [...this.#channels.namesOf(client, kind)].map((name) => Buffer.from(name, 'latin1'));
-    const names: readonly (Buffer | undefined)[] =
-      given.length > 0 ? given : all.length > 0 ? all : [undefined];
+    const meant =
+      given.length > 0
+        ? given
+        : Array.from(this.#channels.namesOf(client, kind), (name) => Buffer.from(name, 'latin1'));
+    const names: readonly (Buffer | undefined)[] = meant.length > 0 ? meant : [undefined];
     const answers = names.map((name) => {
       if (name !== undefined) this.#channels.leave(client, kind, name.toString('latin1'));
       return this.#confirmation(client, kind, [word, name]);

@@ -13,10 +13,10 @@ import { isWord } from '../commands/word.ts';
 /** A connection that can be held back. */
 export interface Patient {
   /**
-   * The current command and all after it are handed over again after `letGo`. `isWaiting`: it waits for what others bring, and
-   * is gone if it hangs up meanwhile.
+   * The current command and all after it are handed over again after `letGo`. `dismiss` is given if the last command waits
+   * for what others bring. It is called when the client hangs up or is closed meanwhile.
    */
-  holdBack(isWaiting?: boolean): void;
+  holdBack(dismiss?: () => void): void;
   letGo(): void;
 }
 

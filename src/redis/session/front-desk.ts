@@ -13,8 +13,7 @@
  */
 import type { Accounts } from '../users/accounts.ts';
 import { maySee } from '../users/rights.ts';
-import { checkCommand, keysOf, withOneKey } from '../commands/check.ts';
-import { timeoutIn } from '../commands/timeout.ts';
+import { checkCommand } from '../commands/check.ts';
 import { databaseFrom } from '../commands/database.ts';
 import { carriedIn, notInside, selectionOf } from '../commands/elsewhere.ts';
 import { type Around, type Errand, errandOf } from '../commands/errand.ts';
@@ -24,7 +23,7 @@ import { type CommandSpec, nameOf } from '../commands/registry.ts';
 import { isWord } from '../commands/word.ts';
 import { ScanBook } from '../commands/scan-book.ts';
 import type { Address } from '../../common/address.ts';
-import { DATABASES_MAX, type Key, keysIn, type Slot } from '../../common/ids.ts';
+import { DATABASES_MAX, type Key, type Slot } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
@@ -36,8 +35,9 @@ import type { Interpreter } from '../scripting/interpreter.ts';
 import type { Libraries } from '../scripting/libraries.ts';
 import type { ScriptBook } from '../scripting/script-book.ts';
 import { Audience, type Spectator } from './audience.ts';
+import { block, type BlockingClient } from './blocking.ts';
 import type { Message } from './channels.ts';
-import { ClientPause, type Patient } from './client-pause.ts';
+import { ClientPause } from './client-pause.ts';
 import { isUsersChange } from './acl-command.ts';
 import { CommandFigures } from './command-figures.ts';
 import { Doorkeeper } from './doorkeeper.ts';
@@ -50,8 +50,7 @@ import type { Settings } from './settings.ts';
 import { SlowLog } from './slow-log.ts';
 import { answerOfAll, type OwnerStep, type Queued, type Transaction } from './transaction.ts';
 
-export interface DeskConnection extends Spectator, Patient {
-  defer(): Ticket;
+export interface DeskConnection extends Spectator, BlockingClient {
   /** Whether the next command may be handled now: the connection has not ended and is not held back. */
   readonly isOpen: boolean;
   /** So many bytes are kept here for the client until further notice. Clients for which too much is kept are cut off. */
@@ -310,6 +309,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   closed(connection: C['connection']): void {
     const client = this.#clients.get(connection.id);
     this.audience.forget(connection);
+    this.waits.forget(connection);
     this.pause.forget(connection);
     this.#resting.forget(connection);
     this.#doorkeeper.forget(connection);
@@ -431,7 +431,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
       case 'read':
       case 'write': {
         // The clients of a gateway wait there.
-        if (spec.waits && !client.isServer) return this.#wait(client, spec, request);
+        if (spec.waits && !client.isServer) return this.#block(client, { spec, args });
         const help = helpOf(spec, args);
         return help === undefined ? this.#role.onKeys(client, spec, request) : connection.reply(help);
       }
@@ -457,38 +457,13 @@ export class FrontDesk<C extends Client> implements Surroundings {
     client.connection.reply(this.#replyTo(client, { spec, args }));
   }
 
-  /** The client's later commands wait, too. */
-  #wait(client: C, spec: CommandSpec, request: Request): void {
+  #block(client: C, command: Queued): void {
     const { connection } = client;
-    // The bytes of a request are gone after this turn.
-    const args = request.args.map((arg) => Buffer.from(arg));
-    const timeoutMs = timeoutIn(args);
-    // The owner says what is wrong.
-    if (timeoutMs instanceof Failure) return this.#role.onKeys(client, spec, requestOf(args));
     const { database } = connection;
-    const keys = keysIn(database, keysOf(spec, args));
-    const isMove = spec.keys.length > 1;
-    const ticket = connection.defer();
-    connection.holdBack(true);
-    const told = (tell: () => void): void => {
-      tell();
-      connection.letGo();
-    };
-    this.waits.begin({
-      client: connection,
-      // What is moved goes to the second key.
-      keys: isMove ? keys.slice(0, 1) : keys,
-      ...{ isMove, group: spec.group, timeoutMs },
-      // The command may have named its database, which is not the client's when it asks again.
-      ask: (asked, only) =>
-        inDatabase(connection, database, () =>
-          this.#role.ask(client, spec, requestOf(only ? withOneKey(spec, args, only) : args), asked),
-        ),
-      ticket: {
-        answer: (reply) => told(() => ticket.answer(reply)),
-        answerRaw: (raw) => told(() => ticket.answerRaw(raw)),
-      },
-    });
+    // The command may have named its database, which is not the client's when it asks again.
+    block(connection, command, this.waits, ({ spec, args }, ticket) =>
+      inDatabase(connection, database, () => this.#role.ask(client, spec, requestOf(args), ticket)),
+    );
   }
 
   /** The reply to a command that needs no key. */

@@ -1,24 +1,36 @@
 /**
- * Clients that wait for an element: BLPOP and its relatives.
+ * Blocked clients: BLPOP and its relatives (protocol, W9).
  *
- *     BLPOP ─► the owner is asked ─► an element: answered
- *                    ▲          └──► nothing: the client waits ─► its time is over: nil
- *                    └─ longest first ─ one of its keys has got something ◄┘
+ *     BLPOP ─► nobody is blocked at its keys ─► it asks the owner ─► an element: answered
+ *        └───► others are ─► it probes ─► something is there: it asks after them   │
+ *                               └───────► nothing ─► blocked ◄── nothing ◄─────────┘
+ *
+ *     a key gets something ─► a round: the first blocked client asks, then 2, 4, 8 … together, until one finds nothing
  *
  * The owner only ever does what LPOP would, as a write like any other: so no element is lost or given twice, whatever dies
  * (protocol, E1 to E10). The server that has the client's connection does the waiting. It hears of changed keys when they are
  * committed, as for clients that cache. Those who wait at another server are asked for at the same time, and may be faster.
+ * This file knows no commands and no replies: `blocking.ts` does.
  *
  * Invariants
- *   1. Whoever waits was told "nothing" after the last change of each of its keys, or is asking, or stands behind somebody who is.
- *   2. Of those who wait for the same kind of thing at a key, only the first asks.
+ *   1. A client is blocked only after an owner has found nothing for it since it came. No other is told that its time is over.
+ *   2. After a change of a key, a round is due there until one that began later has found nothing.
+ *   3. A key has one round at a time, of those who came first. They ask in their order, which the way to the owner keeps.
+ *   4. A client whose question may take an element does not leave before the answer, unless its connection has closed.
  */
-import { refusalIn } from '../../common/fault.ts';
 import type { Key } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
-import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
+import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';
-import type { Ticket } from '../protocol/answer-queue.ts';
+
+/**
+ * What a question has brought. `answer`: an element, or an error that the client must hear. `refused`: nothing was done, and
+ * it may go better later.
+ */
+export type Finding = 'answer' | 'nothing' | 'other-type' | 'refused';
+
+/** `answered`: by the reply to its last question. `dismissed`: it gets no answer, and its connection ends. */
+export type Ending = 'answered' | 'timeout' | 'unblocked' | 'dismissed';
 
 export interface Wish {
   /** Whose it is. */
@@ -28,29 +40,56 @@ export interface Wish {
   readonly group: string;
   /** 0: for ever. */
   readonly timeoutMs: number;
-  /** Whether what comes is moved to another key. */
-  readonly isMove?: boolean;
-  /** Asks the owner once; `only`: for this one of several keys. */
-  ask(ticket: Ticket, only?: Key): void;
-  /** The client's ticket. */
-  readonly ticket: Ticket;
+  /** Asks the owner once; `only`: a blocked client asks for this key alone, since another may be of another type by now. */
+  ask(hear: (finding: Finding) => void, only?: Key): void;
+  /** Asks whether any of its keys exists, and takes nothing. `isEmpty` is undefined if the owner did not say. */
+  probe(hear: (isEmpty: boolean | undefined) => void): void;
+  end(ending: Ending): void;
 }
 
-interface Waiter extends Wish {
+interface Waiter {
+  readonly wish: Wish;
+  readonly queues: readonly Queue[];
+  /** Whether the owner has found nothing for it. Until then it is a newcomer. */
+  isBlocked: boolean;
   isAsking: boolean;
-  /** The keys that have changed since it last asked for them. */
-  readonly news: Set<Key>;
-  /** Whether the owner has found nothing for it. */
-  isKnown: boolean;
-  /** What it is told in the end. */
-  nothing: Reply;
-  /** The next answer is its last. */
+  /** A newcomer whose question was refused, until it asks again. */
+  isRefused: boolean;
+  /** Its time is over. */
   isOver: boolean;
+  /** How it ends, unless its open question brings an answer. */
+  ending: Ending | undefined;
   stopClock: () => void;
+}
+
+/** Those who want the same kind of thing from one key. */
+interface Queue {
+  readonly place: string;
+  readonly key: Key;
+  /** In the order in which they came. */
+  readonly waiters: Set<Waiter>;
+  /** How many of them are blocked. */
+  blocked: number;
+  /** How many ask in the next round; 0: the key has nothing. */
+  due: number;
+  /** How many rounds have begun. */
+  rounds: number;
+  isInRound: boolean;
+  /**
+   * Newcomers who have seen something here, and blocked clients whose time is over while there may be something. They go on
+   * when the round with this number, or a later one, has not served all its clients, or when nobody is blocked any more.
+   */
+  readonly undecided: Map<Waiter, number>;
 }
 
 /** After a refusal, such as while a partition changes hands. */
 const PAUSE_MS = 500;
+
+/** As many commands as a server takes at a time. Larger rounds would only keep other clients waiting. */
+const ROUND_MAX = 1_024;
+
+/** Timers of Node end at once if they are set for longer: that is 24 days. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** After these changes a key has less than before, or the same. */
 const BRINGS_NOTHING: ReadonlySet<string> = new Set([
@@ -59,12 +98,12 @@ const BRINGS_NOTHING: ReadonlySet<string> = new Set([
   ...['zrem', 'zremrangebyrank', 'zremrangebyscore', 'zremrangebylex'],
 ]);
 
-const unblocked = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
+const GROUPS = ['list', 'sorted-set'] as const;
 
 export class Waits {
   readonly #clock: Pick<Clock, 'after'>;
-  /** By group and key, longest first. */
-  readonly #queues = new Map<string, Set<Waiter>>();
+  /** By group and key. */
+  readonly #queues = new Map<string, Queue>();
   readonly #waiters = new Map<object, Waiter>();
 
   constructor(clock: Pick<Clock, 'after'>) {
@@ -78,45 +117,55 @@ export class Waits {
   /** A client sends one command at a time that waits. */
   begin(wish: Wish): void {
     const waiter: Waiter = {
+      wish,
+      queues: [...new Set(wish.keys)].map((key) => this.#queueOf(wish.group, key)),
+      isBlocked: false,
+      isAsking: false,
+      isRefused: false,
+      isOver: false,
+      ending: undefined,
       stopClock: () => undefined,
-      ...wish,
-      ...{ isAsking: false, news: new Set<Key>(), isKnown: false, nothing: NO_LIST, isOver: false },
     };
-    // Without a key, the owner says what is wrong.
-    const isBehind = wish.keys.length > 0 && wish.keys.every((key) => this.#queues.has(placeOf(wish, key)));
     this.#waiters.set(wish.client, waiter);
-    for (const key of wish.keys) {
-      const place = placeOf(wish, key);
-      const queue = this.#queues.get(place) ?? new Set();
-      this.#queues.set(place, queue.add(waiter));
-    }
-    if (wish.timeoutMs > 0) waiter.stopClock = this.#clock.after(wish.timeoutMs, () => this.#endWith(waiter));
-    if (!isBehind) this.#ask(waiter);
+    for (const queue of waiter.queues) queue.waiters.add(waiter);
+    if (wish.timeoutMs > 0) this.#setClock(waiter, wish.timeoutMs);
+    this.#enter(waiter);
   }
 
   changed(changes: readonly KeyChange[]): void {
     if (this.size === 0) return;
-    for (const { key, events } of changes)
-      if (events.some((event) => !BRINGS_NOTHING.has(event)))
-        for (const group of GROUPS) this.#wakeFirst({ group }, key);
+    const woken: Queue[] = [];
+    for (const { key, events } of changes) {
+      noteProgress();
+      if (events.every((event) => BRINGS_NOTHING.has(event))) continue;
+      for (const group of GROUPS) {
+        const queue = this.#queues.get(placeOf(group, key));
+        if (queue === undefined) continue;
+        queue.due += 1;
+        woken.push(queue);
+      }
+    }
+    for (const queue of woken) this.#serve(queue);
   }
 
   /** Changes may have been missed. */
   wakeAll(): void {
-    const firsts = [...this.#queues.values()].flatMap(([first]) => first ?? []);
-    for (const first of new Set(firsts)) {
-      for (const key of first.keys) if (this.#firstAt(first, key) === first) first.news.add(key);
-      if (!first.isAsking) this.#ask(first);
-    }
+    for (const queue of [...this.#queues.values()]) this.#wake(queue);
   }
 
   /** `CLIENT UNBLOCK`: returns whether the client was waiting. `isError`: it is told so. */
   unblock(client: object, isError: boolean): boolean {
     const waiter = this.#waiters.get(client);
     if (waiter === undefined) return false;
-    if (isError) waiter.nothing = unblocked;
-    this.#endWith(waiter);
+    if (isError) this.#end(waiter, 'unblocked');
+    else this.#onTimeOver(waiter);
     return true;
+  }
+
+  /** Its connection is about to end. It takes nothing more, but gets what its open question brings. */
+  dismiss(client: object): void {
+    const waiter = this.#waiters.get(client);
+    if (waiter !== undefined) this.#end(waiter, 'dismissed');
   }
 
   isWaiting(client: object): boolean {
@@ -126,112 +175,194 @@ export class Waits {
   /** The client has gone. What is on its way to it is gone, too, as in Redis. */
   forget(client: object): void {
     const waiter = this.#waiters.get(client);
-    if (waiter !== undefined) this.#leave(waiter);
+    if (waiter !== undefined) this.#leave(waiter, undefined);
   }
 
-  #firstAt(of: Pick<Wish, 'group'>, key: Key): Waiter | undefined {
-    const [first] = this.#queues.get(placeOf(of, key)) ?? [];
-    return first;
-  }
-
-  #wakeFirst(of: Pick<Wish, 'group'>, key: Key): void {
-    const first = this.#firstAt(of, key);
-    if (first === undefined) return;
-    first.news.add(key);
-    if (!first.isAsking) this.#ask(first);
-  }
-
-  /** At first for all keys, in their order. Later for one that has changed: another one may be of another type by now. */
-  #ask(waiter: Waiter): void {
-    const { news } = waiter;
-    const [only] = asksForOne(waiter) ? news : [];
-    if (only === undefined) news.clear();
-    else news.delete(only);
-    waiter.isAsking = true;
-    const hear = (reply: Reply, tell: (ticket: Ticket) => void): void => {
-      // It asks for this key again, after a pause.
-      if (only !== undefined && isForNow(reply)) news.add(only);
-      this.#hear(waiter, reply, tell);
+  #queueOf(group: string, key: Key): Queue {
+    noteProgress();
+    const place = placeOf(group, key);
+    const queue: Queue = this.#queues.get(place) ?? {
+      place,
+      key,
+      waiters: new Set(),
+      blocked: 0,
+      due: 0,
+      rounds: 0,
+      isInRound: false,
+      undecided: new Map(),
     };
-    waiter.ask(
-      {
-        answer: (reply) => hear(reply, (ticket) => ticket.answer(reply)),
-        answerRaw: (raw) => hear(errorIn(raw), (ticket) => ticket.answerRaw(raw)),
-      },
-      only,
-    );
+    this.#queues.set(place, queue);
+    return queue;
   }
 
-  /** `reply`: what was answered, if it is nothing or an error. */
-  #hear(waiter: Waiter, reply: Reply, tell: (ticket: Ticket) => void): void {
+  #isHere(waiter: Waiter): boolean {
+    return this.#waiters.get(waiter.wish.client) === waiter;
+  }
+
+  /** A newcomer must not take what has come for blocked clients, though this server may not have heard of it yet. */
+  #enter(waiter: Waiter): void {
+    if (!waiter.queues.some(hasBlocked)) return this.#askFirst(waiter);
+    waiter.wish.probe((isEmpty) => {
+      if (!this.#isHere(waiter)) return;
+      if (isEmpty === true) return this.#block(waiter);
+      const taken = waiter.queues.filter(hasBlocked);
+      if (isEmpty === undefined || taken.length === 0) return this.#askFirst(waiter);
+      for (const queue of taken) queue.undecided.set(waiter, queue.rounds + 1);
+      for (const queue of taken) this.#wake(queue);
+    });
+  }
+
+  /** A newcomer asks for all its keys, in their order. */
+  #askFirst(waiter: Waiter): void {
+    waiter.isAsking = true;
+    waiter.wish.ask((finding) => {
+      waiter.isAsking = false;
+      if (!this.#isHere(waiter)) return;
+      if (finding === 'answer' || finding === 'other-type') this.#leave(waiter, 'answered');
+      else if (waiter.ending !== undefined) this.#leave(waiter, waiter.ending);
+      else if (finding === 'nothing') this.#block(waiter);
+      else if (waiter.isOver) this.#leave(waiter, 'answered');
+      else this.#pause(waiter);
+    });
+  }
+
+  #pause(waiter: Waiter): void {
+    waiter.isRefused = true;
+    this.#clock.after(PAUSE_MS, () => {
+      waiter.isRefused = false;
+      if (this.#isHere(waiter)) this.#enter(waiter);
+    });
+  }
+
+  /** The owner has found nothing for a newcomer. */
+  #block(waiter: Waiter): void {
+    if (waiter.isOver) return this.#leave(waiter, 'timeout');
+    waiter.isBlocked = true;
+    for (const queue of waiter.queues) queue.blocked += 1;
+    for (const queue of waiter.queues) this.#serve(queue);
+  }
+
+  #wake(queue: Queue): void {
+    queue.due = Math.max(1, queue.due);
+    this.#serve(queue);
+  }
+
+  /** Begins a round, if one is due. */
+  #serve(queue: Queue): void {
+    noteProgress();
+    if (queue.due === 0 || queue.isInRound) return;
+    const round = nextRoundOf(queue);
+    if (round.length === 0) return;
+    queue.due = 0;
+    queue.rounds += 1;
+    queue.isInRound = true;
+    const findings: Finding[] = [];
+    for (const waiter of round) waiter.isAsking = true;
+    for (const waiter of round) {
+      waiter.wish.ask((finding) => {
+        findings.push(finding);
+        this.#onFinding(waiter, finding);
+        if (findings.length === round.length) this.#onRoundOver(queue, round, findings);
+      }, queue.key);
+    }
+  }
+
+  #onFinding(waiter: Waiter, finding: Finding): void {
     waiter.isAsking = false;
-    // It has left meanwhile.
-    if (this.#waiters.get(waiter.client) !== waiter) return;
-    const isRefused = isForNow(reply);
-    if (!isRefused && !isEmpty(reply, waiter)) return this.#leave(waiter, tell);
-    if (isNothing(reply)) {
-      waiter.isKnown = true;
-      if (!(waiter.nothing instanceof Failure)) waiter.nothing = reply;
+    if (!this.#isHere(waiter)) return;
+    const ending = finding === 'answer' ? 'answered' : waiter.ending;
+    if (ending !== undefined) this.#leave(waiter, ending);
+  }
+
+  #onRoundOver(queue: Queue, round: readonly Waiter[], findings: readonly Finding[]): void {
+    queue.isInRound = false;
+    const finding = (['refused', 'other-type', 'nothing'] as const).find((each) => findings.includes(each));
+    if (finding === undefined) queue.due = Math.max(queue.due, 2 * round.length);
+    else this.#decide(queue, finding, queue.rounds);
+    if (finding === 'refused') this.#clock.after(PAUSE_MS, () => this.#wake(queue));
+    // The other keys of these clients have had to wait, so they come first.
+    for (const { queues } of round) for (const other of queues) if (other !== queue) this.#serve(other);
+    this.#serve(queue);
+  }
+
+  /** Lets those go on who have waited for this round or an earlier one. */
+  #decide(queue: Queue, finding: Finding, round: number): void {
+    const decided = [...queue.undecided].flatMap(([waiter, awaited]) => (awaited <= round ? [waiter] : []));
+    for (const waiter of decided) queue.undecided.delete(waiter);
+    for (const waiter of decided) {
+      noteProgress();
+      if (!this.#isHere(waiter) || isUndecided(waiter)) continue;
+      if (waiter.isBlocked) this.#end(waiter, waiter.ending ?? 'timeout');
+      else if (finding === 'nothing') this.#lookAgain(waiter);
+      else this.#askFirst(waiter);
     }
-    if (waiter.isOver) this.#leave(waiter, (ticket) => ticket.answer(waiter.nothing));
-    else if (isRefused && (asksForOne(waiter) || waiter.news.size === 0))
-      this.#clock.after(PAUSE_MS, () => this.#again(waiter));
-    else if (waiter.news.size > 0) this.#ask(waiter);
   }
 
-  #again(waiter: Waiter): void {
-    const isIdle = this.#waiters.get(waiter.client) === waiter && !waiter.isAsking;
-    if (isIdle && !(asksForOne(waiter) && waiter.news.size === 0)) this.#ask(waiter);
+  /** What a newcomer has seen is gone from the keys at which others are blocked. */
+  #lookAgain(waiter: Waiter): void {
+    if (waiter.queues.length === 1) this.#block(waiter);
+    // Several keys must be found empty at the same moment.
+    else if (waiter.queues.every(hasBlocked) && !waiter.isOver) this.#enter(waiter);
+    else this.#askFirst(waiter);
   }
 
-  /** Its time is over. An answer that is on its way may still bring something. */
-  #endWith(waiter: Waiter): void {
-    if (this.#waiters.get(waiter.client) !== waiter) return;
+  #setClock(waiter: Waiter, ms: number): void {
+    waiter.stopClock = this.#clock.after(Math.min(ms, TIMER_MS_MAX), () => {
+      waiter.stopClock = () => undefined;
+      if (ms > TIMER_MS_MAX) this.#setClock(waiter, ms - TIMER_MS_MAX);
+      else this.#onTimeOver(waiter);
+    });
+  }
+
+  /** A blocked client stays while its keys may have something for it, and a newcomer until the owner has said anything. */
+  #onTimeOver(waiter: Waiter): void {
+    if (waiter.isOver) return;
     waiter.isOver = true;
-    if (!waiter.isAsking) this.#leave(waiter, (ticket) => ticket.answer(waiter.nothing));
+    if (waiter.isRefused) return this.#leave(waiter, 'answered');
+    if (!waiter.isBlocked) return;
+    for (const queue of waiter.queues) {
+      if (queue.due > 0) queue.undecided.set(waiter, queue.rounds + 1);
+      else if (queue.isInRound) queue.undecided.set(waiter, queue.rounds);
+    }
+    if (!isUndecided(waiter)) this.#end(waiter, waiter.ending ?? 'timeout');
   }
 
-  #leave(waiter: Waiter, tell?: (ticket: Ticket) => void): void {
+  /** An answer that is on its way may still bring something. */
+  #end(waiter: Waiter, ending: Ending): void {
+    if (waiter.ending !== 'dismissed') waiter.ending = ending;
+    if (!waiter.isAsking) this.#leave(waiter, ending);
+  }
+
+  #leave(waiter: Waiter, ending: Ending | undefined): void {
+    const { wish, queues } = waiter;
     waiter.stopClock();
-    this.#waiters.delete(waiter.client);
-    for (const key of waiter.keys) {
-      const place = placeOf(waiter, key);
-      const queue = this.#queues.get(place);
-      queue?.delete(waiter);
-      if (queue?.size === 0) this.#queues.delete(place);
+    this.#waiters.delete(wish.client);
+    for (const queue of queues) {
+      noteProgress();
+      queue.waiters.delete(waiter);
+      queue.undecided.delete(waiter);
+      if (waiter.isBlocked) queue.blocked -= 1;
+      if (queue.waiters.size === 0) this.#queues.delete(queue.place);
     }
-    tell?.(waiter.ticket);
-    // There may be more than it has taken, or what it has not taken any more.
-    for (const key of waiter.keys) this.#wakeFirst(waiter, key);
+    if (ending !== undefined) wish.end(ending);
+    for (const queue of queues)
+      if (waiter.isBlocked && queue.blocked === 0) this.#decide(queue, 'answer', Infinity);
   }
 }
 
-const GROUPS = ['list', 'sorted-set'] as const;
+const placeOf = (group: string, key: Key): string => `${group} ${key}`;
 
-const placeOf = ({ group }: Pick<Wish, 'group'>, key: Key): string => `${group} ${key}`;
+const hasBlocked = ({ blocked }: Queue): boolean => blocked > 0;
 
-const isNothing = (reply: Reply): boolean => reply === undefined || reply === NO_LIST;
+const isUndecided = (waiter: Waiter): boolean => waiter.queues.some(({ undecided }) => undecided.has(waiter));
 
-/** Whether it waits on. */
-const isEmpty = (reply: Reply, waiter: Waiter): boolean =>
-  isNothing(reply) || (waiter.isKnown && isWrongType(reply, waiter));
-
-/** A key of another type may be deleted, and then hold what is waited for. Of a move, it may be the other key. */
-const isWrongType = (reply: Reply, { isMove = false }: Wish): boolean =>
-  !isMove && reply instanceof Failure && reply.text.startsWith('WRONGTYPE ');
-
-/** Whether all of its several keys were found empty before. */
-const asksForOne = ({ keys, isKnown }: Waiter): boolean => isKnown && keys.length > 1;
-
-/** Nothing was done, and it may go better later. */
-const isForNow = (reply: Reply): boolean => {
-  if (!(reply instanceof Failure)) return false;
-  const refusal = refusalIn(reply.text);
-  return refusal !== undefined && refusal !== 'MOVED' && !reply.text.includes(' is lost');
-};
-
-const MINUS = 0x2d;
-
-/** The error in these bytes. Something else is given to the client as it is. */
-const errorIn = (raw: Buffer): Reply =>
-  raw[0] === MINUS ? new Failure(raw.toString('latin1', 1, raw.length - 2)) : raw;
+/** Nobody overtakes a client that is asking for another of its keys. */
+function nextRoundOf({ waiters, blocked, due }: Queue): readonly Waiter[] {
+  const size = Math.min(due, blocked, ROUND_MAX);
+  const round: Waiter[] = [];
+  for (const waiter of waiters) {
+    if (round.length === size || (waiter.isBlocked && waiter.isAsking)) break;
+    if (waiter.isBlocked) round.push(waiter);
+  }
+  return round;
+}

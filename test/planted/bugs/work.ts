@@ -39,8 +39,8 @@ export const work: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/session/waits.ts',
-        find: '    if (!waiter.isAsking) this.#leave(waiter, (ticket) => ticket.answer(waiter.nothing));\n',
-        replace: '    this.#leave(waiter, (ticket) => ticket.answer(waiter.nothing));\n',
+        find: "    if (!isUndecided(waiter)) this.#end(waiter, waiter.ending ?? 'timeout');\n",
+        replace: "    this.#leave(waiter, 'timeout');\n",
       },
     ],
   },

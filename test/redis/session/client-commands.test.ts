@@ -89,13 +89,13 @@ describe('CLIENT', () => {
   it('lets a client go that waits, and tells it nothing, or why', () => {
     const [self, other] = [fakeSession(1), fakeSession(2)];
     const around = surroundingsOf(self, other);
-    const told: Reply[] = [];
-    const tell = (reply: Reply): void => void told.push(reply);
+    const told: string[] = [];
     const wait = (): void =>
       around.waits.begin({
         ...{ client: other, keys: [key('jobs')], group: 'list', timeoutMs: 0 },
-        ask: (ticket) => ticket.answer(NO_LIST),
-        ticket: { answer: tell, answerRaw: tell },
+        ask: (hear) => hear('nothing'),
+        probe: (hear) => hear(true),
+        end: (ending) => void told.push(ending),
       });
     const say = (words: string): string => wireOf(`CLIENT UNBLOCK ${words}`, self, around);
     expect(say('2')).to.equal(':0');
@@ -103,10 +103,7 @@ describe('CLIENT', () => {
       wait();
       expect(say(words)).to.equal(':1');
     }
-    expect(told.splice(0)).to.deep.equal([
-      ...[NO_LIST, NO_LIST],
-      new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK'),
-    ]);
+    expect(told.splice(0)).to.deep.equal(['timeout', 'timeout', 'unblocked']);
     expect(say('2 now')).to.equal('-ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
     expect(say('x')).to.equal('-ERR value is not an integer or out of range');
     expect(say('2 ERROR now')).to.equal(

@@ -1,19 +1,20 @@
-/** Clients that wait for an element, with an owner that answers when the test says so. */
+/** Blocked clients, with an owner that answers when the test says so. */
 import { expect } from 'chai';
+import fc from 'fast-check';
 
-import type { Key } from '../../../src/common/ids.ts';
-import { Failure, NO_LIST, type Reply } from '../../../src/common/reply.ts';
-import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
-import { Waits } from '../../../src/redis/session/waits.ts';
+import { type Key, key } from '../../../src/common/ids.ts';
+import { type Finding, Waits } from '../../../src/redis/session/waits.ts';
 import { HandClock } from '../../support/hand-clock.ts';
-
-const key = (name: string): Key => name as Key; // Plain letters.
 
 class Scene {
   readonly clock = new HandClock();
   readonly waits = new Waits(this.clock);
-  /** Who asks the owner, and has no answer yet. */
-  readonly asking: [who: string, ticket: Ticket][] = [];
+  /** What the owner has: so many elements, or a string. */
+  readonly data = new Map<Key, number | 'string'>();
+  /** Whether the owner refuses everything. */
+  isDown = false;
+  /** Questions on their way. A probe is shown with a question mark. */
+  readonly asking: { readonly who: string; readonly answer: () => void }[] = [];
   readonly told: string[] = [];
   readonly #clients = new Map<string, object>();
 
@@ -23,181 +24,285 @@ class Scene {
     return client;
   }
 
-  wait(who: string, names: string, { timeoutMs = 0, group = 'list', isMove = false } = {}): void {
+  wait(who: string, names: string, { timeoutMs = 0, group = 'list' } = {}): void {
+    const keys = names.split(' ').map((name) => key(name));
+    let last = '';
+    const answerTo = (hear: (finding: Finding) => void, only: Key | undefined) => (): void => {
+      const found = (only === undefined ? keys : [only]).find((name) => this.data.has(name));
+      const finding = this.isDown ? 'refused' : this.#take(found);
+      last = finding === 'answer' ? `${found}` : finding;
+      hear(finding);
+    };
+    const isEmpty = (): boolean | undefined =>
+      this.isDown ? undefined : !keys.some((name) => this.data.has(name));
     this.waits.begin({
-      ...{ client: this.client(who), keys: names.split(' ').map(key), group, timeoutMs, isMove },
-      ask: (ticket, only) => void this.asking.push([only === undefined ? who : `${who} ${only}`, ticket]),
-      ticket: {
-        answer: (reply) => void this.told.push(`${who} ${textOf(reply)}`),
-        answerRaw: (raw) => void this.told.push(`${who} ${raw.toString()}`),
-      },
+      client: this.client(who),
+      keys,
+      group,
+      timeoutMs,
+      ask: (hear, only) => void this.asking.push({ who, answer: answerTo(hear, only) }),
+      probe: (hear) => void this.asking.push({ who: `${who}?`, answer: () => hear(isEmpty()) }),
+      end: (ending) => void this.told.push(`${who} ${ending === 'answered' ? last : ending}`),
     });
   }
 
-  /** The owner answers those who ask, in order. Returns who they were. */
-  answer(...replies: readonly Reply[]): string {
-    const asking = this.asking.splice(0, replies.length);
-    for (const [place, [, ticket]] of asking.entries()) ticket.answer(replies[place]);
-    return asking.map(([who]) => who).join(' ');
+  /** These clients come one after the other, and are blocked. */
+  block(names: string, ...clients: readonly string[]): void {
+    for (const who of clients) {
+      this.wait(who, names);
+      this.settle();
+    }
   }
 
-  push(name: string, event = 'rpush'): void {
+  /** The owner answers all who ask now, in order. Returns who they were. */
+  answer(): string {
+    const asking = this.asking.splice(0);
+    for (const { answer } of asking) answer();
+    return asking.map(({ who }) => who).join(' ');
+  }
+
+  /** Goes on until nobody asks. Returns who asked together. */
+  settle(): readonly string[] {
+    const rounds: string[] = [];
+    while (this.asking.length > 0) rounds.push(this.answer());
+    return rounds;
+  }
+
+  /** The owner gets elements, and this server does not hear of it yet. */
+  add(name: string, count = 1): void {
+    this.data.set(key(name), Number(this.data.get(key(name)) ?? 0) + count);
+  }
+
+  report(name: string, event = 'rpush'): void {
     this.waits.changed([{ key: key(name), events: [event] }]);
+  }
+
+  push(name: string, count = 1): void {
+    this.add(name, count);
+    this.report(name);
+  }
+
+  #take(name: Key | undefined): Finding {
+    const count = name && this.data.get(name);
+    if (name === undefined || typeof count !== 'number') return count === 'string' ? 'other-type' : 'nothing';
+    if (count > 1) this.data.set(name, count - 1);
+    else this.data.delete(name);
+    return 'answer';
   }
 }
 
-const textOf = (reply: Reply): string =>
-  reply === NO_LIST ? 'nil' : reply instanceof Failure ? reply.text : String(reply);
+const workers = (count: number): string[] => Array.from({ length: count }, (_, place) => `w${place}`);
 
-describe('clients that wait', () => {
-  it('are answered at once if there is something', () => {
+describe('clients of a list that has elements', () => {
+  it('all ask at once', () => {
     const scene = new Scene();
-    scene.wait('ann', 'jobs');
-    expect(scene.answer(7)).to.equal('ann');
-    expect([scene.told, scene.waits.size]).to.deep.equal([['ann 7'], 0]);
-  });
-
-  it('hear at once what is wrong if they name no key', () => {
-    const scene = new Scene();
-    scene.waits.begin({
-      ...{ client: {}, keys: [], group: 'list', timeoutMs: 0 },
-      ask: (ticket) => ticket.answer(new Failure('ERR numkeys')),
-      ticket: {
-        answer: (reply) => void scene.told.push(textOf(reply)),
-        answerRaw: (raw) => void scene.told.push(raw.toString()),
-      },
-    });
-    expect([scene.told, scene.waits.size]).to.deep.equal([['ERR numkeys'], 0]);
-  });
-
-  it('ask again when something comes, who has waited longest first, until there is no more', () => {
-    const scene = new Scene();
+    scene.add('jobs', 10);
     for (const who of ['ann', 'bob', 'cid']) scene.wait(who, 'jobs');
-    expect(scene.answer(NO_LIST, 0), 'the others stand behind her').to.equal('ann');
-    scene.push('other');
-    scene.push('jobs', 'lpop');
+    expect(scene.settle()).to.deep.equal(['ann bob cid']);
+    expect([scene.told, scene.waits.size]).to.deep.equal([['ann jobs', 'bob jobs', 'cid jobs'], 0]);
+  });
+
+  it('get one although their time is over before the owner answers', () => {
+    const scene = new Scene();
+    scene.block('jobs', 'ann');
+    scene.add('jobs', 3);
+    for (const who of ['bob', 'cid']) scene.wait(who, 'jobs', { timeoutMs: 1 });
+    scene.clock.ring();
+    scene.clock.ring();
+    scene.settle();
+    expect(scene.told).to.deep.equal(['ann jobs', 'bob jobs', 'cid jobs']);
+  });
+
+  it('do not take what has come for a blocked client, of which this server has not heard yet', () => {
+    for (const names of ['jobs', 'jobs mail', 'mail jobs']) {
+      const scene = new Scene();
+      scene.block('jobs', 'ann', 'bob');
+      scene.add('jobs', 2);
+      scene.wait('cid', names);
+      scene.settle();
+      expect([scene.told, scene.waits.size], names).to.deep.equal([['ann jobs', 'bob jobs'], 1]);
+    }
+  });
+
+  it('get what another of their keys has, while others are blocked at the first', () => {
+    const scene = new Scene();
+    scene.block('jobs', 'ann');
+    scene.add('mail');
+    scene.wait('bob', 'jobs mail');
+    scene.settle();
+    expect(scene.told).to.deep.equal(['bob mail']);
+  });
+});
+
+describe('blocked clients', () => {
+  it('ask in rounds that double, in their order, until one finds nothing', () => {
+    const scene = new Scene();
+    scene.block('jobs', ...workers(20));
+    scene.report('other');
+    scene.report('jobs', 'lpop');
     expect(scene.asking).to.deep.equal([]);
+    scene.push('jobs', 5);
+    expect(scene.settle()).to.deep.equal(['w0', 'w1 w2', 'w3 w4 w5 w6']);
     scene.push('jobs');
-    expect(scene.answer(1)).to.equal('ann');
-    expect(scene.answer(2)).to.equal('bob');
-    expect(scene.answer(NO_LIST)).to.equal('cid');
-    expect([scene.told, scene.asking]).to.deep.equal([['ann 1', 'bob 2'], []]);
+    scene.settle();
+    expect(scene.told).to.deep.equal(workers(6).map((who) => `${who} jobs`));
+  });
+
+  it('are served in ten rounds if they are a thousand, also with several keys', () => {
+    for (const names of ['jobs', 'mail jobs']) {
+      const scene = new Scene();
+      scene.block(names, ...workers(1_000));
+      scene.push('jobs', 1_000);
+      expect(scene.settle()).to.have.length(10);
+      expect(scene.told).to.deep.equal(workers(1_000).map((who) => `${who} jobs`));
+    }
   });
 
   it('miss nothing that comes while they are told that there is nothing', () => {
     const scene = new Scene();
     scene.wait('ann', 'jobs');
-    scene.push('jobs');
-    expect(scene.answer(NO_LIST)).to.equal('ann');
-    expect(scene.answer(5)).to.equal('ann');
-    expect(scene.told).to.deep.equal(['ann 5']);
+    scene.report('jobs');
+    scene.answer();
+    scene.add('jobs');
+    scene.settle();
+    expect(scene.told).to.deep.equal(['ann jobs']);
   });
 
-  it('are told nil when their time is over, after an answer that is on its way', () => {
+  it('are told when their time is over, and the owner is not asked for it', () => {
     const scene = new Scene();
-    scene.wait('ann', 'jobs', { timeoutMs: 1_000 });
-    scene.answer(NO_LIST);
-    scene.clock.ring();
-    expect([scene.clock.time, scene.told]).to.deep.equal([1_000, ['ann nil']]);
+    scene.block('jobs', 'ann');
     scene.wait('bob', 'jobs', { timeoutMs: 1_000 });
-    scene.answer(NO_LIST);
-    scene.push('jobs');
+    expect(scene.settle()).to.deep.equal(['bob?']);
     scene.clock.ring();
-    expect(scene.told).to.have.length(1);
-    scene.answer(3);
-    expect([scene.told[1], scene.clock.timers]).to.deep.equal(['bob 3', []]);
+    expect([scene.clock.time, scene.told, scene.asking]).to.deep.equal([1_000, ['bob timeout'], []]);
   });
 
-  it('stay while a partition changes hands, and hear what cannot be mended', () => {
+  it('wait for longer than a timer can be set', () => {
     const scene = new Scene();
-    for (const said of ['TRYAGAIN x', 'CLUSTERDOWN x', 'NOREPLICAS x']) {
-      scene.wait('ann', 'jobs');
-      scene.answer(new Failure(said));
-      scene.clock.ring();
-      expect(scene.answer(4), said).to.equal('ann');
-    }
-    expect(scene.told).to.deep.equal(['ann 4', 'ann 4', 'ann 4']);
-    for (const said of ['CLUSTERDOWN partition 1 is lost: x', 'MOVED 1 a:1', 'UNCERTAIN x', 'WRONGTYPE x']) {
-      scene.wait('ann', 'jobs');
-      scene.answer(new Failure(said));
-      expect(scene.told.at(-1)).to.equal(`ann ${said}`);
-    }
-  });
-
-  it('wait on if their key becomes something else', () => {
-    const scene = new Scene();
-    scene.wait('ann', 'jobs');
-    scene.answer(NO_LIST);
-    scene.push('jobs', 'set');
-    scene.answer(new Failure('WRONGTYPE x'));
-    scene.push('jobs');
-    scene.answer(6);
-    expect(scene.told).to.deep.equal(['ann 6']);
-  });
-
-  it('get what comes to one of their keys, although another one has become something else', () => {
-    const scene = new Scene();
-    scene.wait('ann', 'jobs mail');
-    scene.answer(undefined);
-    scene.push('jobs', 'set');
-    scene.push('mail');
-    expect(scene.answer(new Failure('WRONGTYPE Operation against a key'))).to.equal('ann jobs');
-    expect(scene.answer(5)).to.equal('ann mail');
-    expect([scene.told, scene.waits.size]).to.deep.equal([['ann 5'], 0]);
-  });
-
-  it('ask again for the key whose partition changes hands', () => {
-    const scene = new Scene();
-    scene.wait('ann', 'jobs mail');
-    scene.answer(undefined);
-    scene.push('mail');
-    expect(scene.answer(new Failure('CLUSTERDOWN the owner is being replaced'))).to.equal('ann mail');
-    expect(scene.asking).to.deep.equal([]);
+    scene.wait('ann', 'jobs', { timeoutMs: 2 ** 31 + 5 });
+    scene.settle();
     scene.clock.ring();
-    expect(scene.answer(5)).to.equal('ann mail');
+    expect(scene.told).to.deep.equal([]);
+    scene.clock.ring();
+    expect([scene.clock.time, scene.told]).to.deep.equal([2 ** 31 + 5, ['ann timeout']]);
   });
 
-  it('hear that what comes cannot be moved to the other key, and leave it to the next one', () => {
+  it('get what has come in time, though their time is over before they have asked', () => {
     const scene = new Scene();
-    scene.wait('ann', 'jobs', { isMove: true });
-    scene.wait('bob', 'jobs', { isMove: true });
-    scene.answer(NO_LIST);
-    scene.push('jobs');
-    expect(scene.answer(new Failure('WRONGTYPE x'))).to.equal('ann');
-    expect(scene.answer(8)).to.equal('bob');
-    expect(scene.told).to.deep.equal(['ann WRONGTYPE x', 'bob 8']);
+    for (const who of workers(6)) scene.wait(who, 'jobs', { timeoutMs: 1_000 });
+    scene.settle();
+    scene.push('jobs', 2);
+    while (scene.clock.timers.length > 0) scene.clock.ring();
+    expect(scene.told).to.deep.equal([]);
+    scene.settle();
+    expect(scene.told).to.deep.equal(
+      workers(6).map((who, place) => `${who} ${place < 2 ? 'jobs' : 'timeout'}`),
+    );
+  });
+
+  it('stay while a partition changes hands', () => {
+    const scene = new Scene();
+    scene.block('mail jobs', 'ann');
+    scene.isDown = true;
+    scene.push('jobs', 2);
+    scene.wait('bob', 'jobs');
+    scene.settle();
+    scene.isDown = false;
+    while (scene.clock.timers.length > 0) scene.clock.ring();
+    scene.settle();
+    expect(scene.told).to.deep.equal(['ann jobs', 'bob jobs']);
+  });
+
+  it('hear the refusal, and not that there is nothing, if no owner has answered in their time', () => {
+    const scene = new Scene();
+    scene.isDown = true;
+    scene.wait('ann', 'jobs', { timeoutMs: 100 });
+    scene.settle();
+    scene.clock.ring();
+    expect(scene.told).to.deep.equal(['ann refused']);
+  });
+
+  it('wait on if a key becomes something else, which is an error for who comes then', () => {
+    const scene = new Scene();
+    scene.block('jobs mail', 'ann');
+    scene.data.set(key('jobs'), 'string');
+    scene.wait('bob', 'jobs');
+    scene.settle();
+    scene.push('mail');
+    scene.settle();
+    expect(scene.told).to.deep.equal(['bob other-type', 'ann mail']);
   });
 
   it('of different things at one key do not stand in each other’s way', () => {
     const scene = new Scene();
-    scene.wait('ann', 'jobs');
+    scene.block('jobs', 'ann');
     scene.wait('zoe', 'jobs', { group: 'sorted-set' });
-    expect(scene.answer(NO_LIST, NO_LIST)).to.equal('ann zoe');
-    scene.push('jobs', 'zadd');
-    expect(scene.answer(new Failure('WRONGTYPE x'), 9)).to.equal('ann zoe');
-    expect(scene.told).to.deep.equal(['zoe 9']);
+    expect(scene.settle()).to.deep.equal(['zoe']);
+    scene.report('jobs', 'zadd');
+    expect(scene.settle()).to.deep.equal(['ann zoe']);
   });
 
-  it('make room for the next one when they leave, or are sent on', () => {
+  it('take nothing once they are dismissed, but get what is on its way', () => {
     const scene = new Scene();
-    for (const who of ['ann', 'bob', 'cid']) scene.wait(who, 'jobs');
-    scene.answer(NO_LIST);
-    scene.push('jobs');
-    scene.waits.forget(scene.client('ann'));
-    expect(scene.answer(1, 2), 'what was hers is lost, as in Redis').to.equal('ann bob');
-    expect(scene.told).to.deep.equal(['bob 2']);
-    scene.answer(NO_LIST);
-    expect(scene.waits.unblock(scene.client('cid'), true)).to.equal(true);
-    expect(scene.waits.unblock(scene.client('cid'), true)).to.equal(false);
-    expect(scene.told[1]).to.equal('cid UNBLOCKED client unblocked via CLIENT UNBLOCK');
+    scene.block('jobs', 'ann', 'bob', 'cid', 'dan');
+    scene.push('jobs', 2);
+    for (const who of ['ann', 'bob']) scene.waits.dismiss(scene.client(who));
+    scene.waits.forget(scene.client('cid'));
+    scene.settle();
+    expect(scene.told).to.deep.equal(['bob dismissed', 'ann jobs', 'dan jobs']);
   });
 
   it('all ask again if changes may have been missed', () => {
     const scene = new Scene();
-    scene.wait('ann', 'jobs');
-    scene.wait('bob', 'mail');
-    scene.answer(NO_LIST, NO_LIST);
+    scene.block('jobs', 'ann');
+    scene.block('mail', 'bob');
     scene.waits.wakeAll();
-    expect(scene.answer(1, 2)).to.equal('ann bob');
+    expect(scene.settle()).to.deep.equal(['ann bob']);
+  });
+
+  it('lose no element and leave none lying, in whatever order things happen', () => {
+    const name = fc.constantFrom('a', 'b');
+    const event = fc.oneof(
+      fc.tuple(fc.constant('wait'), fc.constantFrom('a', 'b', 'a b', 'b a'), fc.constantFrom(0, 5)),
+      fc.tuple(fc.constant('add'), name, fc.integer({ min: 1, max: 3 })),
+      fc.tuple(
+        fc.constantFrom('answer', 'answer', 'answer', 'ring', 'report', 'dismiss', 'down'),
+        name,
+        fc.nat(9),
+      ),
+    );
+    fc.assert(fc.property(fc.array(event, { maxLength: 80, size: 'max' }), attack));
   });
 });
+
+function attack(events: readonly (readonly [string, string, number])[]): void {
+  const scene = new Scene();
+  const wishes: { readonly names: string; readonly timeoutMs: number }[] = [];
+  const unreported: string[] = [];
+  let added = 0;
+  for (const [what, names, count] of events) {
+    if (what === 'wait')
+      scene.wait(`w${wishes.push({ names, timeoutMs: count }) - 1}`, names, { timeoutMs: count });
+    if (what === 'answer') scene.asking.splice(count % scene.asking.length, 1)[0]?.answer();
+    if (what === 'ring' && scene.clock.timers.length > 0) scene.clock.ring();
+    if (what === 'report') for (const each of unreported.splice(0, 1)) scene.report(each);
+    if (what === 'dismiss') scene.waits.dismiss(scene.client(`w${count}`));
+    if (what === 'down') scene.isDown = count < 3;
+    if (what !== 'add') continue;
+    scene.add(names, count);
+    unreported.push(names);
+    added += count;
+  }
+  scene.isDown = false;
+  for (const each of unreported) scene.report(each);
+  for (scene.settle(); scene.clock.timers.length > 0; scene.settle()) scene.clock.ring();
+
+  const left = [...scene.data.values()].reduce((sum: number, count) => sum + Number(count), 0);
+  expect(scene.told.filter((line) => / [ab]$/.test(line))).to.have.length(added - left);
+  const waiting = wishes.filter((_, place) => scene.waits.isWaiting(scene.client(`w${place}`)));
+  expect(scene.told).to.have.length(wishes.length - waiting.length);
+  for (const { names, timeoutMs } of waiting) {
+    expect(timeoutMs).to.equal(0);
+    expect(names.split(' ').filter((each) => scene.data.has(key(each)))).to.deep.equal([]);
+  }
+}

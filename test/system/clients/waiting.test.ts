@@ -23,6 +23,17 @@ describe('clients that wait for an element', function () {
     return client;
   };
 
+  const waiting = (count: number): Promise<unknown> =>
+    until(`${count} wait`, async () => (await redis.info('clients')).includes(`blocked_clients:${count}\r`));
+
+  /** Everything that a client hears until its connection is closed. `isLast`: it ends its own side at once. */
+  const heardBy = async (words: string, isLast = false): Promise<string> => {
+    const socket = createConnection(cluster.ports.port, HOST);
+    socket.write(words);
+    if (isLast) socket.end();
+    return Buffer.concat(await socket.toArray()).toString();
+  };
+
   before(async () => {
     const coordination = ['--partitions', '32', ...PATIENT];
     cluster = await ClusterProcesses.start({ slaves: 3, coordination, slave: ['--durability', 'os'] });
@@ -41,11 +52,11 @@ describe('clients that wait for an element', function () {
   it('get what another client brings, also a client of a slave', async () => {
     const direct = new Cluster([{ host: HOST, port: cluster.seat('s1').port }]);
     others.push(direct);
-    const waiting = [connect().blpop('mail', 10), direct.brpop('letters', 10)];
+    const popping = [connect().blpop('mail', 10), direct.brpop('letters', 10)];
     const lowest = connect().bzpopmin('ranks', 10);
     await until('three wait', async () => /blocked_clients:2/.test(await redis.info('clients')));
     await Promise.all([redis.rpush('mail', 'a'), redis.rpush('letters', 'b'), redis.zadd('ranks', 2, 'm')]);
-    expect(await Promise.all(waiting)).to.deep.equal([
+    expect(await Promise.all(popping)).to.deep.equal([
       ['mail', 'a'],
       ['letters', 'b'],
     ]);
@@ -54,9 +65,7 @@ describe('clients that wait for an element', function () {
   });
 
   it('take nothing once they have hung up, whatever they have sent before', async () => {
-    const waiting = (count: number): Promise<unknown> =>
-      until(`${count} wait`, async () => (await redis.info('clients')).includes(`blocked_clients:${count}`));
-    const sent = ['BLPOP post 0\r\n', 'BLMOVE post other LEFT LEFT 0\r\nPING\r\n'];
+    const sent = ['BLPOP post 0\r\n', 'BLMOVE post {post}other LEFT LEFT 0\r\nPING\r\n'];
     const sockets = sent.map((words) => {
       const socket = createConnection(cluster.ports.port, HOST);
       socket.write(words);
@@ -67,6 +76,64 @@ describe('clients that wait for an element', function () {
     await waiting(0);
     await redis.rpush('post', 'letter');
     expect(await redis.lrange('post', 0, -1)).to.deep.equal(['letter']);
+  });
+
+  it('get what is there although they end their side of the connection', async () => {
+    await redis.rpush('last', 'a');
+    expect(await heardBy('BLPOP last 0\r\nPING\r\n', true)).to.equal(
+      '*2\r\n$4\r\nlast\r\n$1\r\na\r\n+PONG\r\n',
+    );
+    expect(await heardBy('BLPOP last 0\r\nPING\r\n', true)).to.equal('');
+  });
+
+  it('are closed at once by CLIENT KILL and ACL DELUSER, and take nothing', async () => {
+    for (const order of ['CLIENT KILL USER ann', 'ACL DELUSER ann']) {
+      await redis.acl('SETUSER', 'ann', 'on', 'nopass', '~*', '+@all');
+      const heard = heardBy('AUTH ann x\r\nBLPOP killed 0\r\nPING\r\n');
+      await waiting(1);
+      const [name = '', ...words] = order.split(' ');
+      expect(await redis.call(name, words), order).to.equal(1);
+      await redis.rpush('killed', 'v');
+      expect([await heard, await redis.lpop('killed')], order).to.deep.equal(['+OK\r\n', 'v']);
+    }
+  });
+
+  it('hear what is wrong with their command although another client is blocked', async () => {
+    const first = connect().brpoplpush('src', '{src}dst', 0);
+    await waiting(1);
+    const said = (words: string): Promise<string> => heardBy(`${words}\r\nQUIT\r\n`);
+    expect(await said('BLMOVE src {src}dst up down 0')).to.equal('-ERR syntax error\r\n+OK\r\n');
+    expect(await said('BLMOVE src other LEFT LEFT 0')).to.match(/^-CROSSSLOT /);
+    expect(await said('BLMOVE src {src}dst LEFT LEFT 0.01')).to.equal('*-1\r\n+OK\r\n');
+    expect(await said('SET src x\r\nBLPOP src 0')).to.match(/^\+OK\r\n-WRONGTYPE /);
+    await redis.del('src');
+    await redis.rpush('src', 'v');
+    expect(await first).to.equal('v');
+  });
+
+  it('hear that an element cannot be moved, and leave it', async () => {
+    const moved = connect().brpoplpush('from', '{from}to', 9007199254740991).catch(String);
+    await waiting(1);
+    await redis.set('{from}to', 'x');
+    await redis.rpush('from', 'v');
+    expect(await moved).to.match(/WRONGTYPE/);
+    expect(await redis.llen('from')).to.equal(1);
+  });
+
+  it('get no nil from a full list', async () => {
+    await redis.rpush('full', ...Array.from({ length: 200 }, (_, job) => job));
+    const taken = await Promise.all(Array.from({ length: 100 }, () => connect().blpop('full', 0.001)));
+    expect(new Set(taken.map((each) => each?.[1]))).to.have.length(100);
+    expect(taken).not.to.include(null);
+  });
+
+  it('are not counted as slow for the time in which they were blocked', async () => {
+    await redis.config('RESETSTAT');
+    await redis.slowlog('RESET');
+    expect(await redis.brpop('idle', 0.3)).to.equal(null);
+    const [, usec] = /cmdstat_brpop:calls=1,usec=(\d+)/.exec(await redis.info('commandstats')) ?? [];
+    expect(Number(usec)).to.be.below(300_000);
+    expect(String(await redis.slowlog('GET'))).not.to.include('brpop');
   });
 
   it('do each job once, while the owner of the queue is killed', async () => {

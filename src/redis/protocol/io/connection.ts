@@ -141,8 +141,8 @@ export class RespConnection implements Holder {
   /** When the previous command was answered or deferred, by the monotonic clock. */
   #claimedAt = performance.now();
   #isHeldBack = false;
-  /** Whether it is held back until others bring something. */
-  #isWaiting = false;
+  /** While it is held back until others bring something: its blocking command, and what ends the wait. */
+  #blocked: { readonly command: WireRequest | undefined; readonly dismiss: () => void } | undefined;
   /** With so much output, the rest of a batch is held back for a moment. */
   #outputEnough = Infinity;
   #isLast = false;
@@ -262,16 +262,24 @@ export class RespConnection implements Holder {
 
   /**
    * The next command and all after it are handed over again after `letGo`. Until then the client is not read, unless it waits
-   * for what others bring: if it hangs up meanwhile, it must not get any.
+   * for what others bring: if it hangs up meanwhile, it must not get any. So `dismiss` is called then.
    */
-  holdBack(isWaiting = false): void {
+  holdBack(dismiss?: () => void): void {
     this.#isHeldBack = true;
-    this.#isWaiting = isWaiting;
+    this.#blocked = dismiss && { command: this.#batch[this.#claimed - 1], dismiss };
+    if (this.#inputOver || this.#stage !== 'open') dismiss?.();
+  }
+
+  /** The time for which a client has been blocked does not count as that of its command, as in Redis. */
+  restartClock(): void {
+    const command = this.#blocked?.command;
+    if (command !== undefined) command.takenAt = micros(performance.now());
   }
 
   letGo(): void {
     if (!this.#isHeldBack) return;
-    this.#isHeldBack = this.#isWaiting = false;
+    this.#isHeldBack = false;
+    this.#blocked = undefined;
     this.#around.turn.add(this.#work);
   }
 
@@ -284,6 +292,7 @@ export class RespConnection implements Holder {
     this.#stage = 'closing';
     // What still arrives is read and ignored, so that we notice when the client has gone.
     this.#socket.resume();
+    this.#blocked?.dismiss();
     this.#around.turn.add(this.#work);
   }
 
@@ -306,6 +315,7 @@ export class RespConnection implements Holder {
     if (this.#stage === 'closed' || this.#outlet.isEnding) return;
     this.#stage = 'closing';
     this.#socket.resume();
+    this.#blocked?.dismiss();
     this.#outlet.end();
     this.#outlet.linger();
   }
@@ -324,7 +334,7 @@ export class RespConnection implements Holder {
       received: (input) => this.#onReceived(input),
       ended: () => {
         this.#inputOver = true;
-        if (this.#isWaiting) this.destroy();
+        if (this.#blocked !== undefined) this.#blocked.dismiss();
         else if (!this.#stalled) this.closeAfterReplies();
       },
       drained: () => {
@@ -529,7 +539,8 @@ export class RespConnection implements Holder {
 
   #stall(): void {
     this.#stalled = true;
-    if (this.#isWaiting || (this.#hasServers() && !this.open.isForMany)) return this.#socket.resume();
+    if (this.#blocked !== undefined || (this.#hasServers() && !this.open.isForMany))
+      return this.#socket.resume();
     this.#socket.pause();
     if (this.#around.budget.exhausted) this.#around.budget.wait(this.#work);
   }
