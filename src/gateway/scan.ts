@@ -15,7 +15,7 @@ export interface Cursor {
   readonly after: string;
 }
 
-/** A key has at most 1 KiB. Base64 makes that a third longer. */
+/** A key of the store has little more than 1 KiB. Base64 makes that a third longer. */
 const AFTER_MAX = 1_400;
 const CURSOR = new RegExp(`^(\\d{1,5}):([A-Za-z0-9+/]{0,${AFTER_MAX}}={0,2})$`);
 

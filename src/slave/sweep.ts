@@ -12,7 +12,7 @@ import { isAuthority, isOpen, type Replica, stampNow } from './replication/repli
 import { isPaused } from './serving/pause.ts';
 import { Turn } from './serving/turn.ts';
 import { type State, URGENT_TICK_MS } from './state.ts';
-import { expiredKeys, nextExpiryOf } from './storage/expired.ts';
+import { costOfKey, expiredKeys, nextExpiryOf } from './storage/expired.ts';
 
 /** The most keys that one sweep removes. That takes some milliseconds. */
 const BUDGET = 2_048;
@@ -86,7 +86,7 @@ function removeFrom(state: State, turn: Turn, replica: Replica, budget: number):
     if (cost >= budget) break;
     noteProgress();
     if (!isHidden(key)) draft.find(key);
-    cost += isHidden(key) ? PAGE_COST * draft.removePage(key) : 1;
+    cost += isHidden(key) ? PAGE_COST * draft.removePage(key) : costOfKey(key);
   }
   turn.add(growing, draft, []);
   sweep.logged.set(replica.partition, turn.seqOf(growing));

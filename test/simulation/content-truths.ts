@@ -7,10 +7,10 @@
  */
 import type { Key, Partition, SlaveId } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
-import { decodeRecord, type StoredValue } from '../../src/slave/storage/record.ts';
+import { decodeRecord, keyOfRecord, type StoredValue } from '../../src/slave/storage/record.ts';
 import { effectsOf } from '../../src/slave/log/entry.ts';
 import type { Replica } from '../../src/slave/replication/replica.ts';
-import { dataKey, dataSpan, keyOfData } from '../../src/slave/log/store-layout.ts';
+import { dataKey, dataSpan } from '../../src/slave/log/store-layout.ts';
 import { lookup } from '../../src/slave/storage/tables.ts';
 import { checkPages } from './page-truths.ts';
 import type { SlaveProcess } from './slave.ts';
@@ -112,13 +112,13 @@ const textOf = (stored: StoredValue | undefined): string => stored?.value.toStri
 function keysOf({ directory }: SlaveProcess, { partition, table }: Replica): ReadonlySet<Key> {
   const { from, to } = dataSpan(partition);
   const stored = table.hasLeftovers ? [] : directory.tables.range(from, to, EVERYTHING);
-  return new Set([...stored.map(({ key }) => keyOfData(key)), ...table.overlay.keys()]);
+  return new Set([...stored.map(keyOfRecord), ...table.overlay.keys()]);
 }
 
 function storedIn({ tables }: SlaveProcess['directory'], partition: Partition): Map<Key, StoredValue> {
   const { from, to } = dataSpan(partition);
   const records = tables.range(from, to, EVERYTHING);
-  return new Map(records.map(({ key, value }) => [keyOfData(key), decodeRecord(key, value)]));
+  return new Map(records.map((record) => [keyOfRecord(record), decodeRecord(record.key, record.value)]));
 }
 
 function storedAt(

@@ -109,7 +109,7 @@ const REDIS_TESTS = `Redis 7.0's own tests pass with \`--partitions 1 --allow-fl
 | need | reason |
 | --- | --- |
 | what is [not available](#not-available), \`DEBUG\`, \`SYNC\`, or a refused [setting](#settings-of-redis) such as \`maxmemory\` | Piazza has its own disks and copies, and evicts nothing |
-| a key of more than 1 KiB, or the error of Redis for a value that is too large | Piazza has [other limits](guarantees.md#errors) |
+| a key of more than 64 KiB, or the error of Redis for a value that is too large | Piazza has [other limits](guarantees.md#errors) |
 | \`BUSY\`, \`SCRIPT KILL\`, or a script that runs for long | a script ends by itself, before others take its slave for dead |
 | coroutines or \`string.dump\` in Lua | its Lua is its own, and scripts of packages do without them |
 | the commands of a script in \`MONITOR\` | they run at a slave, as parts of one write |

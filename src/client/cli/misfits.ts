@@ -27,7 +27,7 @@ const kinds = {
   [BAD_LIBRARY]: 'function libraries that cannot be loaded',
   'key of a missing database': 'keys of missing databases',
   'value of more than 16 MiB': 'values of more than 16 MiB',
-  'key of more than 1 KiB': 'keys of more than 1 KiB',
+  'key of more than 64 KiB': 'keys of more than 64 KiB',
   [TOO_EARLY]: 'collections that are too large until piazza-client upgrade --finish',
 } as const;
 
@@ -40,13 +40,13 @@ export const MISSING = 'key of a missing database';
 export function misfitOf({ database, key, type, value }: DumpRecord): Kind | undefined {
   if (database >= DATABASES_MAX) return MISSING;
   if (type === 'stream' || type === 'module value') return type;
-  if (key.length > KEY_BYTES_MAX) return 'key of more than 1 KiB';
+  if (key.length > KEY_BYTES_MAX) return 'key of more than 64 KiB';
   return value === undefined ? 'value of more than 16 MiB' : undefined;
 }
 
 /** Whether it is only too large: nobody who leaves out the rest wants to lose it. */
 export const isTooLarge = (kind: Kind): boolean =>
-  kind === 'value of more than 16 MiB' || kind === 'key of more than 1 KiB' || kind === TOO_EARLY;
+  kind === 'value of more than 16 MiB' || kind === 'key of more than 64 KiB' || kind === TOO_EARLY;
 
 export class Misfits {
   readonly #counts = new Map<Kind, number>();

@@ -1,5 +1,6 @@
 /** What all stores have in common: which changes and bounds they accept, and how much a read of a range returns. */
 import { invariant } from '../invariant.ts';
+import { noteProgress } from '../progress.ts';
 import { STORE_KEY_BYTES_MAX, type Change, type RangeLimit, type StoredRecord } from './ordered-store.ts';
 
 /** The first records of an iteration in key order, up to the limit. */
@@ -11,6 +12,7 @@ export function takeRecords(
   let bytes = 0;
   if (limit.records < 1) return records;
   for (const [name, value] of entries) {
+    noteProgress();
     records.push({ key: Buffer.from(name, 'latin1'), value });
     bytes += name.length + value.length;
     if (records.length >= limit.records || bytes > limit.bytes) break;
@@ -20,6 +22,7 @@ export function takeRecords(
 
 /** The caller must check the length of clients' keys. A key that is too long here is a bug. */
 export function checkChange(change: Change): void {
+  noteProgress();
   if (change.kind === 'delete-range') {
     checkBounds(change.from, change.to);
     return;

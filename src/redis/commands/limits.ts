@@ -2,7 +2,7 @@
 import { type Key, nameStartOf } from '../../common/ids.ts';
 
 /** The longest key in bytes. */
-export const KEY_BYTES_MAX = 1024;
+export const KEY_BYTES_MAX = 64 * 1024;
 
 /** The longest key that fits into a key of the store as it is. Longer ones are written from level 4 of the cluster on. */
 export const SHORT_KEY_BYTES_MAX = 1024;

@@ -20,11 +20,15 @@ export interface Place {
 /** The largest number of positions within slots that are remembered. Beyond it the oldest is forgotten. */
 const PLACES_MAX = 10_000;
 
+/** The same for the bytes of their keys. */
+const BYTES_MAX = 16 << 20;
+
 export const BEGIN_OR_END = '0';
 
 export class ScanBook {
   readonly #places = new Map<number, Place>();
   #serial: number;
+  #bytes = 0;
 
   /** `start` is a random number from 1 to 2^31, so that two processes do not use the same numbers. */
   constructor(start: number) {
@@ -43,8 +47,12 @@ export class ScanBook {
     this.#serial += 1;
     const cursor = this.#serial * SLOTS + place.slot;
     this.#places.set(cursor, place);
-    const [oldest] = this.#places.keys();
-    if (this.#places.size > PLACES_MAX && oldest !== undefined) this.#places.delete(oldest);
+    this.#bytes += place.after.length;
+    for (const [oldest, { after }] of this.#places) {
+      if (this.#places.size <= PLACES_MAX && this.#bytes <= BYTES_MAX) break;
+      this.#places.delete(oldest);
+      this.#bytes -= after?.length ?? 0;
+    }
     return `${cursor}`;
   }
 }

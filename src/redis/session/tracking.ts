@@ -11,6 +11,7 @@
 import { addAll, addTo } from '../../common/add-to.ts';
 import { EMPTY } from '../../common/empty.ts';
 import type { Key } from '../../common/ids.ts';
+import { KeyMap } from '../../common/key-map.ts';
 import { Failure, OK, Pairs, Push, type Reply } from '../../common/reply.ts';
 import { encodeReply } from '../protocol/writer.ts';
 import type { Listener } from './channels.ts';
@@ -25,6 +26,9 @@ import { overlapWith, type TrackingOptions, trackingOptionsOf } from './tracking
  * The largest number of tracked keys. Beyond it, all clients are told to forget everything, and tracking starts again.
  */
 export const TRACKED_MAX = 1_000_000;
+
+/** The same for their bytes. */
+const TRACKED_BYTES_MAX = 256 << 20;
 
 /** The channel for clients that use RESP2. They subscribe to it on a second connection. */
 const CHANNEL = '__redis__:invalidate';
@@ -52,7 +56,9 @@ export class Tracking {
   /** By the client's id. */
   readonly #followers = new Map<number, Follower>();
   /** The ids of the clients to tell when a key changes. Ids of clients that no longer track are ignored. */
-  readonly #readers = new Map<Key, Set<number>>();
+  #readers = new KeyMap<Set<number>>();
+  /** Of those keys. */
+  #bytes = 0;
   /** How many ids these are. */
   #noted = 0;
   readonly #isListening: (client: Client, channel: string) => boolean;
@@ -102,7 +108,8 @@ export class Tracking {
     let readers = this.#readers.get(key);
     if (readers?.has(id) === true) return;
     if (readers === undefined) {
-      if (this.#readers.size >= TRACKED_MAX) this.forgetAll();
+      if (this.#readers.size >= TRACKED_MAX || this.#bytes >= TRACKED_BYTES_MAX) this.forgetAll();
+      this.#bytes += key.length;
       this.#readers.set(key, (readers = new Set()));
     }
     readers.add(id);
@@ -124,7 +131,7 @@ export class Tracking {
         if (follower !== undefined && follower.mode !== 'bcast') addTo(told, follower, key);
       }
       this.#noted -= readers.size;
-      if (isForReaders) this.#readers.delete(key);
+      if (isForReaders && this.#readers.delete(key)) this.#bytes -= key.length;
       for (const follower of broadcast)
         if (follower.prefixes.some((prefix) => key.startsWith(prefix))) addTo(told, follower, key);
     }
@@ -142,7 +149,8 @@ export class Tracking {
   }
 
   #clear(): void {
-    this.#readers.clear();
+    this.#readers = new KeyMap();
+    this.#bytes = 0;
     this.#noted = 0;
   }
 

@@ -8,6 +8,7 @@
  *     effect    u8 kind │ u16 key length │ key │ put: f64 expires at │ u32 value length │ value
  *               The kinds are put (1), delete (2), and put a collection (3), which is laid out like put.
  *               The top bit of the length says that a u16 follows: the key's database. Without it that is 0.
+ *               For a key of more than 1,024 bytes the kind has its top bit set, and `u32 length │ u16 database` follow.
  *
  * An entry is encoded once, and the same bytes go to the disk and to the peers. It names the epoch of the entry before
  * it, so a log can be checked link by link. Decoding is total: hostile bytes give `undefined`, and never throw. This
@@ -26,10 +27,12 @@ import {
   partition,
   SLOTS,
 } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { putBytes, putText } from '../../common/short-copy.ts';
 import { type Stamp, stamp } from '../../common/time.ts';
 import { readU48, writeU48 } from '../../common/u48.ts';
 import type { Effect } from '../../redis/commands/data/draft.ts';
+import { isLongKey, KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { type AccountChanges, areAccounts } from './account-lines.ts';
 
 /** An entry inside a larger buffer. Its bytes are copied only when somebody needs them alone. */
@@ -77,6 +80,9 @@ const EFFECT_HEAD_BYTES = 1 + 2;
 const PUT_HEAD_BYTES = 8 + 4;
 /** Whether a key's length is followed by its database. Keys are much shorter. */
 const HAS_DATABASE = 0x8000;
+/** In the kind of an effect on a long key, whose head has more bytes. */
+const ON_LONG_KEY = 0x80;
+const LONG_HEAD_BYTES = 1 + 4 + 2;
 
 export interface Draft {
   readonly partition: Partition;
@@ -91,7 +97,10 @@ export interface Draft {
 
 export function draftBytes({ effects, accounts }: Pick<Draft, 'effects' | 'accounts'>): number {
   let bytes = ENTRY_HEAD_BYTES + (accounts?.length ?? 0);
-  for (const effect of effects) bytes += effectBytes(effect);
+  for (const effect of effects) {
+    noteProgress();
+    bytes += effectBytes(effect);
+  }
   return bytes;
 }
 
@@ -100,8 +109,11 @@ export const effectBytes = (effect: Effect): number =>
   keyBytesOf(effect.key) +
   (effect.kind === 'put' ? PUT_HEAD_BYTES + effect.value.length : 0);
 
-/** The key's length and its database take two bytes each, where there is one. */
-const keyBytesOf = (name: Key): number => (databaseOf(name) === 0 ? name.length : 2 + nameOf(name).length);
+/** The key, and what its head has beyond the usual. */
+function keyBytesOf(name: Key): number {
+  if (isLongKey(name)) return LONG_HEAD_BYTES - EFFECT_HEAD_BYTES + nameOf(name).length;
+  return databaseOf(name) === 0 ? name.length : 2 + nameOf(name).length;
+}
 
 /** Writes the drafts one after the other into one buffer. */
 export function encodeDrafts(drafts: readonly Draft[]): readonly Entry[] {
@@ -154,8 +166,11 @@ function writeHead(buffer: Buffer, offset: number, kind: number, head: Head): vo
 }
 
 function writeEffect(buffer: Buffer, offset: number, effect: Effect): number {
-  buffer[offset] = effect.kind === 'delete' ? DELETE : effect.isCollection ? PUT_COLLECTION : PUT;
-  const at = writeKey(buffer, offset + 1, effect.key);
+  noteProgress();
+  const kind = effect.kind === 'delete' ? DELETE : effect.isCollection ? PUT_COLLECTION : PUT;
+  const isLong = isLongKey(effect.key);
+  buffer[offset] = isLong ? kind | ON_LONG_KEY : kind;
+  const at = isLong ? writeLongKey(buffer, offset + 1, effect.key) : writeKey(buffer, offset + 1, effect.key);
   if (effect.kind === 'delete') return at;
   buffer.writeDoubleBE(effect.expiresAt, at);
   buffer.writeUInt32BE(effect.value.length, at + 8);
@@ -172,6 +187,13 @@ function writeKey(buffer: Buffer, offset: number, name: Key): number {
   buffer.writeUInt16BE(HAS_DATABASE | bare.length, offset);
   buffer.writeUInt16BE(database, offset + 2);
   return putText(buffer, offset + 4, bare);
+}
+
+function writeLongKey(buffer: Buffer, offset: number, name: Key): number {
+  const bare = nameOf(name);
+  buffer.writeUInt32BE(bare.length, offset);
+  buffer.writeUInt16BE(databaseOf(name), offset + 4);
+  return putText(buffer, offset + 6, bare);
 }
 
 function seal(buffer: Buffer, offset: number, length: number): void {
@@ -252,8 +274,10 @@ function isWhole(entry: Entry): boolean {
   let at = entry.offset + ENTRY_HEAD_BYTES;
   for (let left = countOf(entry); left > 0; left -= 1) {
     if (end - at < EFFECT_HEAD_BYTES) return false;
-    const kind = buffer[at];
-    at = keyEndOf(buffer, at + 1, end);
+    noteProgress();
+    const first = buffer.readUInt8(at);
+    const kind = first & ~ON_LONG_KEY;
+    at = first === kind ? keyEndOf(buffer, at + 1, end) : longKeyEndOf(buffer, at, end);
     if (kind === DELETE) continue;
     if ((kind !== PUT && kind !== PUT_COLLECTION) || end - at < PUT_HEAD_BYTES) return false;
     if (!Number.isFinite(buffer.readDoubleBE(at))) return false;
@@ -268,6 +292,14 @@ function keyEndOf(buffer: Buffer, at: number, end: number): number {
   if (length < HAS_DATABASE) return at + 2 + length;
   const database = end - at < 4 ? 0 : buffer.readUInt16BE(at + 2);
   return database > 0 && database < ALL_DATABASES ? at + 4 + (length - HAS_DATABASE) : end + 1;
+}
+
+/** The same for the effect on a long key that begins here. */
+function longKeyEndOf(buffer: Buffer, at: number, end: number): number {
+  if (end - at < LONG_HEAD_BYTES) return end + 1;
+  const length = buffer.readUInt32BE(at + 1);
+  const isKey = length <= KEY_BYTES_MAX && buffer.readUInt16BE(at + 5) < ALL_DATABASES;
+  return isKey ? at + LONG_HEAD_BYTES + length : end + 1;
 }
 
 const countOf = ({ buffer, offset }: Entry): number => buffer.readUInt32BE(offset + HEAD_BYTES + 14);
@@ -314,23 +346,36 @@ export class EffectReader implements Written {
     if (this.#left === 0) return false;
     this.#left -= 1;
     const { buffer } = this;
-    const kind = buffer[this.#at];
+    noteProgress();
+    const first = buffer[this.#at] ?? 0;
+    const kind = first & ~ON_LONG_KEY;
     this.isDeleted = kind === DELETE;
     this.isCollection = kind === PUT_COLLECTION;
-    this.keyFrom = this.#at + EFFECT_HEAD_BYTES;
-    const length = buffer.readUInt16BE(this.#at + 1);
-    if (length < HAS_DATABASE) this.#database = 0;
-    else {
-      this.#database = buffer.readUInt16BE(this.keyFrom);
-      this.keyFrom += 2;
-    }
-    this.keyTo = this.keyFrom + (length & ~HAS_DATABASE);
+    if (first === kind) this.#readKey();
+    else this.#readLongKey();
     this.#at = this.from = this.to = this.keyTo;
     if (this.isDeleted) return true;
     this.expiresAt = buffer.readDoubleBE(this.keyTo);
     this.from = this.keyTo + PUT_HEAD_BYTES;
     this.#at = this.to = this.from + buffer.readUInt32BE(this.keyTo + 8);
     return true;
+  }
+
+  #readKey(): void {
+    this.keyFrom = this.#at + EFFECT_HEAD_BYTES;
+    const length = this.buffer.readUInt16BE(this.#at + 1);
+    if (length < HAS_DATABASE) this.#database = 0;
+    else {
+      this.#database = this.buffer.readUInt16BE(this.keyFrom);
+      this.keyFrom += 2;
+    }
+    this.keyTo = this.keyFrom + (length & ~HAS_DATABASE);
+  }
+
+  #readLongKey(): void {
+    this.#database = this.buffer.readUInt16BE(this.#at + 5);
+    this.keyFrom = this.#at + LONG_HEAD_BYTES;
+    this.keyTo = this.keyFrom + this.buffer.readUInt32BE(this.#at + 1);
   }
 }
 

@@ -14,7 +14,11 @@
  *     and for other databases than 0, so that each is one range
  *     d │ u16 partition │ u16 0x4000 + database │ u16 slot │ key
  *     y │ u16 partition │ f64 at │ u16 database │ key
+ *
+ * A key of more than 1,024 bytes stands there as its first 993 bytes and the SHA-256 of all. That is one byte more than any other key
+ * has. The rest of its name is in the record (`storage/record.ts`), and is the value in the index.
  */
+import { EMPTY } from '../../common/empty.ts';
 import {
   databaseOf,
   type Key,
@@ -25,8 +29,11 @@ import {
   type Slot,
   SLOTS,
 } from '../../common/ids.ts';
+import { sha256, SHA256_BYTES } from '../../common/sha256.ts';
 import { putText, roomFor } from '../../common/short-copy.ts';
 import { slotOf } from '../../common/slot.ts';
+import type { StoredRecord } from '../../common/store/ordered-store.ts';
+import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 
 const LETTER = {
   ...{ identity: 0x69, sworn: 0x63, sum: 0x74, log: 0x6c },
@@ -48,6 +55,24 @@ const EXPIRY_PREFIX_BYTES = 11;
 /** What a database other than 0 adds to a key. */
 const DATABASE_BYTES = 2;
 
+/** What a long key takes in a key of the store, and how much of that is its own beginning. */
+const LONG_NAME_BYTES = SHORT_KEY_BYTES_MAX + 1;
+const BEGINNING_BYTES = LONG_NAME_BYTES - SHA256_BYTES;
+
+/** The longest key of a record. */
+export const DATA_KEY_BYTES_MAX = DATA_PREFIX_BYTES + DATABASE_BYTES + LONG_NAME_BYTES;
+
+/** What stands for the key's name in a key of the store. */
+function storedNameOf(name: Key): string {
+  const bare = nameOf(name);
+  if (!isLongKey(name)) return bare;
+  return bare.slice(0, BEGINNING_BYTES) + sha256(Buffer.from(bare, 'latin1')).toString('latin1');
+}
+
+/** What a key of the store lacks of this name. */
+export const restOfName = (name: Key): Buffer =>
+  isLongKey(name) ? Buffer.from(nameOf(name).slice(BEGINNING_BYTES), 'latin1') : EMPTY;
+
 function partitionKey(letter: number, index: Partition | number): Buffer {
   const bytes = Buffer.alloc(3);
   bytes[0] = letter;
@@ -62,28 +87,30 @@ export const sumKey = (index: Partition): Buffer => partitionKey(LETTER.sum, ind
 export function dataKey(index: Partition, name: Key): Buffer {
   const database = databaseOf(name);
   if (database > 0) return keyBehind(databaseSpan(index, database).from, slotOf(name), name);
-  const bytes = roomFor(DATA_PREFIX_BYTES + name.length);
+  const text = storedNameOf(name);
+  const bytes = roomFor(DATA_PREFIX_BYTES + text.length);
   bytes[0] = LETTER.data;
   bytes.writeUInt16BE(index, 1);
   bytes.writeUInt16BE(slotOf(name), 3);
-  putText(bytes, DATA_PREFIX_BYTES, name);
+  putText(bytes, DATA_PREFIX_BYTES, text);
   return bytes;
 }
 
 export function expiryKey(index: Partition, at: number, name: Key): Buffer {
   const database = databaseOf(name);
   if (database > 0) return keyBehind(expiryPlace(LETTER.expiryElsewhere, index, at), database, name);
-  const bytes = roomFor(EXPIRY_PREFIX_BYTES + name.length);
+  const text = storedNameOf(name);
+  const bytes = roomFor(EXPIRY_PREFIX_BYTES + text.length);
   bytes[0] = LETTER.expiry;
   bytes.writeUInt16BE(index, 1);
   // Times of expiry are positive, and positive doubles sort as their bytes do.
   bytes.writeDoubleBE(at, 3);
-  putText(bytes, EXPIRY_PREFIX_BYTES, name);
+  putText(bytes, EXPIRY_PREFIX_BYTES, text);
   return bytes;
 }
 
 function keyBehind(prefix: Buffer, number: number, name: Key): Buffer {
-  const bare = nameOf(name);
+  const bare = storedNameOf(name);
   const bytes = Buffer.alloc(prefix.length + 2 + bare.length);
   bytes.set(prefix);
   bytes.writeUInt16BE(number, prefix.length);
@@ -101,27 +128,36 @@ function expiryPlace(letter: number, index: Partition, at: number): Buffer {
 
 export const instantOfExpiry = (bytes: Buffer): number => bytes.readDoubleBE(3);
 
-/** Of a key that `expiryKey` has written. */
-export const keyOfExpiry = (bytes: Buffer): Key =>
+/** Of an entry of the index. */
+export const keyOfExpiry = ({ key: bytes, value: rest }: StoredRecord): Key =>
   bytes[0] === LETTER.expiry
-    ? nameIn(bytes, EXPIRY_PREFIX_BYTES)
+    ? nameIn(bytes, EXPIRY_PREFIX_BYTES, rest)
     : keyElsewhere(
         bytes.readUInt16BE(EXPIRY_PREFIX_BYTES),
-        nameIn(bytes, EXPIRY_PREFIX_BYTES + DATABASE_BYTES),
+        nameIn(bytes, EXPIRY_PREFIX_BYTES + DATABASE_BYTES, rest),
       );
 
 /** In which database a record is. */
 export const databaseOfData = (bytes: Buffer): number => Math.max(0, bytes.readUInt16BE(3) - SLOTS);
 
-/** Of a key that `dataKey` has written. */
-export function keyOfData(bytes: Buffer): Key {
+const nameStartIn = (bytes: Buffer): number =>
+  DATA_PREFIX_BYTES + (databaseOfData(bytes) === 0 ? 0 : DATABASE_BYTES);
+
+/** Whether `dataKey` has written this for a long key. */
+export const isOfLongKey = (bytes: Buffer): boolean =>
+  bytes.length > LONG_NAME_BYTES && bytes.length - nameStartIn(bytes) === LONG_NAME_BYTES;
+
+/** Of a key that `dataKey` has written, and the rest of its name. */
+export function keyOfData(bytes: Buffer, rest: Buffer): Key {
   const database = databaseOfData(bytes);
-  return database === 0
-    ? nameIn(bytes, DATA_PREFIX_BYTES)
-    : keyElsewhere(database, nameIn(bytes, DATA_PREFIX_BYTES + DATABASE_BYTES));
+  const name = nameIn(bytes, nameStartIn(bytes), rest);
+  return database === 0 ? name : keyElsewhere(database, name);
 }
 
-const nameIn = (bytes: Buffer, from: number): Key => bytes.toString('latin1', from) as Key; // Any bytes can be a key.
+function nameIn(bytes: Buffer, from: number, rest: Buffer): Key {
+  const whole = rest.length === 0 ? bytes : Buffer.concat([bytes.subarray(0, -SHA256_BYTES), rest]);
+  return whole.toString('latin1', from) as Key; // Any bytes can be a key.
+}
 
 export function logKey(index: number): Buffer {
   const bytes = Buffer.alloc(9);

@@ -10,7 +10,7 @@
  * Invariant: an answer is the one that `data-commands.ts` would give.
  */
 import { isPast, NEVER } from '../../redis/commands/data/draft.ts';
-import { KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { commands } from '../../redis/commands/registry.ts';
 import { EMPTY } from '../../common/empty.ts';
 import type { Key, Slot } from '../../common/ids.ts';
@@ -179,7 +179,7 @@ export class PlainReads {
   /** The cache's entry for the key that was read last. NONE: this read is not plain. */
   #find(): number {
     const { bytes, from, to } = this.#words;
-    if (to - from > KEY_BYTES_MAX) return NONE;
+    if (to - from > SHORT_KEY_BYTES_MAX) return NONE;
     const { cache } = this.#state.host;
     const entry = cache.find(bytes, from, to);
     if (entry === NONE) return this.#load(from, to);

@@ -5,7 +5,6 @@
  * after, as for every read.
  */
 import { matchesExactly } from '../../redis/commands/glob.ts';
-import { KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 import type { Place } from '../../redis/commands/scan-book.ts';
 import { addAll } from '../../common/add-to.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
@@ -20,6 +19,7 @@ import {
   slot as slotAt,
 } from '../../common/ids.ts';
 import { fault } from '../../common/fault.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { partitionOf } from '../../common/slot.ts';
 import { keyAbove, type StoredRecord, type StoreSnapshot } from '../../common/store/ordered-store.ts';
@@ -29,15 +29,15 @@ import { CLUSTERDOWN } from '../replication/history.ts';
 import { isFenced, type Replica } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 import {
+  DATA_KEY_BYTES_MAX,
   databaseOfData,
   databaseSpan,
   dataKey,
   dataSpan,
-  keyOfData,
   slotSpan,
   type Span,
 } from '../log/store-layout.ts';
-import { decodeRecord, type StoredValue } from '../storage/record.ts';
+import { decodeRecord, keyOfRecord, type StoredValue } from '../storage/record.ts';
 import { countKeys, lookup, snapshotPart, storedRange, type Table } from '../storage/tables.ts';
 import { toldInstant } from '../../redis/commands/data/expiry-time.ts';
 import { isPast, type Time } from '../../redis/commands/data/draft.ts';
@@ -48,9 +48,6 @@ import { type EntryPart, partOfEntry } from '../../redis/commands/data/pages/pla
 export const PAGE_KEYS_MAX = 10_000;
 
 const PAGE_BYTES = 1 << 20;
-
-/** The longest key, with partition, database and slot before it. */
-const PLACE_BYTES_MAX = KEY_BYTES_MAX + 8;
 
 export const badPlace = new Failure('ERR invalid position in the partition');
 
@@ -136,14 +133,15 @@ export function keysPageOf(
   const within = databaseSpan(partition, database);
   const limit = { records: Math.min(count, PAGE_KEYS_MAX), bytes: PAGE_BYTES, within };
   const from = before(partition, database, place);
-  const { records, next } = snapshotPart(state.host.tables, replica.table, from, limit);
+  const { records, last } = snapshotPart(state.host.tables, replica.table, from, limit);
   const keys: Reply[] = [];
   for (const { key: name, stored } of records) {
+    noteProgress();
     const isWanted = type === undefined || typeOf(stored) === type;
     if (isWanted && (hasExpired || !isPast(stored.expiresAt, now)) && matchesExactly(match, nameOf(name)))
       keys.push(keyBytes(name));
   }
-  return [next === undefined ? undefined : keyBytes(keyOfData(next)), records.length, keys];
+  return [last === undefined ? undefined : keyBytes(last), records.length, keys];
 }
 
 /** All that a partition has committed, for transactions and scripts. */
@@ -202,8 +200,8 @@ export function storedPageOf(part: StoredPart, place: StoredPlace): Reply {
   const told = toldStored(part, records, place.element);
   if (told instanceof Failure) return told;
   const { items, end } = told;
-  const next = end ?? (isWhole ? undefined : records.at(-1)?.key);
-  if (next !== undefined) return [keyBytes(keyOfData(next)), items];
+  const next = end ?? (isWhole ? undefined : records.at(-1));
+  if (next !== undefined) return [keyBytes(keyOfRecord(next)), items];
   const others = database === 0 ? storedElsewhere(part) : [];
   return others.length === 0 ? [undefined, items] : [undefined, items, others];
 }
@@ -219,18 +217,18 @@ function toldStored(
   part: StoredPart,
   records: readonly StoredRecord[],
   element: number,
-): { readonly items: readonly Reply[]; readonly end?: Buffer } | Failure {
+): { readonly items: readonly Reply[]; readonly end?: StoredRecord } | Failure {
   const items: Reply[] = [];
   let [from, left] = [element, PAGE_BYTES];
-  for (const { key: storeKey, value: bytes } of records) {
-    const stored = decodeRecord(storeKey, bytes);
+  for (const record of records) {
+    const stored = decodeRecord(record.key, record.value);
     if (isPast(stored.expiresAt, part.time.now)) continue;
     const some = partOfEntry(stored, { from, bytes: left }, (page) => storedAt(part, page));
-    if (some instanceof Failure) return unreadable(keyOfData(storeKey), some);
-    addAll(items, [keyBytes(keyOfData(storeKey)), ...toldEntry(some, part.time)]);
+    if (some instanceof Failure) return unreadable(keyOfRecord(record), some);
+    addAll(items, [keyBytes(keyOfRecord(record)), ...toldEntry(some, part.time)]);
     from = 0;
     left -= some.entry.value.length - stored.value.length;
-    if (some.next > 0 || left <= 0) return { items, end: storeKey };
+    if (some.next > 0 || left <= 0) return { items, end: record };
   }
   return { items };
 }
@@ -265,7 +263,7 @@ function before(partition: Partition, database: number, { slot, after }: Place):
 }
 
 const isInside = (place: Buffer, { from, to }: Span): boolean =>
-  place.length <= PLACE_BYTES_MAX && place.compare(from) >= 0 && place.compare(to) < 0;
+  place.length <= DATA_KEY_BYTES_MAX && place.compare(from) >= 0 && place.compare(to) < 0;
 
 /**
  * How many keys of a database this slave answers for; CLUSTERDOWN if it may not answer for all that it owns, or may own more than
@@ -333,7 +331,7 @@ function keysIn(store: State['host']['tables'], { table }: Replica, span: Span):
   let count = overlaidIn(table, span);
   for (let { from } = span; ;) {
     const part = storedRange(store, table, { from, to: span.to }, PART);
-    for (const { key: storeKey } of part) if (!table.overlay.has(keyOfData(storeKey))) count += 1;
+    for (const record of part) if (!table.overlay.has(keyOfRecord(record))) count += 1;
     const last = part.at(-1)?.key;
     if (last === undefined) return count;
     from = keyAbove(last);
@@ -342,8 +340,9 @@ function keysIn(store: State['host']['tables'], { table }: Replica, span: Span):
 
 function overlaidIn(table: Table, span: Span): number {
   let count = 0;
-  for (const [name, { stored }] of table.overlay) {
-    if (stored !== undefined && isInside(dataKey(table.partition, name), span)) count += 1;
+  for (const [, { isDeleted }] of table.overlay.within(span)) {
+    noteProgress();
+    if (!isDeleted) count += 1;
   }
   return count;
 }

@@ -5,18 +5,20 @@
  *     the key's hash ─► index: four places ─► ring:  … │ head │ key │ answer │ …
  *
  * The ring has a fixed size, and new entries replace the oldest. Commands other than GET take the value out of the
- * answer. Only strings and absent keys of database 0 are remembered. This file does not know who may answer.
+ * answer. Only strings and absent keys of database 0 are remembered, and no long key. What else is read goes through
+ * `record-cache.ts`. This file does not know who may answer.
  *
  * Invariant: an entry says what `lookup` says. So a table forgets a key here when it changes (`tables.ts`). The entries
  * of a table that was wiped have another incarnation, and no longer count.
  */
 import { databaseOf, type Key, type Slot } from '../../common/ids.ts';
 import { NEVER } from '../../redis/commands/data/draft.ts';
-import { KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { slotOf } from '../../common/slot.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import type { StoredValue } from './record.ts';
-import { lookup, type Table } from './tables.ts';
+import { RecordCache } from './record-cache.ts';
+import type { Table } from './tables.ts';
 
 /** Memory is taken only as it is used. */
 const RING_BYTES = 64 << 20;
@@ -30,7 +32,7 @@ export const ANSWER_BYTES_MAX = VALUE_BYTES_MAX + 9;
 /** `incarnation u32 │ slot u32 │ key bytes u32 │ answer bytes u32 │ expires at f64` */
 const HEAD_BYTES = 24;
 
-const ENTRY_BYTES_MAX = HEAD_BYTES + KEY_BYTES_MAX + ANSWER_BYTES_MAX;
+const ENTRY_BYTES_MAX = HEAD_BYTES + SHORT_KEY_BYTES_MAX + ANSWER_BYTES_MAX;
 
 /** Entries begin at multiples of this. */
 const ALIGNMENT = 8;
@@ -50,19 +52,21 @@ const LF = 0x0a;
 export const NONE = -1;
 
 export class AnswerCache {
+  readonly records: RecordCache;
   readonly #ring: Buffer;
   /** The same memory, for the heads. */
   readonly #words: Uint32Array;
   readonly #times: Float64Array;
   readonly #index: Uint32Array;
   readonly #buckets: number;
-  readonly #name = Buffer.alloc(KEY_BYTES_MAX);
+  readonly #name = Buffer.alloc(SHORT_KEY_BYTES_MAX);
   /** How often the ring has been filled, from 1 on, and where the next entry goes. */
   #lap = 1;
   #end = 0;
 
-  /** `bytes`: a power of two, and more than the largest entry. */
+  /** `bytes`: a power of two, and more than the largest entry. Records get half as much again. */
   constructor(bytes = RING_BYTES) {
+    this.records = new RecordCache(bytes / 2);
     this.#ring = Buffer.alloc(bytes);
     const { buffer, byteOffset } = this.#ring;
     this.#words = new Uint32Array(buffer, byteOffset, bytes / 4);
@@ -109,11 +113,11 @@ export class AnswerCache {
 
   /** Does the same as `lookup`. */
   read(store: OrderedStore, table: Table, name: Key): StoredValue | undefined {
-    if (databaseOf(name) > 0) return lookup(store, table, name);
+    if (!isRemembered(name)) return this.records.read(store, table, name);
     const length = this.#name.write(name, 'latin1');
     const entry = this.find(this.#name, 0, length);
     if (entry !== NONE && this.isOf(entry, table)) return this.#storedIn(entry);
-    const stored = lookup(store, table, name);
+    const stored = this.records.read(store, table, name);
     this.keep(table, name, stored);
     return stored;
   }
@@ -140,13 +144,14 @@ export class AnswerCache {
 
   /** This key is about to change. */
   forget(name: Key): void {
-    if (databaseOf(name) > 0) return;
+    if (!isRemembered(name)) return;
     this.forgetAt(this.#name, 0, this.#name.write(name, 'latin1'));
   }
 
   /** The same for the key that is between these offsets. */
   forgetAt(bytes: Buffer, from: number, to: number): void {
     if (this.#lap === 1 && this.#end === 0) return;
+    if (to - from > SHORT_KEY_BYTES_MAX) return;
     const place = this.#placeOf(hashOf(bytes, from, to), bytes, from, to);
     if (place !== NONE) this.#index[place + 1] = 0;
   }
@@ -229,6 +234,8 @@ export class AnswerCache {
     return ((hash ^ (hash >>> 15)) & (this.#buckets - 1)) * BUCKET_WORDS;
   }
 }
+
+const isRemembered = (name: Key): boolean => databaseOf(name) === 0 && name.length <= SHORT_KEY_BYTES_MAX;
 
 /** FNV-1a. */
 function hashOf(bytes: Buffer, from: number, to: number): number {

@@ -1,8 +1,12 @@
 /**
  * Which keys of a table have expired. Those that were written lately are not in the store yet, and some live for less time
  * than they need to get there.
+ *
+ * A key that was removed stays in the store's index until the next fill. The table notes how far the index has only keys that the
+ * overlay knows better, so that they are passed once.
  */
 import type { Key } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
 import type { Stamp } from '../../common/time.ts';
 import { expiredSpans, expirySpans, instantOfExpiry, keyOfExpiry, type Span } from '../log/store-layout.ts';
@@ -12,57 +16,78 @@ import type { Table } from './tables.ts';
 export const nextExpiryOf = ({ count, heldExpiry, nextExpiry }: Table): number =>
   count === 0 ? heldExpiry : Math.min(heldExpiry, nextExpiry ?? 0);
 
-/** Keys that have expired by `now`, up to this number. */
-export function expiredKeys(store: OrderedStore, table: Table, now: Stamp, most: number): readonly Key[] {
-  const held = heldBy(table, now, most);
-  return held.length >= most ? held : [...held, ...storedBy(store, table, now, most - held.length)];
+/** What a key costs of a budget: 1, and more for a long one. */
+export const costOfKey = ({ length }: Key): number => 1 + (length >> 9);
+
+/** Keys that have expired by `now`, until they cost so much. */
+export function expiredKeys(store: OrderedStore, table: Table, now: Stamp, budget: number): readonly Key[] {
+  const found = { keys: [], left: budget };
+  findHeld(table, now, found);
+  if (found.left > 0) findStored(store, table, now, found);
+  return found.keys;
 }
 
-function heldBy(table: Table, now: Stamp, most: number): readonly Key[] {
-  if (now <= table.heldExpiry) return [];
-  const found: Key[] = [];
+interface Found {
+  readonly keys: Key[];
+  /** Of the budget. */
+  left: number;
+}
+
+function take(found: Found, name: Key): void {
+  found.keys.push(name);
+  found.left -= costOfKey(name);
+}
+
+function findHeld(table: Table, now: Stamp, found: Found): void {
+  if (now <= table.heldExpiry) return;
   let next = Infinity;
-  for (const [name, { expiresAt }] of table.overlay) {
+  for (const { key, expiresAt } of table.overlay.values()) {
+    noteProgress();
     if (expiresAt === 0) continue;
     next = Math.min(next, expiresAt);
-    if (expiresAt < now && found.length < most) found.push(name);
+    if (expiresAt < now) take(found, key);
+    if (found.left <= 0) return;
   }
   table.heldExpiry = next;
-  return found;
 }
 
-/** The overlay knows better about the keys that it holds. */
-function storedBy(store: OrderedStore, table: Table, now: Stamp, most: number): readonly Key[] {
-  if (table.hasLeftovers || now <= (table.nextExpiry ?? 0)) return [];
-  const found = expiredSpans(table.partition, now).map((span) => storedIn(store, table, span, most));
-  // A fill under way has noted the times of its own keys, which are not in the store yet.
-  if (found.every((names) => names === undefined) && table.filling === undefined) {
-    const next = expirySpans(table.partition).flatMap(({ from, to }) =>
-      store.range(from, to, { records: 1, bytes: 0 }),
+function findStored(store: OrderedStore, table: Table, now: Stamp, found: Found): void {
+  if (table.hasLeftovers || now <= (table.nextExpiry ?? 0)) return;
+  const before = found.keys.length;
+  for (const [index, span] of expiredSpans(table.partition, now).entries())
+    table.passed[index] = findIn(
+      store,
+      table,
+      { from: table.passed[index] ?? span.from, to: span.to },
+      found,
     );
-    table.nextExpiry = Math.min(...next.map(({ key }) => instantOfExpiry(key)));
-  }
-  return found.flatMap((names) => names ?? []).slice(0, most);
+  // A fill under way has noted the times of its own keys, which are not in the store yet.
+  if (found.keys.length > before || table.filling !== undefined) return;
+  const next = expirySpans(table.partition).flatMap(({ from, to }, index) =>
+    store.range(table.passed[index] ?? from, to, { records: 1, bytes: 0 }),
+  );
+  table.nextExpiry = Math.min(...next.map(({ key }) => instantOfExpiry(key)));
 }
 
-/** The earliest first. Undefined: nothing has expired. */
-function storedIn(
-  store: OrderedStore,
-  { overlay }: Table,
-  { from: start, to }: Span,
-  most: number,
-): readonly Key[] | undefined {
-  const found: Key[] = [];
-  let from = start;
-  while (found.length < most) {
-    const over = store.range(from, to, { records: most, bytes: 1 << 20 });
+/** The earliest first. Returns up to where the overlay has all keys of the span. */
+function findIn(store: OrderedStore, { overlay }: Table, span: Span, found: Found): Buffer {
+  const before = found.keys.length;
+  let [from, passed] = [span.from, span.from];
+  while (found.left > 0) {
+    const over = store.range(from, span.to, { records: Math.max(found.left, READ_MIN), bytes: 1 << 20 });
     const last = over.at(-1)?.key;
     if (last === undefined) break;
-    for (const { key } of over) {
-      const name = keyOfExpiry(key);
-      if (!overlay.has(name)) found.push(name);
+    for (const record of over) {
+      const name = keyOfExpiry(record);
+      if (overlay.has(name) || found.left <= 0) continue;
+      if (found.keys.length === before) passed = record.key;
+      take(found, name);
     }
     from = keyAbove(last);
+    if (found.keys.length === before) passed = from;
   }
-  return from === start ? undefined : found;
+  return passed;
 }
+
+/** So many entries of the index are read at once, also if fewer keys are wanted: they may all be passed. */
+const READ_MIN = 64;

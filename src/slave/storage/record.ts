@@ -1,13 +1,18 @@
 /**
  * A record in a table: `u32 checksum │ f64 expires at (0: never) │ value`. The time has the sign bit, also if it is 0, when the
- * value is that of a collection (`common/collection.ts`).
+ * value is that of a collection (`common/collection.ts`). Before the value of a long key stands `u16 length │ rest of its name`
+ * (`log/store-layout.ts`).
  *
  * The checksum covers the key, too, so that a record under a wrong key is noticed. The pages of the store have no
  * checksums of their own (I5).
  */
 import { checksum } from '../../common/checksum.ts';
+import { EMPTY } from '../../common/empty.ts';
+import type { Key } from '../../common/ids.ts';
 import { putBytes, roomFor } from '../../common/short-copy.ts';
+import type { StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
+import { isOfLongKey, keyOfData } from '../log/store-layout.ts';
 
 export interface StoredValue {
   readonly value: Buffer;
@@ -19,12 +24,18 @@ export interface StoredValue {
 
 const HEAD_BYTES = 12;
 
+/** Where the rest of a long key's name begins. */
+const REST_AT = HEAD_BYTES + 2;
+
 /** What stands for the time of expiry if there is none. Most records need no other. */
 const NEVER = Buffer.alloc(8);
 
 const SIGN = 0x80;
 
-export function encodeRecord(storeKey: Buffer, { value, isCollection, expiresAt }: StoredValue): Buffer {
+/** `rest`: of a long key's name. */
+export function encodeRecord(storeKey: Buffer, stored: StoredValue, rest = EMPTY): Buffer {
+  const { isCollection, expiresAt } = stored;
+  const value = rest.length === 0 ? stored.value : behind(rest, stored.value);
   const bytes = roomFor(HEAD_BYTES + value.length);
   bytes.writeDoubleBE(isCollection ? -expiresAt : expiresAt, 4);
   putBytes(bytes, HEAD_BYTES, value);
@@ -32,6 +43,19 @@ export function encodeRecord(storeKey: Buffer, { value, isCollection, expiresAt 
   bytes.writeUInt32BE(checksum(value, checksum(expiry, checksum(storeKey))), 0);
   return bytes;
 }
+
+function behind(rest: Buffer, value: Buffer): Buffer {
+  const length = Buffer.alloc(2);
+  length.writeUInt16BE(rest.length);
+  return Buffer.concat([length, rest, value]);
+}
+
+const valueStartIn = (storeKey: Buffer, bytes: Buffer): number =>
+  isOfLongKey(storeKey) ? REST_AT + bytes.readUInt16BE(HEAD_BYTES) : HEAD_BYTES;
+
+/** Whose record it is. It is not checked. */
+export const keyOfRecord = ({ key, value }: StoredRecord): Key =>
+  keyOfData(key, isOfLongKey(key) ? value.subarray(REST_AT, valueStartIn(key, value)) : EMPTY);
 
 /** @throws BrokenStore when the checksum does not match. */
 export function decodeRecord(storeKey: Buffer, bytes: Buffer): StoredValue {
@@ -42,7 +66,7 @@ export function decodeRecord(storeKey: Buffer, bytes: Buffer): StoredValue {
     throw new BrokenStore(`the record ${storeKey.toString('hex')} does not match its checksum`);
   }
   const isCollection = (bytes[4] as number) >= SIGN; // It has a head.
-  return { value: bytes.subarray(HEAD_BYTES), isCollection, expiresAt: expiryOf(bytes) };
+  return { value: bytes.subarray(valueStartIn(storeKey, bytes)), isCollection, expiresAt: expiryOf(bytes) };
 }
 
 /** When a stored record expires, without decoding the rest. */

@@ -22,6 +22,8 @@
 import { EMPTY } from '../../common/empty.ts';
 import { databaseOf, isHidden, type Key, type Partition } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
+import { KeyMap } from '../../common/key-map.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import {
   type Change,
@@ -32,7 +34,10 @@ import {
 } from '../../common/store/ordered-store.ts';
 import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
 import type { Effect } from '../../redis/commands/data/draft.ts';
-import { decodeRecord, digestOf, encodeRecord, expiryOf, type StoredValue } from './record.ts';
+import { isLargeEntry } from '../../redis/commands/data/pages/large.ts';
+import { Held, Overlay } from './overlay.ts';
+import { PagedKeys } from './paged-keys.ts';
+import { decodeRecord, digestOf, encodeRecord, expiryOf, keyOfRecord, type StoredValue } from './record.ts';
 import { DoneWrites } from '../log/done-writes.ts';
 import { EffectReader, type Entry, type Written } from '../log/entry.ts';
 import { type Position, START } from '../log/position.ts';
@@ -42,7 +47,7 @@ import {
   dataSpan,
   expiryKey,
   expirySpans,
-  keyOfData,
+  restOfName,
   type Span,
   sumKey,
 } from '../log/store-layout.ts';
@@ -54,56 +59,6 @@ import {
   storeLongAccounts,
 } from './long-accounts.ts';
 import { decodeSum, encodeSum, SUM_BYTES } from './table-sum.ts';
-
-/** What a key costs in memory besides its bytes, roughly. */
-const HELD_BYTES = 128;
-
-/**
- * What was written to a key since its table was last stored. It is changed in place: a new object for each write would
- * live long enough to keep the garbage collector busy, and most are replaced unread.
- */
-class Held {
-  #buffer: Buffer | undefined;
-  #from = 0;
-  #to = 0;
-  #isCollection = false;
-  #expiresAt = 0;
-  /** The number of the change that wrote it (`Table.changes`). */
-  change = 0;
-  /** Whether the key was in the store after `lookedAt` fills. This is looked up when keys are counted. */
-  wasThere = false;
-  lookedAt = -1;
-
-  /** Undefined: deleted. */
-  get stored(): StoredValue | undefined {
-    const buffer = this.#buffer;
-    if (buffer === undefined) return undefined;
-    const value = buffer.subarray(this.#from, this.#to);
-    return { value, isCollection: this.#isCollection, expiresAt: this.#expiresAt };
-  }
-
-  get isDeleted(): boolean {
-    return this.#buffer === undefined;
-  }
-
-  get bytes(): number {
-    return this.#to - this.#from;
-  }
-
-  /** 0: never. */
-  get expiresAt(): number {
-    return this.isDeleted ? 0 : this.#expiresAt;
-  }
-
-  write({ isDeleted, buffer, from, to, isCollection, expiresAt }: Written, change: number): void {
-    this.#buffer = isDeleted ? undefined : buffer;
-    this.#from = from;
-    this.#to = to;
-    this.#isCollection = isCollection;
-    this.#expiresAt = expiresAt;
-    this.change = change;
-  }
-}
 
 export interface Table {
   readonly partition: Partition;
@@ -123,23 +78,26 @@ export interface Table {
   longAccounts: StoredAccounts;
   /** Whether it may have collections on pages. */
   hasPages: boolean;
+  readonly paged: PagedKeys;
   /** How many records in the store have a time to live. */
   expiring: number;
   /** The part of both that is not in database 0. */
   elsewhere: DatabaseCounts;
   digest: number;
-  overlay: Map<Key, Held>;
+  overlay: Overlay;
   /** How many changes the overlay has taken. */
   changes: number;
   overlayBytes: number;
-  /** No key in the store expires before this. Undefined: it is not known. */
+  /** No key in the store expires before this, unless the overlay has it. Undefined: it is not known. */
   nextExpiry: number | undefined;
   /** No key in the overlay does. */
   heldExpiry: number;
+  /** For each index of what expires: the overlay has all keys before this place (`expired.ts`). */
+  passed: Buffer[];
   /** How often it was filled. */
   fills: number;
   /** While a fill is under way: which of its keys were in the store before. */
-  filling: ReadonlyMap<Key, boolean> | undefined;
+  filling: KeyMap<boolean> | undefined;
 }
 
 export const emptyTable = (partition: Partition, at: Position = START, incarnation = 0): Table => ({
@@ -154,14 +112,16 @@ export const emptyTable = (partition: Partition, at: Position = START, incarnati
   doneWrites: new DoneWrites(),
   longAccounts: new Map(),
   hasPages: false,
+  paged: new PagedKeys(),
   expiring: 0,
   elsewhere: new DatabaseCounts(),
   digest: 0,
-  overlay: new Map(),
+  overlay: new Overlay(partition),
   changes: 0,
   overlayBytes: 0,
   nextExpiry: undefined,
   heldExpiry: Infinity,
+  passed: [],
   fills: 0,
   filling: undefined,
 });
@@ -202,6 +162,7 @@ export function lookup(store: OrderedStore, table: Table, name: Key): StoredValu
 
 /** What was read before, and must be forgotten when it changes. */
 export interface Memory {
+  readonly records: { forget(name: Key): void };
   forget(name: Key): void;
   forgetAt(bytes: Buffer, from: number, to: number): void;
 }
@@ -216,7 +177,7 @@ export function apply(table: Table, entry: Entry, memory: Memory): void {
   while (effect.next()) {
     // Only keys of database 0 are remembered. The same name elsewhere is forgotten for nothing, which does no harm.
     memory.forgetAt(effect.buffer, effect.keyFrom, effect.keyTo);
-    hold(table, effect);
+    hold(table, effect, memory);
   }
   table.doneWrites.take(entry.buffer, effect.end, entry.offset + entry.length, entry.stamp);
 }
@@ -231,8 +192,9 @@ export interface Taken {
 /** Takes in a part of a snapshot. It is committed already, as of the applied position. */
 export function takeIn(table: Table, { records, accounts, stamp: at }: Taken, memory: Memory): void {
   for (const effect of records) {
+    noteProgress();
     memory.forget(effect.key);
-    hold(table, writtenBy(effect));
+    hold(table, writtenBy(effect), memory);
   }
   table.stamp = laterStamp(table.stamp, at);
   table.doneWrites.take(accounts, 0, accounts.length, at, true);
@@ -246,21 +208,21 @@ function writtenBy(effect: Effect): Written {
   return { key, isDeleted: false, buffer: value, from: 0, to: value.length, isCollection, expiresAt };
 }
 
-function hold(table: Table, written: Written): void {
+function hold(table: Table, written: Written, memory: Memory): void {
   const { overlay } = table;
   const { key } = written;
+  memory.records.forget(key);
   table.hasPages ||= isHidden(key);
+  table.paged.note(key, written);
   let held = overlay.get(key);
-  if (held === undefined) overlay.set(key, (held = new Held()));
-  else table.overlayBytes -= costOf(key, held);
+  if (held === undefined) overlay.add((held = new Held(key)));
+  else table.overlayBytes -= held.bytes;
   table.changes += 1;
   held.write(written, table.changes);
   const { expiresAt } = held;
   if (expiresAt > 0 && expiresAt < table.heldExpiry) table.heldExpiry = expiresAt;
-  table.overlayBytes += costOf(key, held);
+  table.overlayBytes += held.bytes;
 }
-
-const costOf = (name: Key, held: Held): number => HELD_BYTES + name.length + held.bytes;
 
 export interface Fill {
   readonly table: Table;
@@ -285,13 +247,14 @@ export function fill(store: OrderedStore, table: Table): Fill {
   invariant(!table.hasLeftovers, 'a table is filled when nothing of an earlier one is there');
   const isFirst = !table.isStored;
   table.isStored = true;
-  const were = new Map<Key, boolean>();
+  const were = new KeyMap<boolean>();
   table.filling = were;
   const changes: Change[] = [];
   let { count, expiring, digest } = table;
   const elsewhere = new DatabaseCounts();
   elsewhere.add(table.elsewhere);
-  for (const [name, { stored }] of table.overlay) {
+  for (const { key: name, stored } of table.overlay.values()) {
+    noteProgress();
     const storeKey = dataKey(table.partition, name);
     const before = isFirst ? undefined : store.get(storeKey);
     were.set(name, before !== undefined);
@@ -307,7 +270,8 @@ export function fill(store: OrderedStore, table: Table): Fill {
       if (before !== undefined) changes.push({ kind: 'delete', key: storeKey });
       continue;
     }
-    const record = encodeRecord(storeKey, stored);
+    const rest = restOfName(name);
+    const record = encodeRecord(storeKey, stored, rest);
     count += 1;
     elsewhere.note(databaseOf(name), 1, Number(stored.expiresAt > 0));
     digest = (digest + digestOf(record)) >>> 0;
@@ -315,11 +279,7 @@ export function fill(store: OrderedStore, table: Table): Fill {
     if (stored.expiresAt > 0) {
       expiring += 1;
       if (stored.expiresAt < (table.nextExpiry ?? 0)) table.nextExpiry = stored.expiresAt;
-      changes.push({
-        kind: 'put',
-        key: expiryKey(table.partition, stored.expiresAt, name),
-        value: EMPTY,
-      });
+      changes.push({ kind: 'put', key: expiryKey(table.partition, stored.expiresAt, name), value: rest });
     }
   }
   const { incarnation, changes: upToChange } = table;
@@ -353,12 +313,14 @@ export function filled({ table, upTo, count, expiring, elsewhere, digest, upToCh
   table.expiring = expiring;
   table.elsewhere = elsewhere;
   table.digest = digest;
-  const later = new Map<Key, Held>();
+  table.passed = [];
+  const later = new Overlay(table.partition);
   let bytes = 0;
-  for (const [name, held] of table.overlay) {
+  for (const held of table.overlay.values()) {
+    noteProgress();
     if (held.change <= upToChange) continue;
-    later.set(name, held);
-    bytes += costOf(name, held);
+    later.add(held);
+    bytes += held.bytes;
   }
   table.overlay = later;
   table.overlayBytes = bytes;
@@ -385,6 +347,8 @@ export interface SnapshotPart {
   readonly records: readonly { readonly key: Key; readonly stored: StoredValue }[];
   /** Where to go on. Undefined: this was the last part. */
   readonly next: Buffer | undefined;
+  /** The key at that place. It may be deleted. */
+  readonly last: Key | undefined;
 }
 
 /**
@@ -400,42 +364,47 @@ export function snapshotPart(
   const span = limit.within ?? dataSpan(table.partition);
   const from = after === undefined ? span.from : keyAbove(after);
   const stored = storedRange(store, table, { from, to: span.to }, limit);
-  const last = stored.at(-1)?.key;
   const isWhole = stored.length < limit.records && sizeOf(stored) < limit.bytes;
-  const to = isWhole || last === undefined ? undefined : last;
-  const found = [...storedOf(table, stored), ...heldBetween(table, from, to ?? span.to)];
-  return { records: found.sort((a, b) => Buffer.compare(a.storeKey, b.storeKey)), next: to };
+  const end = isWhole ? undefined : stored.at(-1)?.key;
+  const records: SnapshotPart['records'][number][] = [];
+  let [count, bytes] = [0, 0];
+  for (const one of merged(stored, table.overlay.within({ from, to: end ? keyAbove(end) : span.to }))) {
+    const { key, stored: value, place } = one;
+    if (value !== undefined) records.push({ key, stored: value });
+    count += 1;
+    bytes += key.length + (value?.value.length ?? 0);
+    if (count >= limit.records || bytes > limit.bytes || end?.equals(place) === true)
+      return { records, next: place, last: key };
+  }
+  return { records, next: undefined, last: undefined };
 }
 
 interface Found {
   readonly key: Key;
-  readonly stored: StoredValue;
-  readonly storeKey: Buffer;
+  /** Undefined: deleted. */
+  readonly stored: StoredValue | undefined;
+  /** Its key in the store. */
+  readonly place: Buffer;
 }
 
-/** Records of the store that no later effect replaces. */
-const storedOf = (
-  { overlay }: Table,
-  records: readonly { readonly key: Buffer; readonly value: Buffer }[],
-): readonly Found[] =>
-  records.flatMap(({ key: storeKey, value }) => {
-    const key = keyOfData(storeKey);
-    return overlay.has(key) ? [] : [{ key, stored: decodeRecord(storeKey, value), storeKey }];
-  });
-
-/** What the overlay holds for the keys from `from` to `to`, both included. No record has the key at which a span ends. */
-function heldBetween({ partition, overlay }: Table, from: Buffer, to: Buffer): readonly Found[] {
-  const found: Found[] = [];
-  for (const [key, { stored }] of overlay) {
-    if (stored === undefined) continue;
-    const storeKey = dataKey(partition, key);
-    if (Buffer.compare(storeKey, to) <= 0 && Buffer.compare(storeKey, from) >= 0)
-      found.push({ key, stored, storeKey });
+/** Both are in the order of the store. Where both have a key, the overlay knows better. */
+function* merged(records: readonly StoredRecord[], overlaid: ReturnType<Overlay['within']>): Iterable<Found> {
+  let at = 0;
+  for (const [text, { key, stored }] of overlaid) {
+    const place = Buffer.from(text, 'latin1');
+    for (let record = records[at]; record && record.key.compare(place) <= 0; record = records[(at += 1)])
+      if (!record.key.equals(place)) yield foundIn(record);
+    yield { key, stored, place };
   }
-  return found;
+  for (const record of records.slice(at)) yield foundIn(record);
 }
 
-const sizeOf = (records: readonly { readonly key: Buffer; readonly value: Buffer }[]): number =>
+function foundIn(record: StoredRecord): Found {
+  const stored = decodeRecord(record.key, record.value);
+  return { key: keyOfRecord(record), stored, place: record.key };
+}
+
+const sizeOf = (records: readonly StoredRecord[]): number =>
   records.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
 
 /**
@@ -445,7 +414,9 @@ const sizeOf = (records: readonly { readonly key: Buffer; readonly value: Buffer
 export function countKeys(store: OrderedStore, table: Table, elsewhere?: DatabaseCounts): number {
   let { count } = table;
   elsewhere?.add(table.elsewhere);
-  for (const [name, held] of table.overlay) {
+  for (const held of table.overlay.values()) {
+    noteProgress();
+    const name = held.key;
     if (held.lookedAt !== table.fills) {
       // The store may show the fill that is under way, while `count` is still the one from before it.
       held.wasThere =
@@ -461,9 +432,13 @@ export function countKeys(store: OrderedStore, table: Table, elsewhere?: Databas
 
 /**
  * Counts the records in one span of the store, and those with a time to live, and sums up the digests. Each record is
- * checked.
+ * checked, and noted if it has pages.
  */
-function sumOf(store: OrderedStore, span: Span): Pick<Fill, 'count' | 'expiring' | 'elsewhere' | 'digest'> {
+function sumOf(
+  store: OrderedStore,
+  span: Span,
+  paged: PagedKeys,
+): Pick<Fill, 'count' | 'expiring' | 'elsewhere' | 'digest'> {
   const elsewhere = new DatabaseCounts();
   let count = 0;
   let expiring = 0;
@@ -471,8 +446,11 @@ function sumOf(store: OrderedStore, span: Span): Pick<Fill, 'count' | 'expiring'
   let { from } = span;
   for (;;) {
     const part = store.range(from, span.to, { records: 4_096, bytes: 4 << 20 });
-    for (const { key: storeKey, value } of part) {
-      const hasTime = Number(decodeRecord(storeKey, value).expiresAt > 0);
+    for (const record of part) {
+      const { key: storeKey, value } = record;
+      const stored = decodeRecord(storeKey, value);
+      if (isLargeEntry(stored)) paged.add(keyOfRecord(record));
+      const hasTime = Number(stored.expiresAt > 0);
       expiring += hasTime;
       elsewhere.note(databaseOfData(storeKey), 1, hasTime);
       digest = (digest + digestOf(value)) >>> 0;
@@ -510,7 +488,7 @@ export function recoverTable(store: OrderedStore, index: Partition, incarnation:
     table.doneWrites.take(bytes, SUM_BYTES, bytes.length, sum.stamp);
     recoverLongAccounts(store, table);
   }
-  const { count, expiring, elsewhere, digest } = sumOf(store, dataSpan(index));
+  const { count, expiring, elsewhere, digest } = sumOf(store, dataSpan(index), table.paged);
   if (table.count !== count || table.digest !== digest) {
     throw new BrokenStore(
       `partition ${index} holds ${count} records (digest ${digest}), its sum says ${table.count} (${table.digest})`,

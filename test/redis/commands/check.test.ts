@@ -54,7 +54,7 @@ describe('checkCommand', () => {
   it('refuses keys and values beyond their limits, wherever they stand', () => {
     const longest = 'k'.repeat(KEY_BYTES_MAX);
     expect(verdict('MGET', 'a', longest)).to.equal('mget');
-    expect(verdict('MGET', 'a', `${longest}k`)).to.match(/^LIMIT .*1 KiB/);
+    expect(verdict('MGET', 'a', `${longest}k`)).to.match(/^LIMIT .*KiB for a key/);
     expect(verdict('MSET', 'a', `${longest}k`, 'b', '1')).to.equal('mset');
     expect(verdict('MSET', 'a', '1', `${longest}k`, '2')).to.match(/^LIMIT /);
     const huge = checkCommand([...args('SET', 'a'), Buffer.alloc(VALUE_BYTES_MAX + 1)]);

@@ -19,8 +19,8 @@ import {
 const U48_MAX = 2 ** 48 - 1;
 const number = fc.oneof(fc.constantFrom(0, 1, U48_MAX), fc.integer({ min: 0, max: 1_000_000 }));
 const name = fc
-  .tuple(fc.constantFrom(0, 0, 1, 255), fc.uint8Array({ maxLength: 6 }))
-  .map(([database, bytes]) => keyIn(database, key(Buffer.from(bytes))));
+  .tuple(fc.constantFrom(0, 0, 1, 255), fc.uint8Array({ maxLength: 6 }), fc.constantFrom(0, 0, 0, 0, 1_021))
+  .map(([database, bytes, more]) => keyIn(database, key(Buffer.concat([Buffer.alloc(more), bytes]))));
 const value = fc.uint8Array({ maxLength: 12 }).map((bytes) => Buffer.from(bytes));
 const effect: fc.Arbitrary<Effect> = fc.oneof(
   name.map((gone) => ({ kind: 'delete' as const, key: gone })),

@@ -25,7 +25,10 @@ import {
 import { entry, put, remove } from '../../support/entries.ts';
 import { P } from '../../support/slave-bench.ts';
 
-const NAMES = ['', 'a', 'b', 'bb', 'c', '\0', '\xff', 'long'.repeat(9)].flatMap((text) =>
+/** The longest that is stored as it is, and longer ones that differ only at their end. */
+const LONG = [1_024, 1_025, 1_026].map((length) => 'k'.repeat(length)).concat(`${'k'.repeat(1_025)}\xff`);
+
+const NAMES = ['', 'a', 'b', 'bb', 'c', '\0', '\xff', 'long'.repeat(9), ...LONG].flatMap((text) =>
   [0, 1, 200].map((database) => keyIn(database, key(Buffer.from(text, 'latin1')))),
 );
 const name = fc.constantFrom(...NAMES);
@@ -170,7 +173,7 @@ describe('a table', () => {
         const withTime = [...twin.map.values()].filter(({ expiresAt }) => expiresAt > 0).length;
         expect([table.expiring, twin.table.expiring]).to.deep.equal([withTime, withTime]);
         const expiring = [...twin.map].filter(([, { expiresAt }]) => expiresAt === 5).map(([held]) => held);
-        const found = expiredKeys(twin.store, table, stamp(6), 100);
+        const found = expiredKeys(twin.store, table, stamp(6), 1_000);
         expect(found).to.have.deep.members(expiring).and.have.length(expiring.length);
       }),
     );
@@ -186,7 +189,7 @@ describe('a table', () => {
           const over = [...twin.map].flatMap(([held, { expiresAt }]) =>
             expiresAt > 0 && expiresAt < now ? [held] : [],
           );
-          const found = expiredKeys(twin.store, twin.table, now, 100);
+          const found = expiredKeys(twin.store, twin.table, now, 1_000);
           expect(found).to.have.members(over).and.have.length(over.length);
           expect(expiredKeys(twin.store, twin.table, now, 1)).to.have.length(Math.min(1, over.length));
         }

@@ -54,12 +54,12 @@ describe('bad input', function () {
 
   for (const { door, portFor } of doors) {
     describe(`from a client of ${door}`, () => {
-      const key = 'k'.repeat(KIB);
+      const key = 'k'.repeat(64 * KIB);
 
       it('a key or a value that is too long is refused, and the longest is taken', async () => {
         const wire = wireTo(await portFor(key));
         expect(await wire.askUntilServed(commandBytes('SET', key, 'v'))).to.equal('+OK\r\n');
-        expect(await wire.ask(commandBytes('SET', `${key}k`, 'v'))).to.match(/^-LIMIT .*1 KiB/);
+        expect(await wire.ask(commandBytes('SET', `${key}k`, 'v'))).to.match(/^-LIMIT .*KiB for a key/);
         expect(await wire.askUntilServed(commandBytes('SET', key, Buffer.alloc(16 * MIB)))).to.equal(
           '+OK\r\n',
         );

@@ -12,6 +12,7 @@
  */
 import { Deque } from '../../deque.ts';
 import { invariant } from '../../invariant.ts';
+import { noteProgress } from '../../progress.ts';
 import { checkBounds, checkChange, takeRecords } from '../checks.ts';
 import type { Change, RangeLimit, StoredRecord, StoreSnapshot, TableStore } from '../ordered-store.ts';
 import { keysInSteps, STEP_BYTES, STEP_ENTRIES } from './steps.ts';
@@ -184,6 +185,7 @@ const bytesOf = (changes: readonly Change[]): number =>
 
 function apply(tree: LmdbTree, changes: readonly Change[]): void {
   for (const change of changes) {
+    noteProgress();
     if (change.kind === 'put') tree.put(change.key, change.value);
     else if (change.kind === 'delete') tree.remove(change.key);
   }

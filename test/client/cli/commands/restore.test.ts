@@ -296,14 +296,14 @@ describe('restore', () => {
   });
 
   it('refuses a string that is too large, also if it takes only strings', async () => {
-    const dump = dumpOf(0, 'k'.repeat(1_025), '2', 0, 'big', 'v'.repeat(16 * 1024 * 1024 + 1));
+    const dump = dumpOf(0, 'k'.repeat(65_537), '2', 0, 'big', 'v'.repeat(16 * 1024 * 1024 + 1));
     const { status, err, text } = await restored(dump, cluster(), ['--strings-only'], {
       keepSource: () =>
         Promise.resolve({ bytes: undefined, read: () => inOne(dump), close: () => Promise.resolve() }),
     });
     expect([status, text]).to.deep.equal([1, '']);
     expect(err.join()).to.match(
-      /^f has 1 key of more than 1 KiB, 1 value of more than 16 MiB: "k+"…, "big"; n/,
+      /^f has 1 key of more than 64 KiB, 1 value of more than 16 MiB: "k+"…, "big"; n/,
     );
   });
 

@@ -1,0 +1,38 @@
+/**
+ * Which keys of a table hold a collection on pages. Whoever overwrites such a key must read it first, to note that its pages are
+ * useless (D2). All other keys are overwritten unread.
+ *
+ * Invariant: `mayHave` is true for every committed key that has pages.
+ */
+import type { Key } from '../../common/ids.ts';
+import { isLarge } from '../../redis/commands/data/pages/large.ts';
+import { isLongKey } from '../../redis/commands/limits.ts';
+import type { Written } from '../log/entry.ts';
+
+/** What a name costs in memory besides its bytes, roughly. */
+const NAME_BYTES = 64;
+
+/** When the names of a table take more, they are given up, and any key may have pages. Each stands for kilobytes on disk. */
+const BYTES_MAX = 4 << 20;
+
+export class PagedKeys {
+  /** Long keys are not among them. Undefined: there were too many. */
+  #names: Set<Key> | undefined = new Set();
+  #bytes = 0;
+
+  mayHave(key: Key): boolean {
+    return this.#names === undefined || isLongKey(key) || this.#names.has(key);
+  }
+
+  note(key: Key, { isDeleted, isCollection, buffer, from, to }: Written): void {
+    if (!isDeleted && isCollection && isLarge(buffer.subarray(from, to))) this.add(key);
+    else if (this.#bytes > 0 && this.#names?.delete(key) === true) this.#bytes -= NAME_BYTES + key.length;
+  }
+
+  add(key: Key): void {
+    if (this.mayHave(key)) return;
+    this.#names?.add(key);
+    this.#bytes += NAME_BYTES + key.length;
+    if (this.#bytes > BYTES_MAX) this.#names = undefined;
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * Collections and pages that were lately read from the store. So the upper pages of a large collection are not searched for, copied
+ * and checked for each command. Strings are in `answer-cache.ts`.
+ *
+ * There is one for all tables of a slave. It has two halves. When the younger one is full it becomes the older one, and what was
+ * not read since is forgotten.
+ *
+ * Invariant: an entry says what `lookup` says, for the table that it names. So a table forgets a key here when it changes.
+ */
+import { isHidden, type Key, type Partition } from '../../common/ids.ts';
+import type { OrderedStore } from '../../common/store/ordered-store.ts';
+import { isLongKey } from '../../redis/commands/limits.ts';
+import type { StoredValue } from './record.ts';
+import { lookup, type Table } from './tables.ts';
+
+/** What an entry costs in memory besides its bytes, roughly. */
+const ENTRY_BYTES = 320;
+
+/** A larger record has a large element, which costs little more to read than to use. */
+const VALUE_BYTES_MAX = 64 << 10;
+
+interface Kept {
+  /** Pages of two partitions may have the same id. */
+  readonly partition: Partition;
+  readonly incarnation: number;
+  readonly stored: StoredValue;
+}
+
+export class RecordCache {
+  readonly #halfBytes: number;
+  #younger = new Map<Key, Kept>();
+  #older = new Map<Key, Kept>();
+  /** Of all that the younger half has taken. */
+  #bytes = 0;
+
+  constructor(bytes: number) {
+    this.#halfBytes = bytes / 2;
+  }
+
+  /** Does the same as `lookup`. */
+  read(store: OrderedStore, table: Table, name: Key): StoredValue | undefined {
+    const held = table.overlay.get(name);
+    if (held !== undefined) return held.stored;
+    const younger = this.#younger.get(name);
+    if (isOf(younger, table)) return younger.stored;
+    const older = this.#older.get(name);
+    const stored = isOf(older, table) ? older.stored : lookup(store, table, name);
+    if (stored !== undefined && isWorthKeeping(name, stored)) this.#keep(table, name, stored);
+    return stored;
+  }
+
+  /** This key is about to change. */
+  forget(name: Key): void {
+    if (this.#younger.size > 0) this.#younger.delete(name);
+    if (this.#older.size > 0) this.#older.delete(name);
+  }
+
+  #keep({ partition, incarnation }: Table, name: Key, stored: StoredValue): void {
+    this.#younger.set(name, { partition, incarnation, stored });
+    this.#bytes += ENTRY_BYTES + name.length + stored.value.length;
+    if (this.#bytes < this.#halfBytes) return;
+    this.#older = this.#younger;
+    this.#younger = new Map();
+    this.#bytes = 0;
+  }
+}
+
+const isOf = (kept: Kept | undefined, table: Table): kept is Kept =>
+  kept?.partition === table.partition && kept.incarnation === table.incarnation;
+
+const isWorthKeeping = (name: Key, { isCollection, value }: StoredValue): boolean =>
+  (isCollection || isHidden(name)) && value.length <= VALUE_BYTES_MAX && !isLongKey(name);
