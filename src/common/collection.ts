@@ -12,6 +12,7 @@
  * collection has outgrown what Redis calls a listpack or an intset, and never goes back. The other bits are 0: whoever finds
  * one of them set has a record of a later version.
  */
+import { noteProgress } from './progress.ts';
 import { putBytes, roomFor } from './short-copy.ts';
 
 export type CollectionType = 'hash' | 'list' | 'set' | 'zset';
@@ -47,6 +48,7 @@ export function encodeCollection({ type, isOutgrown, texts, scores }: Collection
   const bytes = roomFor(sizeOf(texts) + SCORE_BYTES * scores.length);
   let at = putHead(bytes, type, isOutgrown);
   for (const [index, text] of texts.entries()) {
+    noteProgress();
     const score = scores[index];
     if (score !== undefined) at = bytes.writeDoubleBE(score, at);
     at = putText(bytes, at, text);
@@ -104,6 +106,7 @@ export function decodeCollection(bytes: Buffer): Collection | undefined {
   const scores: number[] = [];
   const place = { at: HEAD_BYTES };
   while (place.at < bytes.length) {
+    noteProgress();
     if (type === 'zset') {
       if (place.at + SCORE_BYTES > bytes.length) return undefined;
       scores.push(bytes.readDoubleBE(place.at));
@@ -138,18 +141,6 @@ export function lengthAt(bytes: Buffer, place: { at: number }): number | undefin
   return undefined;
 }
 
-/** How many texts there are, and scores before them. It reads only their lengths, so the record must be whole. */
-export function countTexts(bytes: Buffer): number {
-  const scoreBytes = typeOfCollection(bytes) === 'zset' ? SCORE_BYTES : 0;
-  let count = 0;
-  for (const place = { at: HEAD_BYTES + scoreBytes }; place.at < bytes.length; place.at += scoreBytes) {
-    const length = lengthAt(bytes, place) ?? 0;
-    place.at += length;
-    count += 1;
-  }
-  return count;
-}
-
 /** The value of a field, in the record of a hash. It makes no other part of it, so the record must be whole. */
 export function valueOfField(bytes: Buffer, field: Buffer): Buffer | undefined {
   const place = { at: HEAD_BYTES };
@@ -161,21 +152,6 @@ export function valueOfField(bytes: Buffer, field: Buffer): Buffer | undefined {
     const valueLength = lengthAt(bytes, place) ?? 0;
     if (isIt) return bytes.subarray(place.at, place.at + valueLength);
     place.at += valueLength;
-  }
-  return undefined;
-}
-
-/** The score of a member, in the record of a sorted set, which must be whole. */
-export function scoreOfMember(bytes: Buffer, member: Buffer): number | undefined {
-  const place = { at: HEAD_BYTES };
-  while (place.at < bytes.length) {
-    const score = place.at;
-    place.at += SCORE_BYTES;
-    const length = lengthAt(bytes, place) ?? 0;
-    const from = place.at;
-    place.at += length;
-    const isIt = length === member.length && bytes.compare(member, 0, length, from, place.at) === 0;
-    if (isIt) return bytes.readDoubleBE(score);
   }
   return undefined;
 }

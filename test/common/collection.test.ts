@@ -4,10 +4,8 @@ import fc from 'fast-check';
 
 import {
   type Collection,
-  countTexts,
   decodeCollection,
   encodeCollection,
-  scoreOfMember,
   typeOfCollection,
   valueOfField,
 } from '../../src/common/collection.ts';
@@ -50,11 +48,6 @@ describe('a collection as a record', () => {
     fc.assert(
       fc.property(collection, text, (one, other) => {
         const bytes = encodeCollection(one);
-        expect(countTexts(bytes)).to.equal(one.texts.length);
-        for (const member of one.type === 'zset' ? [other, ...one.texts] : []) {
-          const at = one.texts.findIndex((found) => found.equals(member));
-          expect(scoreOfMember(bytes, member)).to.equal(one.scores[at]);
-        }
         if (one.type !== 'hash') return;
         for (const field of [other, ...one.texts]) {
           const at = one.texts.findIndex((found, index) => index % 2 === 0 && found.equals(field));

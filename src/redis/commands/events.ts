@@ -1,6 +1,7 @@
 /** The events in keyspace notifications: the names that Redis gives to what a command does to a key. */
 import { isHidden, nameOf } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { type Effect, NEVER } from './data/draft.ts';
 import { commandOf, type CommandSpec } from './registry.ts';
 import { isWord } from './word.ts';
@@ -11,11 +12,16 @@ const EXPIRED: readonly string[] = ['expired'];
 export const expired = ({ key }: Effect): KeyChange => ({ key, events: EXPIRED });
 
 /** `args` is the command, beginning with its name. */
-export function changesOf(args: readonly Buffer[], effects: readonly Effect[]): readonly KeyChange[] {
-  const spec = args[0] && commandOf(args[0]);
+export function changesOf(
+  args: readonly Buffer[],
+  effects: readonly Effect[],
+  spec = args[0] && commandOf(args[0]),
+): readonly KeyChange[] {
   const changes: KeyChange[] = [];
-  for (const effect of effects)
+  for (const effect of effects) {
+    noteProgress();
     if (!isHidden(effect.key)) changes.push({ key: effect.key, events: eventsOf(spec, args, effect) });
+  }
   return changes;
 }
 
@@ -26,7 +32,8 @@ function eventsOf(spec: CommandSpec | undefined, args: readonly Buffer[], effect
   // GETEX can either set or remove an expiry time.
   if (event === 'expire' && effect.expiresAt === NEVER) return ['persist'];
   const isTimed = event === 'set' && effect.expiresAt !== NEVER && !args.some(isKeepTtl);
-  return isTimed ? ['set', 'expire'] : [event].flat();
+  if (isTimed) return ['set', 'expire'];
+  return typeof event === 'string' ? [event] : event;
 }
 
 /** Only the words after the value are options. The value itself may be `keepttl`. */

@@ -1,6 +1,8 @@
 /** Commands of a transaction or a script: each runs on top of what those before it did. */
-import type { Reply } from '../../common/reply.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
 import type { Draft } from './data/draft.ts';
+import { Refusal } from './data/refusal.ts';
 import { changesOf } from './events.ts';
 import { type CommandSpec, runOf } from './registry.ts';
 import { runOn } from './run.ts';
@@ -13,10 +15,14 @@ export interface Part {
   readonly database?: number;
 }
 
+/** @throws Refusal if the whole transaction or script must be undone. */
 export function runPart(draft: Draft, { spec, args, database = 0 }: Part): Reply {
+  noteProgress();
   const run = runOf(spec);
-  const part = draft.begin(database);
+  const part = draft.beginCommand(database);
   const reply = run && runOn(part, run, args);
-  draft.adopt(part, (effects) => changesOf(args, effects));
+  // Commands check first. Only a damaged page can refuse one in the midst of a change.
+  if (reply instanceof Failure && part.hasChangedBorrowed) throw new Refusal(reply);
+  draft.adopt(part, (effects) => changesOf(args, effects, spec));
   return reply;
 }

@@ -23,9 +23,9 @@ export const work: readonly Bug[] = [
     edits: [
       {
         file: DRAFT,
-        find: 'for (const effect of part.#effects.values()) this.#add(effect);\n',
+        find: 'for (const effect of part.#effects.values()) this.#take(effect);\n',
         replace: `for (const [place, effect] of part.effects.entries())
-      if (place === 0 || effect.kind !== 'put' || effect.isCollection || isHidden(effect.key)) this.#add(effect);
+      if (place === 0 || effect.kind !== 'put' || effect.isCollection || isHidden(effect.key)) this.#take(effect);
 `,
       },
       { file: DRAFT, find: 'import { type Key, keyIn }', replace: 'import { isHidden, type Key, keyIn }' },

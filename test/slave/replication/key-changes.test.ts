@@ -33,7 +33,7 @@ describe('news of keys', () => {
     expect(newsOf(a), 'the copy lacks it still').to.deep.equal([]);
     settle();
     expect(newsOf(a)).to.deep.equal([`${K1} set`, `${K1} incrby`, `${K2} set expire`]);
-    expect(newsOf(b)).to.deep.equal([K1, K1, K2]);
+    expect(newsOf(b), 'an entry has one effect on each key').to.deep.equal([K1, K2]);
   });
 
   it('are told if one entry has more of them than a call can have arguments', () => {

@@ -11,6 +11,8 @@
  *     draft.open(name, Hash)   a hash, or an empty one               is changed itself, and written when the command ends
  *     draft.entry(name)        whatever is there, to look at it      draft.put(name, entry), draft.delete(name)
  *
+ * The commands of a transaction or a script change its open collections themselves (`opened.ts`), not copies of them.
+ *
  * What is of another type than the command needs refuses the command (`refusal.ts`). A command is run by `../run.ts` alone.
  *
  * Invariants
@@ -19,24 +21,27 @@
  *   3. No effect puts an empty collection.
  */
 import { addAll } from '../../../common/add-to.ts';
-import { type Collection, decodeCollection } from '../../../common/collection.ts';
+import { type Collection, encodeCollection, typeOfCollection } from '../../../common/collection.ts';
 import { EMPTY } from '../../../common/empty.ts';
 import { type Key, keyIn } from '../../../common/ids.ts';
 import type { KeyChange } from '../../../common/key-change.ts';
 import { type Prng, prng } from '../../../common/prng.ts';
+import { noteProgress } from '../../../common/progress.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Stamp } from '../../../common/time.ts';
 import type { Message } from '../../session/channels.ts';
 import { maySee, type User } from '../../users/rights.ts';
 import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../limits.ts';
 import type { AnswerPart } from './answer-part.ts';
-import { type Elements, elementsIn, type Kind, recordOf } from './elements.ts';
+import type { Elements, Kind } from './elements.ts';
 import type { AllKeys, Changed, Committed, Effect, Entry } from './entry.ts';
-import { pagesOf, removePage, type Under } from './pages/draft-pages.ts';
-import { isLarge, isLargeEntry, largeIn, rootsOf, save } from './pages/large.ts';
-import type { PageId } from './pages/page.ts';
-import { planted, wholeOf } from './pages/planting.ts';
+import { Held } from './held.ts';
+import { type Borrowed, borrowed, type Open, Opened } from './opened.ts';
+import { removePage, type Under } from './pages/draft-pages.ts';
+import { isLarge, isLargeEntry, largeIn, rootsOf } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
+import type { PageId } from './pages/page.ts';
+import { copyOf, wholeOf } from './pages/planting.ts';
 import {
   ELSEWHERE,
   ONLY_SHORT_KEYS,
@@ -109,8 +114,8 @@ export interface Data extends Time, Pick<Ground, 'random'> {
   /** Whatever is there, to look at it or to move it. */
   entry(name: Key): Entry | undefined;
   /**
-   * The same with all elements of a collection, to copy it.
-   * @throws Refusal if they are too many.
+   * The same with all elements of a collection, in one record.
+   * @throws Refusal if no answer could hold them.
    */
   whole(name: Key): Entry | undefined;
   /**
@@ -122,19 +127,12 @@ export interface Data extends Time, Pick<Ground, 'random'> {
   allKeys(): AllKeys;
   /** Which part of a long answer is wanted. Undefined: all of it. */
   readonly answerPart?: AnswerPart | undefined;
+  /** Those to which an entry leads. */
+  readonly pages: Pages;
+  /** Whether a script has called the command. */
+  readonly isInScript: boolean;
   /** Runs a script that `args` call. */
   script(args: readonly Buffer[]): Reply;
-}
-
-/** Says what a part did. Nobody asks unless clients want to know. */
-type Telling = () => readonly KeyChange[];
-
-interface Opened {
-  readonly kind: Kind<Elements>;
-  readonly elements: Elements;
-  readonly expiresAt: number;
-  /** Whether there is something below to delete. */
-  isThere: boolean;
 }
 
 export type Read = (args: readonly Buffer[], data: Data) => Reply;
@@ -173,9 +171,6 @@ const EFFECT_BYTES = 16;
 const bytesOf = (effect: Effect): number =>
   EFFECT_BYTES + effect.key.length + (effect.kind === 'put' ? effect.value.length : 0);
 
-const sizeOf = (effects: readonly Effect[]): number =>
-  effects.reduce((sum, effect) => sum + bytesOf(effect), 0);
-
 const noScripts = new Failure('ERR there are no scripts here');
 
 /** Names are those of the draft's database, unless they say otherwise (`keyElsewhere`). */
@@ -187,17 +182,18 @@ export class Draft implements Data, Ground {
   answerPart: AnswerPart | undefined = undefined;
   /** How long the slow ones among its scripts have run. */
   slowMs = 0;
+  isInScript = false;
   readonly #ground: Ground;
   /** The last effect on each key. */
   #effects: Map<Key, Effect> | undefined;
-  /** Each is read once, also if the command names its key twice. */
-  #opened: Map<Key, Opened> | undefined;
+  #opened: Opened | undefined;
+  /** The transaction or script whose collections it uses, and those that it has used. */
+  #lender: Draft | undefined;
+  #borrowed: Map<Key, Borrowed> | undefined;
   #expired: Set<Key> | undefined;
-  #changes: Telling[] | undefined;
+  #changes: KeyChange[] | undefined;
   #messages: Message[] | undefined;
-  #pages: Pages | undefined;
-  #planted: PageId[] | undefined;
-  /** Of all values and long keys that were written, also if others have taken their places. */
+  /** Of its effects. */
   #bytes = 0;
   #isLate: (() => boolean) | undefined;
 
@@ -254,7 +250,7 @@ export class Draft implements Data, Ground {
 
   /** What its parts did, in order. Undefined if it had none: then the command's name tells. */
   get changes(): readonly KeyChange[] | undefined {
-    return this.#changes?.flatMap((tell) => tell());
+    return this.#changes;
   }
 
   /** What scripts publish. It is sent when their effects are committed. */
@@ -264,7 +260,7 @@ export class Draft implements Data, Ground {
 
   /** Where the collections begin that it has moved to pages. Not all of them need be there in the end. */
   get planted(): readonly PageId[] {
-    return this.#planted ?? NOTHING;
+    return this.#opened?.planted ?? NOTHING;
   }
 
   get(name: Key): Entry | undefined {
@@ -279,19 +275,40 @@ export class Draft implements Data, Ground {
 
   open<T extends Elements>(name: Key, kind: Kind<T>): T {
     const key = keyIn(this.database, name);
-    const known = this.#opened?.get(key);
-    if (known?.kind === kind) return known.elements as T; // It was made by this kind.
-    const found = this.find(key);
-    const elements = elementsIn(found, kind, () => this.#onPages);
-    const opened = { kind, elements, expiresAt: found?.expiresAt ?? NEVER, isThere: found !== undefined };
-    (this.#opened ??= new Map<Key, Opened>()).set(key, opened);
-    return elements;
+    return new kind((this.#borrow(key, kind) ?? this.#collections.open(key, kind)).held);
+  }
+
+  /** Undefined where writing it could be refused, which the command itself must hear. */
+  #borrow(key: Key, kind: Kind<Elements>): Open | undefined {
+    const lender = this.#lender;
+    if (lender === undefined || this.#effects?.has(key) === true) return undefined;
+    if (this.recordBytes === Infinity || this.hasEarlier === true) return undefined;
+    if (isLongKey(key) && this.hasShortKeysOnly === true) return undefined;
+    const open = lender.#collections.open(key, kind);
+    const known = (this.#borrowed ??= new Map<Key, Borrowed>());
+    if (known.get(key)?.open !== open) known.set(key, borrowed(open));
+    return open;
+  }
+
+  /** Whether it has changed a collection of its transaction or script. That cannot be undone for it alone. */
+  get hasChangedBorrowed(): boolean {
+    return [...(this.#borrowed?.values() ?? NOTHING)].some(
+      ({ open, changes }) => open.held.changes > changes,
+    );
   }
 
   whole(name: Key): Entry | undefined {
     const found = this.entry(name);
     if (found === undefined || !isLargeEntry(found)) return found;
-    return { ...found, value: recordOf(wholeOf(largeIn(found.value, this.#onPages))) };
+    return { ...found, value: encodeCollection(wholeOf(largeIn(found.value, this.pages))) };
+  }
+
+  /** What a second key can hold beside this one. */
+  copyOf(entry: Entry): Entry {
+    if (!isLargeEntry(entry)) return entry;
+    const value = copyOf(largeIn(entry.value, this.pages), this.pages, this.writtenBytesMax);
+    this.#collections.notePlanted(rootsOf(value));
+    return { ...entry, value };
   }
 
   beside(name: Key): Entry | undefined {
@@ -315,6 +332,7 @@ export class Draft implements Data, Ground {
   }
 
   below(changed: Changed): Committed | undefined {
+    this.#opened?.writeAll();
     for (const [key, effect] of this.#effects ?? NOTHING)
       if (!changed.has(key)) changed.set(key, effect.kind === 'put' ? effect : undefined);
     return this.#ground.below?.(changed);
@@ -329,13 +347,18 @@ export class Draft implements Data, Ground {
     return { random: this.random, find: (key) => this.find(key), add: (effect) => this.#add(effect) };
   }
 
-  get #onPages(): Pages {
-    return (this.#pages ??= pagesOf(this.#under));
+  get pages(): Pages {
+    return this.#collections.pages;
+  }
+
+  get #collections(): Opened {
+    return (this.#opened ??= new Opened(this.#under, this.recordBytes));
   }
 
   /** What has expired is absent. */
   find(key: Key): Entry | undefined {
-    if (this.#opened !== undefined) this.#write(key, this.#opened.get(key));
+    noteProgress();
+    this.#opened?.write(key);
     const effect = this.#effects?.get(key);
     if (effect !== undefined) return effect.kind === 'put' ? effect : undefined;
     const found = this.#ground.find(key);
@@ -352,19 +375,28 @@ export class Draft implements Data, Ground {
   put(name: Key, { value, isCollection, expiresAt }: Entry): void {
     if (isPast(expiresAt, this.now)) return void this.delete(name);
     const key = keyIn(this.database, name);
-    this.#opened?.delete(key);
-    // A smaller record is what it would become again.
-    const mayGrow =
-      isCollection && !isLarge(value) && value.length > Math.min(this.recordBytes, RECORD_BYTES_MAX);
-    const held = mayGrow ? decodeCollection(value) : undefined;
-    this.#add({ kind: 'put', key, value: held ? this.#stored(held) : value, isCollection, expiresAt });
+    this.#opened?.forget(key);
+    this.#add({
+      kind: 'put',
+      key,
+      value: isCollection ? this.#stored(value) : value,
+      isCollection,
+      expiresAt,
+    });
+  }
+
+  /** Replaces whatever is there. */
+  store(name: Key, collection: Collection): void {
+    this.delete(name);
+    if (collection.texts.length === 0) return;
+    this.put(name, { value: encodeCollection(collection), isCollection: true, expiresAt: NEVER });
   }
 
   /** Returns whether the key was there. */
   delete(name: Key): boolean {
     const key = keyIn(this.database, name);
     const isThere = this.find(key) !== undefined;
-    this.#opened?.delete(key);
+    this.#opened?.forget(key);
     if (isThere) this.#add({ kind: 'delete', key });
     return isThere;
   }
@@ -395,9 +427,19 @@ export class Draft implements Data, Ground {
     return this.scripts === undefined ? noScripts : this.scripts.run(args, this);
   }
 
-  /** A draft for a part of this one, such as a command of a transaction. */
-  begin(database = this.database): Draft {
-    return new Draft(this, database, this.user);
+  /** A draft for a script that this one runs. It can be dropped, whatever it has done. */
+  begin(): Draft {
+    const part = new Draft(this, this.database, this.user);
+    part.isInScript = true;
+    return part;
+  }
+
+  /** A draft for a command of this transaction or script. It must be adopted. */
+  beginCommand(database: number): Draft {
+    const part = new Draft(this, database, this.user);
+    part.isInScript = this.isInScript;
+    part.#lender = this;
+    return part;
   }
 
   /**
@@ -405,59 +447,66 @@ export class Draft implements Data, Ground {
    * @throws Refusal if these are more than can be written at once.
    */
   end(): void {
-    if (this.#opened !== undefined) for (const [key, opened] of this.#opened) this.#write(key, opened);
-    const { writtenBytesMax } = this;
-    if (this.#bytes > writtenBytesMax && sizeOf(this.effects) > writtenBytesMax) throw TOO_MUCH;
+    this.#opened?.writeAll();
+    this.#checkBytes();
   }
 
   /** The command was refused. What it found expired remains so. */
   undo(): void {
-    this.#effects = this.#opened = this.#planted = undefined;
+    this.#effects = this.#opened = this.#changes = this.#messages = undefined;
+    this.#bytes = 0;
   }
 
   /**
-   * Takes over what such a part did. Otherwise it has done nothing. `changesIn` says what its effects were for clients who want
-   * to know, if it had no parts of its own.
+   * Takes over what such a part did. `changesIn` says what its effects were for clients who want to know, if it had no parts of
+   * its own.
+   * @throws Refusal if all parts together write too much.
    */
   adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
     this.slowMs += part.slowMs;
-    const changes = (this.#changes ??= []);
-    if (part.#planted !== undefined) addAll((this.#planted ??= []), part.#planted);
-    if (part.#effects !== undefined) for (const effect of part.#effects.values()) this.#add(effect);
-    if (part.#changes !== undefined) addAll(changes, part.#changes);
-    else if (part.#effects !== undefined) changes.push(() => changesIn(part.effects));
+    part.end();
+    const effects = [...part.effects];
+    for (const [key, used] of part.#borrowed ?? NOTHING) {
+      const effect = this.#collections.takeBack(key, used);
+      if (effect !== undefined) effects.push(effect);
+    }
+    if (part.planted.length > 0) this.#collections.notePlanted(part.planted);
+    if (part.#effects !== undefined) for (const effect of part.#effects.values()) this.#take(effect);
+    addAll((this.#changes ??= []), part.#changes ?? (effects.length > 0 ? changesIn(effects) : NOTHING));
     if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
+    this.#opened?.closeIfFull();
+    this.#checkBytes();
   }
 
-  #write(key: Key, opened: Opened | undefined): void {
-    if (opened?.elements.isChanged !== true) return;
-    const { elements, expiresAt, isThere } = opened;
-    elements.isChanged = false;
-    opened.isThere = elements.size > 0;
-    const held = elements.toCollection();
-    // Pages are also written if they are empty: whoever removes them later reads them.
-    const value = 'elements' in held ? save(held) : opened.isThere ? this.#stored(held) : EMPTY;
-    if (opened.isThere) this.#add({ kind: 'put', key, value, isCollection: true, expiresAt });
-    else if (isThere) this.#add({ kind: 'delete', key, isEmptied: true });
+  #take(effect: Effect): void {
+    this.#opened?.forget(effect.key);
+    this.#add(effect);
   }
 
-  /** What its key is to hold. */
-  #stored(collection: Collection): Buffer {
-    const { texts, scores } = collection;
-    const bytes = texts.reduce((sum, { length }) => sum + length, 8 * scores.length);
-    if (bytes <= this.recordBytes) return recordOf(collection);
-    const record = save(planted(collection, this.#onPages));
-    addAll((this.#planted ??= []), rootsOf(record));
-    return record;
+  #checkBytes(bytes = this.#bytes): void {
+    if (bytes > this.writtenBytesMax) throw TOO_MUCH;
+  }
+
+  /** What the key of a collection is to hold. */
+  #stored(record: Buffer): Buffer {
+    const type = typeOfCollection(record);
+    // A short record is what it would become again.
+    const isShort = record.length <= Math.min(this.recordBytes, RECORD_BYTES_MAX);
+    if (type === undefined || isShort || isLarge(record)) return record;
+    this.#checkBytes(record.length);
+    return new Held(type, record, this.#collections).save();
   }
 
   #add(effect: Effect): void {
+    noteProgress();
     if (effect.kind === 'put' && effect.isCollection && this.hasEarlier === true) throw ONLY_STRINGS;
     if (isLongKey(effect.key) && this.hasShortKeysOnly === true) throw ONLY_SHORT_KEYS;
-    this.#bytes += bytesOf(effect);
     const effects = (this.#effects ??= new Map<Key, Effect>());
-    const isMadeHere = effect.kind === 'delete' && effects.has(effect.key);
-    if (isMadeHere && this.#ground.find(effect.key) === undefined) effects.delete(effect.key);
-    else effects.set(effect.key, effect);
+    const replaced = effects.get(effect.key);
+    if (replaced !== undefined) this.#bytes -= bytesOf(replaced);
+    const isMadeHere = effect.kind === 'delete' && replaced !== undefined;
+    if (isMadeHere && this.#ground.find(effect.key) === undefined) return void effects.delete(effect.key);
+    this.#bytes += bytesOf(effect);
+    effects.set(effect.key, effect);
   }
 }

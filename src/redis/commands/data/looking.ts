@@ -5,21 +5,16 @@
  * time is always 0.
  */
 import { isOutgrown } from '../../../common/collection.ts';
-import { key, type Key } from '../../../common/ids.ts';
+import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../errors.ts';
 import { integerOf } from '../integer.ts';
 import { read, type Row } from '../row.ts';
 import { isWord } from '../word.ts';
 import { argument, type Data, type Entry, type Read } from './draft.ts';
-import type { Elements, Kind } from './elements.ts';
 import { typeOf } from './entry.ts';
-import { Hash } from './hashes/hash.ts';
-import { List } from './lists/list.ts';
-import { isLargeEntry } from './pages/large.ts';
+import { isLargeEntry, largeIn } from './pages/large.ts';
 import { bytesOfElement } from './packed.ts';
-import { MemberSet } from './sets/member-set.ts';
-import { SortedSet } from './sorted-sets/sorted-set.ts';
 
 const noFrequencies = new Failure(
   'ERR An LFU maxmemory policy is not selected, access frequency not tracked. ' +
@@ -64,24 +59,15 @@ const memory: Read = (args, data) => {
   }
   const name = argument(args, 2);
   const found = data.entry(key(name));
-  return found && name.length + bytesIn(found, key(name), data) + RECORD_BYTES;
-};
-
-const kinds: Readonly<Record<string, Kind<Elements>>> = {
-  hash: Hash,
-  list: List,
-  set: MemberSet,
-  zset: SortedSet,
+  return found && name.length + bytesIn(found, data) + RECORD_BYTES;
 };
 
 /** Redis looks at as many elements if it is not told otherwise. */
 const SAMPLES = 5;
 
-function bytesIn(found: Entry, name: Key, data: Data): number {
-  const kind = isLargeEntry(found) ? kinds[typeOf(found)] : undefined;
-  const held = kind && data.open(name, kind).toCollection();
-  if (held === undefined || !('elements' in held)) return found.value.length;
-  const { elements, ranks } = held;
+function bytesIn(found: Entry, data: Data): number {
+  if (!isLargeEntry(found)) return found.value.length;
+  const { elements, ranks } = largeIn(found.value, data.pages);
   const samples = elements.slice(0, SAMPLES);
   const bytes = samples.reduce((sum, element) => sum + bytesOfElement(element), 0);
   return Math.round((bytes / samples.length) * elements.size * (ranks === undefined ? 1 : 2));

@@ -39,9 +39,9 @@ const copy: Write = (args, draft) => {
   const from = key(argument(args, 1));
   const to = keyFor(database, key(argument(args, 2)), draft);
   if (from === to) return sameKey;
-  const existing = draft.whole(from);
+  const existing = draft.entry(from);
   if (existing === undefined || (!replaces && draft.entry(to) !== undefined)) return 0;
-  draft.put(to, existing);
+  draft.put(to, draft.copyOf(existing));
   return 1;
 };
 

@@ -30,11 +30,25 @@ export function bytesOfElement(element: Element): number {
   return bytes;
 }
 
+/** For how many places this is true: first come all of them, and then those for which it is not. */
+export function countWhile(size: number, isTrue: (place: number) => boolean): number {
+  let from = 0;
+  for (let to = size; from < to;) {
+    const middle = (from + to) >>> 1;
+    if (isTrue(middle)) from = middle + 1;
+    else to = middle;
+  }
+  return from;
+}
+
 const MORE = 0x80;
 const SEVEN_BITS = 0x7f;
 
 /** Beyond this, a call of Node's comparison is faster than a loop. */
 const LOOP_BYTES_MAX = 64;
+
+/** A text up to this length is handed out as a copy, so that the next change need not copy all the others. */
+const COPIED_BYTES_MAX = 128;
 
 /** The most that is taken for changes that may follow. */
 const SPARE_BYTES_MAX = 512;
@@ -78,8 +92,8 @@ export class Packed {
       at = endOfText(bytes, at + fixedBytes);
       if (width === 2) at = endOfText(bytes, at);
       starts.push(at);
+      noteProgress();
     }
-    noteProgress();
     return at === bytes.length ? new Packed(layout, bytes, starts) : undefined;
   }
 
@@ -163,6 +177,7 @@ export class Packed {
 
   /** The place of the first element that begins with this text; -1 if there is none. */
   placeOf(text: Buffer): number {
+    noteProgress();
     const { size } = this;
     for (let place = 0; place < size; place += 1) if (this.isAt(place, text)) return place;
     return -1;
@@ -184,6 +199,13 @@ export class Packed {
     this.#starts.splice(from, to - from);
   }
 
+  /** Removes the element that begins with this text. Returns whether there was one. */
+  delete(text: Buffer): boolean {
+    const place = this.placeOf(text);
+    if (place >= 0) this.cut(place, place + 1);
+    return place >= 0;
+  }
+
   /** Adds the elements of another one, from this place on. */
   append(other: Packed, from: number): void {
     const { size, length } = this;
@@ -198,11 +220,14 @@ export class Packed {
     const bytes = this.#bytes;
     const from = startOfText(bytes, at);
     const to = endOfText(bytes, at);
-    return this.#isOwn ? copyOfPart(bytes, from, to) : bytes.subarray(from, to);
+    if (this.#isOwn && to - from <= COPIED_BYTES_MAX) return copyOfPart(bytes, from, to);
+    this.#isOwn = false;
+    return bytes.subarray(from, to);
   }
 
   /** Makes room for so many bytes in the place of these elements, and moves those behind them. */
   #resize(from: number, to: number, bytes: number): void {
+    noteProgress();
     const { length } = this;
     const start = this.startOf(from);
     const end = this.startOf(to);

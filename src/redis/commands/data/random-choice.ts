@@ -1,9 +1,11 @@
 /** Random elements of a collection, for HRANDFIELD, SRANDMEMBER, SPOP and ZRANDMEMBER. */
 import { fault } from '../../../common/fault.ts';
 import { below, type Prng } from '../../../common/prng.ts';
+import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger } from '../errors.ts';
 import { INTEGER_MAX, INTEGER_MIN, integerOf } from '../integer.ts';
+import { checkCount } from './gathering.ts';
 import type { Items } from './pages/items.ts';
 import { Refusal } from './refusal.ts';
 
@@ -34,13 +36,20 @@ export function chosenFrom<T>(elements: Items<T>, wanted: number, random: Prng):
   if (wanted < -REPEATED_MAX) throw TOO_MANY;
   if (wanted < 0) return Array.from({ length: -wanted }, () => oneOf(elements, random));
   if (wanted >= length) return elements.slice();
+  checkCount(wanted);
   // Each step chooses among one more, and takes the last one if it comes upon a chosen one. So all choices are equally likely.
   const places = new Set<number>();
   for (let last = length - wanted; last < length; last += 1) {
+    noteProgress();
     const place = below(random, last + 1);
     places.add(places.has(place) ? last : place);
   }
-  return [...places].sort((one, other) => one - other).map((place) => elements.at(place) as T); // In bounds.
+  return [...places].sort(inOrder).map((place) => elements.at(place) as T); // In bounds.
+}
+
+function inOrder(one: number, other: number): number {
+  noteProgress();
+  return one - other;
 }
 
 /** There must be one. */

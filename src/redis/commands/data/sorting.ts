@@ -4,17 +4,17 @@
  *     elements ─► with what they are sorted by (BY) ─► sorted ─► LIMIT ─► what GET finds for each ─► an answer, or a list (STORE)
  */
 import { EMPTY } from '../../../common/empty.ts';
-import { fault } from '../../../common/fault.ts';
 import { key, type Key } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
 import { weightOf } from '../double.ts';
 import { integerOf } from '../integer.ts';
-import { ELEMENTS_MAX, VALUE_BYTES_MAX } from '../limits.ts';
 import { read, type Row, write } from '../row.ts';
 import { type SortOptions, sortOptionsOf } from '../sort-options.ts';
 import { argument, type Data, type Read, type Write } from './draft.ts';
 import { nameOf } from './elements.ts';
 import { typeOf } from './entry.ts';
+import { Gathering } from './gathering.ts';
 import { List } from './lists/list.ts';
 import type { Items } from './pages/items.ts';
 import { itself, type Search, searchFor } from './patterns.ts';
@@ -22,12 +22,10 @@ import { Refusal } from './refusal.ts';
 import { MemberSet } from './sets/member-set.ts';
 import { SortedSet } from './sorted-sets/sorted-set.ts';
 
-/** A longer answer would not come through a gateway. */
-const ANSWER_BYTES_MAX = 4 * VALUE_BYTES_MAX;
-
 const NO_NUMBER = new Refusal(new Failure("ERR One or more scores can't be converted into double"));
-const TOO_MANY = new Refusal(fault('LIMIT', `SORT finds at most ${ELEMENTS_MAX} elements`));
-const TOO_LARGE = new Refusal(fault('LIMIT', 'SORT answers with at most 64 MiB, and stores 16 MiB'));
+
+/** So many members cost little to sort, and whoever looks at a small set sees them in order. */
+const ALWAYS_SORTED_MAX = 128;
 
 interface Sortable extends Pick<Items<Buffer>, 'length' | 'slice'> {
   readonly hasOrder: boolean;
@@ -54,7 +52,9 @@ function sorted(elements: Sortable, options: SortOptions, data: Data): readonly 
   const to = count < 0 ? length : Math.min(length, from + count);
   if (!keepsOrder) return inOrder(elements.slice(), options, data).slice(from, to);
   // The order of a set is left to chance. Redis sorts it where that matters: in scripts, and if it is stored.
-  if (!hasOrder) return inOrder(elements.slice(), { isDescending, isByText: true }, data).slice(from, to);
+  const isSorted = data.isInScript || options.destination !== undefined || length <= ALWAYS_SORTED_MAX;
+  if (!hasOrder && isSorted)
+    return inOrder(elements.slice(), { isDescending, isByText: true }, data).slice(from, to);
   return isDescending ? elements.slice(length - to, length - from).toReversed() : elements.slice(from, to);
 }
 
@@ -62,9 +62,12 @@ type Ordering = Pick<SortOptions, 'by' | 'isByText' | 'isDescending'>;
 
 function inOrder(elements: readonly Buffer[], ordering: Ordering, data: Data): readonly Buffer[] {
   const { by, isByText = false, isDescending = false } = ordering;
-  const search = by === undefined ? itself : bounded(ANSWER_BYTES_MAX)(searchFor(by, data));
+  const search = by === undefined ? itself : bounded(new Gathering(), searchFor(by, data));
   const weigh = isByText ? weighedByText : weighedByNumber;
-  const weighed = elements.map((element) => weigh(element, search(element)));
+  const weighed = elements.map((element) => {
+    noteProgress();
+    return weigh(element, search(element));
+  });
   weighed.sort(isDescending ? (one, other) => -compare(one, other) : compare);
   return weighed.map(({ element }) => element);
 }
@@ -91,6 +94,7 @@ const weighedByNumber: Weigh = (element, weight = EMPTY) => {
 };
 
 function compare(one: Weighed, other: Weighed): number {
+  noteProgress();
   if (one.number !== other.number) return one.number < other.number ? -1 : 1;
   if (one.text === other.text) return 0;
   return one.text < other.text ? -1 : 1;
@@ -99,25 +103,23 @@ function compare(one: Weighed, other: Weighed): number {
 /** What GET finds, or the elements themselves. */
 function found(
   elements: readonly Buffer[],
-  { gets, destination }: SortOptions,
+  { gets }: SortOptions,
   data: Data,
 ): readonly (Buffer | undefined)[] {
-  if (elements.length * gets.length > ELEMENTS_MAX) throw TOO_MANY;
-  const searches = gets.length === 0 ? [itself] : gets.map((pattern) => searchFor(pattern, data));
-  const limited = searches.map(bounded(destination === undefined ? ANSWER_BYTES_MAX : VALUE_BYTES_MAX));
-  return elements.flatMap((element) => limited.map((search) => search(element)));
+  if (gets.length === 0) return elements;
+  const gathering = new Gathering(elements.length * gets.length);
+  const searches = gets.map((pattern) => bounded(gathering, searchFor(pattern, data)));
+  return elements.flatMap((element) => searches.map((search) => search(element)));
 }
 
-/** Searches that together find at most so many bytes: one large value may be found for each element. */
-function bounded(bytesMax: number): (search: Search) => Search {
-  let bytesLeft = bytesMax;
-  return (search) => (element) => {
+/** One large value may be found for each element. */
+const bounded =
+  (gathering: Gathering, search: Search): Search =>
+  (element) => {
     const text = search(element);
-    bytesLeft -= text?.length ?? 0;
-    if (bytesLeft < 0) throw TOO_LARGE;
+    gathering.add(text?.length ?? 0);
     return text;
   };
-}
 
 function answerTo(
   args: readonly Buffer[],
@@ -138,12 +140,8 @@ const sort: Write = (args, draft) => {
   if (options instanceof Failure) return options;
   const texts = answerTo(args, options, draft);
   if (options.destination === undefined) return texts;
-  const name = key(options.destination);
-  draft.delete(name);
-  draft.open(name, List).push(
-    'right',
-    texts.map((text) => text ?? EMPTY),
-  );
+  const stored = texts.map((text) => text ?? EMPTY);
+  draft.store(key(options.destination), { type: List.type, isOutgrown: false, texts: stored, scores: [] });
   return texts.length;
 };
 

@@ -173,7 +173,7 @@ describe('a collection in a draft', () => {
         write: (_, changed) => {
           const hash = changed.open(name, Hash);
           hash.set(V, V);
-          expect(changed.open(name, Hash)).to.equal(hash);
+          expect(changed.open(name, Hash).get(V)).to.deep.equal(V);
           expect(draft.effects).to.deep.equal([]);
           return undefined;
         },

@@ -30,6 +30,7 @@ import {
   type Scripts,
 } from '../../../../src/redis/commands/data/draft.ts';
 import { runOf } from '../../../../src/redis/commands/registry.ts';
+import type { Run } from '../../../../src/redis/commands/row.ts';
 import { runOn } from '../../../../src/redis/commands/run.ts';
 
 /** What a slave does, without everything that makes it a slave. */
@@ -58,8 +59,11 @@ export class Model implements Ground {
     const checked = checkCommand(args);
     if (checked instanceof Failure) return checked;
     const run = runOf(checked.spec);
-    const draft = new Draft(this, database);
-    const reply = run && runOn(draft, run, args);
+    return run && this.evaluate(run, args, new Draft(this, database));
+  }
+
+  evaluate(run: Run, args: readonly Buffer[], draft: Draft): Reply {
+    const reply = runOn(draft, run, args);
     this.effects = draft.effects;
     checkOutcome(reply, this.effects, this.now);
     for (const effect of this.effects) this.#apply(effect);

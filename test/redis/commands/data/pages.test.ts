@@ -24,6 +24,16 @@ const WANTING_FEW = `
   SORT l BY nosort LIMIT 10000 10
   LRANGE l 10000 10009
   SPOP s 5
+  SORT s BY nosort LIMIT 10000 3
+  SINTER two s
+  SINTERCARD 2 s s LIMIT 1
+  SDIFF two s
+  ZINTER 2 z two
+  ZINTERSTORE y 3 z s two
+  ZINTERCARD 2 z s LIMIT 1
+  ZDIFF 2 two z
+  LPOS l 19990 RANK -1
+  LREM l 1 5
 `;
 
 const SIZE = 20_000;
@@ -38,6 +48,7 @@ describe('a large collection', () => {
     model.answer([...argsOf('ZADD z'), ...numbers.flatMap((number) => [Buffer.from('0'), number])]);
     model.answer([...argsOf('RPUSH l'), ...numbers]);
     model.answer([...argsOf('SADD s'), ...numbers]);
+    model.answer(argsOf('SADD two 500 x'));
     expect(model.entries.size).to.be.greaterThan(20 * PAGES_READ_MAX);
     let reads = 0;
     const find = (name: Key): ReturnType<Model['find']> => {

@@ -1,6 +1,6 @@
 /** SORT and SORT_RO: what a Redis 7.0 said. */
 import type { Key } from '../../../../src/common/ids.ts';
-import { ELEMENTS_MAX, KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../../src/redis/commands/limits.ts';
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../../src/redis/commands/limits.ts';
 import { expect } from 'chai';
 import { expectTalk, Model, textOf } from './model.ts';
 
@@ -180,13 +180,13 @@ describe('SORT', () => {
       textOf(model.answer(words.map((word) => Buffer.from(word))));
     answerTo('RPUSH', 'l', ...long);
     answerTo('SET', 'wx', large);
-    const gets = Array.from({ length: Math.ceil(ELEMENTS_MAX / long.length) }, () => ['GET', '#']).flat();
-    expect(answerTo('SORT', 'l', 'BY', 'nosort', ...gets)).to.match(/^LIMIT SORT finds at most 131072 /);
+    const gets = Array.from({ length: 5_000 }, () => ['GET', '#']).flat();
     for (const words of [
+      gets,
       ['GET', 'w*'],
       ['BY', 'w*', 'ALPHA'],
-      ['GET', 'w*', 'LIMIT', '0', '9', 'STORE', 'to'],
+      ['GET', 'w*', 'LIMIT', '0', '300', 'STORE', 'to'],
     ])
-      expect(answerTo('SORT', 'l', 'ALPHA', ...words)).to.match(/^LIMIT SORT answers with at most 64 MiB/);
+      expect(answerTo('SORT', 'l', 'ALPHA', ...words)).to.match(/^LIMIT one command gathers at most 512 MiB/);
   });
 });

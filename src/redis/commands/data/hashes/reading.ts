@@ -1,13 +1,11 @@
 /** The commands that read hashes. */
-import { valueOfField } from '../../../../common/collection.ts';
 import { key } from '../../../../common/ids.ts';
 import { Failure, Pairs, Rows } from '../../../../common/reply.ts';
 import { syntaxError } from '../../errors.ts';
+import { repliesTo } from '../../reply-size.ts';
 import { read, type Row } from '../../row.ts';
 import { isWord } from '../../word.ts';
 import { argument, type Data, type Read } from '../draft.ts';
-import { recordIn, sizeOfRecord } from '../elements.ts';
-import { isLarge } from '../pages/large.ts';
 import { listed } from '../answer-part.ts';
 import { scanOf } from '../element-scan.ts';
 import { chosenFrom, fitsTwice, oneOf, outOfRange, wantedOf } from '../random-choice.ts';
@@ -15,27 +13,11 @@ import { type Field, Hash } from './hash.ts';
 
 const hashOf = (args: readonly Buffer[], data: Data): Hash => data.open(key(argument(args, 1)), Hash);
 
-/** For more fields than this, the whole hash is read. For each of fewer, its record is searched. */
-const SEARCHED_MAX = 16;
-
-const recordOf = (args: readonly Buffer[], data: Data): Buffer | undefined =>
-  recordIn(data.entry(key(argument(args, 1))), Hash.type);
-
-const hget: Read = (args, data) => {
-  const record = recordOf(args, data);
-  if (record === undefined) return undefined;
-  const field = argument(args, 2);
-  return isLarge(record) ? hashOf(args, data).get(field) : valueOfField(record, field);
-};
+const hget: Read = (args, data) => hashOf(args, data).get(argument(args, 2));
 
 const hmget: Read = (args, data) => {
-  const fields = args.slice(2);
-  const record = recordOf(args, data);
-  if (record !== undefined && (fields.length > SEARCHED_MAX || isLarge(record))) {
-    const hash = hashOf(args, data);
-    return fields.map((field) => hash.get(field));
-  }
-  return fields.map((field) => record && valueOfField(record, field));
+  const hash = hashOf(args, data);
+  return repliesTo(args.slice(2), (field) => hash.get(field));
 };
 
 const hexists: Read = (args, data) => (hget(args, data) === undefined ? 0 : 1);
@@ -45,7 +27,7 @@ const hstrlen: Read = (args, data) => {
   return Buffer.isBuffer(value) ? value.length : 0;
 };
 
-const hlen: Read = (args, data) => sizeOfRecord(recordOf(args, data));
+const hlen: Read = (args, data) => hashOf(args, data).size;
 
 const fieldsIn = (args: readonly Buffer[], data: Data): readonly Field[] =>
   listed(hashOf(args, data).fields, data.answerPart);

@@ -52,7 +52,7 @@ const lpos: Read = (args, data) => {
   const options = searchOf(args.slice(3));
   if (options instanceof Failure) return options;
   const { count = 1 } = options;
-  const places = placesOf(argument(args, 2), listOf(args, data).texts, { ...options, count });
+  const places = placesOf(argument(args, 2), listOf(args, data).pages, { ...options, count });
   return options.count === undefined ? places[0] : places;
 };
 

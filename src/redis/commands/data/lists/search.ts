@@ -1,5 +1,5 @@
 /** Finds the places of an element in a list. */
-import type { Items } from '../pages/items.ts';
+import type { Visited } from '../pages/items.ts';
 
 export interface Search {
   /** 1: from the first one that is found on; 2: from the second one on. Below 0: counted from the right end, and leftwards. */
@@ -10,27 +10,27 @@ export interface Search {
   readonly lengthMax?: number;
 }
 
-/** So many are looked at together. */
-const RUN = 512;
-
-/** In the order in which they are found. */
+/** In the order in which they are found. It compares the bytes where they are. */
 export function placesOf(
   element: Buffer,
-  texts: Items<Buffer>,
+  list: Visited,
   { rank, count, lengthMax = 0 }: Search,
 ): readonly number[] {
-  const skipped = Math.abs(rank) - 1;
-  const wanted = count === 0 ? Infinity : skipped + count;
-  const length = lengthMax === 0 ? texts.length : Math.min(lengthMax, texts.length);
+  const { size } = list;
+  const isReversed = rank < 0;
+  const length = lengthMax === 0 ? size : Math.min(lengthMax, size);
+  const wanted = count === 0 ? Infinity : count;
+  let skipped = Math.abs(rank) - 1;
   const found: number[] = [];
-  for (let done = 0; done < length && found.length < wanted; done += RUN) {
-    const count = Math.min(RUN, length - done);
-    const from = rank > 0 ? done : texts.length - done - count;
-    const run = texts.slice(from, from + count);
-    for (let index = 0; index < count && found.length < wanted; index += 1) {
-      const place = rank > 0 ? index : count - 1 - index;
-      if (run[place]?.equals(element) === true) found.push(from + place);
+  const span = isReversed ? { from: size - length, to: size, isReversed } : { from: 0, to: length };
+  list.visit(span, (page, from, to, before) => {
+    for (let done = 0; done < to - from && found.length < wanted; done += 1) {
+      const place = isReversed ? to - 1 - done : from + done;
+      if (!page.isAt(place, element)) continue;
+      if (skipped > 0) skipped -= 1;
+      else found.push(before + place);
     }
-  }
-  return found.slice(skipped);
+    return found.length < wanted;
+  });
+  return found;
 }

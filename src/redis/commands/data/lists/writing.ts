@@ -46,7 +46,7 @@ const linsert: Write = (args, draft) => {
   if (!isAfter && !isWord(argument(args, 2), 'before')) return syntaxError;
   const list = listOf(args, draft);
   if (list.size === 0) return 0;
-  const [place] = placesOf(argument(args, 3), list.texts, { rank: 1, count: 1 });
+  const [place] = placesOf(argument(args, 3), list.pages, { rank: 1, count: 1 });
   if (place === undefined) return -1;
   list.insert(isAfter ? place + 1 : place, argument(args, 4));
   return list.size;
@@ -58,8 +58,8 @@ const lrem: Write = (args, draft) => {
   if (count === undefined) return notAnInteger;
   const list = listOf(args, draft);
   const search = { rank: count < 0 ? -1 : 1, count: Math.abs(Number(count)) };
-  const places = placesOf(argument(args, 3), list.texts, search);
-  if (places.length > 0) list.remove(places.toSorted((one, other) => one - other));
+  const places = placesOf(argument(args, 3), list.pages, search);
+  list.remove(count < 0 ? places : places.toReversed());
   return places.length;
 };
 

@@ -55,11 +55,14 @@ export interface Under {
   readonly add: (effect: Effect) => void;
 }
 
-export const pagesOf = ({ random, find, add }: Under): Pages => ({
+export const pagesOf = ({ random, find, add }: Under, given = new Set<PageId>()): Pages => ({
+  // An id that was given may not be written yet (D3).
   fresh() {
     for (;;) {
       const id = String.fromCharCode(...Array.from({ length: PAGE_ID_BYTES }, () => below(random, 256)));
-      if (find(pageKey(id)) === undefined) return id;
+      if (given.has(id) || find(pageKey(id)) !== undefined) continue;
+      given.add(id);
+      return id;
     }
   },
   read(id) {

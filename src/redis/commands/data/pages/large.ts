@@ -24,7 +24,7 @@ import {
   putHead,
   typeOfCollection,
 } from '../../../../common/collection.ts';
-import { putBytes, roomFor } from '../../../../common/short-copy.ts';
+import { putBytes, putText, roomFor } from '../../../../common/short-copy.ts';
 import type { Entry } from '../entry.ts';
 import type { Element } from '../packed.ts';
 import type { Pages } from './open-pages.ts';
@@ -53,7 +53,7 @@ const CHECKSUM_BYTES = 4;
 export const isLarge = (record: Buffer): boolean => ((record[1] ?? 0) & ON_PAGES) > 0;
 
 /** How many elements it has. */
-export const sizeOfLarge = (record: Buffer): number => record.readUInt32BE(SIZE_AT);
+const sizeOfLarge = (record: Buffer): number => record.readUInt32BE(SIZE_AT);
 
 export const isLargeEntry = ({ isCollection, value }: Entry): boolean => isCollection && isLarge(value);
 
@@ -104,11 +104,14 @@ export function largeIn(record: Buffer, pages: Pages): Large {
   };
 }
 
+/** The tree that has the elements in the order in which they are shown. */
+export const ranksOf = ({ elements, ranks }: Large): Tree => ranks ?? elements;
+
 /** `elements`, and the ranks of a sorted set, must be in their order. */
 export const newLarge = (
   { type, isOutgrown }: Pick<Collection, 'type' | 'isOutgrown'>,
   pages: Pages,
-  { elements, ranks }: { readonly elements: readonly Element[]; readonly ranks?: readonly Element[] },
+  { elements, ranks }: { readonly elements: Iterable<Element>; readonly ranks?: Iterable<Element> },
 ): Large => ({
   type,
   isOutgrown,
@@ -117,17 +120,26 @@ export const newLarge = (
   version: 0,
 });
 
+export const treesOf = ({ elements, ranks }: Large): readonly Tree[] =>
+  ranks === undefined ? [elements] : [elements, ranks];
+
 /** Writes its pages, and returns what its key is to hold. */
-export function save({ type, isOutgrown, elements, ranks, version }: Large): Buffer {
-  const trees = ranks === undefined ? [elements] : [elements, ranks];
-  const record = Buffer.alloc(ROOTS_AT + PAGE_ID_BYTES * trees.length);
+export function save(large: Large): Buffer {
+  const trees = treesOf(large);
+  for (const tree of trees) tree.save();
+  return recordOf(
+    large,
+    trees.map(({ root }) => root),
+  );
+}
+
+/** What a key holds whose pages begin at these roots. */
+export function recordOf({ type, isOutgrown, elements, version }: Large, roots: readonly PageId[]): Buffer {
+  const record = roomFor(ROOTS_AT + PAGE_ID_BYTES * roots.length);
   putHead(record, type, isOutgrown);
   record[1] = (record[1] ?? 0) | ON_PAGES;
   record.writeUInt32BE(elements.size, SIZE_AT);
   record.writeUInt32BE((version + 1) % VERSIONS, VERSION_AT);
-  for (const [index, tree] of trees.entries()) {
-    tree.save();
-    record.write(tree.root, ROOTS_AT + PAGE_ID_BYTES * index, 'latin1');
-  }
+  for (const [index, root] of roots.entries()) putText(record, ROOTS_AT + PAGE_ID_BYTES * index, root);
   return record;
 }

@@ -19,13 +19,15 @@ export interface Pages {
   abandon(id: PageId): void;
 }
 
-/** Whoever goes through a whole tree keeps no more pages than this: a few megabytes. */
-const PASSED_MAX = 4_096;
+/** Beyond so many bytes, pages with elements are kept only if they change. Whoever goes through a whole tree keeps fewer. */
+const KEPT_BYTES_MAX = 32 << 20;
+const PASSED_BYTES_MAX = 4 << 20;
 
 export class OpenPages {
   readonly #pages: Pages;
   readonly #width: number;
   readonly #known = new Map<PageId, Page>();
+  #keptBytes = 0;
   /** Undefined: it is deleted. */
   #changed: Map<PageId, Page | undefined> | undefined;
   #abandoned: PageId[] | undefined;
@@ -38,30 +40,36 @@ export class OpenPages {
 
   /** @throws Refusal if it has not so many elements below it. */
   root(id: PageId, count: number): Page {
-    return this.#known.get(id) ?? this.#keep(this.#read(id, count));
+    return this.#known.get(id) ?? this.#keep(this.#read(id, count), Infinity);
   }
 
   /** @throws Refusal if it is not what its branch says. */
-  below(above: Page, place: number): Page {
-    const id = idAt(above.items, place);
-    return this.#known.get(id) ?? this.#keep(this.#readBelow(above, place, id));
+  below({ height, items }: Page, place: number, keptBytesMax = KEPT_BYTES_MAX): Page {
+    const id = idAt(items, place);
+    const known = this.#known.get(id);
+    if (known !== undefined) return known;
+    const page = this.#read(id, countAt(items, place));
+    if (page.height !== height - 1) throw DAMAGED;
+    return this.#keep(page, keptBytesMax);
   }
 
-  /** The same for a page that will not be changed, and is one of many. */
+  /** The same for a page that is one of many. */
   passed(above: Page, place: number): Page {
-    if (this.#known.size < PASSED_MAX) return this.below(above, place);
-    const id = idAt(above.items, place);
-    return this.#known.get(id) ?? this.#readBelow(above, place, id);
+    return this.below(above, place, PASSED_BYTES_MAX);
   }
 
   add(height: number, id = this.#pages.fresh()): Page {
-    const page = this.#keep(emptyPage(id, height, this.#width));
+    const page = emptyPage(id, height, this.#width);
     this.change(page);
     return page;
   }
 
+  /** To be called before the page is asked for again. */
   change(page: Page): void {
-    (this.#changed ??= new Map<PageId, Page | undefined>()).set(page.id, page);
+    const changed = (this.#changed ??= new Map<PageId, Page | undefined>());
+    if (changed.get(page.id) === page) return;
+    changed.set(page.id, page);
+    this.#known.set(page.id, page);
   }
 
   delete(id: PageId): void {
@@ -84,14 +92,10 @@ export class OpenPages {
     this.#changed = this.#abandoned = undefined;
   }
 
-  #keep(page: Page): Page {
+  #keep(page: Page, keptBytesMax: number): Page {
+    if (page.height === 0 && this.#keptBytes >= keptBytesMax) return page;
+    this.#keptBytes += page.items.length;
     this.#known.set(page.id, page);
-    return page;
-  }
-
-  #readBelow({ height, items }: Page, place: number, id: PageId): Page {
-    const page = this.#read(id, countAt(items, place));
-    if (page.height !== height - 1) throw DAMAGED;
     return page;
   }
 

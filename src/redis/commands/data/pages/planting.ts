@@ -1,64 +1,107 @@
 /** Takes a collection from one record to pages, and back. */
-import { type Collection, encodeCollection } from '../../../../common/collection.ts';
-import { EMPTY } from '../../../../common/empty.ts';
+import { checksum } from '../../../../common/checksum.ts';
+import {
+  type Collection,
+  type CollectionType,
+  encodeCollection,
+  isOutgrown,
+} from '../../../../common/collection.ts';
 import type { Key } from '../../../../common/ids.ts';
 import { invariant } from '../../../../common/invariant.ts';
 import { prng } from '../../../../common/prng.ts';
+import { noteProgress } from '../../../../common/progress.ts';
 import type { Failure } from '../../../../common/reply.ts';
-import { Refusal } from '../refusal.ts';
 import type { Entry } from '../entry.ts';
+import { bytesOfElement, type Element, type Packed } from '../packed.ts';
+import { Refusal, TOO_MUCH } from '../refusal.ts';
 import { pagesOf } from './draft-pages.ts';
-import { isLargeEntry, type Large, largeIn, nameIn, namedKey, newLarge } from './large.ts';
-import { bytesOfElement, type Element } from '../packed.ts';
-import { memberIn, rankOf, scoreIn, scoreOf } from './ranks.ts';
+import { isHeavier, ItemsOn } from './items.ts';
+import {
+  isLargeEntry,
+  type Large,
+  largeIn,
+  nameIn,
+  namedKey,
+  newLarge,
+  ranksOf,
+  recordOf,
+  treesOf,
+} from './large.ts';
 import type { Pages } from './open-pages.ts';
+import { memberIn, rankOf, scoreAt, scoreIn } from './ranks.ts';
 
-export function planted(collection: Collection, pages: Pages): Large {
-  const { type, texts, scores } = collection;
-  if (type === 'list') return newLarge(collection, pages, { elements: texts.map((text) => [text]) });
-  const elements: Element[] = [];
-  const ranks: Element[] = [];
-  for (let index = 0; index < texts.length; index += type === 'hash' ? 2 : 1) {
-    const text = texts[index] ?? EMPTY;
-    const name = namedKey(text);
-    if (type === 'set') elements.push([name]);
-    else if (type === 'hash') elements.push([name, texts[index + 1] ?? EMPTY]);
-    else {
-      const rank = rankOf(scores[index] ?? 0, text);
-      elements.push([name, scoreOf(rank)]);
-      ranks.push([rank]);
-    }
-  }
+/** Nothing is written before it is saved. */
+export function planted(type: CollectionType, record: Packed, pages: Pages): Large {
+  const form = { type, isOutgrown: isOutgrown(record.bytes) };
+  if (type === 'list')
+    return newLarge(form, pages, { elements: inOrder(record, (at) => record.elementAt(at)) });
+  const elements = byName(type, record);
+  if (type !== 'zset') return newLarge(form, pages, { elements });
   // A record has the members of a sorted set in their order.
-  return newLarge(collection, pages, { elements: sorted(elements), ...(type === 'zset' && { ranks }) });
+  const ranks = inOrder(record, (at) => [rankOf(scoreAt(record, at), record.textAt(at))]);
+  return newLarge(form, pages, { elements, ranks });
 }
 
-/** By their keys. Most of these differ in their first four bytes, and numbers are compared much faster. */
-function sorted(elements: readonly Element[]): readonly Element[] {
-  const keyed = elements.map((element) => {
-    const key = element[0] ?? EMPTY;
-    return { element, key, start: key.readUInt32BE() };
-  });
-  keyed.sort((one, other) => one.start - other.start || Buffer.compare(one.key, other.key));
-  return keyed.map(({ element }) => element);
+function* inOrder({ size }: Packed, elementAt: (place: number) => Element): Iterable<Element> {
+  for (let place = 0; place < size; place += 1) yield elementAt(place);
 }
 
-/** Some of its elements, in one record; by default all of them. */
-export function wholeOf(
-  { type, isOutgrown, elements, ranks }: Large,
-  from = 0,
-  to = elements.size,
-): Collection {
-  const found = (ranks ?? elements).slice(from, to);
-  if (type === 'zset') {
-    const ranked = found.map(([rank = EMPTY]) => rank);
-    return { type, isOutgrown, texts: ranked.map(memberIn), scores: ranked.map(scoreIn) };
+/** The elements of a record as the tree of names has them. Their keys begin with a checksum, and numbers are compared faster. */
+export function* byName(type: CollectionType, record: Packed): Iterable<Element> {
+  const sums = new Uint32Array(record.size);
+  const places: number[] = [];
+  for (let place = 0; place < record.size; place += 1) {
+    noteProgress();
+    sums[place] = checksum(record.textAt(place));
+    places.push(place);
   }
-  const texts = found.flatMap((element) => {
-    const [name = EMPTY, ...value] = element;
-    return type === 'list' ? element : [nameIn(name), ...value];
+  places.sort((one, other) => {
+    noteProgress();
+    return (sums[one] ?? 0) - (sums[other] ?? 0) || record.compareAt(one, record.textAt(other));
   });
-  return { type, isOutgrown, texts, scores: [] };
+  for (const place of places) {
+    const name = namedKey(record.textAt(place));
+    if (type === 'set') yield [name];
+    else yield [name, type === 'hash' ? record.valueAt(place) : rankOf(scoreAt(record, place))];
+  }
+}
+
+/**
+ * Some of its elements, as a record has them; by default all of them.
+ * @throws Refusal if no answer could hold them.
+ */
+export function wholeOf(large: Large, from = 0, to = large.elements.size): Collection {
+  const { type } = large;
+  const texts: Buffer[] = [];
+  const scores: number[] = [];
+  const add = (page: Packed, place: number): void => {
+    const text = page.textAt(place);
+    texts.push(type === 'list' ? text : type === 'zset' ? memberIn(text) : nameIn(text));
+    if (type === 'hash') texts.push(page.valueAt(place));
+    if (type === 'zset') scores.push(scoreIn(text));
+  };
+  new ItemsOn(ranksOf(large), add).slice(from, to);
+  return { type, isOutgrown: large.isOutgrown, texts, scores };
+}
+
+/**
+ * Writes all its pages once more, and returns what the key of the copy is to hold.
+ * @throws Refusal if they have more bytes than this.
+ */
+export function copyOf(large: Large, pages: Pages, bytesMax: number): Buffer {
+  const trees = treesOf(large);
+  if (isHeavier(large.elements, { from: 0, to: large.elements.size }, bytesMax / trees.length))
+    throw TOO_MUCH;
+  let bytesLeft = bytesMax;
+  const write: Pages['write'] = (id, bytes) => {
+    bytesLeft -= bytes.length;
+    if (bytesLeft < 0) throw TOO_MUCH;
+    pages.write(id, bytes);
+  };
+  return recordOf(
+    large,
+    trees.map((tree) => tree.copyTo({ write, fresh: () => pages.fresh() })),
+  );
 }
 
 /** So many elements are weighed together. */
@@ -89,10 +132,9 @@ function wholePartOf(
   const pages = pagesOf({ find, random: prng(0), add: () => invariant(false, 'it is only read') });
   const large = largeIn(entry.value, pages);
   const { size } = large.elements;
-  const inOrder = large.ranks ?? large.elements;
   let to = from;
   for (let left = bytes; left > 0 && to < size;) {
-    const run = inOrder.slice(to, Math.min(size, to + RUN));
+    const run = ranksOf(large).slice(to, Math.min(size, to + RUN));
     for (const element of run) left -= bytesOfElement(element);
     to += run.length;
   }

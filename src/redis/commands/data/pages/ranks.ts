@@ -1,6 +1,7 @@
 /** Scores as bytes that have the same order. Before a member, they say where it is in its sorted set. */
 import { EMPTY } from '../../../../common/empty.ts';
 import { putBytes, roomFor } from '../../../../common/short-copy.ts';
+import type { Packed } from '../packed.ts';
 
 const SCORE_BYTES = 8;
 
@@ -13,6 +14,10 @@ export function rankOf(score: number, member = EMPTY): Buffer {
   return bytes;
 }
 
+/** Of an element in the record of a sorted set. A dump may have brought a zero with a sign. */
+export const scoreAt = (record: Packed, place: number): number =>
+  record.bytes.readDoubleBE(record.startOf(place)) + 0;
+
 const turned = Buffer.alloc(SCORE_BYTES);
 
 export function scoreIn(rank: Buffer): number {
@@ -22,15 +27,12 @@ export function scoreIn(rank: Buffer): number {
   return turned.readDoubleBE() || 0;
 }
 
-/** `score`: as `scoreOf` has it. */
+/** `score`: a rank without a member. */
 export function rankWith(score: Buffer, member: Buffer): Buffer {
   const bytes = roomFor(SCORE_BYTES + member.length);
   putBytes(bytes, putBytes(bytes, 0, score), member);
   return bytes;
 }
-
-/** The part without the member. */
-export const scoreOf = (rank: Buffer): Buffer => rank.subarray(0, SCORE_BYTES);
 
 export const memberIn = (rank: Buffer): Buffer => rank.subarray(SCORE_BYTES);
 

@@ -17,7 +17,7 @@
  */
 import { EMPTY } from '../../../../common/empty.ts';
 import { noteProgress } from '../../../../common/progress.ts';
-import { bytesOfElement, type Element, type Packed } from '../packed.ts';
+import { bytesOfElement, countWhile, type Element, type Packed } from '../packed.ts';
 import { OpenPages, type Pages } from './open-pages.ts';
 import {
   type Branch,
@@ -139,6 +139,15 @@ export class Tree {
     this.#put(step, element, isAt(step, key));
   }
 
+  /** The same, unless there is one with its key. Returns whether it is new. */
+  add(element: Element): boolean {
+    const key = element[0] ?? EMPTY;
+    const step = this.#byKey(key);
+    if (isAt(step, key)) return false;
+    this.#put(step, element, false);
+    return true;
+  }
+
   /** Returns whether there was an element with this key. In a sorted tree. */
   delete(key: Buffer): boolean {
     const step = this.#byKey(key);
@@ -191,6 +200,7 @@ export class Tree {
   /** Writes its pages once more, with other ids, and returns that of the root. */
   copyTo(pages: Pick<Pages, 'fresh' | 'write'>): PageId {
     const copy = (page: Page): PageId => {
+      noteProgress();
       const items = page.items.copy();
       for (let place = 0; page.height > 0 && place < items.size; place += 1)
         setId(items, place, copy(this.#pages.passed(page, place)));
@@ -248,7 +258,7 @@ export class Tree {
     if (height === 0)
       return visit(items, Math.max(0, from - before), Math.min(items.size, to - before), before);
     let start = isReversed ? before + countIn(page) : before;
-    for (let done = 0; done < items.size; done += 1) {
+    for (let done = 0; done < items.size && (isReversed ? start > from : start < to); done += 1) {
       const place = isReversed ? items.size - 1 - done : done;
       const count = countAt(items, place);
       const first = isReversed ? start - count : start;
@@ -383,25 +393,11 @@ function placeAt({ place, above }: Step): number {
 }
 
 /** The last one whose low is not above the key. */
-function branchFor(branches: Packed, key: Buffer): number {
-  let from = 1;
-  for (let to = branches.size; from < to;) {
-    const middle = (from + to) >>> 1;
-    if (branches.compareAt(middle, key) <= 0) from = middle + 1;
-    else to = middle;
-  }
-  return from - 1;
-}
+const branchFor = (branches: Packed, key: Buffer): number =>
+  countWhile(branches.size - 1, (place) => branches.compareAt(place + 1, key) <= 0);
 
-function countBelow(elements: Packed, key: Buffer): number {
-  let from = 0;
-  for (let to = elements.size; from < to;) {
-    const middle = (from + to) >>> 1;
-    if (elements.compareAt(middle, key) < 0) from = middle + 1;
-    else to = middle;
-  }
-  return from;
-}
+const countBelow = (elements: Packed, key: Buffer): number =>
+  countWhile(elements.size, (place) => elements.compareAt(place, key) < 0);
 
 /** The shortest text that is above the first one, and not above the second. */
 function lowBetween(last: Buffer, first: Buffer): Buffer {

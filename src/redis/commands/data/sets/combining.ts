@@ -6,7 +6,9 @@ import { read, type Row, write } from '../../row.ts';
 import { isWord } from '../../word.ts';
 import { countOf, noKeys } from '../count.ts';
 import { argument, type Data, type Read, type Write } from '../draft.ts';
-import { MemberSet } from './member-set.ts';
+import { Distinct } from '../distinct.ts';
+import { Gathering } from '../gathering.ts';
+import { collectionOfMembers, MemberSet } from './member-set.ts';
 
 const tooManyKeys = new Failure("ERR Number of keys can't be greater than number of args");
 const negativeLimit = new Failure("ERR LIMIT can't be negative");
@@ -14,17 +16,38 @@ const negativeLimit = new Failure("ERR LIMIT can't be negative");
 /** Each member of the result comes once. */
 type Combination = (sets: readonly MemberSet[]) => readonly Buffer[];
 
-const difference: Combination = ([first, ...others]) =>
-  first?.members.slice().filter((member) => !others.some((set) => set.has(member))) ?? [];
+/** Shows the members of a result, until `goesOn` returns false. It goes through one set, and asks the others. */
+type Search = (sets: readonly MemberSet[], goesOn: (member: Buffer) => boolean) => void;
 
-const intersection: Combination = (sets) => {
+const eachOnlyInFirst: Search = ([first, ...others], goesOn) =>
+  first?.members.every((member) => others.some((set) => set.has(member)) || goesOn(member));
+
+const eachInAll: Search = (sets, goesOn) => {
   const [smallest, ...others] = sets.toSorted((one, other) => one.size - other.size);
-  return smallest?.members.slice().filter((member) => others.every((set) => set.has(member))) ?? [];
+  smallest?.members.every((member) => !others.every((set) => set.has(member)) || goesOn(member));
 };
 
+const gathering =
+  (search: Search): Combination =>
+  (sets) => {
+    const found: Buffer[] = [];
+    const gathered = new Gathering();
+    search(sets, (member) => {
+      gathered.add(member.length, 1);
+      found.push(member);
+      return true;
+    });
+    return found;
+  };
+
+const difference = gathering(eachOnlyInFirst);
+
+const intersection = gathering(eachInAll);
+
 const union: Combination = (sets) => {
-  const texts = sets.flatMap(({ members }) => members.slice());
-  return MemberSet.small({ type: 'set', isOutgrown: false, texts, scores: [] }).members.slice();
+  const distinct = new Distinct(sets);
+  for (const { members } of sets) members.every((member) => distinct.add(member) >= 0);
+  return distinct.members;
 };
 
 const setsOf = (names: readonly Buffer[], data: Data): readonly MemberSet[] =>
@@ -40,11 +63,8 @@ const storing =
   (combine: Combination): Write =>
   (args, draft) => {
     const members = combine(setsOf(args.slice(2), draft));
-    const name = key(argument(args, 1));
-    draft.delete(name);
-    const set = draft.open(name, MemberSet);
-    for (const member of members) set.add(member);
-    return set.size;
+    draft.store(key(argument(args, 1)), collectionOfMembers(members));
+    return members.length;
   };
 
 /** `SINTERCARD number key … [LIMIT limit]` */
@@ -54,7 +74,9 @@ const sintercard: Read = (args, data) => {
   if (keys > args.length - 2) return tooManyKeys;
   const limit = limitOf(args.slice(2 + keys));
   if (limit instanceof Failure) return limit;
-  return Math.min(limit, intersection(setsOf(args.slice(2, 2 + keys), data)).length);
+  let count = 0;
+  eachInAll(setsOf(args.slice(2, 2 + keys), data), () => (count += 1) < limit);
+  return count;
 };
 
 /** Redis takes the word more than once. */

@@ -29,7 +29,7 @@ const smove: Write = (args, draft) => {
   const destination = draft.open(key(argument(args, 2)), MemberSet);
   const member = argument(args, 3);
   if (!source.has(member)) return 0;
-  if (source === destination) return 1;
+  if (argument(args, 1).equals(argument(args, 2))) return 1;
   source.delete(member);
   destination.add(member);
   return 1;

@@ -3,11 +3,21 @@
  *
  * Scores are aggregated from the smallest set to the largest, as in Redis: the sum of doubles depends on their order.
  */
-import { nameOf } from '../elements.ts';
+import { EMPTY } from '../../../../common/empty.ts';
+import { Distinct } from '../distinct.ts';
+import { Gathering } from '../gathering.ts';
+import type { Items } from '../pages/items.ts';
 import { byScore, type Scored } from './sorted-set.ts';
 
+/** A sorted set, or a set as if it were one. */
+export interface Operand {
+  readonly size: number;
+  readonly members: Pick<Items<Scored>, 'every'>;
+  scoreOf(member: Buffer): number | undefined;
+}
+
 export interface Source {
-  readonly members: readonly Scored[];
+  readonly set: Operand;
   /** Scores are multiplied by it. */
   readonly weight: number;
 }
@@ -25,41 +35,56 @@ export const least: Aggregate = (total, score) => (score < total ? score : total
 export const greatest: Aggregate = (total, score) => (score > total ? score : total);
 
 const bySize = (sources: readonly Source[]): readonly Source[] =>
-  sources.toSorted((a, b) => a.members.length - b.members.length);
+  sources.toSorted((a, b) => a.set.size - b.set.size);
 
 export const union: Combine = (sources, aggregate) => {
-  const found = new Map<string, Scored>();
-  for (const { members, weight } of bySize(sources))
-    for (const { member, score } of members) {
-      const weighted = numberOf(weight * score);
-      const known = found.get(nameOf(member));
-      found.set(nameOf(member), {
-        member,
-        score: known === undefined ? weighted : aggregate(known.score, weighted),
-      });
-    }
-  return [...found.values()].sort(byScore);
+  const distinct = new Distinct(sources.map(({ set }) => set));
+  const scores: number[] = [];
+  for (const { set, weight } of bySize(sources))
+    set.members.every(({ member, score }) => {
+      const place = distinct.add(member);
+      const [known, weighted] = [scores[place], numberOf(weight * score)];
+      scores[place] = known === undefined ? weighted : aggregate(known, weighted);
+      return true;
+    });
+  return scores.map((score, place) => ({ member: distinct.members[place] ?? EMPTY, score })).sort(byScore);
 };
 
-export const intersection: Combine = (sources, aggregate) => {
+/** Shows the members of a result, until `goesOn` returns false. It goes through one set, and asks the others. */
+type Search = (sources: readonly Source[], aggregate: Aggregate, goesOn: (found: Scored) => boolean) => void;
+
+export const eachInAll: Search = (sources, aggregate, goesOn) => {
   const [smallest, ...others] = bySize(sources);
-  if (smallest === undefined) return [];
-  let found = smallest.members.map(({ member, score }) => ({
-    member,
-    score: numberOf(smallest.weight * score),
-  }));
-  for (const { members, weight } of others) {
-    const scores = new Map(members.map(({ member, score }) => [nameOf(member), score]));
-    found = found.flatMap(({ member, score: total }) => {
-      const score = scores.get(nameOf(member));
-      return score === undefined ? [] : [{ member, score: aggregate(total, weight * score) }];
-    });
-  }
-  return found.sort(byScore);
+  smallest?.set.members.every(({ member, score: first }) => {
+    let total = numberOf(smallest.weight * first);
+    for (const { set, weight } of others) {
+      const score = set.scoreOf(member);
+      if (score === undefined) return true;
+      total = aggregate(total, weight * score);
+    }
+    return goesOn({ member, score: total });
+  });
 };
+
+const eachOnlyInFirst: Search = ([first, ...others], _, goesOn) =>
+  first?.set.members.every(
+    (found) => others.some(({ set }) => set.scoreOf(found.member) !== undefined) || goesOn(found),
+  );
+
+const gathering =
+  (search: Search): Combine =>
+  (sources, aggregate) => {
+    const all: Scored[] = [];
+    const gathered = new Gathering();
+    search(sources, aggregate, (found) => {
+      gathered.add(found.member.length, 1);
+      all.push(found);
+      return true;
+    });
+    return all.sort(byScore);
+  };
+
+export const intersection = gathering(eachInAll);
 
 /** The members of the first that are in no other. */
-export const difference: Combine = ([first, ...others]) => {
-  const names = new Set(others.flatMap(({ members }) => members.map(({ member }) => nameOf(member))));
-  return first?.members.filter(({ member }) => !names.has(nameOf(member))).sort(byScore) ?? [];
-};
+export const difference = gathering(eachOnlyInFirst);

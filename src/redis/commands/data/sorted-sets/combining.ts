@@ -10,9 +10,17 @@ import { argument, type Data, type Read, type Write } from '../draft.ts';
 import { typeOf } from '../entry.ts';
 import { MemberSet } from '../sets/member-set.ts';
 import { answerOf } from './answers.ts';
-import { type Combine, difference, intersection, union } from './combination.ts';
+import {
+  type Combine,
+  difference,
+  eachInAll,
+  intersection,
+  type Operand,
+  type Source,
+  union,
+} from './combination.ts';
 import { type CombinationOptions, combinationOptionsOf, type OptionName } from './combination-options.ts';
-import { type Scored, SortedSet } from './sorted-set.ts';
+import { SortedSet } from './sorted-set.ts';
 import { store } from './storing.ts';
 
 interface Form {
@@ -22,56 +30,63 @@ interface Form {
   readonly accepted: readonly OptionName[];
 }
 
-interface Combined extends CombinationOptions {
-  readonly members: readonly Scored[];
+interface Asked extends CombinationOptions {
+  readonly sources: readonly Source[];
 }
 
 /** `number key … [option …]` */
-function combined(
+function askedIn(
   words: readonly Buffer[],
   data: Data,
-  { name, combine, accepted }: Form,
-): Combined | Failure {
+  { name, accepted }: Omit<Form, 'combine'>,
+): Asked | Failure {
   const number = integerOf(argument(words, 0));
   if (number === undefined) return notAnInteger;
   if (number < 1) return new Failure(`ERR at least 1 input key is needed for '${name}' command`);
   if (number >= words.length) return syntaxError;
   const behind = 1 + Number(number);
   // Redis looks at the keys before it reads the options.
-  const sets = words.slice(1, behind).map((word) => membersAt(key(word), data));
+  const sets = words.slice(1, behind).map((word) => operandAt(key(word), data));
   const options = combinationOptionsOf(words.slice(behind), accepted, sets.length);
   if (options instanceof Failure) return options;
-  const sources = sets.map((members, index) => ({ members, weight: options.weights[index] ?? 1 }));
-  return { members: combine(sources, options.aggregate), ...options };
+  const sources = sets.map((set, index) => ({ set, weight: options.weights[index] ?? 1 }));
+  return { sources, ...options };
 }
 
 /** @throws Refusal if there is something that is no set. */
-function membersAt(name: Key, data: Data): readonly Scored[] {
+function operandAt(name: Key, data: Data): Operand {
   const found = data.entry(name);
-  if (found === undefined || typeOf(found) !== 'set') return data.open(name, SortedSet).members.slice();
-  const { members } = data.open(name, MemberSet);
-  return members.slice().map((member) => ({ member, score: 1 }));
+  if (found === undefined || typeOf(found) !== 'set') return data.open(name, SortedSet);
+  const set = data.open(name, MemberSet);
+  return {
+    size: set.size,
+    members: { every: (goesOn) => set.members.every((member) => goesOn({ member, score: 1 })) },
+    scoreOf: (member) => (set.has(member) ? 1 : undefined),
+  };
 }
 
 const reader =
   (form: Form): Read =>
   (args, data) => {
-    const found = combined(args.slice(1), data, form);
-    return found instanceof Failure ? found : answerOf(found.members, found.hasScores);
+    const asked = askedIn(args.slice(1), data, form);
+    if (asked instanceof Failure) return asked;
+    return answerOf(form.combine(asked.sources, asked.aggregate), asked.hasScores);
   };
 
 const storer =
   (form: Form): Write =>
   (args, draft) => {
-    const found = combined(args.slice(2), draft, form);
-    return found instanceof Failure ? found : store(key(argument(args, 1)), found.members, draft);
+    const asked = askedIn(args.slice(2), draft, form);
+    if (asked instanceof Failure) return asked;
+    return store(key(argument(args, 1)), form.combine(asked.sources, asked.aggregate), draft);
   };
 
 const zintercard: Read = (args, data) => {
-  const form: Form = { name: 'zintercard', combine: intersection, accepted: ['limit'] };
-  const found = combined(args.slice(1), data, form);
-  if (found instanceof Failure) return found;
-  return found.limit === 0 ? found.members.length : Math.min(found.limit, found.members.length);
+  const asked = askedIn(args.slice(1), data, { name: 'zintercard', accepted: ['limit'] });
+  if (asked instanceof Failure) return asked;
+  let count = 0;
+  eachInAll(asked.sources, asked.aggregate, () => (count += 1) !== asked.limit);
+  return count;
 };
 
 const WEIGHED = ['weights', 'aggregate'] as const;

@@ -1,31 +1,18 @@
 /** The commands that look at members of a sorted set, or count them. */
-import { scoreOfMember } from '../../../../common/collection.ts';
-import { key } from '../../../../common/ids.ts';
 import { Failure } from '../../../../common/reply.ts';
 import { doubleText } from '../../../lua/numbers.ts';
 import { syntaxError } from '../../errors.ts';
 import { read, type Row } from '../../row.ts';
 import { isWord } from '../../word.ts';
-import { argument, type Data, type Read } from '../draft.ts';
-import { recordIn, sizeOfRecord } from '../elements.ts';
-import { isLarge } from '../pages/large.ts';
+import { argument, type Read } from '../draft.ts';
 import { scanOf } from '../element-scan.ts';
 import { chosenFrom, fitsTwice, oneOf, outOfRange, wantedOf } from '../random-choice.ts';
 import { answerOf, scoreAnswer, setOf } from './answers.ts';
 import { type By, rangeOf } from './ranges.ts';
-import { SortedSet } from './sorted-set.ts';
 
-const recordOf = (args: readonly Buffer[], data: Data): Buffer | undefined =>
-  recordIn(data.entry(key(argument(args, 1))), SortedSet.type);
+const zcard: Read = (args, data) => setOf(args, data).size;
 
-const zcard: Read = (args, data) => sizeOfRecord(recordOf(args, data));
-
-const zscore: Read = (args, data) => {
-  const record = recordOf(args, data);
-  if (record === undefined) return undefined;
-  const member = argument(args, 2);
-  return scoreAnswer(isLarge(record) ? setOf(args, data).scoreOf(member) : scoreOfMember(record, member));
-};
+const zscore: Read = (args, data) => scoreAnswer(setOf(args, data).scoreOf(argument(args, 2)));
 
 const zmscore: Read = (args, data) => {
   const set = setOf(args, data);

@@ -24,7 +24,8 @@ const rangeRemover =
     if (range instanceof Failure) return range;
     const set = setOf(args, draft);
     const { from, to } = range(set);
-    return set.take(from, to).length;
+    set.remove(from, to);
+    return to - from;
   };
 
 /** The highest come in falling order. */

@@ -91,9 +91,9 @@ const reader =
 
 const zrangestore: Write = (args, draft) => {
   const found = select(args.slice(2), draft, { isStored: true });
-  return found instanceof Failure
-    ? found
-    : store(key(argument(args, 1)), listed(found.items, undefined, found), draft);
+  if (found instanceof Failure) return found;
+  const members = listed(found.items, undefined, found);
+  return store(key(argument(args, 1)), found.isReversed ? members.toReversed() : members, draft);
 };
 
 const [forwards, backwards] = [{ isReversed: false }, { isReversed: true }];

@@ -2,14 +2,21 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import type { Collection } from '../../../../../src/common/collection.ts';
+import { isOutgrown } from '../../../../../src/common/collection.ts';
+import { stamp } from '../../../../../src/common/time.ts';
+import { Draft, nowhere } from '../../../../../src/redis/commands/data/draft.ts';
+import { Held } from '../../../../../src/redis/commands/data/held.ts';
 import {
   byScore,
   type Scored,
   SortedSet,
 } from '../../../../../src/redis/commands/data/sorted-sets/sorted-set.ts';
 
-const empty = (): SortedSet => SortedSet.small({ type: 'zset', isOutgrown: false, texts: [], scores: [] });
+function opened(record?: Buffer): { readonly held: Held; readonly set: SortedSet } {
+  const { pages } = new Draft(nowhere(stamp(0)));
+  const held = new Held('zset', record, { pages, recordBytes: Infinity, notePlanted: () => {} });
+  return { held, set: new SortedSet(held) };
+}
 
 const member = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f', 'g', '').map((text) => Buffer.from(text));
 const score = fc.constantFrom(-Infinity, -1, -0, 0, 0.5, 1, 2, Infinity);
@@ -23,12 +30,12 @@ describe('a sorted set', () => {
   it('has the members and the order of a list that is sorted after every change', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
-        let set = empty();
+        let { held, set } = opened();
         let list: readonly Scored[] = [];
         for (const each of steps) {
           if (each === 'look') {
-            expect(set.members).to.deep.equal(list);
-            set = SortedSet.small(set.toCollection() as Collection);
+            expect(set.members.slice()).to.deep.equal(list);
+            ({ held, set } = opened(set.size > 0 ? held.save() : undefined));
             continue;
           }
           const others = list.filter((known) => !known.member.equals(each.member));
@@ -47,26 +54,27 @@ describe('a sorted set', () => {
   });
 
   it('is changed only by what makes a difference', () => {
-    const set = empty();
+    const { held, set } = opened();
     expect(set.delete(Buffer.from('a'))).to.equal(false);
-    expect(set.isChanged).to.equal(false);
+    expect(held.changes).to.equal(0);
     expect(set.set(Buffer.from('a'), -0)).to.equal(true);
-    set.isChanged = false;
+    const { changes } = held;
     expect(set.set(Buffer.from('a'), 0)).to.equal(false);
-    expect(set.isChanged).to.equal(false);
+    expect(held.changes).to.equal(changes);
     expect(Object.is(set.members.at(0)?.score, 0)).to.equal(true);
   });
 
   it('has outgrown a listpack with 129 members, or with one of 65 bytes', () => {
-    const [many, long] = [empty(), empty()];
+    const [many, long] = [opened(), opened()];
+    const hasOutgrown = ({ held }: typeof many): boolean => isOutgrown(held.save());
     for (let count = 1; count <= 129; count += 1) {
-      expect(many.toCollection().isOutgrown).to.equal(false);
-      many.set(Buffer.from(`${count}`), 0);
+      expect(hasOutgrown(many)).to.equal(false);
+      many.set.set(Buffer.from(`${count}`), 0);
     }
-    long.set(Buffer.alloc(64), 0);
-    expect(long.toCollection().isOutgrown).to.equal(false);
-    long.set(Buffer.alloc(65), 0);
-    long.delete(Buffer.alloc(65));
-    expect([many, long].map((set) => set.toCollection().isOutgrown)).to.deep.equal([true, true]);
+    long.set.set(Buffer.alloc(64), 0);
+    expect(hasOutgrown(long)).to.equal(false);
+    long.set.set(Buffer.alloc(65), 0);
+    long.set.delete(Buffer.alloc(65));
+    expect([many, long].map(hasOutgrown)).to.deep.equal([true, true]);
   });
 });
