@@ -16,7 +16,7 @@ import type { ScanRecord } from '../scan-page.ts';
 import type { Context } from './commands/command.ts';
 import { Patience } from './patience.ts';
 import { pagesOf } from './snapshot-pages.ts';
-import { SnapshotWords } from './snapshot-words.ts';
+import type { SnapshotWords } from './snapshot-words.ts';
 import type { Plan } from './snapshots.ts';
 import { wholeRecords } from './whole-records.ts';
 
@@ -44,7 +44,7 @@ export class ExactSnapshots {
 
   constructor(context: Context, plan: Plan) {
     this.#context = context;
-    this.#words = new SnapshotWords(context);
+    this.#words = plan.words;
     this.#plan = plan;
   }
 
@@ -53,7 +53,7 @@ export class ExactSnapshots {
     try {
       await this.#takeAll();
       const lanes = this.#shares.map((share) => wholeRecords(this.#pages(share)));
-      // By turns, because a slave ends a snapshot that nobody reads.
+      // By turns, so that no slave has all the work at once.
       for (let lane = lanes.shift(); lane !== undefined; lane = lanes.shift()) {
         const page = await lane.next();
         if (page.done === true) continue;

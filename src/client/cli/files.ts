@@ -4,7 +4,7 @@
  * It is written as FILE.tmp, flushed to the disk, and then renamed. If FILE is a device or a pipe, it is written
  * directly, since renaming would replace it.
  */
-import { open, readFile, realpath, rename, stat, unlink, type FileHandle } from 'node:fs/promises';
+import { constants, open, readFile, realpath, rename, stat, unlink, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { isUtf8, NOT_UTF8, plainBytes } from '../../common/io/plain-text.ts';
@@ -13,6 +13,9 @@ import { UsageError } from '../errors.ts';
 import type { Sink, Source } from './world.ts';
 
 const PRIVATE = 0o600;
+
+/** An empty file that is always written at its end, also after it was truncated. */
+const APPENDED = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND;
 
 const CHUNK_BYTES = 256 * 1024;
 
@@ -52,7 +55,7 @@ export async function openSink(path: string, isPrivate = false): Promise<Sink> {
   // If the path is a symbolic link, replace its target, not the link.
   const target = there === undefined ? path : await realpath(path);
   const temporary = `${target}.tmp`;
-  const file = await orUsage(temporary, open(temporary, 'w', isPrivate ? PRIVATE : undefined));
+  const file = await orUsage(temporary, open(temporary, APPENDED, isPrivate ? PRIVATE : undefined));
   // It may be left from before.
   if (isPrivate) await orUsage(temporary, file.chmod(PRIVATE));
   return renamedSink(file, temporary, target);
@@ -66,6 +69,7 @@ const directSink = (file: FileHandle): Sink => ({
 
 const renamedSink = (file: FileHandle, temporary: string, target: string): Sink => ({
   write: (bytes) => writeAll(file, bytes),
+  truncate: (bytes) => orUsage(temporary, file.truncate(bytes)),
   finish: async () => {
     await file.sync();
     await file.close();

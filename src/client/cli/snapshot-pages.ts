@@ -10,7 +10,7 @@ import { slotsOf } from '../../common/slot.ts';
 import type { ScanRecord } from '../scan-page.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
 
-/** A snapshot has ended before everything was read that must be of the same instant, and a part of it was given out already. */
+/** A snapshot has ended before everything was read that must be of the same instant. */
 export class TornSnapshot extends Error {
   override readonly name = 'TornSnapshot';
 }
@@ -33,8 +33,8 @@ export async function* pagesOf(
   for (const database of databases) {
     for (let from: readonly (string | Buffer)[] | undefined = [first]; from !== undefined;) {
       const page = await words.read(index, name, from, database);
-      if (typeof page === 'string') throw new TornSnapshot();
-      yield page.records.map((record) => ({ ...record, database }));
+      if (page === undefined) throw new TornSnapshot();
+      yield database === 0 ? page.records : page.records.map((record) => ({ database, ...record }));
       from = page.rest;
       if (page.others.length > 0) yield* pagesOf(source, page.others);
     }

@@ -69,6 +69,8 @@ export interface KeptSource {
 export interface Sink {
   /** Resolves when there is room for more. */
   write(bytes: Buffer): Promise<void>;
+  /** Goes on behind the first so many bytes. Pipes and devices cannot. */
+  truncate?(bytes: number): Promise<void>;
   finish(): Promise<void>;
   abandon(): Promise<void>;
 }

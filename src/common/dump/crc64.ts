@@ -70,6 +70,12 @@ export class Crc64 {
     return this;
   }
 
+  copy(): Crc64 {
+    const copy = new Crc64();
+    [copy.#high, copy.#low] = [this.#high, this.#low];
+    return copy;
+  }
+
   /** As it stands in a dump. */
   get bytes(): Buffer {
     const bytes = Buffer.alloc(8);

@@ -16,7 +16,7 @@ const OPCODE = { functions: 0xf5, aux: 0xfa, expiryMs: 0xfc, selectDb: 0xfe, end
 const EXPIRY_BYTES = 9;
 
 export class DumpWriter {
-  readonly #sum = new Crc64();
+  #sum = new Crc64();
   #database = 0;
 
   /** `about`: fields that Redis skips if it does not know them. `libraries`: the texts of those with functions. */
@@ -52,6 +52,13 @@ export class DumpWriter {
       at = putValue(bytes, putText(bytes, at + 1, key), record);
     }
     return this.#summed(bytes.subarray(0, at));
+  }
+
+  /** A writer that goes on from here, whatever this one is given later. */
+  copy(): DumpWriter {
+    const copy = new DumpWriter();
+    [copy.#sum, copy.#database] = [this.#sum.copy(), this.#database];
+    return copy;
   }
 
   end(): Buffer {

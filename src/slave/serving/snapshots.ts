@@ -24,7 +24,7 @@
  * waits until the table is filled up to the end of that log. Whoever owns the partition later, that remains true, as long as
  * the table is not wiped.
  *
- * A snapshot keeps the store from reusing space, so there are few of them, and each ends soon.
+ * A snapshot keeps the store from reusing space, so there are few of them, and each ends when its reader is silent or the disk is nearly full.
  */
 import { countOf } from '../../redis/commands/data/count.ts';
 import { textOf, wrongArity } from '../../redis/commands/errors.ts';
@@ -48,9 +48,8 @@ import { Rests } from './rests.ts';
 import { badPlace, type StoredPart, type StoredPlace, storedPageOf } from './scan.ts';
 
 const SNAPSHOTS_MAX = 2;
-const LIFE_MS = 600_000;
-/** One that belongs to an instant of all slaves. Nothing can take its place, so there must be time to read them all. */
-const LIFE_EXACT_MS = 3_600_000;
+/** Nothing can take the place of one in the middle of a partition, so there must be time to read the largest one slowly. */
+const LIFE_MS = 48 * 3_600_000;
 /** A reader that has left does not always say so. */
 const UNREAD_MS = 60_000;
 
@@ -149,7 +148,7 @@ export class Snapshots {
     if (partition instanceof Failure) return partition;
     if (isWord(word, 'open')) return this.#begin(link, partition, textOf(name), rest);
     if (isWord(word, 'read')) return this.#read({ partition, database: link.database }, textOf(name), rest);
-    if (isWord(word, 'rest')) return this.#rests.leftMs(this.#host.now());
+    if (isWord(word, 'rest')) return this.#rest(textOf(name));
     if (isWord(word, 'fill')) return this.#fill(textOf(name));
     if (isWord(word, 'hold')) return this.#hold(link, textOf(name));
     if (isWord(word, 'take')) return this.#takeHeld(textOf(name));
@@ -167,8 +166,8 @@ export class Snapshots {
     if (this.#open.size === 0) return;
     const now = this.#host.now();
     const { isLowOnSpace } = this.#host.state.host;
-    for (const { name, openedAt, usedAt, isExact } of this.#open.values()) {
-      const isOver = now >= after(openedAt, isExact ? LIFE_EXACT_MS : LIFE_MS);
+    for (const { name, openedAt, usedAt } of this.#open.values()) {
+      const isOver = now >= after(openedAt, LIFE_MS);
       if (isLowOnSpace || isOver || now >= after(usedAt, UNREAD_MS)) this.#end(name);
     }
   }
@@ -184,6 +183,14 @@ export class Snapshots {
 
   #no(why: string): Simple {
     return new Simple(`${NO} ${this.#host.state.host.self.slave} ${why}`);
+  }
+
+  /** It also shows that the reader is still there, while that waits for its output. */
+  #rest(name: string): Reply {
+    const now = this.#host.now();
+    const snapshot = this.#open.get(name);
+    if (snapshot !== undefined) snapshot.usedAt = now;
+    return this.#rests.leftMs(now);
   }
 
   #fill(name: string): Reply {

@@ -132,14 +132,15 @@ describe('a snapshot of partitions', () => {
     expect(read(name)).to.equal('+GONE');
   });
 
-  it('ends when nobody reads it for a minute, or after ten', () => {
+  it('ends when its reader is silent for a minute, or after two days', () => {
     const [idle, busy] = [begin(), begin(OTHER)];
-    for (let minute = 0.5; minute < 10; minute += 0.5) {
+    for (let minute = 0.5; minute < 48 * 60; minute += 0.5) {
       scene.bench.wait(30_000);
-      expect(read(busy)).to.equal('*2 $-1 *0');
+      say(`PIAZZA SNAPSHOT REST 0 ${busy}`);
       scene.slave.review();
+      if (minute === 1) expect(read(idle)).to.equal('+GONE');
     }
-    expect(read(idle)).to.equal('+GONE');
+    expect(read(busy)).to.equal('*2 $-1 *0');
     scene.bench.wait(30_000);
     scene.slave.review();
     expect(read(busy)).to.equal('+GONE');

@@ -110,7 +110,7 @@ class Writers {
       }
     }
 
-    it('has each slot as it was at one instant, while clients write', async () => {
+    it('has each partition as it was at one instant, while clients write', async () => {
       await check('calm.rdb', () => Promise.resolve());
     });
 

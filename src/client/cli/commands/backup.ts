@@ -1,27 +1,26 @@
 /**
  * backup FILE: writes all keys as a Redis dump, while clients write, and with them the functions and the users.
  *
- * Each slot is as it was at one instant during the command, with everything that was acknowledged before it began
- * (docs/guarantees.md). With --exact, all slots are as they were at the same instant. The file appears under its name when it is
+ * Each partition is as it was at one instant during the command, with everything that was acknowledged before it began
+ * (docs/guarantees.md). With --exact, all partitions are as they were at the same instant. The file appears under its name when it is
  * complete. While a partition is lost, a backup fails, unless it is made --without-lost.
  */
 import { randomBytes } from 'node:crypto';
 
 import { isKnown } from '../../../common/collection.ts';
-import { DumpWriter } from '../../../common/dump/writer.ts';
-import { EMPTY } from '../../../common/empty.ts';
 import { RefusedError, UsageError } from '../../errors.ts';
 import type { ScanRecord } from '../../scan-page.ts';
+import { BackupOutput, type Made } from '../backup-output.ts';
 import { librariesFor } from '../dumped-libraries.ts';
 import { usersField } from '../dumped-users.ts';
 import { ExactSnapshots } from '../exact-snapshots.ts';
 import { LostPartitions } from '../lost-partitions.ts';
-import { Throttle } from '../throttle.ts';
 import { Progress } from '../progress.ts';
 import { plainWord } from '../shield.ts';
 import { TornSnapshot } from '../snapshot-pages.ts';
-import { Snapshots } from '../snapshots.ts';
-import { exit, type Sink } from '../world.ts';
+import { SnapshotWords } from '../snapshot-words.ts';
+import { type Finding, Snapshots } from '../snapshots.ts';
+import { exit } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';
 import { totalOf } from './export.ts';
 
@@ -33,24 +32,10 @@ const TRIES = 3;
 
 const STDOUT = '-';
 
-interface Made {
-  readonly keys: number;
-  readonly bytes: number;
-}
-
 interface Wish {
   readonly isExact: boolean;
   /** In bytes per second; 0: as fast as it goes. */
   readonly rate: number;
-}
-
-/** What is known before the first key is read. */
-interface Cluster {
-  readonly total: number | undefined;
-  readonly partitions: number;
-  readonly users: Readonly<Record<string, Buffer>>;
-  /** The texts of the function libraries. */
-  readonly libraries: readonly Buffer[];
 }
 
 /** A snapshot that nobody reads for a minute ends. So not even the largest value may take as long. */
@@ -59,7 +44,7 @@ const RATE_MIN = 1 << 20;
 export const backup: Command = (parser, run) =>
   parser.command(
     'backup <file>',
-    'Write every key to a Redis dump, each slot as of one instant; - writes to standard output',
+    'Write every key to a Redis dump, each partition as of one instant; - writes to standard output',
     (args) =>
       args
         .positional('file', { type: 'string', demandOption: true, describe: 'the file, or -' })
@@ -111,61 +96,49 @@ async function make(context: Context, path: string, lost: LostPartitions, wish: 
   const libraries = await librariesFor('backup', context);
   for (let tries = 1; ; tries += 1) {
     lost.forget();
-    const plan = { backup: randomBytes(8).toString('hex'), partitions, lost };
+    const words = new SnapshotWords(context, wish.rate);
+    const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, words };
     const snapshots = wish.isExact ? new ExactSnapshots(context, plan) : new Snapshots(context, plan);
+    const about = { ...aboutOf(context.world.wallMs(), partitions), ...users };
     const sink = await context.world.openSink(path, true);
     try {
-      const made = await pour(context, sink, snapshots.records(), {
-        total,
-        partitions,
-        users,
-        libraries,
-        rate: wish.rate,
-      });
+      const output = new BackupOutput(
+        sink,
+        (writer) => writer.begin(about, libraries),
+        () => words.renew(),
+      );
+      const made = await pour(context, output, snapshots.records(), total);
       await sink.finish();
       return made;
     } catch (error) {
       await sink.abandon();
       const mayBeginAnew = error instanceof TornSnapshot || (await lost.isBehind(error, partitions));
       if (!mayBeginAnew) throw error;
-      if (path === STDOUT || tries === TRIES)
+      // In a pipe, a second dump would follow a part of the first.
+      if (sink.truncate === undefined || tries === TRIES)
         throw new RefusedError('TRYAGAIN', 'data changed hands while it was read: begin again');
     }
   }
 }
 
 async function pour(
-  context: Context,
-  sink: Sink,
-  batches: AsyncIterable<readonly ScanRecord[]>,
-  { total, partitions, users, libraries, rate }: Cluster & Pick<Wish, 'rate'>,
+  { world }: Context,
+  output: BackupOutput,
+  findings: AsyncIterable<Finding>,
+  total: number | undefined,
 ): Promise<Made> {
-  const { world } = context;
   const progress = new Progress('backup', world);
-  const throttle = new Throttle(context, rate);
-  const writer = new DumpWriter();
-  let [keys, bytes] = [0, 0];
-  // What comes before the first keys waits for them. Until then the backup may fail, and has written nothing.
-  let before = writer.begin({ ...aboutOf(world.wallMs(), partitions), ...users }, libraries);
-  const write = async (part: Buffer): Promise<void> => {
-    for (const one of [before, part]) {
-      bytes += one.length;
-      await sink.write(one);
-    }
-    before = EMPTY;
-  };
   try {
-    for await (const records of batches) {
-      if (records.some(isOfLater))
+    for await (const found of findings) {
+      if (found === 'whole') await output.keep();
+      else if (found === 'torn') await output.takeBack();
+      else if (found.some(isOfLater))
         throw new RefusedError('ERR', 'the cluster has values of a later version: use its piazza-client');
-      keys += records.length;
-      const part = writer.records(records);
-      await write(part);
+      else await output.add(found);
+      const { keys } = output;
       progress.show({ keys, share: total === undefined || total === 0 ? undefined : keys / total });
-      await throttle.wait(part.length);
     }
-    await write(writer.end());
-    return { keys, bytes };
+    return await output.end();
   } finally {
     progress.end();
   }

@@ -1,8 +1,9 @@
 import { expect } from 'chai';
 
 import { RefusedError } from '../../../../src/client/errors.ts';
-import type { Cluster } from '../../../../src/client/cli/world.ts';
+import type { Cluster, Sink } from '../../../../src/client/cli/world.ts';
 import { encodeCollection } from '../../../../src/common/collection.ts';
+import { DumpReader } from '../../../../src/common/dump/reader.ts';
 import type { Status } from '../../../../src/common/message/admin.ts';
 import type { Words } from '../../../../src/client/words.ts';
 import { type Reply, Simple } from '../../../../src/common/reply.ts';
@@ -32,6 +33,7 @@ class Slaves {
   /** Instead of HELD and TAKEN, by the word and how often it came. */
   readonly refusals = new Map<string, string>();
   lost: Status['lost'];
+  onOpen = (): void => undefined;
   readonly #snapshots = new Map<string, readonly Held[]>();
   readonly #counts = new Map<string, number>();
   #reads = 0;
@@ -91,6 +93,7 @@ class Slaves {
   }
 
   #open(): Reply {
+    this.onOpen();
     const name = `snapshot-${this.#snapshots.size}`;
     this.#show(name);
     return Buffer.from(name);
@@ -108,25 +111,37 @@ class Slaves {
 /** By slot, and within it by the bytes. */
 const compare = (a: string, b: string): number => slotOf(a) - slotOf(b) || (a < b ? -1 : a > b ? 1 : 0);
 
-/** A world that keeps the bytes of files. */
+/** A world that keeps the bytes of files. `pipe` is a named pipe, and has what it was given also if the backup fails. */
 function worldOf({ cluster }: Slaves) {
   const files = new Map<string, Buffer>();
   const opened: string[] = [];
+  const piped: Buffer[] = [];
   const world = stringWorld(cluster, {
     openSink: (path, isPrivate) => {
       opened.push(path);
-      const parts: Buffer[] = [];
-      return Promise.resolve({
+      let parts = path === 'pipe' ? piped : [];
+      const sink: Sink = {
         write: (bytes) => Promise.resolve(void parts.push(bytes)),
         finish: () =>
           Promise.resolve(
             void files.set(`${path}${isPrivate === true ? ' private' : ''}`, Buffer.concat(parts)),
           ),
         abandon: () => Promise.resolve(),
-      });
+      };
+      const truncate = (bytes: number): Promise<void> =>
+        Promise.resolve(void (parts = [Buffer.concat(parts, bytes)]));
+      return Promise.resolve(path === 'pipe' ? sink : { truncate, ...sink });
     },
   });
-  return { world, files, opened };
+  return { world, files, opened, piped };
+}
+
+/** The keys of a dump, and the beginnings of their values. @throws unless it is whole. */
+function read(dump: Buffer | undefined): readonly (readonly [string, string])[] {
+  const reader = new DumpReader({ bytesMax: 128 << 20 });
+  const records = [...reader.push(dump ?? Buffer.alloc(0))];
+  reader.end();
+  return records.map(({ key, value }) => [key.toString(), value?.toString('latin1', 0, 20) ?? '']);
 }
 
 /** How often each key is in the dump, with the values that it has there. */
@@ -183,33 +198,76 @@ describe('backup', () => {
     ]);
   });
 
-  it('has each key once, and a slot from one snapshot, however often snapshots end', async () => {
-    for (const name of ['{same}a', '{same}b', '{same}c']) slaves.put(name, '=old');
-    for (let read = 3; read < 60; read += 4) slaves.instead.set(read, GONE);
-    const { world, files } = worldOf(slaves);
-    const { sleep } = world;
-    const change = (): void => {
-      for (const name of slaves.data.keys()) slaves.put(name, '=new');
-    };
-    Object.assign(world, { sleep: (...args: Parameters<typeof sleep>) => sleep(...args).then(change) });
-    expect((await told(world, 'backup', 'f')).status).to.equal(0);
-    const found = keysIn(files.get('f private'), /(k\d\d\d|\{same\}.)\x04=.../g);
-    const names = found.map((text) => text.replace(/\x04.*/, ''));
-    expect(names).to.deep.equal([...slaves.data.keys()].sort());
-    const same = found.filter((text) => text.startsWith('{')).map((text) => text.slice(-3));
-    expect(new Set(same).size, same.join()).to.equal(1);
-    expect(new Set(found.map((text) => text.slice(-3)))).to.deep.equal(new Set(['new', 'old']));
+  for (const path of ['f', 'pipe']) {
+    it(`has each key once, and a partition from one snapshot, however often snapshots end: ${path}`, async () => {
+      for (const count of [3, 9, 20, 21, 33, 41, 50]) slaves.instead.set(count, GONE);
+      const { world, files, opened } = worldOf(slaves);
+      let changes = 0;
+      slaves.onOpen = () => {
+        changes += 1;
+        for (const name of slaves.data.keys()) slaves.put(name, `${changes}`);
+      };
+      const { status, out } = await told(world, 'backup', path, '--json');
+      const dump = files.get(`${path} private`);
+      expect([status, opened]).to.deep.equal([0, [path]]);
+      expect(JSON.parse(out)).to.include({ keys: 40, bytes: dump?.length });
+      const found = read(dump);
+      expect(found.map(([name]) => name)).to.have.members([...slaves.data.keys()]);
+      const states = found.map(([name, value]) => `${partitionOf(slotOf(name), PARTITIONS)} ${value}`);
+      expect(new Set(states).size, states.join()).to.equal(PARTITIONS);
+      expect(changes).to.be.greaterThan(2 * PARTITIONS);
+    });
+  }
+
+  describe('of a partition that is too large to be held, and is torn', () => {
+    beforeEach(() => {
+      slaves.data.clear();
+      slaves.put('{large}a', Buffer.alloc(65 << 20));
+      slaves.put('{large}b', '=old');
+      slaves.goneOnceAfter = '{large}a';
+    });
+
+    it('takes it back from a file', async () => {
+      const { world, files } = worldOf(slaves);
+      expect((await told(world, 'backup', 'f')).status).to.equal(0);
+      expect(read(files.get('f private')).map(([name]) => name)).to.deep.equal(['{large}a', '{large}b']);
+    });
+
+    for (const more of [[], ['--exact']]) {
+      it(`fails, and leaves no dump in a pipe ${more.join()}`, async () => {
+        const { world, piped, opened } = worldOf(slaves);
+        const { status, err } = await told(world, 'backup', 'pipe', ...more);
+        expect([status, opened]).to.deep.equal([1, ['pipe']]);
+        expect(err.at(-1)).to.match(/^TRYAGAIN data changed hands while it was read.*begin again/);
+        expect(() => read(Buffer.concat(piped))).to.throw('is cut off');
+      });
+    }
   });
 
-  it('begins anew if a slot that is too large to be held ends in the middle', async () => {
-    slaves.data.clear();
+  it('gives up on a partition that is torn again and again', async () => {
+    for (let count = 2; count < 100; count += 2) slaves.instead.set(count, GONE);
+    const { world, files } = worldOf(slaves);
+    const { status, err } = await told(world, 'backup', 'f');
+    expect([status, files.size]).to.deep.equal([1, 0]);
+    expect(err.at(-1)).to.match(/^TRYAGAIN partition 0 changed hands .* 5 times/);
+  });
+
+  it('keeps its snapshot open while a slow pipe takes what was held', async () => {
     slaves.put('{large}a', Buffer.alloc(65 << 20));
-    slaves.put('{large}b', '=old');
-    slaves.goneOnceAfter = '{large}a';
-    const { world, files, opened } = worldOf(slaves);
-    expect((await told(world, 'backup', 'f')).status).to.equal(0);
-    expect(keysIn(files.get('f private'), /\{large\}./g)).to.deep.equal(['{large}a', '{large}b']);
-    expect(opened).to.deep.equal(['f', 'f']);
+    let [nowMs, heardMs, silentMs] = [0, 0, 0];
+    const command: Cluster['command'] = (...args) => {
+      [silentMs, heardMs] = [Math.max(silentMs, nowMs - heardMs), nowMs];
+      return slaves.cluster.command(...args);
+    };
+    const done = (): Promise<void> => Promise.resolve();
+    const write = ({ length }: Buffer): Promise<void> => Promise.resolve(void (nowMs += length / 20));
+    const world = stringWorld(
+      { ...slaves.cluster, command },
+      { monotonicMs: () => nowMs, openSink: () => Promise.resolve({ write, finish: done, abandon: done }) },
+    );
+    expect((await told(world, 'backup', '-')).status).to.equal(0);
+    expect(nowMs).to.be.greaterThan(3_000_000);
+    expect(silentMs).to.be.lessThan(30_000);
   });
 
   it('leaves no file behind when the cluster refuses half way', async () => {
