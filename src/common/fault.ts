@@ -59,7 +59,7 @@ export const faults = {
     definite: true,
     advice: 'give up',
     text: refused(
-      'too large: the limits are 1 KiB for a key, 16 MiB for a value, 65536 arguments and 64 MiB for a command',
+      'too large: the limits are 64 KiB for a key, 16 MiB for a value, 2097152 arguments and 256 MiB for a command',
     ),
   },
 } as const satisfies Record<string, FaultSpec>;

@@ -43,14 +43,29 @@ import {
   type RoleCommands,
 } from '../redis/session/front-desk.ts';
 import { answerElsewhere, librariesOrderIn } from '../redis/session/functions.ts';
-import { type OwnerStep, type Queued, Transaction } from '../redis/session/transaction.ts';
+import {
+  EARLIER_TRANSACTION_LIMITS,
+  type OwnerStep,
+  type Queued,
+  Transaction,
+  TRANSACTION_LIMITS,
+} from '../redis/session/transaction.ts';
 import type { View } from '../common/view.ts';
 import { type ErrandHost, runErrand } from './errand-runner.ts';
 import { flushOf, KEYS_MAX } from './errands.ts';
 import type { Input } from './gateway.ts';
 import { causeIn, codeOf, isError, namingCause } from './refusal.ts';
 import { CENSUS } from './census.ts';
-import { naming, route, type Routed, routedIn, routeScan, routeSnapshot, routeStep } from './route.ts';
+import {
+  naming,
+  refusalOfEarlier,
+  route,
+  type Routed,
+  routedIn,
+  routeScan,
+  routeSnapshot,
+  routeStep,
+} from './route.ts';
 import { LongAnswers } from './long-answers.ts';
 import { allByName, byName, type Known, placeOf } from './scripts.ts';
 import type { Forward } from './state.ts';
@@ -185,7 +200,11 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   }
 
   clientOf(connection: Connection): GatewayClient {
-    return { connection, transaction: new Transaction(() => this.#options.partitions), isServer: false };
+    const transaction = new Transaction(
+      () => this.#options.partitions,
+      () => (this.#isBelowLevel4 ? EARLIER_TRANSACTION_LIMITS : TRANSACTION_LIMITS),
+    );
+    return { connection, transaction, isServer: false };
   }
 
   databases(): number | undefined {
@@ -194,6 +213,10 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
 
   get #scripts(): Known {
     return { book: this.desk.scripts, hasEarlier: this.view !== undefined && !isAtLevel(this.view, 3) };
+  }
+
+  get #isBelowLevel4(): boolean {
+    return this.view === undefined || !isAtLevel(this.view, 4);
   }
 
   get #hasEarlier(): boolean {
@@ -262,7 +285,8 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
         ? (words: Words): Buffer => this.#shaped(connection, findsKeys ? inNameOf(connection, words) : words)
         : encodeCommand;
     const told = step.kind === 'execute' ? { ...step, commands: done } : step;
-    const routed = naming(scripts, routeStep(this.#tickets.next, told, this.#options.partitions, encode));
+    const encoding = { encode, isPacked: !this.#isBelowLevel4 };
+    const routed = naming(scripts, routeStep(this.#tickets.next, told, this.#options.partitions, encoding));
     const plain = connection.protocol === 3 ? withNulls : undefined;
     this.#forward(connection, routed, done, finish ? (ticket) => completed(finish, ticket) : plain);
   }
@@ -317,8 +341,11 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     const ticket = connection.defer();
     const answered = around === undefined ? ticket : around(ticket);
     if (this.#isStopping) return answered.answer(stopping);
+    const command = routedIn(connection.database, routed);
+    const refusal = this.#isBelowLevel4 ? refusalOfEarlier(command) : undefined;
+    if (refusal !== undefined) return answered.answer(refusal);
     this.#expect(this.#telling(done, answered));
-    this.#routed.push(routedIn(connection.database, routed));
+    this.#routed.push(command);
   }
 
   /** Keeps the ticket, and returns the number of the command whose answer it gets. */
@@ -348,7 +375,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
       return this.#forward(connection, { kind: 'census', request: this.#tickets.next, bytes: CENSUS });
     const { partitions, allowFlush: isAllowed } = this.#options;
     const database = flushedBy(spec, connection.database, this.databases());
-    const isBelowLevel4 = this.view === undefined || !isAtLevel(this.view, 4);
+    const isBelowLevel4 = this.#isBelowLevel4;
     const errand =
       this.desk.errandOf(client, spec, args, {
         partitions,

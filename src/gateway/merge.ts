@@ -16,7 +16,8 @@
  */
 import type { Reply } from '../common/reply.ts';
 import { uncertainCauses } from '../common/fault.ts';
-import { decodeReply } from '../redis/protocol/scanner.ts';
+import { replyTooLarge } from '../redis/commands/reply-size.ts';
+import { decodeReply, REPLY_BYTES_MAX } from '../redis/protocol/scanner.ts';
 import { isError, isUncertain, unknown } from './refusal.ts';
 import { bulksOf, countOf } from './resp-head.ts';
 import { rewrapPage } from './scan.ts';
@@ -39,9 +40,18 @@ const MALFORMED = Buffer.from(`-ERR ${uncertainCauses['invalid-reply']}\r\n`, 'l
 /** Takes one part's answer. After the last one, the whole command has its answer. */
 export function mergePart(merge: Merge, part: Forward, raw: Buffer): void {
   merge.pending -= 1;
+  if (merge.pending < 0) return;
+  if (merge.form.kind === 'values' && merge.sum + raw.length > REPLY_BYTES_MAX) return refuse(merge);
   if (isError(raw)) fail(merge, raw);
   else if (!addPart(merge, part, raw)) fail(merge, part.write ? unknown('invalid-reply') : MALFORMED);
   if (merge.pending === 0) conclude(merge);
+}
+
+/** The client need not wait for the other parts, and nothing of them is kept. */
+function refuse(merge: Merge): void {
+  merge.pending = merge.values.length = 0;
+  merge.whole.answered = true;
+  merge.whole.reply = replyTooLarge;
 }
 
 function fail(merge: Merge, raw: Buffer): void {
@@ -94,6 +104,8 @@ function keysIn(raw: Buffer, database: number): number | undefined {
 function takeValues(merge: Merge, places: readonly number[], raw: Buffer): boolean {
   const values = bulksOf(raw, places.length);
   if (values === undefined) return false;
+  // For values, the sum is that of their bytes.
+  merge.sum += raw.length;
   places.forEach((place, index) => {
     merge.values[place] = values[index];
   });

@@ -14,15 +14,9 @@ import { keysOf } from '../redis/commands/check.ts';
 import { partitionIn } from '../redis/commands/place-words.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
 import { refusalWithoutKeys } from '../redis/commands/run.ts';
-import {
-  type Key,
-  key,
-  keyBytes,
-  type Partition,
-  partition,
-  type SlaveId,
-  type Slot,
-} from '../common/ids.ts';
+import { EMPTY } from '../common/empty.ts';
+import { fault } from '../common/fault.ts';
+import { type Key, key, type Partition, partition, type SlaveId, type Slot } from '../common/ids.ts';
 import { Failure } from '../common/reply.ts';
 import type { NamedText } from '../redis/scripting/script-book.ts';
 import { transactWords } from '../redis/session/transact-words.ts';
@@ -30,6 +24,7 @@ import type { OwnerStep } from '../redis/session/transaction.ts';
 import { areTogether, partitionOf, slotOf } from '../common/slot.ts';
 import type { Request } from '../redis/protocol/request.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
+import { headOf } from './resp-head.ts';
 import { decodeCursor } from './scan.ts';
 import type { Form } from './state.ts';
 
@@ -97,6 +92,24 @@ export function routedIn(database: number, routed: Routed): Routed {
   return { ...routed, parts };
 }
 
+/** What slaves below level 4 take. */
+const [EARLIER_WORDS_MAX, EARLIER_BYTES_MAX] = [65_536, 64 << 20];
+
+const tooLargeYet = fault(
+  'LIMIT',
+  'a command has at most 65536 arguments and 64 MiB until the upgrade is finished',
+);
+
+const isTooLargeYet = ({ bytes }: { readonly bytes: Buffer }): boolean =>
+  bytes.length > EARLIER_WORDS_MAX &&
+  (bytes.length > EARLIER_BYTES_MAX || (headOf(bytes, 0, '*')?.length ?? 0) > EARLIER_WORDS_MAX);
+
+/** Below level 4, no slave gets what only some would take: one might do it, and the next one say that nothing was done. */
+export const refusalOfEarlier = (routed: Routed): Failure | undefined =>
+  (routed.kind === 'split' ? routed.parts.some(isTooLargeYet) : isTooLargeYet(routed))
+    ? tooLargeYet
+    : undefined;
+
 /**
  * For commands of kind `read` and `write` that have passed `checkCommand`. `keys`: those that say where it runs, if the command
  * does not name them. The answer will carry the number `request`.
@@ -120,7 +133,7 @@ export function route(
     return slots.every((other) => areTogether(other, slot, partitions))
       ? single(request, spec, wanted, partitionOf(slot, partitions))
       : crossSlot;
-  const parts = split(wanted, keys, slots, partitions);
+  const parts = split(wanted, slots, partitions);
   const form: Form = spec.splits === 'mget' ? { kind: 'values', count: keys.length } : { kind: 'sum' };
   return { kind: 'split', request, write: spec.kind === 'write', form, parts };
 }
@@ -135,12 +148,7 @@ const single = (request: number, spec: CommandSpec, wanted: Request, place: Part
   bytes: wanted.raw,
 });
 
-function split(
-  { args }: Request,
-  keys: readonly Key[],
-  slots: readonly Slot[],
-  partitions: number,
-): readonly RoutedPart[] {
+function split({ args }: Request, slots: readonly Slot[], partitions: number): readonly RoutedPart[] {
   const placesBySlot = new Map<Slot, number[]>();
   slots.forEach((slot, place) => {
     const places = placesBySlot.get(slot);
@@ -148,10 +156,15 @@ function split(
     else places.push(place);
   });
   return [...placesBySlot].map(([slot, places]) => {
-    const theirs = places.flatMap((place) => keys[place] ?? []);
-    const bytes = encodeCommand([...args.slice(0, 1), ...theirs.map(keyBytes)]);
+    // All arguments of such a command are keys.
+    const bytes = encodeCommand([args[0] ?? EMPTY, ...places.map((place) => args[place + 1] ?? EMPTY)]);
     return { partition: partitionOf(slot, partitions), bytes, places };
   });
+}
+
+interface Encoding {
+  readonly encode: (words: readonly (Buffer | string)[]) => Buffer;
+  readonly isPacked: boolean;
 }
 
 /** Routes a step of a transaction (`transact-words.ts`). */
@@ -159,10 +172,12 @@ export function routeStep(
   request: number,
   step: OwnerStep,
   partitions: number,
-  encode: (words: readonly (Buffer | string)[]) => Buffer = encodeCommand,
+  { encode, isPacked }: Encoding,
 ): Routed {
   const words =
-    step.kind === 'watch' ? ['PIAZZA', 'WATCH', `${step.watch}`, ...step.keys] : transactWords(step);
+    step.kind === 'watch'
+      ? ['PIAZZA', 'WATCH', `${step.watch}`, ...step.keys]
+      : transactWords(step, isPacked);
   const partition = partitionOf(step.slot, partitions);
   const isWatch = step.kind === 'watch';
   return { kind: 'single', request, write: true, isWatch, partition, bytes: encode(words) };

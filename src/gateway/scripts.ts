@@ -59,7 +59,7 @@ export function allByName(
     const named = isScript(command.spec) ? byName(command.args, known) : noScript;
     if (named instanceof Failure) return command;
     addAll(scripts, named.scripts);
-    return { ...command, args: named.args };
+    return { spec: command.spec, args: named.args, database: command.database ?? 0 };
   });
   return { commands, scripts };
 }

@@ -30,7 +30,7 @@ export const numbered = (ticket: Ticket): Ticket => ({
 });
 
 const NULL3 = Buffer.from('_\r\n');
-const BULK = 0x24;
+const [BULK, LF] = [0x24, 0x0a];
 
 /** For a list in RESP2 that may have nulls in it: they look different in RESP3. */
 export const withNulls = (ticket: Ticket): Ticket => ({
@@ -40,10 +40,11 @@ export const withNulls = (ticket: Ticket): Ticket => ({
 
 /** Elements follow each other, however they are nested. */
 function nullsInThree(raw: Buffer): Buffer {
+  if (!raw.includes('$-1\r\n')) return raw;
   const pieces: Buffer[] = [];
   let from = 0;
   for (let at = 0; at < raw.length;) {
-    const end = raw.indexOf('\r\n', at) + 2;
+    const end = raw.indexOf(LF, at) + 1;
     if (end <= at) return raw;
     const length = raw[at] === BULK ? Number(raw.toString('latin1', at + 1, end - 2)) : undefined;
     if (length === -1) {

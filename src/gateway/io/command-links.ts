@@ -32,6 +32,7 @@ export const greetingOf = ({ id, start }: GatewayName, allowFlush = false): read
 /** As in `slave-connections.ts`. */
 export interface LinkEvents {
   opened(link: LinkName): void;
+  /** None: a long command or reply gets on, so the slave is not silent. */
   replies(link: LinkName, replies: readonly Buffer[]): void;
   closed(link: LinkName, unsent: number, why: string): void;
 }
@@ -41,10 +42,16 @@ export class CommandLinks {
   readonly #large: SlaveConnections;
 
   constructor(greeting: readonly string[], secret: ClusterSecret | undefined, events: LinkEvents) {
-    this.#usual = new SlaveConnections(greeting, secret, events);
+    this.#usual = new SlaveConnections(greeting, secret, {
+      opened: (slave) => events.opened(slave),
+      replies: (slave, replies) => events.replies(slave, replies),
+      progressed: (slave) => events.replies(slave, []),
+      closed: (slave, unsent, why) => events.closed(slave, unsent, why),
+    });
     this.#large = new SlaveConnections(greeting, secret, {
       opened: (slave) => events.opened(largeLinkOf(slave)),
       replies: (slave, replies) => events.replies(largeLinkOf(slave), replies),
+      progressed: (slave) => events.replies(largeLinkOf(slave), []),
       closed: (slave, unsent, why) => events.closed(largeLinkOf(slave), unsent, why),
     });
   }

@@ -22,6 +22,8 @@ export interface ConnectionEvents {
   opened(slave: SlaveId): void;
   /** Complete replies as bytes: everything that one read of the socket brought. */
   replies(slave: SlaveId, replies: readonly Buffer[]): void;
+  /** A long command or reply gets on. */
+  progressed?(slave: SlaveId): void;
   /** Called only after `opened`. The last `unsent` commands were never sent. */
   closed(slave: SlaveId, unsent: number, why: string): void;
 }
@@ -138,6 +140,7 @@ class SlaveConnection {
       {
         opened: () => connection.send(this.#greeting),
         replies: (replies) => this.#onReplies(replies),
+        progressed: () => this.#onProgress(),
         closed: (why) => this.#onClosed(why),
       },
     );
@@ -161,6 +164,10 @@ class SlaveConnection {
   /** The gateway may have closed the connection when it was told that it is open. */
   #handOn(replies: readonly Buffer[]): void {
     if (replies.length > 0 && this.#isOpen) this.#events.replies(this.#slave, replies);
+  }
+
+  #onProgress(): void {
+    if (this.#isOpen) this.#events.progressed?.(this.#slave);
   }
 
   #flush(): void {

@@ -7,6 +7,7 @@
  */
 import { EMPTY } from '../../common/empty.ts';
 import { type Key, key, keyBytes, type Slot } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
 import type { Failure } from '../../common/reply.ts';
 import { areTogether, slotOf } from '../../common/slot.ts';
 import { crossSlot, tooLarge, unknownCommand, unknownSubcommand, wrongArity } from './errors.ts';
@@ -46,7 +47,10 @@ function checkSubcommand(spec: CommandSpec, args: readonly Buffer[]): Failure | 
 
 function checkSizes(spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
   const bytesMax = spec.name === 'restore' ? PAYLOAD_BYTES_MAX : VALUE_BYTES_MAX;
-  for (const arg of args) if (arg.length > bytesMax) return tooLarge;
+  for (const arg of args) {
+    noteProgress();
+    if (arg.length > bytesMax) return tooLarge;
+  }
   const only = args[spec.onlyKey];
   const hasLongKey = spec.onlyKey > 0 && only ? isLongKey(only) : wordsOfKeys(spec, args).some(isLongKey);
   return hasLongKey ? tooLarge : undefined;
@@ -57,7 +61,12 @@ const isLongKey = (word: Buffer): boolean => word.length > KEY_BYTES_MAX;
 /** The keys of a command that has passed `checkCommand`, in order, with repetitions. */
 export function keysOf(spec: CommandSpec, args: readonly Buffer[]): Key[] {
   const only = args[spec.onlyKey];
-  return spec.onlyKey > 0 && only ? [key(only)] : wordsOfKeys(spec, args).map(key);
+  return spec.onlyKey > 0 && only ? [key(only)] : wordsOfKeys(spec, args).map(nextKey);
+}
+
+function nextKey(word: Buffer): Key {
+  noteProgress();
+  return key(word);
 }
 
 function wordsOfKeys(spec: CommandSpec, args: readonly Buffer[]): readonly Buffer[] {
@@ -113,5 +122,9 @@ export function slotOfKeys(keys: readonly Key[], partitions: number): Slot | und
   const [first, ...others] = keys;
   if (first === undefined) return undefined;
   const slot = slotOf(first);
-  return others.every((other) => areTogether(slotOf(other), slot, partitions)) ? slot : crossSlot;
+  for (const other of others) {
+    noteProgress();
+    if (!areTogether(slotOf(other), slot, partitions)) return crossSlot;
+  }
+  return slot;
 }

@@ -23,6 +23,13 @@ const GATHER_BYTES_MIN = 512;
 const MUCH_BYTES = 64 * 1_024;
 const GROWTH_MAX = 16;
 
+/**
+ * From this size on it grows by a larger factor in any case: to copy hundreds of MiB would hold up everybody else, and the system
+ * provides memory only when it is used. So such a buffer is left as soon as its long item has ended.
+ */
+const HUGE_BYTES = 4 * 1024 * 1024;
+const HUGE_GROWTH = 12;
+
 export class ByteWindow {
   data: Buffer = EMPTY;
   start = 0;
@@ -46,9 +53,16 @@ export class ByteWindow {
       return;
     }
     // A chunk of the stream has no free space at its end, so this only ever writes to our own buffers.
-    if (this.end + chunk.length > this.data.length) this.#move(chunk.length, expected);
+    const isMostlyUsed = this.start > Math.max(HUGE_BYTES, this.length);
+    if (isMostlyUsed || this.end + chunk.length > this.data.length) this.#move(chunk.length, expected);
     this.data.set(chunk, this.end);
     this.end += chunk.length;
+  }
+
+  /** An item has ended here. An idle connection must not keep the buffer of a huge one. */
+  useUpTo(at: number): void {
+    this.start = at;
+    if (at === this.end && at > HUGE_BYTES) this.clear();
   }
 
   /** Drops everything, including what has not been used. */
@@ -60,7 +74,8 @@ export class ByteWindow {
 
   #move(more: number, expected: number): void {
     const need = this.length + more;
-    const growth = expected > 0 && need >= MUCH_BYTES ? GROWTH_MAX : 2;
+    const usual = need >= HUGE_BYTES && this.start === 0 ? HUGE_GROWTH : 2;
+    const growth = expected > 0 && need >= MUCH_BYTES ? GROWTH_MAX : usual;
     const wanted = Math.max(growth * need, GATHER_BYTES_MIN);
     const room = expected === 0 ? wanted : Math.max(need, Math.min(wanted, expected));
     const data = Buffer.alloc(room);

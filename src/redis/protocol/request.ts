@@ -13,6 +13,7 @@
  *   2. Nothing follows `broken`, since the start of the next command is unknown.
  *   3. It never holds more than the longest command and what one read brought in addition.
  */
+import { noteProgress } from '../../common/progress.ts';
 import { PAYLOAD_BYTES_MAX } from '../commands/limits.ts';
 import { ByteWindow } from './byte-window.ts';
 import { INLINE_BYTES_MAX, splitInline } from './inline.ts';
@@ -37,8 +38,10 @@ export interface RequestLimits {
 /** The limits that the contract promises. Larger commands get a `LIMIT` error. Few commands take the longest arguments. */
 export const requestLimits: RequestLimits = {
   argumentBytesMax: PAYLOAD_BYTES_MAX,
-  argumentsMax: 65_536,
-  commandBytesMax: 64 * 1024 * 1024,
+  // A million pairs, as `MSET` and `ZADD` have them.
+  argumentsMax: 2 ** 21,
+  // 256 MiB, with some room for framing.
+  commandBytesMax: 272 * 1024 * 1024,
 };
 
 export type Parsed =
@@ -211,12 +214,13 @@ export class RequestParser {
     const { data, start } = this.#window;
     const args = new Array<Buffer>(this.#noted / 2);
     for (let note = 0; note < this.#noted; note += 2) {
+      noteProgress();
       // Both numbers were noted when the argument was complete.
       const from = start + (this.#notes[note] as number);
       args[note / 2] = data.subarray(from, from + (this.#notes[note + 1] as number));
     }
     const request = new WireRequest(args, this.#offset, data, start);
-    this.#window.start += this.#offset;
+    this.#window.useUpTo(start + this.#offset);
     this.#reset();
     return { kind: 'request', request };
   }

@@ -171,8 +171,8 @@ export class ReplyScanner {
     const window = this.#window;
     const { data, start } = window;
     const end = start + this.#offset;
-    window.start = end;
-    this.#moveTo(end);
+    window.useUpTo(end);
+    this.#moveTo(window.start);
     return { kind: 'reply', raw: data.subarray(start, end) };
   }
 

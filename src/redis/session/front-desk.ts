@@ -57,6 +57,8 @@ export interface DeskConnection extends Spectator, BlockingClient {
   keptBytes: number;
   /** Where its commands are counted when they are answered. */
   figures?: CommandFigures | undefined;
+  /** Called for a command that is refused before it gets here, because it is too large. */
+  onOversized?: (() => void) | undefined;
 }
 
 export interface Client {
@@ -241,7 +243,9 @@ export class FrontDesk<C extends Client> implements Surroundings {
   opened(connection: C['connection']): void {
     connection.user = this.accounts.firstUserOf(connection);
     connection.figures = this.figures;
-    this.#clients.set(connection.id, this.#role.clientOf(connection));
+    const client = this.#role.clientOf(connection);
+    connection.onOversized = () => client.transaction.spoil();
+    this.#clients.set(connection.id, client);
   }
 
   /** Handles a batch of commands. It stops early if the client's connection ends or is held back. */

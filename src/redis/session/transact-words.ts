@@ -1,21 +1,29 @@
 /**
  * Encodes a transaction as a single command, which the gateway sends to the owner of the slot:
  *
- *     PIAZZA TRANSACT slot │ number of watches, their numbers │ for each command: number of words, the words
- *                     SELECT among them says in which database those after it run; before the first that is 0
+ *     PIAZZA TRANSACT slot │ number of watches, their numbers │ PACKED │ the commands in pieces (`packed-commands.ts`)
  *     PIAZZA WATCH number key …                               the owner remembers the keys' values for this link
+ *
+ * Below level 4 of the cluster, the watches are followed by the number of words of each command, and these words. A SELECT among
+ * them says in which database those after it run; before the first that is 0.
  */
 import { EMPTY } from '../../common/empty.ts';
 import { DATABASES_MAX, type Slot, SLOTS } from '../../common/ids.ts';
 import { checkCommand } from '../commands/check.ts';
 import { databaseFrom } from '../commands/database.ts';
 import { Failure } from '../../common/reply.ts';
+import { isWord } from '../commands/word.ts';
+import { commandsIn, piecesOf } from './packed-commands.ts';
 import type { Queued, Step } from './transaction.ts';
 
 type Execute = Step & { readonly kind: 'execute' };
 
-export function transactWords({ slot, watches, commands }: Execute): readonly (string | Buffer)[] {
+export function transactWords(
+  { slot, watches, commands }: Execute,
+  isPacked: boolean,
+): readonly (string | Buffer)[] {
   const head = ['PIAZZA', 'TRANSACT', `${slot}`, `${watches.length}`, ...watches.map(String)];
+  if (isPacked) return [...head, 'PACKED', ...piecesOf(commands)];
   let selected = 0;
   return [
     ...head,
@@ -33,7 +41,8 @@ export function executeOf(words: readonly Buffer[]): Execute | undefined {
   const count = numberOf(words[1], words.length);
   if (slot === undefined || count === undefined) return undefined;
   const watches = words.slice(2, 2 + count).map((word) => numberOf(word, Number.MAX_SAFE_INTEGER) ?? -1);
-  const commands = commandsOf(words, 2 + count);
+  const isPacked = isWord(words[2 + count] ?? EMPTY, 'packed');
+  const commands = isPacked ? commandsIn(words.slice(3 + count)) : commandsOf(words, 2 + count);
   return commands && { kind: 'execute', slot: slot as Slot, watches, commands }; // A number below SLOTS is a slot.
 }
 

@@ -8,7 +8,9 @@
  * after the rest has run. This file only queues commands. It does not know who owns the slot, or run anything.
  */
 import { EMPTY } from '../../common/empty.ts';
+import { fault } from '../../common/fault.ts';
 import { type Key, key, keysIn, type Slot, SLOTS } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { Failure, isList, OK, type Reply, Simple } from '../../common/reply.ts';
 import { keysOf, slotOfKeys } from '../commands/check.ts';
 import { crossSlot } from '../commands/errors.ts';
@@ -16,6 +18,7 @@ import { helpOf } from '../commands/help.ts';
 import type { Part } from '../commands/part.ts';
 import { type CommandSpec, nameOf, runOf } from '../commands/registry.ts';
 import { areTogether, slotOf } from '../../common/slot.ts';
+import { packedBytesOf, Packer } from './packed-commands.ts';
 
 export type Queued = Part;
 
@@ -60,7 +63,6 @@ const execAlone = new Failure('ERR EXEC without MULTI');
 const discardAlone = new Failure('ERR DISCARD without MULTI');
 const watchInside = new Failure('ERR WATCH inside MULTI is not allowed');
 const aborted = new Failure('EXECABORT Transaction discarded because of previous errors.');
-const tooLong = new Failure('ERR a transaction can hold at most 16384 commands and 16 MiB');
 const tooManyWatched = new Failure(
   'LIMIT a connection can watch at most 10000 keys: release them with EXEC, DISCARD or UNWATCH; nothing was done',
 );
@@ -68,12 +70,32 @@ const tooManyWatched = new Failure(
 /** Scripts that need no key run anywhere. */
 const ANY_SLOT = slotOf(key(EMPTY));
 
-/** What a word takes besides its bytes. */
-const WORD_BYTES = 128;
+/** What a queued command takes besides its bytes. */
+const COMMAND_BYTES = 64;
 
-/** Pipelines of redis-py are transactions, and ten thousand commands in one are usual. */
-const COMMANDS_MAX = 16_384;
-const BYTES_MAX = 16 << 20;
+export interface TransactionLimits {
+  readonly commands: number;
+  /** As they are packed. */
+  readonly bytes: number;
+  readonly refusal: Failure;
+}
+
+/** Pipelines of redis-py are transactions, and programs load all their data with one. It goes to the owner as one command. */
+export const TRANSACTION_LIMITS: TransactionLimits = {
+  commands: 1 << 20,
+  bytes: 256 << 20,
+  refusal: fault('LIMIT', 'a transaction has at most 1048576 commands and 256 MiB'),
+};
+
+/** Below level 4 of the cluster, where each word of a transaction is an argument for its owner. */
+export const EARLIER_TRANSACTION_LIMITS: TransactionLimits = {
+  commands: 16_384,
+  bytes: 17 << 20,
+  refusal: fault(
+    'LIMIT',
+    'a transaction has at most 16384 commands and 16 MiB until the upgrade is finished',
+  ),
+};
 
 /**
  * The largest number of keys that a connection can watch. More are refused: if an older one were forgotten instead, a
@@ -95,9 +117,12 @@ const reply = (what: Reply): Step => ({ kind: 'reply', reply: what });
 
 export class Transaction {
   readonly #partitions: () => number;
+  readonly #limits: () => TransactionLimits;
   #commands: Queued[] | undefined;
+  #packer = new Packer();
   #bytes = 0;
-  #words = 0;
+  /** Set when it has become too long. Nothing is kept of it then. */
+  #tooLong: Failure | undefined;
   #isBroken = false;
   /** The database that a queued command has selected. */
   #selected: number | undefined;
@@ -108,8 +133,9 @@ export class Transaction {
   #watched = new Map<Key, number>();
 
   /** `partitions`: how many the cluster has, as far as that is known. */
-  constructor(partitions: () => number = () => SLOTS) {
+  constructor(partitions: () => number = () => SLOTS, limits = (): TransactionLimits => TRANSACTION_LIMITS) {
     this.#partitions = partitions;
+    this.#limits = limits;
   }
 
   /** Whether the client has sent MULTI, and its commands are queued. */
@@ -123,7 +149,7 @@ export class Transaction {
 
   /** The bytes that the queued commands take. */
   get weight(): number {
-    return this.#bytes + WORD_BYTES * this.#words;
+    return this.#bytes + COMMAND_BYTES * this.queued.length;
   }
 
   /** Whether this command must be passed to `take`. */
@@ -182,18 +208,29 @@ export class Transaction {
   }
 
   #queue({ spec, args, database = 0, selects }: Taken): Reply {
-    // The arguments are copied. As slices, a few words would keep the whole buffer of the socket in memory.
-    this.#words += args.length;
-    const copies = args.map((arg) => Buffer.from(arg));
-    this.#commands?.push({ spec, args: copies, database: this.#selected ?? database });
+    this.#bytes += packedBytesOf(args);
+    const { commands, bytes, refusal } = this.#limits();
+    if (this.queued.length >= commands || this.#bytes > bytes) this.#tooLong = refusal;
+    if (this.#tooLong !== undefined) {
+      this.spoil();
+      this.#drop([]);
+      return this.#tooLong;
+    }
+    this.#commands?.push(this.#packer.pack({ spec, args, database: this.#selected ?? database }));
     this.#selected = selects ?? this.#selected;
     return QUEUED;
   }
 
+  #drop(instead: Queued[] | undefined): void {
+    this.#commands = instead;
+    this.#packer = new Packer();
+    this.#bytes = 0;
+  }
+
   /** Forgets the queued commands and the watched keys. */
   #clear(): void {
-    this.#commands = undefined;
-    this.#bytes = this.#words = 0;
+    this.#drop(undefined);
+    this.#tooLong = undefined;
     this.#isBroken = false;
     this.#selected = undefined;
     this.#slot = undefined;
@@ -205,8 +242,6 @@ export class Transaction {
     const name = nameOf(spec, args);
     const isSpread = spec.kind === 'ring' && (runOf(spec) === undefined || this.#partitions() > 1);
     if (isSpread || APART.has(name)) return new Failure(`ERR '${name}' cannot be part of a transaction`);
-    this.#bytes = args.reduce((sum, { length }) => sum + length, this.#bytes);
-    if ((this.#commands?.length ?? 0) >= COMMANDS_MAX || this.#bytes > BYTES_MAX) return tooLong;
     return isOnKeys({ spec, args }) ? this.#claim(keys ?? keysOf(spec, args)) : undefined;
   }
 
@@ -244,8 +279,13 @@ export class Transaction {
   }
 }
 
-const isOnKeys = ({ spec, args }: Queued): boolean =>
-  runOf(spec) !== undefined && helpOf(spec, args) === undefined;
+/** The words of a queued command are costly, so they are looked at only if they can matter. */
+function isOnKeys(command: Queued): boolean {
+  noteProgress();
+  const { spec } = command;
+  const isHelp = spec.subcommands !== undefined && helpOf(spec, command.args) !== undefined;
+  return runOf(spec) !== undefined && !isHelp;
+}
 
 /**
  * The reply to EXEC if not all commands are on keys. The owner has answered those that are (`theirs`). The others run

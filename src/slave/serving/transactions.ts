@@ -4,12 +4,14 @@
  *     EXEC,  PIAZZA TRANSACT …         one write for the machine
  *     WATCH, PIAZZA WATCH number …     a read, whose answer is kept with the connection
  */
-import { keysOf } from '../../redis/commands/check.ts';
 import { runOf } from '../../redis/commands/registry.ts';
+import { isScript } from '../../redis/scripting/script-words.ts';
+import { piecesOf } from '../../redis/session/packed-commands.ts';
 import { executeOf } from '../../redis/session/transact-words.ts';
 import type { Finish } from '../../redis/session/front-desk.ts';
 import type { OwnerStep, Queued } from '../../redis/session/transaction.ts';
-import { key, keyIn, keysIn, type Slot } from '../../common/ids.ts';
+import { key, keyIn, type Slot } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
 import type { Instant } from '../../common/time.ts';
@@ -29,6 +31,17 @@ type Execute = OwnerStep & { readonly kind: 'execute' };
 function mayTake({ spec }: Queued): boolean {
   const run = runOf(spec);
   return run?.kind === 'read' || run?.takes === true;
+}
+
+/** The replies to more may be too long for an account. They are kept like what was taken, so that they outlast a failover. */
+const FEW_COMMANDS = 32;
+
+const EXEC = Buffer.from('EXEC');
+
+function spelledOut({ scripts }: Client, command: Queued): Queued {
+  noteProgress();
+  const { spec, database = 0 } = command;
+  return isScript(spec) ? { spec, database, args: scripts.spelledOut(command) } : command;
 }
 
 export class Transactions {
@@ -87,15 +100,16 @@ export class Transactions {
   }
 
   #execute(client: Client, { slot, commands: queued, watches }: Execute, finish?: Finish): void {
-    const commands = queued.map((command) => ({ ...command, args: client.scripts.spelledOut(command) }));
+    const commands = queued.map((command) => spelledOut(client, command));
     let watched: ReturnType<typeof client.watches.take> | 'not yet' = 'not yet';
     const { partition } = this.#placeOf(slot);
     const write: Wanted = {
       partition,
       slot,
-      keys: commands.flatMap(({ spec, args, database = 0 }) => keysIn(database, keysOf(spec, args))),
+      // Only those of reads are looked at.
+      keys: [],
       // They say how much memory this takes. Texts of scripts are there in any case.
-      args: queued.flatMap(({ args }) => args),
+      args: [EXEC, ...piecesOf(queued)],
       user: client.user,
       run: {
         kind: 'write',
@@ -104,7 +118,7 @@ export class Transactions {
           if (watched === 'not yet') watched = client.watches.take(watches);
           return transactionOf(commands, watched, this.#printOf)(args, draft);
         },
-        takes: commands.some(mayTake),
+        takes: commands.length > FEW_COMMANDS || commands.some(mayTake),
       },
       grows: commands.some(({ spec }) => spec.grows),
     };

@@ -22,7 +22,7 @@ describe('the line of a client', () => {
       [['PING'], { flags: 'N', sub: '0', multi: '-1', redir: '-1', 'multi-mem': '0', cmd: 'ping' }],
       [['SUBSCRIBE a b', 'PSUBSCRIBE x*', 'SSUBSCRIBE s'], { flags: 'P', sub: '2', psub: '1', ssub: '1' }],
       [['MULTI'], { flags: 'x', multi: '0' }],
-      [['MULTI', 'SET a 1', 'GET a'], { flags: 'x', multi: '2', 'multi-mem': '649' }],
+      [['MULTI', 'SET a 1', 'GET a'], { flags: 'x', multi: '2', 'multi-mem': '169' }],
       [['MONITOR', 'READONLY'], { flags: 'Or' }],
       [['HELLO 3', 'CLIENT TRACKING ON BCAST'], { flags: 'tB', redir: '0', resp: '3' }],
       [['CLIENT TRACKING ON REDIRECT 2'], { flags: 't', redir: '2' }],

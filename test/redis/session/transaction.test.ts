@@ -3,7 +3,14 @@ import { expect } from 'chai';
 
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { executeOf, transactWords } from '../../../src/redis/session/transact-words.ts';
-import { answerOfAll, type Step, Transaction, WATCHED_MAX } from '../../../src/redis/session/transaction.ts';
+import {
+  answerOfAll,
+  type Queued,
+  type Step,
+  Transaction,
+  TRANSACTION_LIMITS,
+  WATCHED_MAX,
+} from '../../../src/redis/session/transaction.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { Failure, OK, type Reply, Simple } from '../../../src/common/reply.ts';
 import { slotOf } from '../../../src/common/slot.ts';
@@ -39,10 +46,21 @@ describe('MULTI', () => {
 
   it('takes a long pipeline, and refuses one that is too long as a whole', () => {
     const transaction = new Transaction();
-    const many = Array.from({ length: 16_384 }, () => 'GET a');
-    expect(textOf(said(transaction, 'MULTI', ...many))).to.equal('QUEUED');
-    expect(textOf(said(transaction, 'GET a'))).to.match(/^ERR a transaction can hold at most 16384 commands/);
+    said(transaction, 'MULTI', 'GET a');
+    const [{ spec, args }] = transaction.queued as [Queued];
+    for (let count = 1; count < TRANSACTION_LIMITS.commands; count += 1) transaction.take({ spec, args }, 0);
+    expect(transaction.queued).to.have.length(1_048_576);
+    for (const line of ['GET a', 'GET a', 'UNWATCH'])
+      expect(textOf(said(transaction, line))).to.match(/^LIMIT a transaction has at most 1048576 commands/);
+    expect(transaction.weight, 'nothing is kept of it').to.equal(0);
     expect(textOf(said(transaction, 'EXEC'))).to.match(/^EXECABORT/);
+    expect(textOf(said(transaction, 'MULTI', 'GET a'))).to.equal('QUEUED');
+  });
+
+  it('is bounded by its bytes', () => {
+    const transaction = new Transaction(undefined, () => ({ ...TRANSACTION_LIMITS, bytes: 100 }));
+    expect(textOf(said(transaction, 'MULTI', `SET a ${'x'.repeat(70)}`))).to.equal('QUEUED');
+    expect(textOf(said(transaction, 'GET a'))).to.match(/^LIMIT /);
   });
 
   it('leaves everything else alone', () => {
@@ -145,11 +163,45 @@ describe('a transaction with commands that have no keys', () => {
 });
 
 describe('a transaction as words', () => {
-  it('arrives as it was sent', () => {
-    const step = said(new Transaction(), 'WATCH a', 'WATCH a', 'MULTI', 'SET a 1 EX 5', 'GET a', 'EXEC');
+  const plain = (step: Step | undefined): unknown =>
+    step?.kind === 'execute' && [
+      step.slot,
+      step.watches,
+      step.commands.map(({ args, database }) => [database, args]),
+    ];
+
+  function executing(...lines: readonly string[]): Step & { readonly kind: 'execute' } {
+    const step = said(new Transaction(), 'WATCH a', 'WATCH a', 'MULTI', ...lines, 'EXEC');
     invariant(step?.kind === 'execute', 'it is to be done');
-    const words = transactWords(step).map((word) => Buffer.from(word));
-    expect(executeOf(words.slice(2))).to.deep.equal(step);
+    return step;
+  }
+
+  const wordsFor = (...told: Parameters<typeof transactWords>): readonly Buffer[] =>
+    transactWords(...told)
+      .slice(2)
+      .map((word) => Buffer.from(word));
+
+  for (const isPacked of [true, false])
+    it(`arrives as it was sent, ${isPacked ? 'packed' : 'word by word'}`, () => {
+      const step = executing('SET a 1 EX 5', 'PING', 'SET a ', `SET a ${'x'.repeat(5_000)}`, 'GET a');
+      const [{ spec, args }] = step.commands as [Queued];
+      const told = { ...step, commands: [...step.commands, { spec, args, database: 255 }, ...step.commands] };
+      expect(plain(executeOf(wordsFor(told, isPacked)))).to.deep.equal(plain(told));
+    });
+
+  it('has few words however many commands it has, and none above the largest value', () => {
+    const large = `SET a ${'x'.repeat(16 << 20)}`;
+    const words = wordsFor(executing(...Array<string>(20_000).fill('GET a'), large), true);
+    expect(words.length).to.be.below(20);
+    expect(Math.max(...words.map(({ length }) => length))).to.equal(16 << 20);
+    expect(executeOf(words)?.commands[20_000]?.args[2]).to.have.length(16 << 20);
+  });
+
+  it('is nothing when its packed commands are cut off', () => {
+    const words = wordsFor(executing('SET a 1'), true);
+    const packed = words.at(-1) ?? Buffer.of();
+    for (let end = 1; end < packed.length; end += 1)
+      expect(executeOf([...words.slice(0, -1), packed.subarray(0, end)]), `at ${end}`).to.equal(undefined);
   });
 
   it('is nothing when it is incomplete, or says what is no command', () => {

@@ -59,7 +59,7 @@ describe('bad input', function () {
       it('a key or a value that is too long is refused, and the longest is taken', async () => {
         const wire = wireTo(await portFor(key));
         expect(await wire.askUntilServed(commandBytes('SET', key, 'v'))).to.equal('+OK\r\n');
-        expect(await wire.ask(commandBytes('SET', `${key}k`, 'v'))).to.match(/^-LIMIT .*KiB for a key/);
+        expect(await wire.ask(commandBytes('SET', `${key}k`, 'v'))).to.match(/^-LIMIT .*64 KiB/);
         expect(await wire.askUntilServed(commandBytes('SET', key, Buffer.alloc(16 * MIB)))).to.equal(
           '+OK\r\n',
         );
@@ -72,17 +72,22 @@ describe('bad input', function () {
 
       it('a command of too many arguments is refused', async () => {
         const wire = wireTo(await portFor('{a}'));
-        const many = Array.from({ length: 65_536 }, (_, number) => `{a}${number}`);
-        expect(await wire.ask(commandBytes('DEL', ...many))).to.match(/^-LIMIT .*65536 arguments/);
+        expect(await wire.ask('*2097153\r\n$3\r\nDEL\r\n')).to.match(/^-LIMIT .*2097152 arguments/);
       });
 
-      it('a command of more than 64 MiB is refused, whatever becomes of its connection', async () => {
+      it('a transaction with a value that is too long does nothing', async () => {
+        const wire = wireTo(await portFor('{a}'));
+        expect(await wire.ask('MULTI\r\n')).to.equal('+OK\r\n');
+        expect(await wire.ask('SET {a}0 v\r\n')).to.equal('+QUEUED\r\n');
+        expect(await wire.ask(commandBytes('SET', '{a}1', Buffer.alloc(20 * MIB)))).to.match(/^-LIMIT /);
+        expect(await wire.ask('EXEC\r\n')).to.match(/^-EXECABORT /);
+      });
+
+      it('a command of more than 256 MiB is refused, whatever becomes of its connection', async () => {
         const port = await portFor('{a}');
         const wire = wireTo(port);
-        const values = Array.from({ length: 5 }, (_, number) => [
-          `{a}${number}`,
-          Buffer.alloc(15 * MIB),
-        ]).flat();
+        const value = Buffer.alloc(16 * MIB);
+        const values = Array.from({ length: 17 }, (_, number) => [`{a}${number}`, value]).flat();
         expect(await wire.ask(commandBytes('MSET', ...values))).to.match(/^-(LIMIT|ERR Protocol error)/);
         expect(await wireTo(port).askUntilServed('EXISTS {a}0 {a}1\r\n')).to.equal(':0\r\n');
       });

@@ -10,7 +10,7 @@ export const transactions: readonly Row[] = [
   }),
   command('transaction', 'exec', 'Do all commands of the transaction at once', {
     remark:
-      'all keys of the transaction must be in one partition. It has at most 16,384 commands and 16 MiB, and at the gateway its commands and their words are at most 65,000 together. Every copy has the whole transaction or nothing of it. Commands without keys (`PING`, `PUBLISH`, `CONFIG GET` …) run right after it',
+      'all keys of the transaction must be in one partition. It has at most 1,048,576 commands and 256 MiB. If one of them answers `LIMIT`, nothing is done. Every copy has the whole transaction or nothing of it. Commands without keys (`PING`, `PUBLISH`, `CONFIG GET` …) run right after it',
   }),
   command('transaction', 'discard', 'Give up the transaction'),
   command('transaction', 'watch', 'Do the next transaction only if these keys stay as they are', {

@@ -14,6 +14,7 @@ import { createConnection, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 
 import { addAll } from '../../../common/add-to.ts';
+import { Deque } from '../../../common/deque.ts';
 import { codeOf, messageOf } from '../../../common/thrown.ts';
 import { ReplyScanner, SIGN } from '../scanner.ts';
 import { encodeCommand } from '../writer.ts';
@@ -21,12 +22,17 @@ import { encodeCommand } from '../writer.ts';
 const NO_AUTH = Buffer.from('-NOAUTH ');
 const WRONG_PASSWORD = Buffer.from('-WRONGPASS ');
 
+/** What is longer is written in slices, so that it is known whether the server reads it. */
+const SLICE_BYTES = 4 << 20;
+
 const startsWith = (reply: Buffer, start: Buffer): boolean => reply.subarray(0, start.length).equals(start);
 
 export interface ClientHandler {
   opened(): void;
   /** The complete replies of one read of the socket, as bytes. */
   replies(replies: readonly Buffer[]): void;
+  /** A long command or reply gets on, though no reply is complete yet. */
+  progressed?(): void;
   /** `why` is a phrase for people. */
   closed(why: string): void;
 }
@@ -60,6 +66,9 @@ export class ClientConnection {
   readonly #scanner = new ReplyScanner();
   #isClosed = false;
   #isCorked = false;
+  /** What waits for the slice that is being written. Undefined if there is none. */
+  #behind: Deque<Buffer> | undefined;
+  #behindBytes = 0;
   #isLoggingIn: boolean;
   /** Why the server has refused the log-in. */
   #refusal: Buffer | undefined;
@@ -82,10 +91,36 @@ export class ClientConnection {
 
   /** The bytes passed to `send` that the operating system has not taken yet. */
   get waitingBytes(): number {
-    return this.#socket.writableLength;
+    return this.#socket.writableLength + this.#behindBytes;
   }
 
   send(bytes: Buffer): void {
+    if (this.#behind === undefined && bytes.length <= SLICE_BYTES) return this.#write(bytes);
+    const isFirst = this.#behind === undefined;
+    this.#behind ??= new Deque();
+    for (let at = 0; at < bytes.length; at += SLICE_BYTES)
+      this.#behind.push(bytes.subarray(at, at + SLICE_BYTES));
+    this.#behindBytes += bytes.length;
+    if (isFirst) this.#writeBehind(this.#behind);
+  }
+
+  /** Writes up to the next whole slice, and goes on when the system has taken that. */
+  #writeBehind(behind: Deque<Buffer>): void {
+    for (let next = behind.shift(); next !== undefined; next = behind.shift()) {
+      this.#behindBytes -= next.length;
+      if (next.length === SLICE_BYTES) return this.#write(next, () => this.#onWritten(behind));
+      this.#write(next);
+    }
+    this.#behind = undefined;
+  }
+
+  #onWritten(behind: Deque<Buffer>): void {
+    if (this.#isClosed || this.#socket.destroyed) return;
+    this.#writeBehind(behind);
+    this.#handler.progressed?.();
+  }
+
+  #write(bytes: Buffer, then?: () => void): void {
     if (!this.#isCorked) {
       this.#isCorked = true;
       this.#socket.cork();
@@ -94,7 +129,7 @@ export class ClientConnection {
         this.#socket.uncork();
       });
     }
-    this.#socket.write(bytes);
+    this.#socket.write(bytes, then);
   }
 
   close(why: string): void {
@@ -124,6 +159,7 @@ export class ClientConnection {
       next = this.#scanner.next();
     }
     if (replies.length > 0) this.#handler.replies(replies);
+    else if (next === undefined) this.#handler.progressed?.();
     if (next !== undefined) this.close(next.why);
   }
 }

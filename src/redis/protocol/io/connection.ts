@@ -117,6 +117,8 @@ export class RespConnection implements Holder {
   user: User | undefined;
   /** Where commands are counted that are not answered in place. Set by the handler. */
   figures: CommandFigures | undefined;
+  /** Hears of a command that is refused because it is too large. Set by the handler. */
+  onOversized: (() => void) | undefined;
   /** Whether the client connected to a port for reads. */
   readonly isForReads: boolean;
   /** Whether the client has asked for reads from copies. */
@@ -504,6 +506,7 @@ export class RespConnection implements Holder {
   /** Answers input that is not a valid command, or is too large. */
   #refuse(parsed: Offence): void {
     if (parsed.kind === 'oversized') {
+      this.onOversized?.();
       this.#answers.reply(new Failure(`LIMIT ${parsed.why} is ${faults.LIMIT.text}`), this.protocol);
       return;
     }

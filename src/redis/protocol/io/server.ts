@@ -44,7 +44,7 @@ const MiB = 1024 * 1024;
 const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
 
 /**
- * Together these are the most that clients can make a server keep: with 4 GiB or more, 1.4 GiB beside the data. Each kind
+ * Together these are the most that clients can make a server keep: with 4 GiB or more, 2.1 GiB beside the data. Each kind
  * may exceed its limit by what arrives in one turn, and answers by a sixteenth.
  */
 const respLimits: RespLimits = {
@@ -52,8 +52,8 @@ const respLimits: RespLimits = {
   commandsMax: 1_000,
   requestBytesMax: 4 * MiB,
   processRequestBytesMax: 64 * MiB,
-  // Room for four of the largest commands at a time.
-  processGatheredBytesMax: 256 * MiB,
+  // Room for three of the largest transactions at a time, and for one in any case.
+  processGatheredBytesMax: Math.max(384 * MiB, Math.min(1_024 * MiB, Math.floor(memoryBytes / 4))),
   // A pipeline of 64 reads and 64 writes of the largest values, from a client that writes all before it reads.
   processUnreadBytesMax: Math.min(1_024 * MiB, Math.floor(memoryBytes / 4)),
   outputPauseBytes: MiB,

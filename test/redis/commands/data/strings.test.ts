@@ -5,7 +5,7 @@ import { VALUE_BYTES_MAX } from '../../../../src/redis/commands/limits.ts';
 import { expectTalk, Model } from './model.ts';
 
 const LIMIT =
-  'LIMIT too large: the limits are 1 KiB for a key, 16 MiB for a value, 65536 arguments and 64 MiB for a command; nothing was done';
+  'LIMIT too large: the limits are 64 KiB for a key, 16 MiB for a value, 2097152 arguments and 256 MiB for a command; nothing was done';
 
 describe('GETRANGE and SUBSTR', () => {
   it('count from either end, and stay inside the value', () => {
