@@ -5,6 +5,9 @@
  *     reserve ─ ─ ─╲─ ─ ─ ─ ─ ─ ─ ─ ─ ╱─ ─ ─
  *                   ╲________________╱          low: below the reserve
  *
+ * The store's file never shrinks, but its unused pages are written again, so they count as free. The log cannot use them: half the
+ * reserve must be free on the disk itself.
+ *
  * The slave decides what follows from `low` (NOSPACE, no learner). The reserve is there so that everything already
  * accepted can be finished: the store's journal, and the transaction that copies its backlog into the tree, need up to
  * some 100 MiB. Errors of the file system are reported, too. While the disk has not answered, it is not asked again.
@@ -19,6 +22,10 @@ type Read = (dir: string, done: (error: Error | undefined, stats: FileSystemStat
 
 export interface DiskSpaceOptions {
   readonly dir: string;
+  /** The unused space inside the store's file. */
+  readonly reusableBytes?: () => number;
+  /** What waits in memory to be written there. */
+  readonly heldBytes?: () => number;
   /** Called with the first answer, and then whenever it changes. */
   readonly onChange: (isLow: boolean) => void;
   readonly onError: (error: Error) => void;
@@ -35,9 +42,14 @@ const RESERVE_BYTES_MAX = 1_024 * MIB;
 /** There is enough space again only with a quarter more than the reserve. Otherwise a disk at the edge would flap. */
 const RECOVERED_SHARE = 1.25;
 
+/** So much of the reserve must be free on the disk itself. */
+const ON_DISK_SHARE = 0.5;
+
 /** No disk fills faster than this. So the more space is left, the later the next look may be. */
 const FILLED_PER_MS = 2 * MIB;
-const LOOK_MS_MIN = 1_000;
+const LOOK_MS_MIN = 50;
+/** While space is low, or cannot be read. */
+const LOW_LOOK_MS = 1_000;
 const LOOK_MS_MAX = 30_000;
 
 const readDisk: Read = (dir, done) => {
@@ -53,6 +65,7 @@ export const isLowSpace = (freeBytes: number, reserveBytes: number, wasLow: bool
 /** Returns a function that ends the watch. */
 export function watchDiskSpace(options: DiskSpaceOptions): () => void {
   const { dir, onChange, onError, clock = idleClock, read = readDisk } = options;
+  const { reusableBytes = () => 0, heldBytes = () => 0 } = options;
   let wasLow: boolean | undefined;
   let isStopped = false;
   let callOff = (): void => undefined;
@@ -60,17 +73,21 @@ export function watchDiskSpace(options: DiskSpaceOptions): () => void {
     read(dir, (error, stats) => {
       if (isStopped) return;
       if (error) onError(error);
-      callOff = clock.after(error ? LOOK_MS_MIN : judge(stats), look);
+      callOff = clock.after(error ? LOW_LOOK_MS : judge(stats), look);
     });
   };
   /** Returns in how many ms to look again. */
   const judge = (stats: FileSystemStats): number => {
-    const { totalBytes, freeBytes } = spaceOf(stats);
+    const { totalBytes, freeBytes: diskBytes } = spaceOf(stats);
+    const freeBytes = diskBytes + reusableBytes() - heldBytes();
     const reserveBytes = reserveOf(totalBytes);
-    const isLow = isLowSpace(freeBytes, reserveBytes, wasLow ?? false);
+    const aboveFloor = diskBytes - reserveBytes * ON_DISK_SHARE;
+    const isLow = aboveFloor < 0 || isLowSpace(freeBytes, reserveBytes, wasLow ?? false);
     if (isLow !== wasLow) onChange(isLow);
     wasLow = isLow;
-    return Math.min(LOOK_MS_MAX, Math.max(LOOK_MS_MIN, (freeBytes - reserveBytes) / FILLED_PER_MS));
+    if (isLow) return LOW_LOOK_MS;
+    const spareBytes = Math.min(freeBytes - reserveBytes, aboveFloor);
+    return Math.min(LOOK_MS_MAX, Math.max(LOOK_MS_MIN, spareBytes / FILLED_PER_MS));
   };
   look();
   return () => {

@@ -22,7 +22,7 @@ describe('the reserve of disk space', () => {
 
 describe('a watch on disk space', () => {
   /** A disk of 100 GiB, with a reserve of 1 GiB. */
-  const disk = { free: 50 * GIB, error: undefined as Error | undefined };
+  const disk = { free: 50 * GIB, reusable: 0, held: 0, error: undefined as Error | undefined };
   const told: (boolean | string)[] = [];
   let clock: HandClock;
   let stop: () => void;
@@ -31,10 +31,13 @@ describe('a watch on disk space', () => {
     told.length = 0;
     clock = new HandClock();
     disk.free = 50 * GIB;
+    disk.reusable = disk.held = 0;
     stop = watchDiskSpace({
       dir: '/data',
       onChange: (isLow) => told.push(isLow),
       onError: (error) => told.push(error.message),
+      reusableBytes: () => disk.reusable,
+      heldBytes: () => disk.held,
       clock,
       read: (_, done) => done(disk.error, { blocks: 100 * GIB, bavail: disk.free, bsize: 1 }),
     });
@@ -46,6 +49,30 @@ describe('a watch on disk space', () => {
       clock.ring();
     }
     expect(told).to.deep.equal([false, true, false, true]);
+  });
+
+  it('counts unused pages of the store as free, while half the reserve is free on the disk itself', () => {
+    const lows = (
+      [
+        [0.9, 0],
+        [0.9, 0.3],
+        [0.9, 40],
+        [0.55, 40],
+        [0.45, 40],
+        [0.55, 40],
+      ] as const
+    ).map(([free, reusable]) => {
+      Object.assign(disk, { free: free * GIB, reusable: reusable * GIB });
+      clock.ring();
+      return told.at(-1);
+    });
+    expect(lows).to.deep.equal([true, true, false, false, true, false]);
+  });
+
+  it('counts what waits in memory as written', () => {
+    Object.assign(disk, { free: 1.1 * GIB, held: 0.2 * GIB });
+    clock.ring();
+    expect(told).to.deep.equal([false, true]);
   });
 
   it('looks again before the space can have been used up', () => {

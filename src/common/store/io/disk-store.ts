@@ -187,7 +187,12 @@ export class DiskStore implements DurableStore {
   freeBytes(): number {
     const { freeBytes } = spaceOf(statfsSync(this.#options.dir));
     const { mapSizeMax = Infinity } = this.#options;
-    return Math.min(freeBytes, Math.max(0, mapSizeMax - this.#treeBytes)) + this.#lmdb.reusableBytes;
+    return Math.min(freeBytes, Math.max(0, mapSizeMax - this.#treeBytes)) + this.reusableBytes;
+  }
+
+  /** None of a store that has failed or is closed. */
+  get reusableBytes(): number {
+    return this.#failure !== undefined || this.#closed ? 0 : this.#lmdb.reusableBytes;
   }
 
   /** The size of the files. */

@@ -4,6 +4,8 @@ import type { OrderedStore, TableStore } from '../ordered-store.ts';
 export interface DurableStore extends OrderedStore {
   /** The second store, for a slave's tables. Other programs leave it empty. */
   readonly tables: TableStore;
+  /** The unused space inside its files, which the tables take before they grow. Left out: it has no files. */
+  readonly reusableBytes?: number;
   /** Resolves when all commits are done, and the directory is free for the next process. */
   close(): Promise<void>;
 }

@@ -6,12 +6,16 @@
  * that there was no space, and have dropped it by then (fsync(2), ENOSPC).
  */
 import { statfs } from 'node:fs/promises';
+import { constants } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { spaceOf } from '../space.ts';
 
+/** They differ between systems. Windows has no EDQUOT. */
+const FULL_NUMBERS = [constants.errno.ENOSPC, constants.errno.EDQUOT].filter(Number.isInteger);
+
 /** Node names the errors of the system, LMDB gives their numbers. */
-const FULL_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT', 28, 122];
+const FULL_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT', ...FULL_NUMBERS];
 
 /** LMDB says this, "input/output error", also when the disk took only the first part of a write because it is full. */
 const SHORT_WRITE_CODE = 5;
@@ -89,7 +93,10 @@ export class FullDisk {
   }
 }
 
-export const saysFull = (error: unknown): boolean => hasCode(error, FULL_CODES);
+/** libuv has no name for EDQUOT: the `code` of such an error is "Unknown system error", and its `errno` the negative number. */
+export const saysFull = (error: unknown): boolean =>
+  hasCode(error, FULL_CODES) ||
+  (error instanceof Error && 'errno' in error && FULL_NUMBERS.some((number) => error.errno === -number));
 
 const hasCode = (error: unknown, codes: readonly unknown[]): boolean =>
   error instanceof Error && 'code' in error && codes.includes(error.code);

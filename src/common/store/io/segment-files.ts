@@ -131,8 +131,9 @@ function lengthen(fd: number, bytes: number): void {
   }
 }
 
-/** Makes the names in a directory durable. Syncing the files does not do that. */
+/** Makes the names in a directory durable. Syncing the files does not do that. Windows refuses it (EPERM). */
 function syncDirectory(dir: string): void {
+  if (process.platform === 'win32') return;
   const fd = openSync(dir, 'r');
   try {
     fsyncSync(fd);

@@ -1,4 +1,7 @@
 /** What users read when a store cannot be opened, and the reason by which programs tell failures apart. */
+import { constants } from 'node:os';
+import { getSystemErrorName } from 'node:util';
+
 import { expect } from 'chai';
 
 import { failureOf, openingFailureOf } from '../../../../src/common/store/io/store-failures.ts';
@@ -48,6 +51,13 @@ describe('a store that fails while it is in use', () => {
     const reasonOf = (code: string | number): FailureReason => failureOf(errorWith(code), 'it failed').reason;
     expect(['ENOSPC', 'EDQUOT', 28].map(reasonOf)).to.deep.equal(['no-space', 'no-space', 'no-space']);
     expect(['EIO', 'EACCES', 5].map(reasonOf)).to.deep.equal(['damaged', 'damaged', 'damaged']);
+  });
+
+  it('takes a quota that is used up for a full disk, as Node and as LMDB say it', () => {
+    const { EDQUOT } = constants.errno;
+    const ofNode = Object.assign(errorWith(getSystemErrorName(-EDQUOT)), { errno: -EDQUOT });
+    for (const error of [ofNode, errorWith(EDQUOT)])
+      expect(failureOf(error, 'it failed').reason).to.equal('no-space');
   });
 
   it('keeps the first reason that is known', () => {
