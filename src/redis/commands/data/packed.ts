@@ -62,6 +62,11 @@ function startOfText(bytes: Buffer, from: number): number {
 
 /** Where it ends. If the bytes are no text, that may be anywhere behind `from`. */
 function endOfText(bytes: Buffer, from: number): number {
+  const first = bytes[from] ?? 0;
+  return first < MORE ? from + 1 + first : endOfLongText(bytes, from);
+}
+
+function endOfLongText(bytes: Buffer, from: number): number {
   let length = 0;
   for (let at = from, unit = 1; ; at += 1, unit *= MORE) {
     const byte = bytes[at] ?? 0;
@@ -87,14 +92,15 @@ export class Packed {
   static of(bytes: Buffer, layout: Layout): Packed | undefined {
     const { headBytes, fixedBytes, width } = layout;
     const starts = [headBytes];
+    const { length } = bytes;
     let at = headBytes;
-    while (at < bytes.length) {
+    while (at < length) {
       at = endOfText(bytes, at + fixedBytes);
       if (width === 2) at = endOfText(bytes, at);
       starts.push(at);
-      noteProgress();
     }
-    return at === bytes.length ? new Packed(layout, bytes, starts) : undefined;
+    noteProgress();
+    return at === length ? new Packed(layout, bytes, starts) : undefined;
   }
 
   static empty(head: Buffer, layout: Layout): Packed {
@@ -168,18 +174,23 @@ export class Packed {
 
   /** Whether this is the first text of that element. */
   isAt(place: number, text: Buffer): boolean {
-    const bytes = this.#bytes;
-    const end = endOfText(bytes, this.startOf(place) + this.#layout.fixedBytes);
-    // Texts that are alike usually differ at their ends.
-    if (text.length > 0 && bytes[end - 1] !== text[text.length - 1]) return false;
     return this.compareAt(place, text) === 0;
   }
 
-  /** The place of the first element that begins with this text; -1 if there is none. */
-  placeOf(text: Buffer): number {
+  /** The first place with this first text, on the way from `first` to `end`, which is not included and may be lower. Or -1. */
+  placeOf(text: Buffer, first = 0, end = this.size): number {
     noteProgress();
-    const { size } = this;
-    for (let place = 0; place < size; place += 1) if (this.isAt(place, text)) return place;
+    const bytes = this.#bytes;
+    const starts = this.#starts;
+    const { fixedBytes } = this.#layout;
+    const { length } = text;
+    const last = length === 0 ? 0 : text[length - 1];
+    const step = first < end ? 1 : -1;
+    for (let place = first; place !== end; place += step) {
+      // Texts that are alike usually differ at their ends. The empty one ends with its length.
+      const to = endOfText(bytes, (starts[place] as number) + fixedBytes); // In bounds.
+      if (bytes[to - 1] === last && this.isAt(place, text)) return place;
+    }
     return -1;
   }
 

@@ -24,9 +24,9 @@ export function placesOf(
   const found: number[] = [];
   const span = isReversed ? { from: size - length, to: size, isReversed } : { from: 0, to: length };
   list.visit(span, (page, from, to, before) => {
-    for (let done = 0; done < to - from && found.length < wanted; done += 1) {
-      const place = isReversed ? to - 1 - done : from + done;
-      if (!page.isAt(place, element)) continue;
+    const [first, end, step] = isReversed ? [to - 1, from - 1, -1] : [from, to, 1];
+    let place = page.placeOf(element, first, end);
+    for (; place >= 0 && found.length < wanted; place = page.placeOf(element, place + step, end)) {
       if (skipped > 0) skipped -= 1;
       else found.push(before + place);
     }
