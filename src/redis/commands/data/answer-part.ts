@@ -29,7 +29,7 @@ interface Places {
   readonly isReversed?: boolean;
 }
 
-type Listable = Buffer | readonly Buffer[] | { readonly member: Buffer };
+export type Listable = Buffer | readonly Buffer[] | { readonly member: Buffer };
 
 /** So many are read together. */
 const RUN = 16;
@@ -55,7 +55,7 @@ export function listed<Item extends Listable>(
     for (const item of some(next, Math.min(end, next + RUN))) {
       if (left <= 0) break;
       found.push(item);
-      left -= bytesOf(item);
+      left -= bytesOfItem(item);
       next += 1;
     }
   }
@@ -63,7 +63,7 @@ export function listed<Item extends Listable>(
   return found;
 }
 
-function bytesOf(item: Listable): number {
+export function bytesOfItem(item: Listable): number {
   if (Buffer.isBuffer(item)) return item.length;
   if ('member' in item) return item.member.length;
   return item.reduce((sum, { length }) => sum + length, 0);

@@ -5,6 +5,7 @@
  * one come by the checksums of their names, and the cursor is the next checksum.
  */
 import { EMPTY } from '../../../common/empty.ts';
+import { noteProgress } from '../../../common/progress.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { matchesExactly } from '../glob.ts';
 import { elementScanOptionsOf } from '../scan-options.ts';
@@ -31,6 +32,11 @@ export function scanOf<Item>(
   const options = elementScanOptionsOf([cursor, ...words]);
   if (options instanceof Failure) return options;
   const { next, items } = elements.part({ from: Number(options.cursor % CHECKSUMS), count: options.count });
-  const rows = items.map(rowOf).filter(([name]) => matchesExactly(options.match, name.toString('latin1')));
-  return [Buffer.from(String(next)), rows.flat()];
+  const found: Reply[] = [];
+  for (const item of items) {
+    noteProgress();
+    const row = rowOf(item);
+    if (matchesExactly(options.match, row[0].toString('latin1'))) found.push(...row);
+  }
+  return [Buffer.from(String(next)), found];
 }

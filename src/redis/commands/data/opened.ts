@@ -5,6 +5,7 @@
 import { addAll } from '../../../common/add-to.ts';
 import { EMPTY } from '../../../common/empty.ts';
 import type { Key } from '../../../common/ids.ts';
+import { KeyMap } from '../../../common/key-map.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { type Elements, type Kind, recordIn } from './elements.ts';
 import type { Effect } from './entry.ts';
@@ -14,6 +15,7 @@ import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 
 export interface Open {
+  readonly key: Key;
   readonly held: Held;
   readonly expiresAt: number;
   /** Whether there is something below to delete. */
@@ -44,7 +46,7 @@ export class Opened implements Keeping {
   /** Where the collections begin that were moved to pages. */
   readonly planted: PageId[] = [];
   readonly #under: Under;
-  readonly #open = new Map<Key, Open>();
+  #open = new KeyMap<Open>();
   #pages: Pages | undefined;
   #unwrittenBytes = 0;
 
@@ -67,7 +69,7 @@ export class Opened implements Keeping {
     if (known?.held.type === type) return known;
     const found = this.#under.find(key);
     const held = new Held(type, recordIn(found, type), this);
-    const open = { held, expiresAt: found?.expiresAt ?? 0, isThere: found !== undefined, written: 0 };
+    const open = { key, held, expiresAt: found?.expiresAt ?? 0, isThere: found !== undefined, written: 0 };
     this.#open.set(key, open);
     return open;
   }
@@ -75,8 +77,13 @@ export class Opened implements Keeping {
   /** What has changed in it becomes effects. */
   write(key: Key): void {
     const open = this.#open.get(key);
-    if (open === undefined || open.written === open.held.changes) return;
-    const { held, expiresAt, isThere } = open;
+    if (open !== undefined) this.#write(open);
+  }
+
+  #write(open: Open): void {
+    noteProgress();
+    const { key, held, expiresAt, isThere } = open;
+    if (open.written === held.changes) return;
     open.written = held.changes;
     open.isThere = held.size > 0;
     const value = held.save();
@@ -85,10 +92,7 @@ export class Opened implements Keeping {
   }
 
   writeAll(): void {
-    for (const key of this.#open.keys()) {
-      noteProgress();
-      this.write(key);
-    }
+    for (const open of this.#open.values()) this.#write(open);
   }
 
   /** Its key gets something else. What was not written is lost. */
@@ -112,7 +116,7 @@ export class Opened implements Keeping {
   closeIfFull(): void {
     if (this.#open.size <= OPEN_MAX && this.#unwrittenBytes <= UNWRITTEN_BYTES_MAX) return;
     this.writeAll();
-    this.#open.clear();
+    this.#open = new KeyMap();
     this.#unwrittenBytes = 0;
   }
 }

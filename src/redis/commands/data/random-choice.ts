@@ -5,7 +5,8 @@ import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger } from '../errors.ts';
 import { INTEGER_MAX, INTEGER_MIN, integerOf } from '../integer.ts';
-import { checkCount } from './gathering.ts';
+import { bytesOfItem, type Listable } from './answer-part.ts';
+import { Gathering } from './gathering.ts';
 import type { Items } from './pages/items.ts';
 import { Refusal } from './refusal.ts';
 
@@ -30,13 +31,22 @@ export const fitsTwice = (wanted: number): boolean => Math.abs(wanted) < 2 ** 62
  * The elements keep their order, unless they may come again.
  * @throws Refusal if no answer could hold so many.
  */
-export function chosenFrom<T>(elements: Items<T>, wanted: number, random: Prng): readonly T[] {
+export function chosenFrom<T extends Listable>(
+  elements: Items<T>,
+  wanted: number,
+  random: Prng,
+): readonly T[] {
   const { length } = elements;
   if (length === 0) return [];
   if (wanted < -REPEATED_MAX) throw TOO_MANY;
-  if (wanted < 0) return Array.from({ length: -wanted }, () => oneOf(elements, random));
   if (wanted >= length) return elements.slice();
-  checkCount(wanted);
+  const gathering = new Gathering(Math.abs(wanted));
+  const elementAt = (place: number): T => {
+    const element = elements.at(place) as T; // In bounds.
+    gathering.add(bytesOfItem(element));
+    return element;
+  };
+  if (wanted < 0) return Array.from({ length: -wanted }, () => elementAt(below(random, length)));
   // Each step chooses among one more, and takes the last one if it comes upon a chosen one. So all choices are equally likely.
   const places = new Set<number>();
   for (let last = length - wanted; last < length; last += 1) {
@@ -44,7 +54,7 @@ export function chosenFrom<T>(elements: Items<T>, wanted: number, random: Prng):
     const place = below(random, last + 1);
     places.add(places.has(place) ? last : place);
   }
-  return [...places].sort(inOrder).map((place) => elements.at(place) as T); // In bounds.
+  return [...places].sort(inOrder).map(elementAt);
 }
 
 function inOrder(one: number, other: number): number {

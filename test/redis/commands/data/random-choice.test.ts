@@ -6,7 +6,7 @@ import { Failure } from '../../../../src/common/reply.ts';
 import { Refusal } from '../../../../src/redis/commands/data/refusal.ts';
 import { chosenFrom, wantedOf } from '../../../../src/redis/commands/data/random-choice.ts';
 
-const ALL = ['a', 'b', 'c', 'd', 'e'];
+const ALL = ['a', 'b', 'c', 'd', 'e'].map((text) => Buffer.from(text));
 
 describe('random elements', () => {
   it('are different ones in their order, and each is drawn as often as any other', () => {
@@ -15,7 +15,7 @@ describe('random elements', () => {
     for (let round = 0; round < 5_000; round += 1) {
       const chosen = chosenFrom(ALL, 2, random);
       expect(chosen).to.have.length(2);
-      expect([...new Set(chosen)].sort()).to.deep.equal(chosen);
+      expect(ALL.filter((element) => chosen.includes(element))).to.deep.equal(chosen);
       for (const element of chosen) times.set(element, (times.get(element) ?? 0) + 1);
     }
     for (const count of times.values()) expect(count).to.be.within(1_800, 2_200);
@@ -32,6 +32,7 @@ describe('random elements', () => {
       Refusal,
       'LIMIT an answer has at most 1048576',
     );
+    expect(() => chosenFrom([Buffer.alloc(1 << 20)], -600, prng(1))).to.throw(Refusal, 'at most 512 MiB');
   });
 
   it('are counted as Redis counts them', () => {

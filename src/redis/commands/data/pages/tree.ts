@@ -264,7 +264,8 @@ export class Tree {
       const first = isReversed ? start - count : start;
       start = isReversed ? first : first + count;
       if (first >= to || first + count <= from) continue;
-      if (!this.#visit(this.#pages.passed(page, place), first, span, visit)) return false;
+      const below = to - from === 1 ? this.#pages.below(page, place) : this.#pages.passed(page, place);
+      if (!this.#visit(below, first, span, visit)) return false;
     }
     return true;
   }

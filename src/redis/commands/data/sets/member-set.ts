@@ -68,6 +68,12 @@ export class MemberSet implements Elements {
     return true;
   }
 
+  clear(): void {
+    const form = this.#held.use();
+    (form instanceof Packed ? form : form.elements).cut(0, this.size);
+    this.#held.noteChange();
+  }
+
   /** Returns whether the member was there. */
   delete(member: Buffer): boolean {
     const form = this.#held.use();

@@ -43,7 +43,8 @@ const spop: Write = (args, draft) => {
   if (count === undefined) return notPositive;
   const set = setOf(args, draft);
   const taken = chosenFrom(set.members, count, draft.random);
-  for (const member of taken) set.delete(member);
+  if (taken.length === set.size) set.clear();
+  else for (const member of taken) set.delete(member);
   return word === undefined ? taken[0] : new Members(taken);
 };
 

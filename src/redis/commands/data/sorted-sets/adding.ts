@@ -1,4 +1,5 @@
 /** ZADD and ZINCRBY. */
+import { noteProgress } from '../../../../common/progress.ts';
 import { Failure, type Reply } from '../../../../common/reply.ts';
 import { doubleOf } from '../../double.ts';
 import { notAFloat, syntaxError } from '../../errors.ts';
@@ -61,6 +62,7 @@ function pairsIn(words: readonly Buffer[], options: ReadonlySet<Option>): readon
   if (options.has('incr') && words.length > 2) return onlyOne;
   const pairs: Scored[] = [];
   for (let index = 0; index < words.length; index += 2) {
+    noteProgress();
     const score = doubleOf(argument(words, index));
     if (score === undefined) return notAFloat;
     pairs.push({ score, member: argument(words, index + 1) });
