@@ -53,3 +53,6 @@ export const DRIFT = 0.01;
  * lease ends it this much earlier (protocol P5).
  */
 export const SLEEP_ALLOWANCE_MS = 25;
+
+/** Every wait that begins here is over, even if the process is young. With `NEVER` it would not be. */
+export const LONG_AGO = instant(-Number.MAX_SAFE_INTEGER);

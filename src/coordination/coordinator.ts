@@ -32,10 +32,12 @@ import {
   type Effect as TallyEffect,
   complaints,
   hasComplaints,
+  isNewest,
   quietMsOf,
   step as stepTally,
   wakeAt as tallyWakeAt,
 } from './liveness/heartbeat-tally.ts';
+import { hearBusy, quarantineSuspect } from './liveness/busy-slaves.ts';
 import { noteLate, OURSELVES } from './liveness/lateness.ts';
 import { bent, isAwaitedBack, nextEnd, noteDeath } from './membership/grace.ts';
 import { isPossible, mayHold } from './membership/credible.ts';
@@ -247,18 +249,9 @@ function onHeartbeat(state: State, { heartbeat, from, now }: Input & { kind: 'he
   const complained = complaintsText(state);
   // After its first heartbeat a new slave may be given partitions.
   if (hearBeat(state.newcomers, heartbeat.slave, heartbeat.bootNonce)) state.graceEnd = now;
-  const { slave, store, bootNonce, sequence, loopCounter, commitHung, unheard } = heartbeat;
-  const beat = {
-    kind: 'beat',
-    now,
-    slave,
-    store,
-    bootNonce,
-    sequence,
-    loopCounter,
-    commitHung,
-    unheard,
-  } as const;
+  const { slave, store, bootNonce, sequence } = heartbeat;
+  const beat = { kind: 'beat', now, ...heartbeat } as const;
+  if (isNewest(state.tally, beat)) hearBusy(state, heartbeat);
   const quietMs = quietMsOf(state.tally, slave, now);
   const effects = stepTally(state.tally, beat);
   const isNews = quietMsOf(state.tally, slave, now) === 0;
@@ -346,6 +339,7 @@ function bury(state: State, slave: SlaveId, why: string, silentMs = 0): void {
   note(state, 'declared-dead', `${slave} declared dead: ${why}`, {
     ...{ level: 'warn', slave, why, since: state.wall - silentMs },
   });
+  quarantineSuspect(state, slave);
 }
 
 function onTick(state: State): void {

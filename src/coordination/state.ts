@@ -22,7 +22,7 @@ import type {
 } from '../common/message/control.ts';
 import type { Change } from '../common/store/ordered-store.ts';
 import { type Traits, traits } from '../common/replication.ts';
-import type { Instant, Stamp } from '../common/time.ts';
+import { type Instant, LONG_AGO, type Stamp } from '../common/time.ts';
 import type { Heartbeat, HeartbeatAnswer } from '../common/wire/datagram.ts';
 import { MEMBERS_MAX } from '../common/wire/sound.ts';
 import {
@@ -115,6 +115,8 @@ export type Effect =
       readonly others: readonly SlaveRecord[];
     }
   | { readonly kind: 'view-changed'; readonly view: View; readonly unavailable: ReadonlySet<Partition> }
+  /** For the gateways: these slaves will answer late. */
+  | { readonly kind: 'busy'; readonly slaves: readonly SlaveId[] }
   | ({ readonly kind: 'users-changed' } & Shared)
   | { readonly kind: 'event'; readonly text: string; readonly level: 'info' | 'warn' }
   | { readonly kind: 'order-answer'; readonly request: number; readonly refusal: Refusal }
@@ -123,6 +125,18 @@ export type Effect =
 
 /** What to do when a commit of the journal is durable. */
 export type Continuation = (state: State) => void;
+
+/** See `liveness/busy-slaves.ts`. */
+export interface BusySlaves {
+  /** When any slave last said that it is busy, and when each has that did so lately. */
+  at: Instant;
+  readonly slaves: Map<SlaveId, Instant>;
+  /** What everybody was told last, and when. */
+  told: ReadonlySet<SlaveId>;
+  toldAt: Instant;
+  /** The commands that slaves blame in their last heartbeats. */
+  readonly suspects: Map<SlaveId, number>;
+}
 
 export interface Session {
   /** Undefined if the control link is closed but the slave has not been declared dead yet. */
@@ -148,7 +162,7 @@ export interface FenceRound {
    * answered, or at `calmUntil`.
    */
   isCalm: boolean;
-  readonly calmUntil: Instant;
+  calmUntil: Instant;
   /** When members that have not answered are left out. */
   until: Instant;
 }
@@ -239,6 +253,7 @@ export interface State {
   graceEnd: Instant;
   /** Slaves whose removal is on its way to the journal. */
   readonly parting: Set<SlaveId>;
+  readonly busy: BusySlaves;
   /** An operator's vetoes that the slaves have not heard yet, by the number of the order. */
   readonly vetoes: Map<number, Veto>;
   readonly users: {
@@ -325,6 +340,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     grace: newGrace(policy),
     graceEnd: now,
     parting: new Set(),
+    busy: { at: LONG_AGO, slaves: new Map(), told: new Set(), toldAt: LONG_AGO, suspects: new Map() },
     vetoes: new Map(),
     users: usersOf(journal),
     unused: new Set(),

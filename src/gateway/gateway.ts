@@ -7,7 +7,7 @@
  *    view · link opened · tick ──► blocked lanes try again, overdue commands are answered
  *
  * It promises a client:
- *   - Each command gets one answer, within the request timeout and some milliseconds.
+ *   - Each command gets one answer, within the request timeout and some milliseconds, unless a slave is busy (B2).
  *   - Its commands to one partition take effect in the order in which they were sent, also through a failover.
  *   - A write takes effect at most once, however often it is sent, and the client hears the outcome if any slave can tell
  *     it in time (E1 to E9).
@@ -31,7 +31,7 @@ import type { Deque } from '../common/deque.ts';
 import { EMPTY } from '../common/empty.ts';
 import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
-import { after, instant, type Instant } from '../common/time.ts';
+import { after, instant, type Instant, LONG_AGO } from '../common/time.ts';
 import type { View } from '../common/view.ts';
 import { enterCensus, hasMoves, isCount, loseCounts, onCount } from './census.ts';
 import {
@@ -64,7 +64,6 @@ import {
   newForward,
   type LinkName,
   newLink,
-  LONG_AGO,
   newState,
   PAUSE_MIN_MS,
   queuedOf,
@@ -112,8 +111,13 @@ export type Input =
       readonly unavailable: ReadonlySet<Partition>;
       readonly now: Instant;
     }
-  /** `slackMs`: how much longer than usual slaves may take, because the machines are busy. */
-  | { readonly kind: 'tick'; readonly now: Instant; readonly slackMs?: number }
+  /** `slackMs`: how much longer than usual slaves may take, because the machines are busy. `busyAt`: see `State`. */
+  | {
+      readonly kind: 'tick';
+      readonly now: Instant;
+      readonly slackMs?: number | undefined;
+      readonly busyAt?: Instant | undefined;
+    }
   /** The gateway is closing. Every unanswered command gets the answer that it would get at the end of its time. */
   | { readonly kind: 'stop'; readonly now: Instant };
 
@@ -174,6 +178,7 @@ function dispatch(state: State, input: Input): void {
 /** Answers all unanswered commands. */
 function onStop(state: State, now: Instant): void {
   state.isStopping = true;
+  state.busyAt = LONG_AGO;
   for (const link of state.links.values()) {
     link.isDoubted = true;
     link.heardAt = LONG_AGO;
@@ -358,8 +363,9 @@ function loseLane(state: State, lane: Lane): void {
   sweep(state, lane.waiting, all);
 }
 
-function onTick(state: State, { now, slackMs = 0 }: Input & { kind: 'tick' }): void {
+function onTick(state: State, { now, slackMs = 0, busyAt = LONG_AGO }: Input & { kind: 'tick' }): void {
   state.slackMs = slackMs;
+  state.busyAt = busyAt;
   tellHeard(state, now);
   if (state.deadlineAt !== undefined && now >= state.deadlineAt) expireOverdue(state, now);
   if (state.retryAt === undefined || now < state.retryAt) return;

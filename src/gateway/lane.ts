@@ -16,18 +16,19 @@
  *
  * When a link breaks, the fate of what was in flight is unknown. It is sent again: reads do no harm, and writes have
  * numbers, by which the partition knows them (E1). A read that its client sent *before* a write is not repeated, since it
- * could now see that write.
+ * could now see that write. Nor is a command that was in flight at two slaves when they were lost: it may be what ends them (B4).
  *
  * The numbers are not sent with the writes. A write's number follows from its place on the link, which both ends count,
  * and from the number that RESUME has named. Only a write that is sent again is announced with its number, by `AGAIN`.
  *
  * Commands are made elsewhere. Answers and other effects are collected in the state.
  */
+import { extended } from '../common/busy.ts';
 import type { Deque } from '../common/deque.ts';
 import { EMPTY } from '../common/empty.ts';
 import { type UncertainCause, uncertainCauses } from '../common/fault.ts';
 import { invariant } from '../common/invariant.ts';
-import { after, type Instant } from '../common/time.ts';
+import { after, type Instant, later } from '../common/time.ts';
 import { ownerOf } from '../common/view.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
 import { heardUpTo, noteHeard, takeUntold, tellAgain } from './heard.ts';
@@ -46,6 +47,7 @@ import { textsFor } from './sent-scripts.ts';
 import {
   earlier,
   type Forward,
+  isLargeLink,
   type Lane,
   largeLinkOf,
   type Link,
@@ -55,6 +57,7 @@ import {
   PAUSE_MAX_MS,
   PAUSE_MIN_MS,
   queuedOf,
+  slaveOf,
   type State,
 } from './state.ts';
 
@@ -108,9 +111,14 @@ export function enter(state: State, lane: Lane, forward: Forward, now: Instant):
   sendOrQueue(state, lane, forward, now);
 }
 
-/** Whether a command's time is over, including the extra time for busy machines. */
-export const isOver = ({ slackMs }: State, { deadline }: Forward, now: Instant): boolean =>
-  now >= after(deadline, slackMs);
+/** When a command's time is over, including the extra time for busy machines and busy slaves (B2). */
+export function overdueAt({ slackMs, busyAt, config }: State, { deadline, lane }: Forward): Instant {
+  const workedAt = later(busyAt, lane?.drainingAt ?? busyAt);
+  return extended(after(deadline, slackMs), after(workedAt, config.requestTimeoutMs));
+}
+
+export const isOver = (state: State, forward: Forward, now: Instant): boolean =>
+  now >= overdueAt(state, forward);
 
 /**
  * Passes a command to its lane that was counted before. It keeps its deadline, and may be older than others in the
@@ -333,12 +341,21 @@ export function breakLink(state: State, link: Link, unsent: number, now: Instant
     if (forward.answered) continue;
     if (forward.number > 0 && place < left && !isDoubtful(forward))
       forward.refusal = unknown('connection-lost');
-    if (unrepeatable.has(forward)) answer(state, forward, unanswered(forward, 'connection-lost'));
+    const isSecondLoss = place < left && noteLoss(forward, link);
+    if (unrepeatable.has(forward) || isSecondLoss)
+      answer(state, forward, unanswered(forward, 'connection-lost'));
     else if (lane === undefined)
       answer(state, forward, failure('CLUSTERDOWN', uncertainCauses['connection-lost']));
     else comeBack(state, lane, forward, now);
   }
   for (const lane of stranded) if (lane.sent === 0) onDrained(state, lane, now);
+}
+
+/** Returns whether another slave was lost with it before. */
+function noteLoss(forward: Forward, link: Link): boolean {
+  const slave = isLargeLink(link.slave) ? slaveOf(link.slave) : link.slave;
+  forward.lostAt ??= slave;
+  return forward.lostAt !== slave;
 }
 
 /** Watches that were sent, and reads that the same client sent to the same partition before a write. */

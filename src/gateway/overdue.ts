@@ -5,11 +5,12 @@
  *
  * A waiting command gets its last refusal, or CLUSTERDOWN, since nothing was done. The same is true of a read in
  * flight, but a write in flight is UNCERTAIN. A search looks at all commands, so there is not one for each deadline:
- * `deadlineAt` says when the next one is due.
+ * `deadlineAt` says when the next one is due. While a slave is busy, and for a timeout after that, none is (B2).
  */
+import { extended } from '../common/busy.ts';
 import type { Deque } from '../common/deque.ts';
 import { after, type Instant, later } from '../common/time.ts';
-import { expire, giveUp, isOver } from './lane.ts';
+import { expire, giveUp, isOver, overdueAt } from './lane.ts';
 import { expireReadLinks } from './readers.ts';
 import { earlier, type Forward, type Link, type State } from './state.ts';
 
@@ -20,6 +21,9 @@ export function expireOverdue(state: State, now: Instant): void {
   // First, because reads at a silent copy are passed on to the lanes.
   let next = expireReadLinks(state, now);
   for (const lane of state.troubled) {
+    // Its commands wait behind those in flight, for which only silence counts.
+    if (lane.sent > 0 && !lane.refused && lane.link !== undefined)
+      lane.drainingAt = later(lane.drainingAt, lane.link.heardAt);
     for (const queue of [lane.returned, lane.waiting]) next = expireQueue(state, queue, next, now);
   }
   for (const link of state.links.values()) next = expireInflight(state, link, next, now);
@@ -34,7 +38,7 @@ function expireQueue(
   now: Instant,
 ): Instant | undefined {
   for (let front = queue.at(0); front !== undefined; front = queue.at(0)) {
-    if (!isOver(state, front, now)) return earlier(next, after(front.deadline, state.slackMs));
+    if (!isOver(state, front, now)) return earlier(next, overdueAt(state, front));
     queue.shift();
     giveUp(state, front);
   }
@@ -57,7 +61,10 @@ function expireInflight(
 ): Instant | undefined {
   if (link.inflight.length === 0) return soonest;
   const { requestTimeoutMs } = state.config;
-  const silentAt = after(link.heardAt, requestTimeoutMs + state.slackMs);
+  const silentAt = extended(
+    after(link.heardAt, requestTimeoutMs + state.slackMs),
+    after(state.busyAt, requestTimeoutMs),
+  );
   if (now < silentAt) return earlier(soonest, silentAt);
   // If this main loop was late itself, replies may be waiting to be read. They will be before the next search.
   if (!link.isDoubted) {

@@ -16,7 +16,7 @@
 import { Deque } from '../common/deque.ts';
 import { type Brand, type Partition, partition, type SlaveId } from '../common/ids.ts';
 import type { Reply } from '../common/reply.ts';
-import { type Instant, instant } from '../common/time.ts';
+import { type Instant, LONG_AGO } from '../common/time.ts';
 import type { View } from '../common/view.ts';
 import type { NamedText } from '../redis/scripting/script-book.ts';
 
@@ -104,6 +104,8 @@ export interface Forward {
    * is not known (E9).
    */
   refusal: Buffer | undefined;
+  /** The slave whose link broke while this was in flight. */
+  lostAt: SlaveId | undefined;
   /** It is never answered again. If it is still in a link's queue, it is a tombstone, and the late reply is ignored. */
   answered: boolean;
   /** The answer as RESP2 bytes. If undefined, `reply` is the answer. */
@@ -177,6 +179,8 @@ export interface Lane {
   refused: boolean;
   /** How long to pause after the next refusal. */
   pauseMs: number;
+  /** When its slave was last seen to work off the link, while the lane waited for that to change links. */
+  drainingAt: Instant;
   /** Until then, only a new configuration is a reason to try again. */
   retryAt: Instant | undefined;
 }
@@ -276,6 +280,8 @@ export interface State {
   deadlineAt: Instant | undefined;
   /** How much longer than usual slaves may take to answer. */
   slackMs: number;
+  /** When a slave was last known to be busy with long work. */
+  busyAt: Instant;
   isStopping: boolean;
   /** The earliest time at which a lane may try again. */
   retryAt: Instant | undefined;
@@ -311,6 +317,7 @@ export function newState(config: Config): State {
     live: 0,
     deadlineAt: undefined,
     slackMs: 0,
+    busyAt: LONG_AGO,
     isStopping: false,
     retryAt: undefined,
     effects: [],
@@ -336,11 +343,9 @@ const newLane = (place: Partition): Lane => ({
   lost: false,
   refused: false,
   pauseMs: PAUSE_MIN_MS,
+  drainingAt: LONG_AGO,
   retryAt: undefined,
 });
-
-/** Every wait that begins here is over, even if the process is young. With `NEVER` it would not be. */
-export const LONG_AGO = instant(-Number.MAX_SAFE_INTEGER);
 
 export const newLink = <Sent, Name>(slave: Name): Link<Sent, Name> => ({
   slave,
@@ -388,6 +393,7 @@ export function newForward(order: Order, lane: Lane | undefined, merge: Merge | 
     bytes: order.bytes,
     scripts: order.scripts ?? NO_SCRIPTS,
     refusal: undefined,
+    lostAt: undefined,
     answered: false,
     raw: undefined,
     reply: undefined,

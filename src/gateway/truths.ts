@@ -3,6 +3,7 @@
  */
 import { invariant } from '../common/invariant.ts';
 import { ownerLink } from './lane.ts';
+import { overdueAt } from './lane.ts';
 import { DEADLINE_GRAIN_MS } from './overdue.ts';
 import { AT_OWNERS, type Forward, type Lane, queuedOf, type Reader, type State } from './state.ts';
 
@@ -60,7 +61,7 @@ function checkQueues(state: State, lane: Lane, see: (forward: Forward) => void):
   const queued = [...returned, ...waiting];
   for (const forward of queued) {
     see(forward);
-    const isWatched = (state.deadlineAt ?? Infinity) <= forward.deadline + state.slackMs + DEADLINE_GRAIN_MS;
+    const isWatched = (state.deadlineAt ?? Infinity) <= overdueAt(state, forward) + DEADLINE_GRAIN_MS;
     invariant(isWatched, () => `${name} has something queued that would be answered too late`);
     checkNotAtCopy(state, forward);
   }

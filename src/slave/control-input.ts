@@ -12,6 +12,7 @@ import { librariesFrom } from '../redis/scripting/libraries.ts';
 import { onConfiguration } from './configurations.ts';
 import { withElections } from './elected.ts';
 import { onConfirmed } from './serving/authority.ts';
+import { quarantine } from './serving/evaluation.ts';
 import { onDropGrow, onGrow, tellGrown } from './migration/sender.ts';
 import { fence } from './replication/oath.ts';
 import { protocols } from './replication/protocols.ts';
@@ -42,6 +43,13 @@ const hearing: Hearing = {
   },
   wish: (state, { partitions }) => onWishes(state, partitions),
   confirmed: (state, { askedAt, partitions }) => onConfirmed(state, askedAt, partitions),
+  busy({ host }, { slaves }) {
+    for (const slave of slaves) host.busy.note(slave, host.now);
+  },
+  quarantine(state, { slave, command }) {
+    state.host.busy.forget(slave);
+    quarantine(state, command);
+  },
 
   // What an operator wants for all commands from now on. It is confirmed as soon as it is in force.
   veto({ host }, { isOn }) {
@@ -117,6 +125,7 @@ function onRegistered(state: State, { clusterId, view }: Of<'registered'>): void
   state.isRegistered = true;
   state.host.leaseMs = settings.promiseMs;
   state.host.requestTimeoutMs = settings.requestTimeoutMs;
+  state.host.busy.windowMs = settings.windowMs;
   state.host.minCopies = settings.minCopies;
   state.view.configurations.forEach((configuration, index) => {
     onConfiguration(state, index as Partition, configuration); // An index of configurations is a partition.

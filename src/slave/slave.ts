@@ -41,6 +41,7 @@ export function step(state: State, input: Input): readonly Effect[] {
   state.host.now = input.now;
   state.host.wall = input.wall;
   if (input.kind === 'tick') {
+    if (input.busyAt !== undefined) state.host.busy.note(state.host.self.slave, input.busyAt);
     tick(state);
     state.nextTick = nextTickOf(state);
   } else if (input.kind === 'turn') for (const arrival of input.inputs) onArrival(state, arrival);
@@ -51,6 +52,7 @@ export function step(state: State, input: Input): readonly Effect[] {
   resumeParked(state);
   askOthers(state);
   if (!isQuiet(input)) lookSoon(state, input);
+  if (state.resting.size > 0) lookAfterRest(state);
   return effectsOf(state);
 }
 
@@ -59,6 +61,10 @@ function lookSoon(state: State, { kind, now }: Input): void {
   const isUrgent = kind === 'control' || state.parked.size > 0 || state.calming.size > 0;
   state.nextTick = sooner(state.nextTick, after(now, isUrgent ? URGENT_TICK_MS : TICK_MS));
   state.isReportDue = true;
+}
+
+function lookAfterRest(state: State): void {
+  state.nextTick = sooner(state.nextTick, after(state.host.now, state.config.scripts.rest.leftMs));
 }
 
 export const wakeAt = (state: State): Instant => state.nextTick;

@@ -22,6 +22,7 @@ import { newPace } from './migration/pace.ts';
 import type { PeerMessage } from './peers/messages.ts';
 import { AnswerCache } from './storage/answer-cache.ts';
 import { emptyRecordLog, type RecordLog } from './log/record-log.ts';
+import { BusySlaves } from './replication/busy-slaves.ts';
 import { type Answer, Outbox } from './replication/outbox.ts';
 import { protocols } from './replication/protocols.ts';
 import { type Continuation, emptyReplica, type Host, type Replica } from './replication/replica.ts';
@@ -46,6 +47,8 @@ export interface Config {
   /** Left out: as suits a server. */
   readonly limits?: Limits;
   readonly scripts: Interpreter;
+  /** Hears of a command that has failed by a mistake of ours (B3). Left out, as in tests: the mistake is thrown. */
+  readonly onBug?: (command: string, error: unknown) => void;
 }
 
 export interface Timed {
@@ -75,7 +78,8 @@ export type Input = Timed &
     | { readonly kind: 'snapshot'; readonly wish: SnapshotWish }
     /** The process is to stop, and wants to hand over its data first. */
     | { readonly kind: 'leave' }
-    | { readonly kind: 'tick' }
+    /** `busyAt`: when this slave's own main loop was last found busy (B1). */
+    | { readonly kind: 'tick'; readonly busyAt?: Instant }
     /** Several, in the order in which they came. */
     | { readonly kind: 'turn'; readonly inputs: readonly Arrival[] }
   );
@@ -176,7 +180,9 @@ export interface State {
    * done.
    */
   readonly unsure: Set<Replica>;
-  /** Replicas whose requests are parked until the slave has rested from slow scripts. */
+  /** Commands that slaves have died of, by their fingerprints, and until when they are refused (B4). */
+  readonly quarantine: Map<number, Instant>;
+  /** Replicas whose requests are parked until the slave has rested from slow commands. */
   readonly resting: Set<Replica>;
   askedAt: Instant;
   /** Owners that finish what is under way before they are handed over (F7). */
@@ -230,6 +236,7 @@ export function init(config: Config, tables: TableStore, { now, wall }: Timed): 
     unanswered: new Map(),
     rolls: newRolls(),
     requestTimeoutMs: 3_000,
+    busy: new BusySlaves(),
     minCopies: 1,
     isLowOnSpace: false,
     isVetoing: false,
@@ -257,6 +264,7 @@ export function init(config: Config, tables: TableStore, { now, wall }: Timed): 
     tablesUnderWay: new Deque(),
     parked: new Map(),
     unsure: new Set(),
+    quarantine: new Map(),
     resting: new Set(),
     askedAt: NEVER,
     calming: new Set(),

@@ -234,6 +234,16 @@ describe('gateway', () => {
       expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'again', 'set10', 'get11']);
     });
 
+    it('does not bring to a third slave what was in flight when two were lost (B4)', () => {
+      const world = calmWorld();
+      world.commands(1, set(10, 0));
+      world.view(viewOf(['s2', 's2', 's2', 's2'], [2, 1, 2, 1]));
+      world.close('s1');
+      expect(world.sentTo('s2')).to.include('set10');
+      world.close('s2');
+      expect(world.answers.get(10)).to.match(/^-UNCERTAIN connection-lost/);
+    });
+
     it('knows at the end which writes had left', () => {
       const world = calmWorld();
       world.commands(1, set(10, 0), set(11, 0));

@@ -1,6 +1,7 @@
 /** All planted bugs. Each says which rule of docs/protocol.md it leaves out; `hunt.ts` lets the simulator look for them. */
 import type { Bug } from './bug.ts';
 import { chain } from './bugs/chain.ts';
+import { busy } from './bugs/busy.ts';
 import { fences } from './bugs/fences.ts';
 import { flushes } from './bugs/flushes.ts';
 import { grow } from './bugs/grow.ts';
@@ -20,6 +21,7 @@ export const bugs: readonly Bug[] = [
   ...once,
   ...work,
   ...pages,
+  ...busy,
   ...fences,
   ...leases,
   ...grow,

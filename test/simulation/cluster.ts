@@ -123,6 +123,7 @@ export class Cluster {
         this.control.closeLink(link);
         if (this.servers.length > 1) self().left(link);
       },
+      busy: () => this.between.tellBusy(self()),
       heard: (name) => this.#withSlave(slaveId(name), (slave) => this.control.heard(self(), slave)),
       registerAfresh: (name) =>
         this.#withSlave(slaveId(name), (slave) => this.control.registerAfresh(self(), slave)),
@@ -209,6 +210,7 @@ export class Cluster {
         this.control.tell(slave, message);
       },
       viewChanged: () => this.peers.connect(),
+      beats: () => this.control.sendHeartbeat(slave),
       buried: () => {
         this.coverage.buriedAndHeard += 1;
         slave.sendAway();

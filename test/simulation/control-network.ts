@@ -325,15 +325,15 @@ export class ControlNetwork {
     const again = (): void => {
       if (slave.process.life !== life) return;
       // Who stands still beats late; where the main loop alone hangs, the thread that beats does not know.
-      if (slave.process.isPaused && !slave.isHanging) return slave.process.to(again);
+      if (slave.process.isPaused && !slave.isHanging && !slave.isBusy) return slave.process.to(again);
       slave.lookAround();
-      this.#sendHeartbeat(slave);
+      this.sendHeartbeat(slave);
       this.#world.in(slave.process.clock.inWorld(everyMs), again);
     };
     again();
   }
 
-  #sendHeartbeat(slave: SlaveProcess): void {
+  sendHeartbeat(slave: SlaveProcess): void {
     const { view } = slave.state;
     const server = this.#homeOf(slave);
     if (this.#hasOthers) this.#lookElsewhere(slave);

@@ -44,6 +44,8 @@ export interface Coverage {
   slowControlLinks: number;
   slowPeerLinks: number;
   rushes: number;
+  /** Times that a slave was busy with one long piece of work. */
+  busySlaves: number;
   /** Registrations of slaves whose place was kept for them. */
   cameBackInTime: number;
   partitionsForfeited: number;
@@ -95,6 +97,7 @@ export const newCoverage = (): Coverage => ({
   slowControlLinks: 0,
   slowPeerLinks: 0,
   rushes: 0,
+  busySlaves: 0,
   cameBackInTime: 0,
   partitionsForfeited: 0,
   starved: 0,

@@ -27,6 +27,7 @@ export type FaultKind =
   | 'sleep'
   | 'nap'
   | 'hang'
+  | 'busy'
   | 'stall'
   | 'starve'
   | 'cut'
@@ -151,6 +152,12 @@ const hands: Readonly<Record<Exclude<FaultKind, ServerFaultKind>, Hand>> = {
   hang: (cluster, { target, ms }) => {
     target.hangsUntil = cluster.world.now + ms;
     target.process.pause(ms);
+  },
+  // One long piece of work: between two steps, in a command, or in the step that answers one.
+  busy: (cluster, { target, ms }) => {
+    cluster.coverage.busySlaves += 1;
+    if (ms % 3 === 0) target.standStill({ ms, isBusy: true });
+    else target.stall = { within: ms % 3 === 1 ? 'command' : 'answer', ms, isBusy: true };
   },
   // Taken off its processor between two looks at its clock.
   stall: (_, { target, ms }) => {

@@ -51,6 +51,7 @@ const MIX: Readonly<Record<FaultKind, readonly [weight: number, msLeast: number,
   sleep: [5, 50, 6_000],
   nap: [5, 5, 24],
   hang: [3, 100, 3_000],
+  busy: [8, 300, 8_000],
   stall: [6, 20, 2_500],
   starve: [5, 1_000, 8_000],
   cut: [8, 100, 5_000],
@@ -97,7 +98,9 @@ export const ALL_FAULTS = Object.keys(MIX) as readonly FaultKind[]; // The names
 /** They came later. They are drawn after everything else, so that all else in the plan of a seed stays as it was. */
 const LATER_FAULTS: readonly FaultKind[] = ['full-at-flush', 'lose-journal', 'lose-coordination'];
 
-const FIRST_FAULTS = ALL_FAULTS.filter((kind) => !LATER_FAULTS.includes(kind) && !isOfServers(kind));
+const FIRST_FAULTS = ALL_FAULTS.filter(
+  (kind) => ![...LATER_FAULTS, 'busy'].includes(kind) && !isOfServers(kind),
+);
 
 /**
  * Kinds of faults by name, with commas between them; undefined where none is named.
@@ -137,6 +140,7 @@ const PACES: readonly Pace[] = [
 
 /** Far from every seed that anybody begins with. */
 const SERVERS_SEED = 0x5eed_0000;
+const BUSY_SEED = 0x6eed_0000;
 
 const ZONES = [0, 0, 2, 3];
 
@@ -192,6 +196,7 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
   const span = { from: quietMs, to: QUIET_MS + troubledMs, aims };
   const more = moreFaults({ choice, kinds }, span, between);
   const { servers, faults: ofServers } = serversOf(seed, { choice, kinds }, span);
+  const busy = busyFaults(seed, { choice, kinds }, span);
   return {
     ...{
       seed,
@@ -203,7 +208,7 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
     },
     ...{ weather, pace },
     ...{ clients, readFrom, zones, graces, troubledMs },
-    faults: [...faults, ...more, ...ofServers].sort((one, other) => one.at - other.at),
+    faults: [...faults, ...more, ...ofServers, ...busy].sort((one, other) => one.at - other.at),
   };
 }
 
@@ -293,6 +298,15 @@ function serversOf(
   for (let at = from; at < to; at += between(1, 2 * everyMs))
     faults.push(faultOf(at, { kinds: SERVER_FAULTS, aims: [1, 2, 3].slice(0, servers) }, between));
   return { servers, faults };
+}
+
+/** In half of all runs, slaves are busy for seconds now and then. What is drawn here changes nothing else in a plan. */
+function busyFaults(seed: number, chosen: Chosen, { from, to, aims }: Span): readonly Fault[] {
+  const random = prng(seed + BUSY_SEED);
+  const between = (least: number, most: number): number => least + below(random, most - least + 1);
+  if (!mayHaveMore(chosen) || between(0, 1) === 0) return [];
+  const times = Array.from({ length: between(1, 6) }, () => between(from, to - 1));
+  return times.map((at) => faultOf(at, { kinds: ['busy'], aims }, between));
 }
 
 interface Mix {

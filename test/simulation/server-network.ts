@@ -99,6 +99,11 @@ export class ServerNetwork {
     for (const link of this.#links.values()) if (link.to === to) this.#tell(link, word);
   }
 
+  tellBusy(to: CoordinationProcess): void {
+    for (const link of this.#links.values())
+      if (link.to === to) this.#carry(link, 'back', () => link.from.hearBusy());
+  }
+
   #tell(link: ServerLink, word: Word): void {
     this.#carry(link, 'back', () => link.from.hear(word));
   }

@@ -149,6 +149,8 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
   }),
   fc.record({ ...kind('drop-grow'), partition: partitions, epoch: epochs }),
   fc.record(kind('buried')),
+  fc.record({ ...kind('busy'), slaves: fc.array(slaves, { maxLength: 5 }) }),
+  fc.record({ ...kind('quarantine'), slave: slaves, command: fc.nat() }),
 );
 
 const places = { port: ports, peerPort: ports, httpPort: ports };

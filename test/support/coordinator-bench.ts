@@ -8,6 +8,7 @@ import { createMemoryStore, type MemoryStore } from '../../src/common/store/memo
 import type { FenceAnswer, FromSlave, Registration, ToSlave } from '../../src/common/message/control.ts';
 import { instant, stamp } from '../../src/common/time.ts';
 import type { ClusterSettings, Configuration } from '../../src/common/view.ts';
+import type { Heartbeat } from '../../src/common/wire/datagram.ts';
 import {
   checkInvariants,
   type Effect,
@@ -128,7 +129,7 @@ export class CoordinatorBench {
     }
   }
 
-  beat(name: string, unheard: readonly SlaveId[] = []): void {
+  beat(name: string, unheard: readonly SlaveId[] = [], more: Partial<Heartbeat> = {}): void {
     this.#sequence += 1;
     const sequence = this.#sequence;
     const heartbeat = {
@@ -145,6 +146,7 @@ export class CoordinatorBench {
         commitHung: false,
         unheard,
       },
+      ...more,
     };
     this.feed({ kind: 'heartbeat', heartbeat, from: { host: name, port: 1 } });
   }

@@ -4,6 +4,7 @@
  * `--help` and docs/settings.md are generated from these tables, and no default is repeated anywhere else. `relations.ts`
  * checks settings against each other, and `resolve.ts` finds their values.
  */
+import { SCRIPT_TIME_LIMIT_MS } from '../busy.ts';
 import { PORT_MAX } from '../address.ts';
 import { REPLICATIONS } from '../replication.ts';
 import { childrenSettings } from './children-settings.ts';
@@ -177,6 +178,17 @@ export const coordinationSettings = {
     unit: 'ms',
     what: 'ms that the gateway or a slave waits for a failover before it answers with an error',
     why: 'Longer than a failover takes (--window plus --promise), and shorter than most clients wait. Slaves are told when they register.',
+  },
+  scriptTimeLimitMs: {
+    kind: 'integer',
+    option: 'script-time-limit',
+    group: 'Liveness',
+    preset: SCRIPT_TIME_LIMIT_MS,
+    min: 1,
+    max: 60_000,
+    unit: 'ms',
+    what: 'ms of processor time that a script or a transaction may use before it is undone',
+    why: 'Other clients of its slave wait meanwhile, as in Redis. Time that is spent waiting for a processor does not count.',
   },
   ...journalSettings,
   ...childrenSettings,

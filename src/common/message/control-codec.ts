@@ -133,6 +133,7 @@ const settings = record<ClusterSettings>({
   promiseMs: ms,
   requestTimeoutMs: ms,
   databases: optional(integer(1, DATABASES_MAX)),
+  scriptTimeLimitMs: optional(ms),
 });
 
 const level = optional(count);
@@ -263,6 +264,8 @@ const toSlave = union<ToSlave>({
   'drain-refused': { why: phrase },
   drained: {},
   buried: {},
+  busy: { slaves: perSlave(slave) },
+  quarantine: { slave, command: count },
 });
 
 /** The direction of each kind of message. The compiler checks that none is missing. */
@@ -276,6 +279,7 @@ const TYPES = {
   ...{ vetoing: TO_SERVER, 'hand-over': TO_SERVER, leaving: TO_SERVER, failed: TO_SERVER },
   ...{ registered: FROM_SERVER, refused: FROM_SERVER, view: FROM_SERVER, fence: FROM_SERVER },
   ...{ grow: FROM_SERVER, 'drop-grow': FROM_SERVER, buried: FROM_SERVER },
+  ...{ busy: FROM_SERVER, quarantine: FROM_SERVER },
   ...{
     veto: FROM_SERVER,
     calm: FROM_SERVER,

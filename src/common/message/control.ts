@@ -234,5 +234,9 @@ export type ToSlave =
   | { readonly kind: 'drain-refused'; readonly why: string }
   /** The slave holds nothing any more and has left the cluster, so it may stop. */
   | { readonly kind: 'drained' }
+  /** These slaves are alive, but will answer late (B2). It is said again for as long as that lasts. */
+  | { readonly kind: 'busy'; readonly slaves: readonly SlaveId[] }
+  /** This slave has died of the command with this fingerprint. Nobody else is to run it (B4). */
+  | { readonly kind: 'quarantine'; readonly slave: SlaveId; readonly command: number }
   /** The slave has been declared dead and others have taken its place. It must register again. */
   | { readonly kind: 'buried' };

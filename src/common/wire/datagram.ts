@@ -3,6 +3,7 @@
  *
  *     heartbeat   u32 magic "PZZA" │ u8 version 3 │ u8 kind 1 │ u8 commit hung │ text cluster │ text slave │ 16 store
  *                 text boot nonce │ u48 sequence │ u48 loop counter │ u32 loop lag │ unheard: u8 count, then text each
+ *                 only if either is not 0: u8 busy │ u32 suspect
  *     answer      u32 magic "PZZA" │ u8 version 3 │ u8 kind 2 │ u8 verdict │ text cluster │ u48 sequence
  *
  * A heartbeat always fits into a datagram that no network splits. The list of unheard peers is shortened if necessary;
@@ -31,6 +32,10 @@ export interface Heartbeat {
   readonly commitHung: boolean;
   /** The peers that have given no lease for a whole window. The list may be incomplete. */
   readonly unheard: readonly SlaveId[];
+  /** The main loop is late, but at work (B1). */
+  readonly isBusy?: boolean;
+  /** The fingerprint of the command that is to blame if the slave dies now (B4); 0: none. */
+  readonly suspect?: number;
 }
 
 export interface HeartbeatAnswer {
@@ -64,9 +69,11 @@ const LAG_MAX = 0xffff_ffff;
 export const isDatagramText = (text: string): boolean => text !== '' && isText(text);
 
 export function encodeHeartbeat(beat: Heartbeat): Buffer {
-  const { clusterId, slave, store, bootNonce } = beat;
+  const { clusterId, slave, store, bootNonce, isBusy = false, suspect = 0 } = beat;
+  const isLate = isBusy || suspect > 0;
   const names = textBytes(clusterId) + textBytes(slave) + textBytes(bootNonce);
-  const room = DATAGRAM_BYTES_MAX - (LEAD_BYTES + 1 + names + STORE_BYTES + 6 + 6 + 4 + 1);
+  const room =
+    DATAGRAM_BYTES_MAX - (LEAD_BYTES + 1 + names + STORE_BYTES + 6 + 6 + 4 + 1 + (isLate ? 1 + 4 : 0));
   const { unheard, bytes } = fitting(beat.unheard, room);
   const writer = begun(KIND.heartbeat, DATAGRAM_BYTES_MAX - room + bytes);
   writer.flag(beat.commitHung);
@@ -80,6 +87,10 @@ export function encodeHeartbeat(beat: Heartbeat): Buffer {
   writer.u32(Math.min(LAG_MAX, Math.max(0, Math.round(beat.loopLagMs))));
   writer.u8(unheard.length);
   for (const peer of unheard) writer.text(peer);
+  if (isLate) {
+    writer.flag(isBusy);
+    writer.u32(suspect);
+  }
   return writer.take();
 }
 
@@ -103,6 +114,7 @@ export function decodeHeartbeat(bytes: Buffer): Heartbeat | undefined {
     loopCounter: reader.u48(),
     loopLagMs: reader.u32(),
     unheard: Array.from({ length: reader.u8() }, () => reader.slave()),
+    ...(reader.left >= 1 + 4 && { isBusy: reader.u8() === 1, suspect: reader.u32() }),
   };
   return reader.isSound ? beat : undefined;
 }

@@ -140,7 +140,11 @@ export class Attendants {
   setUsers(users: UsersRecord): void {
     if (this.#court === undefined) return;
     this.#court = { ...this.#court, users };
-    this.#tell([...this.#known.keys()], { kind: 'users', ...users });
+    this.tellAll({ kind: 'users', ...users });
+  }
+
+  tellAll(message: ToSlave): void {
+    this.#tell([...this.#known.keys()], message);
   }
 
   /** Resolves when all go by the newest users, or with the names of the others after a while. */

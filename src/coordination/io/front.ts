@@ -176,6 +176,7 @@ export class Front {
           isSecond: () => leader.elsewhere !== undefined,
           info: () => observer.info(),
           slackMs: () => patienceMsOf(runner.state) - runner.state.view.settings.windowMs,
+          busyAt: () => leader.busyAt,
           uncertain: (what) => uncertain.note(what),
           linkChanged: (slave, isOpen, why) =>
             log.debug(isOpen ? `connected to ${slave}` : `no longer connected to ${slave}: ${why}`),

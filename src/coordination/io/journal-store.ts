@@ -197,6 +197,7 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
   promiseMs: config.promiseMs,
   requestTimeoutMs: config.requestTimeoutMs,
   databases: config.databases,
+  scriptTimeLimitMs: config.scriptTimeLimitMs,
 });
 
 /** Two settings are fixed when the cluster is created. All others are taken from this start. */

@@ -21,7 +21,7 @@ import { type FromServer, type ServerPorts, SIGN_EVERY_MS } from '../../common/m
 import type { InfoSection } from '../../redis/session/info.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
-import { after, type Instant, NEVER } from '../../common/time.ts';
+import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import type { Partition } from '../../common/ids.ts';
 import { clusterIn, levelIn, type Journal, type UsersRecord } from '../journal.ts';
@@ -312,6 +312,16 @@ export class Leader {
   follow(view: View, lost: ReadonlySet<Partition>): void {
     this.#leadership.follow(view);
     this.#colleagues.attendants.follow(view, lost);
+  }
+
+  /** Tells the other servers, whose gateways wait for these slaves, too. */
+  tellBusy(notice: ToSlave & { readonly kind: 'busy' }): void {
+    this.#colleagues.attendants.tellAll(notice);
+  }
+
+  /** When a slave was last heard to be busy, here or by the server that leads. */
+  get busyAt(): Instant {
+    return later(this.#runner?.state.busy.at ?? LONG_AGO, this.#colleagues.standby.busyAt);
   }
 
   usersChanged(users: UsersRecord): void {

@@ -4,9 +4,11 @@
  * Several may say that they lead, because one was replaced and has not heard of it. The highest term counts.
  */
 import type { Partition } from '../../common/ids.ts';
+import { now } from '../../common/io/clock.ts';
 import type { ToSlave } from '../../common/message/control.ts';
 import type { FromServer, InfoPart, ServerPorts, ToServer } from '../../common/message/servers.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
+import { LONG_AGO } from '../../common/time.ts';
 import { changeView, type View, viewOf } from '../../common/view.ts';
 import type { UsersRecord } from '../journal.ts';
 import type { InfoSection } from '../../redis/session/info.ts';
@@ -47,6 +49,8 @@ const sectionOf = ({ title, lines }: InfoPart): InfoSection => [
 ];
 
 export class Standby {
+  /** When a leader last said that a slave is busy. */
+  busyAt = LONG_AGO;
   readonly #events: StandbyEvents;
   readonly #leaders = new Map<string, Leading>();
   /** As each server has told them. They come before the view. */
@@ -73,6 +77,7 @@ export class Standby {
       this.#users.set(server, message);
       if (this.leader?.server === server) this.#events.users(message);
     } else if (known === undefined) return;
+    else if (message.kind === 'busy') this.busyAt = now();
     else if (message.kind === 'attended')
       this.#leaders.set(server, { ...known, info: (message.info ?? []).map(sectionOf) });
     else if (message.kind === 'view') this.#learn({ ...known, view: changeView(known.view, message) });

@@ -29,6 +29,8 @@ export interface Beat {
   readonly loopCounter: number;
   /** A commit to the slave's store has been stuck for a whole window. */
   readonly commitHung: boolean;
+  /** The main loop is in one long piece of work, so it neither answers its peers nor hears them. */
+  readonly isBusy?: boolean;
 }
 
 /** What is needed to judge the next heartbeat. The fields are undefined until one has arrived. */

@@ -18,7 +18,8 @@
  *
  * The tally also keeps complaints. A heartbeat lists the peers that have not answered its sender for a window, and the
  * list is valid until the sender's next heartbeat. A complaint about a peer that is silent here, too, is believed at
- * once. If the peer sends heartbeats it may only be slow, so the complaint must have lasted for a window.
+ * once. If the peer sends heartbeats it may only be slow, so the complaint must have lasted for a window. None is believed
+ * while either of the two is busy (B2).
  *
  * Invariants
  *   1. No slave in the tally is dead: it leaves the tally in the step that declares it dead.
@@ -26,9 +27,10 @@
  *   3. `suspect` and `back` of a slave alternate, beginning with `suspect`.
  *   4. A tick alone declares nobody dead or suspect: the socket is read first.
  */
+import { extended } from '../../common/busy.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { invariant, unreachable } from '../../common/invariant.ts';
-import { after, type Instant } from '../../common/time.ts';
+import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
 import { type Lateness, slackOf } from './lateness.ts';
 import { type Beat, counts, hasSlept, isNew, type Patience, suspicionAt } from './failure-detector.ts';
 
@@ -72,6 +74,8 @@ interface Pulse {
   quietSince: Instant;
   /** When the last heartbeat arrived, whether it counts or not. */
   beatAt: Instant;
+  /** When it last said that it is busy. */
+  busyAt: Instant;
   /** Suspect because heartbeats are missing. */
   silent: boolean;
   linkClosed: boolean;
@@ -130,20 +134,33 @@ export function wakeAt(state: State): Instant {
 export function complaints(state: State, now: Instant): ReadonlyMap<SlaveId, ReadonlySet<SlaveId>> {
   const { pulses, config, lateness } = state;
   const slackMs = slackOf(lateness, now);
-  const isBelieved = (peer: SlaveId, since: Instant): boolean => {
+  const isBelieved = (by: Pulse, peer: SlaveId, since: Instant): boolean => {
     const accused = pulses.get(peer);
     if (accused === undefined) return false;
     const { linkClosed, beatAt } = accused;
     const isGone = linkClosed || now >= after(suspicionAt(beatAt, config), slackMs);
-    return isGone || now >= after(since, config.windowMs + slackMs);
+    // After the work, the two must hear each other, and then say so in a heartbeat.
+    const recoveredAt = after(later(by.busyAt, accused.busyAt), 2 * config.windowMs + slackMs);
+    return isGone || now >= extended(after(since, config.windowMs + slackMs), recoveredAt);
   };
   const all = new Map<SlaveId, ReadonlySet<SlaveId>>();
-  for (const [slave, { unheard }] of pulses) {
-    const accused = [...unheard].filter(([peer, since]) => peer !== slave && isBelieved(peer, since));
+  for (const [slave, pulse] of pulses) {
+    const accused = [...pulse.unheard].filter(
+      ([peer, since]) => peer !== slave && isBelieved(pulse, peer, since),
+    );
     if (accused.length > 0) all.set(slave, new Set(accused.map(([peer]) => peer)));
   }
   return all;
 }
+
+/** Whether it is of the enrolled start of its slave, and no later heartbeat has come before it. */
+export function isNewest({ pulses }: State, beat: Identity & Beat): boolean {
+  const pulse = pulses.get(beat.slave);
+  return isOf(pulse, beat) && isNew(beat, pulse);
+}
+
+const isOf = (pulse: Pulse | undefined, { store, bootNonce }: Identity): pulse is Pulse =>
+  pulse?.identity.store === store && pulse.identity.bootNonce === bootNonce;
 
 /** Whether there is any complaint, believed or not. */
 export const hasComplaints = ({ pulses }: State): boolean =>
@@ -196,6 +213,7 @@ function onEnrolled(
     heard: 1, // Enrolling counts as a heartbeat, since the slave may join late in a window.
     quietSince: now,
     beatAt: now,
+    busyAt: LONG_AGO,
     silent: false,
     linkClosed: false,
     sequence: undefined,
@@ -214,9 +232,7 @@ function onBeat(
   const pulse = pulses.get(slave);
   // A slave that was declared dead may have been cut off only, and still send heartbeats. Its partitions have failed
   // over, so it must register first. And another store or another start must not keep the enrolled one alive.
-  if (pulse?.identity.store !== store || pulse.identity.bootNonce !== bootNonce) {
-    return [{ kind: 'stranger', slave, store, bootNonce }];
-  }
+  if (!isOf(pulse, beat)) return [{ kind: 'stranger', slave, store, bootNonce }];
   if (!isNew(beat, pulse)) return [];
   const isCounted = counts(beat, pulse);
   pulse.sequence = Math.max(pulse.sequence ?? 0, beat.sequence);
@@ -228,6 +244,7 @@ function onBeat(
     // listens to.
     if (!isCounted) return;
     pulse.heard += 1;
+    if (beat.isBusy === true) pulse.busyAt = beat.now;
     pulse.quietSince = beat.now;
     const before = pulse.unheard;
     pulse.unheard = new Map(beat.unheard.map((peer) => [peer, before.get(peer) ?? beat.now]));

@@ -122,7 +122,12 @@ class GatewayServer implements Gateway {
         }),
         clock: machineClock,
         perform: this.#performers(),
-        tick: () => this.#runner.feed({ kind: 'tick', slackMs: options.callbacks.slackMs?.() ?? 0 }),
+        tick: () =>
+          this.#runner.feed({
+            kind: 'tick',
+            slackMs: options.callbacks.slackMs?.(),
+            busyAt: options.callbacks.busyAt?.(),
+          }),
       },
     );
     this.#slaves = new CommandLinks(greetingOf(options.name, options.allowFlush), secret, {

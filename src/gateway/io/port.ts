@@ -14,6 +14,7 @@ import type { Interpreter } from '../../redis/scripting/interpreter.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { Message } from '../../redis/session/channels.ts';
 import type { Settings } from '../../redis/session/settings.ts';
+import type { Instant } from '../../common/time.ts';
 import type { ClusterSettings, View } from '../../common/view.ts';
 import type { GatewayName } from './command-links.ts';
 
@@ -41,6 +42,8 @@ export interface GatewayCallbacks {
   info(): readonly InfoSection[];
   /** How much longer than usual slaves may take to answer, because the machines are busy. */
   slackMs?(): number;
+  /** When a slave was last known to be busy with long work. */
+  busyAt?(): Instant;
   /** For the log: a client is told that the outcome of a write is not known. */
   uncertain?(what: Uncertainty): void;
   /** For the log: a connection to a slave has opened or closed. */

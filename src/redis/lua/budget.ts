@@ -4,16 +4,19 @@
  *     work ─► steps ─► every few thousand: `isOver`, which looks at a clock ─► Exhausted
  *
  * A step is a call, a turn of a loop, or some tens of bytes that are copied: a fraction of a microsecond. So there is
- * little time between two looks at the clock, whatever the script does. Memory is counted when it is taken, and never
- * given back. This file knows no clock.
+ * little time between two looks at the clock, whatever the script does. Memory is counted when it is taken. This
+ * count knows nothing of garbage, so whoever can measure the heap may grant more.
+ * This file knows no clock.
  */
+import { noteProgress } from '../../common/progress.ts';
 
 /** The script has used up what it may use. The script itself cannot catch this. */
 export class Exhausted extends Error {
   override readonly name = 'Exhausted';
   readonly what: 'time' | 'memory';
-  constructor(what: 'time' | 'memory') {
-    super(`the script takes too much ${what}`);
+  /** `limit` says which limit it has met. */
+  constructor(what: 'time' | 'memory', limit?: string) {
+    super(`the script takes too much ${what}${limit === undefined ? '' : ` (${limit})`}`);
     this.what = what;
   }
 }
@@ -22,6 +25,8 @@ export interface Limits {
   /** The limit where the clock stands still, as in the simulation. */
   readonly steps: number;
   readonly bytes: number;
+  /** Is asked when `bytes` are used up, and returns how many more the script may take. Left out: none. */
+  readonly moreBytes?: (() => number) | undefined;
   /** The length of the longest string. */
   readonly stringBytes: number;
   /** Whether the time is over. */
@@ -66,6 +71,7 @@ export class Budget {
   /** For new memory. */
   take(bytes: number): void {
     this.#bytes -= bytes;
+    if (this.#bytes < 0) this.#bytes += this.#limits.moreBytes?.() ?? 0;
     if (this.#bytes < 0) throw new Exhausted('memory');
     this.read(bytes);
   }
@@ -83,9 +89,16 @@ export class Budget {
     this.read(length);
   }
 
+  /** After work whose cost is not counted in steps, such as a command. */
+  lookAtClock(): void {
+    noteProgress();
+    if (this.#limits.isOver()) throw new Exhausted('time');
+  }
+
   #look(): void {
     this.#steps += this.#left;
-    if (this.#steps < 0 || this.#limits.isOver()) throw new Exhausted('time');
+    if (this.#steps < 0) throw new Exhausted('time');
+    this.lookAtClock();
     this.#left = Math.min(this.#slice, this.#steps);
     this.#steps -= this.#left;
   }

@@ -37,6 +37,8 @@ const PONG = new Simple('PONG');
 
 export interface CallsOptions {
   readonly isReadOnly: boolean;
+  /** Why commands that need more space are refused, as long as the script has written nothing. */
+  readonly refusalToGrow: Failure | undefined;
   /** The keys that the script's command names. */
   readonly named: readonly Buffer[];
   /** Called with the keys of each command before it runs. */
@@ -50,6 +52,7 @@ export class Calls {
   readonly #options: CallsOptions;
   /** The script may select another one for the rest of its commands. */
   #database: number;
+  #hasWritten = false;
 
   constructor(draft: Draft, options: CallsOptions) {
     this.#draft = draft;
@@ -76,6 +79,9 @@ export class Calls {
     if (run === undefined) return this.#beside(spec, args);
     if (run.kind === 'write' && this.#options.isReadOnly) return onlyReads;
     if (!this.#isOnNamed(spec, args) && !this.#reaches(spec, args)) return elsewhere;
+    const { refusalToGrow } = this.#options;
+    if (refusalToGrow !== undefined && spec.grows && !this.#hasWritten) return refusalToGrow;
+    this.#hasWritten ||= run.kind === 'write';
     return runPart(this.#draft, { spec, args, database: this.#database });
   }
 

@@ -16,7 +16,7 @@ import { Failure, type Reply } from '../../common/reply.ts';
 import { keysOf } from '../commands/check.ts';
 import type { Part } from '../commands/part.ts';
 import type { Draft, Scripts } from '../commands/data/draft.ts';
-import { Budget } from '../lua/budget.ts';
+import { Budget, Exhausted } from '../lua/budget.ts';
 import type { LibraryFunction } from '../lua/library.ts';
 import type { Script } from '../lua/script.ts';
 import { ANYWHERE, Calls, type CallsOptions } from './calls.ts';
@@ -33,21 +33,22 @@ import {
   scriptWordsIn,
   shaIn,
 } from './script-words.ts';
+import { type Clocks, timerOf } from './time-limit.ts';
 
-export interface InterpreterOptions {
+export interface InterpreterOptions extends Clocks {
   /** Left out: it knows none yet. */
   readonly book?: ScriptBook;
-  /** In milliseconds. It goes on while a script runs. */
-  readonly clock: () => number;
+  /** What the process has in its heap and in buffers. Left out: garbage counts against a script's memory. */
+  readonly usedBytes?: () => number;
   readonly log: (level: number, text: string) => void;
   /** The limit where the clock stands still. */
   readonly steps?: number;
 }
 
-interface RunOptions extends Partial<Pick<CallsOptions, 'onKeys'>> {
+interface RunOptions extends Partial<Pick<CallsOptions, 'onKeys' | 'refusalToGrow'>> {
   readonly timeMs: number;
-  /** Called when the time is over. If it throws, the script ends with that. */
-  readonly onEnd?: () => void;
+  /** Called when the time is over. The script ends with what it throws. */
+  readonly onEnd: () => never;
 }
 
 /** What a command calls, and with what. */
@@ -61,14 +62,18 @@ const mayWrite = new Failure('ERR Can not execute a script with write flag using
 /** A server that only looks for the first key has others to serve, and scripts ask for it at once. */
 const BEGIN_MS = 20;
 
-/** Queues send thousands of quicker scripts in one transaction, and those must not be refused on a busy machine. */
-const SLOW_MS = 10;
-
 /** Some seconds. */
 const STEPS_MAX = 100_000_000;
 
 const BYTES_MAX = 256 << 20;
 const STRING_BYTES_MAX = 64 << 20;
+
+/** The heap is measured when a script has taken so much. Few do. */
+const UNMEASURED_BYTES = 16 << 20;
+
+function outOfTime(): never {
+  throw new Exhausted('time', 'more processor time than --script-time-limit allows');
+}
 
 /** A script asks for its first key. */
 class KeysNamed extends Error {
@@ -101,16 +106,14 @@ export class Interpreter {
     this.rest = new Rest(options.clock);
   }
 
-  /** For scripts that may run so long. */
-  within(timeMs: number): Scripts {
-    return { timeMs, run: (args, draft) => this.#run(args, draft, { timeMs }) };
+  /** For scripts that may use so much processor time. `refusalToGrow`: the disk is nearly full. */
+  within(timeMs: number, refusalToGrow?: Failure): Scripts {
+    return { run: (args, draft) => this.#run(args, draft, { timeMs, refusalToGrow, onEnd: outOfTime }) };
   }
 
-  /** From now on it says whether this time is over. */
+  /** From now on it says whether so much processor time was used. */
   timer(timeMs: number): () => boolean {
-    const { clock } = this.#options;
-    const end = clock() + timeMs;
-    return () => clock() >= end;
+    return timerOf(this.#options, timeMs);
   }
 
   /** The first keys that a script in a transaction asks for, if its command names none. It will run with the others. */
@@ -123,50 +126,51 @@ export class Interpreter {
 
   /** Runs a script up to the first key that it asks for (L6). `args` is the command, such as `EVAL text 0`. */
   begin(args: readonly Buffer[], draft: Draft): Beginning {
-    const onKeys = (keys: readonly Key[]): void => {
+    const onKeys = (keys: readonly Key[]): never => {
       throw new KeysNamed(keys);
     };
+    const began = this.rest.begin();
     try {
-      const onEnd = (): void => onKeys([ANYWHERE]);
+      const onEnd = (): never => onKeys([ANYWHERE]);
       const reply = this.#run(args, draft, { onKeys, onEnd, timeMs: BEGIN_MS });
       return { kind: 'done', reply };
     } catch (error) {
-      if (error instanceof KeysNamed) return { kind: 'keys', keys: error.keys };
-      throw error;
-    }
-  }
-
-  /** Compiling counts for the rest, too. */
-  #run(args: readonly Buffer[], draft: Draft, options: RunOptions): Reply {
-    const { clock } = this.#options;
-    const began = clock();
-    try {
-      return this.#runUntil(began + options.timeMs, args, draft, options);
+      // After a mistake of ours it begins anew at an owner, too. There it fails alone, and the log says why (B3).
+      return { kind: 'keys', keys: error instanceof KeysNamed ? error.keys : [ANYWHERE] };
     } finally {
-      const ended = clock();
-      this.rest.note(began, ended);
-      if (ended - began >= SLOW_MS) draft.slowMs += ended - began;
+      this.rest.end(began);
     }
   }
 
-  #runUntil(end: number, args: readonly Buffer[], draft: Draft, { onKeys, onEnd }: RunOptions): Reply {
+  #run(args: readonly Buffer[], draft: Draft, { timeMs, onKeys, onEnd, refusalToGrow }: RunOptions): Reply {
+    const isOwnOver = this.timer(timeMs);
+    // In a transaction it has what the commands before it have left.
+    const isTimeOver = (): boolean => isOwnOver() || draft.timer()();
     const wanted = functionIn(args) === undefined ? this.#scriptIn(args) : this.#functionIn(args);
     if (wanted instanceof Failure) return wanted;
     const own = draft.begin();
-    const { clock, log } = this.#options;
-    const isTimeOver = (): boolean => clock() >= end;
-    own.limitTo(() => isTimeOver() || draft.timer()());
-    const { keys, code } = wanted;
-    const calls = new Calls(own, { isReadOnly: wanted.isReadOnly, named: keys, onKeys });
+    own.limitTo(isTimeOver);
+    const { keys, code, isReadOnly: onlyReads } = wanted;
+    const calls = new Calls(own, {
+      isReadOnly: onlyReads,
+      named: keys,
+      onKeys,
+      refusalToGrow: code.flags?.includes('allow-oom') === true ? undefined : refusalToGrow,
+    });
+    const budget = this.#budget(() => isTimeOver() && onEnd());
     this.#runs += 1;
     const ending = code.run({
       keys,
       args: wanted.args,
-      budget: this.#budget(isTimeOver, onEnd),
+      budget,
       seed: this.#runs,
-      call: (command) => calls.call(command),
+      call: (command) => {
+        const reply = calls.call(command);
+        budget.lookAtClock();
+        return reply;
+      },
       mayCall: (command) => calls.mayCall(command),
-      log,
+      log: this.#options.log,
     });
     if (!ending.isBroken) draft.adopt(own);
     return inOwnWords(ending.reply);
@@ -189,19 +193,26 @@ export class Interpreter {
     return called(args, words, code);
   }
 
-  #budget(isTimeOver: () => boolean, onEnd?: () => void): Budget {
-    const { steps = STEPS_MAX } = this.#options;
+  #budget(isOver: () => boolean): Budget {
+    const { steps = STEPS_MAX, usedBytes } = this.#options;
     return new Budget({
       steps,
-      bytes: BYTES_MAX,
+      bytes: usedBytes === undefined ? BYTES_MAX : UNMEASURED_BYTES,
+      moreBytes: usedBytes && allowanceBy(usedBytes),
       stringBytes: STRING_BYTES_MAX,
-      isOver: () => {
-        const isOver = isTimeOver();
-        if (isOver) onEnd?.();
-        return isOver;
-      },
+      isOver,
     });
   }
+}
+
+/** A script that works for seconds leaves much garbage. So it gets its memory again, less what the heap has really grown by. */
+function allowanceBy(usedBytes: () => number): () => number {
+  let first: number | undefined;
+  return () => {
+    const used = usedBytes();
+    first ??= used;
+    return Math.max(0, BYTES_MAX - UNMEASURED_BYTES - Math.max(0, used - first));
+  };
 }
 
 /** With flags, the code itself must say that it only reads. */

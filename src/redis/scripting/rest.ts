@@ -1,21 +1,24 @@
 /**
- * A server rests after slow scripts (protocol, L4). Each ends in time, but thirty in a row would keep the server from its leases
- * and heartbeats until it is taken for dead, and then the next owner, too.
+ * Slow commands run in slices, with a short rest between them (protocol, B2). In the rest a server reads its sockets: it renews
+ * its leases, commits what it has evaluated, and hears of other clients.
  *
- *     slow scripts ─► some time is used up ─► no command begins for a quarter of that ─► those who waited, the last one last
+ *     slow commands ─► a slice is used up ─► no command begins for a moment ─► those who waited, the last one last
  */
 
-/** Quicker ones are not counted. As many of them as can be unanswered take less than a slow one may. */
+/** Quicker ones are not counted. As many of them as a connection can have unanswered take less than a window. */
 const QUICK_MS = 0.2;
 
-/** No script begins when so much was taken since the last rest. */
-const WORK_MS = 40;
+/** No command begins when so much was taken since the last rest. */
+const SLICE_MS = 40;
 
-const REST_SHARE = 1 / 4;
+/** Enough for a round trip to the copies. */
+const REST_MS = 4;
 
 export class Rest {
   readonly #clock: () => number;
   #workedMs = 0;
+  /** When the last slow command ended. */
+  #endedAt = 0;
   /** Undefined: it does not rest. */
   #until: number | undefined;
 
@@ -31,18 +34,26 @@ export class Rest {
     return Math.max(0, leftMs);
   }
 
-  /** A script has run from one time to the other. */
-  note(began: number, ended: number): void {
+  /** A command begins. What this returns is for `end`. */
+  begin(): number {
+    return this.#clock();
+  }
+
+  end(began: number): void {
+    const ended = this.#clock();
     if (ended - began < QUICK_MS) return;
+    // Such a gap was as good as a rest.
+    if (began - this.#endedAt >= REST_MS) this.#workedMs = 0;
+    this.#endedAt = ended;
     this.#workedMs += ended - began;
-    if (this.#workedMs < WORK_MS) return;
-    this.#until = ended + REST_SHARE * this.#workedMs;
+    if (this.#workedMs < SLICE_MS) return;
+    this.#until = ended + REST_MS;
     this.#workedMs = 0;
   }
 }
 
 /**
- * Takes out those who have waited for the end of a rest. The first to wait is usually the one whose script was slow, and has more
+ * Takes out those who have waited for the end of a rest. The first to wait is usually the one whose command was slow, and has more
  * of them. It goes behind the others, or they would never have their turn.
  */
 export function takeInTurn<T>(waiting: Set<T>): readonly T[] {

@@ -1,5 +1,5 @@
 /**
- * Clients that wait while their server rests after slow scripts (`scripting/rest.ts`). Scripts that only read, or name no key, run
+ * Clients that wait while their server rests after slow commands (`scripting/rest.ts`). Reads, and scripts that name no key, run
  * as soon as they are received, so no command is received meanwhile.
  */
 import type { Clock } from '../../common/runner.ts';

@@ -128,6 +128,7 @@ export class ClientServer {
       readFrom: 'owner',
       callbacks: {
         admin: () => askTheGateway,
+        busyAt: () => runner.busyAt,
         commandsBeside: () => this.commands.desk.commandCount,
         publish: (message) => {
           this.commands.desk.audience.deliver(message);

@@ -2,19 +2,24 @@
  * What a slave's main loop and its heartbeat worker tell each other through shared memory. So the worker can read while
  * the main loop is busy or stuck, and neither wakes the other up.
  *
- * The main loop writes all fields but `answeredAt`, which is the worker's. Each field is read and written as a whole
- * (Atomics on 64 bits), but a heartbeat may carry one field from before a step of the main loop and another from after
- * it.
+ * The main loop writes all fields but `answeredAt` and `busyAt`, which are the worker's. Each field is read and written as a
+ * whole (Atomics on 64 bits), but a heartbeat may carry one field from before a step of the main loop and another from after
+ * it. Behind the fields lie the cells of `common/progress.ts`.
  */
+import { PROGRESS_CELLS } from '../../common/progress.ts';
 
 /** What the main loop says about itself. */
 export interface HeartbeatCounters {
   /** The main loop has turned once more. */
   turn(): void;
+  /** The main loop's timer has run, and is due again in this time. */
+  expectTimer(inMs: number): void;
   setLoopLagMs(lagMs: number): void;
   setCommitHung(isHung: boolean): void;
   /** How long ago a heartbeat was last answered. Infinity: none has been. */
   answeredMsAgo(): number;
+  /** How long ago the worker last found the main loop busy. Infinity: never. */
+  busyMsAgo(): number;
 }
 
 export interface CounterValues {
@@ -23,12 +28,21 @@ export interface CounterValues {
   readonly commitHung: boolean;
 }
 
-const FIELD = { loopCounter: 0, loopLagMs: 1, commitHung: 2, answeredAt: 3 } as const;
-const FIELDS = 4;
+const FIELD = { loopCounter: 0, loopLagMs: 1, commitHung: 2, answeredAt: 3, dueAt: 4, busyAt: 5 } as const;
+const FIELD_BYTES = Object.keys(FIELD).length * BigInt64Array.BYTES_PER_ELEMENT;
 const NS_PER_MS = 1e6;
 
 export const newCounterMemory = (): SharedArrayBuffer =>
-  new SharedArrayBuffer(FIELDS * BigInt64Array.BYTES_PER_ELEMENT);
+  new SharedArrayBuffer(FIELD_BYTES + PROGRESS_CELLS * Uint32Array.BYTES_PER_ELEMENT);
+
+export const progressCellsIn = (memory: SharedArrayBuffer): Uint32Array =>
+  new Uint32Array(memory, FIELD_BYTES);
+
+/** Times are taken from the one clock that all threads of a process share. */
+function msSince(cells: BigInt64Array, field: number): number {
+  const at = Atomics.load(cells, field);
+  return at === 0n ? Infinity : Number(process.hrtime.bigint() - at) / NS_PER_MS;
+}
 
 export function countersIn(memory: SharedArrayBuffer): HeartbeatCounters {
   const cells = new BigInt64Array(memory);
@@ -39,19 +53,24 @@ export function countersIn(memory: SharedArrayBuffer): HeartbeatCounters {
     turn: () => {
       Atomics.add(cells, FIELD.loopCounter, 1n);
     },
+    expectTimer: (inMs) => {
+      Atomics.store(cells, FIELD.dueAt, process.hrtime.bigint() + BigInt(Math.round(inMs * NS_PER_MS)));
+    },
     setLoopLagMs: (lagMs) => set(FIELD.loopLagMs, lagMs),
     setCommitHung: (isHung) => set(FIELD.commitHung, isHung ? 1 : 0),
-    answeredMsAgo: () => {
-      const at = Atomics.load(cells, FIELD.answeredAt);
-      return at === 0n ? Infinity : Number(process.hrtime.bigint() - at) / NS_PER_MS;
-    },
+    answeredMsAgo: () => msSince(cells, FIELD.answeredAt),
+    busyMsAgo: () => msSince(cells, FIELD.busyAt),
   };
 }
 
-/** A heartbeat has been answered. The time is taken from the one clock that all threads of a process share. */
-export function noteAnswer(memory: SharedArrayBuffer): void {
-  Atomics.store(new BigInt64Array(memory), FIELD.answeredAt, process.hrtime.bigint());
+/** A heartbeat has just been answered, or the main loop was just found busy. */
+export function noteNow(memory: SharedArrayBuffer, field: 'answeredAt' | 'busyAt'): void {
+  Atomics.store(new BigInt64Array(memory), FIELD[field], process.hrtime.bigint());
 }
+
+/** How long ago the main loop's timer was due. */
+export const timerLateMs = (memory: SharedArrayBuffer): number =>
+  msSince(new BigInt64Array(memory), FIELD.dueAt);
 
 export function readCounters(memory: SharedArrayBuffer): CounterValues {
   const cells = new BigInt64Array(memory);

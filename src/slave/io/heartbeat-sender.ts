@@ -16,15 +16,20 @@ import type { Address } from '../../common/address.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { startPrompt } from '../../common/io/priority.ts';
+import { noteProgressIn } from '../../common/progress.ts';
 import { isDatagramText } from '../../common/wire/datagram.ts';
-import { countersIn, type HeartbeatCounters, newCounterMemory } from './heartbeat-counters.ts';
-import type { FromWorker, HeartbeatIdentity, ToWorker, WorkerStart } from './heartbeat-worker.ts';
+import {
+  countersIn,
+  type HeartbeatCounters,
+  newCounterMemory,
+  progressCellsIn,
+} from './heartbeat-counters.ts';
+import type { FromWorker, HeartbeatIdentity, Pace, ToWorker, WorkerStart } from './heartbeat-worker.ts';
 
 export type { HeartbeatCounters } from './heartbeat-counters.ts';
-export type { HeartbeatIdentity } from './heartbeat-worker.ts';
+export type { HeartbeatIdentity, Pace } from './heartbeat-worker.ts';
 
-export interface SenderOptions {
-  readonly heartbeatMs: number;
+export interface SenderOptions extends Pace {
   /** Called once for each heartbeat, by the main loop's timer. */
   readonly onTurn: () => void;
   /** The server that gets our heartbeats does not know this slave, which should register again. */
@@ -46,12 +51,13 @@ export interface HeartbeatSender {
 }
 
 export function startHeartbeats(options: SenderOptions): HeartbeatSender {
-  const { heartbeatMs, onTurn, onUnknown, onFailure } = options;
+  const { heartbeatMs, looksPerBeat, turnMsMax, onTurn, onUnknown, onFailure } = options;
   invariant(heartbeatMs > 0, 'heartbeats have an interval');
   const memory = newCounterMemory();
   const counters = countersIn(memory);
-  const worker = startWorker({ memory, heartbeatMs });
-  const timer = startTurning(counters, heartbeatMs, onTurn);
+  noteProgressIn(progressCellsIn(memory));
+  const timer = startTurning(counters, options, onTurn);
+  const worker = startWorker({ memory, heartbeatMs, looksPerBeat, turnMsMax });
   let isStopped = false;
   let told: readonly SlaveId[] = [];
 
@@ -96,13 +102,22 @@ const startWorker = (workerData: WorkerStart): Worker =>
     () => new Worker(new URL('./heartbeat-worker.js', import.meta.url), { name: 'heartbeat', workerData }),
   );
 
-function startTurning(counters: HeartbeatCounters, intervalMs: number, onTurn: () => void): NodeJS.Timeout {
+function startTurning(counters: HeartbeatCounters, pace: Pace, onTurn: () => void): NodeJS.Timeout {
+  const intervalMs = pace.heartbeatMs / pace.looksPerBeat;
   let due = performance.now() + intervalMs;
+  let looks = 0;
+  let lagMs = 0;
+  counters.expectTimer(intervalMs);
   return setInterval(() => {
     const now = performance.now();
     counters.turn();
-    counters.setLoopLagMs(Math.max(0, now - due));
+    counters.expectTimer(intervalMs);
+    lagMs = Math.max(lagMs, now - due);
     due = now + intervalMs;
+    looks += 1;
+    if (looks % pace.looksPerBeat > 0) return;
+    counters.setLoopLagMs(lagMs);
+    lagMs = 0;
     onTurn();
   }, intervalMs);
 }

@@ -3,7 +3,7 @@
  *
  * At each interval it reads the shared counters, and sends one datagram to its present target. It must never import
  * anything of the storage: a native library that hangs in one thread would silence this one, too. Whether the main loop
- * is alive is shown by a counter that only the main loop raises.
+ * is alive is shown by a counter that rises when the loop turns, or is found at work (`control/watchdog.ts`).
  *
  * It sends nothing before it has been told who sends and to whom.
  */
@@ -15,10 +15,13 @@ import type { Address } from '../../common/address.ts';
 import { EMPTY } from '../../common/empty.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { invariant, unreachable } from '../../common/invariant.ts';
+import { processorMs } from '../../common/io/clock.ts';
 import { contentOf, isSignedWith, signed } from '../../common/io/signed-datagram.ts';
 import { openUdp } from '../../common/io/udp.ts';
+import { progressIn } from '../../common/progress.ts';
 import { decodeHeartbeatAnswer, encodeHeartbeat } from '../../common/wire/datagram.ts';
-import { noteAnswer, readCounters } from './heartbeat-counters.ts';
+import { type Usage, Watchdog } from '../control/watchdog.ts';
+import { noteNow, progressCellsIn, readCounters, timerLateMs } from './heartbeat-counters.ts';
 
 /** Who sends: what the slave is registered as. */
 export interface HeartbeatIdentity {
@@ -30,9 +33,17 @@ export interface HeartbeatIdentity {
   readonly key: string;
 }
 
-export interface WorkerStart {
-  readonly memory: SharedArrayBuffer;
+/** What follows from the settings of the cluster. */
+export interface Pace {
   readonly heartbeatMs: number;
+  /** How often the watchdog looks at the main loop between two heartbeats. */
+  readonly looksPerBeat: number;
+  /** The most processor time that one turn of the main loop may take. */
+  readonly turnMsMax: number;
+}
+
+export interface WorkerStart extends Pace {
+  readonly memory: SharedArrayBuffer;
 }
 
 export type ToWorker =
@@ -55,7 +66,7 @@ const BEATS_WAITING_MAX = 8;
 
 const main = parentPort;
 invariant(main !== null, 'the heartbeat worker runs beside a main thread');
-const { memory, heartbeatMs } = workerData as WorkerStart; // Made by `startWorker` in heartbeat-sender.ts.
+const { memory, heartbeatMs, looksPerBeat, turnMsMax } = workerData as WorkerStart; // Made by `startWorker` in heartbeat-sender.ts.
 
 let identity: HeartbeatIdentity | undefined;
 let key: Buffer = EMPTY;
@@ -64,6 +75,9 @@ let unheard: readonly SlaveId[] = [];
 let route: Route | undefined;
 let resolving: Address | undefined;
 let sequence = 0;
+let looks = 0;
+const watchdog = new Watchdog(turnMsMax);
+const cells = progressCellsIn(memory);
 
 main.on('message', (message: ToWorker) => {
   switch (message.kind) {
@@ -87,7 +101,19 @@ main.on('message', (message: ToWorker) => {
   }
 });
 
-setInterval(beat, heartbeatMs);
+setInterval(look, heartbeatMs / looksPerBeat);
+
+/** That the main loop has become busy is told at once. */
+function look(): void {
+  const wasBusy = watchdog.verdict.isBusy;
+  watchdog.look({ atMs: performance.now(), lateMs: timerLateMs(memory), usage, ...progressIn(cells) });
+  const { isBusy } = watchdog.verdict;
+  if (isBusy) noteNow(memory, 'busyAt');
+  looks += 1;
+  if (looks % looksPerBeat === 0 || (isBusy && !wasBusy)) beat();
+}
+
+const usage = (): Usage => ({ processorMs: processorMs(), residentBytes: process.memoryUsage.rss() });
 
 function beat(): void {
   if (identity === undefined || target === undefined) return;
@@ -97,7 +123,15 @@ function beat(): void {
   }
   if (route.socket.getSendQueueCount() >= BEATS_WAITING_MAX) return;
   sequence += 1;
-  const bytes = encodeHeartbeat({ ...identity, ...readCounters(memory), sequence, unheard });
+  const { loopCounter, loopLagMs, commitHung } = readCounters(memory);
+  const { steps, isBusy, suspect } = watchdog.verdict;
+  const bytes = encodeHeartbeat({
+    ...{ sequence, unheard, loopLagMs, isBusy, suspect },
+    loopCounter: loopCounter + steps,
+    // A busy loop does not hear that its commits are done.
+    commitHung: commitHung && !isBusy,
+    ...identity,
+  });
   // If a datagram cannot be sent, it is lost, and the next one follows soon.
   route.socket.send(signed(bytes, key), route.port, route.address);
 }
@@ -122,7 +156,7 @@ function openSocket(family: number): Socket {
     // It answers a heartbeat that was never sent, or comes from another cluster's server.
     if (answer === undefined || answer.clusterId !== identity?.clusterId || answer.sequence > sequence)
       return;
-    noteAnswer(memory);
+    noteNow(memory, 'answeredAt');
     if (answer.verdict === 'register-afresh') main?.postMessage('unknown' satisfies FromWorker);
   });
   socket.on('error', () => {

@@ -1,5 +1,7 @@
-/** What runs the scripts of a slave: by the computer's clock, and with the slave's log for `redis.log`. */
-import { now } from '../../common/io/clock.ts';
+/** What runs the scripts of a slave: by the computer's clocks and heap, and with the slave's log for `redis.log`. */
+import { getHeapStatistics } from 'node:v8';
+
+import { now, processorMs } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Interpreter } from '../../redis/scripting/interpreter.ts';
 
@@ -8,5 +10,16 @@ const LEVELS = ['debug', 'debug', 'info', 'warn'] as const;
 
 export function interpreterFor(log: Log): Interpreter {
   const own = log.child('script');
-  return new Interpreter({ clock: now, log: (level, text) => own[LEVELS[level] ?? 'info'](text) });
+  return new Interpreter({
+    clock: now,
+    processorMs,
+    usedBytes,
+    steps: Infinity,
+    log: (level, text) => own[LEVELS[level] ?? 'info'](text),
+  });
+}
+
+function usedBytes(): number {
+  const { used_heap_size: heap, external_memory: buffers } = getHeapStatistics();
+  return heap + buffers;
 }

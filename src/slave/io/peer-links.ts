@@ -19,6 +19,7 @@
  *   3. Both connections of a link are with the same start of the same store.
  */
 import { formatAddress } from '../../common/address.ts';
+import { extended } from '../../common/busy.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import {
   dialLink,
@@ -35,7 +36,7 @@ import { isProven, type Prove } from '../../common/io/store-key.ts';
 import { Redial } from '../../common/io/redial.ts';
 import { helloClaim, isHelloProven } from '../../common/message/claims.ts';
 import { messageOf } from '../../common/thrown.ts';
-import type { Instant } from '../../common/time.ts';
+import { after, type Instant, LONG_AGO } from '../../common/time.ts';
 import type { Member, SlaveRecord, View } from '../../common/view.ts';
 import { decodeHello, encodeHello, type Hello } from '../../common/wire/hello.ts';
 import { DataWatch } from '../peers/data-watch.ts';
@@ -164,14 +165,16 @@ export class PeerLinks {
 
   /**
    * To be called from time to time. Asks whether peers read their data, and cuts links on which they have long been
-   * silent.
+   * silent. `busyAt`: when a slave was last known to be busy.
    */
-  lookAround(leaseMs: number): void {
+  lookAround(leaseMs: number, busyAt = LONG_AGO): void {
     const patienceMs = Math.max(SILENCE_MS, 2 * leaseMs);
+    const isSilent = (since: Instant): boolean =>
+      now() > extended(after(since, patienceMs), after(busyAt, patienceMs));
     for (const [slave, { link, watch, unansweredSince }] of [...this.#open]) {
       const number = watch.ask(link.sentBytes, now());
       if (number !== undefined) link.send(encodeReceipt({ kind: 'check', number }));
-      if (unansweredSince !== undefined && now() - unansweredSince > patienceMs)
+      if (unansweredSince !== undefined && isSilent(unansweredSince))
         this.#drop(slave, link, 'it has stopped responding');
     }
   }

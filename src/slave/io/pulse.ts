@@ -4,13 +4,17 @@
  * It begins with the first registration. It goes on when the control link is gone, because the slave is still alive.
  * The worker is started earlier than that, since its start takes longer than a window on a busy machine.
  */
+import { isDeepStrictEqual } from 'node:util';
+
 import type { Address } from '../../common/address.ts';
+import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
 import type { Welcome } from '../../common/message/control.ts';
-import { after, type Instant, later } from '../../common/time.ts';
-import type { Member } from '../../common/view.ts';
-import { type HeartbeatSender, startHeartbeats } from './heartbeat-sender.ts';
+import { traits } from '../../common/replication.ts';
+import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
+import type { ClusterSettings, Member } from '../../common/view.ts';
+import { type HeartbeatSender, type Pace, startHeartbeats } from './heartbeat-sender.ts';
 
 export interface PulseOptions {
   readonly self: Member;
@@ -29,18 +33,34 @@ export interface PulseFacts {
   readonly unheard: readonly SlaveId[];
 }
 
-/** The usual interval. If the registration names another one, the worker is started again. */
-const HEARTBEAT_MS_EXPECTED = 200;
+/** Members that elect their owner must hear that it is busy before their leases to it have run out. */
+const LOOKS_FOR_ELECTIONS = 4;
+
+/** For the work of a turn that has no limit of its own, such as a command on many millions of elements. */
+const TURN_MS_BESIDE = 25_000;
+
+const paceOf = ({
+  heartbeatMs,
+  replication,
+  scriptTimeLimitMs = SCRIPT_TIME_LIMIT_MS,
+}: Pick<ClusterSettings, 'heartbeatMs' | 'replication' | 'scriptTimeLimitMs'>): Pace => ({
+  heartbeatMs,
+  looksPerBeat: traits[replication].isSelfGoverned ? LOOKS_FOR_ELECTIONS : 1,
+  turnMsMax: scriptTimeLimitMs + TURN_MS_BESIDE,
+});
+
+/** That of the usual settings. If the registration names others, the worker is started again. */
+const PACE_EXPECTED = paceOf({ heartbeatMs: 200, replication: 'successor' });
 
 export class Pulse {
   readonly #options: PulseOptions;
   #sender: HeartbeatSender | undefined;
-  #heartbeatMs = 0;
+  #pace = PACE_EXPECTED;
   #registeredAt = now();
 
   constructor(options: PulseOptions) {
     this.#options = options;
-    this.#sender = this.#start(HEARTBEAT_MS_EXPECTED);
+    this.#sender = this.#start(PACE_EXPECTED);
   }
 
   /** When a coordination server of this cluster last answered a heartbeat or a registration. */
@@ -49,21 +69,27 @@ export class Pulse {
     return agoMs === Infinity ? this.#registeredAt : later(this.#registeredAt, after(now(), -agoMs));
   }
 
+  /** When the main loop was last found busy (B1). */
+  get busyAt(): Instant {
+    const agoMs = this.#sender?.counters.busyMsAgo() ?? Infinity;
+    return agoMs === Infinity ? LONG_AGO : after(now(), -agoMs);
+  }
+
   /** Sends the heartbeats to this server from now on. */
   follow(server: Address, { clusterId, heartbeatKey: key = '', view }: Welcome): void {
-    const { heartbeatMs } = view.settings;
+    const pace = paceOf(view.settings);
     const { self, nonce } = this.#options;
     this.#registeredAt = now();
-    if (this.#sender !== undefined && heartbeatMs !== this.#heartbeatMs) void this.stop();
-    this.#sender ??= this.#start(heartbeatMs);
+    if (this.#sender !== undefined && !isDeepStrictEqual(pace, this.#pace)) void this.stop();
+    this.#sender ??= this.#start(pace);
     this.#sender.identify({ clusterId, ...self, bootNonce: nonce, key });
     this.#sender.retarget(server);
   }
 
-  #start(heartbeatMs: number): HeartbeatSender {
+  #start(pace: Pace): HeartbeatSender {
     const { onTurn, onUnknown, onFailure } = this.#options;
-    this.#heartbeatMs = heartbeatMs;
-    return startHeartbeats({ heartbeatMs, onTurn, onUnknown, onFailure });
+    this.#pace = pace;
+    return startHeartbeats({ onTurn, onUnknown, onFailure, ...pace });
   }
 
   /** The main loop is at work, however long its turn takes. On a busy machine that may be a whole window. */

@@ -2,10 +2,11 @@
 import { now, wallNow } from '../../common/io/clock.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
+import { SeldomLine } from '../../common/io/seldom-line.ts';
 import type { DurableStore } from '../../common/store/io/durable-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { recover } from '../replication/recovery.ts';
-import { init, type State } from '../state.ts';
+import { type Config, init, type State } from '../state.ts';
 import { interpreterFor } from './interpreter.ts';
 import { failureLine, markFailed, type Taken, takeIdentity } from './store-identity.ts';
 
@@ -20,7 +21,14 @@ export async function readStore(
     const { slave, store: id } = taken.identity;
     const { logKeepBytes, copyRate } = config;
     const state = init(
-      { self: { slave, store: id }, nonce, logKeepBytes, copyRate, scripts: interpreterFor(log) },
+      {
+        self: { slave, store: id },
+        nonce,
+        logKeepBytes,
+        copyRate,
+        scripts: interpreterFor(log),
+        onBug: bugsTo(log),
+      },
       store.tables,
       { now: now(), wall: wallNow() },
     );
@@ -31,4 +39,14 @@ export async function readStore(
     markFailed(config.dir, error.message);
     throw new Error(failureLine(config, error), { cause: error });
   }
+}
+
+function bugsTo(log: Log): NonNullable<Config['onBug']> {
+  const lines = new SeldomLine(log);
+  return (command, error) => {
+    const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    lines.warn(
+      `internal error in ${JSON.stringify(command)}, which did nothing; please report this: ${what}`,
+    );
+  };
 }

@@ -4,6 +4,7 @@
  * No client waits for this, because everything that is written here is in the log already. A learner does wait: it
  * confirms a part of its snapshot only when that part is durable (G5).
  */
+import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import type { Continuation, Host, Replica } from './replica.ts';
 import { fill, filled, isDirty, leftovers } from '../storage/tables.ts';
 
@@ -21,10 +22,12 @@ export function startFill(replica: Replica, host: Host, then: Continuation = () 
 /** The most keys written to tables in one step, so that none takes long. */
 const FILL_KEYS_MAX = 4_096;
 
-/** A gateway asks for an answer only as long as its client waits. */
+/** A gateway asks for an answer only as long as its client waits, which is longer if a slave is busy (B2). */
 const ANSWERS_KEPT_TIMEOUTS = 10;
 
-export const answersKeptMs = ({ requestTimeoutMs }: Host): number => ANSWERS_KEPT_TIMEOUTS * requestTimeoutMs;
+export const answersKeptMs = ({ requestTimeoutMs, now, busy }: Host): number =>
+  ANSWERS_KEPT_TIMEOUTS * requestTimeoutMs +
+  (now - busy.at < ANSWERS_KEPT_TIMEOUTS * requestTimeoutMs ? BUSY_WAIT_MS_MAX : 0);
 
 function forgetAnswers({ table, role }: Replica, host: Host): void {
   const keptMs = answersKeptMs(host);

@@ -12,6 +12,7 @@ import { after } from '../../common/time.ts';
 import { apply } from '../storage/tables.ts';
 import { effectsOf, encodeMark, type Entry, entryBytes } from '../log/entry.ts';
 import {
+  hasLapsed,
   hearStamp,
   type Host,
   isAuthority,
@@ -72,11 +73,14 @@ function applyEntry(replica: Replica, seq: number, host: Host): void {
   else for (const { key } of effectsOf(entry)) if (prepared.get(key)?.seq === seq) prepared.delete(key);
 }
 
-function answerCommitted(replica: Replica, host: Host): void {
+/** Where leases have merely run out, as during long work, an answer waits until they are renewed (P4). */
+export function answerCommitted(replica: Replica, host: Host): void {
   const { waiting, committed } = replica;
   for (let first = waiting.at(0); first !== undefined && first.seq <= committed; first = waiting.at(0)) {
+    const isAllowed = mayAnswer(first, replica, host);
+    if (!isAllowed && hasLapsed(replica, host.now)) return;
     waiting.shift();
-    host.out.answer(first.ticket, replyOf(first, replica, host));
+    host.out.answer(first.ticket, isAllowed ? replyOf(first, host) : TRYAGAIN);
   }
 }
 
@@ -84,11 +88,11 @@ function answerCommitted(replica: Replica, host: Host): void {
  * A logged write that is committed is confirmed, whoever the owner is now. All other replies reveal state, so this
  * slave must still be allowed to answer (P4).
  */
-function replyOf(waiting: Waiting, replica: Replica, host: Host): Waiting['reply'] {
-  const { isLogged, at } = waiting;
-  if (!isLogged && !isAuthority(replica, host.now) && !isConfirmed(replica, at)) return TRYAGAIN;
-  return waiting.read === undefined ? waiting.reply : waiting.read(host);
-}
+const mayAnswer = ({ isLogged, at }: Waiting, replica: Replica, { now }: Host): boolean =>
+  isLogged || isAuthority(replica, now) || isConfirmed(replica, at);
+
+const replyOf = ({ read, reply }: Waiting, host: Host): Waiting['reply'] =>
+  read === undefined ? reply : read(host);
 
 /** Answers the requests that wait for entries after `seq`, which are cut off. */
 export function giveUpBeyond(replica: Replica, seq: number, host: Host): void {
@@ -125,14 +129,18 @@ function unconfirmed(replica: Replica, seq: number, slow: boolean): Failure {
 /** Answers the requests whose time is over: no request waits forever (W2). */
 export function giveUpLate(replica: Replica, host: Host): void {
   const { waiting } = replica;
+  const { now, busy, requestTimeoutMs } = host;
+  answerCommitted(replica, host);
   const slow = isSlow(replica, host);
-  const before = after(host.now, -(slow ? SLOW_FACTOR : 1) * host.requestTimeoutMs);
-  for (let first = waiting.at(0); first !== undefined && first.at <= before; first = waiting.at(0)) {
+  const isLate = ({ at }: Pick<Waiting, 'at'>, factor: number): boolean =>
+    now >= busy.deadlineOf(at, factor * requestTimeoutMs);
+  for (let first = waiting.at(0); first && isLate(first, slow ? SLOW_FACTOR : 1); first = waiting.at(0)) {
     waiting.shift();
     host.out.answer(first.ticket, first.isLogged ? unconfirmed(replica, first.seq, slow) : CLUSTERDOWN);
+    answerCommitted(replica, host);
   }
   const reads = replica.reads.waiting;
-  for (let first = reads.at(0); first !== undefined && first.deadline <= host.now; first = reads.at(0)) {
+  for (let first = reads.at(0); first !== undefined && isLate(first, 1); first = reads.at(0)) {
     reads.shift();
     host.out.answer(first.ticket, CLUSTERDOWN);
   }

@@ -25,6 +25,7 @@ import {
   stamp,
 } from '../../common/time.ts';
 import type { PeerMessage, PingItem } from '../peers/messages.ts';
+import { answerCommitted } from './history.ts';
 import { nthHighest } from './majority.ts';
 import { hearStamp, type Host, isFenced, isMember, isOpen, type Replica, stampNow } from './replica.ts';
 
@@ -50,6 +51,7 @@ export function hold(replica: Replica, by: SlaveId, askedAt: number, host: Host)
   // This counts even if the lease has run out: when the question was sent, the giver knew of no newer configuration.
   progress.confirmedAt = later(progress.confirmedAt, instant(askedAt));
   host.released.add(replica);
+  answerCommitted(replica, host);
   if (askedAt <= host.sleptAt) return;
   const holdsMs = host.leaseMs * (1 - DRIFT) - SLEEP_ALLOWANCE_MS;
   progress.heldUntil = later(progress.heldUntil, instant(askedAt + holdsMs));

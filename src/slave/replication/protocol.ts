@@ -125,7 +125,6 @@ export interface Asked<Host> {
   /** When the log is committed up to here, so is everything that this read may have to show. */
   readonly seq: number;
   readonly at: Instant;
-  readonly deadline: Instant;
   /** The reply, from what is committed now. `later`: that is not enough, but what is committed up to `seq` will be. */
   readonly read: (host: Host) => Reply | 'later';
 }

@@ -26,6 +26,7 @@ import type { StoredValue } from '../storage/record.ts';
 import { emptyTable, type Table } from '../storage/tables.ts';
 import { PartitionLog } from '../log/partition-log.ts';
 import { type Position, START } from '../log/position.ts';
+import type { BusySlaves } from './busy-slaves.ts';
 import type { Outbox } from './outbox.ts';
 import type { Progress } from './progress.ts';
 import type { Rolls } from './rolls.ts';
@@ -61,6 +62,7 @@ export interface Host {
   readonly rolls: Rolls;
   readonly limits: Limits;
   requestTimeoutMs: number;
+  readonly busy: BusySlaves;
   minCopies: number;
   /** The disk is nearly full. */
   isLowOnSpace: boolean;

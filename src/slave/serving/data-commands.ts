@@ -40,7 +40,7 @@ import { isRefusal, type LinkLane, type LinkOrder, type Ordered } from './link-o
 import { CLUSTERDOWN, TRYAGAIN } from '../replication/history.ts';
 import type { Once } from '../log/done-writes.ts';
 import type { Answer } from '../replication/outbox.ts';
-import { hasLapsed, isLevelCopy } from '../replication/replica.ts';
+import { hasLapsed, isFenced, isLevelCopy } from '../replication/replica.ts';
 import type { Own, Place, Request, Wanted } from './request.ts';
 import { type Line, Pending } from './pending.ts';
 import { readCommitted, readingOf } from './committed-reads.ts';
@@ -401,9 +401,9 @@ export class DataCommands {
       const handed = this.#handed.get(ticket);
       if (handed === undefined) continue;
       const checked = isAwake ? this.#checked(handed, reply, at) : unsure(handed, reply);
-      if (checked !== reply && isAlone(handed)) {
-        // Leases ran out during the read. It is read again when others have been asked.
-        this.#gather(handed);
+      const again = checked === reply ? undefined : this.#again(handed, reply);
+      if (again !== undefined) {
+        this.#gather(again);
         continue;
       }
       this.#handed.take(ticket);
@@ -413,6 +413,19 @@ export class DataCommands {
       else lanes.add(handed.lane);
     }
     for (const lane of lanes) for (const handed of lane.settle()) this.#settle(handed);
+  }
+
+  /**
+   * Leases ran out during a read, or during long work behind it. So others are asked first (P4). A read that is alone is then
+   * repeated. Any other must keep its place, and what it has found counts if the partition has not changed meanwhile.
+   */
+  #again(handed: Handed, found: Reply): Request | undefined {
+    if (isAlone(handed)) return handed;
+    const replica = this.#state.replicas[handed.partition];
+    if (replica === undefined || isFenced(replica)) return undefined;
+    const { configuration } = replica;
+    const look = (): Reply => (replica.configuration === configuration ? found : TRYAGAIN);
+    return { ...handed, run: { kind: 'look', look } };
   }
 
   /** What a read found counts only if this slave may still answer for the partition (P4). */

@@ -7,26 +7,16 @@ import { databasesOf, hasEarlier, isAtLevel } from '../../redis/commands/databas
 import type { Changed, Committed } from '../../redis/commands/data/entry.ts';
 import type { Ground, Scripts, Time } from '../../redis/commands/data/draft.ts';
 import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
+import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
 import { isHidden, type Key } from '../../common/ids.ts';
 import type { Prng } from '../../common/prng.ts';
+import type { Failure } from '../../common/reply.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 import type { StoredValue } from '../storage/record.ts';
 import { committedOf, storedAt } from './scan.ts';
-
-/**
- * Of the time for which others keep their promises. These are renewed in time if at least half of it is left, so no script
- * costs a lease (L4).
- */
-const SCRIPT_SHARE = 2 / 5;
-
-/**
- * The same for a SORT that looks for keys, and for KEYS in a transaction. With a window as long as such a promise, or longer, nobody takes the slave for dead
- * before it has also sorted and answered.
- */
-const SEARCH_SHARE = 3 / 5;
 
 /** A part of a partition's data as it was at one moment. */
 export interface FrozenGround extends Ground {
@@ -42,6 +32,8 @@ export class PartitionGround implements Ground {
   readonly #isCommitted: boolean;
   /** Whether a script or a pattern has asked for keys that its command does not name. */
   hasStrayed = false;
+  /** Why the present write may not need more space. A script hears it only if it calls a command that does. */
+  refusalToGrow: Failure | undefined = undefined;
 
   constructor(state: State, replica: Replica, { now, aheadMs }: Time, sees: 'committed' | 'everything') {
     this.now = now;
@@ -81,13 +73,15 @@ export class PartitionGround implements Ground {
   }
 
   get scripts(): Scripts {
-    const { config, host } = this.#state;
-    return config.scripts.within(SCRIPT_SHARE * host.leaseMs);
+    return this.#state.config.scripts.within(this.#timeLimitMs, this.refusalToGrow);
   }
 
   timer(): () => boolean {
-    const { config, host } = this.#state;
-    return config.scripts.timer(SEARCH_SHARE * host.leaseMs);
+    return this.#state.config.scripts.timer(this.#timeLimitMs);
+  }
+
+  get #timeLimitMs(): number {
+    return this.#state.view?.settings.scriptTimeLimitMs ?? SCRIPT_TIME_LIMIT_MS;
   }
 
   find(key: Key): StoredValue | undefined {

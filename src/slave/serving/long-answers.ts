@@ -17,12 +17,12 @@
 import { Draft } from '../../redis/commands/data/draft.ts';
 import { partFrom } from '../../redis/commands/data/answer-part.ts';
 import { sendable } from '../../redis/commands/reply-size.ts';
-import { runOn } from '../../redis/commands/run.ts';
 import { fault } from '../../common/fault.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
-import { after, type Instant } from '../../common/time.ts';
+import type { Instant } from '../../common/time.ts';
 import type { ListPart } from '../../redis/session/gathering.ts';
 import type { State } from '../state.ts';
+import { evaluate } from './evaluation.ts';
 import type { Reading } from './request.ts';
 import type { PartitionGround } from './ground.ts';
 
@@ -35,10 +35,10 @@ const UNREAD_MS = 5_000;
 const gone = fault('CLUSTERDOWN', 'the slave has forgotten the rest of this answer: ask again');
 
 /** Reads, but no more than one turn may take. Whoever wants to know where the time goes gets everything at once. */
-export function runInPart({ host }: State, draft: Draft, { args, run, trace }: Reading): Reply {
-  const { wholeElements: elements, bytes } = host.limits.answer;
-  if (trace === undefined) draft.answerPart = partFrom(0, { elements, bytes });
-  return sendable(runOn(draft, run, args));
+export function runInPart(state: State, draft: Draft, reading: Reading): Reply {
+  const { wholeElements: elements, bytes } = state.host.limits.answer;
+  if (reading.trace === undefined) draft.answerPart = partFrom(0, { elements, bytes });
+  return sendable(evaluate(state, draft, reading.run, reading));
 }
 
 /** Whether there is more than this part. */
@@ -47,8 +47,9 @@ export const isLong = ({ answerPart: part }: Draft): boolean => part !== undefin
 /** Keeps what the ground shows now. Returns what is told instead of the answer. */
 export function promise(state: State, reading: Reading, ground: PartitionGround, now: Instant): Reply {
   const { config, longAnswers, host } = state;
-  const { args, database, user, run } = reading;
-  if (longAnswers.open.size >= ANSWERS_MAX) return runOn(new Draft(ground, database, user), run, args);
+  const { database, user, run } = reading;
+  if (longAnswers.open.size >= ANSWERS_MAX)
+    return evaluate(state, new Draft(ground, database, user), run, reading);
   longAnswers.count += 1;
   const name = `${config.nonce}-${longAnswers.count}`;
   const told = new Simple(`PARTS ${config.self.slave} ${name}`);
@@ -56,7 +57,7 @@ export function promise(state: State, reading: Reading, ground: PartitionGround,
   const read = (from: number): Failure | ListPart<Reply> => {
     const draft = new Draft(frozen, database, user);
     const part = (draft.answerPart = partFrom(from, host.limits.answer));
-    const list = runOn(draft, run, args);
+    const list = evaluate(state, draft, run, reading);
     return list instanceof Failure ? list : { next: part.next, total: part.total, list };
   };
   longAnswers.open.set(name, { told, usedAt: now, read, close: () => frozen.close() });
@@ -83,7 +84,7 @@ export function partOf(state: State, name: string, from: number, now: Instant): 
 /** Forgets those for which nobody asks. To be called from time to time. */
 export function forgetUnread(state: State, now: Instant): void {
   for (const [name, { usedAt }] of state.longAnswers.open)
-    if (now >= after(usedAt, UNREAD_MS)) forget(state, name);
+    if (now >= state.host.busy.deadlineOf(usedAt, UNREAD_MS)) forget(state, name);
 }
 
 function forget({ longAnswers: { open } }: State, name: string): void {

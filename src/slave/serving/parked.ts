@@ -2,7 +2,7 @@
  * Requests that wait before they are evaluated, those of each partition in order.
  *
  *     held back      while a learner catches up, a hand-over begins, or too much is on its way to the copies
- *     resting        after slow scripts (`redis/scripting/rest.ts`)
+ *     resting        after a slice of slow commands (`redis/scripting/rest.ts`)
  *     not yet sure   while others are asked whether this slave may still answer (`authority.ts`)
  *
  * Nothing has been done for any of them. So when their time is over, they get a definite refusal (W2).
@@ -40,7 +40,7 @@ export function giveUpParked(state: State): void {
   for (const [replica, waiting] of parked) {
     const left = waiting.filter(({ request, isUnsure }) => {
       const patienceMs = host.requestTimeoutMs * (isUnsure ? ASKING_SHARE : 1);
-      if (host.now < after(request.at, patienceMs)) return true;
+      if (host.now < host.busy.deadlineOf(request.at, patienceMs)) return true;
       host.out.answer(request.ticket, CLUSTERDOWN);
       return false;
     });
@@ -53,6 +53,7 @@ export function giveUpParked(state: State): void {
 export function parksForRest(state: State, replica: Replica, request: Request): boolean {
   if (!state.resting.has(replica) && state.config.scripts.rest.leftMs === 0) return false;
   state.resting.add(replica);
+  state.host.busy.noteBacklog(state.host.now);
   park(state, replica, request);
   return true;
 }

@@ -10,13 +10,11 @@
  */
 import { addAll } from '../../common/add-to.ts';
 import { Draft } from '../../redis/commands/data/draft.ts';
-import { runOn } from '../../redis/commands/run.ts';
 import type { Message } from '../../redis/session/channels.ts';
 import { fault, refusalIn } from '../../common/fault.ts';
 import { invariant } from '../../common/invariant.ts';
 import { type Failure, OK, type Reply } from '../../common/reply.ts';
 import { weightOf } from '../../redis/protocol/writer.ts';
-import { after } from '../../common/time.ts';
 import { isHeldBack } from '../migration/sender.ts';
 import { isFull, TRYAGAIN } from '../replication/history.ts';
 import type { Asked } from '../replication/protocol.ts';
@@ -26,6 +24,7 @@ import { follow } from '../replication/tracing.ts';
 import type { State } from '../state.ts';
 import { isOwnerNow, isVouchedFor, isWorthAsking, mayReadHere, redirect, refusalOf } from './authority.ts';
 import { readCommitted, readHere, readingOf } from './committed-reads.ts';
+import { evaluate } from './evaluation.ts';
 import { judge } from './known-writes.ts';
 import { isLong, promise, runInPart } from './long-answers.ts';
 import { park, parksForRest, takeReleased } from './parked.ts';
@@ -59,7 +58,7 @@ function onRequest(state: State, turn: Turn, request: Request): void {
   else if (turn.isFull) {
     park(state, replica, request);
     host.out.afterDurable((later) => later.released.add(replica));
-  } else evaluate(state, turn, replica, request);
+  } else takeAsOwner(state, turn, replica, request);
 }
 
 /** Takes a request if this slave is not the owner, or does not know whether it still is. */
@@ -99,7 +98,7 @@ function mustWait(state: State, replica: Replica): boolean {
   return isCongested;
 }
 
-function evaluate(state: State, turn: Turn, replica: Replica, request: Request): void {
+function takeAsOwner(state: State, turn: Turn, replica: Replica, request: Request): void {
   const { run } = request;
   if (run.kind === 'read') {
     const reply = request.isBehind ? 'later' : readCommitted(state, readingOf(request), state.host);
@@ -144,7 +143,9 @@ function evaluateNew(state: State, turn: Turn, replica: Replica, request: Reques
   const growing = turn.growing(replica);
   const { now } = growing.ground;
   const draft = new Draft(growing.ground, request.database, request.user);
-  const reply = runOn(draft, run, request.args);
+  const growth = permissionFor(replica, { at: request.at, grows: true }, state.host);
+  growing.ground.refusalToGrow = typeof growth === 'string' ? undefined : growth;
+  const reply = evaluate(state, draft, run, request);
   const isKept = turn.kept.admit(doneWrites, request, reply, draft.effects);
   if (typeof isKept !== 'boolean') return isKept;
   // A write that its client has numbered is logged even if it did nothing. Otherwise another gateway, which still has it,
@@ -183,7 +184,11 @@ const publishing = (waiting: Waiting, messages: readonly Message[]): Waiting => 
 });
 
 /** Whether a write may be evaluated now. `later`: the members are being asked. */
-function permissionFor(replica: Replica, { at, grows }: Request, host: Host): Failure | 'granted' | 'later' {
+function permissionFor(
+  replica: Replica,
+  { at, grows }: Pick<Request, 'at' | 'grows'>,
+  host: Host,
+): Failure | 'granted' | 'later' {
   if (replica.configuration.members.length < host.minCopies) return NOREPLICAS;
   const { voting } = host.protocol;
   if (voting === undefined) return grows && host.isLowOnSpace ? NOSPACE : 'granted';
@@ -263,8 +268,8 @@ function answerFromSeat(state: State, replica: Replica, request: Request): void 
 const askedOf = (
   { ticket }: Request,
   { seq, read }: Pick<Asked<Host>, 'seq' | 'read'>,
-  { now, requestTimeoutMs }: Host,
-): Asked<Host> => ({ ticket, seq, read, at: now, deadline: after(now, requestTimeoutMs) });
+  { now }: Host,
+): Asked<Host> => ({ ticket, seq, read, at: now });
 
 /** Answers at once if everything on which the answer depends is committed already. */
 function wait({ host }: State, replica: Replica, waiting: Waiting): void {

@@ -7,10 +7,10 @@
  */
 import type { Queued } from '../../redis/session/transaction.ts';
 import type { Key } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
 import type { Draft, Entry, Write } from '../../redis/commands/data/draft.ts';
 import { Refusal, TOO_SLOW } from '../../redis/commands/data/refusal.ts';
-import { isScript } from '../../redis/scripting/script-words.ts';
 import { runPart } from '../../redis/commands/part.ts';
 import { repliesTo } from '../../redis/commands/reply-size.ts';
 
@@ -30,14 +30,16 @@ export type Fingerprint = (entry: Entry | undefined) => string;
 export const transactionOf =
   (commands: readonly Queued[], watched: readonly Watched[] | undefined, printOf: Fingerprint): Write =>
   (_, draft) => {
+    const isLate = draft.timer();
     const isAsItWas = watched?.every(({ key, print }) => printOf(draft.find(key)) === print) ?? false;
-    return isAsItWas ? repliesTo(commands, (command) => runInTime(draft, command)) : NO_LIST;
+    return isAsItWas ? repliesTo(commands, (command) => runInTime(draft, command, isLate)) : NO_LIST;
   };
 
-/** No rest can come between the scripts of a transaction. So none begins when they have had the time of one (L4). */
-function runInTime(draft: Draft, command: Queued): Reply {
-  if (isScript(command.spec) && draft.slowMs >= (draft.scripts?.timeMs ?? Infinity)) throw TOO_SLOW;
+/** All its commands together have the time of one script (L4). */
+function runInTime(draft: Draft, command: Queued, isLate: () => boolean): Reply {
+  noteProgress();
   const reply = runPart(draft, command);
+  if (isLate()) throw TOO_SLOW;
   // Redis would have done it, and those behind it rely on that: DEL must not go on when LRANGE has shown nothing.
   if (reply instanceof Failure && reply.text.startsWith('LIMIT ')) throw new Refusal(reply);
   return reply;

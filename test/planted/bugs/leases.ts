@@ -45,8 +45,8 @@ export const leases: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/replication/history.ts',
-        find: '  if (!isLogged && !isAuthority(replica, host.now) && !isConfirmed(replica, at)) return TRYAGAIN;\n',
-        replace: '',
+        find: 'isLogged || isAuthority(replica, now) || isConfirmed(replica, at)',
+        replace: 'true',
       },
       {
         file: DATA_COMMANDS,

@@ -150,9 +150,7 @@ export const stores: readonly Bug[] = [
     edits: [
       {
         file: 'src/coordination/liveness/heartbeat-tally.ts',
-        find: `  if (pulse?.identity.store !== store || pulse.identity.bootNonce !== bootNonce) {
-    return [{ kind: 'stranger', slave, store, bootNonce }];
-  }`,
+        find: "  if (!isOf(pulse, beat)) return [{ kind: 'stranger', slave, store, bootNonce }];",
         replace: `  if (pulse === undefined) {
     onEnrolled({ pulses } as State, beat);
     return [{ kind: 'back', slave }];

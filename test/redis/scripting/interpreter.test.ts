@@ -1,6 +1,7 @@
 /** Scripts as parts of a draft. What the language itself does is in `test/redis/lua`. */
 import { expect } from 'chai';
 
+import { fault } from '../../../src/common/fault.ts';
 import { keyIn, type Key } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { Draft, type Ground, nowhere } from '../../../src/redis/commands/data/draft.ts';
@@ -30,6 +31,8 @@ function run(text: string, values: Readonly<Record<string, string>> = {}, change
   );
   return { reply: reply.replace(/ script: \w{40}, on @user_script:\d+\.$/, ''), left, draft };
 }
+
+const LIMIT = '(more processor time than --script-time-limit allows)';
 
 describe('a script', () => {
   it('sees what it has done so far, and leaves the last of it', () => {
@@ -72,10 +75,40 @@ describe('a script', () => {
     expect(run('while true do pcall(function() while true do end end) end').reply).to.equal(end);
     let time = 0;
     const hurried = new Interpreter({ clock: () => (time += 10), log: () => undefined });
-    expect(run('while true do end', {}, { scripts: hurried.within(200) }).reply).to.equal(end);
+    expect(run('while true do end', {}, { scripts: hurried.within(200) }).reply).to.equal(`${end} ${LIMIT}`);
     const patient = new Interpreter({ clock: () => 0, log: () => undefined }).within(200);
     const hoard = "local t = {} for i = 1, 99 do t[i] = ('x'):rep(60000000 + i) end";
     expect(run(hoard, {}, { scripts: patient }).reply).to.equal('ERR the script takes too much memory');
+  });
+
+  it('has its time whatever else runs on the machine', () => {
+    let time = 0;
+    const clocks = { clock: () => (time += 1), processorMs: () => time / 10 };
+    const scripts = new Interpreter({ log: () => undefined, ...clocks }).within(200);
+    expect(run('while true do end', {}, { scripts }).reply).to.contain(LIMIT);
+    expect(time).to.be.within(1_900, 2_100);
+  });
+
+  it('may leave any amount of garbage, but not keep it', () => {
+    const text = "for i = 1, 40 do local s = ('x'):rep(10000000 + i) end return 1";
+    const withHeap = (growth: number) => {
+      let used = 0;
+      const options = { clock: () => 0, log: () => undefined, usedBytes: () => (used += growth) };
+      return run(text, {}, { scripts: new Interpreter(options).within(200) }).reply;
+    };
+    expect([withHeap(0), withHeap(250 << 20)]).to.deep.equal(['1', 'ERR the script takes too much memory']);
+  });
+
+  it('on a full disk is refused only where it begins with a write that needs space', () => {
+    const scripts = interpreter().within(200, fault('NOSPACE'));
+    const on = (text: string) => run(text, { k: 'lock' }, { scripts });
+    expect(on("redis.call('get', 'k') return redis.call('del', 'k')").left).to.deep.equal(['k=gone']);
+    expect(on("redis.call('del', 'k') redis.call('set', 'done', 1)").left).to.deep.equal([
+      'k=gone',
+      'done=1',
+    ]);
+    expect(on("redis.call('get', 'k') redis.call('set', 'k', 1)").reply).to.match(/^NOSPACE /);
+    expect(on("#!lua flags=allow-oom\nredis.call('set', 'k', 1)").left).to.deep.equal(['k=1']);
   });
 
   it('has no more time for commands that search', () => {
@@ -86,9 +119,7 @@ describe('a script', () => {
         yield [key(`${time}`), { value: Buffer.alloc(0), isCollection: false, expiresAt: 0 }] as const;
     }
     const below = () => ({ entriesIn, countIn: () => 0, has: () => true });
-    expect(run("return redis.call('keys', 'a')", {}, { scripts, below }).reply).to.match(
-      /^LIMIT there are too many keys/,
-    );
+    expect(run("return redis.call('keys', 'a')", {}, { scripts, below }).reply).to.contain(LIMIT);
     expect(time).to.be.within(200, 300);
   });
 

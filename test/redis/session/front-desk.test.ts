@@ -106,12 +106,12 @@ describe('the front desk', () => {
     client = new DeskClient(desk);
   });
 
-  it('holds clients back after slow scripts, and lets the first one go last', () => {
+  it('holds clients back after slow commands, and lets the first one go last', () => {
     const scripts = interpreter(() => clock.now());
     desk = new FrontDesk(role, { ...deskOptionsOf(clock), scripts });
     const clients = [1, 2].map((id) => new DeskClient(desk, { id }));
     const order: number[] = [];
-    scripts.rest.note(-200, 0);
+    scripts.rest.end(-200);
     for (const one of clients) {
       expect(one.say('PING')).to.deep.equal([]);
       const letGo = one.connection.letGo.bind(one.connection);
@@ -121,7 +121,7 @@ describe('the front desk', () => {
       };
     }
     clock.ring();
-    expect([clock.now(), order]).to.deep.equal([50, [2, 1]]);
+    expect([clock.now(), order]).to.deep.equal([4, [2, 1]]);
     expect(clients.flatMap((one) => one.heard())).to.deep.equal(['+PONG', '+PONG']);
   });
 

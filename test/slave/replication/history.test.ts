@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { uncertain, type UncertainCause } from '../../../src/common/fault.ts';
+import { epoch } from '../../../src/common/ids.ts';
 import { Bug } from '../../../src/common/invariant.ts';
 import type { Reply } from '../../../src/common/reply.ts';
 import { after, FOREVER, NEVER } from '../../../src/common/time.ts';
@@ -124,6 +125,9 @@ describe('advancing', () => {
     desk.replica.authorityUntil = NEVER;
     desk.meet(progressOf(member('b'), desk.host.now));
     advance(desk.replica, 1, desk.host);
+    expect(desk.answers, 'its leases may be renewed').to.deep.equal([[1, '1']]);
+    desk.replica.fence = epoch(4);
+    giveUpLate(desk.replica, desk.host);
     expect(desk.answers).to.deep.equal([
       [1, '1'],
       [2, 'TRYAGAIN'],

@@ -15,6 +15,7 @@ import {
   configuration,
   K1,
   K2,
+  SETTINGS,
   type SlaveBench,
   type Take,
   WALL_AT_START,
@@ -28,7 +29,8 @@ describe('commands at a slave', () => {
   let client: DeskClient;
 
   beforeEach(() => {
-    [bench] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
+    const settings = { ...SETTINGS, scriptTimeLimitMs: 50 };
+    [bench] = cluster(configuration(3, 'a'), { settings }, 'a') as [SlaveBench];
     turns = [];
     isAlone = false;
     const host = {
@@ -272,15 +274,16 @@ describe('commands at a slave', () => {
 
   describe('that are endless scripts', () => {
     const ENDLESS = `EVAL while(1)do\tend 1 ${K1}`;
-    const ENDED = /^-ERR the script takes too much time/;
+    const ENDED = /^-ERR the script takes too much time .*--script-time-limit/;
+    const LOOK_MS = 0.1;
 
     beforeEach(() => {
-      bench.lookMs = 1;
+      bench.lookMs = LOOK_MS;
     });
 
     it('run one in a step, with a rest after each, and what came behind them keeps its place', () => {
       expect(say(client, ENDLESS, ENDLESS, `SET ${K1} 1`, `GET ${K1}`)).to.have.length(1);
-      const heard = [10, 50, 10, 50].map((ms) => {
+      const heard = [1, 4, 1, 4].map((ms) => {
         bench.wait(ms);
         bench.tick();
         return say(client).map((answer) => answer.replace(ENDED, 'ended').slice(0, 5));
@@ -288,12 +291,14 @@ describe('commands at a slave', () => {
       expect(heard).to.deep.equal([[], ['ended'], [], ['+OK', '$1 1']]);
     });
 
-    it('undo a transaction that has another script behind one, but thousands of quick ones do not', () => {
+    it('undo their whole transaction, but thousands of quick ones do not', () => {
+      bench.lookMs = 0.001;
       const quick = Array.from({ length: 2_000 }, () => `EVAL return(redis.call('incr',KEYS[1])) 1 ${K1}`);
       expect(say(client, 'MULTI', ...quick, 'EXEC').at(-1)).to.match(/^\*2000 :1 .* :2000$/);
       bench.wait(10_000);
-      const [exec] = say(client, 'MULTI', `DEL ${K1}`, ENDLESS, ENDLESS, 'EXEC').slice(-1);
-      expect(exec).to.match(/^-LIMIT the scripts of this transaction take too much time together/);
+      bench.lookMs = LOOK_MS;
+      const [exec] = say(client, 'MULTI', `DEL ${K1}`, ENDLESS, 'EXEC').slice(-1);
+      expect(exec).to.match(/^-LIMIT the transaction takes more processor time than --script-time-limit/);
       bench.wait(100);
       expect(say(client, `GET ${K1}`)).to.deep.equal(['$4 2000']);
     });

@@ -67,8 +67,6 @@ export interface Time {
 
 /** Runs the scripts of EVAL and its relatives. `args` begins with the command's name. */
 export interface Scripts {
-  /** How long each may run. */
-  readonly timeMs: number;
   run(args: readonly Buffer[], draft: Draft): Reply;
 }
 
@@ -180,8 +178,6 @@ export class Draft implements Data, Ground {
   readonly user: User | undefined;
   /** Only for the command itself, not for those that it calls. */
   answerPart: AnswerPart | undefined = undefined;
-  /** How long the slow ones among its scripts have run. */
-  slowMs = 0;
   isInScript = false;
   readonly #ground: Ground;
   /** The last effect on each key. */
@@ -463,7 +459,6 @@ export class Draft implements Data, Ground {
    * @throws Refusal if all parts together write too much.
    */
   adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
-    this.slowMs += part.slowMs;
     part.end();
     const effects = [...part.effects];
     for (const [key, used] of part.#borrowed ?? NOTHING) {

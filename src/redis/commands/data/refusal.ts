@@ -37,7 +37,7 @@ export const SPREAD = new Refusal(
 export const TOO_MANY_KEYS = new Refusal(
   fault(
     'LIMIT',
-    'there are too many keys to look at all of them in a script or a transaction: use SCAN outside',
+    'there are too many keys to look at all of them within --script-time-limit: use SCAN outside of scripts and transactions',
   ),
 );
 export const TOO_MUCH = new Refusal(
@@ -47,8 +47,8 @@ export const TOO_MUCH = new Refusal(
   ),
 );
 export const TOO_SLOW = new Refusal(
-  fault('LIMIT', 'the scripts of this transaction take too much time together'),
+  fault('LIMIT', 'the transaction takes more processor time than --script-time-limit allows'),
 );
 export const TOO_LONG = new Refusal(
-  fault('LIMIT', 'BY or GET of SORT took too long to find all keys: sort fewer elements'),
+  fault('LIMIT', 'BY or GET of SORT takes more processor time than --script-time-limit allows'),
 );

@@ -5,14 +5,17 @@ import { command, read, type Row, write } from '../row.ts';
 const run: Write = (args, draft) => draft.script(args);
 const look: Read = (args, data) => data.script(args);
 
-/** A script may write, and what it answers may be all that is left of what it took away. */
-const writing = { takes: true, grows: true, shaped: true };
+/**
+ * A script may write, and what it answers may be all that is left of what it took away.
+ * Whether it needs space shows in its calls.
+ */
+const writing = { takes: true, grows: false, shaped: true };
 
 export const scripting: readonly Row[] = [
   write('eval', run, 'Run a script', {
     ...writing,
     remark:
-      'an error that ends the script undoes it; all its keys must be in one partition, declared or not; it may run for two fifths of `--promise`, and a transaction whose slow scripts need more together is refused as a whole; it can call commands on keys, those about all keys that `MULTI` takes, and `TIME`, `PUBLISH`, `SPUBLISH`, `SELECT`, `PING`, `ECHO`',
+      'an error that ends the script undoes it; all its keys must be in one partition, declared or not; it is undone after 5 s of processor time (`--script-time-limit`), and other clients wait for it instead of hearing `BUSY`; it can call commands on keys, those about all keys that `MULTI` takes, and `TIME`, `PUBLISH`, `SPUBLISH`, `SELECT`, `PING`, `ECHO`',
   }),
   write('evalsha', run, 'Run a script that the server knows', writing),
   read('eval_ro', look, 'Run a script that only reads', { shaped: true }),

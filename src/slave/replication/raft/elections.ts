@@ -77,8 +77,9 @@ function standsFrom(replica: Replica, host: Host): Instant {
   const { now, leaseMs, startedAt, self } = host;
   let quiet = later(standing.quietUntil, after(startedAt, leaseMs));
   for (const until of given.values()) quiet = later(quiet, until);
+  const [owner = self, ...copies] = configuration.members;
+  quiet = host.busy.silenceEnd(quiet, self.slave, owner.slave);
   if (now < quiet) return quiet;
-  const [, ...copies] = configuration.members;
   const place = Math.max(
     0,
     copies.findIndex(({ slave }) => slave === self.slave),
@@ -139,11 +140,13 @@ export function keepList(replica: Replica, host: Host, then: (host: Host) => voi
 /** An owner that too few members answer must not keep them from electing another one (R11). */
 function listenToOthers(replica: Replica, host: Host): void {
   const { peers, needed } = replica;
-  const before = after(host.now, -UNHEARD_LEASES * host.leaseMs);
+  const { now, busy, self, leaseMs } = host;
   let heard = 0;
   for (const slave of peers.keys()) {
     const silence = host.unanswered.get(slave);
-    if (silence === undefined || silence.count < UNANSWERED_MAX || silence.since > before) heard += 1;
+    if (silence === undefined || silence.count < UNANSWERED_MAX) heard += 1;
+    else if (now < busy.silenceEnd(after(silence.since, UNHEARD_LEASES * leaseMs), self.slave, slave))
+      heard += 1;
   }
   if (heard < needed && !isFenced(replica)) fence(replica, nextEpoch(replica), host, noop);
 }

@@ -1,0 +1,64 @@
+/**
+ * Slaves whose heartbeats say that they are busy with one long piece of work, and commands that slaves have died of.
+ *
+ *     "busy" ─► all slaves and gateways are told, and wait for it (B2) ─► so do fences
+ *     "this command hangs" ─► the slave dies ─► all slaves are told not to run that command (B4) ─► the failover
+ *
+ * Whether a slave is alive is decided in `heartbeat-tally.ts` alone.
+ */
+import type { SlaveId } from '../../common/ids.ts';
+import type { ToSlave } from '../../common/message/control.ts';
+import { after, type Instant, later } from '../../common/time.ts';
+import type { Heartbeat } from '../../common/wire/datagram.ts';
+import { patienceMsOf, say, sendTo, settingsOf, type State } from '../state.ts';
+
+/** To be called with the newest heartbeat of a slave that is alive. */
+export function hearBusy(state: State, { slave, isBusy = false, suspect = 0 }: Heartbeat): void {
+  const { busy } = state;
+  if (suspect === 0) busy.suspects.delete(slave);
+  else busy.suspects.set(slave, suspect);
+  // Members must not elect another owner before they have heard which command that one is not to run.
+  if (!isBusy && suspect === 0) return;
+  busy.at = state.now;
+  extendFences(state, slave);
+  const isKnown = busy.told.has(slave);
+  busy.slaves.set(slave, state.now);
+  if (!isKnown || state.now >= after(busy.toldAt, settingsOf(state).heartbeatMs / 2)) tellBusy(state);
+}
+
+/** One message names all, so that their number does not grow with the square of the slaves. */
+function tellBusy(state: State): void {
+  const { busy, now } = state;
+  const since: Instant = after(now, -settingsOf(state).heartbeatMs);
+  for (const [slave, at] of busy.slaves) if (at < since) busy.slaves.delete(slave);
+  busy.told = new Set(busy.slaves.keys());
+  busy.toldAt = now;
+  const slaves = [...busy.told];
+  tellAll(state, { kind: 'busy', slaves });
+  state.effects.push({ kind: 'busy', slaves });
+}
+
+/** A member that is left out for being slow must be sent everything again. It answers when its turn has ended. */
+function extendFences(state: State, busy: SlaveId): void {
+  const until = after(state.now, patienceMsOf(state));
+  for (const round of state.fences.values()) {
+    if (round.answers.has(busy) || !round.intention.ask.some(({ slave }) => slave === busy)) continue;
+    round.until = later(round.until, until);
+    round.calmUntil = later(round.calmUntil, until);
+  }
+}
+
+/** The slave is dead. To be called before its partitions are fenced, so that their next owners know in time. */
+export function quarantineSuspect(state: State, slave: SlaveId): void {
+  const { suspects, slaves } = state.busy;
+  const command = suspects.get(slave);
+  suspects.delete(slave);
+  slaves.delete(slave);
+  if (command === undefined) return;
+  say(state, `${slave} hung or ran out of memory in one command, which the other slaves will refuse`, 'warn');
+  tellAll(state, { kind: 'quarantine', slave, command });
+}
+
+function tellAll(state: State, message: ToSlave): void {
+  for (const { slave, isWelcome } of state.sessions.values()) if (isWelcome) sendTo(state, slave, message);
+}

@@ -1,0 +1,94 @@
+/**
+ * Watchdog: tells from the outside whether a main loop that is late works or hangs (B1). The heartbeat worker runs it.
+ *
+ *     its timer runs in time          the loop turns
+ *     late, and work is noted         busy: that counts as a turn, and others wait for it (B2)
+ *     late, and nothing is noted      it hangs: the loop counter stands still, and the slave is declared dead
+ *
+ * Long work leaves much garbage, and the collector notes no progress. So a loop may pause for as long as it has lately been busy.
+ * An ordinary command has earned no such credit, and a hang in it is found within a window.
+ */
+
+/** What is seen of the process at one moment. */
+export interface Sample {
+  readonly atMs: number;
+  /** How long ago the main loop's timer was due; 0 or less: it is in time. */
+  readonly lateMs: number;
+  /** Changes whenever the main thread gets on with anything. */
+  readonly progress: number;
+  /** The fingerprint of the command that is being evaluated; 0: none. */
+  readonly command: number;
+  /** These cost a call of the system, and are asked for only while the loop is late. */
+  usage(): Usage;
+}
+
+export interface Usage {
+  readonly processorMs: number;
+  readonly residentBytes: number;
+}
+
+/** What heartbeats say of it. */
+export interface Verdict {
+  /** How often the loop was found at work. It adds to the turns of the loop. */
+  readonly steps: number;
+  readonly isBusy: boolean;
+  /** The fingerprint of the command that is to blame if the slave dies now (B4); 0: none. */
+  readonly suspect: number;
+}
+
+/** A timer that is later than this was held up by more than a slice of commands. */
+const LATE_MS = 100;
+
+const CREDIT_MS_MAX = 3_000;
+
+/** A command that has had so much processor time without any progress spins, and does not merely wait for a processor. */
+const SPIN_MS = 100;
+
+/** A command that has taken so much memory may be why its process ends. */
+const GROWTH_BYTES = 512 << 20;
+
+/** One turn of the loop that is late. */
+interface Stall {
+  readonly began: Usage;
+  /** The processor time at the last progress. */
+  movedMs: number;
+}
+
+export class Watchdog {
+  verdict: Verdict = { steps: 0, isBusy: false, suspect: 0 };
+  readonly #turnMsMax: number;
+  #last: Sample | undefined;
+  #stall: Stall | undefined;
+  #creditMs = 0;
+
+  /** `turnMsMax`: a turn that has had more processor time never ends, whatever it notes. */
+  constructor(turnMsMax: number) {
+    this.#turnMsMax = turnMsMax;
+  }
+
+  look(sample: Sample): void {
+    const last = this.#last ?? sample;
+    this.#last = sample;
+    const hasMoved = sample.progress !== last.progress;
+    const isLate = sample.lateMs > LATE_MS;
+    const passedMs = sample.atMs - last.atMs;
+    const creditMs = this.#creditMs + (isLate && hasMoved ? passedMs : -passedMs);
+    this.#creditMs = Math.max(0, Math.min(CREDIT_MS_MAX, creditMs));
+    if (isLate) return this.#judge(sample, hasMoved);
+    this.#stall = undefined;
+    this.verdict = { steps: this.verdict.steps + Number(hasMoved), isBusy: false, suspect: 0 };
+  }
+
+  #judge(sample: Sample, hasMoved: boolean): void {
+    const usage = sample.usage();
+    const { processorMs, residentBytes } = usage;
+    const stall = (this.#stall ??= { began: usage, movedMs: processorMs });
+    if (hasMoved) stall.movedMs = processorMs;
+    const isEndless = processorMs - stall.began.processorMs > this.#turnMsMax;
+    const isBusy = !isEndless && (hasMoved || this.#creditMs > 0);
+    const spins = isEndless || (!isBusy && processorMs - stall.movedMs >= SPIN_MS);
+    const grows = residentBytes - stall.began.residentBytes >= GROWTH_BYTES;
+    const suspect = spins || grows ? sample.command : 0;
+    this.verdict = { steps: this.verdict.steps + Number(isBusy), isBusy, suspect };
+  }
+}

@@ -1,0 +1,82 @@
+/**
+ * What happens around the evaluation of each command, so that no single one takes the slave, or its successor.
+ *
+ *     in quarantine? ─► the watchdog is told which it is ─► evaluated ─► its time counts for the next rest
+ *                                                              └─ a mistake of ours: it fails alone (B3)
+ *
+ * An evaluation changes nothing but its own draft. So nothing is left of one that has thrown.
+ */
+import type { Draft } from '../../redis/commands/data/draft.ts';
+import { textOf } from '../../redis/commands/errors.ts';
+import type { Run } from '../../redis/commands/row.ts';
+import { runOn } from '../../redis/commands/run.ts';
+import { EMPTY } from '../../common/empty.ts';
+import { noteCommand } from '../../common/progress.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
+import { StoreFailure } from '../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
+import { after } from '../../common/time.ts';
+import type { State } from '../state.ts';
+import type { Wanted } from './request.ts';
+
+/** Longer than gateways and client libraries send a command again. */
+const QUARANTINE_MS = 60_000;
+
+/** So many words, and so many bytes at the end of each, tell commands apart well enough. */
+const WORDS_MAX = 8;
+const BYTES_MAX = 24;
+
+const FNV_PRIME = 0x0100_0193;
+
+const NAME_BYTES_MAX = 32;
+
+const quarantined = new Failure(
+  'ERR a slave hung or ran out of memory while it ran this command, so it is refused for a minute; nothing was done',
+);
+const bug = new Failure('ERR internal error, see the log of the slave; nothing was done');
+
+type Command = Pick<Wanted, 'slot' | 'args'>;
+
+/** Runs a command on its draft. Whoever evaluates a client's command at a slave does it through this. */
+export function evaluate(state: State, draft: Draft, run: Run, command: Command): Reply {
+  const { scripts, onBug } = state.config;
+  const fingerprint = fingerprintOf(command);
+  if (state.quarantine.size > 0 && isQuarantined(state, fingerprint)) return quarantined;
+  const began = scripts.rest.begin();
+  noteCommand(fingerprint);
+  try {
+    return runOn(draft, run, command.args);
+  } catch (error) {
+    // Data that cannot be trusted ends the slave (I3).
+    if (onBug === undefined || error instanceof StoreFailure || error instanceof BrokenStore) throw error;
+    onBug(textOf((command.args[0] ?? EMPTY).subarray(0, NAME_BYTES_MAX)), error);
+    draft.undo();
+    draft.answerPart = undefined;
+    return bug;
+  } finally {
+    noteCommand(0);
+    scripts.rest.end(began);
+  }
+}
+
+/** Another slave has died of this command. */
+export function quarantine(state: State, fingerprint: number): void {
+  state.quarantine.set(fingerprint, after(state.host.now, QUARANTINE_MS));
+}
+
+function isQuarantined({ quarantine: commands, host }: State, fingerprint: number): boolean {
+  for (const [each, until] of commands) if (host.now >= until) commands.delete(each);
+  return commands.has(fingerprint);
+}
+
+/** The same at every slave, and never 0. */
+export function fingerprintOf({ slot, args }: Command): number {
+  let hash = Math.imul(slot + 1, FNV_PRIME) ^ args.length;
+  for (let index = Math.min(args.length, WORDS_MAX) - 1; index >= 0; index -= 1) {
+    const word = args[index] ?? EMPTY;
+    hash = Math.imul(hash ^ word.length, FNV_PRIME);
+    for (let at = Math.max(0, word.length - BYTES_MAX); at < word.length; at += 1)
+      hash = Math.imul(hash ^ (word[at] ?? 0), FNV_PRIME);
+  }
+  return hash >>> 0 || 1;
+}

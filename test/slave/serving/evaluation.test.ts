@@ -1,0 +1,57 @@
+/** No single command takes a slave (B3), or a second one (B4). */
+import { expect } from 'chai';
+
+import { slaveId } from '../../../src/common/ids.ts';
+import { invariant } from '../../../src/common/invariant.ts';
+import { BrokenStore } from '../../../src/common/store/sealed.ts';
+import type { Write } from '../../../src/redis/commands/data/draft.ts';
+import { fingerprintOf } from '../../../src/slave/serving/evaluation.ts';
+import { cluster, configuration, K1, K2, type SlaveBench } from '../../support/slave-bench.ts';
+
+describe('a command', () => {
+  let bench: SlaveBench;
+  let logged: string[];
+
+  beforeEach(() => {
+    [bench] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
+    logged = [];
+    Object.assign(bench.state.config, { onBug: (name, error) => logged.push(`${name} ${error.message}`) });
+  });
+
+  /** Runs it in one step with another write, and returns both answers. */
+  function beside(write: Write): readonly (string | undefined)[] {
+    const requests = [
+      bench.request(`SET ${K1} 1`, { run: { kind: 'write', write } }),
+      bench.request(`SET ${K2} 2`),
+    ];
+    bench.feed({ kind: 'requests', requests });
+    bench.persist();
+    return requests.map(({ ticket }) => bench.answers.get(ticket));
+  }
+
+  it('that breaks an invariant fails alone, leaves nothing behind, and is named in the log', () => {
+    const [own, other] = beside((_, draft) => {
+      draft.set(K1, Buffer.from('half done'));
+      invariant(false, 'a page is whole');
+    });
+    expect(own).to.match(/^ERR/);
+    expect([other, bench.run(`EXISTS ${K1}`)]).to.deep.equal(['OK', '0']);
+    expect(logged.join()).to.match(/^SET .*a page is whole/);
+  });
+
+  it('that finds the store broken still ends the slave', () => {
+    const read = () => {
+      throw new BrokenStore('a checksum does not match');
+    };
+    expect(() => beside(read)).to.throw(BrokenStore);
+  });
+
+  it('of which another slave has died is refused for a while, and no other is', () => {
+    const command = fingerprintOf(bench.request(`INCR ${K1}`));
+    bench.control({ kind: 'quarantine', slave: slaveId('b'), command });
+    expect(bench.run(`INCR ${K1}`)).to.match(/^ERR/);
+    expect([bench.run(`INCR ${K2}`), bench.run(`DECR ${K1}`)]).to.deep.equal(['1', '-1']);
+    bench.wait(60_000);
+    expect(bench.run(`INCR ${K1}`)).to.equal('0');
+  });
+});
