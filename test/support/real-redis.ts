@@ -59,6 +59,8 @@ export async function startServer(program: string, ...options: readonly string[]
   const where = ['--port', `${port}`, '--bind', HOST, '--dir', dir];
   const child = spawn(program, [...where, '--save', '', '--appendonly', 'no', ...options], {
     stdio: 'ignore',
+    // SORT compares texts as the locale says.
+    env: { ...process.env, LC_ALL: 'C' },
   });
   const stop = (): void => {
     child.kill('SIGKILL');

@@ -1,0 +1,35 @@
+/** Scenes as tests, one each, on servers that they share until one fails. */
+import { expect } from 'chai';
+
+import { hasTool } from '../support/tools.ts';
+import { Comparison } from './comparison.ts';
+import type { Scene } from './scene.ts';
+
+export function describeScenes(title: string, scenes: readonly Scene[]): void {
+  const hasRedis = hasTool('redis-server');
+  (hasRedis ? describe : describe.skip)(
+    hasRedis ? title : `${title} (redis-server is not installed)`,
+    function () {
+      this.timeout(180_000);
+      let comparison: Comparison | undefined;
+
+      const end = async (): Promise<void> => {
+        await comparison?.end();
+        comparison = undefined;
+      };
+
+      after(end);
+
+      for (const scene of scenes)
+        it(`are answered alike: ${scene.title}`, async () => {
+          comparison ??= await Comparison.start();
+          const { difference, compared } = await comparison.compare(scene);
+          if (difference !== undefined) {
+            await end();
+            expect.fail(difference);
+          }
+          expect(compared).to.be.above(10);
+        });
+    },
+  );
+}
