@@ -2,21 +2,39 @@
  * Runs suites of tests, says again at the end what failed, and closes with one line that sums them:
  * `N passed, N failed`.
  *
- *     node --import tsx test/support/run-tests.ts                  all, in the rounds below
+ *     node --import tsx test/support/run-tests.ts                  those of `npm test`, in the rounds below
+ *     node --import tsx test/support/run-tests.ts --long           all others, likewise
  *     node --import tsx test/support/run-tests.ts parts clients    these, one after the other
  */
 import { closingLine, type Counts, noCounts, sumOf } from './counts.ts';
 import { isSuite, runSuite, stopSuites, type SuiteName, suiteNames } from './suites.ts';
 
 /** One round follows the other. In each, the rows run at the same time, for two processors. */
-const ROUNDS: readonly (readonly (readonly SuiteName[])[])[] = [
-  [['unit'], ['simulation']],
+type Rounds = readonly (readonly (readonly SuiteName[])[])[];
+
+const QUICK: Rounds = [
+  [['unit', 'simulation'], ['parts']],
   // Tests of faults often wait, and seldom for a processor. So the tests of what does not fail run beside them.
-  [['system'], ['parts', 'clients']],
+  [['system'], ['clients']],
   [['browser']],
   // These measure, or take all processors.
   [['alone']],
 ];
+
+const LONG: Rounds = [
+  [['slow-system', 'slow-unit'], ['slow-parts', 'slow-clients', 'long']],
+  [['slow-browser']],
+  [['slow-alone']],
+];
+
+function roundsOf(words: readonly string[]): Rounds {
+  if (words.length === 0) return QUICK;
+  if (words.join(' ') === '--long') return LONG;
+  const unknown = words.find((word) => !isSuite(word));
+  if (unknown !== undefined)
+    throw new Error(`There is no suite "${unknown}"; there are: ${suiteNames.join(', ')}`);
+  return [[words.filter(isSuite)]];
+}
 
 async function runRow(names: readonly SuiteName[]): Promise<Counts> {
   let total = noCounts;
@@ -24,12 +42,9 @@ async function runRow(names: readonly SuiteName[]): Promise<Counts> {
   return total;
 }
 
-async function main(names: readonly string[]): Promise<void> {
-  const unknown = names.find((name) => !isSuite(name));
-  if (unknown !== undefined)
-    throw new Error(`There is no suite "${unknown}"; there are: ${suiteNames.join(', ')}`);
+async function main(words: readonly string[]): Promise<void> {
   let total = noCounts;
-  for (const rows of names.length === 0 ? ROUNDS : [[names.filter(isSuite)]])
+  for (const rows of roundsOf(words))
     total = (await Promise.all(rows.map(runRow))).reduce(sumOf, total);
   if (total.complaints.length > 0) console.log(`\nWhat failed:\n\n${total.complaints.join('\n\n')}`);
   console.log(`\n${closingLine(total)}`);

@@ -1,7 +1,7 @@
 /**
  * The source tree as text: which files there are, what each imports, what each names in a string.
  *
- * Only `tidy.test.ts` reads it. It reads text with patterns and parses nothing, which is enough because the
+ * It reads text with patterns and parses nothing, which is enough because the
  * formatter decides how an import is written. Paths are as seen from the root, with forward slashes.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

@@ -12,6 +12,7 @@ import { join } from 'node:path';
 
 import { LineCutter } from '../../src/coordination/children/io/output.ts';
 import { closingLine, type Counts, countsIn, noCounts, sumOf, withSkipsAsFailures } from './counts.ts';
+import { slowFiles } from './slow-files.ts';
 
 interface Suite {
   readonly command: readonly string[];
@@ -42,15 +43,30 @@ const freshSeeds = (): readonly string[] => [
   ...['--seconds', '30', '--shrink'],
 ];
 
+type Kind = keyof typeof slowFiles;
+
+const quick = (kind: Kind, config: string, ...spec: readonly string[]): Pick<Suite, 'command'> =>
+  mocha(config, ...slowFiles[kind].flatMap((file) => ['--ignore', file]), ...spec);
+
+/** With the configuration of the system tests, which names no files of its own. */
+const slow = (kind: Kind, ...options: readonly string[]): Pick<Suite, 'command'> =>
+  mocha('system', ...options, ...slowFiles[kind]);
+
 const suites = {
-  unit: { ...mocha('unit'), boundMs: 360_000, comfortMs: 60_000 },
+  unit: { ...quick('unit', 'unit'), boundMs: 420_000, comfortMs: 150_000 },
   simulation: { command: freshSeeds(), boundMs: 360_000, comfortMs: 60_000 },
-  parts: { ...mocha('system', 'test/system/parts/*.test.ts'), boundMs: 600_000, comfortMs: 240_000 },
-  clients: { ...mocha('system', 'test/system/clients/*.test.ts'), boundMs: 600_000, comfortMs: 180_000 },
-  system: { ...mocha('system', 'test/system/*.test.ts'), boundMs: 1_000_000, comfortMs: 360_000 },
-  browser: { ...mocha('browser'), boundMs: 240_000, comfortMs: 90_000 },
-  alone: { ...mocha('system', 'test/system/alone/*.test.ts'), boundMs: 200_000, comfortMs: 60_000 },
-  long: { ...mocha('system', 'test/system/long/*.test.ts'), boundMs: 900_000, comfortMs: 420_000 },
+  parts: { ...quick('parts', 'system', 'test/system/parts/*.test.ts'), boundMs: 420_000, comfortMs: 120_000 },
+  clients: { ...quick('clients', 'system', 'test/system/clients/*.test.ts'), boundMs: 420_000, comfortMs: 130_000 },
+  system: { ...quick('system', 'system', 'test/system/*.test.ts'), boundMs: 420_000, comfortMs: 130_000 },
+  browser: { ...quick('browser', 'browser'), boundMs: 240_000, comfortMs: 40_000 },
+  alone: { ...quick('alone', 'system', 'test/system/alone/*.test.ts'), boundMs: 200_000, comfortMs: 30_000 },
+  'slow-unit': { ...slow('unit', '--timeout', '10000'), boundMs: 360_000, comfortMs: 120_000 },
+  'slow-parts': { ...slow('parts'), boundMs: 600_000, comfortMs: 240_000 },
+  'slow-clients': { ...slow('clients'), boundMs: 600_000, comfortMs: 180_000 },
+  'slow-system': { ...slow('system'), boundMs: 1_000_000, comfortMs: 600_000 },
+  'slow-browser': { ...slow('browser'), boundMs: 240_000, comfortMs: 60_000 },
+  'slow-alone': { ...slow('alone'), boundMs: 200_000, comfortMs: 60_000 },
+  long: { ...mocha('system', 'test/system/long/*.test.ts'), boundMs: 720_000, comfortMs: 300_000 },
 } as const satisfies Readonly<Record<string, Suite>>;
 
 export type SuiteName = keyof typeof suites;

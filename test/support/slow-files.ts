@@ -1,0 +1,29 @@
+/**
+ * The files of tests that `npm test` leaves to `npm run test:long`, beside all in `test/system/long`.
+ *
+ * `npm test` takes at most eight minutes on two processors, and has tests of every kind. A file that takes more than about
+ * twenty seconds belongs here, unless it is the only one of its kind.
+ */
+const below = (folder: string, ...names: readonly string[]): readonly string[] =>
+  names.map((name) => `test/${folder}/${name}.test.ts`);
+
+export const slowFiles = {
+  unit: [...below('contract', 'chain', 'raft', 'two-phase'), ...below('judge', 'linearizability-law')],
+  parts: below(
+    'system/parts',
+    ...['children', 'client-cli', 'durability', 'exact-backup', 'few-files', 'installing', 'lost-flushes', 'passwords'],
+    ...['process', 'redis-dumps', 'released-data', 'script-oracle', 'silent-coordination', 'unread-answers', 'wrong-clock'],
+  ),
+  clients: below(
+    'system/clients',
+    ...['bad-input', 'libraries-debian', 'nightly-backup', 'reading-copies', 'scripts', 'sentinels', 'sockets-agree'],
+    ...['sockets-sanitized', 'strangers', 'tools', 'write-first'],
+  ),
+  system: below(
+    'system',
+    ...['cluster-secret', 'elastic', 'full-disk', 'graces', 'leaving', 'lost-directory', 'min-copies', 'nemesis'],
+    ...['paused-owner', 'several-machines', 'slow-copies', 'three-copies', 'upgrade', 'zones'],
+  ),
+  browser: below('browser', 'lab'),
+  alone: below('system/alone', 'busy-machine'),
+} as const;
