@@ -22,7 +22,10 @@ const QUICK: Rounds = [
 ];
 
 const LONG: Rounds = [
-  [['slow-system', 'slow-unit'], ['slow-parts', 'slow-clients', 'long']],
+  [
+    ['slow-system', 'slow-unit'],
+    ['slow-parts', 'slow-clients', 'long'],
+  ],
   [['slow-browser']],
   [['slow-alone']],
 ];
@@ -44,8 +47,7 @@ async function runRow(names: readonly SuiteName[]): Promise<Counts> {
 
 async function main(words: readonly string[]): Promise<void> {
   let total = noCounts;
-  for (const rows of roundsOf(words))
-    total = (await Promise.all(rows.map(runRow))).reduce(sumOf, total);
+  for (const rows of roundsOf(words)) total = (await Promise.all(rows.map(runRow))).reduce(sumOf, total);
   if (total.complaints.length > 0) console.log(`\nWhat failed:\n\n${total.complaints.join('\n\n')}`);
   console.log(`\n${closingLine(total)}`);
   process.exitCode = total.failed === 0 ? 0 : 1;

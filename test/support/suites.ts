@@ -56,7 +56,11 @@ const suites = {
   unit: { ...quick('unit', 'unit'), boundMs: 420_000, comfortMs: 150_000 },
   simulation: { command: freshSeeds(), boundMs: 360_000, comfortMs: 60_000 },
   parts: { ...quick('parts', 'system', 'test/system/parts/*.test.ts'), boundMs: 420_000, comfortMs: 120_000 },
-  clients: { ...quick('clients', 'system', 'test/system/clients/*.test.ts'), boundMs: 420_000, comfortMs: 130_000 },
+  clients: {
+    ...quick('clients', 'system', 'test/system/clients/*.test.ts'),
+    boundMs: 420_000,
+    comfortMs: 130_000,
+  },
   system: { ...quick('system', 'system', 'test/system/*.test.ts'), boundMs: 420_000, comfortMs: 130_000 },
   browser: { ...quick('browser', 'browser'), boundMs: 240_000, comfortMs: 40_000 },
   alone: { ...quick('alone', 'system', 'test/system/alone/*.test.ts'), boundMs: 200_000, comfortMs: 30_000 },
