@@ -19,16 +19,16 @@ const UNTOLD_BYTES_MAX = 4 << 20;
 /** What an answer costs there besides its bytes. */
 const ANSWER_COST = 300;
 
-const [BULK, LIST, MINUS] = [0x24, 0x2a, 0x2d];
+const [PLUS, O, K] = [0x2b, 0x4f, 0x4b];
 
-/** Whether the answer to a write shows data. Numbers and OK do not, and there is none in null. */
-const showsData = (raw: Buffer): boolean => (raw[0] === BULK || raw[0] === LIST) && raw[1] !== MINUS;
+/** Any other answer may be kept, also a number or null: a script can answer anything for what it has taken. */
+const isOk = (raw: Buffer): boolean => raw.length === 5 && raw[0] === PLUS && raw[1] === O && raw[2] === K;
 
 /** A write is answered, and will not be sent again. To be called before anything that came back is sent again. */
 export function noteHeard(state: State, { lane, number }: Forward, raw: Buffer, now: Instant): void {
   if (lane === undefined || number <= 0) return;
   if (lane.returned.length === 0) lane.heard = number;
-  if (!showsData(raw)) return;
+  if (isOk(raw)) return;
   lane.kept = Math.max(lane.kept, number);
   state.untoldBytes += raw.length + ANSWER_COST;
   const isMuch = state.untoldBytes >= UNTOLD_BYTES_MAX;

@@ -155,6 +155,16 @@ describe('commands at the gateway', () => {
       expect(ask(), 'it was not done').to.equal('PIAZZA IN 3 GET b');
     });
 
+    it('go packed from level 4 on, and only then with more than 65,536 words', () => {
+      const members = ' m'.repeat(70_000);
+      expect(client.say(`SADD a${members}`)[0]).to.match(/^-LIMIT .* until the upgrade is finished/);
+      expect(client.say('MULTI', `SADD a${members}`, 'EXEC')[2]).to.match(/^-LIMIT .* until the upgrade/);
+      expect(sent()).to.deep.equal([]);
+      gateway.view = { ...viewOf(['s1', 's2']), level: 4 };
+      client.say(`SADD a${members}`, 'MULTI', 'SELECT 3', `SADD a${members}`, 'EXEC');
+      expect(sent().map((text) => text.split('\r\n').length)).to.deep.equal([70_002, 6]);
+    });
+
     it('are refused while servers of the version before may be there', () => {
       gateway.view = { ...viewOf(['s1', 's2']), level: 1 };
       for (const command of ['SELECT 1', 'PIAZZA IN 1 GET a'])

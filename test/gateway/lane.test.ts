@@ -24,12 +24,20 @@ describe('gateway, with answers that a partition keeps', () => {
     expect(heardBy('s1')).to.have.length(1);
   });
 
-  it('says nothing of answers that show no data', () => {
-    world.commands(1, set(10, 0), set(11, 0), set(12, 0));
-    world.replies('s1', '+OK', ':1', '$-1');
+  it('says nothing of OK, which is never kept', () => {
+    world.commands(1, set(10, 0));
+    world.replies('s1', '+OK');
     world.pass(10_000);
     expect(heardBy('s1')).to.deep.equal([]);
   });
+
+  for (const reply of [':1', '$-1', '+DONE', '~0', '-ERR of a script'])
+    it(`tells of ${reply}: such answers of scripts would fill the shelf for ever`, () => {
+      world.commands(1, set(10, 0));
+      world.replies('s1', reply);
+      world.pass(10_000);
+      expect(heardBy('s1')).to.have.length(1);
+    });
 
   it('does not count a write that may be sent again, nor those behind it', () => {
     world.commands(1, set(10, 0), set(11, 0), set(12, 0));

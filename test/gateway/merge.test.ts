@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { slaveId } from '../../src/common/ids.ts';
 import { calmWorld, get, k0, k1, k2, k3, set, viewOf, wanted } from '../support/gateway-world.ts';
 
 describe('a command in parts', () => {
@@ -9,6 +10,18 @@ describe('a command in parts', () => {
     world.replies('s2', '*1\r\n$-1');
     world.replies('s1', '*2\r\n$1\r\na\r\n$0\r\n', '*1\r\n$2\r\ncc');
     expect(world.answers.get(10)).to.equal('["a","nil","cc",""]');
+  });
+
+  it('is refused as soon as its values are too large together, and answered once', () => {
+    const world = calmWorld();
+    world.commands(1, wanted('MGET', k0, k1, k2));
+    const half = Buffer.alloc(300 << 20);
+    half.write(`*1\r\n$${half.length - 18}\r\n`);
+    world.feed({ kind: 'replies', slave: slaveId('s1'), replies: [half, half], now: world.now });
+    expect(world.answers.get(10)).to.match(/LIMIT a reply has at most 512 MiB/);
+    world.answers.clear();
+    world.replies('s2', '*1\r\n$-1');
+    expect(world.answers.size).to.equal(0);
   });
 
   it('adds numbers up', () => {

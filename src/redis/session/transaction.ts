@@ -10,6 +10,7 @@
 import { EMPTY } from '../../common/empty.ts';
 import { fault } from '../../common/fault.ts';
 import { type Key, key, keysIn, type Slot, SLOTS } from '../../common/ids.ts';
+import { KeyMap } from '../../common/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, isList, OK, type Reply, Simple } from '../../common/reply.ts';
 import { keysOf, slotOfKeys } from '../commands/check.ts';
@@ -64,7 +65,7 @@ const discardAlone = new Failure('ERR DISCARD without MULTI');
 const watchInside = new Failure('ERR WATCH inside MULTI is not allowed');
 const aborted = new Failure('EXECABORT Transaction discarded because of previous errors.');
 const tooManyWatched = new Failure(
-  'LIMIT a connection can watch at most 10000 keys: release them with EXEC, DISCARD or UNWATCH; nothing was done',
+  'LIMIT a connection can watch at most 10000 keys, and fewer long ones: release them with EXEC, DISCARD or UNWATCH; nothing was done',
 );
 
 /** Scripts that need no key run anywhere. */
@@ -103,6 +104,9 @@ export const EARLIER_TRANSACTION_LIMITS: TransactionLimits = {
  */
 export const WATCHED_MAX = 10_000;
 
+/** A long key counts as several: one more for each 2 KiB. */
+export const watchWeightOf = ({ length }: Key): number => 1 + (length >> 11);
+
 /** Commands that cannot be part of a transaction, because they change what the connection receives, or every server. */
 const APART: ReadonlySet<string> = new Set([
   ...['hello', 'client|kill', 'client|reply', 'client|tracking', 'client|caching', 'monitor'],
@@ -130,7 +134,8 @@ export class Transaction {
   #slot: Slot | undefined;
   #watches: number[] = [];
   /** Each watched key, with the number of the first WATCH that named it. */
-  #watched = new Map<Key, number>();
+  #watched = new KeyMap<number>();
+  #watchedWeight = 0;
 
   /** `partitions`: how many the cluster has, as far as that is known. */
   constructor(partitions: () => number = () => SLOTS, limits = (): TransactionLimits => TRANSACTION_LIMITS) {
@@ -235,7 +240,8 @@ export class Transaction {
     this.#selected = undefined;
     this.#slot = undefined;
     this.#watches = [];
-    this.#watched = new Map();
+    this.#watched = new KeyMap();
+    this.#watchedWeight = 0;
   }
 
   #refusalOf({ spec, args, keys }: Taken): Failure | undefined {
@@ -258,7 +264,9 @@ export class Transaction {
     const refusal = this.#claim(keys);
     if (refusal !== undefined || this.#slot === undefined) return reply(refusal ?? crossSlot);
     const fresh = keys.filter((key) => !this.#watched.has(key));
-    if (this.#watched.size + fresh.length > WATCHED_MAX) return reply(tooManyWatched);
+    const weight = fresh.reduce((sum, key) => sum + watchWeightOf(key), this.#watchedWeight);
+    if (weight > WATCHED_MAX) return reply(tooManyWatched);
+    this.#watchedWeight = weight;
     for (const key of fresh) this.#watched.set(key, number);
     if (fresh.length > 0) this.#watches.push(number);
     // If all keys are watched already, the first number is used again. The WATCH is only repeated in case the first one

@@ -30,7 +30,7 @@
  */
 import { UNTIL_MS_MAX } from '../../redis/commands/once.ts';
 import { uncertain } from '../../common/fault.ts';
-import { NO_LIST, OK, type Reply } from '../../common/reply.ts';
+import { NO_LIST, OK, type Reply, Simple } from '../../common/reply.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import { encodeReply, weightOf } from '../../redis/protocol/writer.ts';
 import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
@@ -186,7 +186,7 @@ export class DoneWrites {
     // What is on the shelf was for the start before.
     if (account.done === 0 && !isOfClient(account)) this.#clearShelf(writer, Infinity, at);
     this.#setDone(account, number);
-    if (reply === OK) return;
+    if (reply instanceof Simple && reply.text === OK.text) return;
     const isHere = weightOf(reply) <= ANSWER_BYTES_MAX || (isTaken && isOfClient(account));
     const isShelved = isTaken && hears === true;
     const answer = isHere || isShelved ? encodeReply(reply, protocol ?? 2) : TOO_LONG;

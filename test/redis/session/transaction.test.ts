@@ -110,6 +110,12 @@ describe('WATCH', () => {
     expect(said(transaction, 'WATCH {t}other')?.kind).to.equal('watch');
   });
 
+  it('takes fewer long keys', () => {
+    const watches = Array.from({ length: 320 }, (_, index) => `WATCH {t}${'k'.repeat(65_000)}${index}`);
+    expect(answers(...watches.slice(0, 300))).to.equal('watch');
+    expect(answers(...watches)).to.match(/^LIMIT a connection can watch/);
+  });
+
   it('counts from the first time on that a key is named', () => {
     const step = said(new Transaction(), 'GET x', 'WATCH {t}a', 'WATCH {t}b', 'WATCH {t}b {t}a');
     expect(step).to.include({ kind: 'watch', watch: 2 });

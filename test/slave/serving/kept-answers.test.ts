@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { invariant } from '../../../src/common/invariant.ts';
-import { Failure } from '../../../src/common/reply.ts';
+import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
 import type { WriterId } from '../../../src/slave/log/account-lines.ts';
 import { DoneWrites, costToKeep, type Once, onceOfClient } from '../../../src/slave/log/done-writes.ts';
@@ -24,6 +24,34 @@ function fullAccounts(): DoneWrites {
   accounts.takeUnlogged();
   return accounts;
 }
+
+describe('a long answer that has taken something away', () => {
+  const LARGEST = Buffer.alloc(16 << 20);
+  const values = (count: number): Reply => Array<Buffer>(count).fill(LARGEST);
+
+  /** What becomes of these, one after the other in one step. */
+  function verdictsOn(replies: readonly Reply[], level = 4): readonly unknown[] {
+    const [bench] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
+    bench.state.view &&= { ...bench.state.view, level };
+    const kept = new KeptAnswers(bench.state);
+    const request = bench.request(`GETDEL ${K1}`, { once: { ...GATEWAY, number: 1 } });
+    return replies
+      .map((reply) => kept.admit(new DoneWrites(), request, reply, REMOVAL))
+      .map((verdict) => (verdict instanceof Failure ? verdict.text.split(' ')[0] : verdict));
+  }
+
+  it('is kept up to 256 MiB, and its write is refused for good beyond that', () => {
+    expect(verdictsOn([values(17), values(33), values(16)])).to.deep.equal(['LIMIT', 'LIMIT', true]);
+  });
+
+  it('waits for room, but no short one waits for it', () => {
+    expect(verdictsOn([values(16), values(3), LARGEST, VALUE])).to.deep.equal([true, 'TRYAGAIN', true, true]);
+  });
+
+  it('is not kept below level 4', () => {
+    expect(verdictsOn([VALUE, LARGEST], 3)).to.deep.equal([true, false]);
+  });
+});
 
 describe('answers that are kept in several partitions', () => {
   it('have 48 MiB together: then gateways wait, and clients that number their writes do not', () => {

@@ -1,0 +1,85 @@
+/** Long answers in the store: each is written once, and outlasts a restart. */
+import { expect } from 'chai';
+
+import { OK, type Reply } from '../../../src/common/reply.ts';
+import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
+import type { Change } from '../../../src/common/store/ordered-store.ts';
+import { BrokenStore } from '../../../src/common/store/sealed.ts';
+import { stamp } from '../../../src/common/time.ts';
+import { type Once, onceOfClient } from '../../../src/slave/log/done-writes.ts';
+import { bytesOf } from '../../../src/slave/storage/commit-watch.ts';
+import { longAccountsSpan } from '../../../src/slave/storage/long-accounts.ts';
+import {
+  emptyTable,
+  fill,
+  filled,
+  leftovers,
+  recoverTable,
+  type Table,
+} from '../../../src/slave/storage/tables.ts';
+import { P } from '../../support/slave-bench.ts';
+
+const JOB = Buffer.alloc(100_000, 'j');
+
+const write = (number: number): Once => onceOfClient({ writer: '\xff'.repeat(8), number });
+
+describe('an account with a long answer', () => {
+  let store: MemoryStore;
+  let table: Table;
+
+  function commit(changes: readonly Change[]): void {
+    store.commit(changes, () => undefined);
+    store.completeNext();
+  }
+
+  /** Returns how many bytes it writes. */
+  function fillTable(): number {
+    const begun = fill(store, table);
+    commit(begun.changes);
+    filled(begun);
+    return bytesOf(begun.changes);
+  }
+
+  const answer = (number: number, reply: Reply): void =>
+    table.doneWrites.note(write(number), reply, stamp(0), true);
+
+  const stored = (): readonly Buffer[] => {
+    const { from, to } = longAccountsSpan(P);
+    return store.range(from, to, { records: 10, bytes: Infinity }).map(({ key }) => key);
+  };
+
+  beforeEach(() => {
+    store = createMemoryStore();
+    table = emptyTable(P);
+    answer(1, JOB);
+    expect(fillTable()).to.be.within(JOB.length, JOB.length + 200);
+  });
+
+  it('is not written again with the next fill, also after a restart', () => {
+    expect(fillTable()).to.be.below(100);
+    table = recoverTable(store, P, 0);
+    expect(table.doneWrites.judge(write(1))).to.deep.equal({ kind: 'done', answer: JOB });
+    expect(fillTable()).to.be.below(100);
+  });
+
+  it('is replaced by the next one, and leaves the store when its answers are short', () => {
+    const next = Buffer.alloc(JOB.length, 'n');
+    answer(2, next);
+    fillTable();
+    table = recoverTable(store, P, 0);
+    expect(table.doneWrites.judge(write(2))).to.deep.equal({ kind: 'done', answer: next });
+    answer(3, OK);
+    fillTable();
+    expect(stored()).to.deep.equal([]);
+  });
+
+  it('goes with its table', () => {
+    commit(leftovers(table));
+    expect(stored()).to.deep.equal([]);
+  });
+
+  it('is noticed when it is damaged', () => {
+    commit(stored().map((key) => ({ kind: 'put', key, value: JOB })));
+    expect(() => recoverTable(store, P, 0)).to.throw(BrokenStore, /an account of partition 0/);
+  });
+});
