@@ -30,7 +30,7 @@ export const numbered = (ticket: Ticket): Ticket => ({
 });
 
 const NULL3 = Buffer.from('_\r\n');
-const [BULK, LF] = [0x24, 0x0a];
+const [BULK, ARRAY, LF] = [0x24, 0x2a, 0x0a];
 
 /** For a list in RESP2 that may have nulls in it: they look different in RESP3. */
 export const withNulls = (ticket: Ticket): Ticket => ({
@@ -40,18 +40,19 @@ export const withNulls = (ticket: Ticket): Ticket => ({
 
 /** Elements follow each other, however they are nested. */
 function nullsInThree(raw: Buffer): Buffer {
-  if (!raw.includes('$-1\r\n')) return raw;
+  if (!raw.includes('-1\r\n')) return raw;
   const pieces: Buffer[] = [];
   let from = 0;
   for (let at = 0; at < raw.length;) {
     const end = raw.indexOf(LF, at) + 1;
     if (end <= at) return raw;
-    const length = raw[at] === BULK ? Number(raw.toString('latin1', at + 1, end - 2)) : undefined;
+    const isCounted = raw[at] === BULK || raw[at] === ARRAY;
+    const length = isCounted ? Number(raw.toString('latin1', at + 1, end - 2)) : 0;
     if (length === -1) {
       pieces.push(raw.subarray(from, at), NULL3);
       from = end;
     }
-    at = length === undefined || length < 0 ? end : end + length + 2;
+    at = raw[at] === BULK && length >= 0 ? end + length + 2 : end;
   }
   return pieces.length === 0 ? raw : Buffer.concat([...pieces, raw.subarray(from)]);
 }

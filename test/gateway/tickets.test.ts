@@ -6,7 +6,7 @@ import { answerOfAll, type Queued } from '../../src/redis/session/transaction.ts
 import { invariant } from '../../src/common/invariant.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../src/common/reply.ts';
 import type { Ticket } from '../../src/redis/protocol/answer-queue.ts';
-import { after, completed } from '../../src/gateway/tickets.ts';
+import { after, completed, withNulls } from '../../src/gateway/tickets.ts';
 
 describe('tickets of the gateway', () => {
   let told: (Reply | string)[];
@@ -22,6 +22,12 @@ describe('tickets of the gateway', () => {
     late.answer(1);
     late.answerRaw(Buffer.from('+OK\r\n'));
     expect(told).to.deep.equal(['first', 1, 'first', '+OK\r\n']);
+  });
+
+  it('say both nulls of RESP2 as RESP3 does, and leave what only looks like one', () => {
+    withNulls(ticket).answerRaw(Buffer.from('*2\r\n*-1\r\n:-1\r\n'));
+    withNulls(ticket).answerRaw(Buffer.from('*2\r\n$5\r\n*-1\r\n\r\n*1\r\n$-1\r\n'));
+    expect(told).to.deep.equal(['*2\r\n_\r\n:-1\r\n', '*2\r\n$5\r\n*-1\r\n\r\n*1\r\n_\r\n']);
   });
 
   const queued = (line: string): Queued => {
