@@ -21,6 +21,13 @@ export class KeyMap<Value> {
   /** By checksum. */
   #long: Map<number, readonly Long[]> | undefined;
 
+  /** In place of a `Set`. */
+  static of(keys: readonly Key[]): KeyMap<true> {
+    const map = new KeyMap<true>();
+    for (const key of keys) map.set(key, true);
+    return map;
+  }
+
   get size(): number {
     return this.#values.size;
   }

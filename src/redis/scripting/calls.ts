@@ -5,6 +5,7 @@
  */
 import { EMPTY } from '../../common/empty.ts';
 import { type Key, key, keysIn } from '../../common/ids.ts';
+import { KeyMap } from '../../common/key-map.ts';
 import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
 import { checkCommand, keysOf } from '../commands/check.ts';
 import { databaseFrom } from '../commands/database.ts';
@@ -48,7 +49,7 @@ export interface CallsOptions {
 /** Runs a script's commands on its draft. */
 export class Calls {
   readonly #draft: Draft;
-  #named: ReadonlySet<Key> | undefined;
+  #named: KeyMap<true> | undefined;
   readonly #options: CallsOptions;
   /** The script may select another one for the rest of its commands. */
   #database: number;
@@ -98,7 +99,7 @@ export class Calls {
     // A command without any, as `SINTERCARD 0 a`, is refused wherever it runs.
     if (keys.length > 0) this.#options.onKeys?.(keys);
     if (!keys.every((name) => this.#draft.holds(name))) return false;
-    const named = (this.#named ??= new Set(keysIn(this.#draft.database, this.#options.named.map(key))));
+    const named = (this.#named ??= KeyMap.of(keysIn(this.#draft.database, this.#options.named.map(key))));
     if (!keys.every((name) => named.has(name))) this.#draft.stray();
     return true;
   }

@@ -6,6 +6,7 @@
  * entry that was committed under any epoch is in every log that may become the authoritative one.
  */
 import { invariant } from '../../common/invariant.ts';
+import { KeyMap } from '../../common/key-map.ts';
 import type { Failure } from '../../common/reply.ts';
 import { fault, uncertain } from '../../common/fault.ts';
 import { after } from '../../common/time.ts';
@@ -69,7 +70,7 @@ function applyEntry(replica: Replica, seq: number, host: Host): void {
   const { prepared } = replica;
   if (prepared.size === 0) return;
   // Usually nothing else is prepared. Then a new map costs less than to empty this one (`numbered.ts`).
-  if (seq === replica.log.end.seq) replica.prepared = new Map();
+  if (seq === replica.log.end.seq) replica.prepared = new KeyMap();
   else for (const { key } of effectsOf(entry)) if (prepared.get(key)?.seq === seq) prepared.delete(key);
 }
 
@@ -175,7 +176,7 @@ export function cutAfter(replica: Replica, seq: number, host: Host): void {
   invariant(epoch !== undefined, 'a cut leaves an end that the log knows');
   log.cutAfter(seq);
   replica.durable = Math.min(replica.durable, seq);
-  replica.prepared = new Map();
+  replica.prepared = new KeyMap();
   host.out.logItems.push(encodeMark('cut', { partition, epoch, seq }));
   giveUpBeyond(replica, seq, host);
 }

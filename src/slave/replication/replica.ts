@@ -11,10 +11,11 @@
  *   3. Only an open owner proposes entries, and only under the epoch of its own configuration.
  */
 import type { Limits } from '../limits.ts';
-import { type Epoch, epoch, type Key, type Partition, type SlaveId } from '../../common/ids.ts';
+import { type Epoch, epoch, type Partition, type SlaveId } from '../../common/ids.ts';
 import { type Time, timeOf } from '../../redis/commands/data/draft.ts';
 import { Deque } from '../../common/deque.ts';
 import { invariant } from '../../common/invariant.ts';
+import { KeyMap } from '../../common/key-map.ts';
 import type { News } from './key-changes.ts';
 import type { AnswerCache } from '../storage/answer-cache.ts';
 import type { Prng } from '../../common/prng.ts';
@@ -150,7 +151,7 @@ export interface History {
   /** The value of `committed` that was last told to the members that must hear of it. */
   committedTold: number;
   /** The latest effect on each key that is proposed and not committed yet. `stored` undefined: deleted. */
-  prepared: Map<Key, { readonly stored: StoredValue | undefined; readonly seq: number }>;
+  prepared: KeyMap<{ readonly stored: StoredValue | undefined; readonly seq: number }>;
   clock: { readonly stamp: Stamp; readonly at: Instant };
   /** When its table was last filled by the tick. */
   filledAt: Instant;
@@ -197,7 +198,7 @@ export function emptyReplica(partition: Partition): Replica {
     durable: 0,
     committed: 0,
     committedTold: 0,
-    prepared: new Map(),
+    prepared: new KeyMap(),
     clock: NEW_CLOCK,
     filledAt: NEVER,
     afterFill: undefined,

@@ -9,6 +9,7 @@ import type { Ground, Scripts, Time } from '../../redis/commands/data/draft.ts';
 import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
 import { isHidden, type Key } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
 import type { Prng } from '../../common/prng.ts';
 import type { Failure } from '../../common/reply.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
@@ -96,10 +97,11 @@ export class PartitionGround implements Ground {
   freeze(keys: readonly Key[]): FrozenGround {
     const { prepared, table } = this.#replica;
     const noted = new Map<Key, StoredValue | undefined>();
-    const isNeeded = (key: Key): boolean => isHidden(key) || keys.includes(key);
-    for (const [key, { stored }] of table.overlay) if (isNeeded(key)) noted.set(key, stored);
-    if (!this.#isCommitted)
-      for (const [key, { stored }] of prepared) if (isNeeded(key)) noted.set(key, stored);
+    for (const layer of this.#isCommitted ? [table.overlay] : [table.overlay, prepared])
+      for (const [key, held] of layer) {
+        noteProgress();
+        if (isHidden(key) || keys.includes(key)) noted.set(key, held.stored);
+      }
     // What an earlier incarnation has left does not count.
     const store = table.hasLeftovers ? undefined : this.#state.host.tables.snapshot();
     const { now, aheadMs, random } = this;
@@ -114,7 +116,10 @@ export class PartitionGround implements Ground {
   below(changed: Changed): Committed | undefined {
     if (this.#state.view?.settings.partitions !== 1) return undefined;
     if (!this.#isCommitted)
-      for (const [key, { stored }] of this.#replica.prepared) if (!changed.has(key)) changed.set(key, stored);
+      for (const [key, { stored }] of this.#replica.prepared) {
+        noteProgress();
+        if (!changed.has(key)) changed.set(key, stored);
+      }
     return committedOf(this.#state, this.#replica);
   }
 

@@ -51,6 +51,10 @@ function runInTime(draft: Draft, command: Queued, isLate: () => boolean): Reply 
  */
 const KEYS_MAX = 100_000;
 
+/** A long key counts as one more for each KiB. */
+const countOf = (watched: readonly Watched[]): number =>
+  watched.reduce((sum, { key }) => sum + 1 + (key.length >> 10), 0);
+
 export class Watches {
   readonly #kept = new Map<number, readonly Watched[]>();
   #keys = 0;
@@ -59,7 +63,7 @@ export class Watches {
   keep(number: number, watched: readonly Watched[]): void {
     if (this.#kept.has(number)) return;
     this.#kept.set(number, watched);
-    this.#keys += watched.length;
+    this.#keys += countOf(watched);
     for (const oldest of this.#kept.keys()) {
       if (this.#keys <= KEYS_MAX) return;
       this.#forget(oldest);
@@ -67,7 +71,7 @@ export class Watches {
   }
 
   #forget(number: number): void {
-    this.#keys -= this.#kept.get(number)?.length ?? 0;
+    this.#keys -= countOf(this.#kept.get(number) ?? []);
     this.#kept.delete(number);
   }
 

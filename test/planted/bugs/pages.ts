@@ -14,4 +14,27 @@ export const pages: readonly Bug[] = [
       },
     ],
   },
+  {
+    name: 'key-with-pages-unnoticed',
+    rule: 'D2',
+    leavesOut:
+      'A table does not note which of the keys that it takes in have pages, so these are overwritten unread.',
+    test: 'test/slave/storage/paged-keys.test.ts',
+    edits: [
+      { file: 'src/slave/storage/tables.ts', find: '  table.paged.note(key, written);\n', replace: '' },
+    ],
+  },
+  {
+    name: 'key-with-pages-forgotten-at-a-start',
+    rule: 'D2',
+    leavesOut: 'A table that is read back does not know which keys have pages.',
+    test: 'test/slave/storage/paged-keys.test.ts',
+    edits: [
+      {
+        file: 'src/slave/storage/tables.ts',
+        find: '      if (isLargeEntry(stored)) paged.add(keyOfRecord(record));\n',
+        replace: '',
+      },
+    ],
+  },
 ];

@@ -5,6 +5,7 @@
  * SCAN goes through whole slots, and its cursor is the next one. So nothing has to be remembered for it.
  */
 import { databaseOf, type Key, keyBytes, nameOf, SLOTS } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
 import { below } from '../../../common/prng.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotOf } from '../../../common/slot.ts';
@@ -41,6 +42,7 @@ function search(data: Data, wanted: Search): { readonly names: readonly Buffer[]
   };
   const end = walk(all, wanted, look);
   for (const [key, entry] of all.changed) {
+    noteProgress();
     const slot = databaseOf(key) === all.database ? slotOf(key) : SLOTS;
     if (slot >= from && slot < end) look(key, entry);
   }
@@ -52,6 +54,7 @@ function walk(all: AllKeys, { from, count }: Search, look: (key: Key, entry: Ent
   let seen = 0;
   let last: number | undefined;
   for (const [key, entry] of all.committed.entriesIn(all.database, from)) {
+    noteProgress();
     if (seen % KEYS_BETWEEN_LOOKS === 0 && all.isLate()) throw TOO_MANY_KEYS;
     if (last !== undefined && slotOf(key) > last) return last + 1;
     seen += 1;
@@ -77,8 +80,10 @@ export const dbsize: Read = (_, data) => {
   const { committed, changed, database, isLate } = data.allKeys();
   if (isLate()) throw TOO_MANY_KEYS;
   let count = committed.countIn(database);
-  for (const [key, entry] of changed)
+  for (const [key, entry] of changed) {
+    noteProgress();
     if (databaseOf(key) === database) count += Number(entry !== undefined) - Number(committed.has(key));
+  }
   return count;
 };
 
