@@ -6,7 +6,7 @@ import { command, type Row } from '../row.ts';
 export const transactions: readonly Row[] = [
   command('transaction', 'multi', 'Begin a transaction', {
     remark:
-      'takes `KEYS`, `SCAN`, `DBSIZE` and `RANDOMKEY` only with `--partitions 1`; nobody else is served meanwhile, so `KEYS` answers `LIMIT` in a database of more than some tens of thousands of keys. It refuses `FLUSHALL`, `FLUSHDB`, and commands that change what the connection receives (`SUBSCRIBE`, `MONITOR`, `HELLO`, `CLIENT TRACKING`, `CLIENT REPLY`, `CLIENT KILL` …)',
+      'takes `KEYS`, `SCAN`, `DBSIZE`, `RANDOMKEY`, `FLUSHDB` and `FLUSHALL` only with `--partitions 1`; nobody else is served meanwhile, and they answer `LIMIT` if they take longer than a script may. It refuses commands that change what the connection receives (`SUBSCRIBE`, `MONITOR`, `HELLO`, `CLIENT TRACKING`, `CLIENT REPLY`, `CLIENT KILL` …)',
   }),
   command('transaction', 'exec', 'Do all commands of the transaction at once', {
     remark:
