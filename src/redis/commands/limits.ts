@@ -16,10 +16,7 @@ export const VALUE_BYTES_MAX = 16 * 1024 * 1024;
 /** A larger collection is kept on pages (`data/pages`). Up to this size it is cheaper to write all of it. */
 export const RECORD_BYTES_MAX = 4_096;
 
-/**
- * The most elements that a command reads at once. It takes a tenth of a second, and nobody else is served meanwhile. (Long answers
- * are read in parts.) While collections have no pages, none has more; a field of a hash and its value are two.
- */
+/** The most elements of one record, and so of a collection while the cluster has no pages. A field and its value are two. */
 export const ELEMENTS_MAX = 131_072;
 
 /**

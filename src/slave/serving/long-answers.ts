@@ -26,7 +26,7 @@ import { evaluate } from './evaluation.ts';
 import type { Reading } from './request.ts';
 import type { PartitionGround } from './ground.ts';
 
-/** Each keeps the store from reusing space. Further ones are read at once, if that is possible. */
+/** Each keeps the store from reusing space. Further ones are read at once, like those of a transaction. */
 const ANSWERS_MAX = 32;
 
 /** Who asks for a part asks for the next one at once, unless it has left. */

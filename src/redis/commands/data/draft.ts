@@ -25,6 +25,7 @@ import { type Collection, encodeCollection, typeOfCollection } from '../../../co
 import { EMPTY } from '../../../common/empty.ts';
 import { type Key, keyIn } from '../../../common/ids.ts';
 import type { KeyChange } from '../../../common/key-change.ts';
+import { KeyMap } from '../../../common/key-map.ts';
 import { type Prng, prng } from '../../../common/prng.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -181,12 +182,12 @@ export class Draft implements Data, Ground {
   isInScript = false;
   readonly #ground: Ground;
   /** The last effect on each key. */
-  #effects: Map<Key, Effect> | undefined;
+  #effects: KeyMap<Effect> | undefined;
   #opened: Opened | undefined;
   /** The transaction or script whose collections it uses, and those that it has used. */
   #lender: Draft | undefined;
-  #borrowed: Map<Key, Borrowed> | undefined;
-  #expired: Set<Key> | undefined;
+  #borrowed: KeyMap<Borrowed> | undefined;
+  #expired: KeyMap<Key> | undefined;
   #changes: KeyChange[] | undefined;
   #messages: Message[] | undefined;
   /** Of its effects. */
@@ -241,7 +242,7 @@ export class Draft implements Data, Ground {
 
   /** The keys that it found expired. A client that is told that they are gone must not see them again (protocol, W4). */
   get expired(): readonly Key[] {
-    return this.#expired === undefined ? NOTHING : [...this.#expired];
+    return this.#expired === undefined ? NOTHING : [...this.#expired.values()];
   }
 
   /** What its parts did, in order. Undefined if it had none: then the command's name tells. */
@@ -281,7 +282,7 @@ export class Draft implements Data, Ground {
     if (this.recordBytes === Infinity || this.hasEarlier === true) return undefined;
     if (isLongKey(key) && this.hasShortKeysOnly === true) return undefined;
     const open = lender.#collections.open(key, kind);
-    const known = (this.#borrowed ??= new Map<Key, Borrowed>());
+    const known = (this.#borrowed ??= new KeyMap<Borrowed>());
     if (known.get(key)?.open !== open) known.set(key, borrowed(open));
     return open;
   }
@@ -359,7 +360,7 @@ export class Draft implements Data, Ground {
     if (effect !== undefined) return effect.kind === 'put' ? effect : undefined;
     const found = this.#ground.find(key);
     if (found === undefined || !isPast(found.expiresAt, this.now)) return found;
-    this.#expired = (this.#expired ?? new Set()).add(key);
+    (this.#expired ??= new KeyMap<Key>()).set(key, key);
     return undefined;
   }
 
@@ -461,8 +462,8 @@ export class Draft implements Data, Ground {
   adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
     part.end();
     const effects = [...part.effects];
-    for (const [key, used] of part.#borrowed ?? NOTHING) {
-      const effect = this.#collections.takeBack(key, used);
+    for (const used of part.#borrowed?.values() ?? NOTHING) {
+      const effect = this.#collections.takeBack(used);
       if (effect !== undefined) effects.push(effect);
     }
     if (part.planted.length > 0) this.#collections.notePlanted(part.planted);
@@ -496,7 +497,7 @@ export class Draft implements Data, Ground {
     noteProgress();
     if (effect.kind === 'put' && effect.isCollection && this.hasEarlier === true) throw ONLY_STRINGS;
     if (isLongKey(effect.key) && this.hasShortKeysOnly === true) throw ONLY_SHORT_KEYS;
-    const effects = (this.#effects ??= new Map<Key, Effect>());
+    const effects = (this.#effects ??= new KeyMap<Effect>());
     const replaced = effects.get(effect.key);
     if (replaced !== undefined) this.#bytes -= bytesOf(replaced);
     const isMadeHere = effect.kind === 'delete' && replaced !== undefined;

@@ -100,9 +100,9 @@ export class Opened implements Keeping {
     this.#open.delete(key);
   }
 
-  /** A command has ended. Returns what it has done to this key, without the value, which does not exist yet. */
-  takeBack(key: Key, { open, changes, wasThere }: Borrowed): Effect | undefined {
-    const { held, expiresAt } = open;
+  /** A command has ended. Returns what it has done to this collection, without the value, which does not exist yet. */
+  takeBack({ open, changes, wasThere }: Borrowed): Effect | undefined {
+    const { key, held, expiresAt } = open;
     if (held.changes === changes) return undefined;
     this.#unwrittenBytes += held.changes - changes;
     if (held.size > 0) return { kind: 'put', key, value: EMPTY, isCollection: true, expiresAt };

@@ -20,7 +20,7 @@ export const PAGE_ID_BYTES = 8;
 export const PAGE_BYTES_MAX = 1_024;
 
 /** A smaller page is united with its neighbour, if both have room on one. */
-const PAGE_BYTES_MIN = PAGE_BYTES_MAX / 4;
+export const PAGE_BYTES_MIN = PAGE_BYTES_MAX / 4;
 
 /** Keys that begin alike have long lows. A page takes so many branches all the same, or the tree would grow in height alone. */
 const BRANCHES_MIN = 8;

@@ -30,6 +30,7 @@ import {
   isOverfull,
   isSparse,
   type Page,
+  PAGE_BYTES_MIN,
   type PageId,
   setCount,
   setId,
@@ -139,7 +140,15 @@ export class Tree {
     this.#put(step, element, isAt(step, key));
   }
 
-  /** The same, unless there is one with its key. Returns whether it is new. */
+  /** The same for one of two texts. Returns the second text that it had. If that is the same, nothing changes. */
+  swap(key: Buffer, value: Buffer): Buffer | undefined {
+    const step = this.#byKey(key);
+    const known = isAt(step, key) ? step.page.items.valueAt(step.place) : undefined;
+    if (known?.equals(value) !== true) this.#put(step, [key, value], known !== undefined);
+    return known;
+  }
+
+  /** As `put`, unless there is one with its key. Returns whether it is new. */
   add(element: Element): boolean {
     const key = element[0] ?? EMPTY;
     const step = this.#byKey(key);
@@ -152,8 +161,13 @@ export class Tree {
   delete(key: Buffer): boolean {
     const step = this.#byKey(key);
     if (!isAt(step, key)) return false;
-    const place = placeAt(step);
-    this.cut(place, place + 1);
+    const { page, place } = step;
+    const { items } = page;
+    // Mostly so much stays that no page goes or is united.
+    if (items.length - (items.startOf(place + 1) - items.startOf(place)) > PAGE_BYTES_MIN) {
+      items.cut(place, place + 1);
+      this.#count(step, -1);
+    } else this.cut(placeAt(step), placeAt(step) + 1);
     return true;
   }
 
@@ -173,7 +187,7 @@ export class Tree {
     let added = 0;
     // The pages above learn of a page's new elements when it is full.
     const count = (): void => {
-      if (end !== undefined) this.#grow(end, added);
+      if (end !== undefined) this.#count(end, added);
       [end, added] = [undefined, 0];
     };
     for (const element of elements) {
@@ -273,15 +287,15 @@ export class Tree {
   #put(step: Step, element: Element, isReplaced: boolean): void {
     const { page, place } = step;
     page.items.put(place, isReplaced ? place + 1 : place, element);
-    this.#grow(step, isReplaced ? 0 : 1);
+    this.#count(step, isReplaced ? 0 : 1);
     this.#divide(step);
   }
 
-  /** The page at the end of this way has changed, and has so many elements more. */
-  #grow({ page, above }: Step, added: number): void {
+  /** The page at the end of this way has changed, and has so many elements more, or fewer. */
+  #count({ page, above }: Step, added: number): void {
     this.#pages.change(page);
     this.#size += added;
-    for (let step = above; step !== undefined && added > 0; step = step.above) {
+    for (let step = above; step !== undefined && added !== 0; step = step.above) {
       const { items } = step.page;
       setCount(items, step.place, countAt(items, step.place) + added);
       this.#pages.change(step.page);

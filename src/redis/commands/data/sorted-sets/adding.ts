@@ -43,7 +43,8 @@ function add(args: readonly Buffer[], draft: Draft, listed: readonly Option[]): 
   let changed = 0;
   let latest: number | undefined;
   for (const { member, score: given } of pairs) {
-    const known = set.scoreOf(member);
+    // Without options, the score that it has makes no difference.
+    const known = options.size === 0 ? undefined : set.scoreOf(member);
     const score = options.has('incr') && known !== undefined ? known + given : given;
     if (!isAllowed(options, known, score)) continue;
     // Only INCR can come to this, and it has one pair, so nothing has changed.

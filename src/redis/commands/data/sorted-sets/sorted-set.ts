@@ -112,12 +112,11 @@ export class SortedSet implements Elements {
     if (form instanceof Packed) {
       if (!setInRecord(form, member, score)) return false;
     } else {
-      const [name, bytes] = [namedKey(member), rankOf(score)];
-      const known = form.elements.get(name);
+      const bytes = rankOf(score);
+      const known = form.elements.swap(namedKey(member), bytes);
       if (known?.equals(bytes) === true) return false;
       if (known !== undefined) ranksOf(form).delete(rankWith(known, member));
       ranksOf(form).put([rankWith(bytes, member)]);
-      form.elements.put([name, bytes]);
     }
     if (outgrows(this.size, member)) this.#held.outgrow();
     this.#held.noteChange(2 * member.length);
