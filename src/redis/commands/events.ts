@@ -28,13 +28,15 @@ export function changesOf(
 function eventsOf(spec: CommandSpec | undefined, args: readonly Buffer[], effect: Effect): readonly string[] {
   const { event: named = 'set', deletion = 'del' } = spec ?? {};
   const event = typeof named === 'string' ? named : named(args, nameOf(effect.key));
-  if (effect.kind === 'delete') return effect.isEmptied === true ? [event, 'del'].flat() : [deletion];
+  if (effect.kind === 'delete') return effect.isEmptied === true ? [...listOf(event), 'del'] : [deletion];
   // GETEX can either set or remove an expiry time.
   if (event === 'expire' && effect.expiresAt === NEVER) return ['persist'];
   const isTimed = event === 'set' && effect.expiresAt !== NEVER && !args.some(isKeepTtl);
-  if (isTimed) return ['set', 'expire'];
-  return typeof event === 'string' ? [event] : event;
+  return isTimed ? ['set', 'expire'] : listOf(event);
 }
+
+const listOf = (event: string | readonly string[]): readonly string[] =>
+  typeof event === 'string' ? [event] : event;
 
 /** Only the words after the value are options. The value itself may be `keepttl`. */
 const isKeepTtl = (word: Buffer, index: number): boolean => index > 2 && isWord(word, 'keepttl');

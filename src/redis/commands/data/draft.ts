@@ -461,17 +461,23 @@ export class Draft implements Data, Ground {
    */
   adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
     part.end();
-    const effects = [...part.effects];
+    const changes = part.#changes ?? changesIn([...part.effects, ...this.#takeBack(part)]);
+    if (part.planted.length > 0) this.#collections.notePlanted(part.planted);
+    if (part.#effects !== undefined) for (const effect of part.#effects.values()) this.#take(effect);
+    addAll((this.#changes ??= []), changes);
+    if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
+    this.#opened?.closeIfFull();
+    this.#checkBytes();
+  }
+
+  /** What a command has done to the collections that it has borrowed. */
+  #takeBack(part: Draft): readonly Effect[] {
+    const effects: Effect[] = [];
     for (const used of part.#borrowed?.values() ?? NOTHING) {
       const effect = this.#collections.takeBack(used);
       if (effect !== undefined) effects.push(effect);
     }
-    if (part.planted.length > 0) this.#collections.notePlanted(part.planted);
-    if (part.#effects !== undefined) for (const effect of part.#effects.values()) this.#take(effect);
-    addAll((this.#changes ??= []), part.#changes ?? (effects.length > 0 ? changesIn(effects) : NOTHING));
-    if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
-    this.#opened?.closeIfFull();
-    this.#checkBytes();
+    return effects;
   }
 
   #take(effect: Effect): void {

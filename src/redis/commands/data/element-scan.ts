@@ -4,6 +4,7 @@
  * The elements of a small collection come in one answer, whatever the cursor and the count, as those of Redis do. Those of a large
  * one come by the checksums of their names, and the cursor is the next checksum.
  */
+import { addAll } from '../../../common/add-to.ts';
 import { EMPTY } from '../../../common/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
@@ -36,7 +37,7 @@ export function scanOf<Item>(
   for (const item of items) {
     noteProgress();
     const row = rowOf(item);
-    if (matchesExactly(options.match, row[0].toString('latin1'))) found.push(...row);
+    if (matchesExactly(options.match, row[0].toString('latin1'))) addAll(found, row);
   }
   return [Buffer.from(String(next)), found];
 }

@@ -268,7 +268,8 @@ export class Tree {
   #visit(page: Page, before: number, span: Span, visit: Visit): boolean {
     noteProgress();
     const { items, height } = page;
-    const { from, to, isReversed = false } = span;
+    const { from, to } = span;
+    const isReversed = span.isReversed === true;
     if (height === 0)
       return visit(items, Math.max(0, from - before), Math.min(items.size, to - before), before);
     let start = isReversed ? before + countIn(page) : before;
@@ -278,10 +279,14 @@ export class Tree {
       const first = isReversed ? start - count : start;
       start = isReversed ? first : first + count;
       if (first >= to || first + count <= from) continue;
-      const below = to - from === 1 ? this.#pages.below(page, place) : this.#pages.passed(page, place);
-      if (!this.#visit(below, first, span, visit)) return false;
+      if (!this.#visit(this.#visited(page, place, span), first, span, visit)) return false;
     }
     return true;
+  }
+
+  /** Whoever asks for one element is likely to ask for more. */
+  #visited(above: Page, place: number, { from, to }: Span): Page {
+    return to - from === 1 ? this.#pages.below(above, place) : this.#pages.passed(above, place);
   }
 
   #put(step: Step, element: Element, isReplaced: boolean): void {
