@@ -6,5 +6,12 @@
 // eslint-disable-next-line no-restricted-imports -- a pure function that happens to live in a Node library
 import { crc32 } from 'node:zlib';
 
+import { SLICE_BYTES, slicesOf } from './slices.ts';
+
 /** `seed` is the checksum of the bytes before these, so that several pieces can be summed without joining them. */
-export const checksum = (bytes: Buffer, seed = 0): number => crc32(bytes, seed);
+export function checksum(bytes: Buffer, seed = 0): number {
+  if (bytes.length <= SLICE_BYTES) return crc32(bytes, seed);
+  let sum = seed;
+  for (const slice of slicesOf(bytes)) sum = crc32(slice, sum);
+  return sum;
+}

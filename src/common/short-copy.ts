@@ -1,4 +1,6 @@
 /** Copies short values. Up to some length, a loop is faster than a call of Node's functions. */
+import { putSlices, SLICE_BYTES } from './slices.ts';
+
 const LOOP_BYTES_MAX = 24;
 
 /** The same where the call would also have to make a view of the part that is copied. */
@@ -14,7 +16,8 @@ export const roomFor = (bytes: number): Buffer => Buffer.allocUnsafe(bytes); // 
 export function copyOfPart(bytes: Buffer, from: number, to: number): Buffer {
   const length = to - from;
   const copy = roomFor(length);
-  if (length > PART_LOOP_BYTES_MAX) bytes.copy(copy, 0, from, to);
+  if (length > SLICE_BYTES) putSlices(copy, 0, bytes.subarray(from, to));
+  else if (length > PART_LOOP_BYTES_MAX) bytes.copy(copy, 0, from, to);
   else for (let index = 0; index < length; index += 1) copy[index] = bytes[from + index] as number; // In bounds.
   return copy;
 }
@@ -22,6 +25,7 @@ export function copyOfPart(bytes: Buffer, from: number, to: number): Buffer {
 /** Copies the bytes to `at`, and returns where they end. There must be room for them. */
 export function putBytes(target: Buffer, at: number, bytes: Buffer): number {
   const { length } = bytes;
+  if (length > SLICE_BYTES) return putSlices(target, at, bytes);
   if (length > LOOP_BYTES_MAX) target.set(bytes, at);
   else for (let index = 0; index < length; index += 1) target[at + index] = bytes[index] as number; // In bounds.
   return at + length;

@@ -14,9 +14,8 @@ import { keysOf } from '../redis/commands/check.ts';
 import { partitionIn } from '../redis/commands/place-words.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
 import { refusalWithoutKeys } from '../redis/commands/run.ts';
-import { EMPTY } from '../common/empty.ts';
 import { fault } from '../common/fault.ts';
-import { type Key, key, type Partition, partition, type SlaveId, type Slot } from '../common/ids.ts';
+import { type Key, key, type Partition, partition, type SlaveId } from '../common/ids.ts';
 import { Failure } from '../common/reply.ts';
 import type { NamedText } from '../redis/scripting/script-book.ts';
 import { transactWords } from '../redis/session/transact-words.ts';
@@ -26,14 +25,8 @@ import type { Request } from '../redis/protocol/request.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
 import { headOf } from './resp-head.ts';
 import { decodeCursor } from './scan.ts';
+import { type RoutedPart, slotsOfWords, split } from './split.ts';
 import type { Form } from './state.ts';
-
-export interface RoutedPart {
-  readonly partition: Partition;
-  readonly bytes: Buffer;
-  /** The positions of these keys among all keys of the command. */
-  readonly places: readonly number[];
-}
 
 /** A client's command, ready for the machine. `request` is its number at the front desk. */
 export type Routed =
@@ -123,8 +116,10 @@ export function route(
   const only = wanted.args[spec.onlyKey];
   if (spec.onlyKey > 0 && only !== undefined)
     return single(request, spec, wanted, slotPlace(key(only), partitions));
-  const keys = wanted.keys ?? keysOf(spec, wanted.args);
-  const slots = keys.map((name) => slotOf(name));
+  const slots =
+    spec.splits === undefined
+      ? (wanted.keys ?? keysOf(spec, wanted.args)).map((name) => slotOf(name))
+      : slotsOfWords(wanted.args);
   const slot = slots[0];
   if (slot === undefined) return refusalWithoutKeys(spec, wanted.args);
   if (slots.every((other) => other === slot))
@@ -133,8 +128,8 @@ export function route(
     return slots.every((other) => areTogether(other, slot, partitions))
       ? single(request, spec, wanted, partitionOf(slot, partitions))
       : crossSlot;
-  const parts = split(wanted, slots, partitions);
-  const form: Form = spec.splits === 'mget' ? { kind: 'values', count: keys.length } : { kind: 'sum' };
+  const parts = split(wanted.args, slots, partitions);
+  const form: Form = spec.splits === 'mget' ? { kind: 'values', count: slots.length } : { kind: 'sum' };
   return { kind: 'split', request, write: spec.kind === 'write', form, parts };
 }
 
@@ -147,20 +142,6 @@ const single = (request: number, spec: CommandSpec, wanted: Request, place: Part
   partition: place,
   bytes: wanted.raw,
 });
-
-function split({ args }: Request, slots: readonly Slot[], partitions: number): readonly RoutedPart[] {
-  const placesBySlot = new Map<Slot, number[]>();
-  slots.forEach((slot, place) => {
-    const places = placesBySlot.get(slot);
-    if (places === undefined) placesBySlot.set(slot, [place]);
-    else places.push(place);
-  });
-  return [...placesBySlot].map(([slot, places]) => {
-    // All arguments of such a command are keys.
-    const bytes = encodeCommand([args[0] ?? EMPTY, ...places.map((place) => args[place + 1] ?? EMPTY)]);
-    return { partition: partitionOf(slot, partitions), bytes, places };
-  });
-}
 
 interface Encoding {
   readonly encode: (words: readonly (Buffer | string)[]) => Buffer;

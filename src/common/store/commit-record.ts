@@ -24,8 +24,8 @@ export interface StoredCommit {
 export const GENERATION_BYTES = 8;
 const GENERATION_AT = 24;
 
-/** The size of four of the largest commands that a client may send. A larger commit is a bug. */
-const COMMIT_BYTES_MAX = 256 * 1_048_576;
+/** More than the largest frame from a peer, and as much as the system reads at once. A larger commit is a bug. */
+const COMMIT_BYTES_MAX = 2_000 * 1_048_576;
 
 const MAGIC = 0x505a4a31; // "PZJ1"
 const HEADER_BYTES = 32;

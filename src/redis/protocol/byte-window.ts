@@ -15,6 +15,7 @@
  *   2. Bytes before `end` never change, so slices of them stay valid.
  */
 import { EMPTY } from '../../common/empty.ts';
+import { putBytes } from '../../common/short-copy.ts';
 
 /** Enough for most commands, and small enough for ten thousand connections that send their commands in tiny pieces. */
 const GATHER_BYTES_MIN = 512;
@@ -79,7 +80,7 @@ export class ByteWindow {
     const wanted = Math.max(growth * need, GATHER_BYTES_MIN);
     const room = expected === 0 ? wanted : Math.max(need, Math.min(wanted, expected));
     const data = Buffer.alloc(room);
-    data.set(this.data.subarray(this.start, this.end), 0);
+    putBytes(data, 0, this.data.subarray(this.start, this.end));
     this.end -= this.start;
     this.start = 0;
     this.data = data;

@@ -15,6 +15,7 @@ import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { putBytes, putText } from '../../common/short-copy.ts';
 import { lengthened } from '../../common/short-list.ts';
+import { joined } from '../../common/slices.ts';
 import type { Output } from '../../common/wire/in-place.ts';
 import {
   Double,
@@ -264,7 +265,7 @@ export function encodeReply(reply: Reply, protocol: Protocol): Buffer {
   // If the last call threw a `Bug`, the writer may contain half a reply.
   scratch.take();
   scratch.write(reply, protocol);
-  return Buffer.concat(scratch.take());
+  return joined(scratch.take());
 }
 
 /** Encodes a command as clients do, as an array of bulk strings. Strings are encoded in UTF-8. */
@@ -272,15 +273,22 @@ export function encodeCommand(args: readonly (Buffer | string)[]): Buffer {
   const bodies = args.map((arg) => (typeof arg === 'string' ? Buffer.from(arg, 'utf8') : arg));
   const size = bodies.reduce((sum, body) => sum + bulkBytes(body.length), headerBytes(bodies.length));
   const command = Buffer.alloc(size);
-  command[0] = 0x2a;
-  let at = lineEnd(command, writeDecimal(command, 1, bodies.length));
-  for (const body of bodies) {
-    command[at] = 0x24;
-    at = lineEnd(command, writeDecimal(command, at + 1, body.length));
-    command.set(body, at);
-    at = lineEnd(command, at + body.length);
-  }
+  let at = putCount(command, 0, bodies.length);
+  for (const body of bodies) at = putWord(command, at, body);
   return command;
+}
+
+/** Writes how many words a command has, in `headerBytes`. Returns where that ends. */
+export function putCount(command: Buffer, at: number, count: number): number {
+  command[at] = 0x2a;
+  return lineEnd(command, writeDecimal(command, at + 1, count));
+}
+
+/** The same for one of its words, in `bulkBytes`. */
+export function putWord(command: Buffer, at: number, word: Buffer): number {
+  command[at] = 0x24;
+  const from = lineEnd(command, writeDecimal(command, at + 1, word.length));
+  return lineEnd(command, putBytes(command, from, word));
 }
 
 function lineEnd(buffer: Buffer, at: number): number {
@@ -289,8 +297,8 @@ function lineEnd(buffer: Buffer, at: number): number {
   return at + 2;
 }
 
-const headerBytes = (count: number): number => String(count).length + 3;
-const bulkBytes = (length: number): number => headerBytes(length) + length + 2;
+export const headerBytes = (count: number): number => String(count).length + 3;
+export const bulkBytes = (length: number): number => headerBytes(length) + length + 2;
 
 /** The approximate size of a reply in bytes, for limits on what is waiting. It is never too low. */
 export function weightOf(reply: Reply): number {

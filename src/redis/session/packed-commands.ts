@@ -10,6 +10,7 @@ import { DATABASES_MAX } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure } from '../../common/reply.ts';
 import { putBytes } from '../../common/short-copy.ts';
+import { joined } from '../../common/slices.ts';
 import { checkCommand } from '../commands/check.ts';
 import { VALUE_BYTES_MAX } from '../commands/limits.ts';
 import type { Part } from '../commands/part.ts';
@@ -105,7 +106,7 @@ export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
 
 /** The commands in such pieces. Undefined if they are invalid. */
 export function commandsIn(pieces: readonly Buffer[]): readonly Part[] | undefined {
-  const bytes = joined(pieces);
+  const bytes = pieces.length > 1 ? joined(pieces) : (pieces[0] ?? EMPTY);
   const commands: Part[] = [];
   for (let from = 0; from < bytes.length;) {
     const to = endOf(bytes, from);
@@ -117,17 +118,6 @@ export function commandsIn(pieces: readonly Buffer[]): readonly Part[] | undefin
     from = to;
   }
   return commands;
-}
-
-function joined(pieces: readonly Buffer[]): Buffer {
-  if (pieces.length <= 1) return pieces[0] ?? EMPTY;
-  const bytes = Buffer.alloc(pieces.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const piece of pieces) {
-    noteProgress();
-    at = putBytes(bytes, at, piece);
-  }
-  return bytes;
 }
 
 /** Where the command ends that begins here. Behind the buffer: it is not whole. */

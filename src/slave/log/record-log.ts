@@ -10,6 +10,7 @@
 import { addAll } from '../../common/add-to.ts';
 import type { Partition } from '../../common/ids.ts';
 import { Deque } from '../../common/deque.ts';
+import { joined } from '../../common/slices.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { placesOf } from './entry.ts';
 import { logKey } from './store-layout.ts';
@@ -33,7 +34,7 @@ export const emptyRecordLog = (): RecordLog => ({ nextIndex: 1, bytes: 0, record
 export function addRecord(log: RecordLog, items: readonly Buffer[], changes: Change[]): void {
   const [first] = items;
   if (first === undefined) return;
-  const value = items.length === 1 ? first : Buffer.concat(items);
+  const value = items.length === 1 ? first : joined(items);
   const index = log.nextIndex;
   changes.push({ kind: 'put', key: logKey(index), value });
   noteRecord(log, index, value);

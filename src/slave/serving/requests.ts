@@ -159,7 +159,7 @@ function evaluateNew(state: State, turn: Turn, replica: Replica, request: Reques
   const waiting = waitingOf(request, turn.seqOf(growing), reply, isLogged);
   const { messages } = draft;
   wait(state, replica, messages.length === 0 ? waiting : publishing(waiting, messages));
-  if (isKept) growing.bytes += weightOf(reply);
+  if (isKept) turn.count(growing, weightOf(reply));
   turn.endIfLarge(growing);
   return undefined;
 }

@@ -15,15 +15,13 @@ import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 
 import { addAll } from '../../../common/add-to.ts';
 import { Deque } from '../../../common/deque.ts';
+import { SLICE_BYTES, slicesOf } from '../../../common/slices.ts';
 import { codeOf, messageOf } from '../../../common/thrown.ts';
 import { ReplyScanner, SIGN } from '../scanner.ts';
 import { encodeCommand } from '../writer.ts';
 
 const NO_AUTH = Buffer.from('-NOAUTH ');
 const WRONG_PASSWORD = Buffer.from('-WRONGPASS ');
-
-/** What is longer is written in slices, so that it is known whether the server reads it. */
-const SLICE_BYTES = 4 << 20;
 
 const startsWith = (reply: Buffer, start: Buffer): boolean => reply.subarray(0, start.length).equals(start);
 
@@ -94,12 +92,12 @@ export class ClientConnection {
     return this.#socket.writableLength + this.#behindBytes;
   }
 
+  /** What is long is written in slices, so that it is known whether the server reads it. */
   send(bytes: Buffer): void {
     if (this.#behind === undefined && bytes.length <= SLICE_BYTES) return this.#write(bytes);
     const isFirst = this.#behind === undefined;
     this.#behind ??= new Deque();
-    for (let at = 0; at < bytes.length; at += SLICE_BYTES)
-      this.#behind.push(bytes.subarray(at, at + SLICE_BYTES));
+    for (const slice of slicesOf(bytes)) this.#behind.push(slice);
     this.#behindBytes += bytes.length;
     if (isFirst) this.#writeBehind(this.#behind);
   }
