@@ -2,7 +2,6 @@
  * Prints docs/commands.md: the commands in the registry, how they differ from Redis, those that only Piazza has, and what it
  * does not have.
  */
-import { ELEMENTS_MAX } from '../../src/redis/commands/limits.ts';
 import { commands, type CommandSpec } from '../../src/redis/commands/registry.ts';
 
 const HEAD = `# Commands
@@ -100,8 +99,8 @@ const COLLECTIONS = `## Collections
 
 A hash, a list, a set or a sorted set can have millions of elements, and a change costs the same however many there are. \`HGETALL\`,
 \`HKEYS\`, \`HVALS\`, \`LRANGE\`, \`SMEMBERS\` and \`ZRANGE\` with its relatives answer with any number, up to 512 MiB, and serve others
-meanwhile. Any other command, and each in a script or a transaction, reads or removes at most ${ELEMENTS_MAX.toLocaleString('en')} of them.
-\`COPY\`, \`DUMP\` and \`SORT … STORE\` take as many, up to 16 MiB. What exceeds this is refused with \`LIMIT\`, and nothing is done.
+meanwhile. Other commands, and all in a script or a transaction, make others wait. They gather up to 512 MiB, with 64 bytes more
+for each element, and write up to 256 MiB. What exceeds this is refused with \`LIMIT\`, and nothing is done.
 `;
 
 const REDIS_TESTS = `Redis 7.0's own tests pass with \`--partitions 1 --allow-flush yes\`, except those that

@@ -114,6 +114,20 @@ describe('the commands of a transaction', () => {
     expectTalk('LLEN l0 → 2\nLLEN l1499 → 2', model);
   });
 
+  it('are undone together if a damaged page refuses one in the midst of its change, also in a script that catches errors', () => {
+    const model = Object.assign(new Model(), { recordBytes: 0 });
+    together(
+      model,
+      Array.from({ length: 500 }, (_, number) => `RPUSH l job-${number}`),
+    );
+    const [first] = [...model.entries].filter(([, { value }]) => value.includes('job-0'));
+    if (first !== undefined) model.entries.set(first[0], { ...first[1], value: Buffer.of(0) });
+    expect(textOf(together(model, ['SET a 1', 'LTRIM l 1 400']))).to.match(/^ERR this key is damaged/);
+    const script = "EVAL pcall(redis.pcall,'ltrim',KEYS[1],1,400) 1 l";
+    expect(textOf(model.answer(argsOf(script)))).to.match(/^ERR this key is damaged/);
+    expectTalk('LLEN l → 500\nEXISTS a → 0', model);
+  });
+
   it('are refused together if they write too much, and so is a script that ends with an error of its own', () => {
     const model = Object.assign(new Model(), { writtenBytesMax: 10_000 });
     const push = `RPUSH l ${'x'.repeat(3_000)}`;
