@@ -319,7 +319,7 @@ export class Draft implements Data, Ground {
   }
 
   allKeys(): AllKeys {
-    const changed: Changed = new Map();
+    const changed: Changed = new KeyMap();
     const committed = this.below(changed);
     if (committed === undefined) throw SPREAD;
     this.stray();

@@ -1,6 +1,7 @@
 /** What a key holds, and what is done to it. */
 import { typeOfCollection } from '../../../common/collection.ts';
 import type { Key } from '../../../common/ids.ts';
+import type { KeyMap } from '../../../common/key-map.ts';
 
 export interface Entry {
   readonly value: Buffer;
@@ -25,7 +26,7 @@ export interface Committed {
 }
 
 /** What has happened on top of that. Undefined: the key is deleted. */
-export type Changed = Map<Key, Entry | undefined>;
+export type Changed = KeyMap<Entry | undefined>;
 
 export interface AllKeys {
   readonly committed: Committed;
