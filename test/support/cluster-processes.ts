@@ -29,6 +29,8 @@ export interface ClusterOptions {
   readonly coordination?: readonly string[];
   /** Further options of each slave. */
   readonly slave?: readonly string[];
+  /** Further variables in the environment of each slave. */
+  readonly slaveEnv?: NodeJS.ProcessEnv;
   /** Further options of this slave alone. */
   readonly slaveOf?: (id: string, seat: SlaveSeat) => readonly string[];
   /** What it is when all have started; `degraded` where there are fewer slaves than copies. */
@@ -146,12 +148,13 @@ export class ClusterProcesses {
   async startSlave(id: string): Promise<void> {
     const { port, peerPort, readPort, dir } = this.seat(id);
     const ports = ['--port', `${port}`, '--peer-port', `${peerPort}`, '--read-port', `${readPort}`];
-    const slave = new Program('slave-server', [
+    const options = [
       ...['--id', id, '--dir', dir, ...ports],
       ...['--coordination', `${HOST}:${this.ports.peerPort}`],
       ...(this.#options.slave ?? []),
       ...(this.#options.slaveOf?.(id, this.seat(id)) ?? []),
-    ]);
+    ];
+    const slave = new Program('slave-server', options, { ...process.env, ...this.#options.slaveEnv });
     this.#slaves.set(id, slave);
     await slave.line('ready ');
   }

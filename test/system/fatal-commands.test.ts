@@ -1,0 +1,43 @@
+/** A command that meets a mistake of ours takes one slave at most (B3, B4). The mistakes are planted in Node's own `Math`. */
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
+
+const MISTAKES = 'Math.sinh = () => { throw new TypeError("planted"); }; Math.cosh = () => { for (;;); };';
+
+describe('a command', () => {
+  let cluster: ClusterProcesses;
+  let redis: Redis;
+
+  const deaths = (): readonly string[] => cluster.coordination.errors.filter((line) => line.includes('declared dead'));
+
+  const errorOf = (call: string): Promise<string> =>
+    redis.eval(`redis.call('set', KEYS[1], 'changed') return ${call}`, 1, 'k').then(String, String);
+
+  before(async () => {
+    const slaveEnv = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(MISTAKES)}` };
+    cluster = await ClusterProcesses.start({ slaves: 3, slaveEnv });
+    redis = new Redis({ host: HOST, port: cluster.ports.port });
+    await redis.set('k', 'before');
+  });
+
+  after(async () => {
+    redis.disconnect();
+    await cluster.end();
+  });
+
+  it('that throws fails alone, and the log says why', async () => {
+    const { owner } = await cluster.where('k');
+    expect(await errorOf('math.sinh(1)')).to.contain('ERR internal error');
+    expect([await redis.get('k'), deaths()]).to.deep.equal(['before', []]);
+    expect(cluster.slave(owner.id).tail).to.contain('TypeError: planted');
+  });
+
+  it('that hangs its owner is not run by the next one, even if the client sends it again', async () => {
+    for (let attempt = 0; attempt < 2; attempt += 1)
+      expect(await errorOf('math.cosh(1)'), cluster.story).to.contain('refused for a minute');
+    expect(await redis.get('k')).to.equal('before');
+    expect(deaths()).to.have.length(1);
+  });
+});
