@@ -11,5 +11,10 @@ export function memoryOf(pid: number): {
   const status = readFileSync(`/proc/${pid}/status`, 'latin1');
   const bytesOf = (field: string): number =>
     Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]) * 1_024;
-  return { all: bytesOf('VmRSS'), own: bytesOf('RssAnon'), pages: bytesOf('RssFile'), peak: bytesOf('VmHWM') };
+  return {
+    all: bytesOf('VmRSS'),
+    own: bytesOf('RssAnon'),
+    pages: bytesOf('RssFile'),
+    peak: bytesOf('VmHWM'),
+  };
 }

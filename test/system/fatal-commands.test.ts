@@ -10,7 +10,8 @@ describe('a command', () => {
   let cluster: ClusterProcesses;
   let redis: Redis;
 
-  const deaths = (): readonly string[] => cluster.coordination.errors.filter((line) => line.includes('declared dead'));
+  const deaths = (): readonly string[] =>
+    cluster.coordination.errors.filter((line) => line.includes('declared dead'));
 
   const errorOf = (call: string): Promise<string> =>
     redis.eval(`redis.call('set', KEYS[1], 'changed') return ${call}`, 1, 'k').then(String, String);

@@ -104,7 +104,8 @@ describe('heavy work', function () {
   it('a transaction of 10,000 ZADD on 50,000 members', async () => {
     await addSorted('{h}z', numbered(50_000, 'm'));
     const transaction = redis.multi();
-    for (const [index, member] of numbered(10_000, 'new').entries()) transaction.zadd('{h}z', index * 5, member);
+    for (const [index, member] of numbered(10_000, 'new').entries())
+      transaction.zadd('{h}z', index * 5, member);
     await transaction.exec();
     expect(await redis.zcard('{h}z')).to.equal(60_000);
   });
@@ -123,9 +124,13 @@ describe('heavy work', function () {
   it('searches in a list of a million, in a pipeline and in a script', async () => {
     for (let from = 0; from < 1_000_000; from += 250_000)
       await redis.call('RPUSH', ['{h}list', ...numbered(250_000, 'id', from)]);
-    const asked = numbered(10, 'id').flatMap((id) => [redis.lpos('{h}list', 'none'), redis.lrem('{h}list', 0, id)]);
+    const asked = numbered(10, 'id').flatMap((id) => [
+      redis.lpos('{h}list', 'none'),
+      redis.lrem('{h}list', 0, id),
+    ]);
     expect(await Promise.all(asked)).to.deep.equal(numbered(10, '').flatMap(() => [null, 1]));
-    const script = "for i = 10, 14 do redis.call('lrem', KEYS[1], 0, 'id' .. i) end return redis.call('llen', KEYS[1])";
+    const script =
+      "for i = 10, 14 do redis.call('lrem', KEYS[1], 0, 'id' .. i) end return redis.call('llen', KEYS[1])";
     expect(await redis.eval(script, 1, '{h}list')).to.equal(1_000_000 - 15);
   });
 
