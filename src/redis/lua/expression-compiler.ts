@@ -5,8 +5,10 @@
  * change, and finds those of the run (`KEYS`, `ARGV`, `_G`) there.
  */
 import { unreachable } from '../../common/invariant.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { type Body, callCode, functionCode, longCallCode, methodCode } from './calls.ts';
 import type { Code, Frame, ListCode, ManyCode, Step } from './code.ts';
+import { announcedSizeOf, grownSizeOf, isIndex } from './layout.ts';
 import type { Turn } from './loops.ts';
 import { binaryCode, unaryCode } from './operations.ts';
 import { index, isTrue } from './operators.ts';
@@ -108,6 +110,7 @@ export class ExpressionCompiler {
   }
 
   deeper<T>(line: number, levels: number, compile: () => T): T {
+    noteProgress();
     this.nodes += 1;
     this.#level += levels;
     this.#deepest = Math.max(this.#deepest, this.#level);
@@ -149,6 +152,8 @@ export class ExpressionCompiler {
         return this.expression(node.inner);
       case 'varargs':
         return (frame) => frame.varargs[0];
+      case 'arg':
+        return argCode;
       case 'call':
       case 'method':
         return single(this.call(node));
@@ -280,24 +285,46 @@ export class ExpressionCompiler {
 
   #table({ entries, line }: TableNode): Code {
     const site = this.site(line);
-    const items = this.list(entries.filter(({ key }) => key === undefined).map(({ value }) => value));
-    const fields = entries.flatMap(({ key, value }) =>
-      key === undefined ? [] : [[this.expression(key), this.expression(value)] as const],
-    );
+    const last = entries.at(-1);
+    const isOpen = last !== undefined && last.key === undefined && isMany(last.value);
+    const itemCount = entries.filter(({ key }) => key === undefined).length;
+    const arraySize = announcedSizeOf(isOpen ? itemCount - 1 : itemCount);
+    const hashSize = grownSizeOf(announcedSizeOf(entries.length - itemCount));
+    const made = (run: Run, items: Value[]): Table =>
+      newTable(run, items, Math.max(arraySize, items.length), hashSize);
+    if (hashSize === 0) {
+      const all = this.list(entries.map(({ value }) => value));
+      return (frame) => made(frame.run, [...all(frame)]);
+    }
+    const closed = (isOpen ? entries.slice(0, -1) : entries).map(({ key, value }) => ({
+      key: key && this.expression(key),
+      value: this.expression(value),
+    }));
+    const rest = this.list(isOpen ? [last.value] : []);
     return (frame) => {
       const { run } = frame;
-      const table = newTable(run, [...items(frame)]);
-      const { length } = table.items;
-      for (const [key, value] of fields) {
-        const [name, field] = [key(frame), value(frame)];
-        run.site = site;
-        // An item wins over a field with its number.
-        if (!(typeof name === 'number' && name >= 1 && name <= length)) table.set(run, name, field);
+      const items: Value[] = [];
+      const fields: Value[] = [];
+      for (const { key, value } of closed) {
+        if (key === undefined) items.push(value(frame));
+        else fields.push(key(frame), value(frame));
       }
+      const table = made(run, isOpen ? items.concat(rest(frame)) : items);
+      const { length } = table.items;
+      run.site = site;
+      // An item wins over a field with its number.
+      for (let at = 0; at < fields.length; at += 2)
+        if (!isIndex(fields[at], length)) table.set(run, fields[at], fields[at + 1]);
       return table;
     };
   }
 }
+
+const argCode: Code = ({ run, varargs }) => {
+  const table = newTable(run, [...varargs], varargs.length, 1);
+  table.set(run, 'n', varargs.length);
+  return table;
+};
 
 function computed(codes: readonly Code[], frame: Frame): Value[] {
   const values: Value[] = [];

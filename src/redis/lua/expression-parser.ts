@@ -49,6 +49,12 @@ function settled(operator: Unary['operator'], value: Constant): Constant {
   return operator === '-' && typeof value === 'number' && value !== 0 ? -value : undefined;
 }
 
+/** As in Lua 5.1, `arg` has the further arguments only if the function does not use `...`. Otherwise it is nil. */
+function argOf({ arg, usesArg, usesVarargs }: FunctionScope): readonly Statement[] {
+  if (arg === undefined || !usesArg) return [];
+  return [{ kind: 'local', variables: [arg], values: usesVarargs ? [] : [{ kind: 'arg' }] }];
+}
+
 export class ExpressionParser {
   readonly #tokens: Tokens;
   readonly #block: () => readonly Statement[];
@@ -117,6 +123,7 @@ export class ExpressionParser {
       case '...':
         if (!this.scope.isVararg) tokens.fail("cannot use '...' outside a vararg function");
         tokens.next();
+        this.scope.usesVarargs = true;
         return { kind: 'varargs' };
       case 'function': {
         const { line } = tokens;
@@ -218,10 +225,11 @@ export class ExpressionParser {
     tokens.expect('(');
     if (tokens.kind !== ')') this.#parameters();
     tokens.expect(')');
-    const body = this.#block();
+    const statements = this.#block();
     tokens.close('end', 'function', line);
     this.scope = scope.outer ?? scope;
     const { parameters, isVararg, captures } = scope;
+    const body = [...argOf(scope), ...statements];
     return { kind: 'function', parameters, isVararg, captures, body, line };
   }
 
@@ -230,6 +238,7 @@ export class ExpressionParser {
     do {
       if (this.#tokens.accept('...')) {
         scope.isVararg = true;
+        scope.arg = scope.declare('arg');
         return;
       }
       if (this.#tokens.kind !== 'name') this.#tokens.fail("<name> or '...' expected");

@@ -1,6 +1,7 @@
 /** `string.format`, which has the conversions of C. */
 import { numberAt, textAt, wrong } from './arguments.ts';
 import { exponential, fixed, general, infinite } from './numbers.ts';
+import { replaced } from './replacing.ts';
 import { fail, type Run, type Value } from './values.ts';
 
 interface Conversion {
@@ -51,7 +52,7 @@ function converted(run: Run, conversion: Conversion, args: readonly Value[], pla
   if (letter === 's' || letter === 'q') {
     const text = textAt(run, args, place);
     run.budget.takeString(text.length);
-    if (letter === 'q') return `"${text.replace(/["\\\n\r\0]/g, (char) => ESCAPED[char] ?? char)}"`;
+    if (letter === 'q') return `"${replaced(text, /["\\\n\r\0]/g, (char) => ESCAPED[char] ?? char)}"`;
     const isWhole = precision === undefined && text.length >= WHOLE_BYTES_MIN;
     return padded(isWhole ? text : upToZero(text).slice(0, precision), conversion, false);
   }

@@ -172,6 +172,7 @@ export class JsonReader {
     for (;;) {
       const [plain = ''] = this.#match(PLAIN) ?? [];
       parts.push(plain);
+      this.#run.budget.spend(1);
       this.#run.budget.take(plain.length + 8);
       const char = this.#text[this.#at] ?? '\0';
       const part = char === '\\' ? this.#escape() : undefined;

@@ -1,5 +1,6 @@
 /** `cjson.encode`. Fields come in the order in which the table got them, which in Redis is another one. */
 import { general } from './numbers.ts';
+import { replaced } from './replacing.ts';
 import { fail, type JsonSettings, Null, type Run, Table, typeOf, type Value } from './values.ts';
 
 const QUOTED: Readonly<Record<string, string>> = {
@@ -58,7 +59,7 @@ export class JsonWriter {
   #string(text: string): void {
     this.#run.budget.takeString(text.length);
 
-    this.#put(`"${text.replace(/["\\/\x00-\x1f\x7f]/g, escaped)}"`);
+    this.#put(`"${replaced(text, /["\\/\x00-\x1f\x7f]/g, escaped)}"`);
   }
 
   #number(value: number): string {

@@ -1,5 +1,6 @@
 /** The library `math`. Its random numbers are those of Redis, and go on only within a run. */
 import { numberAt, wholeAt, wrong } from './arguments.ts';
+import { power } from './power.ts';
 import { fail, type LuaFunction, NONE, tableOf, type Value } from './values.ts';
 
 const one =
@@ -83,7 +84,7 @@ const plain: Readonly<Record<string, Value>> = {
   log: one(Math.log),
   log10: one(Math.log10),
   mod: two((a, b) => a % b),
-  pow: two((a, b) => a ** b),
+  pow: two(power),
   rad: one((value) => value * (Math.PI / 180)),
   sin: one(Math.sin),
   sinh: one(Math.sinh),

@@ -1,5 +1,6 @@
 /** What Lua's operators do with values, and how values become each other. Errors have the texts of Lua, because clients see them. */
 import { general, numberIn } from './numbers.ts';
+import { power } from './power.ts';
 import {
   chargeSearch,
   fail,
@@ -108,7 +109,7 @@ export const computing: Readonly<Record<Arithmetic, (a: number, b: number) => nu
   '*': (a, b) => a * b,
   '/': (a, b) => a / b,
   '%': remainder,
-  '^': (a, b) => a ** b,
+  '^': power,
 };
 
 const EVENTS = {

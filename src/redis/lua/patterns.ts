@@ -3,6 +3,7 @@
  *
  * Each try costs steps, because a pattern such as `a*a*a*b` can go on for ever. The depth has a limit of its own.
  */
+import { noteProgress } from '../../common/progress.ts';
 import { fail, type Run, type Value } from './values.ts';
 
 export interface Match {
@@ -103,6 +104,7 @@ export class Matcher {
     const pattern = this.#pattern;
     let [at, part] = [from, first];
     while (part < pattern.length) {
+      noteProgress();
       const char = pattern[part];
       if (char === '(' || char === ')') return this.#capture(at, part, char);
       if (char === '$' && part + 1 === pattern.length) return at === this.#text.length ? at : -1;

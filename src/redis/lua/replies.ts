@@ -70,18 +70,20 @@ function valueOfSet(run: Run, { elements }: Members): Table {
 
 function valueOfList(run: Run, replies: readonly Reply[]): Table {
   run.descend(LEVELS_A_REPLY);
-  const table = newTable(
-    run,
-    replies.map((reply) => valueOf(run, reply)),
-  );
+  const values = replies.map((reply) => valueOf(run, reply));
+  // With nil among them, the length depends on how the table has grown.
+  const hasGaps = values.includes(undefined);
+  const table = newTable(run, hasGaps ? [] : values);
+  if (hasGaps) for (const [at, value] of values.entries()) table.set(run, at + 1, value);
   run.levels -= LEVELS_A_REPLY;
   return table;
 }
 
 function valueOfPairs(run: Run, { entries }: Pairs): Table {
-  const named = entries.map(
-    ([name, reply]) => [Buffer.isBuffer(name) ? name : Buffer.from(name), reply] as const,
-  );
+  const named = entries.map(([name, reply]) => {
+    run.budget.spend(1);
+    return [Buffer.isBuffer(name) ? name : Buffer.from(name), reply] as const;
+  });
   if (run.protocol === 2) return valueOfList(run, named.flat());
   const map = newTable(run);
   for (const [name, reply] of named) map.set(run, valueOf(run, name), valueOf(run, reply));

@@ -6,6 +6,10 @@ export class FunctionScope {
   readonly captures: Capture[] = [];
   readonly parameters: Variable[] = [];
   isVararg: boolean;
+  /** The variable that a function with `...` has besides its parameters, and whether its text names it. */
+  arg: Variable | undefined;
+  usesArg = false;
+  usesVarargs = false;
   /** How many loops are around the present place. */
   loops = 0;
   #size = 0;
@@ -40,7 +44,9 @@ export class FunctionScope {
   }
 
   #local(name: string): Variable | undefined {
-    return this.#active.findLast((variable) => variable.name === name);
+    const found = this.#active.findLast((variable) => variable.name === name);
+    if (found !== undefined && found === this.arg) this.usesArg = true;
+    return found;
   }
 
   #captured(name: string): number {

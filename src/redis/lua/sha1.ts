@@ -3,6 +3,8 @@
  *
  * Node has it, too, but only where the world may be touched, and the laboratory's page has no Node.
  */
+import { noteProgress } from '../../common/progress.ts';
+
 const BLOCK_BYTES = 64;
 
 const rotated = (word: number, by: number): number => (word << by) | (word >>> (32 - by));
@@ -17,6 +19,7 @@ export function sha1(bytes: Buffer): string {
   for (let at = 0; at < padded.length; at += BLOCK_BYTES) {
     for (let index = 0; index < 16; index += 1) words[index] = padded.readInt32BE(at + index * 4);
     mix(state, words);
+    noteProgress();
   }
   return [...state].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('');
 }

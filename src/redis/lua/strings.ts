@@ -3,6 +3,7 @@ import { numberAt, RESULTS_MAX, textAt, wholeAt, wholeOr, wrong } from './argume
 import { format } from './format.ts';
 import { index, invoke, isTrue, textOf } from './operators.ts';
 import { type Match, Matcher } from './patterns.ts';
+import { replaced } from './replacing.ts';
 import {
   fail,
   first,
@@ -115,17 +116,26 @@ function replacement(run: Run, by: Value, found: Match, text: string): string {
   return textOf(value) ?? fail(run, `invalid replacement value (a ${typeOf(value)})`);
 }
 
-const filled = (run: Run, by: string, found: Match, text: string): string =>
-  by.replace(/%([^])?/g, (_, char: string | undefined) => {
-    if (char === undefined) return '\0';
-    if (!/\d/.test(char)) return char;
-    const number = Number(char);
-    const value =
-      number === 0 ? text.slice(found.start, found.end) : textOf(valuesOf(found, text, number)[number - 1]);
-    if (value === undefined) return fail(run, 'invalid capture index');
+function filled(run: Run, by: string, found: Match, text: string): string {
+  const parts: string[] = [];
+  let at = 0;
+  for (let sign = by.indexOf('%'); sign !== -1; sign = by.indexOf('%', at)) {
+    const value = meantBy(run, by[sign + 1] ?? '\0', found, text);
+    run.budget.spend(1);
     run.budget.take(value.length);
-    return value;
-  });
+    parts.push(by.slice(at, sign), value);
+    at = sign + 2;
+  }
+  return parts.join('') + by.slice(at);
+}
+
+/** What `%` and this character stand for. */
+function meantBy(run: Run, char: string, found: Match, text: string): string {
+  if (!/\d/.test(char)) return char;
+  const number = Number(char);
+  if (number === 0) return text.slice(found.start, found.end);
+  return textOf(valuesOf(found, text, number)[number - 1]) ?? fail(run, 'invalid capture index');
+}
 
 function replacerAt(run: Run, args: readonly Value[]): Value {
   const by = args[2];
@@ -196,10 +206,10 @@ export const strings = tableOf({
   gsub,
   len: (run: Run, ...args: readonly Value[]): Result => textAt(run, args, 1).length,
   // Only ASCII letters: the others are bytes of something else.
-  lower: remade((text) => text.replace(/[A-Z]+/g, (part) => part.toLowerCase())),
+  lower: remade((text) => replaced(text, /[A-Z]+/g, (part) => part.toLowerCase())),
   match,
   rep,
   reverse: remade(reversed),
   sub,
-  upper: remade((text) => text.replace(/[a-z]+/g, (part) => part.toUpperCase())),
+  upper: remade((text) => replaced(text, /[a-z]+/g, (part) => part.toUpperCase())),
 });

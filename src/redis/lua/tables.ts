@@ -1,4 +1,5 @@
 /** The library `table`. What costs time in a loop of ours costs steps. */
+import { noteProgress } from '../../common/progress.ts';
 import { functionAt, tableAt, textAt, wholeAt, wholeOr } from './arguments.ts';
 import { invoke, isLess, isTrue, textOf } from './operators.ts';
 import {
@@ -30,6 +31,7 @@ const concat: LuaFunction = (run, ...args) => {
     const part = textOf(values.get(at));
     if (part === undefined)
       fail(run, `invalid value (${typeOf(values.get(at))}) at index ${at} in table for 'concat'`);
+    run.budget.spend(1);
     run.budget.takeString(8 + part.length + separator.length);
     parts.push(part);
   }
@@ -44,6 +46,11 @@ function changedAt(run: Run, args: readonly Value[]): Table {
   return values;
 }
 
+function move(run: Run, values: Table, from: number, to: number): void {
+  run.budget.spend(1 / MOVED_A_STEP);
+  values.set(run, to, values.get(from));
+}
+
 const insert: LuaFunction = (run, ...args) => {
   const values = changedAt(run, args);
   const { length } = values;
@@ -51,8 +58,7 @@ const insert: LuaFunction = (run, ...args) => {
   else if (args.length !== 3) fail(run, "wrong number of arguments to 'insert'");
   else {
     const place = wholeAt(run, args, 2);
-    run.budget.spend(Math.max(0, length - place) / MOVED_A_STEP);
-    for (let at = length; at >= place; at -= 1) values.set(run, at + 1, values.get(at));
+    for (let at = length; at >= place; at -= 1) move(run, values, at, at + 1);
     values.set(run, place, args[2]);
   }
   return NONE;
@@ -64,8 +70,7 @@ const remove: LuaFunction = (run, ...args) => {
   const place = wholeOr(run, args, 2, length);
   if (place < 1 || place > length) return NONE;
   const gone = values.get(place);
-  run.budget.spend((length - place) / MOVED_A_STEP);
-  for (let at = place; at < length; at += 1) values.set(run, at, values.get(at + 1));
+  for (let at = place; at < length; at += 1) move(run, values, at + 1, at);
   values.set(run, length, undefined);
   return gone;
 };
@@ -90,9 +95,15 @@ const sort: LuaFunction = (run, ...args) => {
   const { length } = values;
   run.budget.take(16 * length);
   // A copy, so that a comparison that looks into the table finds it whole. Gaps are compared as in Lua, and so refused.
-  const sorted = Array.from({ length }, (_, at) => ({ value: values.get(at + 1) }));
+  const sorted = Array.from({ length }, (_, at) => {
+    noteProgress();
+    return { value: values.get(at + 1) };
+  });
   sorted.sort((a, b) => (isBefore(a.value, b.value) ? -1 : isBefore(b.value, a.value) ? 1 : 0));
-  for (const [at, { value }] of sorted.entries()) values.set(run, at + 1, value);
+  for (const [at, { value }] of sorted.entries()) {
+    noteProgress();
+    values.set(run, at + 1, value);
+  }
   run.site = site;
   return NONE;
 };

@@ -3,6 +3,7 @@
  *
  * Errors have the texts and places of Lua, because clients see them.
  */
+import { noteProgress } from '../../common/progress.ts';
 import { numberIn } from './numbers.ts';
 
 /** The text is no program. */
@@ -62,6 +63,7 @@ export class Tokens {
   }
 
   next(): void {
+    noteProgress();
     this.lastLine = this.line;
     this.#skip();
     this.#start = this.#at;

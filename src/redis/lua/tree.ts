@@ -82,7 +82,9 @@ export type Expression =
   | TableNode
   | { readonly kind: 'constant'; readonly value: Constant }
   | { readonly kind: 'single'; readonly inner: Expression }
-  | { readonly kind: 'varargs' };
+  | { readonly kind: 'varargs' }
+  /** What `...` stands for, as a table with their number in `n`. */
+  | { readonly kind: 'arg' };
 
 export interface Counting {
   readonly kind: 'count';

@@ -6,8 +6,10 @@
  * Everything that a script can change is in its `Run`, or in tables that were made in this run. Tables that all scripts
  * share are read-only, and `Table.set` itself sees to it. So nothing passes from one script to the next.
  */
+import { noteProgress } from '../../common/progress.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Budget } from './budget.ts';
+import { borderOf, grownSizeOf, isIndex, Layout } from './layout.ts';
 import { Words } from './words.ts';
 
 /** `cjson.null`: a value that is neither nil nor false. */
@@ -151,6 +153,7 @@ export const READ_ONLY = 'Attempt to modify a readonly table';
 const TABLE_BYTES = 64;
 const ITEM_BYTES = 16;
 const FIELD_BYTES = 48;
+const LAYOUT_BYTES = 128;
 
 /** V8 tells longer strings of the same length apart only by comparing them. */
 const HASHED_BYTES_MAX = 8_192;
@@ -163,11 +166,24 @@ export class Table {
   #names: Value[] = [];
   #fields: Value[] = [];
   #removed = 0;
+  /** Whether its only numbers are 1, 2, 3 … without a gap, so that it has only one length. */
+  #isDense: boolean;
+  /**
+   * The sizes of Lua's two parts, which say what the length is otherwise. There is a layout as soon as the size of the array
+   * part can depend on the other keys.
+   */
+  #arraySize: number;
+  readonly #hashSize: number;
+  #layout: Layout | undefined;
   meta: Table | undefined;
   isReadOnly = false;
 
-  constructor(items: Value[] = []) {
+  /** Without sizes it is as if the items had been added one by one. */
+  constructor(items: Value[] = [], arraySize = grownSizeOf(items.length), hashSize = 0) {
     this.items = items;
+    this.#isDense = items.length === 0 || !items.includes(undefined);
+    this.#arraySize = arraySize;
+    this.#hashSize = hashSize;
   }
 
   get(key: Value): Value {
@@ -183,10 +199,13 @@ export class Table {
     // Here, so that no function of a library gets around it: what one script leaves in a shared table, the next one sees.
     if (this.isReadOnly) fail(run, READ_ONLY);
     const { items } = this;
-    if (typeof key === 'number' && key >= 1 && key <= items.length && Number.isInteger(key)) {
+    if (isIndex(key, items.length)) {
+      if (key > this.#arraySize && items[key - 1] === undefined) this.#lay(run, key);
+      if (value === undefined) this.#isDense = false;
       items[key - 1] = value;
     } else if (key === items.length + 1 && value !== undefined) {
       run.budget.take(ITEM_BYTES);
+      if (key > this.#arraySize) this.#lay(run, key);
       items.push(value);
       if (this.#places !== undefined) this.#gather();
     } else this.#setField(run, key, value);
@@ -202,16 +221,38 @@ export class Table {
     if (Number.isNaN(key)) fail(run, 'table index is NaN');
     chargeSearch(run, this, key);
     const place = this.#places?.get(key);
+    const before = place === undefined ? undefined : this.#fields[place];
+    if (typeof key === 'number') this.#isDense = false;
+    if (before === undefined && !isIndex(key, this.#arraySize)) this.#lay(run, key);
     if (place === undefined) {
       if (value === undefined) return;
       run.budget.take(FIELD_BYTES);
       this.#put(key, value);
       return;
     }
-    const before = this.#fields[place];
     if (before === undefined && value !== undefined) this.#removed -= 1;
     if (before !== undefined && value === undefined) this.#removed += 1;
     this.#fields[place] = value;
+  }
+
+  /** Before a key outside the array part, which has no value, is assigned one, or nil. */
+  #lay({ budget }: Run, key: Value): void {
+    if (this.#layout === undefined) {
+      const names = this.#names;
+      if (typeof key !== 'number' && (this.#arraySize === 0 || names.length < this.#hashSize)) return;
+      if (this.#isDense && key === this.items.length + 1 && names.length + this.#hashSize === 0) {
+        this.#arraySize = grownSizeOf(key);
+        return;
+      }
+      budget.take(LAYOUT_BYTES);
+      const hashed = names.filter((name) => !isIndex(name, this.#arraySize));
+      const hashSize = Math.max(this.#hashSize, grownSizeOf(hashed.length));
+      // It is only given keys of this table.
+      this.#layout = new Layout(this.#arraySize, hashSize, (each) => this.get(each as Value) !== undefined);
+      for (const name of hashed) if (this.get(name) !== undefined) this.#layout.add(name, budget);
+    }
+    this.#layout.add(key, budget);
+    this.#arraySize = this.#layout.arraySize;
   }
 
   #put(key: Value, value: Value): void {
@@ -223,18 +264,21 @@ export class Table {
   }
 
   #compact(): void {
-    const kept = this.#names.flatMap((name, place) =>
-      this.#fields[place] === undefined ? [] : [[name, this.#fields[place]] as const],
-    );
-    this.#names = kept.map(([name]) => name);
-    this.#fields = kept.map(([, field]) => field);
-    this.#places = new Map(this.#names.map((name, place) => [name, place]));
+    const [names, fields] = [this.#names, this.#fields];
+    this.#names = [];
+    this.#fields = [];
+    this.#places = undefined;
     this.#removed = 0;
+    for (const [place, name] of names.entries()) {
+      noteProgress();
+      if (fields[place] !== undefined) this.#put(name, fields[place]);
+    }
   }
 
   /** Moves what follows the last item from the fields to the items. */
   #gather(): void {
     for (;;) {
+      noteProgress();
       const place = this.#places?.get(this.items.length + 1);
       const value = place === undefined ? undefined : this.#fields[place];
       if (place === undefined || value === undefined) return;
@@ -251,22 +295,15 @@ export class Table {
 
   /** Some n where n is there and n + 1 is not: the one that Lua finds. */
   get length(): number {
-    const { items } = this;
-    if (items.length === 0 || items[items.length - 1] !== undefined) return items.length;
-    let [there, gone] = [0, items.length];
-    while (gone - there > 1) {
-      const middle = (there + gone) >> 1;
-      if (items[middle - 1] === undefined) gone = middle;
-      else there = middle;
-    }
-    return there;
+    if (this.#isDense) return this.items.length;
+    return borderOf(this.#arraySize, (key) => this.get(key) !== undefined);
   }
 
   /** Where the search for the key after this one begins, or -1 if there is no such key. */
   placeAfter(key: Value): number {
     if (key === undefined) return 0;
     const { items } = this;
-    if (typeof key === 'number' && key >= 1 && key <= items.length && Number.isInteger(key)) return key;
+    if (isIndex(key, items.length)) return key;
     const place = this.#places?.get(key);
     return place === undefined ? -1 : items.length + place + 1;
   }
@@ -301,9 +338,9 @@ export function chargeSearch(run: Run, table: Table, key: Value): void {
 }
 
 /** A new table of a script. */
-export function newTable(run: Run, items: Value[] = []): Table {
+export function newTable(run: Run, items: Value[] = [], arraySize?: number, hashSize?: number): Table {
   run.budget.take(TABLE_BYTES + ITEM_BYTES * items.length);
-  return new Table(items);
+  return new Table(items, arraySize, hashSize);
 }
 
 /** A table of ours. It becomes read-only when it is shared. */

@@ -2,6 +2,7 @@
  * Texts of Lua as the words of commands, and back. Converting them is much of what a short script costs, and many words
  * that a script passes on are those that it was called with.
  */
+import { noteProgress } from '../../common/progress.ts';
 
 /** So many of a script's keys and arguments are recognized. Looking through more would cost what it saves. */
 export const KNOWN_MAX = 16;
@@ -14,6 +15,7 @@ export class Words {
   textsOf(words: readonly Buffer[]): string[] {
     const texts: string[] = [];
     for (const word of words) {
+      noteProgress();
       const text = word.toString('latin1');
       texts.push(text);
       if (this.#known.length === KNOWN_MAX) continue;

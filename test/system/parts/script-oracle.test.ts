@@ -8,12 +8,14 @@ import { expect } from 'chai';
 import { prng } from '../../../src/common/prng.ts';
 import answers from '../../redis/lua/answers.json' with { type: 'json' };
 import { RandomScripts } from '../../redis/lua/random-scripts.ts';
+import { randomTableScript } from '../../redis/lua/random-tables.ts';
 import { wireOf } from '../../redis/lua/scene.ts';
 import { answersOf } from '../../support/script-answers.ts';
 import { hasTool } from '../../support/tools.ts';
 
 const SEED = 20_260_101;
 const SCRIPTS = 1_500;
+const TABLES = 1_000;
 
 const hasRedis = hasTool('redis-server');
 const name = 'scripts beside a real Redis';
@@ -34,6 +36,13 @@ const comparable = (wire: string): string => wire.replaceAll('-nan', 'nan').repl
         const [mine, expected] = [wireOf(text), theirs[at] ?? ''].map(comparable);
         if (mine !== expected) expect(`${text}\n→ ${mine}`).to.equal(`${text}\n→ ${expected}`);
       }
+    });
+
+    it('find the same length in random tables with gaps', async () => {
+      const random = prng(Number(process.env['FC_SEED'] ?? SEED) || SEED);
+      const texts = Array.from({ length: TABLES }, () => randomTableScript(random));
+      const theirs = await answersOf(texts);
+      for (const [at, text] of texts.entries()) expect(wireOf(text), text).to.equal(theirs[at]);
     });
 
     it('have the answers that are kept for the unit tests, in a file that is as `npm run answers` writes it', async () => {

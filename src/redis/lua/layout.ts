@@ -1,0 +1,194 @@
+/**
+ * Where Lua 5.1 would keep the keys of a table (its `ltable.c`). No value is kept here.
+ *
+ * If a table has gaps, `#t` depends on the size of its array part. Lua chooses that size when a new key finds no free node in
+ * the hash part: the largest power of two of which more than half is used. A key that is set to nil keeps its node, until
+ * another key with the same main position takes it. So the nodes are followed one by one.
+ *
+ * Lua places tables and functions by their addresses. With such keys the size is one that Lua might have chosen.
+ */
+import type { Budget } from './budget.ts';
+
+/** The array part has at most 2 to the power of this many places. */
+const BITS_MAX = 26;
+
+const NO_NODE = -1;
+
+/** So many nodes or places are looked at in the time of a step. */
+const LOOKS_A_STEP = 4;
+
+/** The exponent of the smallest power of two that is not below this. */
+const bitsOf = (count: number): number => 32 - Math.clz32(count - 1);
+
+/** The size of a part that has grown to hold so many keys. */
+export const grownSizeOf = (count: number): number => (count === 0 ? 0 : 1 << bitsOf(count));
+
+/** The size for which a constructor with so many entries asks: Lua keeps four bits of it, and rounds up. */
+export function announcedSizeOf(count: number): number {
+  let [rest, shift] = [count, 0];
+  while (rest >= 16) [rest, shift] = [(rest + 1) >> 1, shift + 1];
+  return rest << shift;
+}
+
+export const isIndex = (key: unknown, max: number): key is number =>
+  typeof key === 'number' && key >= 1 && key <= max && Number.isInteger(key);
+
+/** The length of a table with gaps. `has`: whether there is a value at this key. */
+export function borderOf(arraySize: number, has: (key: number) => boolean): number {
+  let [there, gone] = [0, arraySize];
+  if (arraySize === 0 || has(arraySize)) {
+    for ([there, gone] = [arraySize, arraySize + 1]; has(gone);) {
+      [there, gone] = [gone, gone * 2];
+      if (gone >= 2 ** 31) return firstBorderOf(has);
+    }
+  }
+  while (gone - there > 1) {
+    const middle = Math.floor((there + gone) / 2);
+    if (has(middle)) there = middle;
+    else gone = middle;
+  }
+  return there;
+}
+
+function firstBorderOf(has: (key: number) => boolean): number {
+  let there = 0;
+  while (has(there + 1)) there += 1;
+  return there;
+}
+
+const double = new Float64Array(1);
+const halves = new Uint32Array(double.buffer);
+
+function hashOfNumber(value: number): number {
+  double[0] = value === 0 ? 0 : value;
+  return ((halves[0] ?? 0) + (halves[1] ?? 0)) >>> 0;
+}
+
+/** Of at most 32 of its bytes. */
+function hashOfText(text: string): number {
+  const step = (text.length >> 5) + 1;
+  let hash = text.length;
+  for (let end = text.length; end >= step; end -= step)
+    hash ^= (hash << 5) + (hash >>> 2) + text.charCodeAt(end - 1);
+  return hash;
+}
+
+export class Layout {
+  arraySize: number;
+  readonly #has: (key: unknown) => boolean;
+  /** For each node its key, if it has ever had one, and the next node of its chain. */
+  #keys: unknown[] = [];
+  #next: number[] = [];
+  /** No node from this one on is free. */
+  #free = 0;
+  #addresses: Map<unknown, number> | undefined;
+
+  constructor(arraySize: number, hashSize: number, has: (key: unknown) => boolean) {
+    this.arraySize = arraySize;
+    this.#has = has;
+    this.#clear(hashSize);
+  }
+
+  /** Before a key that has no value is assigned one, or nil. */
+  add(key: unknown, budget: Budget): void {
+    if (isIndex(key, this.arraySize) || this.#hasNode(key, budget)) return;
+    while (!isIndex(key, this.arraySize) && !this.#place(key, budget)) this.#rehash(key, budget);
+  }
+
+  #clear(size: number): void {
+    this.#keys = new Array<unknown>(size).fill(undefined);
+    this.#next = new Array<number>(size).fill(NO_NODE);
+    this.#free = size;
+  }
+
+  #mainPositionOf(key: unknown): number {
+    const mask = this.#keys.length - 1;
+    if (typeof key === 'number') return hashOfNumber(key) % (mask | 1);
+    if (typeof key === 'string') return hashOfText(key) & mask;
+    if (typeof key === 'boolean') return Number(key) & mask;
+    const addresses = (this.#addresses ??= new Map<unknown, number>());
+    const address = addresses.get(key) ?? addresses.size;
+    addresses.set(key, address);
+    return address & mask;
+  }
+
+  #after(node: number, budget: Budget): number {
+    budget.spend(1 / LOOKS_A_STEP);
+    return this.#next[node] ?? NO_NODE;
+  }
+
+  #hasNode(key: unknown, budget: Budget): boolean {
+    if (this.#keys.length === 0) return false;
+    for (let node = this.#mainPositionOf(key); node !== NO_NODE; node = this.#after(node, budget))
+      if (this.#keys[node] === key) return true;
+    return false;
+  }
+
+  /** Returns false if no node is free. */
+  #place(key: unknown, budget: Budget): boolean {
+    const [keys, next] = [this.#keys, this.#next];
+    if (keys.length === 0) return false;
+    const main = this.#mainPositionOf(key);
+    const other = keys[main];
+    if (other === undefined || !this.#has(other)) {
+      keys[main] = key;
+      return true;
+    }
+    while (this.#free > 0 && keys[this.#free - 1] !== undefined) this.#free -= 1;
+    if (this.#free === 0) return false;
+    const free = this.#free - 1;
+    let before = this.#mainPositionOf(other);
+    next[free] = this.#after(main, budget);
+    if (before === main) {
+      keys[free] = key;
+      next[main] = free;
+      return true;
+    }
+    // The other key is not at its own main position, so it gives way.
+    while (next[before] !== main) before = this.#after(before, budget);
+    next[before] = free;
+    keys[free] = other;
+    keys[main] = key;
+    next[main] = NO_NODE;
+    return true;
+  }
+
+  /** Chooses new sizes for the keys that have a value, and one more. */
+  #rehash(added: unknown, budget: Budget): void {
+    // By the smallest power of two that is not below them.
+    const counts = new Array<number>(BITS_MAX + 1).fill(0);
+    let total = 0;
+    const count = (key: unknown): void => {
+      total += 1;
+      if (isIndex(key, 2 ** BITS_MAX)) counts[bitsOf(key)] = (counts[bitsOf(key)] ?? 0) + 1;
+    };
+    const isThere = (key: unknown): boolean => {
+      budget.spend(1 / LOOKS_A_STEP);
+      return key !== undefined && this.#has(key);
+    };
+    const hashed = this.#keys.filter(isThere).reverse();
+    const before = this.arraySize;
+    for (let key = 1; key <= before; key += 1) if (isThere(key)) count(key);
+    hashed.forEach(count);
+    count(added);
+
+    const { size, used } = arrayPartOf(counts);
+    const moved: unknown[] = [];
+    for (let key = size + 1; key <= before; key += 1) if (isThere(key)) moved.push(key);
+    this.arraySize = size;
+    this.#clear(grownSizeOf(total - used));
+    for (const key of moved.concat(hashed)) {
+      budget.spend(1);
+      if (!isIndex(key, size)) this.#place(key, budget);
+    }
+  }
+}
+
+function arrayPartOf(counts: readonly number[]): { readonly size: number; readonly used: number } {
+  let [size, used, below] = [0, 0, 0];
+  for (const [bits, count] of counts.entries()) {
+    below += count;
+    if (count > 0 && below > (1 << bits) >> 1) [size, used] = [1 << bits, below];
+  }
+  return { size, used };
+}
