@@ -1,10 +1,26 @@
 /** Code that calls functions, and that makes them. */
-import { type Box, type Code, type Frame, type ListCode, type ManyCode, NIL, type Step } from './code.ts';
-import { callableOf, index } from './operators.ts';
-import type { Capture, FunctionNode } from './tree.ts';
-import { type LuaFunction, NONE, type Result, type Run, type Site, type Value } from './values.ts';
+import {
+  type Body,
+  type Box,
+  BREAK,
+  CALL,
+  type Callee,
+  type Closure,
+  type Code,
+  type Frame,
+  frameOf,
+  type ListCode,
+  type ManyCode,
+  NIL,
+  type Step,
+  takeCall,
+} from './code.ts';
+import { callDeeply } from './deep-calls.ts';
+import { applied, callableOf, index, metaOf } from './operators.ts';
+import type { Capture } from './tree.ts';
+import { type LuaFunction, NONE, NOWHERE, type Result, type Run, type Site, type Value } from './values.ts';
 
-interface Calling {
+export interface Calling {
   readonly site: Site;
   readonly what: string | undefined;
 }
@@ -51,7 +67,7 @@ export function longCallCode(callee: Code, args: ListCode, calling: Calling): Ma
     const called = begun(frame.run, callee(frame), calling);
     const given = args(frame);
     frame.run.site = site;
-    return called(frame.run, ...given);
+    return applied(frame.run, called, given);
   };
 }
 
@@ -64,48 +80,79 @@ export function methodCode(object: Code, name: string, args: ListCode, { site, w
     const called = begun(frame.run, index(frame.run, self, name, what), calling);
     const given = args(frame);
     frame.run.site = site;
-    return called(frame.run, self, ...given);
+    return applied(frame.run, called, [self, ...given]);
+  };
+}
+
+/** A function of ours is called at once. For one of the script it returns `CALL`, so that the caller leaves the stack first. */
+function handOver(run: Run, callee: Value, given: readonly Value[], calling: Calling): ReturnType<Step> {
+  const handler = metaOf(callee, '__call');
+  if (typeof handler === 'function') return handOver(run, handler, [callee, ...given], calling);
+  const called: Callee = begun(run, callee, calling);
+  run.site = calling.site;
+  if (called.closure === undefined) return applied(run, called, given) ?? NIL;
+  run.callee = called;
+  run.given = given;
+  return CALL;
+}
+
+export const handOverCode =
+  (callee: Code, args: ListCode, calling: Calling): Step =>
+  (frame) =>
+    handOver(frame.run, callee(frame), args(frame), calling);
+
+/** The same for `object:name(…)`. `found`: the function, if it has been looked up. */
+export function handOverMethodCode(object: Code, found: Code | undefined, args: ListCode, of: Calling): Step {
+  const { site, what } = of;
+  const calling = { site, what: `method '${site.name}'` };
+  return (frame) => {
+    const self = object(frame);
+    frame.run.site = site;
+    const callee = found === undefined ? index(frame.run, self, site.name, what) : found(frame);
+    return handOver(frame.run, callee, [self, ...args(frame)], calling);
   };
 }
 
 /** What a function of a script takes in memory. */
-const FUNCTION_BYTES = 100;
+const FUNCTION_BYTES = 140;
 
-/** So many arguments take as much of the stack as a level of the tree. */
-const ARGUMENTS_A_LEVEL = 16;
+/** Deeper calls leave the rest of the stack to functions of ours. This is after about a hundred. */
+const DIRECT_LEVELS_MAX = 1_000;
 
-const isEnd = (end: ReturnType<Step>): end is Result => typeof end !== 'symbol';
+/** Only instructions save anything. */
+const NOTHING_SAVED: Result[] = [];
 
-export interface Body {
-  readonly run: Step;
-  /** How deep its tree is, and so how much of the stack it needs. */
-  readonly levels: number;
-  readonly steps: number;
-}
-
-export function functionCode({ parameters, isVararg, captures }: FunctionNode, body: Body): Code {
-  const count = parameters.length;
-  const sharedSlots = parameters.filter(({ isShared }) => isShared).map(({ slot }) => slot);
-  const called = (outer: readonly Box[]): LuaFunction => {
-    return (run: Run, ...args: Value[]) => {
-      const { caller } = run;
-      const levels = body.levels + Math.floor(args.length / ARGUMENTS_A_LEVEL);
-      run.descend(levels);
-      run.caller = run.site;
-      run.budget.spend(body.steps + args.length / ARGUMENTS_A_LEVEL);
-      const varargs = isVararg ? args.slice(count) : NONE;
-      const frame: Frame = { run, locals: args, boxes: [], outer, varargs };
-      for (const slot of sharedSlots) frame.boxes[slot] = { value: args[slot] };
-      const end = body.run(frame);
-      run.levels -= levels;
-      run.caller = caller;
-      return end === undefined || !isEnd(end) ? NONE : end;
-    };
-  };
+export function functionCode(body: Body, captures: readonly Capture[]): Code {
   return (frame) => {
     frame.run.budget.take(FUNCTION_BYTES);
-    return called(captures.map((capture) => boxOf(frame, capture)));
+    return functionOf({ body, outer: captures.map((capture) => boxOf(frame, capture)) });
   };
+}
+
+function functionOf(closure: Closure): Callee {
+  const called: Callee = (run: Run, ...args: Value[]) => {
+    if (run.levels > DIRECT_LEVELS_MAX) return callDeeply(run, closure, args);
+    const { caller } = run;
+    run.caller = run.site;
+    let end = endOf(run, closure, args);
+    while (end === CALL) {
+      run.caller = NOWHERE;
+      end = endOf(run, ...takeCall(run));
+    }
+    run.caller = caller;
+    return end === undefined || end === BREAK ? NONE : end;
+  };
+  called.closure = closure;
+  return called;
+}
+
+function endOf(run: Run, closure: Closure, args: Value[]): ReturnType<Step> {
+  const { body } = closure;
+  run.descend(body.levels);
+  run.budget.spend(body.steps);
+  const end = body.run(frameOf(run, closure, args, NOTHING_SAVED));
+  run.levels -= body.levels;
+  return end;
 }
 
 /** A box is there as soon as its variable is declared, and that is before any function that uses it. */

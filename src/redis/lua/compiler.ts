@@ -1,7 +1,7 @@
-/** The syntax tree of a script to code (`code.ts`): its statements, and all together. */
+/** The syntax tree of a script to code (`code.ts`): its statements. */
 import { unreachable } from '../../common/invariant.ts';
 import { ending } from './calls.ts';
-import { BREAK, type Code, type Frame, type ManyCode, type Step } from './code.ts';
+import { type Body, BREAK, type Frame, type ManyCode, type Step } from './code.ts';
 import { ExpressionCompiler, type Globals, LARGE, whatOf } from './expression-compiler.ts';
 import { countCode, eachCode, type Put, repeatCode, whileCode } from './loops.ts';
 import { isTrue, setIndex } from './operators.ts';
@@ -10,6 +10,7 @@ import {
   type Branches,
   type Expression,
   type FunctionNode,
+  isCall,
   isLoop,
   type Loop,
   type Place,
@@ -18,21 +19,17 @@ import {
 } from './tree.ts';
 import { type Chunk, fail, READ_ONLY, type Site } from './values.ts';
 
-class Compiler {
-  readonly #expressions: ExpressionCompiler;
+export class Compiler {
+  readonly expressions: ExpressionCompiler;
 
-  constructor(chunk: Chunk, globals: Globals) {
-    this.#expressions = new ExpressionCompiler(chunk, globals, (nodes) => this.#block(nodes));
-  }
-
-  main(tree: FunctionNode): Code {
-    return this.#expressions.function(tree);
+  constructor(chunk: Chunk, globals: Globals, flatBodyOf: Body['flatBodyOf']) {
+    this.expressions = new ExpressionCompiler(chunk, globals, (nodes) => this.#block(nodes), flatBodyOf);
   }
 
   #block(nodes: readonly Statement[]): Step {
     const steps = nodes.map((node) =>
-      this.#expressions.deeper(0, isLoop(node) || node.kind === 'if' ? LARGE : 1, () =>
-        this.#statement(node),
+      this.expressions.deeper(0, isLoop(node) || node.kind === 'if' ? LARGE : 1, () =>
+        this.statement(node),
       ),
     );
     const [only] = steps;
@@ -47,11 +44,11 @@ class Compiler {
     };
   }
 
-  #statement(node: Statement): Step {
+  statement(node: Statement): Step {
     if (isLoop(node)) return this.#loop(node);
     switch (node.kind) {
       case 'run':
-        return ignoring(this.#expressions.call(node.call));
+        return ignoring(this.expressions.call(node.call));
       case 'assign':
         return this.#assignment(node);
       case 'local':
@@ -72,27 +69,27 @@ class Compiler {
   }
 
   #loop(node: Loop): Step {
-    const before = this.#expressions.nodes;
+    const before = this.expressions.nodes;
     switch (node.kind) {
       case 'while':
-        return whileCode(this.#expressions.expression(node.test), this.#expressions.turn(node.body, before));
+        return whileCode(this.expressions.expression(node.test), this.expressions.turn(node.body, before));
       case 'repeat':
-        return repeatCode(this.#expressions.expression(node.test), this.#expressions.turn(node.body, before));
+        return repeatCode(this.expressions.expression(node.test), this.expressions.turn(node.body, before));
       case 'count': {
-        const range = node.range.map((bound) => this.#expressions.expression(bound));
+        const range = node.range.map((bound) => this.expressions.expression(bound));
         return countCode(
           range,
           putting(node.variable),
-          this.#expressions.turn(node.body),
-          this.#expressions.site(node.line),
+          this.expressions.turn(node.body),
+          this.expressions.site(node.line),
         );
       }
       case 'each': {
-        const site = this.#expressions.site(node.line, '(for generator)');
+        const site = this.expressions.site(node.line, '(for generator)');
         return eachCode(
           node.variables.map(putting),
-          this.#expressions.list(node.values),
-          this.#expressions.turn(node.body),
+          this.expressions.list(node.values),
+          this.expressions.turn(node.body),
           site,
         );
       }
@@ -103,13 +100,13 @@ class Compiler {
 
   #return(values: readonly Expression[]): Step {
     const [only] = values;
-    if (only === undefined || values.length > 1) return this.#expressions.list(values);
-    return ending(this.#expressions.many(only));
+    if (only === undefined || values.length > 1) return this.expressions.list(values);
+    return isCall(only) ? this.expressions.handOver(only) : ending(this.expressions.many(only));
   }
 
   #branches({ arms, otherwise }: Branches): Step {
     const tests = arms.map(
-      ([test, body]) => [this.#expressions.expression(test), this.#block(body)] as const,
+      ([test, body]) => [this.expressions.expression(test), this.#block(body)] as const,
     );
     const last = this.#block(otherwise);
     return (frame) => {
@@ -123,13 +120,13 @@ class Compiler {
     const [put] = puts;
     const [value] = values;
     if (put !== undefined && value !== undefined && puts.length === 1 && values.length === 1) {
-      const code = this.#expressions.expression(value);
+      const code = this.expressions.expression(value);
       return (frame) => {
         put(frame, code(frame));
         return undefined;
       };
     }
-    const all = this.#expressions.list(values);
+    const all = this.expressions.list(values);
     return (frame) => {
       const given = all(frame);
       for (const [place, each] of puts.entries()) each(frame, given[place]);
@@ -139,7 +136,7 @@ class Compiler {
 
   /** The function can call itself, so its variable is there before it. */
   #localFunction(variable: Variable, node: FunctionNode): Step {
-    const [declare, code] = [putting(variable), this.#expressions.function(node)];
+    const [declare, code] = [putting(variable), this.expressions.function(node)];
     const { slot, isShared } = variable;
     return (frame) => {
       declare(frame, undefined);
@@ -155,7 +152,7 @@ class Compiler {
     const [place] = places;
     const [value] = values;
     if (place !== undefined && value !== undefined && places.length === 1 && values.length === 1) {
-      const [prepare, code] = [this.#target(place, line), this.#expressions.expression(value)];
+      const [prepare, code] = [this.#target(place, line), this.expressions.expression(value)];
       return (frame) => {
         const put = prepare(frame);
         put(frame, code(frame));
@@ -163,7 +160,7 @@ class Compiler {
       };
     }
     // As in Lua, tables and keys are computed before the values, and all values before the last one is stored first.
-    const [targets, all] = [places.map((each) => this.#target(each, line)), this.#expressions.list(values)];
+    const [targets, all] = [places.map((each) => this.#target(each, line)), this.expressions.list(values)];
     return (frame) => {
       const puts = targets.map((prepare) => prepare(frame));
       const given = all(frame);
@@ -174,14 +171,14 @@ class Compiler {
 
   /** Computes where a value goes, and gives what puts it there. */
   #target(node: Place, line: number): (frame: Frame) => Put {
-    const site = this.#expressions.site(line);
+    const site = this.expressions.site(line);
     if (node.kind !== 'index') {
       const put = this.#setting(node, site);
       return () => put;
     }
     const [object, key, what] = [
-      this.#expressions.expression(node.object),
-      this.#expressions.expression(node.key),
+      this.expressions.expression(node.object),
+      this.expressions.expression(node.key),
       whatOf(node.object),
     ];
     return (frame) => {
@@ -221,11 +218,7 @@ const ignoring =
   };
 
 /** Declares a variable, anew in each turn of a loop: a function that keeps it must not see the next one. */
-function putting({ slot, isShared }: Variable): Put {
+export function putting({ slot, isShared }: Variable): Put {
   if (isShared) return (frame, value) => void (frame.boxes[slot] = { value });
   return (frame, value) => void (frame.locals[slot] = value);
 }
-
-/** The code of a text: it makes the function that `main` of the run calls. */
-export const compileTree = (tree: FunctionNode, chunk: Chunk, globals: Globals): Code =>
-  new Compiler(chunk, globals).main(tree);

@@ -6,8 +6,8 @@
  */
 import { unreachable } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { type Body, callCode, functionCode, longCallCode, methodCode } from './calls.ts';
-import type { Code, Frame, ListCode, ManyCode, Step } from './code.ts';
+import { callCode, type Calling, functionCode, handOverCode, handOverMethodCode, longCallCode, methodCode } from './calls.ts';
+import type { Body, Code, Frame, ListCode, ManyCode, Step } from './code.ts';
 import { announcedSizeOf, grownSizeOf, isIndex } from './layout.ts';
 import type { Turn } from './loops.ts';
 import { binaryCode, unaryCode } from './operations.ts';
@@ -18,13 +18,14 @@ import {
   type Constant,
   type Expression,
   type FunctionNode,
+  isCall,
   isPlace,
   type MethodCall,
   type Place,
   type Statement,
   type TableNode,
 } from './tree.ts';
-import { type Chunk, listOf, newTable, NONE, type Run, type Site, Table, type Value } from './values.ts';
+import { type Chunk, fail, listOf, newTable, NONE, type Run, type Site, Table, type Value } from './values.ts';
 
 export interface Globals {
   readonly shared: Table;
@@ -39,13 +40,18 @@ const LEVELS_MAX = 1_000;
 export const LARGE = 3;
 
 /** So many nodes take as long as a step. */
-const NODES_A_STEP = 4;
+export const NODES_A_STEP = 4;
 
-const isMany = ({ kind }: Expression): boolean => kind === 'call' || kind === 'method' || kind === 'varargs';
+/** A function that calls itself can return ever more values. */
+const VALUES_MAX = 1 << 20;
+
+const isMany = (node: Expression): boolean =>
+  isCall(node) || node.kind === 'varargs' || (node.kind === 'saved' && isCall(node.of));
 
 /** What is left of an expression when its parentheses are gone, and each `and` and `or` that is settled before the run. */
 function bareOf(node: Expression): Expression {
   if (node.kind === 'single') return bareOf(node.inner);
+  if (node.kind === 'saved') return bareOf(node.of);
   if (node.kind !== 'binary' || (node.operator !== 'and' && node.operator !== 'or')) return node;
   const isSettled = node.left.kind === 'constant' && isTrue(node.left.value) === (node.operator === 'and');
   return isSettled ? bareOf(node.right) : node;
@@ -73,16 +79,19 @@ export class ExpressionCompiler {
   readonly #chunk: Chunk;
   readonly #globals: Globals;
   readonly #block: (nodes: readonly Statement[]) => Step;
+  readonly #flatBodyOf: Body['flatBodyOf'];
   // Scripts stay in memory for long, so what is the same in many places is there once.
   readonly #sites = new Map<string, Site>();
   readonly #constants = new Map<Constant, Code>();
   readonly #locals: Code[] = [];
   #level = 0;
-  #deepest = 0;
+  /** The deepest level so far, in the present function. */
+  deepest = 0;
   /** The number of nodes so far. */
   nodes = 0;
 
-  constructor(chunk: Chunk, globals: Globals, block: (nodes: readonly Statement[]) => Step) {
+  constructor(chunk: Chunk, globals: Globals, block: (nodes: readonly Statement[]) => Step, flatBodyOf: Body['flatBodyOf']) {
+    this.#flatBodyOf = flatBodyOf;
     this.#chunk = chunk;
     this.#globals = globals;
     this.#block = block;
@@ -113,7 +122,7 @@ export class ExpressionCompiler {
     noteProgress();
     this.nodes += 1;
     this.#level += levels;
-    this.#deepest = Math.max(this.#deepest, this.#level);
+    this.deepest = Math.max(this.deepest, this.#level);
     if (this.#level > LEVELS_MAX) {
       throw new SyntaxFaultError(`${this.#chunk.name}:${line}: chunk has too many syntax levels`);
     }
@@ -123,12 +132,21 @@ export class ExpressionCompiler {
   }
 
   function(node: FunctionNode): Code {
-    const [level, deepest] = [this.#level, this.#deepest];
-    this.#deepest = level;
+    const [level, deepest] = [this.#level, this.deepest];
+    this.deepest = level;
     const { run, steps } = this.turn(node.body);
-    const body: Body = { run, steps, levels: this.#deepest - level + 2 };
-    this.#deepest = deepest;
-    return functionCode(node, body);
+    const { parameters, isVararg, index: number, captures } = node;
+    const body: Body = {
+      run,
+      steps,
+      levels: this.deepest - level + 3,
+      varargsAt: isVararg ? parameters.length : undefined,
+      sharedSlots: parameters.filter(({ isShared }) => isShared).map(({ slot }) => slot),
+      index: number,
+      flatBodyOf: this.#flatBodyOf,
+    };
+    this.deepest = deepest;
+    return functionCode(body, captures);
   }
 
   /** Code that runs again and again. It costs as many steps as were compiled since `before`. */
@@ -152,6 +170,8 @@ export class ExpressionCompiler {
         return this.expression(node.inner);
       case 'varargs':
         return (frame) => frame.varargs[0];
+      case 'saved':
+        return single(savedCode(node.slot));
       case 'arg':
         return argCode;
       case 'call':
@@ -250,25 +270,38 @@ export class ExpressionCompiler {
     const rest = this.many(last);
     if (before.length === 0) return (frame) => listOf(rest(frame));
     return (frame) => {
-      const values = computed(before, frame);
-      return values.concat(listOf(rest(frame)));
+      const values = computed(before, frame).concat(listOf(rest(frame)));
+      frame.run.budget.read(8 * values.length);
+      return values.length > VALUES_MAX ? fail(frame.run, 'stack overflow') : values;
     };
   }
 
   many(node: Expression): ManyCode {
     if (node.kind === 'varargs') return (frame) => frame.varargs;
-    return node.kind === 'call' || node.kind === 'method' ? this.call(node) : this.expression(node);
+    if (node.kind === 'saved') return savedCode(node.slot);
+    return isCall(node) ? this.call(node) : this.expression(node);
+  }
+
+  /** A call that is made when its caller has left the stack: a tail call, or an instruction. */
+  handOver(node: Call | MethodCall): Step {
+    return this.deeper(node.line, 2, () => {
+      const calling = this.#callingOf(node);
+      if (node.kind === 'call') return handOverCode(this.expression(node.callee), this.list(node.args), calling);
+      const found = node.callee && this.expression(node.callee);
+      return handOverMethodCode(this.expression(node.object), found, this.list(node.args), calling);
+    });
+  }
+
+  #callingOf(node: Call | MethodCall): Calling {
+    if (node.kind === 'call') return { site: this.site(node.line, nameOf(node.callee)), what: whatOf(node.callee) };
+    return { site: { ...this.site(node.line, node.name), isMethod: true }, what: whatOf(node.object) };
   }
 
   call(node: Call | MethodCall): ManyCode {
     return this.deeper(node.line, 1, () => {
-      const { args, line } = node;
-      if (node.kind === 'method') {
-        const site = { ...this.site(line, node.name), isMethod: true };
-        const what = whatOf(node.object);
-        return methodCode(this.expression(node.object), node.name, this.list(args), { site, what });
-      }
-      const calling = { site: this.site(line, nameOf(node.callee)), what: whatOf(node.callee) };
+      const { args } = node;
+      const calling = this.#callingOf(node);
+      if (node.kind === 'method') return methodCode(this.expression(node.object), node.name, this.list(args), calling);
       const callee = this.expression(node.callee);
       const last = args.at(-1);
       const isShort = args.length <= 2 && (last === undefined || !isMany(last));
@@ -319,6 +352,11 @@ export class ExpressionCompiler {
     };
   }
 }
+
+const savedCode =
+  (slot: number): ManyCode =>
+  (frame) =>
+    frame.saved[slot];
 
 const argCode: Code = ({ run, varargs }) => {
   const table = newTable(run, [...varargs], varargs.length, 1);

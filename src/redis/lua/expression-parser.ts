@@ -59,6 +59,8 @@ export class ExpressionParser {
   readonly #tokens: Tokens;
   readonly #block: () => readonly Statement[];
   scope = new FunctionScope(undefined);
+  /** Those that have been read, by their number. */
+  readonly functions: FunctionNode[] = [];
   #levels = 0;
 
   constructor(tokens: Tokens, block: () => readonly Statement[]) {
@@ -230,7 +232,13 @@ export class ExpressionParser {
     this.scope = scope.outer ?? scope;
     const { parameters, isVararg, captures } = scope;
     const body = [...argOf(scope), ...statements];
-    return { kind: 'function', parameters, isVararg, captures, body, line };
+    return this.numbered({ kind: 'function', parameters, isVararg, captures, body, line });
+  }
+
+  numbered(read: Omit<FunctionNode, 'index'>): FunctionNode {
+    const node = { index: this.functions.length, ...read };
+    this.functions.push(node);
+    return node;
   }
 
   #parameters(): void {

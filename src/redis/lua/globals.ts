@@ -5,13 +5,12 @@
 import { functionAt, textAt, wrong } from './arguments.ts';
 import { basics, stringMeta } from './basics.ts';
 import { bits } from './bits.ts';
-import { compileTree } from './compiler.ts';
 import type { Globals } from './expression-compiler.ts';
 import { json } from './json.ts';
 import { mathematics } from './mathematics.ts';
 import { messagepack } from './messagepack.ts';
 import { index, invoke, textOf } from './operators.ts';
-import { parse } from './parser.ts';
+import { programOf, withinStack } from './program.ts';
 import { redisLibrary } from './redis-library.ts';
 import { registrar } from './registrar.ts';
 import { strings } from './strings.ts';
@@ -23,7 +22,6 @@ import {
   fail,
   first,
   type LuaFunction,
-  NONE,
   type Result,
   type Run,
   shared,
@@ -128,8 +126,7 @@ function loaded(run: Run, text: string, name: string): Result {
   run.budget.spend(text.length * COMPILED_STEPS_A_BYTE);
   const chunk = chunkOf(name);
   try {
-    const code = compileTree(parse(text, chunk.name), chunk, globals);
-    return code({ run, locals: [], boxes: [], outer: [], varargs: NONE });
+    return withinStack(run, () => programOf(text, chunk, globals))(run);
   } catch (error) {
     if (error instanceof SyntaxFaultError) return [undefined, error.message];
     throw error;

@@ -30,7 +30,10 @@ export function announcedSizeOf(count: number): number {
   return rest << shift;
 }
 
-export const isIndex = (key: unknown, max: number): key is number =>
+/** A whole number from 1 on. What is none may still be a number. */
+type Index = number & { readonly isIndex: true };
+
+export const isIndex = (key: unknown, max: number): key is Index =>
   typeof key === 'number' && key >= 1 && key <= max && Number.isInteger(key);
 
 /** The length of a table with gaps. `has`: whether there is a value at this key. */
@@ -81,6 +84,8 @@ export class Layout {
   #next: number[] = [];
   /** No node from this one on is free. */
   #free = 0;
+  /** Whether a node may be without a value. */
+  #hasNil = false;
   #addresses: Map<unknown, number> | undefined;
 
   constructor(arraySize: number, hashSize: number, has: (key: unknown) => boolean) {
@@ -95,7 +100,17 @@ export class Layout {
     while (!isIndex(key, this.arraySize) && !this.#place(key, budget)) this.#rehash(key, budget);
   }
 
+  /** After a key has been assigned nil. */
+  noteNil(): void {
+    this.#hasNil = true;
+  }
+
+  #isUsed(key: unknown): boolean {
+    return key !== undefined && (!this.#hasNil || this.#has(key));
+  }
+
   #clear(size: number): void {
+    this.#hasNil = false;
     this.#keys = new Array<unknown>(size).fill(undefined);
     this.#next = new Array<number>(size).fill(NO_NODE);
     this.#free = size;
@@ -126,11 +141,12 @@ export class Layout {
 
   /** Returns false if no node is free. */
   #place(key: unknown, budget: Budget): boolean {
-    const [keys, next] = [this.#keys, this.#next];
+    const keys = this.#keys;
+    const next = this.#next;
     if (keys.length === 0) return false;
     const main = this.#mainPositionOf(key);
     const other = keys[main];
-    if (other === undefined || !this.#has(other)) {
+    if (!this.#isUsed(other)) {
       keys[main] = key;
       return true;
     }
@@ -160,13 +176,16 @@ export class Layout {
     let total = 0;
     const count = (key: unknown): void => {
       total += 1;
-      if (isIndex(key, 2 ** BITS_MAX)) counts[bitsOf(key)] = (counts[bitsOf(key)] ?? 0) + 1;
+      if (isIndex(key, 1 << BITS_MAX)) counts[bitsOf(key)] = (counts[bitsOf(key)] ?? 0) + 1;
     };
     const isThere = (key: unknown): boolean => {
       budget.spend(1 / LOOKS_A_STEP);
-      return key !== undefined && this.#has(key);
+      return this.#has(key);
     };
-    const hashed = this.#keys.filter(isThere).reverse();
+    const hashed = this.#keys.filter((key) => {
+      budget.spend(1 / LOOKS_A_STEP);
+      return this.#isUsed(key);
+    });
     const before = this.arraySize;
     for (let key = 1; key <= before; key += 1) if (isThere(key)) count(key);
     hashed.forEach(count);
@@ -177,7 +196,7 @@ export class Layout {
     for (let key = size + 1; key <= before; key += 1) if (isThere(key)) moved.push(key);
     this.arraySize = size;
     this.#clear(grownSizeOf(total - used));
-    for (const key of moved.concat(hashed)) {
+    for (const key of moved.concat(hashed.reverse())) {
       budget.spend(1);
       if (!isIndex(key, size)) this.#place(key, budget);
     }

@@ -8,14 +8,13 @@
  */
 import { Failure } from '../../common/reply.ts';
 import { Budget, Exhausted } from './budget.ts';
-import { compileTree } from './compiler.ts';
 import { libraryGlobals } from './globals.ts';
 import { invoke } from './operators.ts';
-import { parse } from './parser.ts';
+import { programOf } from './program.ts';
 import { failureOf } from './replies.ts';
 import { type Ending, endingOf, listOfTexts, messageOf, runOf, type Task } from './task.ts';
 import { SyntaxFaultError } from './tokens.ts';
-import { type Chunk, type Host, LuaError, NONE, type Registered } from './values.ts';
+import { type Chunk, type Host, LuaError, type Registered } from './values.ts';
 
 const CHUNK: Chunk = { name: 'user_function', source: '@user_function' };
 
@@ -59,8 +58,7 @@ export function functionsIn(text: string): readonly LibraryFunction[] | Failure 
   const registered = new Map<string, Registered>();
   run.registered = registered;
   try {
-    const code = compileTree(parse(text, CHUNK.name), CHUNK, libraryGlobals);
-    invoke(run, code({ run, locals: [], boxes: [], outer: [], varargs: NONE }));
+    invoke(run, programOf(text, CHUNK, libraryGlobals)(run));
   } catch (error) {
     if (error instanceof SyntaxFaultError) return failureOf(`ERR Error compiling function: ${error.message}`);
     return failureOf(`ERR Error registering functions: ${whyNot(error)}`);

@@ -1,7 +1,7 @@
 /** Code of the loops. Each turn costs steps, also when nothing is called in it. */
 import { BREAK, type Code, type Frame, type ListCode, type Step } from './code.ts';
 import { callableOf, isTrue, numberOf } from './operators.ts';
-import { fail, first, listOf, type Run, type Site, type Value } from './values.ts';
+import { fail, first, listOf, type LuaFunction, type Run, type Site, type Value } from './values.ts';
 
 /** Gives a declared variable its value. */
 export type Put = (frame: Frame, value: Value) => void;
@@ -38,15 +38,17 @@ export function repeatCode(test: Code, { run, steps }: Turn): Step {
 const bound = (run: Run, value: Value, what: string): number =>
   numberOf(value) ?? fail(run, `'for' ${what} must be a number`);
 
+function rangeOf(frame: Frame, [from, to, by]: readonly Code[], site: Site): readonly [number, number, number] {
+  const values = [from?.(frame), to?.(frame), by === undefined ? 1 : by(frame)];
+  const { run } = frame;
+  run.site = site;
+  return [bound(run, values[0], 'initial value'), bound(run, values[1], 'limit'), bound(run, values[2], 'step')];
+}
+
 /** `for i = from, to, by do` */
 export function countCode(range: readonly Code[], put: Put, { run, steps }: Turn, site: Site): Step {
-  const [from, to, by] = range;
   return (frame) => {
-    const values = [from?.(frame), to?.(frame), by === undefined ? 1 : by(frame)];
-    frame.run.site = site;
-    const start = bound(frame.run, values[0], 'initial value');
-    const limit = bound(frame.run, values[1], 'limit');
-    const step = bound(frame.run, values[2], 'step');
+    const [start, limit, step] = rangeOf(frame, range, site);
     for (let at = start; step > 0 ? at <= limit : at >= limit; at += step) {
       frame.run.budget.spend(steps);
       put(frame, at);
@@ -80,3 +82,35 @@ export function eachCode(puts: readonly Put[], values: ListCode, { run, steps }:
     }
   };
 }
+
+/** For instructions: begins a loop, and gives a function that begins its next turn and says whether there is one. */
+export type Turns = (frame: Frame) => LuaFunction;
+
+export const countTurns =
+  (range: readonly Code[], put: Put, site: Site): Turns =>
+  (frame) => {
+    const [start, limit, step] = rangeOf(frame, range, site);
+    let at = start;
+    return () => {
+      if (!(step > 0 ? at <= limit : at >= limit)) return false;
+      put(frame, at);
+      at += step;
+      return true;
+    };
+  };
+
+export const eachTurns =
+  (puts: readonly Put[], values: ListCode, site: Site): Turns =>
+  (frame) => {
+    const [next, state, start] = values(frame);
+    frame.run.site = site;
+    const called = callableOf(frame.run, next);
+    let control = start;
+    return (run) => {
+      run.site = site;
+      const all = listOf(called(run, state, control));
+      [control] = all;
+      for (const [place, put] of puts.entries()) put(frame, all[place]);
+      return control !== undefined;
+    };
+  };

@@ -39,7 +39,19 @@ export function callableOf(run: Run, callee: Value, what?: string): LuaFunction 
   if (typeof callee === 'function') return callee;
   const handler = metaOf(callee, '__call');
   if (typeof handler !== 'function') return fail(run, `attempt to call ${named(callee, what)}`);
-  return (same, ...args) => handler(same, callee, ...args);
+  return (same, ...args) => applied(same, handler, [callee, ...args]);
+}
+
+/** So many arguments take as much of the stack as a level of the tree. */
+const ARGUMENTS_A_LEVEL = 16;
+
+/** Calls a function with any number of arguments. */
+export function applied(run: Run, called: LuaFunction, args: readonly Value[]): Result {
+  const levels = 1 + Math.floor(args.length / ARGUMENTS_A_LEVEL);
+  run.descend(levels);
+  const result = called(run, ...args);
+  run.levels -= levels;
+  return result;
 }
 
 /** The frames of our own functions between one function of the script and the next. */
@@ -49,11 +61,13 @@ const LEVELS_BETWEEN = 10;
 export function invoke(run: Run, callee: Value, ...args: readonly Value[]): Result {
   const { site } = run;
   run.budget.spend(1);
-  run.descend(LEVELS_BETWEEN);
+  // The arguments are on the stack twice.
+  const levels = LEVELS_BETWEEN + Math.floor((2 * args.length) / ARGUMENTS_A_LEVEL);
+  run.descend(levels);
   run.site = { chunk: site.chunk, line: site.line, name: '?', isInside: true };
   const result = callableOf(run, callee)(run, ...args);
   run.site = site;
-  run.levels -= LEVELS_BETWEEN;
+  run.levels -= levels;
   return result;
 }
 

@@ -5,6 +5,12 @@ import { type Expression, type FunctionNode, isPlace, type Place, type Statement
 
 const ENDS: ReadonlySet<string> = new Set(['end', 'else', 'elseif', 'until', '<eof>']);
 
+interface Parsed {
+  readonly main: FunctionNode;
+  /** All, by their number. */
+  readonly functions: readonly FunctionNode[];
+}
+
 class Parser {
   readonly #tokens: Tokens;
   readonly #expressions: ExpressionParser;
@@ -14,10 +20,11 @@ class Parser {
     this.#expressions = new ExpressionParser(this.#tokens, () => this.#block());
   }
 
-  main(): FunctionNode {
+  text(): Parsed {
     const body = this.#block();
     if (this.#tokens.kind !== '<eof>') this.#tokens.fail("'<eof>' expected");
-    return { kind: 'function', parameters: [], isVararg: true, captures: [], body, line: 0 };
+    const main = this.#expressions.numbered({ kind: 'function', parameters: [], isVararg: true, captures: [], body, line: 0 });
+    return { main, functions: this.#expressions.functions };
   }
 
   /** Variables that are declared while this reads are forgotten afterwards. */
@@ -196,4 +203,4 @@ class Parser {
 }
 
 /** Throws a `SyntaxFaultError` if the text is no program. */
-export const parse = (source: string, chunk: string): FunctionNode => new Parser(source, chunk).main();
+export const parse = (source: string, chunk: string): Parsed => new Parser(source, chunk).text();

@@ -12,8 +12,11 @@ type Wide = readonly [high: number, low: number];
 const ONE: Wide = [1, 0];
 const LN2: Wide = [Math.LN2, 2.3190468138462996e-17];
 
-/** With so many terms, the series below leave less than 2^-100. */
-const [LOG_TERMS, EXP_TERMS] = [20, 22];
+const factorialOf = (count: number): number => (count === 0 ? 1 : count * factorialOf(count - 1));
+
+/** Of the two series below, the last first. What these leave out is less than 2^-100. */
+const LOG_FACTORS = Array.from({ length: 20 }, (_, term) => quotient([2, 0], [2 * term + 1, 0])).reverse();
+const EXP_FACTORS = Array.from({ length: 23 }, (_, term) => quotient(ONE, [factorialOf(term), 0])).reverse();
 
 /** Beyond e to the power of this, and its inverse, there are only infinity and 0. */
 const LOG_MAX = 750;
@@ -29,6 +32,7 @@ const EXPONENT_MIN = -1_022;
 export function power(base: number, exponent: number): number {
   if (base === 1 || exponent === 0 || (base === -1 && Math.abs(exponent) === Infinity)) return 1;
   if (exponent === 2) return base * base;
+  if (base === 2 && Number.isInteger(exponent) && Math.abs(exponent) <= -EXPONENT_MIN) return twoTo(exponent);
   // All that is left of these is 0, infinite or no number, and JavaScript agrees with C.
   if (base === 0 || !Number.isFinite(base) || !Number.isFinite(exponent)) return base ** exponent;
   if (base > 0) return positivePower(base, exponent);
@@ -65,8 +69,8 @@ function logarithmOf(value: number): Wide {
   const ratio = quotient([near - 1, 0], exactSum(near, 1));
   const square = product(ratio, ratio);
   let series: Wide = [0, 0];
-  for (let term = LOG_TERMS; term >= 0; term -= 1)
-    series = sum(product(series, square), quotient([2, 0], [2 * term + 1, 0]));
+  for (const factor of LOG_FACTORS)
+    series = sum(product(series, square), factor);
   return sum(product(LN2, [twos, 0]), product(series, ratio));
 }
 
@@ -74,8 +78,8 @@ function logarithmOf(value: number): Wide {
 function exponentialOf(value: Wide): number {
   const twos = Math.round(value[0] / Math.LN2);
   const rest = sum(value, product(LN2, [-twos, 0]));
-  let series = ONE;
-  for (let term = EXP_TERMS; term >= 1; term -= 1) series = sum(ONE, quotient(product(series, rest), [term, 0]));
+  let series: Wide = [0, 0];
+  for (const factor of EXP_FACTORS) series = sum(product(series, rest), factor);
   // The smallest numbers have fewer bits. Adding the first that has all of them rounds to these, and only once.
   const first = twos > EXPONENT_MIN ? 0 : scaled(1, EXPONENT_MIN - twos);
   return scaled(series[0] < first ? sum(series, [first, 0])[0] - first : series[0], twos);

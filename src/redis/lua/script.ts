@@ -9,20 +9,18 @@
  *
  * A compiled script takes some 40 bytes of memory for each byte of its text, so whoever keeps scripts needs a limit.
  *
- * Left out on purpose: coroutines, `string.dump`, `cjson.new`, and calls that are nested thousands deep, tail calls included.
+ * Left out on purpose: coroutines, `string.dump` and `cjson.new`.
  * Fields of a table come in the order in which they were set, which in Redis is another one.
  */
 import { Failure } from '../../common/reply.ts';
-import type { Code } from './code.ts';
-import { compileTree } from './compiler.ts';
 import { globals } from './globals.ts';
-import { parse } from './parser.ts';
+import { type Program, programOf } from './program.ts';
 import { FLAGS } from './registrar.ts';
 import { failureOf } from './replies.ts';
 import { sha1 } from './sha1.ts';
 import { type Ending, endingOf, listOfTexts, runOf, type Task } from './task.ts';
 import { SyntaxFaultError } from './tokens.ts';
-import { type Chunk, NONE } from './values.ts';
+import type { Chunk } from './values.ts';
 
 /** The compiler takes some 60 ms for such a text, and its server does nothing else meanwhile. */
 const TEXT_BYTES_MAX = 1 << 20;
@@ -34,12 +32,12 @@ export class Script {
   readonly sha: string;
   /** What its first line says. Undefined without such a line: then its command alone says what it may do. */
   readonly flags: readonly string[] | undefined;
-  readonly #code: Code;
+  readonly #program: Program;
 
-  constructor(sha: string, flags: readonly string[] | undefined, code: Code) {
+  constructor(sha: string, flags: readonly string[] | undefined, program: Program) {
     this.sha = sha;
     this.flags = flags;
-    this.#code = code;
+    this.#program = program;
   }
 
   run(task: Task): Ending {
@@ -47,7 +45,7 @@ export class Script {
     run.keys = listOfTexts(run, task.keys);
     run.args = listOfTexts(run, task.args);
     return endingOf(run, this.sha, () => {
-      const main = this.#code({ run, locals: [], boxes: [], outer: [], varargs: NONE });
+      const main = this.#program(run);
       return typeof main === 'function' ? main(run) : undefined;
     });
   }
@@ -76,8 +74,7 @@ export function compile(text: Buffer): Script | Failure {
   const flags = flagsIn(source);
   if (flags instanceof Failure) return flags;
   try {
-    const tree = parse(source.replace(FIRST_LINE, ''), CHUNK.name);
-    return new Script(sha1(text), flags, compileTree(tree, CHUNK, globals));
+    return new Script(sha1(text), flags, programOf(source.replace(FIRST_LINE, ''), CHUNK, globals));
   } catch (error) {
     if (!(error instanceof SyntaxFaultError)) throw error;
     return failureOf(`ERR Error compiling script (new function): ${error.message}`);

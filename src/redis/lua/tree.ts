@@ -21,6 +21,8 @@ export type Operator = Arithmetic | '..' | '==' | '~=' | '<' | '<=' | '>' | '>='
 
 export interface FunctionNode {
   readonly kind: 'function';
+  /** Its number among the functions of its text. */
+  readonly index: number;
   readonly parameters: readonly Variable[];
   readonly isVararg: boolean;
   readonly captures: readonly Capture[];
@@ -39,6 +41,8 @@ export interface MethodCall {
   readonly kind: 'method';
   readonly object: Expression;
   readonly name: string;
+  /** The function, if an instruction has looked it up. */
+  readonly callee?: Expression;
   readonly args: readonly Expression[];
   readonly line: number;
 }
@@ -83,6 +87,8 @@ export type Expression =
   | { readonly kind: 'constant'; readonly value: Constant }
   | { readonly kind: 'single'; readonly inner: Expression }
   | { readonly kind: 'varargs' }
+  /** What an instruction has computed of this expression (`flattener.ts`). */
+  | { readonly kind: 'saved'; readonly slot: number; readonly of: Expression }
   /** What `...` stands for, as a table with their number in `n`. */
   | { readonly kind: 'arg' };
 
@@ -137,6 +143,9 @@ export type Loop = Extract<Statement, { kind: 'while' | 'repeat' | 'count' | 'ea
 
 export const isLoop = (node: Statement): node is Loop =>
   ['while', 'repeat', 'count', 'each'].includes(node.kind);
+
+export const isCall = (node: Expression): node is Call | MethodCall =>
+  node.kind === 'call' || node.kind === 'method';
 
 export const isPlace = (node: Expression): node is Place =>
   ['local', 'outer', 'global', 'index'].includes(node.kind);

@@ -57,6 +57,9 @@ export interface Site {
   readonly isInside?: boolean;
 }
 
+/** Where a function was called whose caller is gone, after a tail call. */
+export const NOWHERE: Site = { chunk: { name: '?', source: '?' }, line: 0, name: '?' };
+
 /** What a script asks of whoever runs it. */
 export interface Host {
   /** Runs a command of `redis.call`. What it throws ends the script, and cannot be caught there. */
@@ -89,7 +92,7 @@ export interface Registered {
 }
 
 /**
- * The nesting of calls, in levels of the syntax tree. Each takes up to 180 bytes of the stack, of which Node has 984 KiB. The
+ * The nesting of calls on the stack, in levels of the syntax tree. Each takes up to 180 bytes of the stack, of which Node has 984 KiB. The
  * rest is for the commands that a script calls: if these ran out of stack, they could leave something half done.
  */
 const LEVELS_MAX = 4_000;
@@ -107,6 +110,12 @@ export class Run {
   /** Where the function that runs was called. */
   caller: Site;
   levels = 0;
+  /** Calls whose frames are not on the stack (`deep-calls.ts`), and the values that they hold. */
+  deepCalls = 0;
+  deepValues = 0;
+  /** The call that is handed over to an outer loop (`CALL` in `code.ts`). */
+  callee: LuaFunction | undefined;
+  given = NONE;
   protocol: 2 | 3 = 2;
   /** Where `math.random` begins, or its state once it was used. */
   seed: number | bigint;
@@ -155,6 +164,8 @@ const ITEM_BYTES = 16;
 const FIELD_BYTES = 48;
 const LAYOUT_BYTES = 128;
 
+const GAPS = -1;
+
 /** V8 tells longer strings of the same length apart only by comparing them. */
 const HASHED_BYTES_MAX = 8_192;
 
@@ -166,8 +177,8 @@ export class Table {
   #names: Value[] = [];
   #fields: Value[] = [];
   #removed = 0;
-  /** Whether its only numbers are 1, 2, 3 … without a gap, so that it has only one length. */
-  #isDense: boolean;
+  /** Its length while its only numbers have been 1, 2, 3 … without a gap; otherwise `GAPS`. */
+  #dense: number;
   /**
    * The sizes of Lua's two parts, which say what the length is otherwise. There is a layout as soon as the size of the array
    * part can depend on the other keys.
@@ -181,7 +192,7 @@ export class Table {
   /** Without sizes it is as if the items had been added one by one. */
   constructor(items: Value[] = [], arraySize = grownSizeOf(items.length), hashSize = 0) {
     this.items = items;
-    this.#isDense = items.length === 0 || !items.includes(undefined);
+    this.#dense = items.length > 0 && items.includes(undefined) ? GAPS : items.length;
     this.#arraySize = arraySize;
     this.#hashSize = hashSize;
   }
@@ -201,14 +212,22 @@ export class Table {
     const { items } = this;
     if (isIndex(key, items.length)) {
       if (key > this.#arraySize && items[key - 1] === undefined) this.#lay(run, key);
-      if (value === undefined) this.#isDense = false;
+      if ((value === undefined) !== (items[key - 1] === undefined)) this.#count(key, value);
       items[key - 1] = value;
     } else if (key === items.length + 1 && value !== undefined) {
       run.budget.take(ITEM_BYTES);
       if (key > this.#arraySize) this.#lay(run, key);
+      this.#count(key, value);
       items.push(value);
       if (this.#places !== undefined) this.#gather();
     } else this.#setField(run, key, value);
+    if (value === undefined) this.#layout?.noteNil();
+  }
+
+  /** An item comes or goes. */
+  #count(key: number, value: Value): void {
+    if (value === undefined) this.#dense = key === this.#dense ? key - 1 : GAPS;
+    else this.#dense = key === this.#dense + 1 ? key : GAPS;
   }
 
   /** For tables of ours, before a script sees them. */
@@ -222,7 +241,7 @@ export class Table {
     chargeSearch(run, this, key);
     const place = this.#places?.get(key);
     const before = place === undefined ? undefined : this.#fields[place];
-    if (typeof key === 'number') this.#isDense = false;
+    if (typeof key === 'number') this.#dense = GAPS;
     if (before === undefined && !isIndex(key, this.#arraySize)) this.#lay(run, key);
     if (place === undefined) {
       if (value === undefined) return;
@@ -240,7 +259,7 @@ export class Table {
     if (this.#layout === undefined) {
       const names = this.#names;
       if (typeof key !== 'number' && (this.#arraySize === 0 || names.length < this.#hashSize)) return;
-      if (this.#isDense && key === this.items.length + 1 && names.length + this.#hashSize === 0) {
+      if (key === this.#dense + 1 && this.#dense !== GAPS && names.length + this.#hashSize === 0) {
         this.#arraySize = grownSizeOf(key);
         return;
       }
@@ -295,7 +314,7 @@ export class Table {
 
   /** Some n where n is there and n + 1 is not: the one that Lua finds. */
   get length(): number {
-    if (this.#isDense) return this.items.length;
+    if (this.#dense !== GAPS) return this.#dense;
     return borderOf(this.#arraySize, (key) => this.get(key) !== undefined);
   }
 

@@ -55,3 +55,10 @@ export function ended(text: string, change?: Partial<Task>): Ending {
 /** The answer as a client of RESP2 gets it. */
 export const wireOf = (text: string, change?: Partial<Task>): string =>
   encodeReply(ended(text, change).reply, 2).toString('latin1');
+
+/** The same script, on the same lines, run below so many calls that they no longer use the stack of the process. */
+export const sunk = (text: string): string =>
+  `local function sink(n, f) if n == 0 then return f() end return (sink(n - 1, f)) end return sink(300, function(...) ${text}\nend)`;
+
+/** An answer without the name of its script. */
+export const nameless = (wire: string): string => wire.replace(/script: [0-9a-f]{40}/, 'script');

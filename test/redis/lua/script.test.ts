@@ -1,14 +1,27 @@
 import { expect } from 'chai';
 
+import { prng } from '../../../src/common/prng.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { compile } from '../../../src/redis/lua/script.ts';
 import answers from './answers.json' with { type: 'json' };
-import { ended, taskOf, wireOf } from './scene.ts';
+import { RandomScripts } from './random-scripts.ts';
+import { ended, nameless, sunk, taskOf, wireOf } from './scene.ts';
 
 describe('a script', () => {
   it(`answers as a real Redis does, to the byte, for ${Object.keys(answers).length} texts`, () => {
     const mine = Object.fromEntries(Object.keys(answers).map((text) => [text, wireOf(text)]));
     expect(mine).to.deep.equal(answers);
+  });
+
+  it('answers the same below hundreds of calls', () => {
+    const random = new RandomScripts(prng(1));
+    const texts = [...Object.keys(answers), ...Array.from({ length: 200 }, () => random.next())];
+    // These mean something else inside a function, or need all of the stack.
+    const isComparable = (text: string): boolean => !/^#!|^return arg$|f\(190\)/.test(text);
+    for (const text of texts.filter(isComparable)) {
+      const answer = wireOf(text);
+      if (!answer.includes('Error compiling')) expect(nameless(wireOf(sunk(text))), text).to.equal(nameless(answer));
+    }
   });
 
   it('can be kept and run again with other keys', () => {
