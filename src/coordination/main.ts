@@ -3,7 +3,6 @@
 import { loadConfig } from '../common/config/io/command-line.ts';
 import { createLog } from '../common/io/log.ts';
 import { runProgram } from '../common/io/process.ts';
-import { endProcess } from '../common/io/sockets/sockets.ts';
 import { startCoordinationServer } from './io/coordination-server.ts';
 
 const name = 'coordination-server';
@@ -14,5 +13,4 @@ runProgram({
   name,
   log,
   start: (ending) => startCoordinationServer(config, { log, ending }),
-  atExit: endProcess,
 });

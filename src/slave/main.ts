@@ -5,7 +5,6 @@ import { packageVersion } from '../common/io/version.ts';
 import { loadConfig } from '../common/config/io/command-line.ts';
 import { createLog, writeAll } from '../common/io/log.ts';
 import { runProgram } from '../common/io/process.ts';
-import { endProcess } from '../common/io/sockets/sockets.ts';
 import { downgrade } from './io/downgrade.ts';
 import { unreachableComplaint } from './io/own-address.ts';
 import { startSlave } from './io/slave-process.ts';
@@ -30,5 +29,4 @@ runProgram({
   log,
   stopMs: config.drainTimeoutMs,
   start: (ending) => startSlave({ config, version: packageVersion(), log, ending }),
-  atExit: endProcess,
 });

@@ -16,18 +16,32 @@ export interface Koffi {
   errno(): number;
 }
 
-let found: { readonly koffi: Koffi | undefined } | undefined;
+interface Found {
+  readonly koffi?: Koffi;
+  readonly exit?: Call;
+}
 
-/** Undefined where the package is not installed, or does not work. */
+let found: Found | undefined;
+
+/** Undefined where the package is not installed, or does not work. All that we call through it is of Linux. */
 export function native(): Koffi | undefined {
-  found ??= { koffi: load() };
+  found ??= process.platform === 'linux' ? load() : {};
   return found.koffi;
 }
 
-function load(): Koffi | undefined {
+/**
+ * If `koffi` is loaded, ends the process without the exit handlers of its libraries. That of `koffi` flushes the standard
+ * output to the disk, and if that fails, it waits for itself forever.
+ */
+export function skipExitHandlers(status: number): void {
+  found?.exit?.(status);
+}
+
+function load(): Found {
   try {
-    return createRequire(import.meta.url)('koffi') as Koffi;
+    const koffi = createRequire(import.meta.url)('koffi') as Koffi;
+    return { koffi, exit: koffi.load('').func('void _exit(int)') as Call }; // As it is declared there.
   } catch {
-    return undefined;
+    return {};
   }
 }

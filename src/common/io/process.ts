@@ -25,6 +25,7 @@ import type { Instant } from '../time.ts';
 import { now } from './clock.ts';
 import { tuneCollector } from './garbage.ts';
 import { type Log, oneLine, writeAll } from './log.ts';
+import { skipExitHandlers } from './native.ts';
 import { letOthersFinish, raisePriority } from './priority.ts';
 
 /**
@@ -72,8 +73,6 @@ export interface ProgramOptions {
   readonly stopMs?: number;
   /** If this rejects, the error's message is logged and the exit status is 1. */
   readonly start: (ending: Ending) => Promise<Running>;
-  /** The last thing in the life of the process. It may end it by itself. */
-  readonly atExit?: (status: number) => void;
 }
 
 /** Prints to standard output synchronously, so that the line is not lost if the process exits. */
@@ -87,18 +86,16 @@ class Life {
   readonly #name: string;
   readonly #log: Log;
   readonly #start: ProgramOptions['start'];
-  readonly #atExit: ProgramOptions['atExit'];
   readonly #patienceMs: number;
   #running: Running | undefined;
   #stopping: { readonly why: string; readonly status: number; readonly since: Instant } | undefined;
   #isHurried = false;
 
-  constructor({ name, log, start, atExit, stopMs = 0 }: ProgramOptions) {
+  constructor({ name, log, start, stopMs = 0 }: ProgramOptions) {
     this.#name = name;
     this.#log = log;
     this.#patienceMs = STOP_PATIENCE_MS + stopMs;
     this.#start = start;
-    this.#atExit = atExit;
   }
 
   begin(): void {
@@ -112,7 +109,7 @@ class Life {
       process.on(signal, () => this.#log.info(`${this.#name} goes on after ${signal}; SIGTERM stops it`));
     const terminals = [0, 1, 2].filter((fd) => isatty(fd));
     process.on('exit', (status) => {
-      this.#atExit?.(status);
+      skipExitHandlers(status);
       closeDeadTerminals(terminals);
     });
     this.#watchParent();

@@ -5,7 +5,7 @@ import { Epoll } from './epoll.ts';
 import { epollSockets } from './epoll-sockets.ts';
 import { netSockets } from './net-sockets.ts';
 import type { ClientSocket, Sockets } from './socket.ts';
-import { openSystem, READABLE, type System } from './system.ts';
+import { openSystem, READABLE } from './system.ts';
 
 /** After so many turns of the event loop, a file that is ready from the start must have been reported. */
 const TURNS_MAX = 10;
@@ -13,13 +13,7 @@ const TURNS_MAX = 10;
 /** The epoll sockets of this process. They are opened once, and never closed. */
 let opening: Promise<void> | undefined;
 let fast: Sockets | undefined;
-let system: System | undefined;
 let epoll: Epoll | undefined;
-
-/** A program calls this as the last thing in its life. */
-export function endProcess(status: number): void {
-  system?.endProcess(status);
-}
 
 /** `auto`: the fastest that work on this machine. */
 export async function socketsOf(wish: 'auto' | 'net'): Promise<Sockets> {
@@ -30,7 +24,7 @@ export async function socketsOf(wish: 'auto' | 'net'): Promise<Sockets> {
 }
 
 async function openFast(): Promise<void> {
-  system = openSystem();
+  const system = openSystem();
   if (system === undefined) return;
   const opened = new Epoll(system);
   if (!(await isReported(opened))) return;

@@ -87,7 +87,6 @@ export class System {
   readonly #accept: Call;
   readonly #close: Call;
   readonly #control: Call;
-  readonly #end: Call;
   readonly #copyFile: Call;
   readonly #eventFile: Call;
   readonly #localAddress: Call;
@@ -117,7 +116,6 @@ export class System {
     this.#errno = () => koffi.errno();
     this.#accept = find('int accept4(int, void *, void *, int)');
     this.#close = find('int close(int)');
-    this.#end = find('void _exit(int)');
     this.#control = find('int epoll_ctl(int, int, int, void *)');
     this.#copyFile = find('int fcntl(int, int, int)');
     this.#eventFile = find('int eventfd(uint, int)');
@@ -144,14 +142,6 @@ export class System {
     this.#checked(find('int uv_poll_init(void *, void *, int)')(loop, this.#handle, this.#files));
     this.#checked(find('int uv_poll_start(void *, int, void *)')(this.#handle, READABLE, callback));
     this.#letSleep(this.#handle);
-  }
-
-  /**
-   * Ends the process without the exit handlers of its libraries. That of `koffi` flushes the standard output to the disk,
-   * and if that fails, it waits for itself forever.
-   */
-  endProcess(status: number): void {
-    this.#end(status);
   }
 
   /** Whether Node goes on running while there is nothing else to do. */
