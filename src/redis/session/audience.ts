@@ -164,7 +164,7 @@ export class Audience {
 
   /** The sections for INFO. */
   info(): readonly InfoSection[] {
-    const countOf = (kind: Listening): number => this.#channels.names(kind).length;
+    const countOf = (kind: Listening): number => this.#channels.sizeOf(kind);
     const { keys, items, prefixes } = this.tracking.totals;
     return [
       [
@@ -280,7 +280,7 @@ export class Audience {
       case 'shardnumsub':
         return rest.flatMap((name) => [name, this.#channels.countOf(kind, name.toString('latin1'))]);
       case 'numpat':
-        return this.#channels.names('pattern').length;
+        return this.#channels.sizeOf('pattern');
       default:
         return help;
     }

@@ -13,6 +13,7 @@
  *   2. Its `subscriptions` is the number of names and patterns to which it is subscribed.
  *   3. `keyEvents` is the number of subscriptions that may receive notifications about keys.
  */
+import { noteProgress } from '../../common/progress.ts';
 import { Push } from '../../common/reply.ts';
 import { encodeReply } from '../protocol/writer.ts';
 import { matchesExactly } from '../commands/glob.ts';
@@ -96,6 +97,7 @@ export class Channels {
   keyEvents = 0;
 
   join(listener: Listener, kind: Listening, name: string): void {
+    noteProgress();
     const none = {
       channel: new Set<string>(),
       pattern: new Set<string>(),
@@ -115,6 +117,7 @@ export class Channels {
   }
 
   leave(listener: Listener, kind: Listening, name: string): void {
+    noteProgress();
     const names = this.#names.get(listener);
     if (names?.[kind].delete(name) !== true) return;
     names.weight -= weightOf(name);
@@ -144,6 +147,11 @@ export class Channels {
   /** All names of this kind that have a subscriber. */
   names(kind: Listening): readonly string[] {
     return [...this.#listeners[kind].keys()];
+  }
+
+  /** How many these are. */
+  sizeOf(kind: Listening): number {
+    return this.#listeners[kind].size;
   }
 
   countOf(kind: Listening, name: string): number {

@@ -48,7 +48,7 @@ const subcommands: Readonly<Record<string, SessionCommand>> = {
   pause: (args, _, { pause }) => (args.length > 4 ? tooManyWords(args) : pause.pause(args)),
   unpause: (_, __, { pause }) => pause.unpause(),
   unblock,
-  tracking: (args, session, around) => around.tracking.follow(args, session, () => around.sessions()),
+  tracking: (args, session, around) => around.tracking.follow(args, session, (id) => around.sessionOf(id)),
   trackinginfo: (_, session, { tracking }) => tracking.describe(session),
   getredir: (_, session, { tracking }) => tracking.redirectionOf(session),
   caching: (args, session, { tracking }) => tracking.choose(args, session),
@@ -88,7 +88,7 @@ function unblock(args: readonly Buffer[], _: Session, around: Surroundings): Rep
   if (how !== undefined && !isError && !isWord(how, 'timeout')) return badReason;
   const id = integerOf(number);
   if (id === undefined) return notAnInteger;
-  const session = [...around.sessions()].find((one) => one.id === id);
+  const session = around.sessionOf(Number(id));
   return session !== undefined && around.waits.unblock(session, isError) ? 1 : 0;
 }
 

@@ -204,8 +204,12 @@ export class FrontDesk<C extends Client> implements Surroundings {
   }
 
   *sessions(): Iterable<Session> {
-    for (const { connection, isServer } of this.#clients.values())
-      if (!isServer && !connection.isClosing) yield connection;
+    for (const client of this.#clients.values()) if (isListed(client)) yield client.connection;
+  }
+
+  sessionOf(id: number): Session | undefined {
+    const client = this.#clients.get(id);
+    return client !== undefined && isListed(client) ? client.connection : undefined;
   }
 
   standingOf(session: Session): Standing {
@@ -487,6 +491,8 @@ function inDatabase(connection: DeskConnection, database: number, happen: () => 
   happen();
   connection.database = own;
 }
+
+const isListed = ({ connection, isServer }: Client): boolean => !isServer && !connection.isClosing;
 
 const isSelect = ({ spec }: Pick<Queued, 'spec'>): boolean => spec.name === 'select';
 

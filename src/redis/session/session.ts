@@ -87,6 +87,8 @@ export interface Surroundings {
   info(): readonly InfoSection[];
   /** All client connections of this process. */
   sessions(): Iterable<Session>;
+  /** The one of them with this id. */
+  sessionOf(id: number): Session | undefined;
   standingOf(session: Session): Standing;
   /** Where clients can send any command, too. Undefined if they cannot do so here. */
   otherGateways(): readonly Address[] | undefined;

@@ -12,6 +12,7 @@ import { addAll, addTo } from '../../common/add-to.ts';
 import { EMPTY } from '../../common/empty.ts';
 import type { Key } from '../../common/ids.ts';
 import { KeyMap } from '../../common/key-map.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { Failure, OK, Pairs, Push, type Reply } from '../../common/reply.ts';
 import { encodeReply } from '../protocol/writer.ts';
 import type { Listener } from './channels.ts';
@@ -55,6 +56,10 @@ interface Follower extends TrackingOptions {
 export class Tracking {
   /** By the client's id. */
   readonly #followers = new Map<number, Follower>();
+  /** Those of them that are told of all keys with their prefixes. */
+  readonly #broadcast = new Set<Follower>();
+  /** Those of them whose messages go to another connection, by its id. */
+  readonly #byTarget = new Map<number, Set<Follower>>();
   /** The ids of the clients to tell when a key changes. Ids of clients that no longer track are ignored. */
   #readers = new KeyMap<Set<number>>();
   /** Of those keys. */
@@ -122,8 +127,8 @@ export class Tracking {
    */
   changed(keys: Iterable<Key>, isForReaders = true): void {
     const told = new Map<Follower, Key[]>();
-    const broadcast = [...this.#followers.values()].filter(({ mode }) => mode === 'bcast');
     for (const key of keys) {
+      noteProgress();
       const readers = (isForReaders ? this.#readers.get(key) : undefined) ?? NOBODY;
       for (const id of readers) {
         const follower = this.#followers.get(id);
@@ -132,7 +137,7 @@ export class Tracking {
       }
       this.#noted -= readers.size;
       if (isForReaders && this.#readers.delete(key)) this.#bytes -= key.length;
-      for (const follower of broadcast)
+      for (const follower of this.#broadcast)
         if (follower.prefixes.some((prefix) => key.startsWith(prefix))) addTo(told, follower, key);
     }
     for (const [follower, names] of told)
@@ -168,19 +173,35 @@ export class Tracking {
 
   /** For a connection that has closed or was reset. */
   forget(client: Client): void {
-    this.#followers.delete(client.id);
+    this.#remove(client);
     // While nobody wants to know, no change is noted here, so what was read would stay for ever.
     if (this.#followers.size === 0) this.#clear();
-    for (const follower of this.#followers.values()) if (follower.target?.id === client.id) lose(follower);
+    for (const follower of this.#byTarget.get(client.id) ?? []) if (follower.target !== undefined) lose(follower);
+    this.#byTarget.delete(client.id);
   }
 
-  /** `CLIENT TRACKING ON | OFF …`. `all` returns all clients; it is only needed for REDIRECT. */
-  follow(args: readonly Buffer[], client: Client, all: () => Iterable<Client>): Reply {
+  #add(follower: Follower): void {
+    const { client, mode, redirect } = follower;
+    this.#remove(client);
+    this.#followers.set(client.id, follower);
+    if (mode === 'bcast') this.#broadcast.add(follower);
+    if (redirect !== 0) this.#byTarget.set(redirect, (this.#byTarget.get(redirect) ?? new Set()).add(follower));
+  }
+
+  #remove({ id }: Client): void {
+    const follower = this.#followers.get(id);
+    if (follower === undefined) return;
+    this.#followers.delete(id);
+    this.#broadcast.delete(follower);
+    this.#byTarget.get(follower.redirect)?.delete(follower);
+  }
+
+  /** `CLIENT TRACKING ON | OFF …`. `find` gives the client with an id, for REDIRECT. */
+  follow(args: readonly Buffer[], client: Client, find: (id: number) => Client | undefined): Reply {
     const [, , word = EMPTY, ...words] = args;
-    const find = (id: number): Client | undefined => [...all()].find((other) => other.id === id);
     const options = trackingOptionsOf(words, (id) => find(id) !== undefined);
     if (options instanceof Failure) return options;
-    if (isWord(word, 'off')) this.#followers.delete(client.id);
+    if (isWord(word, 'off')) this.#remove(client);
     else if (!isWord(word, 'on')) return syntaxError;
     else return this.#begin(client, options, options.redirect === 0 ? client : find(options.redirect));
     return OK;
@@ -194,7 +215,7 @@ export class Tracking {
     const known = before?.prefixes ?? [];
     // Without a prefix, the client is told of all keys.
     const given = mode === 'bcast' && options.prefixes.length === 0 ? [''] : options.prefixes;
-    this.#followers.set(client.id, {
+    this.#add({
       ...{ client, target, isNextSpecial: false, gathered: undefined, ...options },
       lastRead: client.nextAnswer,
       prefixes: [...new Set([...known, ...given])],

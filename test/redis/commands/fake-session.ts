@@ -57,6 +57,7 @@ export const surroundingsOf = (...sessions: readonly Session[]): Surroundings =>
   databases: 16,
   info: () => [['Server', [['redis_version', '7.0.15']]]],
   sessions: () => sessions,
+  sessionOf: (id) => sessions.find((session) => session.id === id),
   standingOf: () => NOTHING_SPECIAL,
   otherGateways: () => [{ host: '10.0.0.2', port: 7001 }],
   slowLog: new SlowLog(),

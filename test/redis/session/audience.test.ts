@@ -221,7 +221,7 @@ describe('the audience', () => {
       void world.audience.tracking.follow(
         ['CLIENT', 'TRACKING', 'ON', ...options].map((word) => Buffer.from(word)),
         client.session,
-        () => [],
+        () => undefined,
       );
     follow(cora);
     follow(everything, 'BCAST');
