@@ -92,7 +92,7 @@ type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | 
 export interface GatewayHost {
   readonly relay: ChangeRelay;
   /** Passes an input to the machine. */
-  feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' }>>): void;
+  feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' | 'withdrawn' }>>): void;
   /** Answers `PIAZZA word …`. */
   admin(connection: Connection, word: Buffer, args: readonly Buffer[]): void;
   /** The gateway's address for CLUSTER NODES. */
@@ -234,6 +234,10 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     const { relay } = this.#host;
     if (relay.isListening && !this.desk.audience.wantsChanges) relay.stopListening();
     this.#host.feed({ kind: 'client-closed', client });
+  }
+
+  withdraw({ connection: { id: client } }: GatewayClient): void {
+    this.#host.feed({ kind: 'withdrawn', client });
   }
 
   /** A client that asks for changes must wait until the slaves report them. */

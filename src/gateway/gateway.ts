@@ -85,6 +85,8 @@ export type Input =
     }
   /** The connection is closed. Its commands that have not been sent yet are dropped. */
   | { readonly kind: 'client-closed'; readonly client: number }
+  /** The same for these commands, of a client that may still hear their answers. */
+  | { readonly kind: 'withdrawn'; readonly client: number }
   /** Complete replies as bytes, in the order in which the slave sent them. */
   | {
       readonly kind: 'replies';
@@ -152,6 +154,8 @@ function dispatch(state: State, input: Input): void {
       return onCommands(state, input.client, input.commands, input.now);
     case 'client-closed':
       return onClientClosed(state, input.client);
+    case 'withdrawn':
+      return onWithdrawn(state, input.client);
     case 'replies':
       return onReplies(state, input.slave, input.replies, input.now);
     case 'link-opened':
@@ -280,12 +284,16 @@ function laneOf(state: State, partition: Partition): Lane {
 
 function onClientClosed(state: State, client: number): void {
   // The client gets no answers any more, but its commands must not pile up here.
+  onWithdrawn(state, client);
+  forgetReaders(state, client);
+}
+
+function onWithdrawn(state: State, client: number): void {
   const isTheirs = (forward: Forward): boolean => forward.client === client;
   for (const lane of state.troubled) {
     sweep(state, lane.returned, isTheirs);
     sweep(state, lane.waiting, isTheirs);
   }
-  forgetReaders(state, client);
 }
 
 /** Gives up the commands that match. The others keep their order. */

@@ -63,7 +63,7 @@ describe('commands at the gateway', () => {
     const host: GatewayHost = {
       relay,
       feed: (input) => {
-        if (input.kind === 'client-closed') return;
+        if (input.kind !== 'commands') return;
         fed.push(input.commands);
         if (failure === undefined) return;
         for (const { request } of input.commands) gateway.answer({ request, raw: undefined, reply: failure });

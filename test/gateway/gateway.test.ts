@@ -135,6 +135,16 @@ describe('gateway', () => {
       expect(pauses).to.deep.equal([10, 20, 40, 80, 100, 100]);
     });
 
+    it('is answered with the refusal, and not sent again, when its client withdraws it', () => {
+      const world = calmWorld();
+      world.commands(1, set(10, 0));
+      world.replies('s1', '-TRYAGAIN moving');
+      world.sentTo('s1');
+      world.feed({ kind: 'withdrawn', client: 1 });
+      world.pass(100);
+      expect([world.sentTo('s1'), world.state.live]).to.deep.equal([[], 0]);
+    });
+
     it('keeps the pause in mind for a command that comes later', () => {
       const world = calmWorld();
       const refuse = (): void => {

@@ -28,9 +28,7 @@ export class Compiler {
 
   #block(nodes: readonly Statement[]): Step {
     const steps = nodes.map((node) =>
-      this.expressions.deeper(0, isLoop(node) || node.kind === 'if' ? LARGE : 1, () =>
-        this.statement(node),
-      ),
+      this.expressions.deeper(0, isLoop(node) || node.kind === 'if' ? LARGE : 1, () => this.statement(node)),
     );
     const [only] = steps;
     if (only === undefined) return () => undefined;
@@ -105,9 +103,7 @@ export class Compiler {
   }
 
   #branches({ arms, otherwise }: Branches): Step {
-    const tests = arms.map(
-      ([test, body]) => [this.expressions.expression(test), this.#block(body)] as const,
-    );
+    const tests = arms.map(([test, body]) => [this.expressions.expression(test), this.#block(body)] as const);
     const last = this.#block(otherwise);
     return (frame) => {
       for (const [test, body] of tests) if (isTrue(test(frame))) return body(frame);

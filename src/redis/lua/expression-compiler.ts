@@ -6,7 +6,15 @@
  */
 import { unreachable } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { callCode, type Calling, functionCode, handOverCode, handOverMethodCode, longCallCode, methodCode } from './calls.ts';
+import {
+  callCode,
+  type Calling,
+  functionCode,
+  handOverCode,
+  handOverMethodCode,
+  longCallCode,
+  methodCode,
+} from './calls.ts';
 import type { Body, Code, Frame, ListCode, ManyCode, Step } from './code.ts';
 import { announcedSizeOf, grownSizeOf, isIndex } from './layout.ts';
 import type { Turn } from './loops.ts';
@@ -25,7 +33,17 @@ import {
   type Statement,
   type TableNode,
 } from './tree.ts';
-import { type Chunk, fail, listOf, newTable, NONE, type Run, type Site, Table, type Value } from './values.ts';
+import {
+  type Chunk,
+  fail,
+  listOf,
+  newTable,
+  NONE,
+  type Run,
+  type Site,
+  Table,
+  type Value,
+} from './values.ts';
 
 export interface Globals {
   readonly shared: Table;
@@ -90,7 +108,12 @@ export class ExpressionCompiler {
   /** The number of nodes so far. */
   nodes = 0;
 
-  constructor(chunk: Chunk, globals: Globals, block: (nodes: readonly Statement[]) => Step, flatBodyOf: Body['flatBodyOf']) {
+  constructor(
+    chunk: Chunk,
+    globals: Globals,
+    block: (nodes: readonly Statement[]) => Step,
+    flatBodyOf: Body['flatBodyOf'],
+  ) {
     this.#flatBodyOf = flatBodyOf;
     this.#chunk = chunk;
     this.#globals = globals;
@@ -286,14 +309,16 @@ export class ExpressionCompiler {
   handOver(node: Call | MethodCall): Step {
     return this.deeper(node.line, 2, () => {
       const calling = this.#callingOf(node);
-      if (node.kind === 'call') return handOverCode(this.expression(node.callee), this.list(node.args), calling);
+      if (node.kind === 'call')
+        return handOverCode(this.expression(node.callee), this.list(node.args), calling);
       const found = node.callee && this.expression(node.callee);
       return handOverMethodCode(this.expression(node.object), found, this.list(node.args), calling);
     });
   }
 
   #callingOf(node: Call | MethodCall): Calling {
-    if (node.kind === 'call') return { site: this.site(node.line, nameOf(node.callee)), what: whatOf(node.callee) };
+    if (node.kind === 'call')
+      return { site: this.site(node.line, nameOf(node.callee)), what: whatOf(node.callee) };
     return { site: { ...this.site(node.line, node.name), isMethod: true }, what: whatOf(node.object) };
   }
 
@@ -301,7 +326,8 @@ export class ExpressionCompiler {
     return this.deeper(node.line, 1, () => {
       const { args } = node;
       const calling = this.#callingOf(node);
-      if (node.kind === 'method') return methodCode(this.expression(node.object), node.name, this.list(args), calling);
+      if (node.kind === 'method')
+        return methodCode(this.expression(node.object), node.name, this.list(args), calling);
       const callee = this.expression(node.callee);
       const last = args.at(-1);
       const isShort = args.length <= 2 && (last === undefined || !isMany(last));

@@ -161,7 +161,8 @@ class Flattener {
   }
 
   #hasCall(node: Expression): boolean {
-    const has = this.#calling.get(node) ?? (isCall(node) || partsOf(node).some((part) => this.#hasCall(part)));
+    const has =
+      this.#calling.get(node) ?? (isCall(node) || partsOf(node).some((part) => this.#hasCall(part)));
     this.#calling.set(node, has);
     return has;
   }
@@ -212,7 +213,10 @@ class Flattener {
     const result: Expression = { kind: 'saved', slot, of: node };
     this.#save(this.#value(node.left), slot);
     const { line } = node;
-    this.#jumpUnless(node.operator === 'and' ? result : { kind: 'unary', operator: 'not', operand: result, line }, end);
+    this.#jumpUnless(
+      node.operator === 'and' ? result : { kind: 'unary', operator: 'not', operand: result, line },
+      end,
+    );
     this.#save(this.#value(node.right), slot);
     this.#mark(end);
     return result;
@@ -239,7 +243,9 @@ function partsOf(node: Expression): readonly Expression[] {
   if (node.kind === 'binary') return [node.left, node.right];
   if (node.kind === 'unary') return [node.operand];
   if (node.kind === 'single') return [node.inner];
-  return node.kind === 'table' ? node.entries.flatMap(({ key, value }) => (key ? [key, value] : [value])) : [];
+  return node.kind === 'table'
+    ? node.entries.flatMap(({ key, value }) => (key ? [key, value] : [value]))
+    : [];
 }
 
 function withParts(node: Expression, next: () => Expression): Expression {

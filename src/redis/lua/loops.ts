@@ -38,11 +38,19 @@ export function repeatCode(test: Code, { run, steps }: Turn): Step {
 const bound = (run: Run, value: Value, what: string): number =>
   numberOf(value) ?? fail(run, `'for' ${what} must be a number`);
 
-function rangeOf(frame: Frame, [from, to, by]: readonly Code[], site: Site): readonly [number, number, number] {
+function rangeOf(
+  frame: Frame,
+  [from, to, by]: readonly Code[],
+  site: Site,
+): readonly [number, number, number] {
   const values = [from?.(frame), to?.(frame), by === undefined ? 1 : by(frame)];
   const { run } = frame;
   run.site = site;
-  return [bound(run, values[0], 'initial value'), bound(run, values[1], 'limit'), bound(run, values[2], 'step')];
+  return [
+    bound(run, values[0], 'initial value'),
+    bound(run, values[1], 'limit'),
+    bound(run, values[2], 'step'),
+  ];
 }
 
 /** `for i = from, to, by do` */

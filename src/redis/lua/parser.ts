@@ -23,7 +23,14 @@ class Parser {
   text(): Parsed {
     const body = this.#block();
     if (this.#tokens.kind !== '<eof>') this.#tokens.fail("'<eof>' expected");
-    const main = this.#expressions.numbered({ kind: 'function', parameters: [], isVararg: true, captures: [], body, line: 0 });
+    const main = this.#expressions.numbered({
+      kind: 'function',
+      parameters: [],
+      isVararg: true,
+      captures: [],
+      body,
+      line: 0,
+    });
     return { main, functions: this.#expressions.functions };
   }
 

@@ -43,7 +43,12 @@ export function power(base: number, exponent: number): number {
 function positivePower(base: number, exponent: number): number {
   noteProgress();
   if (exponent === 0.5) return Math.sqrt(base);
-  if (Number.isInteger(exponent) && Math.abs(exponent) <= FACTORS_MAX && base >= FACTOR_MIN && base <= FACTOR_MAX) {
+  if (
+    Number.isInteger(exponent) &&
+    Math.abs(exponent) <= FACTORS_MAX &&
+    base >= FACTOR_MIN &&
+    base <= FACTOR_MAX
+  ) {
     const whole = multipliedOut(base, Math.abs(exponent));
     return exponent > 0 ? whole[0] : quotient(ONE, whole)[0];
   }
@@ -69,8 +74,7 @@ function logarithmOf(value: number): Wide {
   const ratio = quotient([near - 1, 0], exactSum(near, 1));
   const square = product(ratio, ratio);
   let series: Wide = [0, 0];
-  for (const factor of LOG_FACTORS)
-    series = sum(product(series, square), factor);
+  for (const factor of LOG_FACTORS) series = sum(product(series, square), factor);
   return sum(product(LN2, [twos, 0]), product(series, ratio));
 }
 

@@ -34,10 +34,16 @@ interface Command {
 /** Sends a command to the owner of its keys, behind everything that the client has sent before. */
 type Send = (command: Command, ticket: Ticket) => void;
 
+interface Way {
+  readonly send: Send;
+  /** Refuses what has not left for the owner yet, as during a failover. */
+  withdraw(): void;
+}
+
 const unblocked = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 
 /** Answers the command, or lets it wait, with the client's later commands. */
-export function block(client: BlockingClient, { spec, args }: Command, waits: Waits, send: Send): void {
+export function block(client: BlockingClient, { spec, args }: Command, waits: Waits, way: Way): void {
   const run = runOf(spec);
   invariant(run?.kind === 'write', 'blocking commands are writes');
   // What is wrong with the words shows without any key.
@@ -46,9 +52,14 @@ export function block(client: BlockingClient, { spec, args }: Command, waits: Wa
   if (timeoutMs instanceof Failure) return client.reply(timeoutMs);
   // The bytes of a request are gone after this turn.
   const command = { spec, args: args.map((arg) => Buffer.from(arg)) };
-  waits.begin(new Blocking(client, command, timeoutMs, send));
+  waits.begin(new Blocking(client, command, timeoutMs, way.send));
+  if (!waits.isWaiting(client)) return;
   // Not before now: the connection may be about to end, and then says so at once.
-  if (waits.isWaiting(client)) client.holdBack(() => waits.dismiss(client));
+  client.holdBack((hasHungUp) => {
+    waits.dismiss(client);
+    // Its question is open. If that took an element much later, nobody might be there to get it.
+    if (hasHungUp && waits.isWaiting(client)) way.withdraw();
+  });
 }
 
 class Blocking implements Wish {

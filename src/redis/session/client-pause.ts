@@ -16,7 +16,7 @@ export interface Patient {
    * The current command and all after it are handed over again after `letGo`. `dismiss` is given if the last command waits
    * for what others bring. It is called when the client hangs up or is closed meanwhile.
    */
-  holdBack(dismiss?: () => void): void;
+  holdBack(dismiss?: (hasHungUp: boolean) => void): void;
   letGo(): void;
 }
 

@@ -96,6 +96,8 @@ export interface RoleCommands<C extends Client> {
   onKeys(client: C, spec: CommandSpec, request: Request): void;
   /** The same behind everything that the client has sent before. The answer goes to this ticket. */
   ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
+  /** Refuses those of the client's commands that have not left for an owner yet. Left out where none wait for that. */
+  withdraw?(client: C): void;
   /** Commands on all keys, such as SCAN and FLUSHALL. */
   onAllKeys(client: C, spec: CommandSpec, args: readonly Buffer[]): void;
   onTransaction(client: C, step: OwnerStep, finish: Finish | undefined): void;
@@ -468,10 +470,12 @@ export class FrontDesk<C extends Client> implements Surroundings {
   #block(client: C, command: Queued): void {
     const { connection } = client;
     const { database } = connection;
-    // The command may have named its database, which is not the client's when it asks again.
-    block(connection, command, this.waits, ({ spec, args }, ticket) =>
-      inDatabase(connection, database, () => this.#role.ask(client, spec, requestOf(args), ticket)),
-    );
+    block(connection, command, this.waits, {
+      // The command may have named its database, which is not the client's when it asks again.
+      send: ({ spec, args }, ticket) =>
+        inDatabase(connection, database, () => this.#role.ask(client, spec, requestOf(args), ticket)),
+      withdraw: () => this.#role.withdraw?.(client),
+    });
   }
 
   /** The reply to a command that needs no key. */

@@ -176,7 +176,8 @@ export class Tracking {
     this.#remove(client);
     // While nobody wants to know, no change is noted here, so what was read would stay for ever.
     if (this.#followers.size === 0) this.#clear();
-    for (const follower of this.#byTarget.get(client.id) ?? []) if (follower.target !== undefined) lose(follower);
+    for (const follower of this.#byTarget.get(client.id) ?? [])
+      if (follower.target !== undefined) lose(follower);
     this.#byTarget.delete(client.id);
   }
 
@@ -185,7 +186,8 @@ export class Tracking {
     this.#remove(client);
     this.#followers.set(client.id, follower);
     if (mode === 'bcast') this.#broadcast.add(follower);
-    if (redirect !== 0) this.#byTarget.set(redirect, (this.#byTarget.get(redirect) ?? new Set()).add(follower));
+    if (redirect !== 0)
+      this.#byTarget.set(redirect, (this.#byTarget.get(redirect) ?? new Set()).add(follower));
   }
 
   #remove({ id }: Client): void {

@@ -20,6 +20,7 @@
  */
 import type { Key } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
+import { KeyMap } from '../../common/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';
 
@@ -64,7 +65,6 @@ interface Waiter {
 
 /** Those who want the same kind of thing from one key. */
 interface Queue {
-  readonly place: string;
   readonly key: Key;
   /** In the order in which they came. */
   readonly waiters: Set<Waiter>;
@@ -98,12 +98,10 @@ const BRINGS_NOTHING: ReadonlySet<string> = new Set([
   ...['zrem', 'zremrangebyrank', 'zremrangebyscore', 'zremrangebylex'],
 ]);
 
-const GROUPS = ['list', 'sorted-set'] as const;
-
 export class Waits {
   readonly #clock: Pick<Clock, 'after'>;
   /** By group and key. */
-  readonly #queues = new Map<string, Queue>();
+  readonly #queues = new Map<string, KeyMap<Queue>>();
   readonly #waiters = new Map<object, Waiter>();
 
   constructor(clock: Pick<Clock, 'after'>) {
@@ -118,7 +116,7 @@ export class Waits {
   begin(wish: Wish): void {
     const waiter: Waiter = {
       wish,
-      queues: [...new Set(wish.keys)].map((key) => this.#queueOf(wish.group, key)),
+      queues: [...KeyMap.of(wish.keys).keys()].map((key) => this.#queueOf(wish.group, key)),
       isBlocked: false,
       isAsking: false,
       isRefused: false,
@@ -138,8 +136,8 @@ export class Waits {
     for (const { key, events } of changes) {
       noteProgress();
       if (events.every((event) => BRINGS_NOTHING.has(event))) continue;
-      for (const group of GROUPS) {
-        const queue = this.#queues.get(placeOf(group, key));
+      for (const queues of this.#queues.values()) {
+        const queue = queues.get(key);
         if (queue === undefined) continue;
         queue.due += 1;
         woken.push(queue);
@@ -150,7 +148,7 @@ export class Waits {
 
   /** Changes may have been missed. */
   wakeAll(): void {
-    for (const queue of [...this.#queues.values()]) this.#wake(queue);
+    for (const queues of this.#queues.values()) for (const queue of [...queues.values()]) this.#wake(queue);
   }
 
   /** `CLIENT UNBLOCK`: returns whether the client was waiting. `isError`: it is told so. */
@@ -180,9 +178,8 @@ export class Waits {
 
   #queueOf(group: string, key: Key): Queue {
     noteProgress();
-    const place = placeOf(group, key);
-    const queue: Queue = this.#queues.get(place) ?? {
-      place,
+    const queues = this.#queues.get(group) ?? new KeyMap<Queue>();
+    const queue: Queue = queues.get(key) ?? {
       key,
       waiters: new Set(),
       blocked: 0,
@@ -191,7 +188,8 @@ export class Waits {
       isInRound: false,
       undecided: new Map(),
     };
-    this.#queues.set(place, queue);
+    queues.set(key, queue);
+    this.#queues.set(group, queues);
     return queue;
   }
 
@@ -342,15 +340,13 @@ export class Waits {
       queue.waiters.delete(waiter);
       queue.undecided.delete(waiter);
       if (waiter.isBlocked) queue.blocked -= 1;
-      if (queue.waiters.size === 0) this.#queues.delete(queue.place);
+      if (queue.waiters.size === 0) this.#queues.get(wish.group)?.delete(queue.key);
     }
     if (ending !== undefined) wish.end(ending);
     for (const queue of queues)
       if (waiter.isBlocked && queue.blocked === 0) this.#decide(queue, 'answer', Infinity);
   }
 }
-
-const placeOf = (group: string, key: Key): string => `${group} ${key}`;
 
 const hasBlocked = ({ blocked }: Queue): boolean => blocked > 0;
 

@@ -2,7 +2,8 @@
 import { below, type Prng } from '../../../src/common/prng.ts';
 
 export function randomTableScript(random: Prng): string {
-  const pick = (...choices: readonly (() => string)[]): string => choices[below(random, choices.length)]?.() ?? '';
+  const pick = (...choices: readonly (() => string)[]): string =>
+    choices[below(random, choices.length)]?.() ?? '';
   const size = 1 + below(random, below(random, 3) === 0 ? 70 : 12);
   const gapPercent = below(random, 60);
   const valueOr = (gap: string, value = '1'): string => (below(random, 100) < gapPercent ? gap : value);
@@ -22,7 +23,8 @@ export function randomTableScript(random: Prng): string {
       const bytes = some(() => valueOr('\\192', '\\001'));
       return `cmsgpack.unpack('\\220\\000\\${String(bytes.length).padStart(3, '0')}${bytes.join('')}')`;
     },
-    () => `(function() redis.setresp(3) return redis.call('mget','k',${[...some(() => valueOr("'x'", "'k'")), "'k'"].join(',')}) end)()`,
+    () =>
+      `(function() redis.setresp(3) return redis.call('mget','k',${[...some(() => valueOr("'x'", "'k'")), "'k'"].join(',')}) end)()`,
   );
   const change = (): string =>
     pick(
@@ -30,7 +32,12 @@ export function randomTableScript(random: Prng): string {
       () => `t[${index()}]=${valueOr('nil')}`,
       () => `t[${field()}]=1`,
       () => `t[#t+1]=${valueOr('nil')}`,
-      () => pick(() => `table.insert(t,${index()},1)`, () => `table.remove(t,${index()})`, () => 'table.remove(t)'),
+      () =>
+        pick(
+          () => `table.insert(t,${index()},1)`,
+          () => `table.remove(t,${index()})`,
+          () => 'table.remove(t)',
+        ),
     );
   const changes = some(() => `${change()} r[#r+1]=#t`).join(' ');
   return `redis.call('set','k',1) local t=${made} local r={#t} ${changes} return table.concat(r,' ')..' '..select('#',unpack(t))`;

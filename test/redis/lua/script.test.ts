@@ -20,7 +20,8 @@ describe('a script', () => {
     const isComparable = (text: string): boolean => !/^#!|^return arg$|f\(190\)/.test(text);
     for (const text of texts.filter(isComparable)) {
       const answer = wireOf(text);
-      if (!answer.includes('Error compiling')) expect(nameless(wireOf(sunk(text))), text).to.equal(nameless(answer));
+      if (!answer.includes('Error compiling'))
+        expect(nameless(wireOf(sunk(text))), text).to.equal(nameless(answer));
     }
   });
 

@@ -92,6 +92,9 @@ const BATCH_OUTPUT_BYTES = 32 * 1024 * 1024;
  */
 const LONG_MS = 1_000;
 
+/** Ends the wait of a blocked client. */
+type Dismiss = (hasHungUp: boolean) => void;
+
 const NO_COMMANDS: WireRequest[] = [];
 
 /** For commands after the one that ended the connection. */
@@ -144,7 +147,7 @@ export class RespConnection implements Holder {
   #claimedAt = performance.now();
   #isHeldBack = false;
   /** While it is held back until others bring something: its blocking command, and what ends the wait. */
-  #blocked: { readonly command: WireRequest | undefined; readonly dismiss: () => void } | undefined;
+  #blocked: { readonly command: WireRequest | undefined; readonly dismiss: Dismiss } | undefined;
   /** With so much output, the rest of a batch is held back for a moment. */
   #outputEnough = Infinity;
   #isLast = false;
@@ -266,10 +269,10 @@ export class RespConnection implements Holder {
    * The next command and all after it are handed over again after `letGo`. Until then the client is not read, unless it waits
    * for what others bring: if it hangs up meanwhile, it must not get any. So `dismiss` is called then.
    */
-  holdBack(dismiss?: () => void): void {
+  holdBack(dismiss?: Dismiss): void {
     this.#isHeldBack = true;
     this.#blocked = dismiss && { command: this.#batch[this.#claimed - 1], dismiss };
-    if (this.#inputOver || this.#stage !== 'open') dismiss?.();
+    if (this.#inputOver || this.#stage !== 'open') dismiss?.(this.#inputOver);
   }
 
   /** The time for which a client has been blocked does not count as that of its command, as in Redis. */
@@ -294,7 +297,7 @@ export class RespConnection implements Holder {
     this.#stage = 'closing';
     // What still arrives is read and ignored, so that we notice when the client has gone.
     this.#socket.resume();
-    this.#blocked?.dismiss();
+    this.#blocked?.dismiss(false);
     this.#around.turn.add(this.#work);
   }
 
@@ -317,7 +320,7 @@ export class RespConnection implements Holder {
     if (this.#stage === 'closed' || this.#outlet.isEnding) return;
     this.#stage = 'closing';
     this.#socket.resume();
-    this.#blocked?.dismiss();
+    this.#blocked?.dismiss(false);
     this.#outlet.end();
     this.#outlet.linger();
   }
@@ -336,7 +339,7 @@ export class RespConnection implements Holder {
       received: (input) => this.#onReceived(input),
       ended: () => {
         this.#inputOver = true;
-        if (this.#blocked !== undefined) this.#blocked.dismiss();
+        if (this.#blocked !== undefined) this.#blocked.dismiss(true);
         else if (!this.#stalled) this.closeAfterReplies();
       },
       drained: () => {
