@@ -32,7 +32,7 @@ export interface Heartbeat {
   readonly commitHung: boolean;
   /** The peers that have given no lease for a whole window. The list may be incomplete. */
   readonly unheard: readonly SlaveId[];
-  /** The main loop is late, but at work (B1). */
+  /** The main loop is late but at work, or a very large write is under way (B2). */
   readonly isBusy?: boolean;
   /** The fingerprint of the command that is to blame if the slave dies now (B4); 0: none. */
   readonly suspect?: number;

@@ -16,6 +16,7 @@ export interface HeartbeatCounters {
   expectTimer(inMs: number): void;
   setLoopLagMs(lagMs: number): void;
   setCommitHung(isHung: boolean): void;
+  setWritingMuch(isWriting: boolean): void;
   /** How long ago a heartbeat was last answered. Infinity: none has been. */
   answeredMsAgo(): number;
   /** How long ago the worker last found the main loop busy. Infinity: never. */
@@ -26,9 +27,18 @@ export interface CounterValues {
   readonly loopCounter: number;
   readonly loopLagMs: number;
   readonly commitHung: boolean;
+  readonly writingMuch: boolean;
 }
 
-const FIELD = { loopCounter: 0, loopLagMs: 1, commitHung: 2, answeredAt: 3, dueAt: 4, busyAt: 5 } as const;
+const FIELD = {
+  loopCounter: 0,
+  loopLagMs: 1,
+  commitHung: 2,
+  answeredAt: 3,
+  dueAt: 4,
+  busyAt: 5,
+  writingMuch: 6,
+} as const;
 const FIELD_BYTES = Object.keys(FIELD).length * BigInt64Array.BYTES_PER_ELEMENT;
 const NS_PER_MS = 1e6;
 
@@ -58,6 +68,7 @@ export function countersIn(memory: SharedArrayBuffer): HeartbeatCounters {
     },
     setLoopLagMs: (lagMs) => set(FIELD.loopLagMs, lagMs),
     setCommitHung: (isHung) => set(FIELD.commitHung, isHung ? 1 : 0),
+    setWritingMuch: (isWriting) => set(FIELD.writingMuch, isWriting ? 1 : 0),
     answeredMsAgo: () => msSince(cells, FIELD.answeredAt),
     busyMsAgo: () => msSince(cells, FIELD.busyAt),
   };
@@ -79,5 +90,6 @@ export function readCounters(memory: SharedArrayBuffer): CounterValues {
     loopCounter: get(FIELD.loopCounter),
     loopLagMs: get(FIELD.loopLagMs),
     commitHung: get(FIELD.commitHung) !== 0,
+    writingMuch: get(FIELD.writingMuch) !== 0,
   };
 }

@@ -123,10 +123,11 @@ function beat(): void {
   }
   if (route.socket.getSendQueueCount() >= BEATS_WAITING_MAX) return;
   sequence += 1;
-  const { loopCounter, loopLagMs, commitHung } = readCounters(memory);
+  const { loopCounter, loopLagMs, commitHung, writingMuch } = readCounters(memory);
   const { steps, isBusy, suspect } = watchdog.verdict;
   const bytes = encodeHeartbeat({
-    ...{ sequence, unheard, loopLagMs, isBusy, suspect },
+    ...{ sequence, unheard, loopLagMs, suspect },
+    isBusy: isBusy || writingMuch,
     loopCounter: loopCounter + steps,
     // A busy loop does not hear that its commits are done.
     commitHung: commitHung && !isBusy,

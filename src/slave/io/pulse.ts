@@ -30,6 +30,8 @@ export interface PulseOptions {
 /** What a heartbeat says besides "I am here". */
 export interface PulseFacts {
   readonly isCommitHung: boolean;
+  /** A write of many megabytes is on its way to the disks. */
+  readonly isWritingMuch: boolean;
   readonly unheard: readonly SlaveId[];
 }
 
@@ -97,8 +99,9 @@ export class Pulse {
     this.#sender?.counters.turn();
   }
 
-  tell({ isCommitHung, unheard }: PulseFacts): void {
+  tell({ isCommitHung, isWritingMuch, unheard }: PulseFacts): void {
     this.#sender?.counters.setCommitHung(isCommitHung);
+    this.#sender?.counters.setWritingMuch(isWritingMuch);
     this.#sender?.setUnheard(unheard);
   }
 

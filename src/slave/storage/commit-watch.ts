@@ -6,13 +6,18 @@
  */
 import { Deque } from '../../common/deque.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
-import type { Instant } from '../../common/time.ts';
+import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
 import type { StoreName } from '../state.ts';
 
 /** A disk that writes less than this (16 MiB a second) does not work. */
 export const BYTES_PER_MS_MIN = 16 * 1_024;
 
+/** With less, a write is on all disks within the usual timeout of a request. */
+const LARGE_BYTES = 32 << 20;
+
 export class CommitWatch {
+  /** Until when a large commit may keep clients waiting, here or at the copies. The slave counts as busy so long (B2). */
+  largeUntil = LONG_AGO;
   /** When each commit of the log that is under way was handed to the store. */
   readonly #since = new Deque<Instant>();
   #bytes = 0;
@@ -20,6 +25,8 @@ export class CommitWatch {
   begun(store: StoreName, bytes: number, now: Instant): void {
     if (store === 'log') this.#since.push(now);
     this.#bytes += bytes;
+    if (store === 'log' && bytes >= LARGE_BYTES)
+      this.largeUntil = later(this.largeUntil, after(now, bytes / BYTES_PER_MS_MIN));
   }
 
   /** The oldest commit of this store is durable. */

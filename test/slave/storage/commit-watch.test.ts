@@ -10,6 +10,15 @@ const MIB = 1 << 20;
 const isHungAt = (watch: CommitWatch, ms: number): boolean => watch.isHung(instant(ms), WINDOW_MS);
 
 describe('the watch over commits', () => {
+  it('allows a large commit of the log the time that it takes on the slowest disk', () => {
+    const watch = new CommitWatch();
+    watch.begun('log', 16 << 20, instant(0));
+    watch.begun('tables', 256 << 20, instant(0));
+    expect(watch.largeUntil).to.be.below(0);
+    watch.begun('log', 256 << 20, instant(1_000));
+    expect(watch.largeUntil).to.equal(17_384);
+  });
+
   it('calls the disk hung when somebody has waited for a window', () => {
     const watch = new CommitWatch();
     expect(isHungAt(watch, 10_000)).to.equal(false);
