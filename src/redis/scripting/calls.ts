@@ -77,12 +77,15 @@ export class Calls {
     const refusal = this.#refusalOf(spec, args);
     if (refusal !== undefined) return refusal;
     const run = runOf(spec);
-    if (run === undefined) return this.#beside(spec, args);
-    if (run.kind === 'write' && this.#options.isReadOnly) return onlyReads;
+    return run === undefined ? this.#beside(spec, args) : this.#onData(spec, args, run.kind === 'write');
+  }
+
+  #onData(spec: CommandSpec, args: readonly Buffer[], isWrite: boolean): Reply {
+    if (isWrite && this.#options.isReadOnly) return onlyReads;
     if (!this.#isOnNamed(spec, args) && !this.#reaches(spec, args)) return elsewhere;
     const { refusalToGrow } = this.#options;
     if (refusalToGrow !== undefined && spec.grows && !this.#hasWritten) return refusalToGrow;
-    this.#hasWritten ||= run.kind === 'write';
+    this.#hasWritten ||= isWrite;
     return runPart(this.#draft, { spec, args, database: this.#database });
   }
 

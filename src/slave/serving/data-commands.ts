@@ -19,10 +19,7 @@ import { textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { refusalWithoutKeys } from '../../redis/commands/run.ts';
 import type { Message } from '../../redis/session/channels.ts';
 import type { Beginning } from '../../redis/scripting/interpreter.ts';
-import type { User } from '../../redis/users/rights.ts';
-import { SERVER } from '../../redis/users/user.ts';
 import type { Finish } from '../../redis/session/front-desk.ts';
-import { Transaction } from '../../redis/session/transaction.ts';
 import { causeOf, fault, type Uncertainty, uncertain } from '../../common/fault.ts';
 import { type Key, keysIn, type Partition } from '../../common/ids.ts';
 import { Numbered } from '../../common/numbered.ts';
@@ -31,22 +28,20 @@ import { invariant } from '../../common/invariant.ts';
 import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
 import { after, type Instant, type Stamp } from '../../common/time.ts';
 import { isWorthAsking, mayReadHere, movedToOwner, readRefusalOf, refusalOf, WRITE } from './authority.ts';
+import { type Answering, Client, type Handed, nobody } from './client.ts';
 import { partOf, promisedBy } from './long-answers.ts';
-import { LinkScripts } from './link-scripts.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import { encodeReply, type Protocol } from '../../redis/protocol/writer.ts';
 import { Gathering } from '../../redis/session/gathering.ts';
-import { isRefusal, type LinkLane, type LinkOrder, type Ordered } from './link-order.ts';
+import { isRefusal, type LinkLane } from './link-order.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../replication/history.ts';
 import type { Once } from '../log/done-writes.ts';
 import type { Answer } from '../replication/outbox.ts';
 import { hasLapsed, isFenced, isLevelCopy } from '../replication/replica.ts';
 import type { Own, Place, Request, Wanted } from './request.ts';
-import { type Line, Pending } from './pending.ts';
 import { readCommitted, readingOf } from './committed-reads.ts';
 import type { State } from '../state.ts';
 import { reporting } from './traces.ts';
-import { Watches } from './transaction.ts';
 
 /** The most unanswered requests of all connections, including those of connections that have closed. */
 const REQUESTS_MAX = 50_000;
@@ -61,23 +56,6 @@ const tooMany = fault('TRYAGAIN', 'this slave has too many unanswered commands')
 const stopping = fault('TRYAGAIN', 'this slave is stopping');
 /** For writes that are open when clients are sent away. */
 const stopped = uncertain('slave-stopped');
-
-/** What a connection must be able to do. Its answers are sent in the order of the commands. */
-export interface Answering {
-  /** The client has said READONLY. */
-  readonly readOnly: boolean;
-  /** In which its commands run. */
-  readonly database: number;
-  /** As whom. Undefined: it may do everything. */
-  readonly user?: User | undefined;
-  /** In which version of RESP its present command is answered. */
-  readonly protocol: Protocol;
-  readonly open?: { isForMany: boolean };
-  /** The number of the current command on this connection. */
-  readonly nextAnswer: number;
-  reply(reply: Reply): void;
-  defer(): Ticket;
-}
 
 /** What the process provides. */
 export interface DataHost {
@@ -94,52 +72,7 @@ export interface DataHost {
   isAwake(): boolean;
 }
 
-/** A connection, as far as its commands on keys go. */
-export class Client<Connection extends Answering = Answering> {
-  readonly connection: Connection;
-  /** Whether it is the gateway's. */
-  isServer = false;
-  /** Whether it asks for the parts of long answers itself. */
-  takesParts = false;
-  /** Whether `--allow-flush` says yes at the server to which the client itself is connected. */
-  mayFlush = false;
-  /** For a gateway's link only. */
-  order: LinkOrder<Handed> | undefined;
-  readonly pending = new Pending();
-  /** What is run when it has none. */
-  afterwards: (() => void)[] = [];
-  readonly transaction: Transaction;
-  readonly watches = new Watches();
-  readonly scripts = new LinkScripts();
-
-  /** `partitions`: how many the cluster has, for transactions. */
-  constructor(connection: Connection, partitions?: () => number) {
-    this.connection = connection;
-    this.transaction = new Transaction(partitions);
-  }
-
-  /** As whom its scripts and transactions run. */
-  get user(): User | undefined {
-    const { user } = this.connection;
-    return this.mayFlush ? { mayFlush: true, ...(user ?? SERVER) } : user;
-  }
-}
-
 const inForm = (once: Once, { protocol }: Answering): Once => (protocol === 3 ? { protocol, ...once } : once);
-
-/** A command that was handed to the machine. */
-interface Handed extends Request, Ordered {
-  readonly from: Client;
-  /** For the answer to the client, in its version of RESP. */
-  readonly response: Ticket;
-  readonly protocol: Protocol;
-  readonly bytes: number;
-  readonly line: Line;
-  /** For a command from a gateway's link. */
-  readonly lane: LinkLane<Handed> | undefined;
-  /** Turns the machine's answer into the client's. */
-  readonly finish: Finish | undefined;
-}
 
 export class DataCommands {
   /** Hears of each client, other than a gateway, that is told that the outcome of a write is not known. */
@@ -197,7 +130,7 @@ export class DataCommands {
     { isTraced = false, own }: { readonly isTraced?: boolean; readonly own?: Own } = {},
   ): void {
     const { database } = client.connection;
-    const { user } = spec.group === 'scripting' ? client : client.connection;
+    const user = client.userFor(spec);
     const args = client.scripts.spelledOut({ spec, args: words });
     const keys = this.#keysOf(client, spec, args);
     if (keys === undefined) return;
@@ -512,16 +445,6 @@ export class DataCommands {
     );
   }
 }
-
-/** A connection with nobody at the other end. */
-export const nobody: Answering = {
-  readOnly: false,
-  database: 0,
-  protocol: 2,
-  nextAnswer: 0,
-  reply: () => undefined,
-  defer: () => ({ answer: () => undefined, answerRaw: () => undefined }),
-};
 
 /** Runs `then` when all of the client's commands are answered. */
 function whenIdle({ pending, afterwards }: Client, then: () => void): void {

@@ -9,7 +9,7 @@ import { Failure } from '../../common/reply.ts';
 import { slotsOf } from '../../common/slot.ts';
 import type { State } from '../state.ts';
 import type { Look, Place } from './request.ts';
-import { badPlace, databasesIn, keysPageOf, pageOf } from './scan.ts';
+import { badPlace, databasesIn, type KeysPage, keysPageOf, pageOf } from './scan.ts';
 
 interface Asked {
   readonly name: string;
@@ -51,10 +51,7 @@ const scanPart: Question = (state, partition, { args, database }) => {
 const keysPart: Question = (state, partition, { args, database }) => {
   if (args.length < 4 || args.length > 7) return wrongArity('piazza|keyspart');
   const [, slotWord, countText, match = EMPTY, ...more] = args;
-  const option = more.length > 1 ? more[0] : undefined;
-  const hasExpired = option !== undefined && isWord(option, 'expired');
-  const type = option === undefined || hasExpired ? undefined : textOf(more[1]);
-  const after = more[option === undefined ? 0 : 2];
+  const { type, hasExpired, after } = optionsIn(more);
   const count = countOf(countText);
   if (count === undefined) return badCount;
   const slot = slotIn(slotWord, partition, state.view?.settings.partitions);
@@ -63,6 +60,15 @@ const keysPart: Question = (state, partition, { args, database }) => {
   const page = { partition, database, place, count, match: match.toString('latin1'), type, hasExpired };
   return (at) => keysPageOf(state, page, at);
 };
+
+function optionsIn(
+  words: readonly Buffer[],
+): Pick<KeysPage, 'type' | 'hasExpired'> & { after: Buffer | undefined } {
+  const [first = EMPTY, value, after] = words;
+  if (value === undefined) return { type: undefined, hasExpired: false, after: words[0] };
+  const hasExpired = isWord(first, 'expired');
+  return { type: hasExpired ? undefined : textOf(value), hasExpired, after };
+}
 
 const questions: ReadonlyMap<string, Question> = new Map([
   ['databases', databases],

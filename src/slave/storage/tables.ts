@@ -366,10 +366,16 @@ export function snapshotPart(
   const stored = storedRange(store, table, { from, to: span.to }, limit);
   const isWhole = stored.length < limit.records && sizeOf(stored) < limit.bytes;
   const end = isWhole ? undefined : stored.at(-1)?.key;
+  const overlaid = table.overlay.within({ from, to: end === undefined ? span.to : keyAbove(end) });
+  return partOf(merged(stored, overlaid), limit, end);
+}
+
+/** Deleted keys count, too: they take as long to pass. `end`: the store has more behind this place. */
+function partOf(found: Iterable<Found>, limit: RangeLimit, end: Buffer | undefined): SnapshotPart {
   const records: SnapshotPart['records'][number][] = [];
   let [count, bytes] = [0, 0];
-  for (const one of merged(stored, table.overlay.within({ from, to: end ? keyAbove(end) : span.to }))) {
-    const { key, stored: value, place } = one;
+  for (const { key, stored: value, place } of found) {
+    noteProgress();
     if (value !== undefined) records.push({ key, stored: value });
     count += 1;
     bytes += key.length + (value?.value.length ?? 0);

@@ -8,7 +8,8 @@ import { OK, type Reply } from '../../../src/common/reply.ts';
 import { instant, stamp } from '../../../src/common/time.ts';
 import type { WriterId } from '../../../src/slave/log/account-lines.ts';
 import { TRYAGAIN } from '../../../src/slave/replication/history.ts';
-import { Client, DataCommands } from '../../../src/slave/serving/data-commands.ts';
+import { Client } from '../../../src/slave/serving/client.ts';
+import { DataCommands } from '../../../src/slave/serving/data-commands.ts';
 import { LinkOrder } from '../../../src/slave/serving/link-order.ts';
 import {
   cluster,

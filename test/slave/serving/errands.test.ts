@@ -5,7 +5,8 @@ import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { instant, stamp } from '../../../src/common/time.ts';
-import { Client, DataCommands, nobody } from '../../../src/slave/serving/data-commands.ts';
+import { Client, nobody } from '../../../src/slave/serving/client.ts';
+import { DataCommands } from '../../../src/slave/serving/data-commands.ts';
 import { flushOwned } from '../../../src/slave/serving/errands.ts';
 import { cluster, configuration, K1, K2, K3, type SlaveBench, textOf } from '../../support/slave-bench.ts';
 

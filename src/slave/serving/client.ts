@@ -1,0 +1,90 @@
+/** What a slave remembers of a connection for its commands on keys (`data-commands.ts`). */
+import type { Reply } from '../../common/reply.ts';
+import type { CommandSpec } from '../../redis/commands/registry.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import type { Protocol } from '../../redis/protocol/writer.ts';
+import type { Finish } from '../../redis/session/front-desk.ts';
+import { Transaction } from '../../redis/session/transaction.ts';
+import type { User } from '../../redis/users/rights.ts';
+import { SERVER } from '../../redis/users/user.ts';
+import type { LinkLane, LinkOrder, Ordered } from './link-order.ts';
+import { LinkScripts } from './link-scripts.ts';
+import { type Line, Pending } from './pending.ts';
+import type { Request } from './request.ts';
+import { Watches } from './transaction.ts';
+
+/** What a connection must be able to do. Its answers are sent in the order of the commands. */
+export interface Answering {
+  /** The client has said READONLY. */
+  readonly readOnly: boolean;
+  /** In which its commands run. */
+  readonly database: number;
+  /** As whom. Undefined: it may do everything. */
+  readonly user?: User | undefined;
+  /** In which version of RESP its present command is answered. */
+  readonly protocol: Protocol;
+  readonly open?: { isForMany: boolean };
+  /** The number of the current command on this connection. */
+  readonly nextAnswer: number;
+  reply(reply: Reply): void;
+  defer(): Ticket;
+}
+
+/** A connection, as far as its commands on keys go. */
+export class Client<Connection extends Answering = Answering> {
+  readonly connection: Connection;
+  /** Whether it is the gateway's. */
+  isServer = false;
+  /** Whether it asks for the parts of long answers itself. */
+  takesParts = false;
+  /** Whether `--allow-flush` says yes at the server to which the client itself is connected. */
+  mayFlush = false;
+  /** For a gateway's link only. */
+  order: LinkOrder<Handed> | undefined;
+  readonly pending = new Pending();
+  /** What is run when it has none. */
+  afterwards: (() => void)[] = [];
+  readonly transaction: Transaction;
+  readonly watches = new Watches();
+  readonly scripts = new LinkScripts();
+
+  /** `partitions`: how many the cluster has, for transactions. */
+  constructor(connection: Connection, partitions?: () => number) {
+    this.connection = connection;
+    this.transaction = new Transaction(partitions);
+  }
+
+  /** As whom its scripts and transactions run. */
+  get user(): User | undefined {
+    const { user } = this.connection;
+    return this.mayFlush ? { mayFlush: true, ...(user ?? SERVER) } : user;
+  }
+
+  userFor({ group }: CommandSpec): User | undefined {
+    return group === 'scripting' ? this.user : this.connection.user;
+  }
+}
+
+/** A command that was handed to the machine. */
+export interface Handed extends Request, Ordered {
+  readonly from: Client;
+  /** For the answer to the client, in its version of RESP. */
+  readonly response: Ticket;
+  readonly protocol: Protocol;
+  readonly bytes: number;
+  readonly line: Line;
+  /** For a command from a gateway's link. */
+  readonly lane: LinkLane<Handed> | undefined;
+  /** Turns the machine's answer into the client's. */
+  readonly finish: Finish | undefined;
+}
+
+/** A connection with nobody at the other end. */
+export const nobody: Answering = {
+  readOnly: false,
+  database: 0,
+  protocol: 2,
+  nextAnswer: 0,
+  reply: () => undefined,
+  defer: () => ({ answer: () => undefined, answerRaw: () => undefined }),
+};
