@@ -23,7 +23,7 @@ import type { Words } from '../words.ts';
 /** If ten thousand commands are unanswered on one socket, the server hangs, or the caller does not wait for answers. */
 const EXCHANGES_MAX = 10_000;
 
-/** The largest command that Piazza accepts has 64 MiB. One of these and little more may wait in memory. */
+/** So much may wait in memory, besides the last command. */
 const UNSENT_BYTES_MAX = 80 * 1024 * 1024;
 
 /** Idle connections are probed after this time, so that a peer that has vanished is noticed without traffic. */

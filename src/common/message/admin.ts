@@ -16,7 +16,7 @@
  *   PIAZZA SCAN cursor count → [cursor, [key, value, expiresAtMs, key, value, expiresAtMs, …]]
  *
  * A cursor is an opaque string. The scan begins with "0", and ends when the reply has the cursor "0". Keys are ordered
- * by partition. A page has about `count` keys and may be empty. It exceeds 16 MiB by one value at most, because clients
+ * by partition. A page has about `count` keys and may be empty. It exceeds 16 MiB by one value at most, because earlier clients
  * accept no reply above 65 MiB. `expiresAtMs` is in milliseconds since 1970; 0 means that the key never expires. While
  * a partition is lost, the scan fails: an export must not leave out keys silently.
  *
