@@ -9,6 +9,8 @@ import type { KeptSource, World } from './world.ts';
 /** What is larger comes in parts. */
 const LIMITS = { bytesMax: VALUE_BYTES_MAX, textsMax: ELEMENTS_MAX };
 
+export const newReader = (): DumpReader => new DumpReader(LIMITS);
+
 /**
  * Every key, one after the other. `name` stands before the progress bar.
  *
@@ -18,8 +20,8 @@ export async function* dumpRecords(
   name: string,
   source: KeptSource,
   world: World,
+  reader: DumpReader,
 ): AsyncGenerator<DumpRecord> {
-  const reader = new DumpReader(LIMITS);
   const progress = new Progress(name, world);
   let bytes = 0;
   let keys = 0;
@@ -40,7 +42,7 @@ export async function* dumpRecords(
 
 /** The users in a dump that was checked; undefined if it has none. */
 export async function usersIn(source: KeptSource): Promise<Buffer | undefined> {
-  const reader = new DumpReader(LIMITS);
+  const reader = newReader();
   for await (const chunk of source.read()) {
     // They stand before the first key.
     const hasKey = reader.push(chunk).next().done !== true;

@@ -15,7 +15,6 @@ import type { DumpRecord } from '../../common/dump/reader.ts';
 import { EMPTY } from '../../common/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
-import { levelOf } from '../../common/level.ts';
 import { OK, type Reply } from '../../common/reply.ts';
 import { slotOf } from '../../common/slot.ts';
 import { VALUE_BYTES_MAX } from '../../redis/commands/limits.ts';
@@ -23,6 +22,7 @@ import { doubleText } from '../../redis/lua/numbers.ts';
 import { RefusedError } from '../errors.ts';
 import type { Words } from '../words.ts';
 import type { Context } from './commands/command.ts';
+import { hasLevel } from './level.ts';
 
 /** Other clients wait while a slave adds so much. */
 const [ELEMENTS_MAX, BYTES_MAX] = [4_096, 1 << 20];
@@ -42,15 +42,8 @@ const words: Readonly<Record<CollectionType, { readonly add: string; readonly co
 /** The first level at which a cluster has collections of any size. */
 const PAGES_LEVEL = 3;
 
-/** Whether the cluster takes collections that are too large for one write. A Redis does. */
-export async function takesLarge({ cluster, call }: Context): Promise<boolean> {
-  try {
-    return levelOf(await cluster.status(call)) >= PAGES_LEVEL;
-  } catch (error) {
-    if (error instanceof RefusedError) return true;
-    throw error;
-  }
-}
+/** Whether the cluster takes collections that are too large for one write. */
+export const takesLarge = (context: Context): Promise<boolean> => hasLevel(context, PAGES_LEVEL);
 
 /** Whether one write cannot store all of it. */
 export const isPart = ({

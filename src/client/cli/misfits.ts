@@ -5,17 +5,20 @@
  */
 import { counted } from '../../common/amounts.ts';
 import type { DumpRecord } from '../../common/dump/reader.ts';
+import { isLacking } from '../../common/dump/values/types.ts';
 import { DATABASES_MAX } from '../../common/ids.ts';
 import { quoted } from '../../common/quoted.ts';
 import { KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 
-const NAMES_MAX = 5;
+const NAMES_MAX = 20;
 
 /** Of a longer name, only the start is shown. */
 const NAME_BYTES_MAX = 60;
 
 /** Servers of the version before would misread it. */
 export const TOO_EARLY = 'collection that is too large until piazza-client upgrade --finish';
+
+export const KEY_TOO_EARLY = 'key that is too long until piazza-client upgrade --finish';
 
 /** Only who loads it knows (`dumped-libraries.ts`). */
 export const BAD_LIBRARY = 'function library that cannot be loaded';
@@ -24,11 +27,15 @@ export const BAD_LIBRARY = 'function library that cannot be loaded';
 const kinds = {
   stream: 'streams',
   'module value': 'module values',
+  array: 'arrays',
+  'hash with expiring fields': 'hashes with expiring fields',
+  'value of a later format': 'values of a later format',
   [BAD_LIBRARY]: 'function libraries that cannot be loaded',
   'key of a missing database': 'keys of missing databases',
   'value of more than 16 MiB': 'values of more than 16 MiB',
   'key of more than 64 KiB': 'keys of more than 64 KiB',
   [TOO_EARLY]: 'collections that are too large until piazza-client upgrade --finish',
+  [KEY_TOO_EARLY]: 'keys that are too long until piazza-client upgrade --finish',
 } as const;
 
 export type Kind = keyof typeof kinds;
@@ -37,27 +44,25 @@ export type Kind = keyof typeof kinds;
 export const MISSING = 'key of a missing database';
 
 /** Undefined if the record can be stored, as far as that does not depend on the cluster. */
-export function misfitOf({ database, key, type, value }: DumpRecord): Kind | undefined {
+export function misfitOf({ database, key, type, value, isKeyTooLong }: DumpRecord): Kind | undefined {
   if (database >= DATABASES_MAX) return MISSING;
-  if (type === 'stream' || type === 'module value') return type;
-  if (key.length > KEY_BYTES_MAX) return 'key of more than 64 KiB';
+  if (isLacking(type)) return type;
+  if (isKeyTooLong === true || key.length > KEY_BYTES_MAX) return 'key of more than 64 KiB';
   return value === undefined ? 'value of more than 16 MiB' : undefined;
 }
 
-/** Whether it is only too large: nobody who leaves out the rest wants to lose it. */
+/** Whether it is only too large: who asks for the strings does not want to lose one for that. */
 export const isTooLarge = (kind: Kind): boolean =>
-  kind === 'value of more than 16 MiB' || kind === 'key of more than 64 KiB' || kind === TOO_EARLY;
+  kind === 'value of more than 16 MiB' || kind === 'key of more than 64 KiB' || kind === KEY_TOO_EARLY;
 
 export class Misfits {
   readonly #counts = new Map<Kind, number>();
   readonly #names: string[] = [];
   #count = 0;
-  #canBeLeftOut = true;
 
   /** `why` says more than its kind. */
   add(kind: Kind, key: Buffer, why?: string): void {
     this.#count += 1;
-    this.#canBeLeftOut &&= !isTooLarge(kind);
     this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);
     if (this.#names.length >= NAMES_MAX) return;
     const name = quoted(key.subarray(0, NAME_BYTES_MAX)) + (key.length > NAME_BYTES_MAX ? '…' : '');
@@ -66,10 +71,6 @@ export class Misfits {
 
   get count(): number {
     return this.#count;
-  }
-
-  get canBeLeftOut(): boolean {
-    return this.#canBeLeftOut;
   }
 
   get text(): string {

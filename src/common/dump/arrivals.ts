@@ -5,6 +5,7 @@
  * nothing needs more memory than what is taken at once.
  */
 import { EMPTY } from '../empty.ts';
+import { noteProgress } from '../progress.ts';
 import { Crc64 } from './crc64.ts';
 
 /** Reads something, and pauses while bytes are missing. */
@@ -52,6 +53,7 @@ export class Arrivals {
   }
 
   *byte(): Reading<number> {
+    noteProgress();
     while (this.isEmpty) yield;
     this.#taken += 1;
     return this.#chunk[this.#taken - 1] as number; // It is not empty.

@@ -3,6 +3,8 @@
  *
  * Numbers have no 64 bits, so there are two halves. Eight tables take eight bytes at a time.
  */
+import { noteProgress } from '../progress.ts';
+
 const POLYNOMIAL = { high: 0x95ac9329, low: 0xac4bc9b5 };
 const TABLES = 8;
 
@@ -41,6 +43,7 @@ export class Crc64 {
     const whole = length - (length % TABLES);
     let place = 0;
     for (; place < whole; place += TABLES) {
+      noteProgress();
       const a = l ^ bytes.readUInt32LE(place);
       const b = h ^ bytes.readUInt32LE(place + 4);
       const [p, q, r, s] = [

@@ -7,6 +7,8 @@
  *
  * What is repeated may reach into what it makes: from one byte before, it is that byte many times.
  */
+import { noteProgress } from '../progress.ts';
+
 const PLAIN_MAX = 0x1f;
 const LONG = 7;
 
@@ -16,6 +18,7 @@ export function expanded(packed: Buffer, length: number): Buffer | undefined {
   let from = 0;
   let to = 0;
   while (from < packed.length) {
+    noteProgress();
     const head = byteAt(packed, from);
     from += 1;
     if (head <= PLAIN_MAX) {

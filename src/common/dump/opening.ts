@@ -1,15 +1,35 @@
 /**
- * The first bytes of a dump: `REDIS` and the version of its format in four digits. If they are others, they often tell what the
+ * The first bytes of a dump: `REDIS` and the version of its format in four digits, or `VALKEY` and three. If they are others, they often tell what the
  * file is instead.
  */
 import { DumpError, damaged } from './dump-error.ts';
 
 export const OPENING_BYTES = 9;
 
-const NAME = 'REDIS';
+/** Both have the same numbers up to format 11, and then give the same numbers to different things. */
+export type Family = 'redis' | 'valkey';
 
-/** 5 is the first format with a checksum. Redis 5 to 6.2 and Piazza write 9, Redis 7.0 and Piazza with functions 10, and Redis 7.2 writes 11. */
-export const FORMATS = { first: 5, ours: 9, last: 11 } as const;
+export interface Format {
+  readonly family: Family;
+  readonly version: number;
+}
+
+const NAMES: Readonly<Record<Family, string>> = { redis: 'REDIS', valkey: 'VALKEY' };
+
+/**
+ * Redis 5 to 6.2 and Piazza write 9, Redis 7.0 and Piazza with functions 10, Redis 7.2 and Valkey 8 write 11, Redis 7.4 to 8.4 write
+ * 12, 8.6 writes 13, and 8.8 writes 14. Valkey 9 goes on with 80.
+ */
+export const VERSIONS = { firstWithChecksum: 5, ours: 9, redis: 14, valkey: 80 } as const;
+
+/** Of a payload, which has only the version. */
+export const formatOf = (version: number): Format => ({
+  family: version >= VERSIONS.valkey ? 'valkey' : 'redis',
+  version,
+});
+
+/** Whether it may have types that are not known here. All others are read as ever: no format has changed an earlier type. */
+export const isLater = ({ family, version }: Format): boolean => version > VERSIONS[family];
 
 const unpackFirst = (name: string): string => `is compressed with ${name}: unpack it first`;
 
@@ -21,7 +41,6 @@ const OTHERS: readonly (readonly [RegExp, string])[] = [
   [/^BZh/, unpackFirst('bzip2')],
   [/^\x04\x22\x4d\x18/, unpackFirst('lz4')],
   [/^PK\x03\x04/, unpackFirst('zip')],
-  [/^VALKEY/, 'is a dump of Valkey 9 or later, and only those of Redis 5 to 7.2 can be read'],
   [
     /^(\xff\xfeR\0|\xfe\xff\0R|\xef\xbb\xbfREDIS)/,
     'was saved as text, which has changed its bytes: copy it again',
@@ -30,23 +49,17 @@ const OTHERS: readonly (readonly [RegExp, string])[] = [
   [/^(\xff\xfe|\xfe\xff|\xef\xbb\xbf|[\t\n\r\x20-\x7e]+$)/, 'is text, and no dump of Redis'],
 ];
 
-/** Throws if no dump that can be read begins like this. If there are fewer bytes, the file has no more. */
-export function checkOpening(bytes: Buffer): void {
+/** Throws if no dump begins like this. If there are fewer bytes, the file has no more. */
+export function formatIn(bytes: Buffer): Format {
   const text = bytes.toString('latin1');
   if (text === '') throw new DumpError('is empty');
-  if (!text.startsWith(NAME.slice(0, text.length))) throw new DumpError(otherwise(text));
+  const family = text.startsWith('V') ? 'valkey' : 'redis';
+  const name = NAMES[family];
+  if (!text.startsWith(name.slice(0, text.length))) throw new DumpError(otherwise(text));
   if (text.length < OPENING_BYTES) throw damaged('is cut off: a dump is longer');
-  const digits = text.slice(NAME.length);
-  if (!/^\d{4}$/.test(digits)) throw damaged('is damaged: it does not say in which format it is');
-  const format = Number(digits);
-  if (format > FORMATS.last)
-    throw new DumpError(
-      `has format ${format}, as Redis 7.4 or later writes it, and only those of Redis 5 to 7.2 can be read`,
-    );
-  if (format < FORMATS.first)
-    throw new DumpError(
-      `has format ${format} of a very old Redis, without a checksum: load it into Redis 5 to 7.2, and save it there`,
-    );
+  const digits = text.slice(name.length);
+  if (!/^\d*[1-9]\d*$/.test(digits)) throw damaged('is damaged: it does not say in which format it is');
+  return { family, version: Number(digits) };
 }
 
 const otherwise = (text: string): string =>

@@ -12,6 +12,7 @@
  */
 import { type CollectionType, HEAD_BYTES, SCORE_BYTES, textAt, typeOfCollection } from '../collection.ts';
 import { invariant } from '../invariant.ts';
+import { noteProgress } from '../progress.ts';
 import { putBytes, roomFor } from '../short-copy.ts';
 
 export interface Value {
@@ -90,6 +91,7 @@ function putTexts(bytes: Buffer, from: number, record: Buffer): Put {
     // Short texts are the same in a record, so they are copied together.
     const first = place.at;
     for (let length = record[first] ?? SHORT; length < SHORT; length = record[place.at] ?? SHORT) {
+      noteProgress();
       place.at += 1 + length;
       count += 1;
     }
@@ -114,6 +116,7 @@ function putMembers(bytes: Buffer, from: number, record: Buffer): Put {
 }
 
 function wholeTextAt(record: Buffer, place: { at: number }): Buffer {
+  noteProgress();
   const text = textAt(record, place);
   invariant(text !== undefined, 'a record is whole');
   return text;

@@ -8,6 +8,7 @@
  *
  * Those on the right only stand for strings. Lengths have their highest byte first, and integers their lowest.
  */
+import { noteProgress } from '../progress.ts';
 import type { Arrivals, Reading } from './arrivals.ts';
 import { damaged, type DumpError } from './dump-error.ts';
 import { expanded } from './lzf.ts';
@@ -64,6 +65,7 @@ export function shortStrings(
   while (count < most) {
     const length = rest[end] ?? BITS_64;
     if (length >= SHORT || end + length >= rest.length) break;
+    noteProgress();
     end += 1 + length;
     count += 1;
   }

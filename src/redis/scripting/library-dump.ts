@@ -8,16 +8,14 @@ import { Failure } from '../../common/reply.ts';
 import { Arrivals, type Reading } from '../../common/dump/arrivals.ts';
 import { Crc64 } from '../../common/dump/crc64.ts';
 import { DumpError } from '../../common/dump/dump-error.ts';
+import { contentOf, isIntact } from '../../common/dump/payload.ts';
 import { readString } from '../../common/dump/strings.ts';
 import { LIBRARIES_BYTES_MAX } from './libraries.ts';
 
 const LIBRARY = 245;
 
-/** Redis 7.0 writes 10, and 7.2 writes 11. */
-const VERSIONS = { own: 10, last: 11 };
-
-const VERSION_BYTES = 2;
-const SUM_BYTES = 8;
+/** That of Redis 7.0. Later formats have the same bytes for a library. */
+const VERSION = 10;
 
 /** A length of 32 bits follows. */
 const LONG = 0x80;
@@ -28,7 +26,7 @@ export function dumpOf(texts: readonly string[]): Buffer {
     head.writeUInt32BE(text.length, 2);
     return Buffer.concat([head, Buffer.from(text, 'latin1')]);
   });
-  const body = Buffer.concat([...parts, Buffer.from([VERSIONS.own, 0])]);
+  const body = Buffer.concat([...parts, Buffer.from([VERSION, 0])]);
   return Buffer.concat([body, new Crc64().update(body).bytes]);
 }
 
@@ -38,12 +36,9 @@ const noText = new Failure('ERR Failed loading library payload');
 
 /** The texts of the libraries, or the error that Redis gives. */
 export function textsIn(dump: Buffer): readonly string[] | Failure {
-  const end = dump.length - VERSION_BYTES - SUM_BYTES;
-  if (end < 0 || dump.readUInt16LE(end) > VERSIONS.last) return broken;
-  const sum = new Crc64().update(dump.subarray(0, -SUM_BYTES)).bytes;
-  if (!sum.equals(dump.subarray(-SUM_BYTES))) return broken;
+  if (!isIntact(dump)) return broken;
   const arrivals = new Arrivals();
-  arrivals.push(dump.subarray(0, end));
+  arrivals.push(contentOf(dump));
   const texts: string[] = [];
   while (!arrivals.isEmpty) {
     if (taken(arrivals.byte()) !== LIBRARY) return noFunction;

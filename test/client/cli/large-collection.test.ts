@@ -49,8 +49,8 @@ function clusterOf(held: Held, { level = 3, last = Infinity } = {}) {
   return { ...cluster, asked };
 }
 
-async function* inOne(): AsyncGenerator<Buffer> {
-  yield dump;
+async function* inOne(bytes = dump): AsyncGenerator<Buffer> {
+  yield bytes;
 }
 
 function restored(cluster: ReturnType<typeof clusterOf>, ...options: readonly string[]): Promise<Told> {
@@ -96,9 +96,22 @@ describe('a collection that is too large for one write', () => {
   it('is refused while there may be servers that would misread it', async () => {
     const cluster = clusterOf(new Map(), { level: 2 });
     expect((await restored(cluster)).err).to.deep.equal([
-      'f has 1 collection that is too large until piazza-client upgrade --finish: "jobs"; nothing was restored',
+      'f has 1 collection that is too large until piazza-client upgrade --finish: "jobs"; --partly leaves all that out; nothing was restored',
     ]);
     expect(cluster.asked).to.deep.equal([]);
+  });
+
+  it('is left out as a whole if one of its last elements is too large', async () => {
+    const list = bytesOf(1, 'jobs', lengthOf(names.length + 1), Buffer.concat(names.map((name) => bytesOf(name))));
+    const read = (): AsyncGenerator<Buffer> => inOne(dumpOf(list, 'x'.repeat((16 << 20) + 1), 0, 'a', '1'));
+    const held: Held = new Map();
+    const source = { bytes: undefined, read, close: () => Promise.resolve() };
+    const world = stringWorld(clusterOf(held), { keepSource: () => Promise.resolve(source) });
+    expect((await told(world, 'restore', 'f', '--partly')).err).to.deep.equal([
+      'left out: 1 value of more than 16 MiB: "jobs"',
+      'restored 1 key; 0 refused; 1 left out',
+    ]);
+    expect([...held.keys()]).to.deep.equal(['a']);
   });
 
   it('is put together in the same slot, under a name that is not too long', () => {

@@ -47,7 +47,7 @@ describe('a payload of DUMP', () => {
     );
   });
 
-  it('is refused if anything in it was changed, or if a later Redis has written it', () => {
+  it('is refused if anything in it was changed, but not for its version', () => {
     const payload = payloadOf({ value: Buffer.from('hello') });
     for (const [at, byte] of payload.entries()) {
       const changed = Buffer.from(payload);
@@ -58,7 +58,7 @@ describe('a payload of DUMP', () => {
       const bytes = Buffer.from([0, 1, 0x61, version, 0]);
       return Buffer.concat([bytes, new Crc64().update(bytes).bytes]);
     };
-    expect([10, 11, 12].map((version) => isIntact(sealed(version)))).to.deep.equal([true, true, false]);
+    expect([10, 14, 80].map((version) => isIntact(sealed(version)))).to.deep.equal([true, true, true]);
     expect(isIntact(payload.subarray(0, 9))).to.equal(false);
   });
 

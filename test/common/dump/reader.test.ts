@@ -129,14 +129,12 @@ describe('a reader of dumps', () => {
       'b',
     );
     expect(pairsIn(dump, 100)).to.deep.equal(['long=?', 'packed=?', 'a=b']);
-    expect(errorOf(dumpOf(0, 'k'.repeat(3_000), 'v'))).to.equal('is damaged, or has a key of 2.9 KiB');
+    const long = 'k'.repeat(3_000);
+    const keys = dumpOf(0, long, 'v', 2, long, 2, 'a', 'b', 0, 'a', 'b');
+    expect(pairsIn(keys, 100)).to.deep.equal(['(2.9 KiB)=?', '(2.9 KiB)=?', 'a=b']);
   });
 
-  it('refuses a dump without a checksum, of an unknown format, or with something behind it', () => {
-    const bare = Buffer.concat([full.subarray(0, -8), Buffer.alloc(8)]);
-    expect(errorOf(bare)).to.match(/^has no checksum: save it again/);
-    expect(errorOf(sealed(Buffer.from('REDIS0012'), 255))).to.match(/^has format 12, as Redis 7.4 or later/);
-    expect(errorOf(sealed(Buffer.from('REDIS0003'), 255))).to.match(/^has format 3 of a very old Redis/);
+  it('refuses a dump with something behind it', () => {
     expect(errorOf(Buffer.concat([full, Buffer.from('*1\r\n')]))).to.match(/^goes on after its end/);
   });
 
@@ -149,7 +147,6 @@ describe('a reader of dumps', () => {
     expect(told('hi')).to.equal('is text, and no dump of Redis');
     expect(told('*2\r\n$6\r\nSELECT')).to.match(/^is a list of commands/);
     expect(told('\xff\xfeR\0E\0D\0I\0S\0')).to.match(/^was saved as text/);
-    expect(told('VALKEY080')).to.match(/^is a dump of Valkey 9/);
     expect(told('\0\x01\x02\x03\0\0\0\0\0')).to.match(/^is no dump of Redis/);
   });
 

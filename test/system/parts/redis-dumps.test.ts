@@ -228,8 +228,8 @@ const others: readonly (readonly string[])[] = [
       expect(status).to.equal(1);
       expect(err).to.contain('2 streams');
       expect(await ask(['DBSIZE'], ['FUNCTION', 'LIST'])).to.deep.equal([':0', '*0']);
-      expect((await restore(file, Buffer.of(), '--merge', 'keep', '--partly')).err).to.equal(
-        'loaded 1 function library\nrestored 1 key; 0 refused; 3 left out\n',
+      expect((await restore(file, Buffer.of(), '--merge', 'keep', '--partly')).err).to.match(
+        /^left out: 2 streams, .*\nloaded 1 function library\nrestored 1 key; 0 refused; 3 left out\n$/,
       );
       expect(await ask(['FCALL', 'f', '1', 'a'])).to.deep.equal(['$1\r\n1']);
     });

@@ -10,15 +10,18 @@ import { DumpError } from '../../../common/dump/dump-error.ts';
 import type { DumpRecord } from '../../../common/dump/reader.ts';
 import { quoted } from '../../../common/quoted.ts';
 import { matchesExactly } from '../../../redis/commands/glob.ts';
+import { SHORT_KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { UsageError } from '../../errors.ts';
-import { dumpComplaint, dumpRecords, usersIn } from '../dump-file.ts';
+import { nameOf } from '../batches.ts';
+import { dumpComplaint, dumpRecords, newReader, usersIn } from '../dump-file.ts';
 import { DumpedLibraries, librariesText } from '../dumped-libraries.ts';
 import { addUsers } from '../dumped-users.ts';
 import { databasesWithKeys, keysIn } from '../databases.ts';
 import { countsKeys, findsKeys } from '../emptiness.ts';
 import { isPart, takesLarge } from '../large-collection.ts';
+import { hasLevel } from '../level.ts';
 import { Loader } from '../loader.ts';
-import { BAD_LIBRARY, isTooLarge, type Kind, misfitOf, Misfits, MISSING, TOO_EARLY } from '../misfits.ts';
+import { BAD_LIBRARY, isTooLarge, KEY_TOO_EARLY, type Kind, misfitOf, Misfits, MISSING, TOO_EARLY } from '../misfits.ts';
 import { explain } from '../run-errors.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type ExitStatus, type KeptSource } from '../world.ts';
@@ -27,8 +30,9 @@ import { type Command, type Context, printJson } from './command.ts';
 interface Wish {
   /** Undefined: the cluster must be empty. */
   readonly merge: 'keep' | 'replace' | undefined;
-  /** What to leave out. Undefined: nothing, and what cannot be stored is a reason to stop. */
-  readonly without: 'misfits' | 'all but strings' | undefined;
+  /** Whether to leave out what cannot be stored, and to take a dump that lacks something. Otherwise that is a reason to stop. */
+  readonly isPartly: boolean;
+  readonly isStringsOnly: boolean;
   /** Which keys to take, as in KEYS. Undefined: all. */
   readonly match: string | undefined;
   /** Whether to add the users that are only in the dump. */
@@ -56,7 +60,7 @@ export const restore: Command = (parser, run) =>
         })
         .option('partly', {
           type: 'boolean',
-          describe: 'leave out what cannot be stored, such as streams',
+          describe: 'leave out what cannot be stored, such as streams, and name it',
         })
         .option('match', {
           type: 'string',
@@ -81,8 +85,7 @@ export const restore: Command = (parser, run) =>
         try {
           const work = new Restore(context, path === '-' ? 'standard input' : path, source);
           const pattern = match === undefined ? undefined : plainWord(match);
-          const without = stringsOnly === true ? 'all but strings' : partly === true ? 'misfits' : undefined;
-          const wish = { merge, without, match: pattern, users } as const;
+          const wish = { merge, isPartly: partly === true, isStringsOnly: stringsOnly === true, match: pattern, users };
           return await (check ? work.check(wish) : work.run(wish));
         } finally {
           await source.close();
@@ -90,8 +93,13 @@ export const restore: Command = (parser, run) =>
       }),
   );
 
-const isUnwanted = ({ type }: DumpRecord, { without }: Wish): boolean =>
-  without === 'all but strings' && type !== 'string';
+const isUnwanted = ({ type }: DumpRecord, { isStringsOnly }: Wish): boolean => isStringsOnly && type !== 'string';
+
+const mayLeaveOut = (kind: Kind, { isPartly, isStringsOnly }: Wish): boolean =>
+  isPartly || (isStringsOnly && !isTooLarge(kind));
+
+/** The first level at which a cluster has long keys. */
+const LONG_KEYS_LEVEL = 4;
 
 /** Of a collection in several parts, only the last one says whether all of it could be read. */
 const isLastPart = ({ goesOn }: DumpRecord): boolean => goesOn !== true;
@@ -115,6 +123,11 @@ class Restore {
   readonly #databases = new Map<number, boolean>();
   #isWithoutCluster = false;
   #takesLarge: boolean | undefined;
+  #takesLongKeys: boolean | undefined;
+  /** That of the latest reading. */
+  #reader = newReader();
+  /** Collections of which only a late part shows that they cannot be stored. So not even their first part is written. */
+  readonly #unfitLarge = new Set<string>();
   /** Whether the first part of what is being read was taken. */
   #isTaken = false;
   /** To be added when all keys are there. */
@@ -163,7 +176,7 @@ class Restore {
     const all = counted(keys, 'key', 'keys') + (libraries === 0 ? '' : ` and ${librariesText(libraries)}`);
     if (json) await printJson(this.#context, { keys, libraries });
     else world.complain(`${this.#name} is whole: ${all} can be restored`);
-    return exit.done;
+    return this.#done;
   }
 
   /** Why nothing can be restored; undefined if all is well. */
@@ -185,6 +198,8 @@ class Restore {
     const kind = misfitOf(record);
     if (kind !== undefined || this.#isWithoutCluster) return kind;
     if (isPart(record) && !(this.#takesLarge ??= await takesLarge(this.#context))) return TOO_EARLY;
+    const isLong = record.key.length > SHORT_KEY_BYTES_MAX;
+    if (isLong && !(this.#takesLongKeys ??= await hasLevel(this.#context, LONG_KEYS_LEVEL))) return KEY_TOO_EARLY;
     if (database === 0) return undefined;
     const isThere = this.#databases.get(database) ?? (await keysIn(this.#context, database)) !== undefined;
     this.#databases.set(database, isThere);
@@ -196,26 +211,35 @@ class Restore {
     return this.#users === undefined ? `${this.#name} has no users, so --users is of no use` : undefined;
   }
 
-  /** Reads the whole file, and says why it cannot be restored. */
+  /** Reads the whole file, and says why it cannot be restored. If it can, it says what will be missing. */
   async #check(wish: Wish): Promise<string | undefined> {
-    const { call } = this.#context;
-    const leavesOut = wish.without !== undefined;
-    const misfits = new Misfits();
+    const { call, world } = this.#context;
+    const [stopping, leftOut] = [new Misfits(), new Misfits()];
     try {
       for await (const record of this.#records('check', wish, isLastPart)) {
         if (call.signal.aborted) return 'interrupted';
         if (isUnwanted(record, wish) || this.#isExpired(record)) continue;
         const kind = await this.#misfitOf(record);
         if (kind === undefined) this.#fit += 1;
-        else if (!leavesOut || isTooLarge(kind))
-          misfits.add(kind, record.key, this.#libraries.refusalOf(record));
+        else (mayLeaveOut(kind, wish) ? leftOut : stopping).add(kind, record.key, this.#libraries.refusalOf(record));
+        if (kind !== undefined && record.isRest === true) this.#unfitLarge.add(nameOf(record));
       }
     } catch (error) {
       return `${this.#name} ${await dumpComplaint(error, this.#source)}`;
     }
-    if (misfits.count === 0) return undefined;
-    const advice = misfits.canBeLeftOut && !leavesOut ? '; --partly leaves all that out' : '';
-    return `${this.#name} has ${misfits.text}${advice}`;
+    const { gap, unknown, hasChecksum } = this.#reader;
+    const lack = unknown ?? gap;
+    if (lack !== undefined && !wish.isPartly) return `${this.#name} ${lack}; --partly takes what there is`;
+    if (stopping.count > 0) return `${this.#name} has ${stopping.text}; --partly leaves all that out`;
+    if (lack !== undefined) world.complain(`${this.#name} ${lack}`);
+    if (!hasChecksum) world.complain(`${this.#name} has no checksum, so not all damage would show`);
+    if (leftOut.count > 0) world.complain(`left out: ${leftOut.text}`);
+    return undefined;
+  }
+
+  /** Keys that are missing without having been named are a failure, also with --partly. */
+  get #done(): ExitStatus {
+    return this.#reader.unknown === undefined ? exit.done : exit.refused;
   }
 
   /** Those that are wanted. Whoever names keys wants no functions. */
@@ -228,7 +252,8 @@ class Restore {
     const pattern = match === undefined ? undefined : Buffer.from(match).toString('latin1');
     const isMatch = (record: DumpRecord): boolean =>
       pattern === undefined || (!isLibrary(record) && matchesExactly(pattern, record.key.toString('latin1')));
-    for await (const record of dumpRecords(name, this.#source, this.#context.world))
+    this.#reader = newReader();
+    for await (const record of dumpRecords(name, this.#source, this.#context.world, this.#reader))
       if (isWanted(record) && isMatch(record)) yield record;
   }
 
@@ -254,6 +279,7 @@ class Restore {
     if (record.isRest !== true) this.#isTaken = false;
     else if (!this.#isTaken) return true; // Its first part was left out.
     if (!this.#isTaken && this.#isExpired(record)) this.#expired += 1;
+    else if (record.goesOn === true && this.#unfitLarge.has(nameOf(record))) this.#leftOut += 1;
     else if (!hasValue(record) || isUnwanted(record, wish) || (await this.#misfitOf(record)) !== undefined)
       this.#leftOut += 1;
     else if (!isLibrary(record)) {
@@ -278,7 +304,7 @@ class Restore {
         [`restored ${counted(restored, 'key', 'keys')}`, `${refused} refused`, ...rest].join('; '),
       );
     }
-    if (failure === undefined && this.#complaint === undefined && !call.signal.aborted) return exit.done;
+    if (failure === undefined && this.#complaint === undefined && !call.signal.aborted) return this.#done;
     const again = `run it again with --merge ${this.#again} to restore the rest`;
     if (failure !== undefined) {
       world.complain(`stopped: ${quoted(failure.item.key)} was not acknowledged; ${again}`);

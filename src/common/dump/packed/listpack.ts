@@ -16,18 +16,23 @@ const LONG = 0xf0;
 const INTEGERS = 0xf1;
 const INTEGER_BYTES = [2, 3, 4, 8];
 
-/** How many bytes the length of an item takes: seven bits each, but the last number of each size is left out. */
-const lengthBytes = (length: number): number => {
-  if (length < 128) return 1;
-  if (length < 16_383) return 2;
-  if (length < 2_097_151) return 3;
-  return length < 268_435_455 ? 4 : 5;
-};
+/** The greatest lengths that fit into one, two, three and four bytes of seven bits. */
+const LENGTHS_MAX = [127, 16_383, 2_097_151, 268_435_455];
+
+/**
+ * How many bytes the length of an item takes. `first` is the first of them: for the greatest lengths of two bytes or more, earlier
+ * servers write a zero before them and later ones do not, and the format of the dump does not tell which.
+ */
+function lengthBytes(length: number, first: number | undefined): number {
+  let bytes = 1;
+  while (length > (LENGTHS_MAX[bytes - 1] ?? Infinity)) bytes += 1;
+  return first === 0 && length === LENGTHS_MAX[bytes - 1] ? bytes + 1 : bytes;
+}
 
 export const listpack = packed(HEAD_BYTES, (bytes, place) => {
   const from = place.at;
   const text = withoutLength(bytes, place);
-  place.at += lengthBytes(place.at - from);
+  place.at += lengthBytes(place.at - from, bytes[place.at]);
   return text;
 });
 

@@ -15,6 +15,7 @@ import {
   textBytes,
 } from '../../collection.ts';
 import { EMPTY } from '../../empty.ts';
+import { noteProgress } from '../../progress.ts';
 import { roomFor } from '../../short-copy.ts';
 import { inOrder } from './order.ts';
 import { isOutgrown } from './outgrown.ts';
@@ -48,6 +49,7 @@ export class Items {
   #last = HEAD_BYTES;
   #scored = 0;
   #hasOddScore = false;
+  #hasTimes = false;
 
   /** `bytesMax`: of the record. With `parts` it is that of a text, and only a single element makes a larger record. */
   constructor(type: CollectionType, bytesMax: number, parts?: Parts) {
@@ -63,6 +65,11 @@ export class Items {
   /** There are more than a record may have. */
   get isOver(): boolean {
     return this.#isOver;
+  }
+
+  /** A field of the hash expires. Then its items are forgotten, too. */
+  get hasTimes(): boolean {
+    return this.#hasTimes;
   }
 
   /** How long the next text may be. */
@@ -89,7 +96,13 @@ export class Items {
     this.#bytes = EMPTY;
   }
 
+  noteTime(): void {
+    this.#hasTimes = true;
+    this.giveUp();
+  }
+
   add(text: Buffer): void {
+    noteProgress();
     const scoreBytes = this.#type === 'zset' ? SCORE_BYTES : 0;
     this.#giveAway(scoreBytes + textBytes(text));
     const from = this.#end + scoreBytes;

@@ -1,8 +1,9 @@
 /**
- * Finds out whether a field or a member comes twice, without an object for each: numbers that follow from their bytes are sorted,
- * and only texts with the same number are compared.
+ * Finds out whether a field or a member comes twice, without an object for each: numbers that follow from their bytes are put into a
+ * table, and only texts with the same number are compared.
  */
 import { type CollectionType, HEAD_BYTES, lengthAt, SCORE_BYTES } from '../../collection.ts';
+import { noteProgress } from '../../progress.ts';
 
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
@@ -10,13 +11,16 @@ const FNV_PRIME = 0x01000193;
 /** `count`: of all texts in the record. */
 export function hasTwice(record: Buffer, type: CollectionType, count: number): boolean {
   if (type === 'list') return false;
-  const sums = new Uint32Array(type === 'hash' ? count / 2 : count);
-  let filled = 0;
+  // Open addressing, at most half full; 0 is a free place.
+  const sums = new Uint32Array(2 * count + 1);
+  const alike = new Set<number>();
   eachName(record, type, (from, to) => {
-    sums[filled] = sumOf(record, from, to);
-    filled += 1;
+    const sum = sumOf(record, from, to);
+    let at = sum % sums.length;
+    while (sums[at] !== 0 && sums[at] !== sum) at = (at + 1) % sums.length;
+    if (sums[at] === sum) alike.add(sum);
+    sums[at] = sum;
   });
-  const alike = new Set(sums.sort().filter((sum, index) => sum === sums[index - 1]));
   if (alike.size === 0) return false;
   const names = new Set<string>();
   let compared = 0;
@@ -32,6 +36,7 @@ export function hasTwice(record: Buffer, type: CollectionType, count: number): b
 function eachName(record: Buffer, type: CollectionType, visit: (from: number, to: number) => void): void {
   const place = { at: HEAD_BYTES };
   for (let index = 0; place.at < record.length; index += 1) {
+    noteProgress();
     if (type === 'zset') place.at += SCORE_BYTES;
     const length = lengthAt(record, place) ?? 0;
     if (type !== 'hash' || index % 2 === 0) visit(place.at, place.at + length);
@@ -42,5 +47,5 @@ function eachName(record: Buffer, type: CollectionType, visit: (from: number, to
 function sumOf(bytes: Buffer, from: number, to: number): number {
   let sum = FNV_OFFSET;
   for (let index = from; index < to; index += 1) sum = Math.imul(sum ^ (bytes[index] ?? 0), FNV_PRIME);
-  return sum >>> 0;
+  return Math.max(1, sum >>> 0);
 }

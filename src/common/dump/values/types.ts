@@ -1,19 +1,29 @@
-/** Reads a value of any type. Streams and values of modules are read over, and named. */
+/** Reads a value of any type. Those that Piazza lacks are read over, and named. */
 import type { CollectionType } from '../../collection.ts';
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { damaged } from '../dump-error.ts';
+import type { Family } from '../opening.ts';
 import { nonsense, readString } from '../strings.ts';
+import { arrays } from './array.ts';
 import type { Encodings, Read, Skip } from './encoding.ts';
+import { expiringHashesOfRedis, expiringHashesOfValkey, smallHashesOfRedis } from './expiring-hash.ts';
 import { hashes } from './hash.ts';
 import { Items } from './items.ts';
 import { lists } from './list.ts';
 import { moduleValues } from './module.ts';
 import { sets } from './set.ts';
 import { sortedSets } from './sorted-set.ts';
-import { streams } from './stream.ts';
+import { streams, streamsOfRedis } from './stream.ts';
+
+const LACKING = ['stream', 'module value', 'array', 'hash with expiring fields', 'value of a later format'] as const;
+
+/** What Piazza does not store. */
+export type LackingType = (typeof LACKING)[number];
+
+export const isLacking = (type: string): type is LackingType => LACKING.some((one) => one === type);
 
 export interface DumpValue {
-  readonly type: 'string' | CollectionType | 'stream' | 'module value';
+  readonly type: 'string' | CollectionType | LackingType;
   /**
    * A string, or the record of a collection (`common/collection.ts`). Undefined for what is only read over, and for what is larger
    * than Piazza takes.
@@ -30,18 +40,38 @@ const byNumber = <Type, Way>(
 ): ReadonlyMap<number, readonly [Type, Way]> =>
   new Map(types.flatMap(([type, ways]) => ways.map(([number, way]) => [number, [type, way]] as const)));
 
-const collections = byNumber<CollectionType, Read>(
+const COLLECTIONS = [
   ['list', lists],
   ['set', sets],
   ['zset', sortedSets],
   ['hash', hashes],
-);
-const others = byNumber<'stream' | 'module value', Skip>(['stream', streams], ['module value', moduleValues]);
+] as const;
 
-export const isType = (number: number): boolean =>
-  number === STRING || collections.has(number) || others.has(number);
+const OTHERS = [
+  ['stream', streams],
+  ['module value', moduleValues],
+] as const;
+
+const collections = {
+  redis: byNumber<CollectionType, Read>(...COLLECTIONS, ['hash', smallHashesOfRedis]),
+  valkey: byNumber<CollectionType, Read>(...COLLECTIONS),
+};
+
+const others = {
+  redis: byNumber<LackingType, Skip>(
+    ...OTHERS,
+    ['hash with expiring fields', expiringHashesOfRedis],
+    ['stream', streamsOfRedis],
+    ['array', arrays],
+  ),
+  valkey: byNumber<LackingType, Skip>(...OTHERS, ['hash with expiring fields', expiringHashesOfValkey]),
+};
+
+export const isType = (number: number, family: Family): boolean =>
+  number === STRING || collections[family].has(number) || others[family].has(number);
 
 export interface Limits {
+  readonly family: Family;
   /** Of a string, or of a record. */
   readonly bytesMax: number;
   /** The most texts in a record, and who takes the parts of a collection that has more; by default nobody. */
@@ -54,9 +84,9 @@ export interface Limits {
  * Redis have left one in a dump, and all pass over it.
  */
 export function* readValue(number: number, bytes: Arrivals, limits: Limits): Reading<DumpValue | undefined> {
-  const collection = collections.get(number);
+  const collection = collections[limits.family].get(number);
   if (collection !== undefined) return yield* readCollection(collection, bytes, limits);
-  const other = others.get(number);
+  const other = others[limits.family].get(number);
   if (other !== undefined) {
     const [type, read] = other;
     yield* read(bytes);
@@ -79,6 +109,7 @@ function* readCollection(
   const parts = take && { textsMax, take: (record: Buffer | string) => take(valueOf(record)) };
   const items = new Items(type, bytesMax, parts);
   yield* read(bytes, items);
+  if (items.hasTimes) return { type: 'hash with expiring fields', value: undefined, isCollection: false };
   if (items.isOver) return { type, value: undefined, isCollection: true };
   return items.count === 0 ? undefined : valueOf(items.toRecord());
 }

@@ -4,6 +4,7 @@
  * RESTORE checks what it is given in the order of Redis, because clients compare the errors.
  */
 import { isIntact, payloadOf, valueIn } from '../../../common/dump/payload.ts';
+import { isLacking } from '../../../common/dump/values/types.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError, tooLarge } from '../errors.ts';
@@ -18,7 +19,7 @@ const busyKey = new Failure('BUSYKEY Target key name already exists.');
 const badTtl = new Failure('ERR Invalid TTL value, must be >= 0');
 const badPayload = new Failure('ERR DUMP payload version or checksum are wrong');
 const badFormat = new Failure('ERR Bad data format');
-const notStored = new Failure('ERR streams and values of modules cannot be restored here');
+const notStored = (type: string): Failure => new Failure(`ERR this ${type} cannot be restored: Piazza has no such type`);
 
 const dump: Read = (args, data) => {
   const entry = data.whole(key(argument(args, 1)));
@@ -86,7 +87,7 @@ function restored(payload: Buffer): Pick<Entry, 'value' | 'isCollection'> | Fail
   if (found === undefined) return badFormat;
   const { type, value, isCollection } = found;
   if (value !== undefined) return { value, isCollection };
-  return type === 'stream' || type === 'module value' ? notStored : tooLarge;
+  return isLacking(type) ? notStored(type) : tooLarge;
 }
 
 export const dumps: readonly Row[] = [

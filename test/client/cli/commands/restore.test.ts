@@ -6,7 +6,7 @@ import { decodeCollection } from '../../../../src/common/collection.ts';
 import { valueIn } from '../../../../src/common/dump/payload.ts';
 import { OK } from '../../../../src/common/reply.ts';
 import { dumpOf as libraryDumpOf, textsIn } from '../../../../src/redis/scripting/library-dump.ts';
-import { dumpOf } from '../../../common/dump/dump-bytes.ts';
+import { dumpOf, sealed } from '../../../common/dump/dump-bytes.ts';
 import { mapCluster, stringWorld, told } from '../string-world.ts';
 
 const instant = (ms: number): Buffer => {
@@ -186,16 +186,46 @@ describe('restore', () => {
       ...[1, ''],
       [
         'f has 2 streams, 1 function library that cannot be loaded, 3 keys of missing databases: ' +
-          `"mails", "events", "lib" (Error compiling function: user_function:2: '=' expected near '<eof>'), "${'k'.repeat(60)}"…, "far" and 1 more` +
+          `"mails", "events", "lib" (Error compiling function: user_function:2: '=' expected near '<eof>'), "${'k'.repeat(60)}"…, "far", "further"` +
           '; --partly leaves all that out; nothing was restored',
       ],
     ]);
     const partly = await restored(dump, cluster(), ['--partly']);
-    expect([partly.status, partly.err]).to.deep.equal([0, ['restored 2 keys; 0 refused; 6 left out']]);
+    expect([partly.status, partly.err.at(-1)]).to.deep.equal([0, 'restored 2 keys; 0 refused; 6 left out']);
+    expect(partly.err[0]).to.match(/^left out: 2 streams, .*: "mails", "events", .*"further"$/);
     const strings = await restored(dump, cluster(), ['--strings-only']);
-    expect([strings.status, strings.text, strings.err]).to.deep.equal([
-      ...[0, 'a=1', ['restored 1 key; 0 refused; 7 left out']],
-    ]);
+    expect([strings.status, strings.text, strings.err.at(-1)]).to.deep.equal([0, 'a=1', 'restored 1 key; 0 refused; 7 left out']);
+  });
+
+  it('names a key that is too long for this cluster, and takes the rest if it may', async () => {
+    for (const [bytes, kind] of [
+      [1_025, 'key that is too long until piazza-client upgrade --finish'],
+      [65_537, 'key of more than 64 KiB'],
+    ] as const) {
+      const dump = dumpOf(0, 'k'.repeat(bytes), '2', 0, 'a', '1');
+      expect((await restored(dump)).err.join()).to.contain(`f has 1 ${kind}: "kkk`);
+      const { status, err, text } = await restored(dump, cluster(), ['--partly']);
+      expect([status, text, err.at(-1)]).to.deep.equal([0, 'a=1', 'restored 1 key; 0 refused; 1 left out']);
+    }
+  });
+
+  it('says that a dump has no checksum, and takes it', async () => {
+    const { status, err, text } = await restored(Buffer.concat([two.subarray(0, -8), Buffer.alloc(8)]));
+    expect([status, text, err[0]]).to.deep.equal([0, 'a=1 b=2', 'f has no checksum, so not all damage would show']);
+  });
+
+  it('takes the base of an append-only directory only with --partly, and says what it is', async () => {
+    const dump = dumpOf(250, 'aof-base', 0xc0, 1, 0, 'a', '1');
+    const [whole, partly] = [await restored(dump), await restored(dump, cluster(), ['--partly'])];
+    expect([whole.status, whole.text, partly.status, partly.text]).to.deep.equal([1, '', 0, 'a=1']);
+    for (const { err } of [whole, partly]) expect(err[0]).to.match(/^f is only the base .*redis-cli --rdb/);
+  });
+
+  it('takes what comes before an unknown type with --partly, and fails all the same', async () => {
+    const dump = sealed(Buffer.from('REDIS0015'), 0, 'a', '1', 40, 'new', 'value', 0, 'b', '2', 255);
+    const [whole, partly] = [await restored(dump), await restored(dump, cluster(), ['--partly'])];
+    expect([whole.status, whole.text, partly.status, partly.text]).to.deep.equal([1, '', 1, 'a=1']);
+    for (const { err } of [whole, partly]) expect(err[0]).to.match(/^f has the key "new" of type 40/);
   });
 
   describe('of functions', () => {
@@ -303,7 +333,7 @@ describe('restore', () => {
     });
     expect([status, text]).to.deep.equal([1, '']);
     expect(err.join()).to.match(
-      /^f has 1 key of more than 64 KiB, 1 value of more than 16 MiB: "k+"…, "big"; n/,
+      /^f has 1 key of more than 64 KiB, 1 value of more than 16 MiB: "k+"…, "big"; --partly/,
     );
   });
 

@@ -53,7 +53,6 @@ describe('RESTORE', () => {
       RESTORE a x bad replace                          → ERR value is not an integer or out of range
       RESTORE a -1 bad replace                         → ERR Invalid TTL value, must be >= 0
       RESTORE a 9223372036854775807 bad replace        → ERR DUMP payload version or checksum are wrong
-      RESTORE a 0 ${sealed('\x00\x01x', 12)} replace   → ERR DUMP payload version or checksum are wrong
       RESTORE a 0 ${sealed('\x02\x02\x01a\x01a')} replace → ERR Bad data format
       RESTORE a 0 ${sealed('\x01\x00')} replace        → ERR Bad data format
       GET a                                            → "1"
@@ -74,7 +73,7 @@ describe('RESTORE', () => {
 
   it('refuses by name what cannot be stored', () => {
     expectTalk(`
-      RESTORE a 0 ${sealed('\x0f\0\0\0\0\0')}   → ERR streams and values of modules cannot be restored here
+      RESTORE a 0 ${sealed('\x0f\0\0\0\0\0')}   → ERR this stream cannot be restored: Piazza has no such type
     `);
   });
 });

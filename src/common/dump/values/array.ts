@@ -1,0 +1,24 @@
+/**
+ * Arrays in a dump, from Redis 8.8:
+ *
+ *     how many │ 0, or 1 and where the last one was inserted │ index, kind, element …
+ */
+import type { Arrivals, Reading } from '../arrivals.ts';
+import { nonsense, readLength, skipString } from '../strings.ts';
+import { type Encodings, fixed, type Skip, skipLength } from './encoding.ts';
+
+/** By kind: a string, an integer, a double, and a short string. */
+const elements: readonly Skip[] = [skipString, fixed(8), fixed(8), skipString];
+
+function* skipArray(bytes: Arrivals): Reading<void> {
+  const count = yield* readLength(bytes);
+  if ((yield* readLength(bytes)) > 0) yield* skipLength(bytes);
+  for (let left = count; left > 0; left -= 1) {
+    yield* skipLength(bytes);
+    const skip = elements[yield* readLength(bytes)];
+    if (skip === undefined) throw nonsense(bytes);
+    yield* skip(bytes);
+  }
+}
+
+export const arrays: Encodings<Skip> = [[28, skipArray]];
