@@ -12,8 +12,7 @@ import { Redis } from 'ioredis';
 import { slotOf } from '../../../src/common/slot.ts';
 import { recordsIn } from '../../common/dump/dump-bytes.ts';
 import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { programFile, until } from '../../support/program.ts';
-import { runTool } from '../../support/tools.ts';
+import { Program, until } from '../../support/program.ts';
 
 const FILLERS = 60;
 const FILLER = 'x'.repeat(100_000);
@@ -46,14 +45,17 @@ describe('a backup whose partition changes hands', function () {
     await redis.mset(first, 1_000, last, 0);
     const { owner } = await cluster.where(first);
     const file = join(dir, 'backup.rdb');
-    const words = ['--connect', `${HOST}:${cluster.ports.port}`, 'backup', file, '--rate', '1048576'];
-    const backup = runTool(process.execPath, [programFile('piazza-client'), ...words], { withinMs: 50_000 });
+    const words = ['--connect', `${HOST}:${cluster.ports.port}`, 'backup', file, '--rate', '1048576', '--timeout', '30000'];
+    const backup = new Program('piazza-client', words);
     const isBegun = (): boolean => existsSync(`${file}.tmp`) && statSync(`${file}.tmp`).size > FILLER.length;
     await until('the first slots are written', isBegun);
-    await redis.multi().decrby(first, 300).incrby(last, 300).exec();
+    // However long the next two steps take, the backup does not reach the last slot before them.
+    backup.signal('SIGSTOP');
+    const moved = await redis.multi().decrby(first, 300).incrby(last, 300).exec();
     await cluster.kill(owner.id);
-    const made = await backup;
-    expect(made.status, made.err).to.equal(0);
+    backup.signal('SIGCONT');
+    expect(moved?.flat()).to.deep.equal([null, 700, null, 300]);
+    expect((await backup.ended).status, backup.tail).to.equal(0);
     const records = recordsIn(readFileSync(file));
     const amountOf = (name: string): number =>
       Number(records.find(({ key }) => key.toString() === name)?.value?.toString());
