@@ -6,8 +6,9 @@
  *     format-2    commit 0c6375d: the slaves keep the journal, too
  *     format-3    commit d2eea18: the log is in files of its own
  *     format-4    commit d78da3d: other databases, collections in one record each, and functions
+ *     format-5    commit 1528019: collections on pages, also on too many, and answers that are kept
  */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -51,7 +52,83 @@ async function checkDatabase(redis: Redis): Promise<void> {
   expect(await redis.dbsize()).to.equal(5);
 }
 
-const FORMATS_WITH_DATABASES = ['format-4.tar.gz'];
+const range = (from: number, to: number): readonly number[] =>
+  Array.from({ length: to - from }, (_, index) => from + index);
+
+/** Members that differ only behind so many bytes. */
+const alike = (bytes: number, count: number): readonly string[] =>
+  range(0, count).map((index) => 'A'.repeat(bytes) + `${index}`.padStart(4, '0'));
+
+/** Collections on pages. `from`: so many of their first elements were removed. */
+async function checkPages(redis: Redis, prefix: string, from: number): Promise<void> {
+  const numbers = range(from, 600);
+  const members = numbers.map((number) => `member ${number}`);
+  const jobs = numbers.map((number) => `job ${number}`);
+  expect(await redis.lrange(`${prefix}:list`, 0, -1)).to.deep.equal([...jobs, 'L'.repeat(5_000)]);
+  expect(await redis.hgetall(`${prefix}:hash`)).to.deep.equal({
+    ...Object.fromEntries(numbers.map((number) => [`field ${number}`, `value ${number}`])),
+    ...Object.fromEntries(alike(300, 1).map((field) => [field, 'V'.repeat(5_000)])),
+  });
+  expect(await redis.pexpiretime(`${prefix}:hash`)).to.equal(4_102_444_800_000);
+  expect(await redis.smembers(`${prefix}:set`)).to.have.members([...members, ...alike(300, 20)]);
+  expect(await redis.zrange(`${prefix}:zset`, 0, -1, 'WITHSCORES')).to.deep.equal([
+    ...numbers.flatMap((number) => [`member ${number}`, `${number / 2 - 10}`]),
+    ...alike(200, 20).flatMap((member) => [member, '1000']),
+  ]);
+  expect(await redis.zscore(`${prefix}:zset`, 'member 599')).to.equal('289.5');
+}
+
+/** Each member has made its tree one higher. It can be read, and changed. */
+async function checkTall(redis: Redis): Promise<void> {
+  const members = alike(600, 300);
+  expect(await redis.zrange('tall', 0, -1)).to.deep.equal(members.slice(0, 20));
+  expect(await redis.zrem('tall', ...members.slice(5, 10))).to.equal(5);
+  expect(await redis.zadd('tall', ...members.flatMap((member) => [0, member]))).to.equal(285);
+  expect(await redis.zrange('tall', 0, -1)).to.deep.equal(members);
+}
+
+/** Its tree has become higher than a page can say. */
+async function checkDamaged(redis: Redis): Promise<void> {
+  for (const words of [['ZRANGE', 0, 0], ['ZADD', 1, 'a']] as const) {
+    const [name, ...rest] = words;
+    expect(await redis.call(name, 'damaged', ...rest).catch(String)).to.contain('ERR this key is damaged');
+  }
+  expect([await redis.del('damaged'), await redis.zadd('damaged', 1, 'a')]).to.deep.equal([1, 1]);
+}
+
+/** A write that comes again gets the answer that it had, and takes nothing more. */
+async function checkKept(redis: Redis, prefix: string, writer: string, answer: string): Promise<void> {
+  const until = Number(await redis.call('PIAZZA', 'ONCE')) + 60_000;
+  const list = `${prefix}:taken`;
+  expect(await redis.call('PIAZZA', 'ONCE', writer.repeat(16), 1, until, 'LPOP', list)).to.equal(answer);
+  expect(await redis.lrange(list, 0, -1)).to.deep.equal(['last']);
+}
+
+/** What database 5 held: `stored:…` in the tables, `logged:…` only in the log, and `changed:…` in both. */
+async function checkLarge(redis: Redis): Promise<void> {
+  await redis.select(5);
+  await checkKept(redis, 'stored', 'a', 'first');
+  await checkKept(redis, 'logged', 'c', 'first');
+  await checkPages(redis, 'stored', 0);
+  await checkPages(redis, 'logged', 0);
+  await checkPages(redis, 'changed', 100);
+  await checkTall(redis);
+}
+
+/** What each archive has besides the strings. */
+const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)[]>> = {
+  'format-4.tar.gz': [checkDatabase],
+  'format-5.tar.gz': [checkLarge, checkDamaged, checkDatabase],
+};
+
+/** Answers are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */
+function environmentFor(dir: string): NodeJS.ProcessEnv {
+  const file = join(dir, 'killed-at');
+  if (!existsSync(file)) return process.env;
+  const agoMs = Date.now() - Number(readFileSync(file, 'utf8'));
+  const clock = encodeURIComponent(`const { now } = Date; Date.now = () => now() - ${agoMs};`);
+  return { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${clock}` };
+}
 
 describe('data of a released version', function () {
   this.timeout(60_000);
@@ -72,9 +149,8 @@ describe('data of a released version', function () {
   for (const archive of readdirSync(FIXTURES)) {
     it(`is whole: ${archive}`, async () => {
       await toolOutput('tar', ['-xzf', join(FIXTURES, archive), '-C', dir]);
-      const program = new Program('coordination-server', [
-        ...['--with-slaves', '2', '--dir', join(dir, 'coordination'), '--port', `${await freePort()}`],
-      ]);
+      const args = ['--with-slaves', '2', '--dir', join(dir, 'coordination'), '--port', `${await freePort()}`];
+      const program = new Program('coordination-server', args, environmentFor(dir));
       programs.push(program);
       const [, port = ''] = /^ready port=(\d+) /.exec(await program.line('ready ')) ?? [];
       const redis = new Redis({ port: Number(port), maxRetriesPerRequest: null });
@@ -88,7 +164,7 @@ describe('data of a released version', function () {
       expect(await redis.pexpiretime('dated')).to.equal(4_102_444_800_000);
       expect(await redis.ttl('lasting')).to.be.within(1_900_000_000, 2_000_000_000);
       expect(await redis.call('AUTH', 'ada', 'lovelace')).to.equal('OK');
-      if (FORMATS_WITH_DATABASES.includes(archive)) await checkDatabase(redis);
+      for (const check of CHECKS[archive] ?? []) await check(redis);
     });
   }
 });
