@@ -54,8 +54,9 @@ function changeAtStart({ password, passwordFile, usersFile }: Files): UsersChang
 const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
 
 function changeOf(usersFile: string): UsersChange {
-  const users = usersIn(linesIn(readFileSync(usersFile)).join('\n'), usersFile, passwords.hash);
-  if (users instanceof Mistake) throw new Error(users.text);
+  const users = usersIn(linesIn(readFileSync(usersFile)).join('\n'), bytesOf(usersFile), passwords.hash);
+  // It quotes bytes of the file, and whoever shows an error encodes its text.
+  if (users instanceof Mistake) throw new Error(Buffer.from(users.text, 'latin1').toString('utf8'));
   return { kind: 'replace', lines: linesOf(users) };
 }
 

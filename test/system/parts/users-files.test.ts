@@ -99,6 +99,13 @@ describe('the files with passwords and users', () => {
     expect(() => usersAtStart({ passwordFile })).to.throw('every user of this machine can read');
   });
 
+  it('are quoted as they were written, with their names', async () => {
+    const file = join(dir, 'üsers');
+    writeFileSync(file, 'user b on Mië');
+    const refusal = await files({ usersFile: file }, () => undefined).change({ kind: 'load' }, 'somebody');
+    expect(refusal).to.equal(`${file}:1: Syntax error (Mië). Nothing was changed`);
+  });
+
   it('are read and written when a client asks for it', async () => {
     const orders: UsersChange[] = [];
     const held = files({ usersFile }, (change) => orders.push(change));
