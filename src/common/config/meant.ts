@@ -1,5 +1,5 @@
 /**
- * What a person means by the text of an option or a variable, and which variables nobody has typed.
+ * What a person means by the text of an option, a variable or a value in a file, and which variables nobody has typed.
  *
  *     PIAZZA_HTTP_PORT=' 7080 '               7080
  *     PIAZZA_ID="s1"                          s1: docker run --env-file keeps quotes, and a CR at the end

@@ -131,8 +131,10 @@ function lookUp(
   }
 
   if (file?.entries.has(setting.option) !== true) return undefined;
-  const raw = file.entries.get(setting.option);
-  return { raw, place: `${file.name}: "${setting.option}": ${shown(setting, JSON.stringify(raw))}` };
+  const written = file.entries.get(setting.option);
+  const plain = (one: unknown): unknown => (typeof one === 'string' ? meant(setting, one, exists) : one);
+  const raw = Array.isArray(written) ? written.map(plain) : plain(written);
+  return { raw, place: `${file.name}: "${setting.option}": ${shown(setting, JSON.stringify(written))}` };
 }
 
 /** A password must not get into a log. */

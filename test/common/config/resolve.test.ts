@@ -154,6 +154,8 @@ describe('a text', () => {
     for (const text of [' 7080 ', '7080\n', '7080\r', '"7080"', " '7080'\r\n"]) {
       expect(coordination({ env: { PIAZZA_HTTP_PORT: text } }).httpPort, text).to.equal(7080);
       expect(coordination({ commandLine: { 'http-port': text } }).httpPort, text).to.equal(7080);
+      const file = { name: 'f', text: JSON.stringify({ 'http-port': text, host: ' ::1 ' }) };
+      expect(coordination({ file }), text).to.include({ httpPort: 7080, host: '::1' });
     }
     expect(slave({ env: { PIAZZA_ID: 's1\r', PIAZZA_DIR: '"/data" ' } })).to.include({
       id: 's1',
