@@ -27,7 +27,7 @@ export {
 } from './errors.ts';
 export type { Purpose } from './retry.ts';
 export type { Collection, CollectionType } from '../common/collection.ts';
-export type { FoundKey, ScanPage } from './scan-page.ts';
+export type { FoundKey, ScanPage, ScanRecord } from './scan-page.ts';
 export type {
   ClusterEvent,
   ClusterState,

@@ -3,8 +3,6 @@ import { type Collection, decodeCollection } from '../common/collection.ts';
 import type { KeyRecord } from '../common/key-record.ts';
 import type { Reply } from '../common/reply.ts';
 
-export type ScanRecord = KeyRecord;
-
 /** A key with what it holds. */
 export type FoundKey = Pick<KeyRecord, 'key' | 'expiresAtMs'> &
   (
@@ -12,6 +10,9 @@ export type FoundKey = Pick<KeyRecord, 'key' | 'expiresAtMs'> &
     /** A hash, a list, a set or a sorted set. */
     | { readonly value?: undefined; readonly collection: Collection }
   );
+
+/** Another name for what a page consists of. */
+export type ScanRecord = FoundKey;
 
 export interface ScanPage {
   /** "0" if this was the last page. */
@@ -41,8 +42,8 @@ function foundIn({ isCollection, value, ...about }: KeyRecord): FoundKey | undef
 }
 
 /** Each record takes three replies. Undefined if these are no records. */
-export function recordsOf(flat: readonly Reply[]): readonly ScanRecord[] | undefined {
-  const records: ScanRecord[] = [];
+export function recordsOf(flat: readonly Reply[]): readonly KeyRecord[] | undefined {
+  const records: KeyRecord[] = [];
   for (let index = 0; index < flat.length; index += 3) {
     const record = recordOf(flat.slice(index, index + 3));
     if (record === undefined) return undefined;
@@ -51,7 +52,7 @@ export function recordsOf(flat: readonly Reply[]): readonly ScanRecord[] | undef
   return records;
 }
 
-function recordOf([key, told, expiry]: readonly Reply[]): ScanRecord | undefined {
+function recordOf([key, told, expiry]: readonly Reply[]): KeyRecord | undefined {
   const expiresAtMs = instantIn(expiry);
   // The record of a collection is in a list of its own. If there is more of it, the list says where that begins.
   const isCollection = Array.isArray(told) && (told.length === 1 || told.length === 2);

@@ -6,7 +6,7 @@
  */
 import { DumpWriter } from '../../common/dump/writer.ts';
 import { RefusedError } from '../errors.ts';
-import type { ScanRecord } from '../scan-page.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
 import type { Sink } from './world.ts';
 
 const HELD_BYTES_MAX = 64 * 1024 * 1024;
@@ -47,7 +47,7 @@ export class BackupOutput {
     return this.#keys;
   }
 
-  async add(records: readonly ScanRecord[]): Promise<void> {
+  async add(records: readonly KeyRecord[]): Promise<void> {
     if (records.length === 0) return;
     this.#keys += records.length;
     this.#hold(this.#writer.records(records));

@@ -12,7 +12,7 @@
  */
 import { addTo } from '../../common/add-to.ts';
 import { RefusedError } from '../errors.ts';
-import type { ScanRecord } from '../scan-page.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
 import type { Context } from './commands/command.ts';
 import { Patience } from './patience.ts';
 import { pagesOf } from './snapshot-pages.ts';
@@ -49,7 +49,7 @@ export class ExactSnapshots {
   }
 
   /** @throws RefusedError before anything is given if there is no such instant. */
-  async *records(): AsyncGenerator<readonly ScanRecord[]> {
+  async *records(): AsyncGenerator<readonly KeyRecord[]> {
     try {
       await this.#takeAll();
       const lanes = this.#shares.map((share) => wholeRecords(this.#pages(share)));
@@ -135,7 +135,7 @@ export class ExactSnapshots {
       : `${this.#shares[place]?.owner ?? ''} has handed partitions over`;
   }
 
-  async *#pages({ partitions, name }: Share): AsyncGenerator<readonly ScanRecord[], undefined> {
+  async *#pages({ partitions, name }: Share): AsyncGenerator<readonly KeyRecord[], undefined> {
     const source = { words: this.#words, partitions: this.#plan.partitions, name };
     for (const index of partitions) yield* pagesOf({ ...source, index });
   }

@@ -7,7 +7,7 @@
  */
 import { partition } from '../../common/ids.ts';
 import { slotsOf } from '../../common/slot.ts';
-import type { ScanRecord } from '../scan-page.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
 import type { SnapshotWords } from './snapshot-words.ts';
 
 /** A snapshot has ended before everything was read that must be of the same instant. */
@@ -27,7 +27,7 @@ interface Source {
 export async function* pagesOf(
   source: Source,
   databases: readonly number[] = [0],
-): AsyncGenerator<readonly ScanRecord[], void> {
+): AsyncGenerator<readonly KeyRecord[], void> {
   const { words, index, partitions, name } = source;
   const first = `${slotsOf(partition(index), partitions).first}`;
   for (const database of databases) {

@@ -6,9 +6,10 @@
 import { admin } from '../../common/message/admin.ts';
 import { type Reply, Simple } from '../../common/reply.ts';
 import { key } from '../../common/ids.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
 import { slotOf } from '../../common/slot.ts';
 import { AnswerError, RefusedError } from '../errors.ts';
-import { recordsOf, type ScanRecord } from '../scan-page.ts';
+import { recordsOf } from '../scan-page.ts';
 import type { Words } from '../words.ts';
 import type { Context } from './commands/command.ts';
 import { Patience } from './patience.ts';
@@ -28,7 +29,7 @@ const UNKNOWN = /^(unknown subcommand|slaves do not support|wrong number of argu
 export interface Page {
   /** The words that ask for the next page. Undefined: the database ends here. */
   readonly rest: readonly (string | Buffer)[] | undefined;
-  readonly records: readonly ScanRecord[];
+  readonly records: readonly KeyRecord[];
   /** The last page of database 0 tells which others the partition has. */
   readonly others: readonly number[];
 }

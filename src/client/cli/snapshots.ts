@@ -8,7 +8,7 @@
  * A transaction may have keys in any slots and databases of its partition. So all of a partition comes from one snapshot.
  */
 import { RefusedError } from '../errors.ts';
-import type { ScanRecord } from '../scan-page.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
 import type { Context } from './commands/command.ts';
 import type { LostPartitions } from './lost-partitions.ts';
 import { Patience } from './patience.ts';
@@ -33,7 +33,7 @@ export interface Plan {
 }
 
 /** Records; or that those since the last such word are a `whole` partition, or must be taken back since it is `torn`. */
-export type Finding = readonly ScanRecord[] | 'whole' | 'torn';
+export type Finding = readonly KeyRecord[] | 'whole' | 'torn';
 
 export class Snapshots {
   readonly #context: Context;

@@ -1,13 +1,13 @@
 /** Puts the parts of large collections together, which come one after the other. */
 import { type Collection, decodeCollection, encodeCollection } from '../../common/collection.ts';
-import type { ScanRecord } from '../scan-page.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
 
 export async function* wholeRecords(
-  batches: AsyncIterable<readonly ScanRecord[]>,
-): AsyncGenerator<readonly ScanRecord[]> {
-  let parts: ScanRecord[] = [];
+  batches: AsyncIterable<readonly KeyRecord[]>,
+): AsyncGenerator<readonly KeyRecord[]> {
+  let parts: KeyRecord[] = [];
   for await (const records of batches) {
-    const whole: ScanRecord[] = [];
+    const whole: KeyRecord[] = [];
     for (const record of records) {
       parts.push(record);
       if (record.goesOn === true) continue;
@@ -19,7 +19,7 @@ export async function* wholeRecords(
 }
 
 /** `last` says everything else about the key. */
-function joined(last: ScanRecord, parts: readonly ScanRecord[]): ScanRecord {
+function joined(last: KeyRecord, parts: readonly KeyRecord[]): KeyRecord {
   const held = parts.map(({ value }) => decodeCollection(value)).filter((part) => part !== undefined);
   const [first] = held as [Collection, ...Collection[]]; // There are two parts or more.
   const texts = held.flatMap((part) => part.texts);

@@ -9,7 +9,7 @@ import { randomBytes } from 'node:crypto';
 
 import { isKnown } from '../../../common/collection.ts';
 import { RefusedError, UsageError } from '../../errors.ts';
-import type { ScanRecord } from '../../scan-page.ts';
+import type { KeyRecord } from '../../../common/key-record.ts';
 import { BackupOutput, type Made } from '../backup-output.ts';
 import { librariesFor } from '../dumped-libraries.ts';
 import { usersField } from '../dumped-users.ts';
@@ -144,7 +144,7 @@ async function pour(
   }
 }
 
-const isOfLater = ({ value, isCollection }: ScanRecord): boolean => isCollection === true && !isKnown(value);
+const isOfLater = ({ value, isCollection }: KeyRecord): boolean => isCollection === true && !isKnown(value);
 
 /** What the dump says about itself. Redis skips the fields of Piazza. */
 const aboutOf = (nowMs: number, partitions: number): Readonly<Record<string, string>> => ({

@@ -1,0 +1,27 @@
+/**
+ * Later versions take nothing away (docs/guarantees.md). `offered.txt` lists all that a version has offered, and only grows: add a
+ * line for what is new, and never remove one.
+ */
+import { readFileSync } from 'node:fs';
+
+import { expect } from 'chai';
+
+import { offered } from './support/offered.ts';
+
+describe('exports, options and commands', () => {
+  const listed = readFileSync('test/offered.txt', 'utf8').trimEnd().split('\n');
+  let today: readonly string[];
+
+  before(async function () {
+    this.timeout(60_000);
+    today = await offered();
+  });
+
+  it('are all there that ever were', () => {
+    expect(listed.filter((line) => !today.includes(line))).to.deep.equal([]);
+  });
+
+  it('are in test/offered.txt if they are new', () => {
+    expect(today.filter((line) => !listed.includes(line))).to.deep.equal([]);
+  });
+});

@@ -1,0 +1,58 @@
+/** Lists what programs can use of the package: its exports with their members, and the options and commands of its programs. */
+import ts from 'typescript';
+
+import { commandNames } from '../../src/client/cli/commands/index.ts';
+import { programs } from '../../src/common/config/schema.ts';
+import { mapCluster, stringWorld, told } from '../client/cli/string-world.ts';
+
+const INDEX = 'src/client/index.ts';
+
+export const offered = async (): Promise<readonly string[]> =>
+  [...new Set([...exported(), ...serverOptions(), ...(await clientWords())])].sort();
+
+function exported(): readonly string[] {
+  const options = { strict: true, allowImportingTsExtensions: true, types: [] };
+  const program = ts.createProgram([INDEX], { target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.NodeNext, ...options });
+  const checker = program.getTypeChecker();
+  const source = program.getSourceFile(INDEX);
+  const index = source && checker.getSymbolAtLocation(source);
+  return (index === undefined ? [] : checker.getExportsOfModule(index)).flatMap((alias) => {
+    const symbol = checker.getAliasedSymbol(alias);
+    const isValue = (symbol.flags & ts.SymbolFlags.Value) !== 0;
+    const statics = isValue ? membersOf(checker.getTypeOfSymbol(symbol)) : [];
+    const members = [...statics, ...membersOf(checker.getDeclaredTypeOfSymbol(symbol))];
+    return [`${isValue ? 'value' : 'type'} ${alias.name}`, ...members.map((one) => `member ${alias.name} ${one}`)];
+  });
+}
+
+/** Our own public properties; or the words of which a type is one. */
+function membersOf(type: ts.Type): readonly string[] {
+  if (type.isUnion()) return type.types.flatMap(membersOf);
+  if (type.isStringLiteral()) return [`'${type.value}'`];
+  const isOurs = ({ declarations = [] }: ts.Symbol): boolean =>
+    declarations.some((one) => !one.getSourceFile().isDeclarationFile);
+  const names = type.getProperties().flatMap((one) => (isOurs(one) ? [one.name] : []));
+  return names.map((name) => name.replace(/^__@(\w+)@\d+$/, '[$1]')).filter((name) => !name.includes('#'));
+}
+
+const serverOptions = (): readonly string[] =>
+  Object.values(programs).flatMap(({ name, settings }) =>
+    Object.values(settings).flatMap((setting) => {
+      const option = `${name} --${setting.option}`;
+      return [option, ...(setting.kind === 'choice' ? setting.choices.map((one) => `${option} ${one}`) : [])];
+    }),
+  );
+
+/** The commands of `piazza-client`, and the options that each has besides those of all, as its help shows them. */
+async function clientWords(): Promise<readonly string[]> {
+  const helpOf = async (...words: readonly string[]): Promise<string> =>
+    (await told(stringWorld(mapCluster()), ...words, '--help')).out;
+  const optionsIn = (help: string): readonly string[] => help.match(/(?<=^ +(?:-\w, )?)--[a-z-]+|(?<=^ +)-\w(?=,)/gm) ?? [];
+  const ofAll = optionsIn(await helpOf());
+  const lines = ofAll.map((option) => `piazza-client ${option}`);
+  for (const name of commandNames) {
+    const own = optionsIn(await helpOf(name)).filter((option) => !ofAll.includes(option));
+    lines.push(`piazza-client ${name}`, ...own.map((option) => `piazza-client ${name} ${option}`));
+  }
+  return lines;
+}
