@@ -12,7 +12,11 @@ export const offered = async (): Promise<readonly string[]> =>
 
 function exported(): readonly string[] {
   const options = { strict: true, allowImportingTsExtensions: true, types: [] };
-  const program = ts.createProgram([INDEX], { target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.NodeNext, ...options });
+  const program = ts.createProgram([INDEX], {
+    target: ts.ScriptTarget.ESNext,
+    module: ts.ModuleKind.NodeNext,
+    ...options,
+  });
   const checker = program.getTypeChecker();
   const source = program.getSourceFile(INDEX);
   const index = source && checker.getSymbolAtLocation(source);
@@ -21,7 +25,10 @@ function exported(): readonly string[] {
     const isValue = (symbol.flags & ts.SymbolFlags.Value) !== 0;
     const statics = isValue ? membersOf(checker.getTypeOfSymbol(symbol)) : [];
     const members = [...statics, ...membersOf(checker.getDeclaredTypeOfSymbol(symbol))];
-    return [`${isValue ? 'value' : 'type'} ${alias.name}`, ...members.map((one) => `member ${alias.name} ${one}`)];
+    return [
+      `${isValue ? 'value' : 'type'} ${alias.name}`,
+      ...members.map((one) => `member ${alias.name} ${one}`),
+    ];
   });
 }
 
@@ -47,7 +54,8 @@ const serverOptions = (): readonly string[] =>
 async function clientWords(): Promise<readonly string[]> {
   const helpOf = async (...words: readonly string[]): Promise<string> =>
     (await told(stringWorld(mapCluster()), ...words, '--help')).out;
-  const optionsIn = (help: string): readonly string[] => help.match(/(?<=^ +(?:-\w, )?)--[a-z-]+|(?<=^ +)-\w(?=,)/gm) ?? [];
+  const optionsIn = (help: string): readonly string[] =>
+    help.match(/(?<=^ +(?:-\w, )?)--[a-z-]+|(?<=^ +)-\w(?=,)/gm) ?? [];
   const ofAll = optionsIn(await helpOf());
   const lines = ofAll.map((option) => `piazza-client ${option}`);
   for (const name of commandNames) {

@@ -29,7 +29,8 @@ const ITEMS_MAX = 8_192;
 
 export type Batch = ReadonlyMap<Key, Item>;
 
-export const nameOf = ({ key: bytes, database = 0 }: Pick<Item, 'key' | 'database'>): Key => keyIn(database, key(bytes));
+export const nameOf = ({ key: bytes, database = 0 }: Pick<Item, 'key' | 'database'>): Key =>
+  keyIn(database, key(bytes));
 
 export const isShort = ({ value }: Item): boolean => value.length <= VALUE_BYTES_MAX;
 

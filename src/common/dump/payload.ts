@@ -29,7 +29,9 @@ export function payloadOf(value: Value): Buffer {
 /** Whether it has come as it was written, in whichever format. */
 export function isIntact(payload: Buffer): boolean {
   const end = payload.length - CHECKSUM_BYTES;
-  return end >= VERSION_BYTES && new Crc64().update(payload.subarray(0, end)).bytes.equals(payload.subarray(end));
+  return (
+    end >= VERSION_BYTES && new Crc64().update(payload.subarray(0, end)).bytes.equals(payload.subarray(end))
+  );
 }
 
 /** What stands before the version. */

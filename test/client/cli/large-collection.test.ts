@@ -102,7 +102,12 @@ describe('a collection that is too large for one write', () => {
   });
 
   it('is left out as a whole if one of its last elements is too large', async () => {
-    const list = bytesOf(1, 'jobs', lengthOf(names.length + 1), Buffer.concat(names.map((name) => bytesOf(name))));
+    const list = bytesOf(
+      1,
+      'jobs',
+      lengthOf(names.length + 1),
+      Buffer.concat(names.map((name) => bytesOf(name))),
+    );
     const read = (): AsyncGenerator<Buffer> => inOne(dumpOf(list, 'x'.repeat((16 << 20) + 1), 0, 'a', '1'));
     const held: Held = new Map();
     const source = { bytes: undefined, read, close: () => Promise.resolve() };

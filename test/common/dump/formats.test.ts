@@ -7,7 +7,8 @@ import { bytesOf, lengthOf, type Part, recordsIn, sealed } from './dump-bytes.ts
 
 const [REDIS, VALKEY] = ['REDIS0014', 'VALKEY080'];
 
-const fileOf = (opening: string, ...parts: readonly Part[]): Buffer => sealed(Buffer.from(opening), ...parts, 255);
+const fileOf = (opening: string, ...parts: readonly Part[]): Buffer =>
+  sealed(Buffer.from(opening), ...parts, 255);
 
 const typesIn = (dump: Buffer): readonly string[] =>
   recordsIn(dump, 3).map(({ key, type }) => `${key.toString()}: ${type}`);
@@ -60,7 +61,10 @@ describe('formats of dumps', () => {
 
   it('are read without a checksum, which the reader says', () => {
     const keys = bytesOf(0, 'a', '1', 255);
-    const bare = [bytesOf(Buffer.from(REDIS), keys, Buffer.alloc(8)), bytesOf(Buffer.from('REDIS0003'), keys)];
+    const bare = [
+      bytesOf(Buffer.from(REDIS), keys, Buffer.alloc(8)),
+      bytesOf(Buffer.from('REDIS0003'), keys),
+    ];
     for (const dump of bare) expect(readerAfter(dump).keys).to.deep.equal(['a']);
     const all = [...bare, fileOf(REDIS)];
     expect(all.map((dump) => readerAfter(dump).reader.hasChecksum)).to.deep.equal([false, false, true]);
@@ -106,7 +110,10 @@ describe('formats of dumps', () => {
   });
 
   it('have listpacks with either form of the greatest lengths', () => {
-    for (const [length, back] of [[16_383, [0x7f, 0xff]], [2_097_151, [0x7f, 0xff, 0xff]]] as const) {
+    for (const [length, back] of [
+      [16_383, [0x7f, 0xff]],
+      [2_097_151, [0x7f, 0xff, 0xff]],
+    ] as const) {
       const text = 'x'.repeat(length - 5);
       const head = Buffer.from([0xf0, 0, 0, 0, 0]);
       head.writeUInt32LE(text.length, 1);

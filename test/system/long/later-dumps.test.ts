@@ -101,7 +101,12 @@ for (const [server, lacking, kinds] of [
     });
 
     const client = (...words: readonly string[]): Promise<ToolEnd> =>
-      runTool(process.execPath, [programFile('piazza-client'), '--connect', `${HOST}:${cluster.ports.port}`, ...words]);
+      runTool(process.execPath, [
+        programFile('piazza-client'),
+        '--connect',
+        `${HOST}:${cluster.ports.port}`,
+        ...words,
+      ]);
 
     it('are restored from a file, and name the keys that Piazza cannot store', async () => {
       await from.save();

@@ -45,7 +45,16 @@ describe('a backup whose partition changes hands', function () {
     await redis.mset(first, 1_000, last, 0);
     const { owner } = await cluster.where(first);
     const file = join(dir, 'backup.rdb');
-    const words = ['--connect', `${HOST}:${cluster.ports.port}`, 'backup', file, '--rate', '1048576', '--timeout', '30000'];
+    const words = [
+      '--connect',
+      `${HOST}:${cluster.ports.port}`,
+      'backup',
+      file,
+      '--rate',
+      '1048576',
+      '--timeout',
+      '30000',
+    ];
     const backup = new Program('piazza-client', words);
     const isBegun = (): boolean => existsSync(`${file}.tmp`) && statSync(`${file}.tmp`).size > FILLER.length;
     await until('the first slots are written', isBegun);

@@ -15,7 +15,6 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { freePort } from '../../support/free-port.ts';
 import { Program, until } from '../../support/program.ts';
 import { toolOutput } from '../../support/tools.ts';
 
@@ -89,7 +88,10 @@ async function checkTall(redis: Redis): Promise<void> {
 
 /** Its tree has become higher than a page can say. */
 async function checkDamaged(redis: Redis): Promise<void> {
-  for (const words of [['ZRANGE', 0, 0], ['ZADD', 1, 'a']] as const) {
+  for (const words of [
+    ['ZRANGE', 0, 0],
+    ['ZADD', 1, 'a'],
+  ] as const) {
     const [name, ...rest] = words;
     expect(await redis.call(name, 'damaged', ...rest).catch(String)).to.contain('ERR this key is damaged');
   }
@@ -149,7 +151,7 @@ describe('data of a released version', function () {
   for (const archive of readdirSync(FIXTURES)) {
     it(`is whole: ${archive}`, async () => {
       await toolOutput('tar', ['-xzf', join(FIXTURES, archive), '-C', dir]);
-      const args = ['--with-slaves', '2', '--dir', join(dir, 'coordination'), '--port', `${await freePort()}`];
+      const args = ['--with-slaves', '2', '--dir', join(dir, 'coordination'), '--port', '0'];
       const program = new Program('coordination-server', args, environmentFor(dir));
       programs.push(program);
       const [, port = ''] = /^ready port=(\d+) /.exec(await program.line('ready ')) ?? [];

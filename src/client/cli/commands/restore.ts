@@ -21,7 +21,16 @@ import { countsKeys, findsKeys } from '../emptiness.ts';
 import { isPart, takesLarge } from '../large-collection.ts';
 import { hasLevel } from '../level.ts';
 import { Loader } from '../loader.ts';
-import { BAD_LIBRARY, isTooLarge, KEY_TOO_EARLY, type Kind, misfitOf, Misfits, MISSING, TOO_EARLY } from '../misfits.ts';
+import {
+  BAD_LIBRARY,
+  isTooLarge,
+  KEY_TOO_EARLY,
+  type Kind,
+  misfitOf,
+  Misfits,
+  MISSING,
+  TOO_EARLY,
+} from '../misfits.ts';
 import { explain } from '../run-errors.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type ExitStatus, type KeptSource } from '../world.ts';
@@ -85,7 +94,13 @@ export const restore: Command = (parser, run) =>
         try {
           const work = new Restore(context, path === '-' ? 'standard input' : path, source);
           const pattern = match === undefined ? undefined : plainWord(match);
-          const wish = { merge, isPartly: partly === true, isStringsOnly: stringsOnly === true, match: pattern, users };
+          const wish = {
+            merge,
+            isPartly: partly === true,
+            isStringsOnly: stringsOnly === true,
+            match: pattern,
+            users,
+          };
           return await (check ? work.check(wish) : work.run(wish));
         } finally {
           await source.close();
@@ -93,7 +108,8 @@ export const restore: Command = (parser, run) =>
       }),
   );
 
-const isUnwanted = ({ type }: DumpRecord, { isStringsOnly }: Wish): boolean => isStringsOnly && type !== 'string';
+const isUnwanted = ({ type }: DumpRecord, { isStringsOnly }: Wish): boolean =>
+  isStringsOnly && type !== 'string';
 
 const mayLeaveOut = (kind: Kind, { isPartly, isStringsOnly }: Wish): boolean =>
   isPartly || (isStringsOnly && !isTooLarge(kind));
@@ -199,7 +215,8 @@ class Restore {
     if (kind !== undefined || this.#isWithoutCluster) return kind;
     if (isPart(record) && !(this.#takesLarge ??= await takesLarge(this.#context))) return TOO_EARLY;
     const isLong = record.key.length > SHORT_KEY_BYTES_MAX;
-    if (isLong && !(this.#takesLongKeys ??= await hasLevel(this.#context, LONG_KEYS_LEVEL))) return KEY_TOO_EARLY;
+    if (isLong && !(this.#takesLongKeys ??= await hasLevel(this.#context, LONG_KEYS_LEVEL)))
+      return KEY_TOO_EARLY;
     if (database === 0) return undefined;
     const isThere = this.#databases.get(database) ?? (await keysIn(this.#context, database)) !== undefined;
     this.#databases.set(database, isThere);
@@ -221,7 +238,12 @@ class Restore {
         if (isUnwanted(record, wish) || this.#isExpired(record)) continue;
         const kind = await this.#misfitOf(record);
         if (kind === undefined) this.#fit += 1;
-        else (mayLeaveOut(kind, wish) ? leftOut : stopping).add(kind, record.key, this.#libraries.refusalOf(record));
+        else
+          (mayLeaveOut(kind, wish) ? leftOut : stopping).add(
+            kind,
+            record.key,
+            this.#libraries.refusalOf(record),
+          );
         if (kind !== undefined && record.isRest === true) this.#unfitLarge.add(nameOf(record));
       }
     } catch (error) {

@@ -16,7 +16,13 @@ const consumers = (times: Skip): Skip => many(row(skipString, times, many(rawId)
 const pending = many(row(rawId, time, skipLength));
 
 /** From Redis 8.6: for how long and how many ids of producers are remembered, these with their entries, and two counts. */
-const producers = row(skipLength, skipLength, many(row(skipString, many(row(skipString, id)))), skipLength, skipLength);
+const producers = row(
+  skipLength,
+  skipLength,
+  many(row(skipString, many(row(skipString, id)))),
+  skipLength,
+  skipLength,
+);
 
 /** From Redis 7.2: also when each was last active. */
 const activeConsumers = consumers(row(time, time));

@@ -15,7 +15,13 @@ import { sets } from './set.ts';
 import { sortedSets } from './sorted-set.ts';
 import { streams, streamsOfRedis } from './stream.ts';
 
-const LACKING = ['stream', 'module value', 'array', 'hash with expiring fields', 'value of a later format'] as const;
+const LACKING = [
+  'stream',
+  'module value',
+  'array',
+  'hash with expiring fields',
+  'value of a later format',
+] as const;
 
 /** What Piazza does not store. */
 export type LackingType = (typeof LACKING)[number];

@@ -19,7 +19,8 @@ const busyKey = new Failure('BUSYKEY Target key name already exists.');
 const badTtl = new Failure('ERR Invalid TTL value, must be >= 0');
 const badPayload = new Failure('ERR DUMP payload version or checksum are wrong');
 const badFormat = new Failure('ERR Bad data format');
-const notStored = (type: string): Failure => new Failure(`ERR this ${type} cannot be restored: Piazza has no such type`);
+const notStored = (type: string): Failure =>
+  new Failure(`ERR this ${type} cannot be restored: Piazza has no such type`);
 
 const dump: Read = (args, data) => {
   const entry = data.whole(key(argument(args, 1)));

@@ -194,7 +194,11 @@ describe('restore', () => {
     expect([partly.status, partly.err.at(-1)]).to.deep.equal([0, 'restored 2 keys; 0 refused; 6 left out']);
     expect(partly.err[0]).to.match(/^left out: 2 streams, .*: "mails", "events", .*"further"$/);
     const strings = await restored(dump, cluster(), ['--strings-only']);
-    expect([strings.status, strings.text, strings.err.at(-1)]).to.deep.equal([0, 'a=1', 'restored 1 key; 0 refused; 7 left out']);
+    expect([strings.status, strings.text, strings.err.at(-1)]).to.deep.equal([
+      0,
+      'a=1',
+      'restored 1 key; 0 refused; 7 left out',
+    ]);
   });
 
   it('names a key that is too long for this cluster, and takes the rest if it may', async () => {
@@ -211,7 +215,11 @@ describe('restore', () => {
 
   it('says that a dump has no checksum, and takes it', async () => {
     const { status, err, text } = await restored(Buffer.concat([two.subarray(0, -8), Buffer.alloc(8)]));
-    expect([status, text, err[0]]).to.deep.equal([0, 'a=1 b=2', 'f has no checksum, so not all damage would show']);
+    expect([status, text, err[0]]).to.deep.equal([
+      0,
+      'a=1 b=2',
+      'f has no checksum, so not all damage would show',
+    ]);
   });
 
   it('takes the base of an append-only directory only with --partly, and says what it is', async () => {
