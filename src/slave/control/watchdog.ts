@@ -56,15 +56,11 @@ interface Stall {
 
 export class Watchdog {
   verdict: Verdict = { steps: 0, isBusy: false, suspect: 0 };
-  readonly #turnMsMax: number;
+  /** A turn that has had more processor time never ends, whatever it notes. */
+  turnMsMax = Infinity;
   #last: Sample | undefined;
   #stall: Stall | undefined;
   #creditMs = 0;
-
-  /** `turnMsMax`: a turn that has had more processor time never ends, whatever it notes. */
-  constructor(turnMsMax: number) {
-    this.#turnMsMax = turnMsMax;
-  }
 
   look(sample: Sample): void {
     const last = this.#last ?? sample;
@@ -84,7 +80,7 @@ export class Watchdog {
     const { processorMs, residentBytes } = usage;
     const stall = (this.#stall ??= { began: usage, movedMs: processorMs });
     if (hasMoved) stall.movedMs = processorMs;
-    const isEndless = processorMs - stall.began.processorMs > this.#turnMsMax;
+    const isEndless = processorMs - stall.began.processorMs > this.turnMsMax;
     const isBusy = !isEndless && (hasMoved || this.#creditMs > 0);
     const spins = isEndless || (!isBusy && processorMs - stall.movedMs >= SPIN_MS);
     const grows = residentBytes - stall.began.residentBytes >= GROWTH_BYTES;

@@ -29,7 +29,8 @@ import type { FromWorker, HeartbeatIdentity, Pace, ToWorker, WorkerStart } from 
 export type { HeartbeatCounters } from './heartbeat-counters.ts';
 export type { HeartbeatIdentity, Pace } from './heartbeat-worker.ts';
 
-export interface SenderOptions extends Pace {
+export interface SenderOptions {
+  readonly pace: Pace;
   /** Called once for each heartbeat, by the main loop's timer. */
   readonly onTurn: () => void;
   /** The server that gets our heartbeats does not know this slave, which should register again. */
@@ -43,6 +44,7 @@ export interface HeartbeatSender {
   readonly counters: HeartbeatCounters;
   /** Says who sends. Nothing is sent before this and `retarget` were called. */
   identify(identity: HeartbeatIdentity): void;
+  setPace(pace: Pace): void;
   /** Says to which coordination server. */
   retarget(target: Address): void;
   /** The peers that have not answered for a window. Heartbeats name as many of them as fit. */
@@ -51,13 +53,12 @@ export interface HeartbeatSender {
 }
 
 export function startHeartbeats(options: SenderOptions): HeartbeatSender {
-  const { heartbeatMs, looksPerBeat, turnMsMax, onTurn, onUnknown, onFailure } = options;
-  invariant(heartbeatMs > 0, 'heartbeats have an interval');
+  const { onTurn, onUnknown, onFailure } = options;
   const memory = newCounterMemory();
   const counters = countersIn(memory);
   noteProgressIn(progressCellsIn(memory));
-  const timer = startTurning(counters, options, onTurn);
-  const worker = startWorker({ memory, heartbeatMs, looksPerBeat, turnMsMax });
+  const worker = startWorker({ memory });
+  let timer: NodeJS.Timeout | undefined;
   let isStopped = false;
   let told: readonly SlaveId[] = [];
 
@@ -71,8 +72,16 @@ export function startHeartbeats(options: SenderOptions): HeartbeatSender {
   const tell = (message: ToWorker): void => {
     worker.postMessage(message);
   };
+  const setPace = (pace: Pace): void => {
+    invariant(pace.heartbeatMs > 0, 'heartbeats have an interval');
+    clearInterval(timer);
+    timer = startTurning(counters, pace, onTurn);
+    tell({ kind: 'pace', pace });
+  };
+  setPace(options.pace);
   return {
     counters,
+    setPace,
     identify: (identity) => {
       for (const text of [identity.clusterId, identity.bootNonce]) {
         invariant(isDatagramText(text), () => `no heartbeat can carry this name: "${text}"`);

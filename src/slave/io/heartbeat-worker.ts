@@ -42,13 +42,14 @@ export interface Pace {
   readonly turnMsMax: number;
 }
 
-export interface WorkerStart extends Pace {
+export interface WorkerStart {
   readonly memory: SharedArrayBuffer;
 }
 
 export type ToWorker =
   | { readonly kind: 'identity'; readonly identity: HeartbeatIdentity }
   | { readonly kind: 'target'; readonly target: Address }
+  | { readonly kind: 'pace'; readonly pace: Pace }
   | { readonly kind: 'unheard'; readonly unheard: readonly SlaveId[] };
 
 /** The server does not know this slave. Any other answer is only noted in the shared memory. */
@@ -66,7 +67,7 @@ const BEATS_WAITING_MAX = 8;
 
 const main = parentPort;
 invariant(main !== null, 'the heartbeat worker runs beside a main thread');
-const { memory, heartbeatMs, looksPerBeat, turnMsMax } = workerData as WorkerStart; // Made by `startWorker` in heartbeat-sender.ts.
+const { memory } = workerData as WorkerStart; // Made by `startWorker` in heartbeat-sender.ts.
 
 let identity: HeartbeatIdentity | undefined;
 let key: Buffer = EMPTY;
@@ -76,7 +77,8 @@ let route: Route | undefined;
 let resolving: Address | undefined;
 let sequence = 0;
 let looks = 0;
-const watchdog = new Watchdog(turnMsMax);
+let timer: NodeJS.Timeout | undefined;
+const watchdog = new Watchdog();
 const cells = progressCellsIn(memory);
 
 main.on('message', (message: ToWorker) => {
@@ -93,6 +95,9 @@ main.on('message', (message: ToWorker) => {
       route = undefined;
       beat();
       break;
+    case 'pace':
+      keep(message.pace);
+      break;
     case 'unheard':
       unheard = message.unheard;
       break;
@@ -101,10 +106,14 @@ main.on('message', (message: ToWorker) => {
   }
 });
 
-setInterval(look, heartbeatMs / looksPerBeat);
+function keep({ heartbeatMs, looksPerBeat, turnMsMax }: Pace): void {
+  watchdog.turnMsMax = turnMsMax;
+  clearInterval(timer);
+  timer = setInterval(look, heartbeatMs / looksPerBeat, looksPerBeat);
+}
 
 /** That the main loop has become busy is told at once. */
-function look(): void {
+function look(looksPerBeat: number): void {
   const wasBusy = watchdog.verdict.isBusy;
   watchdog.look({ atMs: performance.now(), lateMs: timerLateMs(memory), usage, ...progressIn(cells) });
   const { isBusy } = watchdog.verdict;

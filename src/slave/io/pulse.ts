@@ -4,8 +4,6 @@
  * It begins with the first registration. It goes on when the control link is gone, because the slave is still alive.
  * The worker is started earlier than that, since its start takes longer than a window on a busy machine.
  */
-import { isDeepStrictEqual } from 'node:util';
-
 import type { Address } from '../../common/address.ts';
 import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
 import type { SlaveId } from '../../common/ids.ts';
@@ -51,18 +49,18 @@ const paceOf = ({
   turnMsMax: scriptTimeLimitMs + TURN_MS_BESIDE,
 });
 
-/** That of the usual settings. If the registration names others, the worker is started again. */
-const PACE_EXPECTED = paceOf({ heartbeatMs: 200, replication: 'successor' });
+/** Until a registration names the settings of the cluster. */
+const FIRST_PACE = paceOf({ heartbeatMs: 200, replication: 'successor' });
 
 export class Pulse {
   readonly #options: PulseOptions;
   #sender: HeartbeatSender | undefined;
-  #pace = PACE_EXPECTED;
   #registeredAt = now();
 
   constructor(options: PulseOptions) {
     this.#options = options;
-    this.#sender = this.#start(PACE_EXPECTED);
+    const { onTurn, onUnknown, onFailure } = options;
+    this.#sender = startHeartbeats({ pace: FIRST_PACE, onTurn, onUnknown, onFailure });
   }
 
   /** When a coordination server of this cluster last answered a heartbeat or a registration. */
@@ -79,19 +77,11 @@ export class Pulse {
 
   /** Sends the heartbeats to this server from now on. */
   follow(server: Address, { clusterId, heartbeatKey: key = '', view }: Welcome): void {
-    const pace = paceOf(view.settings);
     const { self, nonce } = this.#options;
     this.#registeredAt = now();
-    if (this.#sender !== undefined && !isDeepStrictEqual(pace, this.#pace)) void this.stop();
-    this.#sender ??= this.#start(pace);
-    this.#sender.identify({ clusterId, ...self, bootNonce: nonce, key });
-    this.#sender.retarget(server);
-  }
-
-  #start(pace: Pace): HeartbeatSender {
-    const { onTurn, onUnknown, onFailure } = this.#options;
-    this.#pace = pace;
-    return startHeartbeats({ onTurn, onUnknown, onFailure, ...pace });
+    this.#sender?.setPace(paceOf(view.settings));
+    this.#sender?.identify({ clusterId, ...self, bootNonce: nonce, key });
+    this.#sender?.retarget(server);
   }
 
   /** The main loop is at work, however long its turn takes. On a busy machine that may be a whole window. */

@@ -9,10 +9,11 @@ const COMMAND = 77;
 
 /** A process whose main loop is in one turn, from its start on. */
 class Watched {
-  readonly #watchdog = new Watchdog(TURN_MS_MAX);
+  readonly #watchdog = new Watchdog();
   readonly #now = { atMs: 0, lateMs: 0, progress: 0, processorMs: 0, residentBytes: 0 };
 
   constructor() {
+    this.#watchdog.turnMsMax = TURN_MS_MAX;
     this.turns(LOOK_MS);
   }
 

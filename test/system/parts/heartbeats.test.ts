@@ -68,7 +68,7 @@ describe('heartbeats over UDP', () => {
     });
   const start = (): senders.HeartbeatSender => {
     sender = startHeartbeats({
-      heartbeatMs: HEARTBEAT_MS,
+      pace: { heartbeatMs: HEARTBEAT_MS, looksPerBeat: 1, turnMsMax: 30_000 },
       onTurn: () => undefined,
       onUnknown: () => {
         unknown += 1;
