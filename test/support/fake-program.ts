@@ -27,6 +27,9 @@ function afterStart(ending: Ending): void {
     case 'end':
       ending.end('it was drained', 0);
       break;
+    case 'end later':
+      setImmediate(() => ending.end('it has run', 0));
+      break;
     case 'fail':
       ending.fail('the disk is full:\nmake room');
   }

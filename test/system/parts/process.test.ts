@@ -1,7 +1,7 @@
 /** How a program ends: signals, bugs, its own wish, and the death of its parent. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, existsSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { getPriority, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,7 +11,7 @@ import { expect } from 'chai';
 import { PARENT_FD_VARIABLE } from '../../../src/common/io/process.ts';
 import { until } from '../../support/program.ts';
 import { lives, Spawned } from '../../support/spawned.ts';
-import { hasTool } from '../../support/tools.ts';
+import { canTrace, hasTool } from '../../support/tools.ts';
 
 describe('a program', function () {
   this.timeout(20_000);
@@ -116,6 +116,26 @@ describe('a program', function () {
     expect(await program.ended).to.deep.equal({ status: 0, signal: undefined });
     expect(program.lines).to.deep.equal(['started', 'stopped: it was drained']);
   });
+
+  it('ends although its output cannot be flushed to the disk', async function () {
+    if (!canTrace()) this.skip();
+    const folder = mkdtempSync(join(tmpdir(), 'piazza-output-'));
+    const output = openSync(join(folder, 'log'), 'w');
+    const program = fileURLToPath(new URL('../../support/fake-program.ts', import.meta.url));
+    const rule = ['-f', '-qq', '-o', '/dev/null', '-e', 'trace=fsync', '-e', 'inject=fsync:error=EIO'];
+    const traced = spawn('strace', [...rule, process.execPath, '--import', 'tsx', program, 'end later'], {
+      stdio: ['ignore', output, 'ignore'],
+      detached: true,
+    });
+    try {
+      await until('it has ended', () => traced.exitCode !== null);
+      expect(traced.exitCode).to.equal(0);
+    } finally {
+      if (traced.exitCode === null && traced.pid !== undefined) process.kill(-traced.pid, 'SIGKILL');
+      closeSync(output);
+      rmSync(folder, { recursive: true });
+    }
+  }).timeout(60_000);
 
   it('fails with one line that says what to do', async () => {
     const program = run('fail');
