@@ -92,7 +92,7 @@ type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | 
 export interface GatewayHost {
   readonly relay: ChangeRelay;
   /** Passes an input to the machine. */
-  feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' | 'withdrawn' }>>): void;
+  feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' }>>): void;
   /** Answers `PIAZZA word …`. */
   admin(connection: Connection, word: Buffer, args: readonly Buffer[]): void;
   /** The gateway's address for CLUSTER NODES. */
@@ -237,7 +237,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   }
 
   withdraw({ connection: { id: client } }: GatewayClient): void {
-    this.#host.feed({ kind: 'withdrawn', client });
+    this.#host.feed({ kind: 'client-closed', client, isStillReading: true });
   }
 
   /** A client that asks for changes must wait until the slaves report them. */

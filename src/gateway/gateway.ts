@@ -83,10 +83,8 @@ export type Input =
       readonly commands: readonly Routed[];
       readonly now: Instant;
     }
-  /** The connection is closed. Its commands that have not been sent yet are dropped. */
-  | { readonly kind: 'client-closed'; readonly client: number }
-  /** The same for these commands, of a client that may still hear their answers. */
-  | { readonly kind: 'withdrawn'; readonly client: number }
+  /** The connection is closed, or only the client's side of it. Its commands that have not been sent yet are given up. */
+  | { readonly kind: 'client-closed'; readonly client: number; readonly isStillReading?: boolean }
   /** Complete replies as bytes, in the order in which the slave sent them. */
   | {
       readonly kind: 'replies';
@@ -153,9 +151,7 @@ function dispatch(state: State, input: Input): void {
     case 'commands':
       return onCommands(state, input.client, input.commands, input.now);
     case 'client-closed':
-      return onClientClosed(state, input.client);
-    case 'withdrawn':
-      return onWithdrawn(state, input.client);
+      return onClientClosed(state, input.client, input.isStillReading === true);
     case 'replies':
       return onReplies(state, input.slave, input.replies, input.now);
     case 'link-opened':
@@ -282,18 +278,14 @@ function laneOf(state: State, partition: Partition): Lane {
   return lane;
 }
 
-function onClientClosed(state: State, client: number): void {
-  // The client gets no answers any more, but its commands must not pile up here.
-  onWithdrawn(state, client);
-  forgetReaders(state, client);
-}
-
-function onWithdrawn(state: State, client: number): void {
+function onClientClosed(state: State, client: number, isStillReading: boolean): void {
+  // Its commands must not pile up here, nor take an element that nobody gets.
   const isTheirs = (forward: Forward): boolean => forward.client === client;
   for (const lane of state.troubled) {
     sweep(state, lane.returned, isTheirs);
     sweep(state, lane.waiting, isTheirs);
   }
+  if (!isStillReading) forgetReaders(state, client);
 }
 
 /** Gives up the commands that match. The others keep their order. */

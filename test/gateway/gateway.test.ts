@@ -140,7 +140,7 @@ describe('gateway', () => {
       world.commands(1, set(10, 0));
       world.replies('s1', '-TRYAGAIN moving');
       world.sentTo('s1');
-      world.feed({ kind: 'withdrawn', client: 1 });
+      world.feed({ kind: 'client-closed', client: 1, isStillReading: true });
       world.pass(100);
       expect([world.sentTo('s1'), world.state.live]).to.deep.equal([[], 0]);
     });

@@ -17,6 +17,9 @@ const VALUES_MAX = 4_000_000;
 /** What the loop takes of the stack. */
 const LOOP_LEVELS = 4;
 
+/** Behind the last instruction of each function. */
+const RETURN: Instruction = { run: () => NONE, steps: 0, target: undefined, slot: undefined };
+
 interface Activation {
   readonly instructions: readonly Instruction[];
   readonly frame: Frame;
@@ -57,24 +60,26 @@ class DeepCalls {
     const run = this.#run;
     let current = this.#begin(closure, args, run.site);
     for (;;) {
-      const instruction = current.instructions[current.at];
+      const { run: step, steps, slot, target } = current.instructions[current.at] ?? RETURN;
       current.at += 1;
-      run.budget.spend(instruction?.steps ?? 0);
-      const end = instruction === undefined ? NONE : instruction.run(current.frame);
+      run.budget.spend(steps);
+      const end = step(current.frame);
       if (end === undefined) continue;
-      const slot = instruction?.slot;
-      if (end === BREAK) current.at = instruction?.target?.at ?? Infinity;
-      else if (end === CALL) {
-        // Without a place for the result it is a tail call, which takes the place of its caller.
-        if (slot !== undefined) this.#suspend(current, slot);
-        current = this.#begin(...takeCall(run), slot === undefined ? NOWHERE : run.site);
-      } else if (slot !== undefined) current.frame.saved[slot] = end;
+      if (end === BREAK) current.at = target?.at ?? Infinity;
+      else if (end === CALL) current = this.#onCall(current, slot);
+      else if (slot !== undefined) current.frame.saved[slot] = end;
       else {
         const waiting = this.#waiting.pop();
         if (waiting === undefined) return end;
         current = this.#resume(waiting, end);
       }
     }
+  }
+
+  /** Without a place for the result it is a tail call, which takes the place of its caller. */
+  #onCall(current: Activation, slot: number | undefined): Activation {
+    if (slot !== undefined) this.#suspend(current, slot);
+    return this.#begin(...takeCall(this.#run), slot === undefined ? NOWHERE : this.#run.site);
   }
 
   #begin(closure: Closure, args: Value[], caller: Site): Activation {

@@ -186,6 +186,7 @@ export class ExpressionCompiler {
 
   #value(node: Expression): Code {
     if (isPlace(node)) return this.#place(node);
+    if (isCall(node)) return single(this.call(node));
     switch (node.kind) {
       case 'constant':
         return this.#constant(node.value);
@@ -197,9 +198,6 @@ export class ExpressionCompiler {
         return single(savedCode(node.slot));
       case 'arg':
         return argCode;
-      case 'call':
-      case 'method':
-        return single(this.call(node));
       case 'function':
         return this.function(node);
       case 'table':

@@ -31,8 +31,6 @@ const EXPONENT_MIN = -1_022;
 
 export function power(base: number, exponent: number): number {
   if (base === 1 || exponent === 0 || (base === -1 && Math.abs(exponent) === Infinity)) return 1;
-  if (exponent === 2) return base * base;
-  if (base === 2 && Number.isInteger(exponent) && Math.abs(exponent) <= -EXPONENT_MIN) return twoTo(exponent);
   // All that is left of these is 0, infinite or no number, and JavaScript agrees with C.
   if (base === 0 || !Number.isFinite(base) || !Number.isFinite(exponent)) return base ** exponent;
   if (base > 0) return positivePower(base, exponent);
@@ -42,13 +40,10 @@ export function power(base: number, exponent: number): number {
 
 function positivePower(base: number, exponent: number): number {
   noteProgress();
+  if (base === 2 && Number.isInteger(exponent) && Math.abs(exponent) <= -EXPONENT_MIN) return twoTo(exponent);
+  if (exponent === 2) return base * base;
   if (exponent === 0.5) return Math.sqrt(base);
-  if (
-    Number.isInteger(exponent) &&
-    Math.abs(exponent) <= FACTORS_MAX &&
-    base >= FACTOR_MIN &&
-    base <= FACTOR_MAX
-  ) {
+  if (isMultipliedOut(base, exponent)) {
     const whole = multipliedOut(base, Math.abs(exponent));
     return exponent > 0 ? whole[0] : quotient(ONE, whole)[0];
   }
@@ -57,6 +52,9 @@ function positivePower(base: number, exponent: number): number {
   if (Math.abs(roughly) > LOG_MAX) return roughly > 0 ? Infinity : 0;
   return exponentialOf(product(logarithm, [exponent, 0]));
 }
+
+const isMultipliedOut = (base: number, exponent: number): boolean =>
+  Number.isInteger(exponent) && Math.abs(exponent) <= FACTORS_MAX && base >= FACTOR_MIN && base <= FACTOR_MAX;
 
 function multipliedOut(base: number, count: number): Wide {
   let result = ONE;

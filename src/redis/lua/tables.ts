@@ -86,10 +86,11 @@ const sort: LuaFunction = (run, ...args) => {
   const values = changedAt(run, args);
   const by = args[1] === undefined ? undefined : functionAt(run, args, 2);
   const { site } = run;
+  const inside = { ...site, isInside: true };
   const isBefore = (a: Value, b: Value): boolean => {
     run.budget.spend(1);
     if (by !== undefined) return isTrue(first(invoke(run, by, a, b)));
-    run.site = { ...site, isInside: true };
+    run.site = inside;
     return isLess(run, a, b);
   };
   const { length } = values;

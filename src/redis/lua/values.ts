@@ -243,15 +243,13 @@ export class Table {
     const before = place === undefined ? undefined : this.#fields[place];
     if (typeof key === 'number') this.#dense = GAPS;
     if (before === undefined && !isIndex(key, this.#arraySize)) this.#lay(run, key);
-    if (place === undefined) {
-      if (value === undefined) return;
+    if (place !== undefined) {
+      this.#removed += Number(value === undefined) - Number(before === undefined);
+      this.#fields[place] = value;
+    } else if (value !== undefined) {
       run.budget.take(FIELD_BYTES);
       this.#put(key, value);
-      return;
     }
-    if (before === undefined && value !== undefined) this.#removed -= 1;
-    if (before !== undefined && value === undefined) this.#removed += 1;
-    this.#fields[place] = value;
   }
 
   /** Before a key outside the array part, which has no value, is assigned one, or nil. */

@@ -2,8 +2,8 @@
  * Counts what clients have asked: how often each command came, how long it took and how it ended, and how many keys were
  * found. INFO shows it.
  *
- * Time runs from a command's arrival to its answer, as for SLOWLOG, so it includes waiting for disks and other servers. The
- * commands of a transaction are counted as they are queued.
+ * Time runs from a command's arrival to its answer, as for SLOWLOG, so it includes waiting for disks and other servers, but
+ * not the time for which a client is blocked. The commands of a transaction are counted as they are queued.
  *
  * Everything is in arrays with a place for each command, because this is done for every command. Only a slave's plain reads
  * (`slave/serving/plain-reads.ts`) add to them directly: they never become commands.

@@ -3,7 +3,7 @@
  *
  * In Redis, the time of a command is the time for which it kept the server busy. Here a command waits for disks and
  * other slaves, so its time is counted from its arrival to its answer. For a command that is answered at once, only its
- * own running time counts.
+ * own running time counts, and for one that was blocked, such as BLPOP, only the time since its last question to the owner.
  */
 import { EMPTY } from '../../common/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';

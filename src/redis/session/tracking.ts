@@ -135,8 +135,7 @@ export class Tracking {
         // Who has gone over to `bcast` is told of keys with its prefixes only.
         if (follower !== undefined && follower.mode !== 'bcast') addTo(told, follower, key);
       }
-      this.#noted -= readers.size;
-      if (isForReaders && this.#readers.delete(key)) this.#bytes -= key.length;
+      if (isForReaders) this.#drop(key, readers);
       for (const follower of this.#broadcast)
         if (follower.prefixes.some((prefix) => key.startsWith(prefix))) addTo(told, follower, key);
     }
@@ -145,6 +144,11 @@ export class Tracking {
         follower,
         Array.from(new Set(names), (key) => Buffer.from(key, 'latin1')),
       );
+  }
+
+  #drop(key: Key, readers: ReadonlySet<number>): void {
+    this.#noted -= readers.size;
+    if (this.#readers.delete(key)) this.#bytes -= key.length;
   }
 
   /** For when changes may have been missed: tells all clients to forget everything. */

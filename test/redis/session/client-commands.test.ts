@@ -2,7 +2,6 @@
 import { expect } from 'chai';
 
 import { key } from '../../../src/common/ids.ts';
-import { Failure, NO_LIST, type Reply } from '../../../src/common/reply.ts';
 import { answerOf, bulkText, fakeSession, surroundingsOf, wireOf } from '../commands/fake-session.ts';
 
 describe('CLIENT', () => {

@@ -280,19 +280,20 @@ function attack(events: readonly (readonly [string, string, number])[]): void {
   const wishes: { readonly names: string; readonly timeoutMs: number }[] = [];
   const unreported: string[] = [];
   let added = 0;
-  for (const [what, names, count] of events) {
-    if (what === 'wait')
-      scene.wait(`w${wishes.push({ names, timeoutMs: count }) - 1}`, names, { timeoutMs: count });
-    if (what === 'answer') scene.asking.splice(count % scene.asking.length, 1)[0]?.answer();
-    if (what === 'ring' && scene.clock.timers.length > 0) scene.clock.ring();
-    if (what === 'report') for (const each of unreported.splice(0, 1)) scene.report(each);
-    if (what === 'dismiss') scene.waits.dismiss(scene.client(`w${count}`));
-    if (what === 'down') scene.isDown = count < 3;
-    if (what !== 'add') continue;
-    scene.add(names, count);
-    unreported.push(names);
-    added += count;
-  }
+  const happenings: Record<string, (names: string, count: number) => unknown> = {
+    wait: (names, timeoutMs) => scene.wait(`w${wishes.push({ names, timeoutMs }) - 1}`, names, { timeoutMs }),
+    answer: (_, place) => scene.asking.splice(place % scene.asking.length, 1)[0]?.answer(),
+    ring: () => scene.clock.timers.length > 0 && scene.clock.ring(),
+    report: () => unreported.splice(0, 1).forEach((name) => scene.report(name)),
+    dismiss: (_, place) => scene.waits.dismiss(scene.client(`w${place}`)),
+    down: (_, chance) => (scene.isDown = chance < 3),
+    add: (name, count) => {
+      scene.add(name, count);
+      unreported.push(name);
+      added += count;
+    },
+  };
+  for (const [what, names, count] of events) happenings[what]?.(names, count);
   scene.isDown = false;
   for (const each of unreported) scene.report(each);
   for (scene.settle(); scene.clock.timers.length > 0; scene.settle()) scene.clock.ring();

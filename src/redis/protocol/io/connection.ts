@@ -31,39 +31,17 @@ import { AnswerQueue, silent, type Ticket } from '../answer-queue.ts';
 import type { Holder, Holdings } from '../holdings.ts';
 import { Intake } from '../../../common/wire/intake.ts';
 import type { ClientSocket } from '../../../common/io/sockets/socket.ts';
-import type { Input, Output } from '../../../common/wire/in-place.ts';
+import type { Input } from '../../../common/wire/in-place.ts';
 import { copyOfPart } from '../../../common/short-copy.ts';
-import { type Request, RequestParser, WireRequest } from '../request.ts';
+import { RequestParser, WireRequest } from '../request.ts';
 import { Inbox, type Offence } from '../inbox.ts';
 import { RespWriter, type SegmentPool } from '../writer.ts';
+import type { Dismiss, Handler } from './handler.ts';
 import { Outlet } from './outlet.ts';
 import type { Arrival, Budget, ConnectionLimits, Traffic, Turn, Work } from './shared.ts';
 import { MICROS, micros, Open } from './shared.ts';
 
-export interface RespHandler {
-  opened(connection: RespConnection): void;
-  /**
-   * All commands of one read of the socket, in order. The handler must call reply(), replyRaw() or defer() once for
-   * each, in order and during this call, or holdBack() to stop there.
-   */
-  commands(connection: RespConnection, commands: readonly Request[]): void;
-  /**
-   * Answers commands from the bytes in which they came, up to the first for which that is not possible. Returns how
-   * many. This is only asked while every earlier command has been answered.
-   */
-  answerInPlace?(connection: RespConnection, input: Input, output: Output): number;
-  /**
-   * Takes one command from the bytes in which it came, if that is possible: announces it with `accept`, and answers or
-   * defers it. Returns whether it did.
-   */
-  takeInPlace?(connection: RespConnection, input: Input): boolean;
-  /**
-   * This command was slow. `tookMs` is its own running time if it was answered at once, otherwise the time since it
-   * arrived.
-   */
-  slow?(connection: RespConnection, args: readonly Buffer[], tookMs: number): void;
-  closed(connection: RespConnection): void;
-}
+export type RespHandler = Handler<RespConnection>;
 
 export interface Surroundings {
   readonly limits: ConnectionLimits;
@@ -91,9 +69,6 @@ const BATCH_OUTPUT_BYTES = 32 * 1024 * 1024;
  * in a failover they wait about this long.
  */
 const LONG_MS = 1_000;
-
-/** Ends the wait of a blocked client. */
-type Dismiss = (hasHungUp: boolean) => void;
 
 const NO_COMMANDS: WireRequest[] = [];
 
