@@ -30,6 +30,6 @@ export function noteProgressIn(shared: Uint32Array): void {
 }
 
 export const progressIn = (shared: Uint32Array): { readonly progress: number; readonly command: number } => ({
-  progress: Atomics.load(shared, COUNT),
-  command: Atomics.load(shared, COMMAND),
+  progress: shared[COUNT] ?? 0,
+  command: shared[COMMAND] ?? 0,
 });

@@ -334,16 +334,14 @@ export function breakLink(state: State, link: Link, unsent: number, now: Instant
     tellAgain(state, lane, now);
   }
   const left = Math.max(0, broken.length - unsent);
-  const unrepeatable = unrepeatableOf(broken, left);
+  const unrepeatable = unrepeatableOf(broken, left, link);
   for (const [place, forward] of broken.entries()) {
     const { lane } = forward;
     if (lane !== undefined) lane.sent -= 1;
     if (forward.answered) continue;
     if (forward.number > 0 && place < left && !isDoubtful(forward))
       forward.refusal = unknown('connection-lost');
-    const isSecondLoss = place < left && noteLoss(forward, link);
-    if (unrepeatable.has(forward) || isSecondLoss)
-      answer(state, forward, unanswered(forward, 'connection-lost'));
+    if (unrepeatable.has(forward)) answer(state, forward, unanswered(forward, 'connection-lost'));
     else if (lane === undefined)
       answer(state, forward, failure('CLUSTERDOWN', uncertainCauses['connection-lost']));
     else comeBack(state, lane, forward, now);
@@ -358,12 +356,16 @@ function noteLoss(forward: Forward, link: Link): boolean {
   return forward.lostAt !== slave;
 }
 
-/** Watches that were sent, and reads that the same client sent to the same partition before a write. */
-function unrepeatableOf(broken: readonly Forward[], left: number): ReadonlySet<Forward> {
+/**
+ * Watches that were sent, reads that the same client sent to the same partition before a write, and whatever has outlived two
+ * slaves.
+ */
+function unrepeatableOf(broken: readonly Forward[], left: number, link: Link): ReadonlySet<Forward> {
   const found = new Set<Forward>();
   const writers = new Map<Lane | undefined, Set<number>>();
   for (const [place, forward] of [...broken.entries()].reverse()) {
     if (place >= left) continue;
+    if (noteLoss(forward, link)) found.add(forward);
     const clients = writers.get(forward.lane) ?? new Set();
     if (forward.write) writers.set(forward.lane, clients.add(forward.client));
     if (forward.number === NOT_NUMBERED && (forward.write || clients.has(forward.client))) found.add(forward);

@@ -2,8 +2,7 @@
  * Checks all invariants of the gateway, for tests and the simulator. In production a step checks only what it touches.
  */
 import { invariant } from '../common/invariant.ts';
-import { ownerLink } from './lane.ts';
-import { overdueAt } from './lane.ts';
+import { overdueAt, ownerLink } from './lane.ts';
 import { DEADLINE_GRAIN_MS } from './overdue.ts';
 import { AT_OWNERS, type Forward, type Lane, queuedOf, type Reader, type State } from './state.ts';
 

@@ -1,0 +1,26 @@
+/** What a simulated slave is started with: each draws one of these. */
+import { type Limits, LIMITS } from '../../src/slave/limits.ts';
+import type { Config } from '../../src/slave/state.ts';
+
+/** Of its log a slave keeps a minute, or less than what its tables lack: then only what is filled may go. */
+export const LOG_KEEP_BYTES = [1 << 11, 1 << 13, 1 << 15];
+
+/** Bytes a second; 0: as fast as it goes. A partition has some thousand bytes, since every third value is long. */
+export const COPY_RATES = [0, 0, 0, 1 << 15];
+
+/** A partition has about twenty records: one part of a snapshot holds them all, or it takes several. */
+export const COPY_PARTS: readonly Pick<Config, 'copyPart'>[] = [
+  {},
+  { copyPart: { records: 3, bytes: 1 << 20 } },
+  { copyPart: { records: 8, bytes: 1 << 20 } },
+];
+
+/** Those of a server, which a world with short values never reaches, or lower ones. */
+export const SLAVE_LIMITS: readonly Limits[] = [
+  LIMITS,
+  {
+    ...{ entryBytes: 40, messageBytes: 300, levelBytes: 300, streamBytes: 300, unsettledBytes: 2_000 },
+    ...{ nearlyLevelEntries: 4, parkedRequests: 30, recordBytes: 0, stepBytes: 400 },
+    answer: { wholeElements: 1, elements: 1, bytes: 1 },
+  },
+];
