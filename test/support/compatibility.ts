@@ -154,7 +154,7 @@ slave that answers it. So look either at the gateway or at the sum of all slaves
 | \`reads_as_copy\` | at slaves only: reads of keys of which the slave has a copy |
 | \`expired_keys\` | at slaves only; each key counts at its owner |
 | \`total_net_input_bytes\`, \`total_net_output_bytes\` | clients, and at slaves also the gateway; not what slaves send each other |
-| \`cmdstat_…\` | \`usec\` is the time from the arrival of a command to its answer, so it includes waiting for disks and other servers. \`rejected_calls\` were not run, for instance because they came to the wrong slave (\`MOVED\`). Commands of a transaction count when they are queued |
+| \`cmdstat_…\` | \`usec\` is the time from the arrival of a command to its answer, so it includes waiting for disks and other servers, but not the time for which a client is blocked. \`rejected_calls\` were not run, for instance because they came to the wrong slave (\`MOVED\`). Commands of a transaction count when they are queued |
 | \`errorstat_…\` | answers that are errors, by their first word |
 
 \`CLIENT LIST\` and \`CLIENT INFO\` have all fields of Redis 7.0. Those that have no meaning here are 0, and \`fd\` is -1.

@@ -53,7 +53,8 @@ const waiter = (name: string, { run, event, says }: Doing, summary: string, isFl
     event: (args, key) => event(says(args), key),
     takes: true,
     shaped: run === zmpop,
-    remark: 'who waits longest is served first by each server; all keys in one partition',
+    remark:
+      'who waits longest is served first by each server; all keys in one partition; an error, not nil, if no owner has answered by the timeout',
   });
 };
 

@@ -53,7 +53,8 @@ export const server: readonly Row[] = [
     },
   }),
   command('server', 'slowlog', 'Commands that took long', {
-    remark: 'commands of this server that took 100 ms or more, from their arrival to their answer',
+    remark:
+      'commands of this server that took 100 ms or more, from their arrival to their answer, without blocked time',
     subcommands: {
       get: 'The latest commands that took long',
       len: 'How many of them are remembered',
