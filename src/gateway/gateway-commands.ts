@@ -7,19 +7,19 @@
  *
  * Which slave answers, and when, is not known here.
  */
-import { notHere, type UsersRequest, usersRequestIn } from '../redis/users/change.ts';
+import { notHere, usersRequestIn } from '../redis/users/change.ts';
 import { keysOf } from '../redis/commands/check.ts';
 import { databasesOf, hasEarlier, isAtLevel } from '../redis/commands/database.ts';
 import { isFlush } from '../redis/commands/data/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../redis/commands/errand.ts';
-import { type Answerer, viewCommand } from '../redis/commands/cluster-commands.ts';
+import { viewCommand } from '../redis/commands/cluster-commands.ts';
 import { crossSlot, noView, textOf, wrongArity } from '../redis/commands/errors.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
 import { notNumbered, numberedWriteIn } from '../redis/commands/once.ts';
 import { tracedSpecOf } from '../redis/commands/traced.ts';
 import { isWord } from '../redis/commands/word.ts';
 import type { Address } from '../common/address.ts';
-import { causeOf, fault, type Uncertainty, type UncertainReason } from '../common/fault.ts';
+import { causeOf, fault, type UncertainReason } from '../common/fault.ts';
 import { levelOf } from '../common/level.ts';
 import { encodeSpans, rounded, tracedIn } from '../common/message/trace.ts';
 import type { SlaveId } from '../common/ids.ts';
@@ -29,9 +29,7 @@ import { traits } from '../common/replication.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import type { Request } from '../redis/protocol/request.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
-import type { Happening } from '../common/runner.ts';
 import { isScript } from '../redis/scripting/script-words.ts';
-import type { LibrariesChange } from '../redis/scripting/libraries.ts';
 import { asksForChanges } from '../redis/session/audience.ts';
 import type { Message } from '../redis/session/channels.ts';
 import {
@@ -53,7 +51,7 @@ import {
 import type { View } from '../common/view.ts';
 import { type ErrandHost, runErrand } from './errand-runner.ts';
 import { flushOf, KEYS_MAX } from './errands.ts';
-import type { Input } from './gateway.ts';
+import type { GatewayHost } from './gateway-host.ts';
 import { causeIn, codeOf, isError, namingCause } from './refusal.ts';
 import { CENSUS } from './census.ts';
 import {
@@ -69,42 +67,10 @@ import {
 import { LongAnswers } from './long-answers.ts';
 import { allByName, byName, type Known, placeOf } from './scripts.ts';
 import type { Forward } from './state.ts';
-import { after, completed, numbered, withNulls } from './tickets.ts';
+import { after, completed, holding, numbered, withNulls } from './tickets.ts';
 
 interface GatewayClient extends Client {
   readonly connection: Connection;
-}
-
-/** Passes published messages on to the slaves, and learns from them which keys change. */
-export interface ChangeRelay {
-  /** Whether the slaves report changed keys. */
-  readonly isListening: boolean;
-  /** Asks the slaves to report changed keys. If it returns false, `then` is called when they do. */
-  listen(then: () => void): boolean;
-  stopListening(): void;
-  publish(message: Message): void;
-}
-
-/** Changes what is the same at all servers. `then` is called when it is done, with the reason if it is refused. */
-type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | undefined) => void) => void;
-
-/** The process around it. */
-export interface GatewayHost {
-  readonly relay: ChangeRelay;
-  /** Passes an input to the machine. */
-  feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' }>>): void;
-  /** Answers `PIAZZA word …`. */
-  admin(connection: Connection, word: Buffer, args: readonly Buffer[]): void;
-  /** The gateway's address for CLUSTER NODES. */
-  address(): Omit<Answerer & { readonly kind: 'gateway' }, 'kind'>;
-  /** Answers CLUSTER … and KEYRANGE, if the gateway is part of a slave and clients take it for that one. */
-  readonly clusterReply:
-    ((spec: CommandSpec, args: readonly Buffer[], database: number) => Reply) | undefined;
-  /** A client is told that the outcome of a write is not known. */
-  readonly uncertain?: ((what: Uncertainty) => void) | undefined;
-  /** Undefined if users cannot be changed here. */
-  readonly changeUsers?: Changing<UsersRequest> | undefined;
-  readonly changeLibraries?: Changing<LibrariesChange> | undefined;
 }
 
 type Words = readonly (Buffer | string)[];
@@ -373,10 +339,15 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     return isQueued ? refusalToQueueFlush(spec, this.view, this.#options.allowFlush) : undefined;
   }
 
+  /** These take several questions, which the client's later commands must not overtake. */
   onAllKeys(client: GatewayClient, spec: CommandSpec, args: readonly Buffer[]): void {
     const { connection } = client;
-    if (spec.name === 'dbsize')
-      return this.#forward(connection, { kind: 'census', request: this.#tickets.next, bytes: CENSUS });
+    if (spec.name === 'dbsize') {
+      const census = { kind: 'census', request: this.#tickets.next, bytes: CENSUS } as const;
+      this.#forward(connection, census, NOTHING, (ticket) => holding(connection, ticket));
+      // If it is refused at once, the batch must still be able to go on.
+      return this.batchTaken(client);
+    }
     const { partitions, allowFlush: isAllowed } = this.#options;
     const database = flushedBy(spec, connection.database, this.databases());
     const isBelowLevel4 = this.#isBelowLevel4;
@@ -390,19 +361,17 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     if (this.#isStopping) return connection.reply(stopping);
     // The client's earlier commands go first.
     this.batchTaken(client);
-    const ticket = isFlush(spec) ? this.#flushing(connection) : connection.defer();
+    const held = holding(connection, connection.defer());
+    const ticket = isFlush(spec) ? this.#flushing(held) : held;
     runErrand(this.#errands, { errand, client: connection.id, ticket });
   }
 
-  /** The client's later commands wait until everything is deleted. */
-  #flushing(connection: Connection): Ticket {
-    connection.holdBack();
+  #flushing(ticket: Ticket): Ticket {
     return after((reply) => {
       const cause = reply instanceof Failure ? causeOf(reply.text) : undefined;
       if (cause !== undefined) this.#count(`UNCERTAIN ${cause}`, cause);
       this.desk.tracking.forgetAll();
-      connection.letGo();
-    }, connection.defer());
+    }, ticket);
   }
 
   clusterReply({ connection }: GatewayClient, spec: CommandSpec, args: readonly Buffer[]): Reply {
@@ -440,12 +409,8 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     reply: Reply,
     begin: (then: (refusal: string | undefined) => void) => void,
   ): void {
-    const ticket = connection.defer();
-    connection.holdBack();
-    begin((refusal) => {
-      ticket.answer(refusal === undefined ? reply : new Failure(`ERR ${refusal}`));
-      connection.letGo();
-    });
+    const ticket = holding(connection, connection.defer());
+    begin((refusal) => ticket.answer(refusal === undefined ? reply : new Failure(`ERR ${refusal}`)));
   }
 
   publish(message: Message): void {

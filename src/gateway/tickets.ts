@@ -1,4 +1,5 @@
 /** Tickets that do something at the gateway before the client gets its answer. */
+import type { Patient } from '../redis/session/client-pause.ts';
 import type { Finish } from '../redis/session/front-desk.ts';
 import type { Reply } from '../common/reply.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
@@ -16,6 +17,12 @@ export const after = (first: (reply?: Reply) => void, ticket: Ticket): Ticket =>
     ticket.answerRaw(raw);
   },
 });
+
+/** The client's later commands wait for this answer. */
+export function holding(client: Patient, ticket: Ticket): Ticket {
+  client.holdBack();
+  return after(() => client.letGo(), ticket);
+}
 
 /** For a transaction that the owner carries out in part: the gateway completes the answer. */
 export function completed(finish: Finish, ticket: Ticket): Ticket {

@@ -4,7 +4,8 @@ import { expect } from 'chai';
 import type { UsersRequest } from '../../src/redis/users/change.ts';
 import { usersFrom } from '../../src/redis/users/users.ts';
 import { uncertain, type Uncertainty, withCause } from '../../src/common/fault.ts';
-import { GatewayCommands, type GatewayHost } from '../../src/gateway/gateway-commands.ts';
+import { GatewayCommands } from '../../src/gateway/gateway-commands.ts';
+import type { GatewayHost } from '../../src/gateway/gateway-host.ts';
 import type { Routed } from '../../src/gateway/route.ts';
 import type { Forward } from '../../src/gateway/state.ts';
 import { type SlaveId, slaveId, storeId } from '../../src/common/ids.ts';
@@ -135,6 +136,8 @@ describe('commands at the gateway', () => {
       expect(
         client.say('SELECT 1', 'GET a', 'DBSIZE', 'SELECT 0', 'GET a', 'PIAZZA IN 2 GET a', 'GET b'),
       ).to.deep.equal(['+OK']);
+      answer(1, ':0\r\n');
+      client.heard();
       expect(sent().map((text) => text.replaceAll('\r\n', ' '))).to.deep.equal([
         ...['PIAZZA IN 1 GET a', 'PIAZZA IN 1 DBSIZE', 'GET a', 'PIAZZA IN 2 GET a', 'GET b'],
       ]);
@@ -301,6 +304,19 @@ describe('commands at the gateway', () => {
     expect(client.heard()).to.deep.equal(['+OK', '+OK']);
     expect(fed.at(-1), 'the read').to.have.length(1);
   });
+
+  for (const command of ['DBSIZE', 'KEYS *', 'SCAN 0', 'RANDOMKEY']) {
+    it(`do not overtake ${command}`, () => {
+      client.say(command, 'DEL a');
+      expect(fed.flat().filter((routed) => 'write' in routed && routed.write)).to.deep.equal([]);
+    });
+
+    it(`go on behind ${command}, also if it fails`, () => {
+      failure = new Failure('CLUSTERDOWN nobody is there');
+      const heard = [...client.say(command, 'PING'), ...client.heard()];
+      expect(heard).to.deep.equal(['-CLUSTERDOWN nobody is there', '+PONG']);
+    });
+  }
 
   it('go on behind FLUSHALL also if it fails at once', () => {
     failure = new Failure('CLUSTERDOWN nobody is there');

@@ -39,7 +39,8 @@ import {
   waitingOf,
   wakeAt,
 } from '../gateway.ts';
-import { GatewayCommands, type GatewayHost } from '../gateway-commands.ts';
+import { GatewayCommands } from '../gateway-commands.ts';
+import type { GatewayHost } from '../gateway-host.ts';
 import { isLargeLink, LARGE_BYTES } from '../state.ts';
 import { CommandLinks, greetingOf } from './command-links.ts';
 import { Interpreter } from '../../redis/scripting/interpreter.ts';
