@@ -7,6 +7,7 @@
  *     format-3    commit d2eea18: the log is in files of its own
  *     format-4    commit d78da3d: other databases, collections in one record each, and functions
  *     format-5    commit 1528019: collections on pages, also on too many, and answers that are kept
+ *     format-6    commit 9cc481a: long keys, and long answers that are kept
  */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -106,7 +107,7 @@ async function checkKept(redis: Redis, prefix: string, writer: string, answer: s
   expect(await redis.lrange(list, 0, -1)).to.deep.equal(['last']);
 }
 
-/** What database 5 held: `stored:…` in the tables, `logged:…` only in the log, and `changed:…` in both. */
+/** What database 5 held: `stored:…` in the tables, `logged:…` in the log and mostly only there, and `changed:…` in both. */
 async function checkLarge(redis: Redis): Promise<void> {
   await redis.select(5);
   await checkKept(redis, 'stored', 'a', 'first');
@@ -117,10 +118,28 @@ async function checkLarge(redis: Redis): Promise<void> {
   await checkTall(redis);
 }
 
+/** What level 4 has brought, in the tables and in the log. */
+async function checkLong(redis: Redis): Promise<void> {
+  for (const [prefix, writer] of [['stored', 'b'], ['logged', 'd']] as const) {
+    await checkKept(redis, prefix, writer, 'J'.repeat(100_000));
+    const keyOf = (name: string, bytes: number): string => `${prefix}:${name}`.padStart(bytes, 'k');
+    for (const bytes of [2_048, 65_536]) {
+      const keys = [keyOf('lasting', bytes), keyOf('dated', bytes)];
+      expect(await redis.mget(keys)).to.deep.equal([`${bytes}`, `${bytes}`]);
+      expect(await Promise.all(keys.map((key) => redis.pexpiretime(key)))).to.deep.equal([-1, 4_102_444_800_000]);
+    }
+    const jobs = range(0, 600).map((number) => `job ${number}`);
+    expect(await redis.lrange(keyOf('list', 2_048), 0, -1)).to.deep.equal(jobs);
+  }
+  const lengths = (await redis.keys('k*')).map(({ length }) => length);
+  expect(lengths).to.have.members([...range(0, 6).map(() => 2_048), ...range(0, 4).map(() => 65_536)]);
+}
+
 /** What each archive has besides the strings. */
 const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)[]>> = {
   'format-4.tar.gz': [checkDatabase],
   'format-5.tar.gz': [checkLarge, checkDamaged, checkDatabase],
+  'format-6.tar.gz': [checkLarge, checkLong, checkDatabase],
 };
 
 /** Answers are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */
