@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { DumpError } from '../../../src/common/dump/dump-error.ts';
-import { bytesOf, dumpOf, lengthOf, type Part, recordsIn, sealed } from './dump-bytes.ts';
+import { bytesOf, dumpOf, lengthOf, type Part, recordsIn } from './dump-bytes.ts';
 
 const number = (bytes: number, value: number): Buffer => {
   const room = Buffer.alloc(bytes);

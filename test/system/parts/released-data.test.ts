@@ -120,13 +120,18 @@ async function checkLarge(redis: Redis): Promise<void> {
 
 /** What level 4 has brought, in the tables and in the log. */
 async function checkLong(redis: Redis): Promise<void> {
-  for (const [prefix, writer] of [['stored', 'b'], ['logged', 'd']] as const) {
+  for (const [prefix, writer] of [
+    ['stored', 'b'],
+    ['logged', 'd'],
+  ] as const) {
     await checkKept(redis, prefix, writer, 'J'.repeat(100_000));
     const keyOf = (name: string, bytes: number): string => `${prefix}:${name}`.padStart(bytes, 'k');
     for (const bytes of [2_048, 65_536]) {
       const keys = [keyOf('lasting', bytes), keyOf('dated', bytes)];
       expect(await redis.mget(keys)).to.deep.equal([`${bytes}`, `${bytes}`]);
-      expect(await Promise.all(keys.map((key) => redis.pexpiretime(key)))).to.deep.equal([-1, 4_102_444_800_000]);
+      expect(await Promise.all(keys.map((key) => redis.pexpiretime(key)))).to.deep.equal([
+        -1, 4_102_444_800_000,
+      ]);
     }
     const jobs = range(0, 600).map((number) => `job ${number}`);
     expect(await redis.lrange(keyOf('list', 2_048), 0, -1)).to.deep.equal(jobs);

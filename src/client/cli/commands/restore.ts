@@ -209,10 +209,14 @@ class Restore {
 
   /** Why the record cannot be stored. */
   async #misfitOf(record: DumpRecord): Promise<Kind | undefined> {
-    const { database } = record;
     if (isLibrary(record)) return this.#libraries.refusalOf(record) === undefined ? undefined : BAD_LIBRARY;
     const kind = misfitOf(record);
-    if (kind !== undefined || this.#isWithoutCluster) return kind;
+    return kind !== undefined || this.#isWithoutCluster ? kind : this.#misfitHere(record);
+  }
+
+  /** Why this cluster cannot store it. */
+  async #misfitHere(record: DumpRecord): Promise<Kind | undefined> {
+    const { database } = record;
     if (isPart(record) && !(this.#takesLarge ??= await takesLarge(this.#context))) return TOO_EARLY;
     const isLong = record.key.length > SHORT_KEY_BYTES_MAX;
     if (isLong && !(this.#takesLongKeys ??= await hasLevel(this.#context, LONG_KEYS_LEVEL)))
@@ -228,9 +232,9 @@ class Restore {
     return this.#users === undefined ? `${this.#name} has no users, so --users is of no use` : undefined;
   }
 
-  /** Reads the whole file, and says why it cannot be restored. If it can, it says what will be missing. */
+  /** Reads the whole file, and says why it cannot be restored. */
   async #check(wish: Wish): Promise<string | undefined> {
-    const { call, world } = this.#context;
+    const { call } = this.#context;
     const [stopping, leftOut] = [new Misfits(), new Misfits()];
     try {
       for await (const record of this.#records('check', wish, isLastPart)) {
@@ -249,6 +253,12 @@ class Restore {
     } catch (error) {
       return `${this.#name} ${await dumpComplaint(error, this.#source)}`;
     }
+    return this.#verdict(wish, stopping, leftOut);
+  }
+
+  /** Why a file that is whole cannot be restored. If it can, this says what will be missing. */
+  #verdict(wish: Wish, stopping: Misfits, leftOut: Misfits): string | undefined {
+    const { world } = this.#context;
     const { gap, unknown, hasChecksum } = this.#reader;
     const lack = unknown ?? gap;
     if (lack !== undefined && !wish.isPartly) return `${this.#name} ${lack}; --partly takes what there is`;

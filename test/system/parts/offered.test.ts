@@ -1,12 +1,12 @@
 /**
- * Later versions take nothing away (docs/guarantees.md). `offered.txt` lists all that a version has offered, and only grows: add a
+ * Later versions take nothing away (docs/guarantees.md). `test/offered.txt` lists all that a version has offered, and only grows: add a
  * line for what is new, and never remove one.
  */
 import { readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
 
-import { offered } from './support/offered.ts';
+import { offered } from '../../support/offered.ts';
 
 describe('exports, options and commands', () => {
   const listed = readFileSync('test/offered.txt', 'utf8').trimEnd().split('\n');
