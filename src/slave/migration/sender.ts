@@ -25,7 +25,7 @@ import { progressOf } from '../replication/progress.ts';
 import { clockOf, growOf, type Host, isFenced, isOpen, type Replica } from '../replication/replica.ts';
 import type { Grow, Owner } from '../replication/role.ts';
 import type { Member } from '../../common/view.ts';
-import { hasRoom, nextInTurn, noteAnswered, noteSent, wait } from './pace.ts';
+import { hasRoom, nextInTurn, noteAnswered, noteSent, transferMsOf, wait } from './pace.ts';
 import { snapshotPart, type SnapshotPart } from '../storage/tables.ts';
 
 /** New writes are held back for at most this long while a learner is nearly level. Then they go on, and are held back again later. */
@@ -76,6 +76,7 @@ export function startGrow(
     from: undefined,
     next: undefined,
     isLastPart: false,
+    partMs: 0,
     isWaiting: false,
     askedAt: host.now,
     progressAt: host.now,
@@ -202,6 +203,7 @@ function sendPart(replica: Replica, grow: Grow, host: Host): void {
     stamp: clockOf(replica, host.now),
     isLast: grow.isLastPart,
   };
+  grow.partMs = transferMsOf(bytes + part.accounts.length);
   host.out.send(grow.learner.member.slave, { kind: 'copy-part', part });
   noteSent(host.pace, replica, bytes, host.now);
 }
@@ -325,14 +327,18 @@ export function tickGrow(replica: Replica, host: Host): void {
   if (grow === undefined) return;
   // A learner that waits for its turn is not slow.
   if (grow.isWaiting) grow.progressAt = host.now;
-  if (grow.stage !== 'adopting' && host.now - grow.progressAt > STALLED_LEASES * host.leaseMs)
-    return giveUp(replica, grow, host);
+  const stalledMs = STALLED_LEASES * host.leaseMs + grow.partMs + entryMsOf(replica, grow);
+  if (grow.stage !== 'adopting' && host.now - grow.progressAt > stalledMs) return giveUp(replica, grow, host);
   if (grow.stage === 'copying') remindLearner(replica, grow, host);
   else if (grow.stage === 'levelling') tickLevelling(replica, grow, host);
 }
 
+/** The extra time for the next entry that the learner is to acknowledge. */
+const entryMsOf = ({ log }: Replica, { learner }: Grow): number =>
+  transferMsOf(log.entryAt(learner.acked + 1)?.length ?? 0);
+
 function remindLearner(replica: Replica, grow: Grow, host: Host): void {
-  if (grow.isWaiting || host.now - grow.askedAt <= host.leaseMs) return;
+  if (grow.isWaiting || host.now - grow.askedAt <= host.leaseMs + grow.partMs) return;
   if (grow.part === -1) begin(replica, grow, host);
   else sendPart(replica, grow, host);
 }
@@ -344,6 +350,8 @@ function tickLevelling(replica: Replica, grow: Grow, host: Host): void {
     host.released.add(replica);
   }
   // The link may have broken with appends on their way.
-  if (grow.learner.acked < replica.log.end.seq) resend(replica, grow, grow.learner.acked, host);
+  const { acked, probedAt } = grow.learner;
+  const isDue = host.now - Math.max(grow.progressAt, probedAt) >= entryMsOf(replica, grow);
+  if (acked < replica.log.end.seq && isDue) resend(replica, grow, acked, host);
   tryToAdopt(replica, host);
 }

@@ -107,6 +107,8 @@ export interface Grow {
   from: Buffer | undefined;
   next: Buffer | undefined;
   isLastPart: boolean;
+  /** How much longer than usual that part may take, because it is large. */
+  partMs: number;
   /** Its next part waits for its turn. */
   isWaiting: boolean;
   askedAt: Instant;
