@@ -69,7 +69,10 @@ export const putText = (bytes: Buffer, at: number, text: Buffer): number =>
 
 function sizeOf(texts: readonly Buffer[]): number {
   let bytes = HEAD_BYTES;
-  for (const text of texts) bytes += textBytes(text);
+  for (const text of texts) {
+    noteProgress();
+    bytes += textBytes(text);
+  }
   return bytes;
 }
 

@@ -3,11 +3,11 @@
  *
  * Scores are aggregated from the smallest set to the largest, as in Redis: the sum of doubles depends on their order.
  */
-import { EMPTY } from '../../../../common/empty.ts';
 import { Distinct } from '../distinct.ts';
 import { Gathering } from '../gathering.ts';
 import type { Items } from '../pages/items.ts';
-import { byScore, type Scored } from './sorted-set.ts';
+import { inOrder } from './ordering.ts';
+import type { Scored } from './sorted-set.ts';
 
 /** A sorted set, or a set as if it were one. */
 export interface Operand {
@@ -47,7 +47,7 @@ export const union: Combine = (sources, aggregate) => {
       scores[place] = known === undefined ? weighted : aggregate(known, weighted);
       return true;
     });
-  return scores.map((score, place) => ({ member: distinct.members[place] ?? EMPTY, score })).sort(byScore);
+  return inOrder(distinct.members, scores);
 };
 
 /** Shows the members of a result, until `goesOn` returns false. It goes through one set, and asks the others. */
@@ -74,14 +74,16 @@ const eachOnlyInFirst: Search = ([first, ...others], _, goesOn) =>
 const gathering =
   (search: Search): Combine =>
   (sources, aggregate) => {
-    const all: Scored[] = [];
+    const members: Buffer[] = [];
+    const scores: number[] = [];
     const gathered = new Gathering();
-    search(sources, aggregate, (found) => {
-      gathered.add(found.member.length, 1);
-      all.push(found);
+    search(sources, aggregate, ({ member, score }) => {
+      gathered.add(member.length, 1);
+      members.push(member);
+      scores.push(score);
       return true;
     });
-    return all.sort(byScore);
+    return inOrder(members, scores);
   };
 
 export const intersection = gathering(eachInAll);

@@ -22,13 +22,18 @@ const outgrows = (size: number, member: Buffer): boolean =>
   size > LISTPACK_MEMBERS_MAX || member.length > LISTPACK_BYTES_MAX;
 
 /** A new sorted set. The members must be in their order. */
-export const collectionOfScored = (members: readonly Scored[]): Collection => ({
-  type: SortedSet.type,
-  isOutgrown: members.some(({ member }) => outgrows(members.length, member)),
-  texts: members.map(({ member }) => member),
-  // A zero has no sign: this takes it away.
-  scores: members.map(({ score }) => score + 0),
-});
+export function collectionOfScored(members: readonly Scored[]): Collection {
+  const texts: Buffer[] = [];
+  const scores: number[] = [];
+  for (const { member, score } of members) {
+    noteProgress();
+    texts.push(member);
+    // A zero has no sign: this takes it away.
+    scores.push(score + 0);
+  }
+  const isOutgrown = texts.some((member) => outgrows(texts.length, member));
+  return { type: SortedSet.type, isOutgrown, texts, scores };
+}
 
 const inRecord: ItemAt<Scored> = (record, place) => ({
   member: record.textAt(place),
@@ -169,12 +174,6 @@ function setInRecord(record: Packed, member: Buffer, score: number): boolean {
   // A zero has no sign: this takes it away.
   record.writable().writeDoubleBE(score + 0, record.startOf(place));
   return true;
-}
-
-/** The order of a sorted set. */
-export function byScore(a: Scored, b: Scored): number {
-  noteProgress();
-  return a.score === b.score ? Buffer.compare(a.member, b.member) : a.score - b.score;
 }
 
 /** How many members this is true for: first come all of them, and then those for which it is not. */

@@ -6,17 +6,16 @@ import { isOutgrown } from '../../../../../src/common/collection.ts';
 import { stamp } from '../../../../../src/common/time.ts';
 import { Draft, nowhere } from '../../../../../src/redis/commands/data/draft.ts';
 import { Held } from '../../../../../src/redis/commands/data/held.ts';
-import {
-  byScore,
-  type Scored,
-  SortedSet,
-} from '../../../../../src/redis/commands/data/sorted-sets/sorted-set.ts';
+import { type Scored, SortedSet } from '../../../../../src/redis/commands/data/sorted-sets/sorted-set.ts';
 
 function opened(record?: Buffer): { readonly held: Held; readonly set: SortedSet } {
   const { pages } = new Draft(nowhere(stamp(0)));
   const held = new Held('zset', record, { pages, recordBytes: Infinity, notePlanted: () => {} });
   return { held, set: new SortedSet(held) };
 }
+
+const byScore = (a: Scored, b: Scored): number =>
+  a.score === b.score ? Buffer.compare(a.member, b.member) : a.score - b.score;
 
 const member = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f', 'g', '').map((text) => Buffer.from(text));
 const score = fc.constantFrom(-Infinity, -1, -0, 0, 0.5, 1, 2, Infinity);
