@@ -3,13 +3,13 @@
  *
  *   npm run bench:growth -- [--small 1000] [--large 100000] [--ms 100] [--only PATTERN]
  *
- *     µs       processor time of the server, all its threads, for one command that is sent alone: the median of as many as
- *              fit into --ms. Piazza is one slave with `--durability os`, and is asked directly
+ *     µs       processor time of the server's main thread for one command that is sent alone, and a PING behind it: the least
+ *              of as many as fit into --ms. Piazza is one slave with `--durability os`, and is asked directly
  *     growth   the time with the large collection, divided by that with the small one
  *
  * A command is marked if it grows more than three times as fast as in Redis. The status is 1 then.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 
 import { Connection } from '../comparison/connection.ts';
@@ -17,7 +17,7 @@ import { times } from '../comparison/dice.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { startRedis } from '../support/real-redis.ts';
 import { type Trial, trials } from './growth-trials.ts';
-import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
+import { machineFacts, progress, publish, table } from './report.ts';
 
 const { values } = parseArgs({
   options: {
@@ -29,7 +29,7 @@ const { values } = parseArgs({
 });
 
 const FASTER_MAX = 3;
-const [RUNS_MIN, RUNS_MAX] = [3, 200];
+const [RUNS_MIN, RUNS_MAX] = [5, 200];
 const FILLED_AT_ONCE = 1_000;
 
 interface Server {
@@ -37,12 +37,9 @@ interface Server {
   readonly pid: number;
 }
 
-/** Linux counts it in nanoseconds here, and elsewhere in hundredths of a second. */
+/** Of its main thread. Linux counts it in nanoseconds here, and elsewhere in hundredths of a second. */
 const processorUsOf = (pid: number): number =>
-  readdirSync(`/proc/${pid}/task`).reduce(
-    (sum, thread) => sum + parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1')) / 1_000,
-    0,
-  );
+  parseInt(readFileSync(`/proc/${pid}/schedstat`, 'latin1')) / 1_000;
 
 async function ask({ connection }: Server, line: string): Promise<void> {
   const answer = await connection.ask(line.split(' '));
@@ -80,7 +77,7 @@ async function usOf(server: Server, { before, command, after }: Trial, size: num
     costs.push(processorUsOf(server.pid) - began);
     await run(after);
   }
-  return spreadOf(costs).median;
+  return Math.min(...costs);
 }
 
 const chosen = trials.filter(({ command }) => new RegExp(values.only, 'i').test(command));
