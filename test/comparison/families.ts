@@ -58,7 +58,7 @@ const onKeys: readonly Maker[] = [
 
 const list: Family = {
   // Every tenth is the same, for LREM and LPOS.
-  element: (s, number) => [s.members.text(number % 10 === 9 ? 1 : number)],
+  element: (s, number) => [s.members.text(number % 10 === 9 ? 2 : number)],
   adding: (key) => ['RPUSH', key],
   contents: (key) => ['LRANGE', key, '0', '-1'],
   small: [

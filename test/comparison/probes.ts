@@ -92,10 +92,13 @@ const dumping: Probe = async (scene, pair) => {
   await pair.pipeline([families[scene.type].contents(target)]);
 };
 
+/** A slave lists at most 100,000 keys. */
+const listing: Probe = ({ size }, pair) => pair.pipeline([['KEYS', size < 50_000 ? '*' : '*11']]);
+
 export const probes: Readonly<Record<Type, readonly Probe[]>> = {
   list: [dumping],
   hash: [dumping, scanning('HSCAN'), choosing('HRANDFIELD', 'HMGET', 'WITHVALUES')],
   set: [dumping, scanning('SSCAN'), choosing('SRANDMEMBER', 'SMISMEMBER'), choosing('SPOP', 'SMISMEMBER')],
   zset: [dumping, scanning('ZSCAN'), choosing('ZRANDMEMBER', 'ZMSCORE', 'WITHSCORES')],
-  string: [dumping, scanning('SCAN'), (_, pair) => pair.pipeline([['KEYS', '*']])],
+  string: [dumping, scanning('SCAN'), listing],
 };

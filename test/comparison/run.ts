@@ -72,7 +72,7 @@ function sayTotals(): void {
   const { seeds, failed, compared, kills, largest } = totals;
   const took = Math.round((performance.now() - began) / 1_000);
   console.log(
-    `${took} s, seeds ${first} to ${first + seeds - 1}: ${compared} answers compared, up to ${largest} elements, ${kills} owners killed, ${failed} differences`,
+    `${took} s, ${seeds} seeds from ${first}: ${compared} answers compared, up to ${largest} elements, ${kills} owners killed, ${failed} differences`,
   );
 }
 

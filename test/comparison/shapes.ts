@@ -69,11 +69,11 @@ function nested(length: number): Shape {
   };
 }
 
-/** One in `every` is of the rare shape. */
+/** One in `every` is of the rare shape. That is not among the first few, which commands name more often. */
 const mixed = (usual: Shape, rare: Shape, every: number): Shape => ({
   name: `${usual.name}, but one in ${every} ${rare.name}`,
   bytes: (count) => usual.bytes(count) + Math.ceil(rare.bytes(count) / Math.min(count, every)),
-  text: (number) => (number % every === 1 ? rare : usual).text(number),
+  text: (number) => (number % every === 5 % every ? rare : usual).text(number),
 });
 
 function shapeOf(dice: Dice, lengths: readonly number[]): Shape {

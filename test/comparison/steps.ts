@@ -3,6 +3,7 @@
  *
  * Every step stays within the limits that Piazza documents, so any refusal that Redis does not share is a difference.
  */
+import { valuesIn } from './connection.ts';
 import { times } from './dice.ts';
 import { families } from './families.ts';
 import { CALL_WORDS_MAX, type Pair } from './pair.ts';
@@ -19,18 +20,19 @@ const BATCH_COMMANDS_MAX = 30_000;
 
 const bytesOf = (command: Command): number => command.reduce((sum, word) => sum + word.length + 8, 0);
 
+/** Filling it takes longer than all small commands together, so most steps are large ones. */
+const isHuge = ({ size, isBulky }: Scene): boolean => size > 20_000 || isBulky;
+
 export async function play(scene: Scene, pair: Pair): Promise<void> {
   const { dice, size, keys } = scene;
   if (scene.type !== 'string')
     await pair.pipeline([['SADD', scene.stranger, ...scene.some(() => scene.member())]]);
   await fill(scene, pair, keys[0], size);
   await fill(scene, pair, keys[1], scene.isBulky || dice.oneIn(2) ? scene.few() : size);
-  const steps = size > 20_000 || scene.isBulky ? 10 : 30;
-  for (let step = 0; step < steps; step += 1) {
+  for (let step = 0; step < (isHuge(scene) ? 15 : 30); step += 1) {
     await takeStep(scene, pair);
     if (dice.oneIn(10)) await compareContents(scene, pair);
-    if (scene.type !== 'string' && (await isDepleted(scene, pair)) && dice.oneIn(2))
-      await fill(scene, pair, keys[0], size);
+    await keepSize(scene, pair);
   }
   await compareContents(scene, pair);
 }
@@ -47,11 +49,17 @@ export async function compareContents(scene: Scene, pair: Pair): Promise<void> {
   await pair.pipeline([...contents, ['DBSIZE']]);
 }
 
-const SIZES = { list: 'LLEN', hash: 'HLEN', set: 'SCARD', zset: 'ZCARD', string: 'STRLEN' } as const;
+const SIZES = { list: 'LLEN', hash: 'HLEN', set: 'SCARD', zset: 'ZCARD' } as const;
 
-async function isDepleted({ type, keys, size }: Scene, pair: Pair): Promise<boolean> {
-  const left = await pair.theirs.ask([SIZES[type], keys[0]]);
-  return typeof left === 'string' && Number(left.slice(1)) < size / 2;
+/** The first key is filled again sooner or later. Only lists can grow beyond twice the size, and they are cut. */
+async function keepSize(scene: Scene, pair: Pair): Promise<void> {
+  const { type, keys, size, dice } = scene;
+  if (type === 'string') return;
+  const answers = await pair.theirs.pipeline(keys.map((key) => [SIZES[type], key]));
+  const sizes = answers.map((answer) => Number(valuesIn(answer)[0]?.slice(1)));
+  const grown = keys.filter((_, at) => type === 'list' && (sizes[at] ?? 0) > 2 * size);
+  if (grown.length > 0) await pair.pipeline(grown.map((key) => ['LTRIM', key, `${-size}`, '-1']));
+  if ((sizes[0] ?? 0) < size / 2 && dice.oneIn(2)) await fill(scene, pair, keys[0], size);
 }
 
 /** In rising, falling or scattered order; one by one, in runs, or all at once. */
@@ -104,7 +112,8 @@ function takeStep(scene: Scene, pair: Pair): Promise<void> {
   if (isBulky)
     return dice.oneIn(2) ? pair.pipeline([dice.pick(large)(scene)]) : send(scene, pair, batchOf(scene, 0));
   if (dice.oneIn(6)) return dice.pick(probes[scene.type])(scene, pair);
-  if (dice.oneIn(3)) return send(scene, pair, [dice.pick([...large, ...copying])(scene)]);
+  if (dice.below(3) < (isHuge(scene) ? 2 : 1))
+    return send(scene, pair, [dice.pick([...large, ...copying])(scene)]);
   return send(scene, pair, batchOf(scene, dice.pick([0, 3, 30])));
 }
 
@@ -115,14 +124,15 @@ function batchOf(scene: Scene, largeEvery: number): readonly Command[] {
   const makers = dice.oneIn(4) ? [dice.pick(small)] : small;
   const count = dice.upTo(dice.oneIn(20) ? BATCH_COMMANDS_MAX : 200);
   const commands: Command[] = [];
-  let [bytes, elements] = [0, 0];
+  let [bytes, elements, pushed] = [0, 0, 0];
   while (commands.length < count && bytes < BATCH_BYTES_MAX && elements < BATCH_ELEMENTS_MAX) {
     const isLarge = largeEvery > 0 && dice.oneIn(largeEvery);
     const command = dice.pick(isLarge ? [...large, ...copying] : makers)(scene);
-    const touched = isLarge ? 2 * size : command.length + scene.few();
+    const touched = isLarge ? 2 * size + pushed : command.length + scene.few();
     commands.push(command);
     bytes += bytesOf(command) + touched * elementBytes;
     elements += touched;
+    if (command[0]?.includes('PUSH') === true) pushed += command.length - 2;
   }
   return commands;
 }
