@@ -16,6 +16,14 @@ import { compareContents, play } from './steps.ts';
 
 const STEPS_SHOWN = 4;
 
+const OPTIONS = [
+  ...['--partitions', '1', '--allow-flush', 'yes'],
+  // A slave that is back owns at once what it should, and not in the midst of a later scene.
+  ...['--hand-back-grace', '0'],
+  // Redis has no such limit, and whether a script reaches it depends on the machine.
+  ...['--script-time-limit', '60000'],
+];
+
 export interface Setup {
   /** Further options of the coordination server. */
   readonly coordination?: readonly string[];
@@ -48,16 +56,7 @@ export class Comparison {
   }
 
   static async start(setup: Setup = {}): Promise<Comparison> {
-    // A slave that is back owns at once what it should, and not in the midst of a later scene.
-    const coordination = [
-      '--partitions',
-      '1',
-      '--allow-flush',
-      'yes',
-      '--hand-back-grace',
-      '0',
-      ...(setup.coordination ?? []),
-    ];
+    const coordination = [...OPTIONS, ...(setup.coordination ?? [])];
     const cluster = await ClusterProcesses.start({
       slaves: 3,
       coordination,
@@ -77,6 +76,7 @@ export class Comparison {
     this.#steps = [];
     this.#totals = { compared: 0, kills: 0 };
     try {
+      if (this.#lastEvent === 0) await this.#newEvents(); // What happened at the start is no command's doing.
       const port = isAtOwner ? (await this.#cluster.where('key')).owner.port : this.#cluster.ports.port;
       await this.#withPair(port, protocol, async (pair) => {
         await pair.pipeline([['FLUSHALL'], ['DBSIZE']]);

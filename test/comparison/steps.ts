@@ -13,7 +13,7 @@ import type { Command, Scene } from './scene.ts';
 /** Of the commands that are sent at once, and of the elements that they may answer with or write. */
 const BATCH_BYTES_MAX = 8 << 20;
 
-/** So many elements may the commands of a batch touch: a transaction or a script has only some seconds. */
+/** So many elements may the commands of a batch touch, so that it takes only some seconds. */
 const BATCH_ELEMENTS_MAX = 100_000;
 
 const BATCH_COMMANDS_MAX = 30_000;
