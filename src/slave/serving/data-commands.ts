@@ -403,9 +403,10 @@ export class DataCommands {
     this.behindAll(client, (since) => ticket.answer(reply(since)));
   }
 
-  /** Runs `then` at that time. `since`: when it was asked for. */
+  /** Runs `then` at that time. `since`: when the others were asked. */
   behindAll(client: Client, then: (since: Instant) => void): void {
-    this.whenSure((since) => whenIdle(client, () => then(since)));
+    // In this order, since promises may run out while its commands are at work.
+    whenIdle(client, () => this.whenSure(then));
   }
 
   /** Runs `then` when others have confirmed the partitions of which this slave is not sure. */

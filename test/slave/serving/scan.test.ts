@@ -5,6 +5,7 @@ import { key, keyIn } from '../../../src/common/ids.ts';
 import { instant } from '../../../src/common/time.ts';
 import type { Request } from '../../../src/slave/serving/request.ts';
 import { countOwned, databasesIn } from '../../../src/slave/serving/scan.ts';
+import { ServingScene } from '../../support/serving-scene.ts';
 import {
   cluster,
   configuration,
@@ -34,6 +35,21 @@ describe('the members of a partition that is handed over', () => {
     expect(counts(), 'it is not open yet').to.equal('0 CLUSTERDOWN');
     exchange(benches);
     expect(counts()).to.equal('0 1');
+  });
+});
+
+describe('an owner whose promises run out while DBSIZE waits for the commands before it', () => {
+  it('asks its copy, and then counts', () => {
+    const scene = new ServingScene('ab');
+    const benches = [scene.bench, ...scene.others];
+    scene.say(`SET ${K1} x`);
+    exchange(benches);
+    for (const bench of benches) bench.wait(1);
+    expect(scene.client.say('DBSIZE')).to.deep.equal([]);
+    for (const bench of benches) bench.wait(1_000);
+    expect(scene.say()).to.deep.equal(['+OK']);
+    exchange(benches);
+    expect(scene.say()).to.deep.equal([':1']);
   });
 });
 
