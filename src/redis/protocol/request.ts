@@ -343,3 +343,11 @@ export class RequestParser {
 /** The byte as it may appear in an error text, which must not contain a line break. */
 const printable = (byte: number): string =>
   byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`;
+
+/** Undefined if these bytes do not begin with a whole command. */
+export function firstRequestIn(bytes: Buffer, limits: RequestLimits): Request | undefined {
+  const parser = new RequestParser(limits);
+  parser.push(bytes);
+  const parsed = parser.next();
+  return parsed?.kind === 'request' ? parsed.request : undefined;
+}

@@ -220,8 +220,8 @@ export const writes: readonly Bug[] = [
     edits: [
       {
         file: LANE,
-        find: '  const unrepeatable = unrepeatableOf(broken, left);\n',
-        replace: '  const unrepeatable = unrepeatableOf(broken, 0);\n',
+        find: '  const unrepeatable = unrepeatableOf(broken, left, link);\n',
+        replace: '  const unrepeatable = unrepeatableOf(broken, 0, link);\n',
       },
     ],
   },

@@ -33,7 +33,7 @@ import { Intake } from '../../../common/wire/intake.ts';
 import type { ClientSocket } from '../../../common/io/sockets/socket.ts';
 import type { Input } from '../../../common/wire/in-place.ts';
 import { copyOfPart } from '../../../common/short-copy.ts';
-import { RequestParser, WireRequest } from '../request.ts';
+import { firstRequestIn, WireRequest } from '../request.ts';
 import { Inbox, type Offence } from '../inbox.ts';
 import { RespWriter, type SegmentPool } from '../writer.ts';
 import type { Dismiss, Handler } from './handler.ts';
@@ -368,10 +368,8 @@ export class RespConnection implements Holder {
 
   /** Reports commands that were answered together and were slow, as the first of them. */
   #reportFirst(bytes: Buffer, tookMs: number): void {
-    const parser = new RequestParser(this.#around.limits.request);
-    parser.push(bytes);
-    const parsed = parser.next();
-    if (parsed?.kind === 'request') this.#around.handler.slow?.(this, parsed.request.args, tookMs);
+    const request = firstRequestIn(bytes, this.#around.limits.request);
+    if (request !== undefined) this.#around.handler.slow?.(this, request.args, tookMs);
   }
 
   /** Whether nothing is owed to the client, nothing of it is waiting, and it wants to hear all answers. */
