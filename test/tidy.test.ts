@@ -315,8 +315,8 @@ describe('the house', () => {
     // A manual that grows with every change is soon read by nobody. Who adds a page looks first for one to shorten.
     it('are few and short', () => {
       expect(prose.length, 'pages').to.be.at.most(16);
-      const lines = prose.reduce((sum, page) => sum + textOf(page).split('\n').length - 1, 0);
-      expect(lines, 'lines in all').to.be.at.most(2640);
+      const words = prose.reduce((sum, page) => sum + (textOf(page).match(/\S+/g)?.length ?? 0), 0);
+      expect(words, 'words in all').to.be.at.most(38_000);
     });
 
     // Users look for three things: what is new, what is different, what is mended.

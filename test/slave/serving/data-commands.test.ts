@@ -11,6 +11,8 @@ import { TRYAGAIN } from '../../../src/slave/replication/history.ts';
 import { Client } from '../../../src/slave/serving/client.ts';
 import { DataCommands } from '../../../src/slave/serving/data-commands.ts';
 import { LinkOrder } from '../../../src/slave/serving/link-order.ts';
+import type { Request } from '../../../src/slave/serving/request.ts';
+import type { State } from '../../../src/slave/state.ts';
 import {
   cluster,
   configuration,
@@ -25,6 +27,8 @@ class Scene {
   isAwake = false;
   /** The tickets of what the machine was given. */
   readonly asked: number[] = [];
+  readonly requests: Request[] = [];
+  readonly state: State;
   readonly heard: string[] = [];
   readonly doubts: Uncertainty[] = [];
   readonly #turns: (() => void)[] = [];
@@ -38,15 +42,20 @@ class Scene {
 
   constructor() {
     const [{ state, now }] = cluster(configuration(3, 'a'), {}, 'a') as [SlaveBench];
+    this.state = state;
     this.#data = new DataCommands({
       state,
-      feedSoon: (take) =>
-        this.#turns.push(() => void this.asked.push(...(take()?.requests ?? []).map(({ ticket }) => ticket))),
+      feedSoon: (take) => this.#turns.push(() => this.#note(take()?.requests ?? [])),
       now: () => instant(now),
       wall: () => stamp(WALL_AT_START + now),
       isAwake: () => this.isAwake,
     });
     this.#data.onUncertain = (what) => void this.doubts.push(what);
+  }
+
+  #note(requests: readonly Request[]): void {
+    this.requests.push(...requests);
+    this.asked.push(...requests.map(({ ticket }) => ticket));
   }
 
   /** From now on the client is a gateway. */
@@ -98,12 +107,23 @@ describe('a read that waited while the leases ran out', () => {
     expect(scene.heard).to.deep.equal(['new']);
   });
 
-  it('is refused if its client has sent a write since, even one that is done: it would show that write', () => {
-    const write = scene.say(`SET ${K1} later`);
-    scene.answer(write, OK);
-    scene.answer(read, Buffer.from('old'));
-    expect(scene.asked).to.deep.equal([write]);
-    expect(scene.heard).to.deep.equal(['OK', 'TRYAGAIN']);
+  describe('and whose client has sent a write since, which it must not show,', () => {
+    /** What the machine answers once others have confirmed this slave. */
+    const confirmed = (): string => textOf(scene.requests.at(-1).run.look());
+
+    beforeEach(() => {
+      scene.answer(scene.say(`SET ${K1} later`), OK);
+      scene.answer(read, Buffer.from('old'));
+    });
+
+    it('waits for the others with what it has found', () => {
+      expect([scene.heard, scene.asked.at(-1), confirmed()]).to.deep.equal([['OK'], read, 'old']);
+    });
+
+    it('is refused if the partition changes meanwhile', () => {
+      scene.state.replicas[0].configuration = configuration(4, 'a');
+      expect(confirmed()).to.equal('TRYAGAIN');
+    });
   });
 });
 
