@@ -89,6 +89,8 @@ export interface SnapshotHost {
 /** A partition in a snapshot. */
 interface Part {
   readonly replica: Replica;
+  /** In which this slave owned it. */
+  readonly role: Replica['role'];
   readonly table: Table;
   /** The end of its log when this slave was known to own it, and the time. */
   readonly seq: number;
@@ -246,6 +248,7 @@ export class Snapshots {
     }
     for (const one of this.#open.values()) if (one.backup === backup) this.#end(one.name);
     if (state.host.isLowOnSpace) return nearlyFull;
+    if (this.#open.size >= SNAPSHOTS_MAX) this.#endHandedOver();
     if (this.#open.size >= SNAPSHOTS_MAX) return tooMany;
     this.#count += 1;
     const now = this.#host.now();
@@ -262,6 +265,16 @@ export class Snapshots {
     return Buffer.from(name);
   }
 
+  /** Words go to the owner of a partition. So if all of them have a new configuration, CLOSE may have gone elsewhere. */
+  #endHandedOver(): void {
+    const { replicas } = this.#host.state;
+    for (const { name, parts } of this.#open.values()) {
+      const isKept = ([partition, { replica, role }]: [Partition, Part]): boolean =>
+        replicas[partition] === replica && replica.role === role;
+      if (parts !== undefined && ![...parts].some(isKept)) this.#end(name);
+    }
+  }
+
   #ownedAmong(partitions: readonly Partition[], since: Instant): Map<Partition, Part> {
     const [now, wall] = [this.#host.now(), this.#host.wall()];
     const parts = new Map<Partition, Part>();
@@ -269,7 +282,13 @@ export class Snapshots {
       const replica = this.#host.state.replicas[partition];
       if (replica === undefined || !isOwnerNow(replica, now, since)) continue;
       const time = timeOf(ownersTime(replica, { now, wall }), wall);
-      parts.set(partition, { replica, table: replica.table, seq: replica.log.end.seq, time });
+      parts.set(partition, {
+        replica,
+        role: replica.role,
+        table: replica.table,
+        seq: replica.log.end.seq,
+        time,
+      });
     }
     // After a sleep, leases may have run out that hold by the clock (P5).
     return this.#host.isAwake() ? parts : new Map<Partition, Part>();

@@ -171,6 +171,15 @@ describe('a snapshot of partitions', () => {
     expect(begin('0123456789abcd00')).to.match(/^a\.1-/);
   });
 
+  it('gives way to another backup when its partitions have been handed over', () => {
+    for (const backup of [BACKUP, OTHER]) read(begin(backup));
+    expect(begin('0123456789abcd00')).to.match(/^-ERR other backups are being made/);
+    scene.bench.fence(9);
+    scene.bench.announce(configuration(9, 'b'));
+    scene.bench.persist();
+    expect(begin('0123456789abcd00')).to.match(/^a\.1-/);
+  });
+
   it('is refused if its words make no sense', () => {
     for (const words of [
       '',
