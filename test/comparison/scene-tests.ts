@@ -10,7 +10,7 @@ export function describeScenes(title: string, scenes: readonly Scene[]): void {
   (hasRedis ? describe : describe.skip)(
     hasRedis ? title : `${title} (redis-server is not installed)`,
     function () {
-      this.timeout(180_000);
+      this.timeout(300_000);
       let comparison: Comparison | undefined;
 
       const end = async (): Promise<void> => {

@@ -142,23 +142,27 @@ export class Scene {
   }
 }
 
-/** Shapes are drawn until the size fits with them: many elements are short, and long ones are few. */
-function contentsOf(
-  dice: Dice,
-  type: Type,
-  { size: wished, sizeMax = Infinity }: Wishes,
-): Pick<Scene, 'members' | 'values' | 'size' | 'elementBytes'> {
-  const mayBeBulky = sizeMax === Infinity && type !== 'string' && dice.oneIn(30);
-  const bytesMax = Math.max(mayBeBulky ? BULKY_BYTES_MAX : BYTES_MAX, (wished ?? 0) * 20);
+type Contents = Pick<Scene, 'members' | 'values' | 'size' | 'elementBytes'>;
+
+/** For any size that is wished there are shapes that fit. */
+const bytesMaxOf = (wished = 0): number => Math.max(BYTES_MAX, wished * 20);
+
+/** They are drawn until the size fits with the shapes: many elements are short, and long ones are few. */
+function contentsOf(dice: Dice, type: Type, { size: wished, sizeMax = Infinity }: Wishes): Contents {
+  const isBulky = sizeMax === Infinity && type !== 'string' && dice.oneIn(30) && wished === undefined;
+  const [bytesMin, bytesMax] = isBulky ? [BYTES_MAX, BULKY_BYTES_MAX] : [0, bytesMaxOf(wished)];
   for (;;) {
-    const members = type === 'string' ? keyShapeOf(dice) : textShapeOf(dice);
-    const values = textShapeOf(dice);
-    const bytesAmong = (count: number): number =>
-      members.bytes(count) + (type === 'hash' || type === 'string' ? values.bytes(count) : 0);
-    const size = wished ?? sizeOf(dice, bytesAmong(10));
-    const elementBytes = bytesAmong(2 * size);
-    const isLargeEnough = !mayBeBulky || wished !== undefined || size * elementBytes > BYTES_MAX;
-    if (isLargeEnough && size <= (wished ?? sizeMax) && size * elementBytes <= bytesMax)
-      return { members, values, size, elementBytes };
+    const contents = anyContentsOf(dice, type, wished);
+    const bytes = contents.size * contents.elementBytes;
+    if (bytes > bytesMin && bytes <= bytesMax && contents.size <= (wished ?? sizeMax)) return contents;
   }
+}
+
+function anyContentsOf(dice: Dice, type: Type, wished: number | undefined): Contents {
+  const members = type === 'string' ? keyShapeOf(dice) : textShapeOf(dice);
+  const values = textShapeOf(dice);
+  const bytesAmong = (count: number): number =>
+    members.bytes(count) + (type === 'hash' || type === 'string' ? values.bytes(count) : 0);
+  const size = wished ?? sizeOf(dice, bytesAmong(10));
+  return { members, values, size, elementBytes: bytesAmong(2 * size) };
 }

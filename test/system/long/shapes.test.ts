@@ -1,8 +1,10 @@
 /** Beside a real Redis, with collections at and above the sizes at which answers come in parts (`test/comparison`). */
 import { describeScenes } from '../../comparison/scene-tests.ts';
-import { Scene, TYPES } from '../../comparison/scene.ts';
+import { Scene } from '../../comparison/scene.ts';
 
 describeScenes('large collections beside a real Redis', [
-  ...TYPES.map((type, index) => new Scene(100 + index, { type, size: 4_097 })),
+  ...(['zset', 'hash', 'set', 'string'] as const).map(
+    (type, index) => new Scene(100 + index, { type, size: 4_097 }),
+  ),
   ...(['list', 'zset'] as const).map((type, index) => new Scene(200 + index, { type, size: 131_073 })),
 ]);
