@@ -1,7 +1,7 @@
 /** What runs the scripts of a slave: by the computer's clocks and heap, and with the slave's log for `redis.log`. */
 import { getHeapStatistics } from 'node:v8';
 
-import { now, processorMs } from '../../common/io/clock.ts';
+import { now, threadClock } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Interpreter } from '../../redis/scripting/interpreter.ts';
 
@@ -12,7 +12,7 @@ export function interpreterFor(log: Log): Interpreter {
   const own = log.child('script');
   return new Interpreter({
     clock: now,
-    processorMs,
+    processorMs: threadClock(),
     usedBytes,
     steps: Infinity,
     log: (level, text) => own[LEVELS[level] ?? 'info'](text),

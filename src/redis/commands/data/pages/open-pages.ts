@@ -6,7 +6,7 @@
  */
 import { noteProgress } from '../../../../common/progress.ts';
 import { DAMAGED } from '../refusal.ts';
-import { countAt, countIn, emptyPage, idAt, type Page, type PageId, pageIn } from './page.ts';
+import { countAt, countIn, emptyPage, idAt, leadsTo, type Page, type PageId, pageIn } from './page.ts';
 
 /** Where pages are kept. */
 export interface Pages {
@@ -44,10 +44,13 @@ export class OpenPages {
   }
 
   /** @throws Refusal if it is not what its branch says. */
-  below({ height, items }: Page, place: number, keptBytesMax = KEPT_BYTES_MAX): Page {
+  below(above: Page, place: number, keptBytesMax = KEPT_BYTES_MAX): Page {
+    const { height, items } = above;
+    const last = above.open?.[place];
+    if (last !== undefined && leadsTo(items, place, last.id)) return last;
     const id = idAt(items, place);
     const known = this.#known.get(id);
-    if (known !== undefined) return known;
+    if (known !== undefined) return ((above.open ??= new Array<Page | undefined>(items.size))[place] = known);
     const page = this.#read(id, countAt(items, place));
     if (page.height !== height - 1) throw DAMAGED;
     return this.#keep(page, keptBytesMax);
@@ -66,9 +69,9 @@ export class OpenPages {
 
   /** To be called before the page is asked for again. */
   change(page: Page): void {
-    const changed = (this.#changed ??= new Map<PageId, Page | undefined>());
-    if (changed.get(page.id) === page) return;
-    changed.set(page.id, page);
+    if (page.isChanged) return;
+    page.isChanged = true;
+    (this.#changed ??= new Map<PageId, Page | undefined>()).set(page.id, page);
     this.#known.set(page.id, page);
   }
 
@@ -86,10 +89,15 @@ export class OpenPages {
     for (const [id, page] of this.#changed ?? []) {
       noteProgress();
       if (page === undefined) this.#pages.delete(id);
-      else this.#pages.write(id, page.items.encoded());
+      else this.#write(page);
     }
     for (const id of this.#abandoned ?? []) this.#pages.abandon(id);
     this.#changed = this.#abandoned = undefined;
+  }
+
+  #write(page: Page): void {
+    page.isChanged = false;
+    this.#pages.write(page.id, page.items.encoded());
   }
 
   #keep(page: Page, keptBytesMax: number): Page {

@@ -39,6 +39,10 @@ export interface Page {
   /** 0: it has elements, and otherwise branches. */
   readonly height: number;
   items: Packed;
+  /** Whether it is to be written (`open-pages.ts`). */
+  isChanged: boolean;
+  /** Open pages that were last found at its places. Branches move, so each must be checked (`leadsTo`). */
+  open: (Page | undefined)[] | undefined;
 }
 
 /** A page, as the one above it knows it. */
@@ -60,14 +64,20 @@ export const heightOf = (bytes: Buffer): number => bytes[0] ?? 0;
 /** `width`: how many texts an element has. */
 export function emptyPage(id: PageId, height: number, width: number): Page {
   invariant(height <= HEIGHT_MAX, 'the height of a page fits into its byte');
-  return { id, height, items: Packed.empty(Buffer.of(height), layoutOf(height, width)) };
+  return {
+    id,
+    height,
+    items: Packed.empty(Buffer.of(height), layoutOf(height, width)),
+    isChanged: false,
+    open: undefined,
+  };
 }
 
 /** Undefined if the bytes are no page. */
 export function pageIn(id: PageId, bytes: Buffer, width: number): Page | undefined {
   const height = heightOf(bytes);
   const items = Packed.of(bytes, layoutOf(height, width));
-  return items && { id, height, items };
+  return items && { id, height, items, isChanged: false, open: undefined };
 }
 
 /** Whether so many items with so many bytes are too much for one page. */
@@ -86,6 +96,15 @@ export function idAt(branches: Packed, place: number): PageId {
   const byte = (index: number): number => bytes[at + index] ?? 0;
   // A fifth of the time of `toString`.
   return String.fromCharCode(byte(0), byte(1), byte(2), byte(3), byte(4), byte(5), byte(6), byte(7));
+}
+
+/** Whether this branch has that id. It makes no string, which a map would have to hash. */
+export function leadsTo(branches: Packed, place: number, id: PageId): boolean {
+  const { bytes } = branches;
+  const at = branches.startOf(place);
+  for (let index = 0; index < PAGE_ID_BYTES; index += 1)
+    if (bytes[at + index] !== id.charCodeAt(index)) return false;
+  return true;
 }
 
 /** How many elements are below this branch. */
