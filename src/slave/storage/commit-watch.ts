@@ -15,6 +15,13 @@ export const BYTES_PER_MS_MIN = 16 * 1_024;
 /** With less, a write is on all disks within the usual timeout of a request. */
 const LARGE_BYTES = 32 << 20;
 
+/** With so much on its way to the store, commits of the log wait for the tables. */
+const BEHIND_BYTES = 128 << 20;
+
+/** A change of a key takes the store as long as so many bytes. That matters only in fills with many more than usual. */
+const CHANGE_BYTES = 1_024;
+const USUAL_CHANGES = 16_384;
+
 export class CommitWatch {
   /** Until when a large commit may keep clients waiting, here or at the copies. The slave counts as busy so long (B2). */
   largeUntil = LONG_AGO;
@@ -35,12 +42,21 @@ export class CommitWatch {
     this.#bytes -= bytes;
   }
 
+  /** Whether clients wait for a very large fill. The slave counts as busy then, until `isHung` says otherwise. */
+  get isHeldUp(): boolean {
+    return this.#since.length > 0 && this.#bytes >= BEHIND_BYTES;
+  }
+
   /** Whether a commit of the log has taken a whole window longer than the writing may take. */
   isHung(now: Instant, windowMs: number): boolean {
     const since = this.#since.at(0);
     return since !== undefined && now - since > windowMs + this.#bytes / BYTES_PER_MS_MIN;
   }
 }
+
+/** What the watch is told of a commit. */
+export const costOf = (changes: readonly Change[]): number =>
+  bytesOf(changes) + CHANGE_BYTES * Math.max(0, changes.length - USUAL_CHANGES);
 
 export function bytesOf(changes: readonly Change[]): number {
   let bytes = 0;

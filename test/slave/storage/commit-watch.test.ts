@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { instant } from '../../../src/common/time.ts';
-import { BYTES_PER_MS_MIN, bytesOf, CommitWatch } from '../../../src/slave/storage/commit-watch.ts';
+import { BYTES_PER_MS_MIN, bytesOf, CommitWatch, costOf } from '../../../src/slave/storage/commit-watch.ts';
 
 const WINDOW_MS = 600;
 const MIB = 1 << 20;
@@ -10,6 +10,17 @@ const MIB = 1 << 20;
 const isHungAt = (watch: CommitWatch, ms: number): boolean => watch.isHung(instant(ms), WINDOW_MS);
 
 describe('the watch over commits', () => {
+  it('waits for a fill that deletes a million keys, but not for ever', () => {
+    const watch = new CommitWatch();
+    const deletion = { kind: 'delete', key: Buffer.from('k') } as const;
+    expect(costOf(Array(8_192).fill(deletion)), 'a usual fill').to.equal(0);
+    watch.begun('tables', costOf(Array(1_000_000).fill(deletion)), instant(0));
+    expect(watch.isHeldUp, 'nobody waits').to.equal(false);
+    watch.begun('log', 100, instant(0));
+    expect(watch.isHeldUp).to.equal(true);
+    expect([30_000, 90_000].map((ms) => watch.isHung(instant(ms), 600))).to.deep.equal([false, true]);
+  });
+
   it('allows a large commit of the log the time that it takes on the slowest disk', () => {
     const watch = new CommitWatch();
     watch.begun('log', 16 << 20, instant(0));
