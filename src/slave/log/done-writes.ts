@@ -181,17 +181,26 @@ export class DoneWrites {
    * The write was evaluated. What it did is in the next entry of the log, and so is this answer. `isTaken`: what it tells
    * is not in the data any more, and there is room for it, however long it is.
    */
-  note({ writer, start, number, hears, protocol }: Once, reply: Reply, at: Stamp, isTaken = false): void {
+  note(once: Once, reply: Reply, at: Stamp, isTaken = false): void {
+    const { writer, number, hears, protocol = 2 } = once;
+    const account = this.#markDone(once, at);
+    if (isOk(reply)) return;
+    const isHere = weightOf(reply) <= ANSWER_BYTES_MAX || (isTaken && isOfClient(account));
+    const isShelved = isTaken && hears === true;
+    const answer = isHere || isShelved ? encodeReply(reply, protocol) : TOO_LONG;
+    this.#keep(account, number, isHere ? answer : TOO_LONG);
+    if (isShelved) this.#shelve(writer, number, answer, at);
+  }
+
+  #markDone({ writer, start, number }: Once, at: Stamp): Account {
     const account = this.#accountOf(writer, start, at);
     // What is on the shelf was for the start before.
     if (account.done === 0 && !isOfClient(account)) this.#clearShelf(writer, Infinity, at);
     this.#setDone(account, number);
-    if (reply instanceof Simple && reply.text === OK.text) return;
-    const isHere = weightOf(reply) <= ANSWER_BYTES_MAX || (isTaken && isOfClient(account));
-    const isShelved = isTaken && hears === true;
-    const answer = isHere || isShelved ? encodeReply(reply, protocol ?? 2) : TOO_LONG;
-    this.#keep(account, number, isHere ? answer : TOO_LONG);
-    if (!isShelved) return;
+    return account;
+  }
+
+  #shelve(writer: WriterId, number: number, answer: Buffer, at: Stamp): void {
     const shelf = this.#find(shelfOf(writer)) ?? this.#accountOf(shelfOf(writer), shelfStartAt(at), at);
     shelf.at = laterStamp(shelf.at, at);
     this.#setDone(shelf, number);
@@ -238,30 +247,38 @@ export class DoneWrites {
     return [...this.#accounts.values()].filter(({ longBytes }) => longBytes > 0);
   }
 
-  /**
-   * Takes in what was encoded here or at another slave, of the same time or later. It may come twice. `areWhole`: these are
-   * accounts and no changes, so they also bring answers from before those that are known here.
-   */
-  take(buffer: Buffer, from: number, to: number, at: Stamp, areWhole = false): void {
-    for (let next = from; next < to;) {
-      const writer = idAt(buffer, next, this.#last?.writer);
-      const start = readU48(buffer, next + ID_BYTES);
-      const done = readU48(buffer, next + ID_BYTES + 6);
-      const count = buffer.readUInt16BE(next + HEAD_BYTES - 2);
-      next += HEAD_BYTES;
-      const known = this.#find(writer);
-      if (areWhole && known?.start === start && known.done <= done) this.#delete(known);
-      const account =
-        known !== undefined && start < known.start ? undefined : this.#accountOf(writer, start, at);
-      for (let left = count; left > 0; left -= 1) {
-        const number = readU48(buffer, next);
-        const answer = answerAt(buffer, next);
-        if (account !== undefined && number > account.done && answer.length > 0)
-          this.#keep(account, number, answer);
-        next = endOfAnswer(buffer, next);
-      }
-      if (account !== undefined && done > account.done) account.done = account.logged = done;
+  /** Takes in what was encoded here or at another slave, of the same time or later. It may come twice. */
+  take(buffer: Buffer, from: number, to: number, at: Stamp): void {
+    for (let next = from; next < to;) next = this.#takeOne(buffer, next, at);
+  }
+
+  /** The same for whole accounts, as a snapshot has them. They also bring answers from before those that are known here. */
+  takeWhole(buffer: Buffer, at: Stamp): void {
+    for (let next = 0; next < buffer.length; next = this.#takeOne(buffer, next, at)) {
+      const known = this.#find(idAt(buffer, next, undefined));
+      const [start, done] = [readU48(buffer, next + ID_BYTES), readU48(buffer, next + ID_BYTES + 6)];
+      if (known?.start === start && known.done <= done) this.#delete(known);
     }
+  }
+
+  /** Returns where the account ends that begins here. */
+  #takeOne(buffer: Buffer, from: number, at: Stamp): number {
+    const writer = idAt(buffer, from, this.#last?.writer);
+    const start = readU48(buffer, from + ID_BYTES);
+    const done = readU48(buffer, from + ID_BYTES + 6);
+    const known = this.#find(writer);
+    const account =
+      known !== undefined && start < known.start ? undefined : this.#accountOf(writer, start, at);
+    let next = from + HEAD_BYTES;
+    for (let left = buffer.readUInt16BE(next - 2); left > 0; left -= 1) {
+      const number = readU48(buffer, next);
+      const answer = answerAt(buffer, next);
+      if (account !== undefined && number > account.done && answer.length > 0)
+        this.#keep(account, number, answer);
+      next = endOfAnswer(buffer, next);
+    }
+    if (account !== undefined && done > account.done) account.done = account.logged = done;
+    return next;
   }
 
   copy(): DoneWrites {
@@ -414,6 +431,9 @@ function placeAfter(numbers: readonly number[], number: number): number {
   while (place > 0 && (numbers[place - 1] ?? 0) > number) place -= 1;
   return place;
 }
+
+/** Also that of a script: gateways tell of neither. */
+const isOk = (reply: Reply): boolean => reply instanceof Simple && reply.text === OK.text;
 
 const NO_NUMBERS: readonly number[] = [];
 const NO_ANSWERS: readonly Buffer[] = [];

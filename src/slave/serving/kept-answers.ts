@@ -11,7 +11,7 @@ import { weightOf } from '../../redis/protocol/writer.ts';
 import { fault } from '../../common/fault.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
 import { SHORT_LENGTH_MAX } from '../log/account-lines.ts';
-import { type DoneWrites, costToKeep, type Kept, nothingKept } from '../log/done-writes.ts';
+import { type DoneWrites, costToKeep, type Kept, nothingKept, type Once } from '../log/done-writes.ts';
 import { answersKeptMs } from '../replication/filling.ts';
 import { stampNow } from '../replication/replica.ts';
 import type { State } from '../state.ts';
@@ -29,7 +29,11 @@ const KEPT_MAX: Readonly<Kept> = {
   ...{ longShelves: ANSWER_BYTES_MAX + (32 << 20), longClients: ANSWER_BYTES_MAX + (32 << 20) },
 };
 
-const KINDS = ['shelves', 'clients', 'longShelves', 'longClients'] as const;
+type Kinds = readonly [short: keyof Kept, long: keyof Kept];
+
+const OF_GATEWAYS: Kinds = ['shelves', 'longShelves'];
+const OF_CLIENTS: Kinds = ['clients', 'longClients'];
+const KINDS = [...OF_GATEWAYS, ...OF_CLIENTS];
 
 const notHeard = fault('TRYAGAIN', 'too many answers to writes of this gateway have not arrived yet');
 const noRoom = fault('NOTONCE', 'too many answers are kept for clients that number their writes');
@@ -62,7 +66,7 @@ export class KeptAnswers {
     const bytes = weightOf(reply);
     if (bytes > REPLY_BYTES_MAX) return replyTooLarge;
     if (!isTaken(request, reply, effects) || (bytes > SHORT_LENGTH_MAX && !this.#keepsLong)) return false;
-    return bytes > ANSWER_BYTES_MAX ? tooLong : (this.#reserve(doneWrites, request, bytes) ?? true);
+    return bytes > ANSWER_BYTES_MAX ? tooLong : (this.#reserveFor(request, doneWrites, bytes) ?? true);
   }
 
   /** Slaves below this level would misread them. */
@@ -75,20 +79,22 @@ export class KeptAnswers {
    * Why there is no room; undefined: there is, or nobody would ask for the answer again. After TRYAGAIN the gateway sends the
    * write again. By then it has told which answers it has.
    */
-  #reserve(doneWrites: DoneWrites, { once, own }: Request, bytes: number): Failure | undefined {
-    const writer = own?.once ?? once;
-    if (writer === undefined || (own === undefined && writer.hears !== true)) return undefined;
+  #reserveFor({ once, own }: Request, doneWrites: DoneWrites, bytes: number): Failure | undefined {
+    if (own !== undefined) return this.#reserve(doneWrites, own.once, bytes, OF_CLIENTS) ? undefined : noRoom;
+    return once?.hears !== true || this.#reserve(doneWrites, once, bytes, OF_GATEWAYS) ? undefined : notHeard;
+  }
+
+  #reserve(doneWrites: DoneWrites, writer: Once, bytes: number, [short, long]: Kinds): boolean {
     const cost = costToKeep(writer, bytes);
-    if (cost === 0) return undefined;
-    const [short, long, refusal] = own === undefined ? OF_GATEWAYS : OF_CLIENTS;
+    if (cost === 0) return true;
     const kind = bytes > SHORT_LENGTH_MAX ? long : short;
     const kept = (this.#kept ??= this.#count());
     // What is weighed as long may turn out short, so those must not be above their limit either.
     const shortCost = kind === short ? cost : 0;
     const hasRoom = kept[short] <= KEPT_MAX[short] && doneWrites.canKeep(writer, shortCost);
-    if (!hasRoom || kept[kind] + cost > KEPT_MAX[kind]) return refusal;
+    if (!hasRoom || kept[kind] + cost > KEPT_MAX[kind]) return false;
     kept[kind] += cost;
-    return undefined;
+    return true;
   }
 
   #count(): Kept {
@@ -115,6 +121,3 @@ export class KeptAnswers {
     return sum;
   }
 }
-
-const OF_GATEWAYS = ['shelves', 'longShelves', notHeard] as const;
-const OF_CLIENTS = ['clients', 'longClients', noRoom] as const;

@@ -197,7 +197,7 @@ export function takeIn(table: Table, { records, accounts, stamp: at }: Taken, me
     hold(table, writtenBy(effect), memory);
   }
   table.stamp = laterStamp(table.stamp, at);
-  table.doneWrites.take(accounts, 0, accounts.length, at, true);
+  table.doneWrites.takeWhole(accounts, at);
 }
 
 function writtenBy(effect: Effect): Written {

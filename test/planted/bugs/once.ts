@@ -83,7 +83,7 @@ export const once: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/storage/tables.ts',
-        find: '  table.doneWrites.take(accounts, 0, accounts.length, at, true);\n',
+        find: '  table.doneWrites.takeWhole(accounts, at);\n',
         replace: '',
       },
     ],

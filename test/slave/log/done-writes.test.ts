@@ -151,8 +151,7 @@ describe('accounts of gateways', () => {
       expect(accounts.encodeShort().length).to.be.below(100);
       accounts.note(once(2, 0, hears), value('b'), NOW, true);
       follow(learner);
-      const all = accounts.encode();
-      learner.take(all, 0, all.length, NOW, true);
+      learner.takeWhole(accounts.encode(), NOW);
       expect(learner.judge(once(1))).to.deep.equal(done(value('a', 70_000)));
       expect(learner.judge(once(2))).to.deep.equal(done(value('b')));
       expect(learner.kept).to.deep.equal(accounts.kept);

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { epoch, partition } from '../../../src/common/ids.ts';
-import { instant } from '../../../src/common/time.ts';
+import { instant, stamp } from '../../../src/common/time.ts';
 import {
   hasRoom,
   newPace,
@@ -13,7 +13,18 @@ import {
 } from '../../../src/slave/migration/pace.ts';
 import { type CopyPace, emptyReplica, type Replica } from '../../../src/slave/replication/replica.ts';
 import { START } from '../../../src/slave/log/position.ts';
-import { member } from '../../support/slave-bench.ts';
+import { onceOfClient } from '../../../src/slave/log/done-writes.ts';
+import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
+import {
+  cluster,
+  configuration,
+  exchange,
+  K2,
+  member,
+  P,
+  type SlaveBench,
+  WALL_AT_START,
+} from '../../support/slave-bench.ts';
 import { progressOf } from '../../../src/slave/replication/progress.ts';
 import { type Grow, newOwner } from '../../../src/slave/replication/role.ts';
 
@@ -150,5 +161,58 @@ describe('the pace of copying', () => {
     if (first === undefined) return;
     send(pace, first, 1 << 30);
     expect(hasRoom(pace, first.grow, NOW)).to.equal(true);
+  });
+});
+
+const pair = (): readonly [SlaveBench, SlaveBench] =>
+  cluster(configuration(3, 'a'), {}, 'ac') as [SlaveBench, SlaveBench];
+
+function orderGrow(owner: SlaveBench): void {
+  const { members } = configuration(4, 'ac');
+  owner.control({ kind: 'grow', epoch: epoch(4), partition: P, base: epoch(3), members, ownerNonce: 'a.1' });
+}
+
+const but =
+  (kind: PeerMessage['kind']) =>
+  (_from: string, { message }: { readonly message: PeerMessage }): boolean =>
+    message.kind === kind;
+
+/** How many such messages are waiting after this time. */
+function sentAfter(owner: SlaveBench, ms: number, kind: PeerMessage['kind']): number {
+  owner.wait(ms);
+  owner.tick();
+  return owner.sentOf(kind).length;
+}
+
+describe('an owner that copies much at once', () => {
+  it('gives a part with a long answer its time before it sends it again', () => {
+    const [a, c] = pair();
+    const own = {
+      once: onceOfClient({ writer: 'client-1', number: 1 }),
+      until: stamp(WALL_AT_START + 60_000),
+    };
+    a.run(`SETRANGE ${K2} ${8 << 20} x`);
+    a.feed({ kind: 'requests', requests: [a.request(`GETDEL ${K2}`, { own })] });
+    a.persist();
+    orderGrow(a);
+    exchange([a, c], but('copy-part'));
+    expect([2_400, 200].map((ms) => sentAfter(a, ms, 'copy-part'))).to.deep.equal([0, 1]);
+    exchange([a, c]);
+    expect(a.toldOf('grown')).to.have.length(1);
+    const verdict = c.replica.table.doneWrites.judge(own.once);
+    expect(verdict.kind === 'done' && verdict.answer).to.have.length(1 + (8 << 20));
+  });
+
+  it('gives a large entry its time, too', () => {
+    const [a, c] = pair();
+    orderGrow(a);
+    exchange([a, c], but('copy-part'));
+    a.run(`SETRANGE ${K2} ${8 << 20} x`);
+    a.wait(600);
+    a.tick();
+    exchange([a, c], but('append'));
+    expect([1_900, 200, 1_900].map((ms) => sentAfter(a, ms, 'append'))).to.deep.equal([0, 1, 1]);
+    exchange([a, c]);
+    expect(a.toldOf('grown')).to.have.length(1);
   });
 });

@@ -46,13 +46,6 @@ const but =
   (_from: string, { message }: { readonly message: PeerMessage }): boolean =>
     kinds.includes(message.kind);
 
-/** How many such messages are waiting after this time. */
-function sentAfter(owner: SlaveBench, ms: number, kind: PeerMessage['kind']): number {
-  owner.wait(ms);
-  owner.tick();
-  return owner.sentOf(kind).length;
-}
-
 const grown = (bench: SlaveBench): readonly FromSlave[] => bench.toldOf('grown');
 
 const valueAt = ({ tables, replica }: SlaveBench, name: Key): string | undefined =>
@@ -242,37 +235,6 @@ describe('an owner that is told to grow', () => {
     exchange([a, c]);
     expect(grown(a)).to.have.length(1);
     expect(c.replica.log.end.seq).to.equal(2);
-  });
-
-  it('gives a part with a long answer its time before it sends it again', () => {
-    const [a, c] = pair();
-    const own = {
-      once: onceOfClient({ writer: 'client-1', number: 1 }),
-      until: stamp(WALL_AT_START + 60_000),
-    };
-    a.run(`SETRANGE ${K2} ${8 << 20} x`);
-    a.feed({ kind: 'requests', requests: [a.request(`GETDEL ${K2}`, { own })] });
-    a.persist();
-    grow(a);
-    exchange([a, c], but('copy-part'));
-    expect([2_400, 200].map((ms) => sentAfter(a, ms, 'copy-part'))).to.deep.equal([0, 1]);
-    exchange([a, c]);
-    expect(grown(a)).to.have.length(1);
-    const verdict = c.replica.table.doneWrites.judge(own.once);
-    expect(verdict.kind === 'done' && verdict.answer).to.have.length(1 + (8 << 20));
-  });
-
-  it('gives a large entry its time, too', () => {
-    const [a, c] = pair();
-    grow(a);
-    exchange([a, c], but('copy-part'));
-    a.run(`SETRANGE ${K2} ${8 << 20} x`);
-    a.wait(600);
-    a.tick();
-    exchange([a, c], but('append'));
-    expect([1_900, 200, 1_900].map((ms) => sentAfter(a, ms, 'append'))).to.deep.equal([0, 1, 1]);
-    exchange([a, c]);
-    expect(grown(a)).to.have.length(1);
   });
 
   it('begins again when the first word was lost', () => {
