@@ -131,7 +131,9 @@ export function watch(cluster: Cluster, { server, connection, first, giveUp }: W
     const sent = first();
     if (sent === undefined) return;
     const isBroken = !connection.isOpen || process.life !== life;
-    if (!isBroken && world.now - sent.at < PATIENCE_MS) return world.in(LOOK_MS, look);
+    // No request times out while a slave is busy (B2).
+    const since = Math.max(sent.at, ...Array.from(cluster.slaves.values(), ({ saidBusyAt }) => saidBusyAt));
+    if (!isBroken && world.now - since < PATIENCE_MS) return world.in(LOOK_MS, look);
     giveUp(!isBroken && !sent.isToPaused && process.pauses === sent.pauses && !connection.isStuck);
   };
   world.in(LOOK_MS, look);

@@ -42,6 +42,8 @@ export interface SenderOptions {
 export interface HeartbeatSender {
   /** What the next heartbeats say. The sender itself counts the turns of the loop and measures its lag. */
   readonly counters: HeartbeatCounters;
+  /** Resolves when the worker runs, which on a busy machine may take longer than a window. */
+  readonly started: Promise<void>;
   /** Says who sends. Nothing is sent before this and `retarget` were called. */
   identify(identity: HeartbeatIdentity): void;
   setPace(pace: Pace): void;
@@ -62,8 +64,11 @@ export function startHeartbeats(options: SenderOptions): HeartbeatSender {
   let isStopped = false;
   let told: readonly SlaveId[] = [];
 
-  worker.on('message', (_: FromWorker) => {
-    if (!isStopped) onUnknown();
+  const started = new Promise<void>((resolve) => {
+    worker.on('message', (message: FromWorker) => {
+      if (message === 'started') resolve();
+      else if (!isStopped) onUnknown();
+    });
   });
   worker.on('error', (error) => {
     if (!isStopped) onFailure(error instanceof Error ? error : new Error(String(error)));
@@ -81,6 +86,7 @@ export function startHeartbeats(options: SenderOptions): HeartbeatSender {
   setPace(options.pace);
   return {
     counters,
+    started,
     setPace,
     identify: (identity) => {
       for (const text of [identity.clusterId, identity.bootNonce]) {

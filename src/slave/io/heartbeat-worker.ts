@@ -52,8 +52,8 @@ export type ToWorker =
   | { readonly kind: 'pace'; readonly pace: Pace }
   | { readonly kind: 'unheard'; readonly unheard: readonly SlaveId[] };
 
-/** The server does not know this slave. Any other answer is only noted in the shared memory. */
-export type FromWorker = 'unknown';
+/** `unknown`: the server does not know this slave. Any other answer is only noted in the shared memory. */
+export type FromWorker = 'started' | 'unknown';
 
 /** The way to a coordination server, once its name is resolved. */
 interface Route {
@@ -105,6 +105,8 @@ main.on('message', (message: ToWorker) => {
       unreachable(message);
   }
 });
+
+main.postMessage('started' satisfies FromWorker);
 
 function keep({ heartbeatMs, looksPerBeat, turnMsMax }: Pace): void {
   watchdog.turnMsMax = turnMsMax;

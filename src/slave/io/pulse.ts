@@ -2,7 +2,7 @@
  * The slave's pulse: the heartbeats to the coordination server that it is registered with, and what they say.
  *
  * It begins with the first registration. It goes on when the control link is gone, because the slave is still alive.
- * The worker is started earlier than that, since its start takes longer than a window on a busy machine.
+ * The worker runs before the slave registers, since its start takes longer than a window on a busy machine.
  */
 import type { Address } from '../../common/address.ts';
 import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
@@ -61,6 +61,10 @@ export class Pulse {
     this.#options = options;
     const { onTurn, onUnknown, onFailure } = options;
     this.#sender = startHeartbeats({ pace: FIRST_PACE, onTurn, onUnknown, onFailure });
+  }
+
+  async started(): Promise<void> {
+    await this.#sender?.started;
   }
 
   /** When a coordination server of this cluster last answered a heartbeat or a registration. */

@@ -13,7 +13,10 @@ export function startFill(replica: Replica, host: Host, then: Continuation = () 
   forgetAnswers(replica, host);
   const begun = fill(host.tables, replica.table);
   host.out.writeTables(begun.changes, (later) => {
+    const { overlayBytes } = begun.table;
     filled(begun);
+    // Commits of the log may wait for this, and nothing need wake a tick before they go on.
+    later.heldBytes = Math.max(0, later.heldBytes - (overlayBytes - begun.table.overlayBytes));
     then(later);
     goOn(replica, later);
   });

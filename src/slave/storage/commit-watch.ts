@@ -28,6 +28,8 @@ export class CommitWatch {
   /** When each commit of the log that is under way was handed to the store. */
   readonly #since = new Deque<Instant>();
   #bytes = 0;
+  /** When a fill ended that commits of the log had to wait for. Their own time counts from then. */
+  #freedAt = LONG_AGO;
 
   begun(store: StoreName, bytes: number, now: Instant): void {
     if (store === 'log') this.#since.push(now);
@@ -37,7 +39,8 @@ export class CommitWatch {
   }
 
   /** The oldest commit of this store is durable. */
-  done(store: StoreName, bytes: number): void {
+  done(store: StoreName, bytes: number, now: Instant): void {
+    if (store === 'tables' && this.isHeldUp) this.#freedAt = now;
     if (store === 'log') this.#since.shift();
     this.#bytes -= bytes;
   }
@@ -50,7 +53,9 @@ export class CommitWatch {
   /** Whether a commit of the log has taken a whole window longer than the writing may take. */
   isHung(now: Instant, windowMs: number): boolean {
     const since = this.#since.at(0);
-    return since !== undefined && now - since > windowMs + this.#bytes / BYTES_PER_MS_MIN;
+    return (
+      since !== undefined && now - later(since, this.#freedAt) > windowMs + this.#bytes / BYTES_PER_MS_MIN
+    );
   }
 }
 

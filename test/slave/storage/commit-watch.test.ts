@@ -21,6 +21,17 @@ describe('the watch over commits', () => {
     expect([30_000, 90_000].map((ms) => watch.isHung(instant(ms), 600))).to.deep.equal([false, true]);
   });
 
+  it('does not hold against a commit of the log how long it has waited for a very large fill', () => {
+    const watch = new CommitWatch();
+    watch.begun('tables', 256 * MIB, instant(0));
+    watch.begun('log', 0, instant(0));
+    watch.done('tables', 256 * MIB, instant(10_000));
+    expect([isHungAt(watch, 10_000 + WINDOW_MS), isHungAt(watch, 10_001 + WINDOW_MS)]).to.deep.equal([
+      false,
+      true,
+    ]);
+  });
+
   it('allows a large commit of the log the time that it takes on the slowest disk', () => {
     const watch = new CommitWatch();
     watch.begun('log', 16 << 20, instant(0));
@@ -36,7 +47,7 @@ describe('the watch over commits', () => {
     watch.begun('log', 0, instant(0));
     watch.begun('log', 0, instant(500));
     expect([isHungAt(watch, WINDOW_MS), isHungAt(watch, WINDOW_MS + 1)]).to.deep.equal([false, true]);
-    watch.done('log', 0);
+    watch.done('log', 0, instant(0));
     expect(isHungAt(watch, WINDOW_MS + 1)).to.equal(false);
   });
 
@@ -46,7 +57,7 @@ describe('the watch over commits', () => {
     watch.begun('log', 16 * MIB, instant(0));
     const end = WINDOW_MS + (32 * MIB) / BYTES_PER_MS_MIN;
     expect([isHungAt(watch, end), isHungAt(watch, end + 1)]).to.deep.equal([false, true]);
-    watch.done('tables', 16 * MIB);
+    watch.done('tables', 16 * MIB, instant(0));
     expect(isHungAt(watch, end)).to.equal(true);
   });
 

@@ -150,7 +150,7 @@ describe('SORT', () => {
     const timer = () => () => (looks += 1) > 5;
     const model = Object.assign(new Model(), { timer });
     const late =
-      'LIMIT BY or GET of SORT took too long to find all keys: sort fewer elements; nothing was done';
+      'LIMIT BY or GET of SORT takes more processor time than --script-time-limit allows; nothing was done';
     expectTalk(
       `
       RPUSH l 1 2 3                         → 3
