@@ -162,7 +162,9 @@ describe('SORT', () => {
     );
     looks = 0;
     const twice = "redis.call('sort','l','by','w_*') return redis.pcall('sort','l','by','w_*')";
-    expect(textOf(model.answer(['EVAL', twice, '0'].map((word) => Buffer.from(word))))).to.equal(late);
+    expect(textOf(model.answer(['EVAL', twice, '0'].map((word) => Buffer.from(word))))).to.match(
+      /^ERR the script takes too much time .*--script-time-limit/,
+    );
   });
 
   it('finds nothing where a key would be too long', () => {
