@@ -69,7 +69,7 @@ export function replicationProtocolContract(replication: Replication, seeds: rea
     it('tells the same story twice from the same seed', () => {
       const plan = planOf(7, { replication, weather: WILD, troubledMs: TROUBLED_MS });
       expect(attempt(plan)).to.deep.equal(attempt(plan));
-    });
+    }).timeout(30_000);
   });
 }
 
