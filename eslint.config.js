@@ -207,8 +207,6 @@ export default defineConfig(
     rules: { 'no-restricted-syntax': ['error', ...refusedInSource], 'no-console': 'error' },
   },
   { files: ['src/client/cli/**/*.ts'], rules: { 'no-console': 'off' } },
-  // It keeps a count that only another thread reads. Passing that on would add a parameter to every function with a loop.
-  { files: ['src/common/progress.ts'], rules: { 'no-restricted-syntax': ['error', ...refusedEverywhere] } },
 
   // Rooms where nothing may happen except thinking.
   {
@@ -243,6 +241,8 @@ export default defineConfig(
       'no-restricted-syntax': ['error', ...refusedInPureRooms],
     },
   },
+  // It keeps a count that only another thread reads. Passing that on would add a parameter to every function with a loop.
+  { files: ['src/common/progress.ts'], rules: { 'no-restricted-syntax': ['error', ...refusedEverywhere] } },
 
   // Roles meet on the floors below. (The rule's other name, so that it does not replace the list above.)
   ...[...floors, ...roles].map((room) => ({
