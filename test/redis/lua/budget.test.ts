@@ -82,8 +82,8 @@ describe('the stack of the process', () => {
     levels === 0 ? then() : sunk(levels - 1, then);
 
   // If it ran out in the middle of a command, that could leave something half done.
-  it('is enough for the deepest script, with something left for commands', () => {
-    for (const text of deep) {
+  for (const [index, text] of deep.entries()) {
+    it(`is enough for deep script ${index + 1}, with something left for commands`, () => {
       const budget = budgetOf({ steps: 200_000 });
       expect(
         sunk(1_500, () => wireOf(text, { budget })),
@@ -91,6 +91,6 @@ describe('the stack of the process', () => {
       ).to.match(
         /^-ERR (Error compiling .*)?(user_script:1: )*(stack overflow|pattern too complex|the script takes too much time|chunk has too many syntax levels)/,
       );
-    }
-  });
+    });
+  }
 });

@@ -13,9 +13,7 @@ describe('a script', () => {
     expect(mine).to.deep.equal(answers);
   });
 
-  it('answers the same below hundreds of calls', () => {
-    const random = new RandomScripts(prng(1));
-    const texts = [...Object.keys(answers), ...Array.from({ length: 200 }, () => random.next())];
+  function expectSameWhenSunk(texts: readonly string[]): void {
     // These mean something else inside a function, or need all of the stack.
     const isComparable = (text: string): boolean => !/^#!|^return arg$|f\(190\)/.test(text);
     for (const text of texts.filter(isComparable)) {
@@ -23,6 +21,15 @@ describe('a script', () => {
       if (!answer.includes('Error compiling'))
         expect(nameless(wireOf(sunk(text))), text).to.equal(nameless(answer));
     }
+  }
+
+  it('answers the same below hundreds of calls', () => {
+    expectSameWhenSunk(Object.keys(answers));
+  });
+
+  it('does so, too, if it is a random one', () => {
+    const random = new RandomScripts(prng(1));
+    expectSameWhenSunk(Array.from({ length: 200 }, () => random.next()));
   });
 
   it('can be kept and run again with other keys', () => {

@@ -4,6 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { respLimits } from '../../../src/redis/protocol/io/server.ts';
 import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
 import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
 import { memoryOf } from '../../support/memory.ts';
@@ -100,8 +101,9 @@ describe('greedy clients', function () {
     const client = modest(port);
     const before = memoryOf(pid).all;
     const value = 'x'.repeat(15 * MIB);
+    const allowed = respLimits.processGatheredBytesMax;
     let cut = 0;
-    for (let index = 0; index < 40; index += 1) {
+    for (let index = 0; index < Math.floor(allowed / value.length) + 23; index += 1) {
       const hoarder = raw(port).on('close', () => (cut += 1));
       hoarder.write(Buffer.concat([encodeCommand(['MULTI']), encodeCommand(['SET', 'key', value])]));
       const queued = await new Promise((resolve) => hoarder.on('data', resolve).on('close', resolve));
@@ -109,7 +111,7 @@ describe('greedy clients', function () {
     }
     await until('those that are too many are cut off', () => cut >= 20);
     expect(await client.set('key', 'value')).to.equal('OK');
-    expect(memoryOf(pid).all - before).to.be.lessThan(700 * MIB);
+    expect(memoryOf(pid).all - before).to.be.lessThan(allowed + 444 * MIB);
   });
 
   it('do not make a slave look dead', async () => {

@@ -47,7 +47,7 @@ const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity
  * Together these are the most that clients can make a server keep: with 4 GiB or more, 2.1 GiB beside the data. Each kind
  * may exceed its limit by what arrives in one turn, and answers by a sixteenth.
  */
-const respLimits: RespLimits = {
+export const respLimits: RespLimits = {
   connectionsMax: CLIENTS_MAX,
   commandsMax: 1_000,
   requestBytesMax: 4 * MiB,
