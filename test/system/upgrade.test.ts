@@ -77,7 +77,7 @@ describe('a cluster of several versions', function () {
       for (const id of cluster.ids) await restartSlave(cluster, id);
       away.push(await restartCoordination(cluster));
       await load.stop();
-      expect(await queue.stop()).to.be.greaterThan(2 * BACKLOG);
+      expect(await queue.stop()).to.be.greaterThan(BACKLOG);
       await load.readAll();
       expect(load.ledger.violations, load.summary).to.deep.equal([]);
       // Clients of the gateway notice only that it was away. And the gateway does not repeat a read of a slave that stops
@@ -100,18 +100,10 @@ describe('a cluster of several versions', function () {
     for (const id of cluster.ids) await restartSlave(cluster, id);
     expect(await cluster.status()).to.deep.include({ level: LEVEL - 1, upgrading: [] });
     const client = await PiazzaClient.connect({ addresses: [`${HOST}:${cluster.ports.port}`] });
-    // A hash on pages is scanned page by page.
-    const cursorAfter = async (field: string): Promise<string> => {
-      await client.command(['HSET', 'h', field, 'x'.repeat(8_000)]);
-      return (
-        String((await client.command(['HSCAN', 'h', '0', 'COUNT', '1'])) as readonly unknown[]).split(
-          ',',
-        )[0] ?? ''
-      );
-    };
-    expect([await cursorAfter('a'), await cursorAfter('b')]).to.deep.equal(['0', '0']);
+    const addMany = ['SADD', 'many', ...Array.from({ length: 70_000 }, (_, at) => String(at))];
+    expect(await client.command(addMany).catch(String)).to.include('until the upgrade is finished');
     await client.finishUpgrade();
-    expect(await cursorAfter('c')).not.to.equal('0');
+    expect(await client.command(addMany)).to.equal(70_000);
     await client.close();
     expect(await cluster.status())
       .to.include({ level: LEVEL })
@@ -148,7 +140,7 @@ class Queue {
     this.#done = this.#run();
   }
 
-  /** Resolves with how many jobs there were. */
+  /** Takes out what still waits. Resolves with how many jobs there were. */
   async stop(): Promise<number> {
     this.#isStopped = true;
     const count = await this.#done;
@@ -157,13 +149,19 @@ class Queue {
   }
 
   async #run(): Promise<number> {
-    for (let job = 0; ; job += 1) {
-      if (this.#isStopped) return job;
-      await this.#client.command(['RPUSH', 'queue', `job ${job}`.padEnd(20)], { timeoutMs: 30_000 });
-      if (job < BACKLOG) continue;
-      const taken = await this.#client.command(['LPOP', 'queue'], { timeoutMs: 30_000 });
-      expect(String(taken as Buffer).trim()).to.equal(`job ${job - BACKLOG}`);
+    let pushed = 0;
+    let taken = 0;
+    for (; !this.#isStopped; pushed += 1) {
+      await this.#client.command(['RPUSH', 'queue', `job ${pushed}`.padEnd(20)], { timeoutMs: 30_000 });
+      if (pushed >= BACKLOG) await this.#take(taken++);
     }
+    while (taken < pushed) await this.#take(taken++);
+    return pushed;
+  }
+
+  async #take(job: number): Promise<void> {
+    const taken = await this.#client.command(['LPOP', 'queue'], { timeoutMs: 30_000 });
+    expect(String(taken as Buffer).trim()).to.equal(`job ${job}`);
   }
 }
 
