@@ -414,7 +414,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   }
 
   publish(message: Message): void {
-    this.#host.relay.publish(message);
+    this.#host.publish?.(message);
   }
 
   otherGateways(): readonly Address[] | undefined {

@@ -10,14 +10,13 @@ import type { DeskConnection as Connection } from '../redis/session/front-desk.t
 import type { UsersRequest } from '../redis/users/change.ts';
 import type { Input } from './gateway.ts';
 
-/** Passes published messages on to the slaves, and learns from them which keys change. */
+/** Learns from the slaves which keys change. */
 export interface ChangeRelay {
   /** Whether the slaves report changed keys. */
   readonly isListening: boolean;
   /** Asks the slaves to report changed keys. If it returns false, `then` is called when they do. */
   listen(then: () => void): boolean;
   stopListening(): void;
-  publish(message: Message): void;
 }
 
 /** Changes what is the same at all servers. `then` is called when it is done, with the reason if it is refused. */
@@ -26,6 +25,8 @@ type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | 
 /** The process around it. */
 export interface GatewayHost {
   readonly relay: ChangeRelay;
+  /** Passes a published message on to other servers. */
+  publish?(message: Message): void;
   /** Passes an input to the machine. */
   feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' }>>): void;
   /** Answers `PIAZZA word …`. */

@@ -9,6 +9,9 @@
  */
 import type { SlaveId } from '../common/ids.ts';
 
+/** Slaves send nothing unasked on a connection for reads, until they are asked for changes. */
+export const CHANGES_GREETING: readonly string[] = ['PIAZZA', 'READER'];
+
 interface Around {
   /** Asks a slave to begin or to stop. */
   readonly ask: (slave: SlaveId, isWanted: boolean) => void;

@@ -50,7 +50,6 @@ describe('commands at the gateway', () => {
       return false;
     },
     stopListening: () => void (isListening = false),
-    publish: () => undefined,
   };
 
   beforeEach(() => {

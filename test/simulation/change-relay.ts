@@ -1,5 +1,5 @@
 /**
- * How a gateway in a world hears which keys change, as long as one of its clients waits for one. Nobody publishes here.
+ * How a gateway in a world hears which keys change, as long as one of its clients waits for one.
  *
  * Its links to slaves belong to the gateway's desk (`gateway-desk.ts`).
  */
@@ -14,8 +14,6 @@ import { changesFrom } from '../../src/redis/session/relayed.ts';
 /** For so long a client waits for slaves that do not agree, as in production. */
 const AGREEING_MS = 1_000;
 
-export const RELAY_GREETING = ['PIAZZA', 'RELAY'];
-
 interface Around {
   in(ms: number, then: () => void): void;
   send(slave: SlaveId, bytes: Buffer): void;
@@ -24,7 +22,6 @@ interface Around {
 }
 
 export class SimulatedRelay implements ChangeRelay {
-  readonly publish = (): void => undefined;
   readonly listening: Listening;
   readonly #around: Around;
 

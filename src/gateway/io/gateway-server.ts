@@ -42,6 +42,7 @@ import {
 import { GatewayCommands } from '../gateway-commands.ts';
 import type { GatewayHost } from '../gateway-host.ts';
 import { isLargeLink, LARGE_BYTES } from '../state.ts';
+import { ChangeLinks } from './change-links.ts';
 import { CommandLinks, greetingOf } from './command-links.ts';
 import { Interpreter } from '../../redis/scripting/interpreter.ts';
 import type { Gateway, GatewayCounters, GatewayOptions } from './port.ts';
@@ -72,6 +73,7 @@ class GatewayServer implements Gateway {
   readonly #copies: SlaveConnections;
   readonly #commands: GatewayCommands;
   readonly #relay: Relay;
+  readonly #changes: ChangeLinks;
   readonly latencies = new Latencies();
   #server: RespServer | undefined;
   readonly #isGuest: boolean;
@@ -91,6 +93,8 @@ class GatewayServer implements Gateway {
       share: options.callbacks.share,
       isSecond: options.callbacks.isSecond,
       deliver: (message) => this.#commands.desk.audience.deliver(message),
+    });
+    this.#changes = new ChangeLinks(secret, {
       changed: (changes) => this.#commands.desk.audience.changed(changes, this.#isReadingCopies),
       missed: () => this.#commands.desk.audience.missed(),
     });
@@ -194,6 +198,7 @@ class GatewayServer implements Gateway {
     this.#slaves.follow(list);
     if (this.#isReadingCopies) this.#copies.follow(list);
     this.#relay.follow(list);
+    this.#changes.follow(list);
   }
 
   async close(): Promise<void> {
@@ -205,6 +210,7 @@ class GatewayServer implements Gateway {
     this.#slaves.close();
     this.#copies.close();
     this.#relay.close();
+    this.#changes.close();
     if (!this.#isGuest) await this.#server?.close();
     this.#runner.stop();
   }
@@ -212,7 +218,8 @@ class GatewayServer implements Gateway {
   #host(): GatewayHost {
     const { host, peerPort, callbacks } = this.#options;
     return {
-      relay: this.#relay,
+      relay: this.#changes,
+      publish: (message) => this.#relay.publish(message),
       feed: (input) => this.#runner.feed(input),
       address: () => ({ host, port: this.port, peerPort }),
       clusterReply: callbacks.clusterReply,

@@ -5,29 +5,21 @@
  *                                             └───► s2 ──► its clients …      only by the gateway that leads
  *     a client of a gateway ── PUBLISH ──► s1, s2 …, and the other gateways' clients
  *
- * Slaves use the same connections to report changed keys, while a client of the gateway wants to hear of them
- * (`listening.ts`).
- *
  * There is a separate connection to each slave for this, so that no command waits behind a message. Each message is
  * sent once. A slave that is not connected, or too slow, misses some, as a Redis client does that is away.
  */
 import type { Message } from '../../redis/session/channels.ts';
-import { changesFrom, messageOf, weightOf, wordsOf } from '../../redis/session/relayed.ts';
+import { messageOf, weightOf, wordsOf } from '../../redis/session/relayed.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
-import type { KeyChange } from '../../common/key-change.ts';
-import { type Reply, Simple } from '../../common/reply.ts';
+import type { Reply } from '../../common/reply.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
 import type { Place } from '../dial-list.ts';
-import { Listening } from '../listening.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
 /** The most bytes of messages that a slave has not taken yet. Beyond that it misses further messages. */
 const WAITING_BYTES_MAX = 16 << 20;
-
-/** How long a client that asks for changes waits for slaves that do not agree to report them. */
-const AGREEING_MS_MAX = 1_000;
 
 export interface RelayEvents {
   /**
@@ -41,37 +33,26 @@ export interface RelayEvents {
   readonly isSecond?: (() => boolean) | undefined;
   /** Delivers a message to the gateway's own clients. */
   deliver(message: Message): void;
-  changed(changes: readonly KeyChange[]): void;
-  /** Changes may have been missed. */
-  missed(): void;
 }
 
 export class Relay {
   readonly #slaves: SlaveConnections;
   readonly #events: RelayEvents;
-  readonly #listening: Listening;
   /** The bytes of messages on their way to each connected slave. */
   readonly #waiting = new Map<SlaveId, number>();
   #missed = 0;
 
   constructor(secret: ClusterSecret | undefined, events: RelayEvents) {
     this.#events = events;
-    this.#listening = new Listening({
-      ask: (slave, isWanted) =>
-        this.#slaves.send(slave, [encodeCommand(['PIAZZA', 'CHANGES', isWanted ? 'ON' : 'OFF'])], 1),
-      missed: () => events.missed(),
-    });
     this.#slaves = new SlaveConnections(['PIAZZA', 'RELAY'], secret, {
       opened: (slave) => {
         this.#waiting.set(slave, 0);
-        this.#listening.opened(slave);
       },
       replies: (slave, replies) => {
         for (const raw of replies) this.#onReply(slave, raw);
       },
       closed: (slave) => {
         this.#waiting.delete(slave);
-        this.#listening.closed(slave);
       },
     });
   }
@@ -101,43 +82,18 @@ export class Relay {
     }
   }
 
-  /** Whether the slaves report changed keys. */
-  get isListening(): boolean {
-    return this.#listening.isOn;
-  }
-
-  /** Makes the slaves report changed keys. `then` runs when they do. Returns true if it has already run. */
-  listen(then: () => void): boolean {
-    this.#listening.begin(then);
-    if (!this.isListening) setTimeout(() => this.#listening.hurry(), AGREEING_MS_MAX).unref();
-    return this.isListening;
-  }
-
-  stopListening(): void {
-    this.#listening.end();
-  }
-
   close(): void {
     this.#slaves.close();
   }
 
-  /**
-   * A number is how many bytes the slave has taken, ON means that it reports changes, and a list is a message or
-   * changes.
-   */
+  /** A number is how many bytes the slave has taken, and a list is a message. */
   #onReply(slave: SlaveId, raw: Buffer): void {
     const reply = decodeReply(raw);
     if (typeof reply === 'number') {
       this.#waiting.set(slave, (this.#waiting.get(slave) ?? 0) - reply);
       return;
     }
-    if (reply instanceof Simple) {
-      if (reply.text === 'ON') this.#listening.agreed(slave);
-      return;
-    }
     const words: readonly Reply[] = Array.isArray(reply) ? reply : [];
-    const changes = changesFrom(words);
-    if (changes !== undefined) return this.#events.changed(changes);
     const message = messageOf(words);
     if (message === undefined) return this.#slaves.drop(slave, 'it sent an invalid message');
     // The coordination server sends it to all servers. It would arrive twice otherwise.
