@@ -8,13 +8,15 @@
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
-const roles = ['coordination', 'slave', 'client', 'dashboard'];
+const roles = ['server', 'coordination', 'slave', 'client', 'dashboard'];
 
 /** From below: a room may use those before it. Two roles never use each other. */
 const floors = ['common', 'redis', 'gateway'];
 
 /** What a room may not use. Only servers pass on commands, so the client and the dashboard do not know the gateway. */
 function closedTo(room) {
+  // `piazza-server` runs the other programs.
+  if (room === 'server') return ['dashboard'];
   const others = roles.filter((other) => other !== room);
   if (floors.includes(room)) return [...floors.slice(floors.indexOf(room) + 1), ...others];
   return ['client', 'dashboard'].includes(room) ? ['gateway', ...others] : others;

@@ -1,26 +1,28 @@
 /**
- * How the programs and the library are bundled: dist/{coordination,slave,client}/main.js and dist/client/index.js, each
+ * How the programs and the library are bundled: dist/{server,coordination,slave,client}/main.js and dist/client/index.js, each
  * one file.
  *
  * A program has some 300 modules. Loading them one by one takes Node longer than all the rest of a start. Packages from
  * npm stay outside.
  */
 import { readFile } from 'node:fs/promises';
-import { relative, resolve } from 'node:path';
+import { relative } from 'node:path';
 
 import type { BuildOptions, Plugin } from 'esbuild';
 
-/** The thread that sends heartbeats is the only part of a program that Node loads by itself. It needs no address. */
+/** Node loads the threads of a program by itself. */
 const ENTRIES = [
+  'server/main',
   'coordination/main',
   'slave/main',
   'client/main',
   'client/index',
   'slave/io/heartbeat-worker',
+  'server/io/coordination-worker',
 ];
 
-/** As deep as the programs are. */
-const BESIDE = 'src/program';
+/** An expression for the folder of all programs, in any of the entries. */
+const ROOT = String.raw`import.meta.url.replace(/[^/]+\/(io\/)?[^/]+$/, '')`;
 
 /** Modules find other files by their own address, so each is told the one that it would have if it stood alone. */
 const ownAddresses = (texts: ReadonlyMap<string, string>): Plugin => ({
@@ -29,8 +31,8 @@ const ownAddresses = (texts: ReadonlyMap<string, string>): Plugin => ({
     build.onLoad({ filter: /\/src\/.*\.ts$/ }, async ({ path }) => {
       const file = relative('', path);
       const text = texts.get(file) ?? (await readFile(path, 'utf8'));
-      const alone = relative(resolve(BESIDE), path).replace(/\.ts$/, '.js');
-      const address = `new URL('${alone}', import.meta.url).href`;
+      const alone = relative('src', path).replace(/\.ts$/, '.js');
+      const address = `new URL('${alone}', ${ROOT}).href`;
       return { contents: text.replaceAll('import.meta.url', address), loader: 'ts' };
     });
   },

@@ -30,11 +30,11 @@ const prose = [
   ...['docs', 'src', 'test'].flatMap((folder) => filesBelow(folder, '.md')),
 ];
 
-const roles = ['coordination', 'slave', 'client', 'dashboard'] as const;
+const roles = ['server', 'coordination', 'slave', 'client', 'dashboard'] as const;
 
 const programs = Object.values(packageJson.bin).map((path) => path.replace(/^dist(.*)\.js$/, 'src$1.ts'));
 
-/** Where the three programs, the library and the two pages begin. */
+/** Where the programs, the library and the two pages begin. */
 const doors = [
   ...programs,
   'src/client/index.ts',
@@ -95,11 +95,11 @@ describe('the house', () => {
       expect(lost).to.deep.equal([]);
     });
 
-    // What two roles share is a promise to the bit; it has one room, where both can see it.
+    // What two roles share is a promise to the bit; it has one room, where both can see it. Only `piazza-server` runs several.
     it('never join two roles', () => {
       const roleOf = (file: string): string | undefined => file.split('/')[1];
       const roomsOf = (from: string, to: string): boolean =>
-        roles.some((role) => role === roleOf(to)) && roleOf(from) !== roleOf(to);
+        roles.some((role) => role === roleOf(to)) && ![roleOf(to), 'server'].includes(roleOf(from));
       expect(importsThat(roomsOf)).to.deep.equal([]);
     });
 
@@ -170,10 +170,11 @@ describe('the house', () => {
       );
     });
 
-    // A second environment of the storage library in one process is undefined, and the worker must start at once.
-    it('keep the storage library out of every worker', () => {
-      const workers = sources.filter((file) =>
-        /\bparentPort\b[^;]*from 'node:worker_threads'/.test(textOf(file)),
+    // Two threads must not open the same store, and the heartbeats must start at once.
+    it("keep the storage library out of a slave's workers", () => {
+      const workers = sources.filter(
+        (file) =>
+          file.startsWith('src/slave/') && /\bparentPort\b[^;]*from 'node:worker_threads'/.test(textOf(file)),
       );
       const heavy = workers.filter((worker) =>
         [...reachedFrom([worker], ours)].some((file) => packagesOf(file).includes('lmdb')),

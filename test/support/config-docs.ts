@@ -10,7 +10,7 @@ import { PORT_MAX } from '../../src/common/address.ts';
 
 const HEAD = `# Settings
 
-Every option of the three programs. \`npm run docs\` prints this page from \`src/common/config/schema.ts\`: change it there.
+Every option of the programs. \`npm run docs\` prints this page from \`src/common/config/schema.ts\`: change it there.
 
 A setting can come from four places. The first of them that has it wins:
 
@@ -36,19 +36,26 @@ cluster was created.
 const settingsOf = (name: keyof typeof programs): readonly Setting[] =>
   Object.values(programs[name].settings);
 
-const [coordination, slave, client] = [
+const [server, coordination, slave, client] = [
+  settingsOf('piazza-server'),
   settingsOf('coordination-server'),
   settingsOf('slave-server'),
   settingsOf('piazza-client'),
 ];
 
 const isShared = (setting: Setting): boolean => coordination.includes(setting) && slave.includes(setting);
+const isOfParts = (setting: Setting): boolean => coordination.includes(setting) || slave.includes(setting);
 const isOwn = (setting: Setting): boolean => !isShared(setting);
 
 /** The whole page. */
 export const configPage = (): string =>
   [
     HEAD,
+    section(
+      'piazza-server',
+      server.filter((setting) => !isOfParts(setting)),
+    ),
+    `It also has these options of the sections below: ${written(server.filter(isOfParts).map(optionOf).join(', '))}.\n`,
     section('Both servers', coordination.filter(isShared)),
     section('coordination-server', coordination.filter(isOwn)),
     section('slave-server', slave.filter(isOwn)),

@@ -13,7 +13,7 @@ import { isSuite, runSuite, stopSuites, type SuiteName, suiteNames } from './sui
 type Rounds = readonly (readonly (readonly SuiteName[])[])[];
 
 const QUICK: Rounds = [
-  [['unit'], ['parts', 'simulation']],
+  [['unit'], ['parts', 'simulation', 'server']],
   // Tests of faults often wait, and seldom for a processor. So the tests of what does not fail run beside them.
   [['system'], ['clients']],
   [['browser']],

@@ -56,6 +56,7 @@ const suites = {
   unit: { ...quick('unit', 'unit'), boundMs: 420_000, comfortMs: 150_000 },
   simulation: { command: freshSeeds(), boundMs: 360_000, comfortMs: 60_000 },
   parts: { ...quick('parts', 'system', 'test/system/parts/*.test.ts'), boundMs: 420_000, comfortMs: 120_000 },
+  server: { ...mocha('system', 'test/system/server/*.test.ts'), boundMs: 420_000, comfortMs: 100_000 },
   clients: {
     ...quick('clients', 'system', 'test/system/clients/*.test.ts'),
     boundMs: 420_000,

@@ -89,6 +89,8 @@ export interface AddressesSetting extends Common {
   readonly max: number;
   /** Also accepts an IPv6 address without brackets, as Redis writes it. */
   readonly isAsRedis?: true;
+  /** Also accepts a host alone. Its port is then 0. */
+  readonly isPortOptional?: true;
 }
 
 export interface HostsSetting extends Common {

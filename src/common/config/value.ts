@@ -39,7 +39,7 @@ export function wanted(setting: Setting): string {
     case 'flag':
       return 'true or false';
     case 'addresses':
-      return `HOST:PORT, at most ${setting.max} of them`;
+      return `${setting.isPortOptional === true ? 'HOST or ' : ''}HOST:PORT, at most ${setting.max} of them`;
     case 'hosts':
       return `a host name, at most ${setting.max} of them`;
     default:
@@ -114,7 +114,14 @@ function parseList(setting: ListSetting, raw: unknown): Parsed {
 
 function itemParser(setting: ListSetting): (text: string) => Address | string | undefined {
   if (setting.kind === 'hosts') return (text) => (isHost(text) ? text : undefined);
+  if (setting.isPortOptional === true) return (text) => parseAddress(text) ?? hostAlone(text);
   return setting.isAsRedis === true ? parseRedisAddress : parseAddress;
+}
+
+/** With a single colon, what follows it was meant as a port. */
+function hostAlone(text: string): Address | undefined {
+  const host = text.replace(/^\[(.*)\]$/, '$1');
+  return isHost(host) && host.split(':').length !== 2 ? { host, port: 0 } : undefined;
 }
 
 /** Only decimal digits are accepted: `1e3`, `0x10`, ` 7` and `7.0` are usually mistakes. */

@@ -19,15 +19,18 @@ import { type OwnDirectory, takeDirectory } from '../../common/journal/io/own-di
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { messageOf } from '../../common/thrown.ts';
 import type { View } from '../../common/view.ts';
-import type { Gateway } from '../../gateway/io/port.ts';
+import type { ClusterFacts, Gateway } from '../../gateway/io/port.ts';
 import { serveGateway } from '../../gateway/io/gateway-server.ts';
 import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
 import { clientsMax } from '../../redis/protocol/io/open-files.ts';
 import { messageOf as publishedIn, wordsOf } from '../../redis/session/relayed.ts';
 import type { InfoSection } from '../../redis/session/info.ts';
 import type { Interpreter } from '../../redis/scripting/interpreter.ts';
+import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import { Settings } from '../../redis/session/settings.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
+import type { UsersRequest } from '../../redis/users/change.ts';
+import { linesOf } from '../../redis/users/users.ts';
 import type { Refusal, SharedOrder } from '../membership/order.ts';
 import { patienceMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
@@ -53,6 +56,8 @@ interface FrontOptions {
   readonly accounts: Accounts;
   readonly scripts: Interpreter;
   readonly peerPort: number;
+  /** Where the gateway listens. */
+  readonly host: string;
   readonly leader: Leader;
   readonly observer: Observer;
   readonly runner: CoordinatorRunner;
@@ -108,6 +113,35 @@ export class Front {
     return this.#options.observer.info();
   }
 
+  get facts(): ClusterFacts {
+    const { view, lost } = this.#shown;
+    return { settings: view.settings, lost: [...lost], info: this.info, slackMs: this.#slackMs };
+  }
+
+  get users(): readonly string[] {
+    return linesOf(this.#options.accounts.users);
+  }
+
+  get #slackMs(): number {
+    const { state } = this.#options.runner;
+    return patienceMsOf(state) - state.view.settings.windowMs;
+  }
+
+  /** Answers `PIAZZA …`, or has the leader answer it. */
+  admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
+    const { leader, observer } = this.#options;
+    const { elsewhere } = leader;
+    return elsewhere === undefined ? observer.admin(args, by) : leader.ask(elsewhere, args, by);
+  }
+
+  changeUsers(request: UsersRequest, by: string): Promise<Refusal> {
+    return this.#files.change(request, by);
+  }
+
+  changeLibraries(change: LibrariesChange, by: string): Promise<Refusal> {
+    return this.#order({ kind: 'functions', change }, by);
+  }
+
   /** A client of another server has published this. */
   deliver(words: readonly Buffer[]): void {
     const message = publishedIn(words);
@@ -149,9 +183,8 @@ export class Front {
   }
 
   async #bind(port: number, { store: id, start }: OwnDirectory): Promise<void> {
-    const { config, secret, encryption, accounts, scripts, peerPort, leader, observer, runner } =
-      this.#options;
-    const { host, readFrom, allowFlush, sockets } = config;
+    const { config, secret, encryption, accounts, scripts, host, peerPort, leader, observer } = this.#options;
+    const { readFrom, allowFlush, sockets } = config;
     const log = this.#options.log.child('gateway');
     const uncertain = new UncertainLog(log);
     const bind = (at: number): Promise<Gateway> =>
@@ -166,16 +199,13 @@ export class Front {
         isAlone: () => leader.isCutOff,
         colleagues: () => leader.otherGateways,
         callbacks: {
-          changeUsers: (request, by) => this.#files.change(request, by),
-          changeLibraries: (change, by) => this.#order({ kind: 'functions', change }, by),
-          admin: (args, by) => {
-            const { elsewhere } = leader;
-            return elsewhere === undefined ? observer.admin(args, by) : leader.ask(elsewhere, args, by);
-          },
+          changeUsers: (request, by) => this.changeUsers(request, by),
+          changeLibraries: (change, by) => this.changeLibraries(change, by),
+          admin: (args, by) => this.admin(args, by),
           share: (message) => leader.publish(wordsOf(message)),
           isSecond: () => leader.elsewhere !== undefined,
           info: () => observer.info(),
-          slackMs: () => patienceMsOf(runner.state) - runner.state.view.settings.windowMs,
+          slackMs: () => this.#slackMs,
           busyAt: () => leader.busyAt,
           uncertain: (what) => uncertain.note(what),
           linkChanged: (slave, isOpen, why) =>

@@ -50,6 +50,26 @@ export interface GatewayCallbacks {
   linkChanged?(slave: SlaveId, open: boolean, why: string): void;
 }
 
+/** What a coordination server knows beyond the view. */
+export interface ClusterFacts {
+  readonly settings: ClusterSettings;
+  readonly lost: readonly Partition[];
+  /** What INFO says of the cluster. */
+  readonly info: readonly InfoSection[];
+  readonly slackMs: number;
+}
+
+/** A coordination server in the same process as a slave. With it, the slave's gateway takes every command. */
+export interface Coordination extends Required<
+  Pick<GatewayCallbacks, 'admin' | 'changeUsers' | 'changeLibraries'>
+> {
+  /** The users as it knew them when it started. */
+  readonly users: readonly string[];
+  readonly facts: ClusterFacts;
+  /** Called when they have changed. */
+  onFacts: () => void;
+}
+
 export interface GatewayOptions {
   readonly name: GatewayName;
   readonly host: string;

@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import { typeOf } from '../../redis/commands/data/entry.ts';
 import { usersFrom } from '../../redis/users/users.ts';
 import { gatewayWithin } from '../../gateway/io/gateway-server.ts';
-import type { Gateway } from '../../gateway/io/port.ts';
+import type { Coordination, Gateway } from '../../gateway/io/port.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { Uncertainty } from '../../common/fault.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -27,7 +27,7 @@ import {
 } from '../../redis/protocol/io/server.ts';
 import type { UncertainCount } from '../../common/message/uncertain-count.ts';
 import { type InfoSection, infoSections } from '../../redis/session/info.ts';
-import type { View } from '../../common/view.ts';
+import { type ClusterSettings, isFounded, type View } from '../../common/view.ts';
 import { askTheGateway, SlaveCommands, type SlaveOptions } from '../serving/slave-commands.ts';
 import type { Fingerprint } from '../serving/transaction.ts';
 import type { MachineRunner } from './machine-runner.ts';
@@ -46,10 +46,9 @@ export interface ClientServerOptions extends Pick<
   readonly encryption: RespServerOptions['encryption'];
   readonly secret: ClusterSecret | undefined;
   readonly log: Log;
+  /** The coordination server in the same process. */
+  readonly coordination?: Coordination | undefined;
 }
-
-/** A slave does not know which partitions are lost. Their commands wait for as long as a request may take. */
-const NONE_LOST: ReadonlySet<never> = new Set();
 
 export class ClientServer {
   readonly commands: SlaveCommands;
@@ -60,6 +59,10 @@ export class ClientServer {
   readonly #options: ClientServerOptions;
   #server: RespServer | undefined;
   #readPort = 0;
+  #view: View | undefined;
+  #onServed = (): void => undefined;
+  /** Resolves when it is known who owns the partitions. */
+  readonly served = new Promise<void>((resolve) => (this.#onServed = resolve));
 
   constructor(options: ClientServerOptions) {
     const { runner, version } = options;
@@ -100,13 +103,26 @@ export class ClientServer {
     };
     this.#reception = new Reception(handler);
     this.#server = await serveResp({ host, port, handler: this.#reception, sockets, encryption, log });
+    const { coordination } = this.#options;
+    if (coordination === undefined) return;
+    this.setUsers(coordination.users);
+    this.#gateway = this.#openGateway(coordination.facts.settings);
+    coordination.onFacts = () => this.#showView();
   }
 
   /** The cluster has changed, or is known for the first time. */
   follow(view: View): void {
-    if (!traits[view.settings.replication].isServedAnywhere) return;
-    this.#gateway ??= this.#openGateway(view);
-    this.#gateway.updateView(view, NONE_LOST);
+    this.#view = view;
+    if (traits[view.settings.replication].isServedAnywhere)
+      this.#gateway ??= this.#openGateway(view.settings);
+    this.#showView();
+    if (isFounded(view)) this.#onServed();
+  }
+
+  /** A slave alone does not know which partitions are lost. Their commands wait for as long as a request may take. */
+  #showView(): void {
+    if (this.#view !== undefined)
+      this.#gateway?.updateView(this.#view, new Set(this.#options.coordination?.facts.lost));
   }
 
   setUsers(lines: readonly string[]): void {
@@ -116,9 +132,9 @@ export class ClientServer {
     this.#gateway?.usersChanged(isFirst);
   }
 
-  #openGateway({ settings }: View): Gateway {
+  #openGateway(settings: ClusterSettings): Gateway {
     invariant(this.#server !== undefined && this.#reception !== undefined, 'clients have a port first');
-    const { runner, boots, ...options } = this.#options;
+    const { runner, boots, coordination, ...options } = this.#options;
     const { port } = this.#server;
     const { self } = runner.state.config;
     const gateway = gatewayWithin(this.#server, {
@@ -127,7 +143,12 @@ export class ClientServer {
       ...{ port, peerPort: 0, settings, near: self.slave },
       readFrom: 'owner',
       callbacks: {
-        admin: () => askTheGateway,
+        admin: (args, by) => coordination?.admin(args, by) ?? askTheGateway,
+        ...(coordination && {
+          changeUsers: (request, by) => coordination.changeUsers(request, by),
+          changeLibraries: (change, by) => coordination.changeLibraries(change, by),
+          slackMs: () => coordination.facts.slackMs,
+        }),
         busyAt: () => runner.busyAt,
         commandsBeside: () => this.commands.desk.commandCount,
         publish: (message) => {

@@ -1,0 +1,98 @@
+/** The settings of `piazza-server`. Most are those of its two parts; `server/parts.ts` gives each what it needs. */
+import { PORT_MAX } from '../address.ts';
+import { coordinationSettings } from './coordination-settings.ts';
+import { dashboardSettings } from './dashboard-settings.ts';
+import { divisionSettings } from './division-settings.ts';
+import { logSettings } from './log-settings.ts';
+import { secretSettings } from './secret-settings.ts';
+import type { Settings } from './setting.ts';
+import { slaveSettings } from './slave-settings.ts';
+import { socketsSettings } from './sockets-settings.ts';
+import { tlsSettings } from './tls-settings.ts';
+import { usersSettings } from './users-settings.ts';
+
+const { httpPort, replication, minCopies, allowFlush, rejoinGraceMs } = coordinationSettings;
+const { heartbeatMs, windowMs, promiseMs, requestTimeoutMs, scriptTimeLimitMs } = coordinationSettings;
+const { zone, copyRate, drainTimeoutMs, durability, logKeepBytes } = slaveSettings;
+
+export const serverSettings = {
+  bind: {
+    kind: 'text',
+    form: 'host',
+    isOptional: true,
+    option: 'bind',
+    group: 'Network',
+    what: "address to listen on; by default this machine's address in --servers, or 127.0.0.1",
+    why: 'Clients of other machines need a password: see --protected-mode.',
+  },
+  port: {
+    kind: 'integer',
+    option: 'port',
+    group: 'Network',
+    preset: 6379,
+    min: 0,
+    max: PORT_MAX,
+    what: 'TCP port for clients, from which all other ports follow',
+    why: 'The port of Redis.',
+  },
+  servers: {
+    kind: 'addresses',
+    isPortOptional: true,
+    option: 'servers',
+    group: 'Network',
+    preset: [],
+    max: 16,
+    what: 'HOST[:PORT] of all machines, this one included, in the same order at each',
+    why: 'PORT is the port for clients, by default the same as here. With three machines, any one of them may die.',
+  },
+  advertise: {
+    kind: 'text',
+    form: 'host',
+    isOptional: true,
+    option: 'advertise',
+    group: 'Network',
+    what: 'host name or address at which others reach this machine; by default its name in --servers',
+    why: 'For containers and NAT, where others cannot use the address that it listens on.',
+  },
+  httpPort: { ...httpPort, why: 'Several servers fit on one host if their ports are 100 apart.' },
+  zone,
+  ...secretSettings,
+  ...usersSettings,
+  ...tlsSettings,
+  ...dashboardSettings,
+  dir: {
+    kind: 'text',
+    form: 'path',
+    option: 'dir',
+    group: 'Storage',
+    preset: './piazza-data',
+    what: 'directory for the data, which is kept in its folder piazza-server',
+    why: 'Never put an old copy of it back: the cluster would take it for the latest.',
+  },
+  durability,
+  partitions: {
+    ...divisionSettings.partitions,
+    preset: 1,
+    why: 'With 1, the cluster is one Redis. With more it is a ring, which spreads the keys as Redis Cluster does.',
+  },
+  replicas: {
+    kind: 'integer',
+    option: 'replicas',
+    group: 'Copies',
+    preset: 0,
+    min: 0,
+    max: 16,
+    what: 'how many machines hold each key; 0: all, but three at most',
+    why: 'A write waits for the slowest copy.',
+  },
+  replication,
+  minCopies,
+  rejoinGraceMs: { ...rejoinGraceMs, preset: 60_000, why: 'Long enough for a restart.' },
+  copyRate,
+  ...{ heartbeatMs, windowMs, promiseMs, requestTimeoutMs, scriptTimeLimitMs, drainTimeoutMs },
+  databases: divisionSettings.databases,
+  allowFlush: { ...allowFlush, preset: 'yes', why: 'They work, as in Redis.' },
+  logKeepBytes,
+  ...socketsSettings,
+  ...logSettings,
+} as const satisfies Settings;

@@ -1,0 +1,89 @@
+/** The coordination server of `piazza-server`, as the main thread sees it. If its thread ends, the process does. */
+import { Worker } from 'node:worker_threads';
+
+import { unreachable } from '../../common/invariant.ts';
+import type { Ending } from '../../common/io/process.ts';
+import type { ServerPorts } from '../../common/message/servers.ts';
+import type { Reply } from '../../common/reply.ts';
+import type { ClusterFacts, Coordination } from '../../gateway/io/port.ts';
+import { decodeReply } from '../../redis/protocol/scanner.ts';
+import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
+import type { UsersRequest } from '../../redis/users/change.ts';
+import type { Call, FromThread, ThreadData, ToThread } from './thread-messages.ts';
+
+type Started = FromThread & { readonly kind: 'started' };
+
+export class CoordinationThread implements Coordination {
+  readonly ports: ServerPorts;
+  readonly users: readonly string[];
+  facts: ClusterFacts;
+  onFacts = (): void => undefined;
+  readonly #worker: Worker;
+  /** A client waits for each, so there are no more than clients may have open. */
+  readonly #calls = new Map<number, (text: string | undefined) => void>();
+  #lastCall = 0;
+
+  /** Resolves when its ports are open. */
+  static start(workerData: ThreadData, ending: Ending): Promise<CoordinationThread> {
+    const worker = new Worker(new URL('./coordination-worker.js', import.meta.url), {
+      name: 'coordination',
+      workerData,
+    });
+    worker.on('error', (error) => {
+      throw error;
+    });
+    worker.on('exit', () => ending.fail('the thread of the coordination server has ended: start it again'));
+    return new Promise((resolve) => {
+      let thread: CoordinationThread | undefined;
+      worker.on('message', (message: FromThread) => {
+        if (message.kind === 'failed') ending.fail(message.line);
+        else if (message.kind === 'started') resolve((thread = new CoordinationThread(worker, message)));
+        else if (thread !== undefined) thread.#hear(message);
+      });
+    });
+  }
+
+  private constructor(worker: Worker, { ports, facts, users }: Started) {
+    this.#worker = worker;
+    this.ports = ports;
+    this.facts = facts;
+    this.users = users;
+  }
+
+  async admin(args: readonly Buffer[], by: string): Promise<Reply | undefined> {
+    const text = await this.#call({ kind: 'admin', words: args.map((word) => word.toString('latin1')), by });
+    return text === undefined ? undefined : decodeReply(Buffer.from(text, 'latin1'));
+  }
+
+  changeUsers(request: UsersRequest, by: string): Promise<string | undefined> {
+    return this.#call({ kind: 'users', request, by });
+  }
+
+  changeLibraries(change: LibrariesChange, by: string): Promise<string | undefined> {
+    return this.#call({ kind: 'libraries', change, by });
+  }
+
+  async stop(why: string): Promise<void> {
+    await this.#call({ kind: 'stop', why });
+  }
+
+  #call(call: Call): Promise<string | undefined> {
+    const message: ToThread = { number: (this.#lastCall += 1), call };
+    this.#worker.postMessage(message);
+    return new Promise((resolve) => this.#calls.set(message.number, resolve));
+  }
+
+  #hear(message: FromThread & { readonly kind: 'facts' | 'answer' }): void {
+    switch (message.kind) {
+      case 'facts':
+        this.facts = message.facts;
+        return this.onFacts();
+      case 'answer':
+        this.#calls.get(message.number)?.(message.text);
+        this.#calls.delete(message.number);
+        return;
+      default:
+        return unreachable(message);
+    }
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * The thread in which `piazza-server` runs its coordination server. A long command keeps the main thread busy for seconds, and
+ * the cluster must be led meanwhile.
+ */
+import { parentPort, workerData } from 'node:worker_threads';
+
+import { Bug, invariant, unreachable } from '../../common/invariant.ts';
+import { createLog } from '../../common/io/log.ts';
+import type { Ending } from '../../common/io/process.ts';
+import { messageOf } from '../../common/thrown.ts';
+import {
+  type CoordinationServer,
+  startCoordinationServer,
+} from '../../coordination/io/coordination-server.ts';
+import { encodeReply } from '../../redis/protocol/writer.ts';
+import type { Call, FromThread, ThreadData, ToThread } from './thread-messages.ts';
+
+/** How old the facts that the main thread has may be. Nothing depends on them but INFO and how long a client waits for an error. */
+const FACTS_EVERY_MS = 250;
+
+const { config, beside } = workerData as ThreadData; // As `coordination-thread.ts` has given it.
+const tell = (message: FromThread): void => parentPort?.postMessage(message);
+
+function fail(line: string): never {
+  tell({ kind: 'failed', line });
+  // In a worker this ends only the thread.
+  process.exit(1);
+}
+
+const ending: Ending = { end: fail, fail };
+
+async function answerOf(server: CoordinationServer, call: Call): Promise<string | undefined> {
+  const { front } = server;
+  switch (call.kind) {
+    case 'admin': {
+      const words = call.words.map((word) => Buffer.from(word, 'latin1'));
+      const reply = await front.admin(words, call.by);
+      return reply === undefined ? undefined : encodeReply(reply, 2).toString('latin1');
+    }
+    case 'users':
+      return front.changeUsers(call.request, call.by);
+    case 'libraries':
+      return front.changeLibraries(call.change, call.by);
+    case 'stop':
+      await server.stop(call.why);
+      return undefined;
+    default:
+      return unreachable(call);
+  }
+}
+
+function serve(server: CoordinationServer): void {
+  invariant(parentPort !== null, 'it runs as a worker');
+  const { ports, front } = server;
+  parentPort.on('message', ({ number, call }: ToThread) => {
+    void answerOf(server, call).then((text) => tell({ kind: 'answer', number, text }));
+  });
+  tell({ kind: 'started', ports, facts: front.facts, users: front.users });
+  let told = '';
+  setInterval(() => {
+    const { facts } = front;
+    const text = JSON.stringify(facts);
+    if (text !== told) tell({ kind: 'facts', facts });
+    told = text;
+  }, FACTS_EVERY_MS);
+}
+
+const log = createLog({ format: config.logFormat, level: config.logLevel });
+try {
+  serve(await startCoordinationServer(config, { log, ending, beside }));
+} catch (error) {
+  if (error instanceof Bug) throw error;
+  fail(messageOf(error));
+}

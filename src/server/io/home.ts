@@ -1,0 +1,59 @@
+/**
+ * The folder of a machine, `piazza-server` in `--dir`:
+ *
+ *     id              the name of its slave, which stays when the machine gets another name or address
+ *     secret          only without `--servers` and `--secret-file`: keeps strangers from the ports between its parts
+ *     coordination/   slave/
+ */
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join, resolve } from 'node:path';
+
+import type { Address } from '../../common/address.ts';
+import type { ServerConfig } from '../../common/config/schema.ts';
+import { isName } from '../../common/ids.ts';
+import { codeOf, messageOf } from '../../common/thrown.ts';
+import type { Machine } from '../parts.ts';
+
+const HOST_CHARACTERS_MAX = 40;
+
+/** Makes what is missing. Throws with a message for the user if it cannot. */
+export function settle(config: ServerConfig, entry: Address | undefined): Machine {
+  const home = resolve(config.dir, 'piazza-server');
+  try {
+    mkdirSync(home, { recursive: true, mode: 0o700 });
+    const id = kept(join(home, 'id'), () => nameOf(entry ?? { host: hostname(), port: config.port }));
+    if (!isName(id)) throw new Error('its file id does not hold the name of a slave');
+    if (entry !== undefined || config.secretFile !== undefined)
+      return { id, home, entry, secretFile: config.secretFile };
+    const secretFile = join(home, 'secret');
+    kept(secretFile, () => randomBytes(32).toString('base64'));
+    return { id, home, entry, secretFile };
+  } catch (error) {
+    throw new Error(`cannot use ${home} (${messageOf(error)}): choose another directory with --dir`, {
+      cause: error,
+    });
+  }
+}
+
+const nameOf = ({ host, port }: Address): string =>
+  `${
+    host
+      .replaceAll(/[^A-Za-z0-9.-]/g, '-')
+      .replace(/^[.-]+/, '')
+      .slice(0, HOST_CHARACTERS_MAX) || 'host'
+  }-${port}`;
+
+/** The line in a file, which is written if it is not there. A crash leaves all of it or nothing. */
+function kept(file: string, make: () => string): string {
+  try {
+    return readFileSync(file, 'utf8').trim();
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT') throw error;
+  }
+  const line = make();
+  writeFileSync(`${file}.new`, `${line}\n`, { mode: 0o600, flush: true });
+  renameSync(`${file}.new`, file);
+  return line;
+}

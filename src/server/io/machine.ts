@@ -1,0 +1,46 @@
+/**
+ * One machine of a cluster: a slave in the main thread, and a coordination server in another one.
+ *
+ *     clients ─► the slave's port ─► gateway ─┬─ this machine owns the key ─► the slave's machine
+ *                                             ├─ another one does ──────────► its slave
+ *                                             └─ PIAZZA …, users, functions ─► the coordination thread
+ */
+import { dialHost } from '../../common/address.ts';
+import type { ServerConfig } from '../../common/config/schema.ts';
+import { slaveId } from '../../common/ids.ts';
+import type { Log } from '../../common/io/log.ts';
+import { type Ending, type Running, say } from '../../common/io/process.ts';
+import { packageVersion } from '../../common/io/version.ts';
+import { startSlave } from '../../slave/io/slave-process.ts';
+import { findingsOf, partsOf } from '../parts.ts';
+import { CoordinationThread } from './coordination-thread.ts';
+import { settle } from './home.ts';
+import { ownEntryOf } from './own-entry.ts';
+import { stopMachine } from './stopping.ts';
+
+interface Around {
+  readonly log: Log;
+  readonly ending: Ending;
+}
+
+/** Rejects with a message for the user if it cannot start. */
+export async function startMachine(config: ServerConfig, { log, ending }: Around): Promise<Running> {
+  const machine = settle(config, await ownEntryOf(config));
+  const parts = partsOf(config, machine);
+  const { complaints, warnings } = findingsOf(config, parts);
+  if (complaints.length > 0) throw new Error(complaints.join('; '));
+  for (const warning of warnings) log.warn(warning);
+
+  const beside = slaveId(machine.id);
+  const coordination = await CoordinationThread.start({ config: parts.coordination, beside }, ending);
+  const { peerPort, httpPort } = coordination.ports;
+  const own = { host: dialHost(parts.coordination.host), port: peerPort };
+  const slave = await startSlave({
+    config: machine.entry === undefined ? { ...parts.slave, coordination: [own] } : parts.slave,
+    ...{ version: packageVersion(), log, ending, coordination },
+  });
+  // With several machines, commands wait for the others.
+  const served = config.servers.length > 1 ? Promise.resolve() : slave.served;
+  void served.then(() => say(`ready port=${slave.port} http-port=${httpPort}`));
+  return { stop: (why) => stopMachine(coordination, slave, why) };
+}

@@ -1,0 +1,46 @@
+/** Finds this machine in `--servers`. */
+import { lookup } from 'node:dns/promises';
+import { hostname, networkInterfaces } from 'node:os';
+
+import { type Address, formatAddress } from '../../common/address.ts';
+import type { ServerConfig } from '../../common/config/schema.ts';
+import { serversOf } from '../parts.ts';
+
+/** Undefined if there is no list. Rejects with a message for the user if no entry fits, or several. */
+export async function ownEntryOf(config: ServerConfig): Promise<Address | undefined> {
+  const { bind, advertise, port } = config;
+  const servers = serversOf(config);
+  if (servers.length === 0) return undefined;
+  const list = servers.map(formatAddress);
+  const twice = list.find((entry, at) => list.indexOf(entry) !== at);
+  if (twice !== undefined) throw new Error(`--servers names ${twice} twice`);
+  // Behind NAT the port in the list must be the same, because all others follow from it.
+  const candidates = servers.filter((server) => server.port === port);
+  const hasAny = (wanted: readonly string[]) => async (host: string) =>
+    (await addressesOf(host)).some((address) => wanted.includes(address));
+  const interfaces = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
+  // The surest sign comes first. Names need not have an address yet, as those of pods that are just starting.
+  const signs: readonly ((host: string) => boolean | Promise<boolean>)[] = [
+    (host) => host === advertise,
+    (host) => host === bind,
+    async (host) => bind !== undefined && hasAny(await addressesOf(bind))(host),
+    (host) => `${host}.`.toLowerCase().startsWith(`${hostname().toLowerCase()}.`),
+    hasAny(interfaces.map(({ address }) => address)),
+  ];
+  for (const isOurs of signs) {
+    const fits = await Promise.all(candidates.map(async ({ host }) => isOurs(host)));
+    const [own, ...others] = candidates.filter((_, at) => fits[at]);
+    if (own !== undefined && others.length === 0) return own;
+  }
+  throw new Error(
+    `cannot tell which of --servers ${list.join(',')} is this machine, at port ${port}: ` +
+      'give its entry with --bind HOST or --advertise HOST, and --port PORT',
+  );
+}
+
+/** None if the name cannot be resolved. */
+const addressesOf = (host: string): Promise<readonly string[]> =>
+  lookup(host, { all: true }).then(
+    (found) => found.map(({ address }) => address),
+    () => [],
+  );

@@ -1,0 +1,37 @@
+/** What the two threads of `piazza-server` say to each other. The coordination server answers each call once. */
+import type { CoordinationConfig } from '../../common/config/schema.ts';
+import type { SlaveId } from '../../common/ids.ts';
+import type { ServerPorts } from '../../common/message/servers.ts';
+import type { ClusterFacts } from '../../gateway/io/port.ts';
+import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
+import type { UsersRequest } from '../../redis/users/change.ts';
+
+export interface ThreadData {
+  readonly config: CoordinationConfig;
+  readonly beside: SlaveId;
+}
+
+/** Bytes travel as latin1. */
+export type Call =
+  | { readonly kind: 'admin'; readonly words: readonly string[]; readonly by: string }
+  | { readonly kind: 'users'; readonly request: UsersRequest; readonly by: string }
+  | { readonly kind: 'libraries'; readonly change: LibrariesChange; readonly by: string }
+  | { readonly kind: 'stop'; readonly why: string };
+
+export interface ToThread {
+  readonly number: number;
+  readonly call: Call;
+}
+
+export type FromThread =
+  | {
+      readonly kind: 'started';
+      readonly ports: ServerPorts;
+      readonly facts: ClusterFacts;
+      readonly users: readonly string[];
+    }
+  | { readonly kind: 'facts'; readonly facts: ClusterFacts }
+  /** A reply in RESP, or why a change was refused. */
+  | { readonly kind: 'answer'; readonly number: number; readonly text: string | undefined }
+  /** It cannot start, or cannot go on. The line says what to do. */
+  | { readonly kind: 'failed'; readonly line: string };

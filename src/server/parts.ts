@@ -1,0 +1,101 @@
+/**
+ * The settings of the two parts of a machine, as they follow from those of `piazza-server`.
+ *
+ *     port          clients                      port + 10001   other slaves
+ *     port + 80     HTTP                         port + 10002   reads from this machine's copy
+ *     port + 10000  the coordination server
+ *
+ * Nobody else needs the two ports between servers of a machine without `--servers`. There the system chooses them, so that
+ * it can run beside one on the next port, as a Redis can.
+ */
+import { type Address, dialHost, PORT_MAX } from '../common/address.ts';
+import { coordinationFindings, type Findings, slaveFindings } from '../common/config/relations.ts';
+import { resolve } from '../common/config/resolve.ts';
+import type { Configs, CoordinationConfig, ServerConfig, SlaveConfig } from '../common/config/schema.ts';
+import { invariant } from '../common/invariant.ts';
+
+const DISTANCES = { coordination: 10_000, peers: 10_001, reads: 10_002 };
+
+/** More copies cost time, and three outlive the loss of any machine with one to spare. */
+const COPIES = 3;
+
+/** What is found out about this machine when it starts. */
+export interface Machine {
+  /** The name of its slave. */
+  readonly id: string;
+  /** The folder for both parts. */
+  readonly home: string;
+  /** Its entry in `--servers`; undefined if there is no list. */
+  readonly entry: Address | undefined;
+  readonly secretFile: string | undefined;
+}
+
+export interface Parts {
+  readonly coordination: CoordinationConfig;
+  /** Without a list, `coordination` is empty: the port is known when that part has started. */
+  readonly slave: SlaveConfig;
+}
+
+/** The machines of `--servers`, each with its port for clients. */
+export const serversOf = ({ servers, port }: ServerConfig): readonly Address[] =>
+  servers.map((server) => (server.port === 0 ? { ...server, port } : server));
+
+export function partsOf(config: ServerConfig, { id, home, entry, secretFile }: Machine): Parts {
+  const host = config.bind ?? entry?.host ?? '127.0.0.1';
+  const coordination = serversOf(config).map((one) => ({ ...one, port: one.port + DISTANCES.coordination }));
+  const above = (distance: number): number =>
+    config.port === 0 || config.port + distance > PORT_MAX ? 0 : config.port + distance;
+  const between = (distance: number): number => (entry === undefined ? 0 : above(distance));
+  const shared = { ...config, host, coordination, secretFile };
+  const advertise = config.advertise ?? entry?.host ?? dialHost(host);
+  return {
+    coordination: {
+      ...defaultsOf('coordination-server', {}),
+      ...shared,
+      port: 0,
+      peerPort: between(DISTANCES.coordination),
+      dir: `${home}/coordination`,
+      replicas: replicasOf(config),
+    },
+    slave: {
+      ...defaultsOf('slave-server', { id }),
+      ...shared,
+      advertise,
+      peerPort: between(DISTANCES.peers),
+      readPort: above(DISTANCES.reads),
+      dir: `${home}/slave`,
+    },
+  };
+}
+
+/** What does not fit together. */
+export function findingsOf(config: ServerConfig, { coordination, slave }: Parts): Findings {
+  const found = [coordinationFindings(coordination), slaveFindings(slave)];
+  const highest = PORT_MAX - DISTANCES.reads;
+  const tooHigh = serversOf(config).filter(({ port }) => port < 1 || port > highest);
+  const all = (kind: keyof Findings): readonly string[] => [
+    ...new Set(found.flatMap((one) => one[kind].map((text) => text.replaceAll('--host', '--bind')))),
+  ];
+  return {
+    complaints: [
+      ...tooHigh.map(({ host }) => `the port of ${host} in --servers must be from 1 to ${highest}`),
+      ...all('complaints'),
+    ],
+    warnings: all('warnings'),
+  };
+}
+
+function replicasOf({ replicas, replication, servers }: ServerConfig): CoordinationConfig['replicas'] {
+  if (replicas > 0) return replicas;
+  if (replication === 'two-phase') return 'all';
+  return replication === 'raft' ? COPIES : Math.max(1, Math.min(COPIES, servers.length));
+}
+
+function defaultsOf<Name extends 'coordination-server' | 'slave-server'>(
+  program: Name,
+  commandLine: Readonly<Record<string, string>>,
+): Configs[Name] {
+  const resolution = resolve(program, { commandLine, env: {} });
+  invariant(resolution.kind === 'config', 'the defaults fit together');
+  return resolution.config;
+}
