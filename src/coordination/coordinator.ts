@@ -39,7 +39,7 @@ import {
 } from './liveness/heartbeat-tally.ts';
 import { hearBusy, quarantineSuspect } from './liveness/busy-slaves.ts';
 import { noteLate, OURSELVES } from './liveness/lateness.ts';
-import { bent, isAwaitedBack, nextEnd, noteDeath } from './membership/grace.ts';
+import { noteDeath } from './membership/grace.ts';
 import { isPossible, mayHold } from './membership/credible.ts';
 import { areAllAccountedFor } from './membership/missing.ts';
 import { hearBeat, isOnTrial } from './membership/newcomers.ts';
@@ -61,7 +61,7 @@ import {
 } from './state.ts';
 import { tellSums } from './reporting/summary.ts';
 import { OTHER_COPIES } from './journal.ts';
-import { aimAt } from './reconfiguration/target.ts';
+import { retarget } from './reconfiguration/target.ts';
 import { lookForLaggards } from './membership/upgrade.ts';
 import { answerThose, noteRefusedLogin, onUsersHeard } from './membership/users.ts';
 import { giveUpVetoes, onVetoing } from './membership/veto.ts';
@@ -387,25 +387,6 @@ function isSettled(state: State, { id, store }: SlaveRecord): boolean {
     const members = state.view.configurations[partition]?.members ?? [];
     return members.some((member) => member.slave === id && member.store === store);
   });
-}
-
-/** Computes the placement again when slaves have changed or a grace has ended. */
-function retarget(state: State): void {
-  const isGraceOver = state.now >= state.graceEnd;
-  if (state.changedSlaves.size === 0 && !isGraceOver && state.target.length > 0) return;
-  const { grace, now, view } = state;
-  const alive = [...view.slaves.values()].filter(
-    ({ id, stage }) => (stage !== 'dead' && !isOnTrial(state.newcomers, id)) || isAwaitedBack(grace, id, now),
-  );
-  const staying = alive.filter(({ stage }) => stage !== 'draining');
-  // If all slaves are leaving, they keep their data: nobody else can take it.
-  aimAt(
-    state,
-    (staying.length > 0 ? staying : alive).map(({ id }) => id),
-  );
-  state.target = bent(grace, state.placement, view.configurations, now);
-  state.graceEnd = nextEnd(grace, now);
-  if (isGraceOver) state.mustPlan = true;
 }
 
 /** Sends this step's changes of the view to everyone who keeps a copy. */

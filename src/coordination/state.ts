@@ -244,10 +244,12 @@ export interface State {
   /** Partitions whose fence no member with all data has answered, and when they are fenced again. */
   readonly resting: Map<Partition, Instant>;
   readonly lost: Map<Partition, readonly SlaveId[]>;
-  /** Which slaves should hold which partition now, with hand-back graces taken into account (`grace.ts`). */
+  /** Which slaves should hold which partition now (`reconfiguration/target.ts`). */
   target: Placement;
-  /** The same without hand-back graces. */
+  /** The same by the ring alone. */
   placement: Placement;
+  /** With one partition: the slaves that have a place in it, or are expected back to theirs. */
+  placed: readonly SlaveId[];
   readonly grace: Grace;
   /** When the next grace ends. */
   graceEnd: Instant;
@@ -337,6 +339,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     lost: new Map(),
     target: [],
     placement: [],
+    placed: [],
     grace: newGrace(policy),
     graceEnd: now,
     parting: new Set(),

@@ -63,7 +63,7 @@ describe('a slave that falls silent', () => {
   });
 
   it('is told that it was buried, and nothing that it says counts until it registers afresh', () => {
-    const { bench, owner, copy } = cast();
+    const { bench, owner, copy } = cast('ab');
     bench.beating.delete(copy);
     bench.wait(2 * SETTINGS.windowMs);
     expect(bench.sent(copy, 'buried')).to.have.length(1);

@@ -20,6 +20,7 @@ import {
 import type { Order } from '../../src/coordination/membership/order.ts';
 import type { Policy } from '../../src/coordination/membership/grace.ts';
 import { headChange, type Journal, newJournal, readJournal } from '../../src/coordination/journal.ts';
+import { configurationAt } from '../../src/coordination/state.ts';
 import { configuration, type Kind, P, SETTINGS, storeOf } from './slave-bench.ts';
 
 export const CLUSTER_ID = 'c'.repeat(32);
@@ -286,8 +287,13 @@ export function obey(bench: CoordinatorBench, ms = 2 * bench.settings.windowMs):
 function obeyOne(bench: CoordinatorBench, { link, message }: Kind<Effect, 'send'>): void {
   const [name] = [...bench.links].find(([, of]) => of === link) ?? [];
   if (name === undefined) return;
-  if (message.kind === 'fence' || message.kind === 'calm') bench.answers(name);
-  else if (message.kind === 'grow') {
+  if (message.kind === 'fence' || message.kind === 'calm') {
+    const answers = message.partitions.map((partition) => ({
+      ...{ partition, end: { epoch: epoch(0), seq: 0 }, adopted: configurationAt(bench.state, partition) },
+      ...{ promised: [], promisedAllMs: 0 },
+    }));
+    bench.says(name, { kind: 'fenced', epoch: message.epoch, answers });
+  } else if (message.kind === 'grow') {
     const { epoch: number, partition, members, ownerNonce } = message;
     bench.says(name, {
       kind: 'grown',
@@ -297,8 +303,29 @@ function obeyOne(bench: CoordinatorBench, { link, message }: Kind<Effect, 'send'
   } else if (message.kind === 'drop-grow') {
     const { partition, epoch: number } = message;
     bench.says(name, { kind: 'grow-dropped', partition, epoch: number, why: 'the copy was cancelled' });
-  } else if (message.kind === 'view' && message.configurations.length > 0 && bench.members.startsWith(name))
-    bench.serves(name);
+  } else if (message.kind === 'view') {
+    const items = message.configurations
+      .map(({ partition }) => ({ partition, ...configurationAt(bench.state, partition) }))
+      .filter(({ members }) => members[0]?.slave === name)
+      .map(({ partition, epoch: number }) => ({ partition, epoch: number }));
+    if (items.length > 0) bench.says(name, { kind: 'serving', items });
+  }
+}
+
+/** A healthy cluster of these slaves. */
+export function running(names: string, options: Options = {}): CoordinatorBench {
+  const bench = new CoordinatorBench(options);
+  for (const name of names) start(bench, name);
+  obey(bench, 3 * bench.settings.windowMs);
+  bench.effects = [];
+  return bench;
+}
+
+/** A new start of this slave registers, and sends heartbeats from now on. */
+export function start(bench: CoordinatorBench, name: string, more: Partial<Registration> = {}): void {
+  if (bench.links.has(name)) bench.reboot(name);
+  bench.register(name, more);
+  bench.beating.add(name);
 }
 
 /** A cluster of these slaves, founded and served. `roles` are the owner, the copies, and then the others. */

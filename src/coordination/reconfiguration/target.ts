@@ -1,16 +1,48 @@
 /**
- * Computes the placement for the slaves on the ring, and keeps ring and placement until that changes.
+ * The target: which slaves should hold which partition now.
  *
- * Most changes of the view do not concern the ring. So a join or a leave costs only what it changes, and a suspicion
- * costs nothing. Which slaves belong on the ring is decided elsewhere.
+ *     slaves on the ring ─► placement ─┬─► hand-back graces ───────────┬─► without slaves that step down ─► target
+ *                                      └─► one partition: who has it ──┘
+ *
+ * Most changes of the view do not concern the ring. So ring and placement are kept: a join or a leave costs only what it
+ * changes, and a suspicion costs nothing.
  */
-import type { SlaveId } from '../../common/ids.ts';
-import { placementOf } from '../placement/placement.ts';
+import type { Partition, SlaveId } from '../../common/ids.ts';
+import { isFounded } from '../../common/view.ts';
+import { bent, isAwaitedBack, nextEnd } from '../membership/grace.ts';
+import { isOnTrial } from '../membership/newcomers.ts';
+import { type Placement, placementOf } from '../placement/placement.ts';
 import { reseated } from '../placement/ring.ts';
-import { type Seating, settingsOf, type State } from '../state.ts';
+import { singlePlacementOf } from '../placement/single-partition.ts';
 import { zoneNames } from '../placement/zoned-copies.ts';
+import { configurationAt, isAlive, type Seating, settingsOf, type State } from '../state.ts';
 
-export function aimAt(state: State, slaves: readonly SlaveId[]): void {
+/** Computes the target again when something that it depends on has changed. */
+export function retarget(state: State): void {
+  const { grace, now, view } = state;
+  const isGraceOver = now >= state.graceEnd;
+  const isSingle = settingsOf(state).partitions === 1 && isFounded(view);
+  const isChanged = state.changedSlaves.size > 0 || (isSingle && state.changedPartitions.size > 0);
+  if (!isChanged && !isGraceOver && state.target.length > 0) return;
+  const slaves = seatedSlaves(state);
+  aimAt(state, slaves);
+  state.target = isSingle
+    ? placeSingle(state, slaves)
+    : bent(grace, state.placement, view.configurations, now);
+  state.graceEnd = nextEnd(grace, now);
+  if (isGraceOver) state.mustPlan = true;
+}
+
+function seatedSlaves({ view, newcomers, grace, now }: State): readonly SlaveId[] {
+  const alive = [...view.slaves.values()].filter(
+    ({ id, stage }) => (stage !== 'dead' && !isOnTrial(newcomers, id)) || isAwaitedBack(grace, id, now),
+  );
+  const staying = alive.filter(({ stage }) => stage !== 'draining');
+  // If all slaves are leaving, they keep their data: nobody else can take it.
+  return (staying.length > 0 ? staying : alive).map(({ id }) => id);
+}
+
+function aimAt(state: State, slaves: readonly SlaveId[]): void {
   const settings = settingsOf(state);
   const { seating } = state;
   const ring = reseated(seating.ring, new Set(slaves), settings.tokens);
@@ -23,3 +55,17 @@ export function aimAt(state: State, slaves: readonly SlaveId[]): void {
 
 const areSame = (a: Seating['zones'], b: Seating['zones']): boolean =>
   a.size === b.size && [...a].every(([slave, zone]) => b.get(slave) === zone);
+
+const ONLY = 0 as Partition; // Every cluster has it.
+
+function placeSingle(state: State, slaves: readonly SlaveId[]): Placement {
+  const { view, seating, placed, placement } = state;
+  const members = configurationAt(state, ONLY)
+    .members.filter(({ slave, store }) => view.slaves.get(slave)?.store === store)
+    .map(({ slave }) => slave);
+  const dead = new Set(slaves.filter((slave) => !isAlive(state, slave)));
+  const ring = placement[ONLY] ?? [];
+  const wanted = singlePlacementOf({ slaves, dead, members, placed, ring, zones: seating.zones });
+  state.placed = [...new Set([...wanted, ...placed.filter((slave) => dead.has(slave))])];
+  return [wanted];
+}

@@ -14,8 +14,8 @@ import {
   noteDeath,
   noteReturn,
 } from '../../../src/coordination/membership/grace.ts';
-import { CoordinatorBench, obey } from '../../support/coordinator-bench.ts';
-import { cast } from '../../support/coordinator-scenes.ts';
+import { CoordinatorBench, obey, running } from '../../support/coordinator-bench.ts';
+import type { Cast } from '../../support/coordinator-scenes.ts';
 import { configuration, SETTINGS } from '../../support/slave-bench.ts';
 
 const HAND_BACK_MS = 10_000;
@@ -148,15 +148,19 @@ describe('a bent placement', () => {
   });
 });
 
-describe('in a cluster', () => {
+describe('in a ring', () => {
+  type Actors = Omit<Cast, 'other'>;
+
   /** The owner died, the two others went on, and it is back: it holds everything again. */
-  function returned(): ReturnType<typeof cast> {
-    const actors = cast();
+  function returned(): Actors {
+    const bench = running('abc', { settings: SETTINGS });
+    const [owner = '', copy = ''] = bench.members;
+    const actors = { bench, owner, copy };
     comeAndGo(actors);
     return actors;
   }
 
-  function comeAndGo({ bench, owner }: ReturnType<typeof cast>): void {
+  function comeAndGo({ bench, owner }: Actors): void {
     bench.kill(owner);
     obey(bench);
     expect(bench.members).not.to.contain(owner);

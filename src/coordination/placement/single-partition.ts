@@ -1,0 +1,48 @@
+/**
+ * The placement of a cluster with one partition. It has no load to balance, and each change of the owner costs the clients of
+ * Sentinel their connections. So the ring only fills places that are free:
+ *
+ *     members ─► slaves that had a place ─► those that the ring names ─► the rest        in each group the live ones first
+ *
+ * Invariants
+ *   1. It has as many places as the ring's placement, in as many zones.
+ *   2. The owner stays the owner while it is alive and among the slaves.
+ *   3. A live member loses its place only to a slave of a zone with fewer members, or if there are too many members.
+ */
+import type { SlaveId } from '../../common/ids.ts';
+
+export interface SinglePartition {
+  /** The slaves that may be given a place, dead ones in their rejoin grace included. */
+  readonly slaves: readonly SlaveId[];
+  readonly dead: ReadonlySet<SlaveId>;
+  readonly zones: ReadonlyMap<SlaveId, string>;
+  /** The owner first. */
+  readonly members: readonly SlaveId[];
+  /** Those that had a place so far: learners, and members that are expected back. */
+  readonly placed: readonly SlaveId[];
+  /** The ring's placement. */
+  readonly ring: readonly SlaveId[];
+}
+
+/** Which slaves should hold the partition, the owner first. */
+export function singlePlacementOf(partition: SinglePartition): readonly SlaveId[] {
+  const { slaves, dead, zones, members, placed, ring } = partition;
+  const liveFirst = (group: readonly SlaveId[]): readonly SlaveId[] =>
+    [...group].sort((a, b) => Number(dead.has(a)) - Number(dead.has(b)));
+  const ranked = new Set([members, placed, [...ring, ...slaves]].flatMap(liveFirst));
+  const eligible = [...ranked].filter((slave) => slaves.includes(slave));
+  const chosen = acrossZones(eligible, zones).slice(0, ring.length);
+  return eligible.filter((slave) => chosen.includes(slave));
+}
+
+/** The first slave of each zone, then the second of each, and so on. A slave without a zone is a zone of its own. */
+function acrossZones(slaves: readonly SlaveId[], zones: SinglePartition['zones']): readonly SlaveId[] {
+  const counts = new Map<string, number>();
+  const rounds = slaves.map((slave) => {
+    const zone = zones.get(slave);
+    const round = zone === undefined ? 0 : (counts.get(zone) ?? 0);
+    if (zone !== undefined) counts.set(zone, round + 1);
+    return { slave, round };
+  });
+  return rounds.sort((a, b) => a.round - b.round).map(({ slave }) => slave);
+}
