@@ -32,8 +32,9 @@ export function parseRedisAddress(text: string, hostIfEmpty?: string): Address |
   return { host, port };
 }
 
-/** The host in an address such as `10.0.0.1:5000`; empty if there is none. */
-export const hostIn = (address: string): string => parseRedisAddress(address)?.host ?? '';
+/** The host in an address such as `10.0.0.1:5000`, or that of a Unix socket, `/run/redis.sock:0`; empty if there is none. */
+export const hostIn = (address: string): string =>
+  address.startsWith('/') ? 'localhost' : (parseRedisAddress(address)?.host ?? '');
 
 export const formatAddress = ({ host, port }: Address): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
@@ -48,6 +49,9 @@ export const isLoopback = (host: string): boolean => LOOPBACK.test(host);
 export const isLocal = (remoteHost: string, localHost: string): boolean =>
   isLoopback(remoteHost) || (remoteHost !== '' && remoteHost === localHost);
 
+/** Every IPv6 address, as Redis writes it. Unlike `::`, it takes no connections by IPv4. */
+export const ANY_IPV6_HOST = '::*';
+
 /**
  * Binding one of these hosts binds every address of the machine. Other machines cannot dial such a host; processes on
  * the same machine can use the loopback address instead.
@@ -55,6 +59,7 @@ export const isLocal = (remoteHost: string, localHost: string): boolean =>
 const ANY_HOSTS: ReadonlyMap<string, string> = new Map([
   ['0.0.0.0', '127.0.0.1'],
   ['::', '::1'],
+  [ANY_IPV6_HOST, '::1'],
 ]);
 
 export const isAnyHost = (host: string): boolean => ANY_HOSTS.has(host);

@@ -4,8 +4,9 @@
  */
 import { createSocket, type Socket } from 'node:dgram';
 
-export const openUdp = (family: number): Socket =>
+export const openUdp = (family: number, ipv6Only = false): Socket =>
   createSocket({
     type: family === 6 ? 'udp6' : 'udp4',
+    ipv6Only,
     lookup: (address, _, done) => done(null, address, family), // eslint-disable-line no-restricted-syntax -- Node's own sign for "no error".
   });

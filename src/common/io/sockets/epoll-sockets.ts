@@ -31,13 +31,13 @@ export function epollSockets(epoll: Epoll): Sockets {
   const input = Buffer.alloc(INPUT_BYTES);
   return {
     kind: 'epoll',
-    takeOver: (socket) => {
+    takeOver: (socket, address) => {
       const bound = fileOf(socket);
       const file = bound === undefined ? undefined : epoll.system.duplicate(bound);
-      if (file === undefined) return new NetSocket(socket);
-      const remoteAddress = addressOf(socket.remoteAddress, socket.remotePort);
+      if (file === undefined) return new NetSocket(socket, address);
+      const remoteAddress = address ?? addressOf(socket.remoteAddress, socket.remotePort);
       socket.on('error', () => undefined).destroy();
-      return new EpollSocket(epoll, input, { file, remoteAddress });
+      return new EpollSocket(epoll, input, { file, remoteAddress }, address);
     },
     listen: async (options, accept) => {
       // Node resolves the host and binds the port. A client that connects before we take over stays with Node.
@@ -118,12 +118,12 @@ class EpollSocket implements PlainSocket, Watched {
   #isClosed = false;
   #error: string | undefined;
 
-  constructor(epoll: Epoll, input: Buffer, { file, remoteAddress }: Client) {
+  constructor(epoll: Epoll, input: Buffer, { file, remoteAddress }: Client, localAddress?: string) {
     this.#epoll = epoll;
     this.#input = input;
     this.file = file;
     this.remoteAddress = remoteAddress;
-    this.localAddress = epoll.system.localAddressOf(file);
+    this.localAddress = localAddress ?? epoll.system.localAddressOf(file);
   }
 
   open(events: SocketEvents): void {

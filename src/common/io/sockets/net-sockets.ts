@@ -14,7 +14,7 @@ const FULL_READ_BYTES = 64 * 1024;
 
 export const netSockets: Sockets = {
   kind: 'net',
-  takeOver: (socket) => new NetSocket(socket),
+  takeOver: (socket, address) => new NetSocket(socket, address),
   listen: async (options, accept) => {
     const { server, port } = await openServer(options, accept);
     return { port, close: () => void server.close() };
@@ -48,10 +48,10 @@ export class NetSocket implements PlainSocket {
   #isPaused = false;
   #error: string | undefined;
 
-  constructor(socket: Socket) {
+  constructor(socket: Socket, address?: string) {
     this.#socket = socket;
-    this.remoteAddress = addressOf(socket.remoteAddress, socket.remotePort);
-    this.localAddress = addressOf(socket.localAddress, socket.localPort);
+    this.remoteAddress = address ?? addressOf(socket.remoteAddress, socket.remotePort);
+    this.localAddress = address ?? addressOf(socket.localAddress, socket.localPort);
   }
 
   get file(): number | undefined {

@@ -85,8 +85,11 @@ export interface DoorOptions {
 
 export interface Sockets {
   readonly kind: 'net' | 'epoll';
-  /** Takes over a connection that Node has just opened, before anything has been read from it. */
-  takeOver(socket: Socket): ClientSocket;
+  /**
+   * Takes over a connection that Node has just opened, before anything has been read from it. `address` names both ends if they
+   * have no host and port.
+   */
+  takeOver(socket: Socket, address?: string): PlainSocket;
   /** Rejects if it cannot listen, for instance because the port is taken. */
   listen(options: DoorOptions, accept: (socket: PlainSocket) => void): Promise<Door>;
 }

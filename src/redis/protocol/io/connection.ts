@@ -286,6 +286,10 @@ export class RespConnection implements Holder {
     return this.#stage === 'open' && !this.#isHeldBack && this.outputBytes < this.#outputEnough;
   }
 
+  get isHeldBack(): boolean {
+    return this.#isHeldBack;
+  }
+
   get isClosing(): boolean {
     return this.#stage !== 'open';
   }

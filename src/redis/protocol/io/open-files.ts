@@ -20,10 +20,10 @@ export function filesMax(): number {
   return soft === undefined ? Infinity : Number(soft);
 }
 
-export const clientsMaxOf = (files: number): number =>
+export const clientsMaxOf = (files: number, wanted = CLIENTS_MAX): number =>
   Math.max(
     1,
-    Math.min(CLIENTS_MAX, files - Math.min(OWN_FILES_MAX, Math.max(OWN_FILES_MIN, Math.floor(files / 4)))),
+    Math.min(wanted, files - Math.min(OWN_FILES_MAX, Math.max(OWN_FILES_MIN, Math.floor(files / 4)))),
   );
 
 /** The largest number of connections of a server in this process. */

@@ -7,25 +7,31 @@
  * Invariants
  *   1. There are at most `connectionsMax` clients at a time. Whoever gets no place (`places.ts`) gets an error and is
  *      closed, unless a client that has not logged in can be closed instead.
+ *      With `maxclients` there are no more clients than that, not counting other servers (`surplus.ts`).
  *   2. `handler.closed` is called once for each `handler.opened`, also when the server closes.
  */
 import { totalmem } from 'node:os';
 
-import { hostIn, isLocal } from '../../../common/address.ts';
+import { type Address, hostIn, isLocal } from '../../../common/address.ts';
 import { Deque } from '../../../common/deque.ts';
+import { EMPTY } from '../../../common/empty.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
-import type { ClientSocket, Door, Sockets } from '../../../common/io/sockets/socket.ts';
+import type { ClientSocket, Door, PlainSocket, Sockets } from '../../../common/io/sockets/socket.ts';
+import { openUnixDoor, type UnixPlace } from '../../../common/io/sockets/unix-door.ts';
 import { clientsMaxOf, FILES_ENOUGH, filesMax } from './open-files.ts';
 import { socketsOf } from '../../../common/io/sockets/sockets.ts';
-import { type Encryption, TlsOrPlain } from './tls-or-plain.ts';
+import { Surplus, tooManyClients } from './surplus.ts';
+import { type Encryption, noEncryption, TlsOrPlain } from './tls-or-plain.ts';
+import { isWord } from '../../commands/word.ts';
 import { CLIENTS_MAX } from '../../commands/limits.ts';
 import { SLOWER_THAN_MS } from '../../session/slow-log.ts';
 import type { Latencies } from '../../../common/latencies.ts';
-import { Failure } from '../../../common/reply.ts';
+import { SERVER } from '../../users/user.ts';
 import { Holdings, type HoldingLimits } from '../holdings.ts';
+import { IdleClients } from '../idle-clients.ts';
 import { hasPlace, type Places } from '../places.ts';
-import { requestLimits } from '../request.ts';
+import { type Request, requestLimits } from '../request.ts';
 import { encodeReply, SegmentPool } from '../writer.ts';
 import { RespConnection, type RespHandler, type Surroundings } from './connection.ts';
 import { Budget, type ConnectionLimits, type Traffic, Turn } from './shared.ts';
@@ -84,7 +90,12 @@ const fewerClients = (files: number): string =>
 const REFUSED_MS = 1_000;
 const REFUSED_MAX = 16;
 
-const tooMany = encodeReply(new Failure('ERR max number of clients reached'), 2);
+const tooMany = encodeReply(tooManyClients, 2);
+
+/** Places beyond `maxclients`: for other servers, and for those who may turn out to be one. */
+const SURPLUS_MAX = 256;
+
+const IDLE_LOOK_MS = 500;
 
 export interface RespServer {
   readonly port: number;
@@ -101,6 +112,13 @@ export interface RespServer {
    * together. Resolves with the port.
    */
   listenForReads(port: number): Promise<number>;
+  /** Listens for clients at one more address. `isTlsRequired`: whatever is so at the first. */
+  listenAt(address: Address, isTlsRequired?: boolean): Promise<void>;
+  listenAtPath(place: UnixPlace): Promise<void>;
+  /** Redis' `maxclients`: those that are connected stay. Returns how many there are files for, which may be fewer. */
+  limitClients(max: number): number;
+  /** Redis' `timeout`; 0: never. */
+  closeIdleAfter(ms: number): void;
   /** Accepts no more clients, writes the answers that are known, and closes every connection. */
   close(): Promise<void>;
 }
@@ -127,26 +145,28 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
   const files = filesMax();
   const clients = new Clients({ ...respLimits, connectionsMax: clientsMaxOf(files), ...limits }, options);
   const sockets = await socketsOf(wish);
-  const open = (at: number, isForReads: boolean): Promise<Door> =>
-    sockets.listen(
-      {
-        ...{ host, port: at, backlog: BACKLOG, keepAliveMs: KEEP_ALIVE_MS },
-        onRefused: (why) => clients.onRefused(why),
-      },
-      (socket) => {
-        const one = encryption === undefined ? socket : new TlsOrPlain(socket, encryption);
-        if ((socket.file ?? 0) >= files - LAST_FILES) clients.turnAway(one, 'EMFILE');
-        else clients.accept(one, isForReads);
-      },
-    );
-  const first = await open(port, false);
+  const manner = {
+    ...{ backlog: BACKLOG, keepAliveMs: KEEP_ALIVE_MS },
+    onRefused: (why: string) => clients.onRefused(why),
+  };
+  const acceptor = (tls: Encryption | undefined, isForReads: boolean) => (socket: PlainSocket) => {
+    const one = tls === undefined ? socket : new TlsOrPlain(socket, tls);
+    const entrance = { isForReads, isEncrypted: tls?.isRequired === true };
+    if ((socket.file ?? 0) >= files - LAST_FILES) clients.turnAway(one, entrance, 'EMFILE');
+    else clients.accept(one, entrance);
+  };
+  const open = (address: Address, isForReads: boolean, tls = encryption): Promise<Door> =>
+    sockets.listen({ ...address, ...manner }, acceptor(tls, isForReads));
+  const first = await open({ host, port }, false);
   if (clients.max === clientsMaxOf(files) && clients.max < CLIENTS_MAX) log?.warn(fewerClients(files));
   const doors = [first];
   return {
     port: first.port,
     sockets: sockets.kind,
     connections: clients.connections,
-    connectionsMax: clients.max,
+    get connectionsMax() {
+      return clients.max;
+    },
     traffic: clients.traffic,
     get accepted() {
       return clients.accepted;
@@ -155,10 +175,18 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
       return clients.rejected;
     },
     listenForReads: async (readPort) => {
-      const door = await open(readPort, true);
+      const door = await open({ host, port: readPort }, true);
       doors.push(door);
       return door.port;
     },
+    listenAt: async (address, isTlsRequired = false) => {
+      doors.push(await open(address, false, isTlsRequired ? encryption && required(encryption) : encryption));
+    },
+    listenAtPath: async (place) => {
+      doors.push(await openUnixDoor(sockets, { ...place, ...manner }, acceptor(noEncryption, false)));
+    },
+    limitClients: (max) => clients.limit(max, files),
+    closeIdleAfter: (ms) => clients.closeIdleAfter(ms),
     close: async () => {
       for (const door of doors) door.close();
       await clients.close();
@@ -166,10 +194,27 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
   };
 }
 
+const required = (encryption: Encryption): Encryption => ({
+  isRequired: true,
+  begin: (connection, agreed) => encryption.begin(connection, agreed),
+});
+
+/** What is so for all who come to one port. */
+interface Entrance {
+  readonly isForReads: boolean;
+  /** They must use TLS. */
+  readonly isEncrypted: boolean;
+}
+
 class Clients {
   readonly connections = new Map<number, RespConnection>();
-  readonly #limits: RespLimits;
-  readonly #isEncrypted: boolean;
+  #connectionsMax: number;
+  /** Undefined: only the connections are limited, whoever is behind them. */
+  #clientsMax: number | undefined;
+  readonly #surplus = new Map<RespConnection, Surplus>();
+  #idleLook: NodeJS.Timeout | undefined;
+  /** Whether servers have to prove that they are. */
+  readonly #hasSecret: boolean;
   readonly #around: Surroundings;
   readonly #cuts: SeldomLine | undefined;
   readonly #refusals: SeldomLine | undefined;
@@ -187,8 +232,8 @@ class Clients {
     const cut = (connection: RespConnection, why: string): void => this.#cut(connection, why);
     this.#cuts = log && new SeldomLine(log);
     this.#refusals = log && new SeldomLine(log);
-    this.#isEncrypted = encryption?.isRequired === true;
-    this.#limits = limits;
+    this.#hasSecret = encryption !== undefined;
+    this.#connectionsMax = limits.connectionsMax;
     this.#around = {
       limits,
       handler,
@@ -206,31 +251,71 @@ class Clients {
   }
 
   get max(): number {
-    return this.#limits.connectionsMax;
+    return this.#clientsMax ?? this.#connectionsMax;
   }
 
-  accept(socket: ClientSocket, isForReads: boolean): void {
+  limit(wanted: number, files: number): number {
+    this.#connectionsMax = clientsMaxOf(files, Math.max(CLIENTS_MAX, wanted + SURPLUS_MAX));
+    this.#clientsMax = Math.min(wanted, this.#connectionsMax);
+    return this.#clientsMax;
+  }
+
+  closeIdleAfter(ms: number): void {
+    clearInterval(this.#idleLook);
+    if (ms === 0) return;
+    const idle = new IdleClients<RespConnection>();
+    this.#idleLook = setInterval(() => {
+      for (const connection of idle.among(this.connections.values(), performance.now(), ms))
+        connection.destroy();
+    }, IDLE_LOOK_MS);
+  }
+
+  accept(socket: ClientSocket, entrance: Entrance): void {
     const host = hostIn(socket.remoteAddress);
     const places = {
-      max: this.max,
+      max: this.#connectionsMax,
       taken: this.connections.size,
       takenByHost: this.#taken.get(host) ?? 0,
     };
     if (!this.#hasRoom(isLocal(host, hostIn(socket.localAddress)), places)) {
-      return this.turnAway(socket);
+      return this.turnAway(socket, entrance);
     }
     this.accepted += 1;
     this.#take(host, 1);
-    const connection = new RespConnection({ id: this.accepted, isForReads }, socket, this.#around);
+    const surplus = this.#isFull ? this.#newSurplus() : undefined;
+    const around = surplus === undefined ? this.#around : { ...this.#around, handler: surplus };
+    const connection = new RespConnection(
+      { id: this.accepted, isForReads: entrance.isForReads },
+      socket,
+      around,
+    );
     this.connections.set(connection.id, connection);
+    if (surplus !== undefined) this.#surplus.set(connection, surplus);
     connection.start();
-    this.#around.handler.opened(connection);
+    around.handler.opened(connection);
+  }
+
+  /** Whether there are `maxclients` clients. */
+  get #isFull(): boolean {
+    const max = this.#clientsMax ?? Infinity;
+    if (this.connections.size < max) return false;
+    const isClient = (one: RespConnection): boolean => one.user !== SERVER && !this.#surplus.has(one);
+    return [...this.connections.values()].filter(isClient).length >= max;
+  }
+
+  #newSurplus(): Surplus {
+    const isGreeting = (first: Request | undefined): boolean => isWord(first?.args[0] ?? EMPTY, 'piazza');
+    return new Surplus({
+      handler: this.#around.handler,
+      isServer: (connection, first) => (this.#hasSecret ? connection.isFromServer : isGreeting(first)),
+      onRefused: () => (this.rejected += 1),
+    });
   }
 
   /** Tells the client that there are too many. `why`: the error of the system that would follow. */
-  turnAway(socket: ClientSocket, why?: string): void {
+  turnAway(socket: ClientSocket, { isEncrypted }: Entrance, why?: string): void {
     this.rejected += 1;
-    turnAway(socket, this.#isEncrypted, () => this.#hurry(socket));
+    turnAway(socket, isEncrypted, () => this.#hurry(socket));
     if (why !== undefined) this.onRefused(why);
   }
 
@@ -269,7 +354,8 @@ class Clients {
     // Whoever was expelled has been removed already when its socket closes.
     if (!this.connections.delete(connection.id)) return;
     this.#take(hostIn(connection.remoteAddress), -1);
-    this.#around.handler.closed(connection);
+    (this.#surplus.get(connection) ?? this.#around.handler).closed(connection);
+    this.#surplus.delete(connection);
     if (this.connections.size === 0) this.#emptied();
   }
 
@@ -281,6 +367,7 @@ class Clients {
 
   /** Resolves when the handler has been told of the end of every connection. */
   close(): Promise<void> {
+    clearInterval(this.#idleLook);
     return new Promise((resolve) => {
       this.#emptied = resolve;
       if (this.connections.size === 0) resolve();

@@ -35,6 +35,12 @@ export interface Encryption {
 
 export type Agreed = (encrypted: TLSSocket, isFromServer: boolean) => void;
 
+/** For a Unix socket, where nobody needs it. Since nobody can prove the secret there, nobody passes for a server. */
+export const noEncryption: Encryption = {
+  isRequired: false,
+  begin: (connection) => void connection.destroy(),
+};
+
 export class TlsOrPlain implements ClientSocket {
   readonly remoteAddress: string;
   readonly localAddress: string;

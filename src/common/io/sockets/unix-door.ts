@@ -1,0 +1,52 @@
+/** A Unix socket at which clients connect. Its file is removed when it is closed, and replaced if a crash has left it behind. */
+import { once } from 'node:events';
+import { chmodSync, lstatSync, rmSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+
+import { codeOf } from '../../thrown.ts';
+import { listen } from '../listen.ts';
+import type { Door, DoorOptions, PlainSocket, Sockets } from './socket.ts';
+
+/** What `sun_path` holds. Node would cut a longer path short without a word. */
+const PATH_BYTES_MAX = process.platform === 'linux' ? 107 : 103;
+
+export interface UnixPlace {
+  /** An absolute one. */
+  readonly path: string;
+  /** The permissions of the file. Undefined: those that the umask leaves. */
+  readonly mode: number | undefined;
+}
+
+/** Rejects with a message for a person if it cannot listen. */
+export async function openUnixDoor(
+  sockets: Sockets,
+  { path, mode, backlog, onRefused }: UnixPlace & Pick<DoorOptions, 'backlog' | 'onRefused'>,
+  accept: (socket: PlainSocket) => void,
+): Promise<Door> {
+  if (Buffer.byteLength(path) > PATH_BYTES_MAX)
+    throw new Error(`the path of a socket may have ${PATH_BYTES_MAX} bytes at most`);
+  await removeStale(path);
+  const server = createServer({ allowHalfOpen: true });
+  // Redis names both ends so.
+  server.on('connection', (socket) => accept(sockets.takeOver(socket, `${path}:0`)));
+  await listen(server, { path, backlog });
+  server.on('error', (error) => onRefused(codeOf(error) ?? error.message));
+  if (mode !== undefined) chmodSync(path, mode);
+  return { port: 0, close: () => void server.close() };
+}
+
+async function removeStale(path: string): Promise<void> {
+  const found = lstatSync(path, { throwIfNoEntry: false });
+  if (found === undefined) return;
+  if (!found.isSocket()) throw new Error('there is a file of this name, and it is no socket');
+  const probe = connect(path);
+  try {
+    await once(probe, 'connect');
+  } catch (error) {
+    if (codeOf(error) !== 'ECONNREFUSED') throw error;
+    return rmSync(path, { force: true });
+  } finally {
+    probe.destroy();
+  }
+  throw new Error('another program listens there');
+}

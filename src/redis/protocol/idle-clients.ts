@@ -1,0 +1,39 @@
+/**
+ * Finds the clients that have been idle for longer than Redis' `timeout`. It is asked now and then, so no command pays for it.
+ *
+ * As in Redis, nobody is idle who waits for something: a reply, a message, or the commands of others.
+ */
+import type { User } from '../users/rights.ts';
+import { SERVER } from '../users/user.ts';
+
+export interface Observed {
+  readonly user: User | undefined;
+  readonly subscriptions: number;
+  readonly lastCommand: string;
+  /** Commands without an answer yet, blocking ones among them. */
+  readonly pending: number;
+  readonly isHeldBack: boolean;
+  readonly commandCount: number;
+  readonly inputBytes: number;
+  readonly outputBytes: number;
+}
+
+export class IdleClients<Client extends Observed> {
+  /** What each client had sent and read when it was last seen to do something. */
+  readonly #seen = new WeakMap<Client, { readonly progress: string; readonly atMs: number }>();
+
+  among(clients: Iterable<Client>, nowMs: number, timeoutMs: number): readonly Client[] {
+    return [...clients].filter((client) => nowMs - this.#activeAtMsOf(client, nowMs) > timeoutMs);
+  }
+
+  #activeAtMsOf(client: Client, nowMs: number): number {
+    const progress = `${client.commandCount} ${client.inputBytes} ${client.outputBytes}`;
+    const seen = this.#seen.get(client);
+    if (seen?.progress === progress && !isWaiting(client)) return seen.atMs;
+    this.#seen.set(client, { progress, atMs: nowMs });
+    return nowMs;
+  }
+}
+
+const isWaiting = ({ user, subscriptions, lastCommand, pending, isHeldBack }: Observed): boolean =>
+  user === SERVER || subscriptions > 0 || lastCommand === 'monitor' || pending > 0 || isHeldBack;
