@@ -37,6 +37,7 @@ import {
   step as stepTally,
   wakeAt as tallyWakeAt,
 } from './liveness/heartbeat-tally.ts';
+import { onAbsentServers } from './liveness/absent-servers.ts';
 import { hearBusy, quarantineSuspect } from './liveness/busy-slaves.ts';
 import { noteLate, OURSELVES } from './liveness/lateness.ts';
 import { noteDeath } from './membership/grace.ts';
@@ -128,6 +129,8 @@ function dispatch(state: State, input: Input): void {
     case 'earlier-servers':
       state.upgrade.servers = input.names;
       return;
+    case 'absent-servers':
+      return onAbsentServers(state, input.addresses);
     case 'tick':
       return onTick(state);
     default:

@@ -89,6 +89,8 @@ export type Input = Timed &
     | { readonly kind: 'order'; readonly request: number; readonly order: Order; readonly by?: string }
     /** Other coordination servers of earlier versions are here, or none any more. */
     | { readonly kind: 'earlier-servers'; readonly names: readonly string[] }
+    /** The other coordination servers that cannot be reached now. */
+    | { readonly kind: 'absent-servers'; readonly addresses: readonly string[] }
     /** A client of the gateway has tried to log in with a wrong password. */
     | { readonly kind: 'login-refused'; readonly who: string }
     | { readonly kind: 'tick' }
@@ -223,6 +225,8 @@ export interface State {
     /** Since when there is no earlier program; undefined: there never was one. */
     since: Instant | undefined;
   };
+  /** Coordination servers of which an event has said that they are down. */
+  absentServers: readonly string[];
   /** Stores whose disk failed. They are strangers for ever (I3). */
   readonly failedStores: Set<StoreId>;
   readonly sessions: Map<SlaveId, Session>;
@@ -323,6 +327,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     ...{ view, announced: view, lastNumber, durableNumber: lastNumber },
     intentions: new Map(journal.intentions),
     ...{ start: journal.start, level, upgrade: { servers: [], since: isFounded(view) ? now : undefined } },
+    absentServers: [],
     failedStores: new Set(journal.failedStores),
     sessions: new Map(),
     links: new Map(),

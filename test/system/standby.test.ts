@@ -58,7 +58,12 @@ describe('a cluster with a coordination server that stands by', function () {
     // Only a server that leads replaces a slave.
     await cluster.kill('s1');
     await everyCounterMoves();
-    await until('without s1', async () => (await client.status()).journal?.away === 0, {
+    const hasThreeSlaves = async () => {
+      const { keepers = [], away } = (await client.status()).journal ?? {};
+      // The server that stands still keeps its vote.
+      return away === 1 && keepers.length === 4 && !keepers.includes('s1');
+    };
+    await until('without s1', hasThreeSlaves, {
       now: () => `${cluster.story}\n${other.tail}`,
     });
     // It wakes up, still believes that it leads, and is needed again.

@@ -253,6 +253,8 @@ export type EventKind =
   | 'veto'
   | 'forfeited'
   | 'upgraded'
+  | 'server-down'
+  | 'server-up'
   | 'login-refused'
   | 'ordered';
 

@@ -170,7 +170,15 @@ const words = list(text(WORD_MAX), USERS_BYTES_MAX);
 const serverPorts = { port, peerPort: port, httpPort: port };
 
 const fromServer = union<FromServer>({
-  attend: { clusterId: optional(name), start: name, program, keeper, isLed: flag, ...serverPorts },
+  attend: {
+    clusterId: optional(name),
+    start: name,
+    program,
+    keeper,
+    isLed: flag,
+    beside: optional(slave),
+    ...serverPorts,
+  },
   hears: { isLed: flag, users: count },
   published: { words },
   errand: { number: count, by: phrase, words },

@@ -7,7 +7,7 @@
  * So everything that only a leader knows goes one way, and a server that stands by serves clients with it.
  */
 import type { Address } from '../address.ts';
-import type { Partition, StoreId } from '../ids.ts';
+import type { Partition, SlaveId, StoreId } from '../ids.ts';
 import type { WireView } from '../view.ts';
 import type { KeeperClaim, Program } from './control.ts';
 
@@ -33,6 +33,8 @@ export interface Attendance extends ServerPorts {
   readonly keeper: KeeperClaim;
   /** Whether it hears a leader, or leads (J9), or only knows from its slaves that there is a cluster (J12). */
   readonly isLed: boolean;
+  /** The slave that runs in the same process, if there is one. */
+  readonly beside?: SlaveId | undefined;
 }
 
 export type FromServer =

@@ -7,6 +7,7 @@
  * Both links carry what decides who leads (`leading/leadership.ts`).
  */
 import { type Address, formatAddress } from '../../common/address.ts';
+import type { SlaveId } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Log } from '../../common/io/log.ts';
@@ -34,6 +35,7 @@ export interface ColleaguesOptions {
   readonly place: number;
   /** Where others find this server. */
   readonly address: string;
+  readonly beside: SlaveId | undefined;
   readonly secret: ClusterSecret | undefined;
   readonly log: Log;
   readonly links: () => ControlLinks;
@@ -45,6 +47,8 @@ export interface ColleaguesOptions {
   readonly asked: () => void;
   /** One of them is gone. */
   readonly lost: () => void;
+  /** `absent` has changed. */
+  readonly absences: () => void;
   readonly errand: AttendantsOptions['errand'];
   readonly published: AttendantsOptions['published'];
   readonly info: AttendantsOptions['info'];
@@ -84,6 +88,7 @@ export class Colleagues {
       ...{ own: own.store, servers, place, secret, log },
       events: {
         attendance: () => this.#attendance(),
+        absences: options.absences,
         sign: () => this.#sign(),
         asked: (server, question, answer) => {
           leadership().asked(server, question, answer, now());
@@ -101,6 +106,11 @@ export class Colleagues {
 
   get company(): Company {
     return this.#others.company;
+  }
+
+  /** The addresses of those that cannot be reached. */
+  get absent(): readonly string[] {
+    return this.#others.absent;
   }
 
   /** All ports are open. */
@@ -177,12 +187,13 @@ export class Colleagues {
   }
 
   #attendance(): Attendance {
-    const { own, keeper, clusterId, ports } = this.#options;
+    const { own, keeper, clusterId, ports, beside } = this.#options;
     const { store, start } = own;
     const attendance: Attendance = {
       ...{ kind: 'attend', clusterId: clusterId(), start: `${start}`, isLed: this.#isLed, ...ports() },
       program: { version: packageVersion(), protocol: PROTOCOL, level: LEVEL },
       keeper: { store, mark: keeper.durable, proof: '' },
+      beside,
     };
     const proof = proverOf(own.secret)(attendanceClaim(attendance)).toString('base64');
     return { ...attendance, keeper: { ...attendance.keeper, proof } };

@@ -23,9 +23,9 @@ import type { Reply } from '../../common/reply.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
-import type { Partition } from '../../common/ids.ts';
+import type { Partition, SlaveId } from '../../common/ids.ts';
 import { clusterIn, levelIn, type Journal, type UsersRecord } from '../journal.ts';
-import { isWord, Leadership } from '../leading/leadership.ts';
+import { isAlone, isWord, Leadership } from '../leading/leadership.ts';
 import type { Source } from '../leading/leading.ts';
 import type { SharedOrder } from '../membership/order.ts';
 import type { LinkId } from '../state.ts';
@@ -57,6 +57,8 @@ export interface LeaderOptions {
   readonly directory: JournalDirectory;
   readonly log: Log;
   readonly secret: ClusterSecret | undefined;
+  /** The slave that runs in the same process, if there is one. */
+  readonly beside: SlaveId | undefined;
   readonly links: () => ControlLinks;
   readonly ports: () => ServerPorts;
   /** Called when the coordinator has begun. */
@@ -118,6 +120,7 @@ export class Leader {
       startedAt: now(),
       company: () => this.#colleagues.company,
       address,
+      beside: options.beside,
       chance: Math.random(),
       isWanted: () => this.#runner?.hasOrders === true,
       ask: (link, question) => links().ask(link, question),
@@ -128,12 +131,13 @@ export class Leader {
       },
     });
     this.#colleagues = new Colleagues({
-      ...{ own, keeper, servers: config.coordination, place, address },
+      ...{ own, keeper, servers: config.coordination, place, address, beside: options.beside },
       ...{ secret, log, links, ports, errand, published, info },
       leadership: () => this.#leadership,
       clusterId: () => clusterIn(directory.store),
       level: () => levelIn(directory.store),
       asked: () => this.#standBy(),
+      absences: () => this.#noteAbsent(),
       lost: () => {
         this.#lookNow();
         // What this start has found is outdated.
@@ -165,9 +169,7 @@ export class Leader {
 
   /** There are other servers, but for some time none has led that this one can reach. */
   get isCutOff(): boolean {
-    return (
-      this.#trouble !== undefined && this.#colleagues.company.servers > 1 && this.elsewhere === undefined
-    );
+    return this.#trouble !== undefined && !isAlone(this.#colleagues.company) && this.elsewhere === undefined;
   }
 
   get otherGateways(): readonly Address[] {
@@ -285,6 +287,10 @@ export class Leader {
     this.#runner?.feed({ kind: 'earlier-servers', names: this.#leadership.earlierServers });
   }
 
+  #noteAbsent(): void {
+    this.#runner?.feed({ kind: 'absent-servers', addresses: this.#colleagues.absent });
+  }
+
   closed(link: LinkId): void {
     this.#leadership.closed(link, now());
     this.#colleagues.attendants.closed(link);
@@ -381,6 +387,7 @@ export class Leader {
       ...{ term: this.#leadership.leading.term, view, lost: new Set(lost.keys()), users: users.durable },
     });
     begun();
+    this.#noteAbsent();
     this.#noteServers();
     for (const [link, message] of this.#leadership.registrations)
       runner.feed({ kind: 'message', link, message });

@@ -31,8 +31,8 @@ import {
   SILENCE_MS,
   type ToServer,
 } from '../../common/message/servers.ts';
-import { after, type Instant, NEVER } from '../../common/time.ts';
-import type { Company } from '../leading/leadership.ts';
+import { after, FOREVER, type Instant, NEVER } from '../../common/time.ts';
+import { ALONE, type Company } from '../leading/leadership.ts';
 
 const REDIAL = { firstMs: 100, maxMs: 500 };
 const DIAL_MS_MAX = 2_000;
@@ -53,6 +53,8 @@ export interface ServerEvents {
   /** `host`: the address that the link has reached. */
   told(server: string, message: ToServer | ToSlave, host: string): void;
   lost(server: string): void;
+  /** `absent` has changed. */
+  absences(): void;
 }
 
 interface Other {
@@ -80,6 +82,9 @@ interface OtherServersOptions {
 export class OtherServers {
   readonly #options: OtherServersOptions;
   readonly #others = new Map<string, Other>();
+  /** By address, with the directory that answered there last. */
+  readonly #absent = new Map<string, StoreId | undefined>();
+  #begunAt: Instant = FOREVER;
   #place: number;
   #refusal: string | undefined;
   #signedAt: Instant = NEVER;
@@ -91,14 +96,17 @@ export class OtherServers {
 
   /** A server that is not in its own list comes after all of them. */
   get company(): Company {
-    const { servers } = this.#options;
-    if (servers.length === 0) return { place: 0, servers: 1 };
-    return this.#place < 0
-      ? { place: servers.length, servers: servers.length + 1 }
-      : { place: this.#place, servers: servers.length };
+    const { length } = this.#options.servers;
+    return length === 0 ? ALONE : { place: this.#place < 0 ? length : this.#place, servers: length };
+  }
+
+  /** The addresses of servers whose link has ended, and of those in the list that have never answered. */
+  get absent(): readonly string[] {
+    return [...this.#absent.keys()];
   }
 
   begin(): void {
+    this.#begunAt = now();
     this.#options.servers.forEach((address, place) => {
       if (place !== this.#place) this.#add(address, false);
     });
@@ -175,10 +183,27 @@ export class OtherServers {
       closed: () => {
         if (other.link !== link) return;
         other.link = undefined;
+        if (other.store !== undefined) this.#miss(name, other);
         this.#options.events.lost(name);
         this.#dialLater(name, other);
       },
     };
+  }
+
+  #miss(name: string, other: Other): void {
+    if (this.#others.get(name) !== other || this.#absent.has(name)) return;
+    const { isMet, store } = other;
+    // One that is in the list as well is missed under that name.
+    const isListed = [...this.#others.values()].some((one) => !one.isMet && one.store === store);
+    if (isMet && (isListed || this.#absent.size >= SERVERS_MAX)) return;
+    this.#absent.set(name, store);
+    this.#options.events.absences();
+  }
+
+  #missNoMore(name: string, store: StoreId): void {
+    const back = [...this.#absent].filter(([address, known]) => address === name || known === store);
+    for (const [address] of back) this.#absent.delete(address);
+    if (back.length > 0) this.#options.events.absences();
   }
 
   #onFrame(link: Link, name: string, other: Other, frame: Buffer): void {
@@ -209,6 +234,7 @@ export class OtherServers {
   #onAttended(other: Other, { store, others }: ToServer & { kind: 'attended' }): void {
     other.redial.reset();
     other.store = store;
+    this.#missNoMore(formatAddress(other.address), store);
     if (store === this.#options.own) return this.#onSelf(other);
     // It may have several addresses.
     const isTwice = [...this.#others.values()].some((one) => one !== other && one.store === store);
@@ -228,7 +254,9 @@ export class OtherServers {
   giveSigns(): void {
     if (now() < after(this.#signedAt, SIGN_EVERY_MS)) return;
     this.#signedAt = now();
-    for (const { link, heardAt } of this.#others.values()) {
+    for (const [name, other] of this.#others) {
+      const { link, heardAt, isMet, store } = other;
+      if (!isMet && store === undefined && now() > after(this.#begunAt, SILENCE_MS)) this.#miss(name, other);
       if (now() > after(heardAt, SILENCE_MS)) link?.destroy('it is silent');
       else link?.send(encodeControl(this.#options.events.sign()));
     }

@@ -15,6 +15,8 @@ export interface Caller {
   readonly machine: string;
   /** Of a slave, whether the cluster takes it or not. Undefined: this is another coordination server. */
   readonly registration: Registration | undefined;
+  /** Of a coordination server: the slave that runs in the same process, if there is one. */
+  readonly beside?: SlaveId | undefined;
   /** What it runs. Undefined: a slave of an earlier version. */
   readonly program: Program | undefined;
   readonly since: Instant;
@@ -23,6 +25,8 @@ export interface Caller {
 }
 
 export type Called = readonly [LinkId, Caller];
+
+export const isServer = ({ registration }: Caller): boolean => registration === undefined;
 
 export class Callers {
   readonly #known = new Map<LinkId, Caller>();
@@ -44,7 +48,7 @@ export class Callers {
   }
 
   get servers(): readonly Called[] {
-    return this.all.filter(([, { registration }]) => registration === undefined);
+    return this.all.filter(([, caller]) => isServer(caller));
   }
 
   get registrations(): readonly (readonly [LinkId, Registration])[] {

@@ -1,5 +1,5 @@
 /** Which directories could keep the journal: our own, those of other servers, and those of slaves that are alive. */
-import type { StoreId } from '../../common/ids.ts';
+import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { keepersOf, type List } from '../../common/journal/votes.ts';
 import type { View } from '../../common/view.ts';
 import type { Called } from './callers.ts';
@@ -13,6 +13,8 @@ interface Reign {
   readonly term: number;
   /** Who has votes. */
   readonly lists: readonly List[];
+  /** Slaves in the process of one of several coordination servers: a vote of theirs would be its second one. */
+  readonly beside: ReadonlySet<SlaveId | undefined>;
 }
 
 export function candidatesOf(callers: readonly Called[], view: View, reign: Reign): readonly Seat[] {
@@ -29,7 +31,7 @@ export function candidatesOf(callers: readonly Called[], view: View, reign: Reig
 function seatOf(
   [, { registration, keeper, machine, clusterId }]: Called,
   { slaves, clusterId: ours }: View,
-  { term, lists }: Reign,
+  { term, lists, beside }: Reign,
 ): Seat | undefined {
   // One with a later term would refuse everything that we write.
   if (keeper === undefined || keeper.mark.term > term) return undefined;
@@ -43,5 +45,5 @@ function seatOf(
   if (record === undefined && keepersOf(lists).has(keeper.store)) return { ...seat, isLeaving: true };
   // Whoever was refused has no seat, even if he names a slave that is here.
   if (record?.store !== registration.store || record.stage === 'dead') return undefined;
-  return { ...seat, isLeaving: record.stage === 'draining' };
+  return { ...seat, isLeaving: record.stage === 'draining' || beside.has(record.id) };
 }

@@ -10,7 +10,7 @@
  * Slaves of a cluster whose directory was lost may still be on their way to us. So a new cluster begins only when somebody
  * needs one, and never while a slave is here that belongs to another.
  */
-import type { StoreId } from '../../common/ids.ts';
+import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { Answer, Keeper, Question } from '../../common/journal/keeper.ts';
 import { keepersOf } from '../../common/journal/votes.ts';
 import { LEVEL, levelOf } from '../../common/level.ts';
@@ -22,6 +22,7 @@ import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import type { LinkId } from '../state.ts';
+import { AbsentKeepers } from './absent-keepers.ts';
 import { type Caller, Callers } from './callers.ts';
 import { candidatesOf, HERE } from './candidates.ts';
 import { Hearing } from './hearing.ts';
@@ -70,15 +71,20 @@ const GOLDEN = 0.618_034;
 /** A leader shows itself whenever it looks. So servers wait for longer than that, however short the window of the slaves is. */
 const WINDOW_MS_MIN = 2.5 * LOOK_EVERY_MS;
 
+/** For so long a server without a journal lets one lead that has come with it, and perhaps with new options (J14). */
+const DEFERENCE_MS = 3_000;
+
 /** This server among all coordination servers. */
 export interface Company {
-  /** 0: the first one, which alone begins a new cluster. */
+  /** 0: the first one, which alone begins a new cluster. One that is not in the list comes behind the last. */
   readonly place: number;
-  /** How many there are, this one included. */
+  /** How many the list names. */
   readonly servers: number;
 }
 
 export const ALONE: Company = { place: 0, servers: 1 };
+
+export const isAlone = ({ place, servers }: Company): boolean => place === 0 && servers === 1;
 
 export interface LeadershipOptions {
   readonly own: Keeper;
@@ -90,6 +96,8 @@ export interface LeadershipOptions {
   readonly most: number;
   readonly startedAt: Instant;
   readonly company: () => Company;
+  /** The slave that runs in the same process, if there is one. */
+  readonly beside?: SlaveId | undefined;
   /** Where others find this server. */
   readonly address: string;
   /** Below 1, for servers that would otherwise stand at the same time. */
@@ -107,6 +115,7 @@ export class Leadership {
   readonly #options: LeadershipOptions;
   readonly #leading: Leading;
   readonly #callers = new Callers();
+  readonly #absent = new AbsentKeepers();
   readonly #hearing: Hearing;
   /** What the other servers were told. */
   #isLed = false;
@@ -157,7 +166,8 @@ export class Leadership {
 
   /** Stands if it may, or goes on with a change of keepers. */
   #go(now: Instant): void {
-    if (this.#isLooking && (this.#leading.isLeading || now >= this.#standsAt(now))) this.#leading.tick(now);
+    const mayStand = (): boolean => now >= this.#standsAt(now) && !this.#defers(now);
+    if (this.#isLooking && (this.#leading.isLeading || mayStand())) this.#leading.tick(now);
     const isLed = this.#hearsAny(now) || this.#hidesCluster;
     if (isLed === this.#isLed) return;
     this.#isLed = isLed;
@@ -169,8 +179,14 @@ export class Leadership {
     return this.#hasOthers ? this.#hearing.standsAt(now, this.#options.company().place) : now;
   }
 
+  #defers(now: Instant): boolean {
+    const hasJustCome = ({ keeper, since }: Caller): boolean =>
+      keeper?.mark.isWhole === true && now < after(since, DEFERENCE_MS);
+    return !this.#options.own.mark.isWhole && this.#callers.servers.some(([, one]) => hasJustCome(one));
+  }
+
   get #hasOthers(): boolean {
-    return this.#options.company().servers > 1 || this.#callers.servers.length > 0;
+    return !isAlone(this.#options.company()) || this.#callers.servers.length > 0;
   }
 
   /** The first server begins a cluster, if a majority of all knows none (J12). */
@@ -216,12 +232,14 @@ export class Leadership {
   }
 
   /**
-   * Slaves of a cluster are here. The others may take a while to come, and all hang up now and then meanwhile. Those that are
-   * at another server come here soon.
+   * Slaves or servers of a cluster are here. The others may take a while to come, and all hang up now and then meanwhile. Those
+   * that are at another server come here soon, and so does a leader.
    */
   #awaitCluster(now: Instant): void {
-    const isElsewhere = this.#callers.servers.some(([, { isLed }]) => isLed);
-    const ms = this.#callers.members.length > 0 ? PATIENCE_MS : isElsewhere ? FOUNDING_MS : 0;
+    const { members, servers } = this.#callers;
+    const isHere = members.length > 0 || servers.some(([, { clusterId }]) => clusterId !== undefined);
+    const isElsewhere = servers.some(([, { isLed }]) => isLed) || this.#hearing.whom(now) !== undefined;
+    const ms = isHere ? PATIENCE_MS : isElsewhere ? FOUNDING_MS : 0;
     if (ms > 0 && after(now, ms) > this.#foundsAt) this.#foundsAt = after(now, ms);
   }
 
@@ -249,11 +267,12 @@ export class Leadership {
   /** What changes of the cluster wait for. */
   get trouble(): string | undefined {
     if (this.#leading.isSettled) return undefined;
+    const { place, servers } = this.#options.company();
     return troubleOf({
       lists: this.#leading.lists,
       isHere: (keeper) => keeper === this.#options.own.store || this.#greeted.has(keeper),
       members: this.#callers.members,
-      servers: { all: this.#options.company().servers, here: 1 + this.#callers.servers.length },
+      servers: { all: servers, here: Number(place < servers) + this.#callers.servers.length },
     });
   }
 
@@ -274,7 +293,6 @@ export class Leadership {
     const { slave: name, clusterId, keeper, program } = registration;
     const caller = { name, clusterId, keeper, machine, registration, program, since: now, isLed: false };
     this.#called(link, caller, now);
-    this.#awaitCluster(now);
   }
 
   /** Another coordination server has opened a link to this one. `name`: for people. */
@@ -286,8 +304,17 @@ export class Leadership {
     }: { readonly attendance: Attendance; readonly machine: string; readonly name: string },
     now: Instant,
   ): void {
-    const { clusterId, keeper, isLed, program } = attendance;
-    const caller = { ...where, clusterId, keeper, isLed, program, registration: undefined, since: now };
+    const { clusterId, keeper, isLed, program, beside } = attendance;
+    const caller = {
+      ...where,
+      clusterId,
+      keeper,
+      isLed,
+      program,
+      beside,
+      registration: undefined,
+      since: now,
+    };
     this.#called(link, caller, now);
   }
 
@@ -298,6 +325,7 @@ export class Leadership {
 
   #called(link: LinkId, caller: Caller, now: Instant): void {
     this.#callers.set(link, caller);
+    this.#awaitCluster(now);
     this.#greet(caller.keeper?.store);
     if (!this.#leading.isLeading) this.#go(now);
   }
@@ -357,6 +385,8 @@ export class Leadership {
   }
 
   closed(link: LinkId, now: Instant): void {
+    const caller = this.#callers.get(link);
+    if (caller !== undefined) this.#absent.left(caller, this.#leading.lists);
     this.#callers.delete(link);
     this.#greet();
     this.#go(now);
@@ -424,8 +454,20 @@ export class Leadership {
     const view = this.#view;
     if (view === undefined) return;
     const { term, lists } = this.#leading;
-    const seats = candidatesOf(this.#callers.all, view, { own: own.store, term, lists });
+    const seats = candidatesOf(this.#callers.all, view, {
+      own: own.store,
+      term,
+      lists,
+      beside: this.#beside,
+    });
+    const servers = this.#callers.servers.map(([, caller]) => caller);
+    const kept = this.#absent.seatsOf({ lists, seats, servers, listed: this.#options.company().servers });
     const { windowMs } = view.settings;
-    this.#leading.seat({ seats, most: levelOf(view) > 0 ? most : 1, windowMs });
+    this.#leading.seat({ seats: [...seats, ...kept], most: levelOf(view) > 0 ? most : 1, windowMs });
+  }
+
+  get #beside(): ReadonlySet<SlaveId | undefined> {
+    const others = [...this.#callers.all.map(([, caller]) => caller), ...this.#absent.callers];
+    return new Set(this.#hasOthers ? [this.#options, ...others].map(({ beside }) => beside) : []);
   }
 }

@@ -10,7 +10,7 @@ import { after, type Instant } from '../../common/time.ts';
 import { nextList, type Seat, wantedKeepers } from './seats.ts';
 import type { Writer } from './writer.ts';
 
-/** A keeper that is silent for so many windows is replaced, or removed if nobody can replace it. */
+/** A keeper that is silent for so many windows is replaced, or removed if nobody can replace it, unless its seat is kept (J15). */
 const SILENT_WINDOWS = 2;
 
 export interface Seating {
@@ -29,7 +29,7 @@ export class Reseating {
   /** The question on whose answers a change waits, and when it was asked. */
   #poll: { readonly number: number; readonly at: Instant } | undefined;
 
-  /** Whether nobody was to come or go, and nobody was silent, when it last looked. */
+  /** Whether nobody was to come or go, and nobody was awaited, when it last looked. */
   isDone = false;
 
   constructor(own: StoreId) {
@@ -51,8 +51,9 @@ export class Reseating {
     // Whoever is gone is replaced first: those who are here may be needed for it.
     const goneFirst = [...list].sort((a, b) => Number(this.#silent.has(b)) - Number(this.#silent.has(a)));
     const servers = this.#seating.seats.filter(({ isServer, keeper }) => isServer && wanted.includes(keeper));
-    const next = nextList(goneFirst, wanted, servers.length > 1 ? undefined : this.#own);
-    this.isDone = next === undefined && this.#silent.size === 0;
+    const away = servers.filter(({ isAway }) => isAway === true).map(({ keeper }) => keeper);
+    const next = nextList(goneFirst, wanted, { only: servers.length > 1 ? undefined : this.#own, away });
+    this.isDone = next === undefined && this.#silent.size === away.length;
     if (next === undefined || !this.#areThere(writer, [list, next], now)) return;
     writer.commit([], () => this.go(writer, now), [next, list]);
   }
@@ -84,11 +85,13 @@ export class Reseating {
 
   /** A keeper that is silent is awaited for a while. */
   #wanted(list: List, { seats, most, windowMs }: Seating, now: Instant): readonly StoreId[] {
-    const isHere = (keeper: StoreId): boolean => seats.some((seat) => seat.keeper === keeper);
+    const hasSeat = (keeper: StoreId): boolean => seats.some((seat) => seat.keeper === keeper);
+    const isHere = (keeper: StoreId): boolean =>
+      seats.some((seat) => seat.keeper === keeper && seat.isAway !== true);
     const away = [...new Set(list)].filter((keeper) => !isHere(keeper));
     this.#silent = new Map(away.map((keeper) => [keeper, this.#silent.get(keeper) ?? now]));
     const isAwaited = (keeper: StoreId): boolean =>
-      now < after(this.#silent.get(keeper) ?? now, SILENT_WINDOWS * windowMs);
+      !hasSeat(keeper) && now < after(this.#silent.get(keeper) ?? now, SILENT_WINDOWS * windowMs);
     const awaited = away.filter(isAwaited);
     const wish = { own: this.#own, seats, now: new Set(list), most: most - awaited.length };
     return [...wantedKeepers(wish), ...awaited];

@@ -11,7 +11,7 @@
  *     P P a     P a b     P P a b c     P P P a b c d
  *
  * So the cluster goes on as long as P and one other are there, and P can be lost while all others are. With several servers
- * each has one vote, so that any minority may be lost. One keeper at a time comes or goes (J6).
+ * each has one vote, so that any minority may be lost, and keeps it while it is away (J15). One keeper at a time comes or goes (J6).
  */
 import type { StoreId } from '../../common/ids.ts';
 import type { List } from '../../common/journal/votes.ts';
@@ -23,8 +23,10 @@ export interface Seat {
   readonly zone: string | undefined;
   /** Of a coordination server. */
   readonly isServer: boolean;
-  /** Its slave is leaving the cluster. */
+  /** It is to have no vote: its slave is leaving the cluster, or lives and dies with a coordination server. */
   readonly isLeaving: boolean;
+  /** Of a coordination server that is not there. It yields only to one that is. */
+  readonly isAway?: boolean;
 }
 
 /** With so many machines, no two keepers share one. */
@@ -32,7 +34,7 @@ const MACHINES_MIN = 3;
 
 interface Wish {
   readonly own: StoreId;
-  /** Who is there, ourselves among them. */
+  /** Who could keep it, ourselves among them. */
   readonly seats: readonly Seat[];
   /** Who keeps it now, and stays if it may. */
   readonly now: ReadonlySet<StoreId>;
@@ -41,15 +43,21 @@ interface Wish {
 
 export function wantedKeepers({ own, seats: all, now, most }: Wish): readonly StoreId[] {
   const seats = all.filter(({ isLeaving }) => !isLeaving);
-  const isSpread = new Set(seats.map(({ machine }) => machine)).size >= MACHINES_MIN;
+  const here = seats.filter(({ isAway }) => isAway !== true);
+  // Where an absent server runs may be a guess. That must cost no server its vote.
+  const [areSlavesApart, areServersApart] = [isSpread(seats), isSpread(here)];
+  const needsMachine = ({ isServer, isAway }: Seat): boolean =>
+    isServer ? areServersApart && isAway !== true : areSlavesApart;
   const chosen: Seat[] = seats.filter(({ keeper }) => keeper === own);
   const left = new Set(seats.filter(({ keeper }) => keeper !== own));
   while (chosen.length < most) {
     const machines = new Set(chosen.map(({ machine }) => machine));
     const zones = new Set(chosen.map(({ zone }) => zone));
-    const worth = ({ keeper, zone, isServer }: Seat): number =>
-      (isServer ? 4 : 0) + (zone === undefined || !zones.has(zone) ? 2 : 0) + (now.has(keeper) ? 1 : 0);
-    const able = [...left].filter(({ machine }) => !isSpread || !machines.has(machine));
+    const worth = (seat: Seat): number =>
+      rankOf(seat) +
+      (seat.zone === undefined || !zones.has(seat.zone) ? 2 : 0) +
+      (now.has(seat.keeper) ? 1 : 0);
+    const able = [...left].filter((seat) => !needsMachine(seat) || !machines.has(seat.machine));
     const [best] = able.sort((a, b) => worth(b) - worth(a) || (a.keeper < b.keeper ? -1 : 1));
     if (best === undefined) break;
     chosen.push(best);
@@ -58,12 +66,21 @@ export function wantedKeepers({ own, seats: all, now, most }: Wish): readonly St
   return chosen.map(({ keeper }) => keeper);
 }
 
-/** The next list on the way to the wanted keepers; undefined: they are there. `only`: the only server, if there is one. */
-export function nextList(
-  list: List,
-  wanted: readonly StoreId[],
-  only: StoreId | undefined,
-): List | undefined {
+const isSpread = (seats: readonly Seat[]): boolean =>
+  new Set(seats.map(({ machine }) => machine)).size >= MACHINES_MIN;
+
+/** Counts for more than a zone, and than having a vote already. */
+const rankOf = ({ isServer, isAway }: Seat): number => (isServer ? (isAway === true ? 4 : 8) : 0);
+
+interface Servers {
+  /** The only coordination server, if there is one. */
+  readonly only: StoreId | undefined;
+  /** Those that keep their vote while they are away. */
+  readonly away: readonly StoreId[];
+}
+
+/** The next list on the way to the wanted keepers; undefined: they are there. */
+export function nextList(list: List, wanted: readonly StoreId[], { only, away }: Servers): List | undefined {
   const now = [...new Set(list)];
   const comes = wanted.find((keeper) => !now.includes(keeper));
   const goes = now.find((keeper) => !wanted.includes(keeper));
@@ -71,7 +88,7 @@ export function nextList(
   const keepers = comes === undefined ? stay : [...stay, comes];
   // Never more votes for the newcomer: until it has the journal, they would be missing.
   const next =
-    only !== undefined && stay.includes(only) ? withVotes(keepers, only) : withOddVotes(keepers, list);
+    only !== undefined && stay.includes(only) ? withVotes(keepers, only) : withOddVotes(keepers, list, away);
   return haveSameVotes(list, next) ? undefined : next;
 }
 
@@ -86,11 +103,10 @@ function withVotes(keepers: readonly StoreId[], own: StoreId): List {
   return [...Array.from({ length: votes }, () => own), ...others];
 }
 
-/** An even number of votes has no more use than one less, so one keeper has two: the one that had them, if it stays. */
-function withOddVotes(keepers: readonly StoreId[], before: List): List {
+/** An even number of votes has no more use than one less, so one keeper has two: the one that had them, unless it is away. */
+function withOddVotes(keepers: readonly StoreId[], before: List, away: readonly StoreId[]): List {
   if (keepers.length % 2 === 1) return keepers;
-  const twice = before.find((keeper) => votesOf(before, keeper) > 1 && keepers.includes(keeper));
-  const [first] = keepers;
-  const second = twice ?? first;
+  const here = keepers.filter((keeper) => !away.includes(keeper));
+  const second = here.find((keeper) => votesOf(before, keeper) > 1) ?? here[0];
   return second === undefined ? keepers : [second, ...keepers];
 }

@@ -65,7 +65,7 @@ describe('the lists of votes on the way to the wanted keepers', () => {
   function way(from: string, to: string): readonly (string | undefined)[] {
     const lists = [from];
     for (;;) {
-      const next = namesOf(nextList(list(lists.at(-1) ?? ''), list(to), OWN));
+      const next = namesOf(nextList(list(lists.at(-1) ?? ''), list(to), { only: OWN, away: [] }));
       if (next === undefined || lists.length > 9) return lists;
       lists.push(next);
     }

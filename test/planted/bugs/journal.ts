@@ -181,6 +181,14 @@ export const journal: readonly Bug[] = [
     ],
   },
   {
+    name: 'absent-server-loses-its-vote',
+    rule: 'J15',
+    leavesOut:
+      'The vote of a server that is away goes to slaves: when it returns, two of three may be no majority.',
+    test: 'test/coordination/leading/absent-keepers.test.ts',
+    edits: [{ file: LEADERSHIP, find: 'seats: [...seats, ...kept]', replace: 'seats' }],
+  },
+  {
     name: 'leaders-word-without-a-question',
     rule: 'J8',
     leavesOut: 'A leader gives its word without asking whether somebody else leads.',
