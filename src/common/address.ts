@@ -36,6 +36,9 @@ export function parseRedisAddress(text: string, hostIfEmpty?: string): Address |
 export const hostIn = (address: string): string =>
   address.startsWith('/') ? 'localhost' : (parseRedisAddress(address)?.host ?? '');
 
+/** A server that listens on all addresses, IPv6 included, sees the others in a form that not every client can dial. */
+export const plainHost = (host: string): string => host.replace(/^::ffff:(?=\d+\.)/i, '');
+
 export const formatAddress = ({ host, port }: Address): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 

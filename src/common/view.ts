@@ -61,6 +61,8 @@ export interface SlaveRecord {
    * Slaves in the same zone may fail together. Undefined, as in journals from before there were zones: no zone is set.
    */
   readonly zone?: string | undefined;
+  /** Where every slave is a gateway: it is higher for those that have started or returned later. Undefined counts as 0. */
+  readonly arrival?: number | undefined;
   readonly stage: Stage;
 }
 

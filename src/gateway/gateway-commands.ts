@@ -18,14 +18,11 @@ import type { CommandSpec } from '../redis/commands/registry.ts';
 import { notNumbered, numberedWriteIn } from '../redis/commands/once.ts';
 import { tracedSpecOf } from '../redis/commands/traced.ts';
 import { isWord } from '../redis/commands/word.ts';
-import type { Address } from '../common/address.ts';
 import { causeOf, fault, type UncertainReason } from '../common/fault.ts';
 import { levelOf } from '../common/level.ts';
 import { encodeSpans, rounded, tracedIn } from '../common/message/trace.ts';
-import type { SlaveId } from '../common/ids.ts';
 import { Numbered } from '../common/numbered.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../common/reply.ts';
-import { traits } from '../common/replication.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import type { Request } from '../redis/protocol/request.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
@@ -81,12 +78,6 @@ export interface GatewayCommandsOptions extends DeskOptions {
   readonly partitions: number;
   /** Whether FLUSHALL may delete every key of the cluster. If not, it is refused. */
   readonly allowFlush: boolean;
-  /** The slave in whose process it runs. */
-  readonly near?: SlaveId;
-  /** Whether that slave hears nobody of its cluster, so that clients should look for another gateway. */
-  readonly isAlone?: () => boolean;
-  /** The gateways of other coordination servers. */
-  readonly colleagues?: () => readonly Address[];
 }
 
 const stopping = fault('CLUSTERDOWN', 'the gateway is stopping');
@@ -415,16 +406,6 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
 
   publish(message: Message): void {
     this.#host.publish?.(message);
-  }
-
-  otherGateways(): readonly Address[] | undefined {
-    const { near, isAlone, colleagues } = this.#options;
-    if (this.#isStopping || isAlone?.() === true) return undefined;
-    const { view } = this;
-    const others = colleagues?.() ?? [];
-    if (view === undefined || !traits[view.settings.replication].isServedAnywhere) return others;
-    const slaves = [...view.slaves.values()].filter(({ id, stage }) => id !== near && stage !== 'dead');
-    return [...others, ...slaves];
   }
 
   #trace(connection: Connection, words: readonly Buffer[]): void {

@@ -3,7 +3,7 @@
  *
  *     port          clients                      port + 10001   other slaves
  *     port + 80     HTTP                         port + 10002   reads from this machine's copy
- *     port + 10000  the coordination server
+ *     port + 10000  the coordination server      port + 20000   Sentinel
  *
  * Nobody else needs the two ports between servers of a machine without `--servers`. There the system chooses them, so that
  * it can run beside one on the next port, as a Redis can.
@@ -53,6 +53,7 @@ export function partsOf(config: ServerConfig, { id, home, entry, secretFile }: M
       ...defaultsOf('coordination-server', {}),
       ...shared,
       port: 0,
+      advertise: config.advertise ?? entry?.host,
       peerPort: between(DISTANCES.coordination),
       dir: `${home}/coordination`,
       replicas: replicasOf(config),

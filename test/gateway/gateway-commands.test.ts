@@ -8,18 +8,14 @@ import { GatewayCommands } from '../../src/gateway/gateway-commands.ts';
 import type { GatewayHost } from '../../src/gateway/gateway-host.ts';
 import type { Routed } from '../../src/gateway/route.ts';
 import type { Forward } from '../../src/gateway/state.ts';
-import { type SlaveId, slaveId, storeId } from '../../src/common/ids.ts';
 import { encodeSpans } from '../../src/common/message/trace.ts';
-import type { Replication } from '../../src/common/replication.ts';
 import { Failure, OK } from '../../src/common/reply.ts';
-import type { SlaveRecord, Stage, View } from '../../src/common/view.ts';
 import { DeskClient } from '../support/desk-client.ts';
 import { deskOptionsOf } from '../support/desk-options.ts';
 import { viewOf } from '../support/gateway-world.ts';
 import { HandClock } from '../support/hand-clock.ts';
 
 const PARTITIONS = 2;
-const UNNAMED = { store: storeId('0'.repeat(32)), boot: { count: 1, nonce: 'n' } };
 
 describe('commands at the gateway', () => {
   /** What the machine was fed: batches of commands. */
@@ -32,7 +28,6 @@ describe('commands at the gateway', () => {
   /** Changes of users, and what to call when each is in force, or why it is not. */
   let changes: (readonly [UsersRequest, (refusal: string | undefined) => void])[];
   /** Whether the slave around the gateway hears nobody. */
-  let isAlone: boolean;
   /** What the process was told of unknown outcomes. */
   let doubts: Uncertainty[];
   let gateway: GatewayCommands;
@@ -58,7 +53,6 @@ describe('commands at the gateway', () => {
     agree = undefined;
     isListening = false;
     changes = [];
-    isAlone = false;
     doubts = [];
     const host: GatewayHost = {
       relay,
@@ -78,7 +72,6 @@ describe('commands at the gateway', () => {
       ...deskOptionsOf(new HandClock()),
       partitions: PARTITIONS,
       allowFlush: true,
-      isAlone: () => isAlone,
     };
     gateway = new GatewayCommands(host, options);
     client = new DeskClient(gateway.desk);
@@ -344,26 +337,6 @@ describe('commands at the gateway', () => {
     answer(1, '+OK\r\n');
     expect(client.heard()).to.deep.equal(['>2 $10 invalidate *1 $1 a']);
     expect(writer.heard()).to.deep.equal(['+OK']);
-  });
-
-  it('name other gateways, where every slave is one, and none at all when it cannot serve', () => {
-    const addresses = (): string => client.say('SENTINEL SENTINELS any').join();
-    const slaveOf = (id: string, stage: Stage): [SlaveId, SlaveRecord] => [
-      slaveId(id),
-      { ...{ id: slaveId(id), stage, host: id, port: 7001, peerPort: 17001, pid: 1 }, ...UNNAMED },
-    ];
-    const slaves = new Map([slaveOf('s1', 'alive'), slaveOf('s2', 'alive'), slaveOf('s3', 'dead')]);
-    const viewWith = (replication: Replication): View => {
-      const view = viewOf(['s1', 's2']);
-      return { ...view, slaves, settings: { ...view.settings, replication } };
-    };
-    expect(addresses(), 'before there is a view').to.equal('*0');
-    gateway.view = viewWith('chain');
-    expect(addresses()).to.equal('*0');
-    gateway.view = viewWith('raft');
-    expect(addresses()).to.match(/^\*2 .* \$2 ip \$2 s1 .* \$2 ip \$2 s2 /);
-    isAlone = true;
-    expect(addresses()).to.match(/^-ERR this server cannot pass commands on/);
   });
 
   it('are refused while it stops, if a slave would have to answer', () => {

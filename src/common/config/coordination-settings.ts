@@ -8,6 +8,7 @@ import { dashboardSettings } from './dashboard-settings.ts';
 import { divisionSettings } from './division-settings.ts';
 import { logSettings } from './log-settings.ts';
 import { secretSettings } from './secret-settings.ts';
+import { sentinelSettings } from './sentinel-settings.ts';
 import { usersSettings } from './users-settings.ts';
 import { socketsSettings } from './sockets-settings.ts';
 import type { Settings } from './setting.ts';
@@ -16,6 +17,15 @@ import { hostSetting } from './host-setting.ts';
 
 export const coordinationSettings = {
   host: hostSetting,
+  advertise: {
+    kind: 'text',
+    form: 'host',
+    isOptional: true,
+    option: 'advertise',
+    group: 'Network',
+    what: 'host name or address by which Sentinels name this server',
+    why: 'For containers and NAT.',
+  },
   port: {
     kind: 'integer',
     option: 'port',
@@ -46,6 +56,7 @@ export const coordinationSettings = {
     what: 'TCP port of the dashboard and of /status, /metrics, /healthz and /readyz',
     why: 'Above the ports of the slaves that --with-slaves can start.',
   },
+  ...sentinelSettings,
   ...secretSettings,
   ...usersSettings,
   ...tlsSettings,

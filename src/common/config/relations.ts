@@ -190,11 +190,12 @@ const portsOfSlave = ({ port, peerPort, readPort }: SlaveConfig): readonly PortO
 
 /** The ports of this server, and of the slaves that it starts. */
 function portsOfCoordination(config: CoordinationConfig): readonly PortOption[] {
-  const { port, peerPort, httpPort } = config;
+  const { port, peerPort, httpPort, sentinelPort = 0 } = config;
   const wishes: PortOption[] = [
     ['--port', port],
     ['--peer-port', peerPort],
     ['--http-port', httpPort],
+    ['--sentinel-port', sentinelPort],
   ];
   for (const [index, at] of slavePortsOf(config).entries()) {
     if (at === 0) continue;

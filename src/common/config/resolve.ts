@@ -214,6 +214,7 @@ function withDefaults(
 function defaultOf(setting: Setting, values: ReadonlyMap<string, Value>): Value | undefined {
   const { preset } = setting;
   if (setting.kind === 'addresses') return setting.preset.map(addressOf);
+  if (setting.kind === 'names') return setting.preset;
   if (preset !== undefined && typeof preset !== 'object') return preset;
   invariant(
     preset !== undefined && !Array.isArray(preset),

@@ -5,6 +5,7 @@ import { dashboardSettings } from './dashboard-settings.ts';
 import { divisionSettings } from './division-settings.ts';
 import { logSettings } from './log-settings.ts';
 import { secretSettings } from './secret-settings.ts';
+import { sentinelPortSetting, sentinelSettings } from './sentinel-settings.ts';
 import type { Settings } from './setting.ts';
 import { slaveSettings } from './slave-settings.ts';
 import { socketsSettings } from './sockets-settings.ts';
@@ -56,6 +57,8 @@ export const serverSettings = {
   },
   httpPort: { ...httpPort, why: 'Several servers fit on one host if their ports are 100 apart.' },
   zone,
+  ...sentinelSettings,
+  sentinelPort: { ...sentinelPortSetting, preset: { derive: 'sum', of: 'port', plus: 20_000 } },
   ...secretSettings,
   ...usersSettings,
   ...tlsSettings,

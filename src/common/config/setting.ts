@@ -47,7 +47,9 @@ interface Common {
 
 export interface IntegerSetting extends Common {
   readonly kind: 'integer';
-  readonly preset: number | Extract<Derived, { derive: 'sum' }>;
+  readonly preset?: number | Extract<Derived, { derive: 'sum' }>;
+  /** Instead of a default: the setting may be left out, and then has no value at all. */
+  readonly isOptional?: true;
   readonly min: number;
   readonly max: number;
   readonly unit?: 'ms' | 'bytes';
@@ -100,29 +102,33 @@ export interface HostsSetting extends Common {
   readonly max: number;
 }
 
+export interface NamesSetting extends Common {
+  readonly kind: 'names';
+  readonly preset: readonly string[];
+  readonly max: number;
+}
+
 /** Settings that may be given several times. */
-export type ListSetting = AddressesSetting | HostsSetting;
+export type ListSetting = AddressesSetting | HostsSetting | NamesSetting;
 
 export type Setting =
   IntegerSetting | IntegerOrAllSetting | TextSetting | ChoiceSetting | FlagSetting | ListSetting;
 
 export type Value = number | string | boolean | readonly (Address | string)[];
 
-type ValueOf<S extends Setting> = S extends { kind: 'integer' }
-  ? number
-  : S extends { kind: 'integer-or-all' }
-    ? number | 'all'
-    : S extends { kind: 'choice'; choices: readonly (infer Choice)[] }
-      ? Choice
-      : S extends { kind: 'flag' }
-        ? boolean
-        : S extends { kind: 'addresses' }
-          ? readonly Address[]
-          : S extends { kind: 'hosts' }
-            ? readonly string[] | undefined
-            : S extends { isOptional: true }
-              ? string | undefined
-              : string;
+interface Values {
+  integer: number;
+  'integer-or-all': number | 'all';
+  text: string;
+  flag: boolean;
+  addresses: readonly Address[];
+  hosts: readonly string[];
+  names: readonly string[];
+}
+
+type ValueOf<S extends Setting> =
+  | (S extends { choices: readonly (infer Choice)[] } ? Choice : Values[Exclude<S['kind'], 'choice'>])
+  | (S extends { isOptional: true } ? undefined : never);
 
 export type Settings = Readonly<Record<string, Setting>>;
 
@@ -130,7 +136,7 @@ export type ConfigOf<S extends Settings> = { readonly [Name in keyof S]: ValueOf
 
 /** Whether the program cannot start without this setting. */
 export const isRequired = (setting: Setting): boolean =>
-  setting.preset === undefined && setting.isOptional !== true;
+  setting.preset === undefined && !('isOptional' in setting);
 
 export const optionOf = ({ option }: Setting): string => `--${option}`;
 

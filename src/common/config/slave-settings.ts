@@ -2,6 +2,7 @@
 import { PORT_MAX } from '../address.ts';
 import { logSettings } from './log-settings.ts';
 import { secretSettings } from './secret-settings.ts';
+import { sentinelSettings } from './sentinel-settings.ts';
 import { socketsSettings } from './sockets-settings.ts';
 import type { Settings } from './setting.ts';
 import { tlsSettings } from './tls-settings.ts';
@@ -74,6 +75,7 @@ export const slaveSettings = {
     what: 'TCP port for clients that read from copies',
     why: 'To a client library an address is either a master or a replica, never both. The cluster lists this port as the replica.',
   },
+  sentinelName: sentinelSettings.sentinelName,
   ...secretSettings,
   ...tlsSettings,
   dir: {

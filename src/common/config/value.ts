@@ -14,7 +14,8 @@ export type Parsed =
   { readonly kind: 'value'; readonly value: Value } | { readonly kind: 'complaint'; readonly text: string };
 
 export function parseValue(setting: Setting, raw: unknown): Parsed {
-  if (setting.kind === 'addresses' || setting.kind === 'hosts') return parseList(setting, raw);
+  if (setting.kind === 'addresses' || setting.kind === 'hosts' || setting.kind === 'names')
+    return parseList(setting, raw);
   if (setting.kind === 'flag') return parseFlag(raw);
   if (Array.isArray(raw)) return complaint('must be given only once');
   if (typeof raw !== 'string' && typeof raw !== 'number') return complaint(`must be ${wanted(setting)}`);
@@ -42,6 +43,8 @@ export function wanted(setting: Setting): string {
       return `${setting.isPortOptional === true ? 'HOST or ' : ''}HOST:PORT, at most ${setting.max} of them`;
     case 'hosts':
       return `a host name, at most ${setting.max} of them`;
+    case 'names':
+      return `${NAME_WANTED}; at most ${setting.max} names`;
     default:
       return unreachable(setting);
   }
@@ -114,6 +117,7 @@ function parseList(setting: ListSetting, raw: unknown): Parsed {
 
 function itemParser(setting: ListSetting): (text: string) => Address | string | undefined {
   if (setting.kind === 'hosts') return (text) => (isHost(text) ? text : undefined);
+  if (setting.kind === 'names') return (text) => (isName(text) ? text : undefined);
   if (setting.isPortOptional === true) return (text) => parseAddress(text) ?? hostAlone(text);
   return setting.isAsRedis === true ? parseRedisAddress : parseAddress;
 }

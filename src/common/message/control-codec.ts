@@ -119,6 +119,7 @@ const slaveRecord = record<SlaveRecord>({
   readPort: optional(port),
   pid: count,
   zone,
+  arrival: optional(count),
   stage: oneOf('joining', 'alive', 'suspect', 'dead', 'draining'),
 });
 
@@ -167,7 +168,13 @@ const keeper = record<KeeperClaim>({ store, mark, proof: phrase });
 const lines = list(text(USERS_BYTES_MAX), USERS_BYTES_MAX);
 /** Texts of clients, with a character for each byte. */
 const words = list(text(WORD_MAX), USERS_BYTES_MAX);
-const serverPorts = { port, peerPort: port, httpPort: port };
+const serverPorts = {
+  port,
+  peerPort: port,
+  httpPort: port,
+  sentinelPort: optional(port),
+  advertise: optional(phrase),
+};
 
 const fromServer = union<FromServer>({
   attend: {

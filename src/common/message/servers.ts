@@ -20,7 +20,13 @@ export interface ServerPorts {
   readonly port: number;
   readonly peerPort: number;
   readonly httpPort: number;
+  readonly sentinelPort?: number | undefined;
+  /** The host for clients, if that is another. */
+  readonly advertise?: string | undefined;
 }
+
+/** Where clients find a server: `port` is that of its gateway. */
+export type ServerFront = Address & Pick<ServerPorts, 'sentinelPort'>;
 
 export interface Attendance extends ServerPorts {
   readonly kind: 'attend';

@@ -2,7 +2,7 @@
  * The other coordination servers that attend this one. While it leads, they are told all that their gateways need, and bring
  * what their clients want from the leader.
  */
-import { type Address, formatAddress } from '../../common/address.ts';
+import { formatAddress, plainHost } from '../../common/address.ts';
 import { now } from '../../common/io/clock.ts';
 import { after } from '../../common/time.ts';
 import type { Partition, StoreId } from '../../common/ids.ts';
@@ -12,6 +12,7 @@ import {
   type Attendance,
   type FromServer,
   type InfoPart,
+  type ServerFront,
   type ServerPlace,
   type ServerPorts,
   SILENCE_MS,
@@ -38,6 +39,8 @@ export interface AttendantsOptions {
   readonly send: (link: LinkId, message: ToServer | ToSlave) => void;
   /** The address from which a link comes. */
   readonly hostOf: (link: LinkId) => string;
+  /** The address here to which it is connected. */
+  readonly ownHostOf: (link: LinkId) => string;
   /** What INFO says of the cluster. */
   readonly info: () => readonly InfoSection[];
   /** A client of another server has published this. */
@@ -48,8 +51,7 @@ export interface AttendantsOptions {
 
 interface Attendant {
   readonly place: ServerPlace;
-  /** Where clients find it. */
-  readonly gateway: Address;
+  readonly front: ServerFront;
   /** The version of the users by which it goes. */
   users: number;
 }
@@ -63,6 +65,8 @@ const bytesOf = (words: readonly string[]): readonly Buffer[] =>
   words.map((word) => Buffer.from(word, 'latin1'));
 
 export class Attendants {
+  /** The address at which the first of them has reached this server. */
+  reachedAt: string | undefined;
   readonly #options: AttendantsOptions;
   readonly #known = new Map<LinkId, Attendant>();
   /** Called whenever one has confirmed a version. */
@@ -79,8 +83,8 @@ export class Attendants {
   }
 
   /** Where clients find the others. */
-  get gateways(): readonly Address[] {
-    return [...this.#known.values()].map(({ gateway }) => gateway);
+  get fronts(): readonly ServerFront[] {
+    return [...this.#known.values()].map(({ front }) => front);
   }
 
   closed(link: LinkId): void {
@@ -100,12 +104,14 @@ export class Attendants {
     this.#options.send(link, { kind: 'attended', store: this.#options.own, others, info });
   }
 
-  #greet(link: LinkId, { keeper, port, peerPort }: Attendance): void {
+  #greet(link: LinkId, { keeper, port, peerPort, sentinelPort, advertise }: Attendance): void {
     const host = this.#options.hostOf(link);
     // We have called ourselves, to find our place in the list.
     if (keeper.store === this.#options.own) return;
     const place = { store: keeper.store, host, port: peerPort };
-    this.#known.set(link, { place, gateway: { host, port }, users: 0 });
+    const front = { host: advertise ?? plainHost(host), port, sentinelPort };
+    this.#known.set(link, { place, front, users: 0 });
+    this.reachedAt ??= plainHost(this.#options.ownHostOf(link));
     if (this.#court !== undefined) this.#welcome([link], this.#court);
   }
 

@@ -163,6 +163,11 @@ export class ControlLinks {
     return this.#known.get(id)?.link.remoteAddress;
   }
 
+  /** The address here that was dialled. */
+  ownAddressOf(id: LinkId): string | undefined {
+    return this.#known.get(id)?.link.localAddress;
+  }
+
   /** Where the other end is: an address, or nothing if it is this machine. */
   machineOf(id: LinkId): string {
     const link = this.#known.get(id)?.link;

@@ -38,6 +38,7 @@ import { errandOf, orderErrandIn, refusalIn } from './errands.ts';
 import type { JournalDirectory } from './journal-store.ts';
 import type { Leader } from './leader.ts';
 import type { Observer } from './observer.ts';
+import { Sentinels } from './sentinels.ts';
 import { UsersFiles } from './users-files.ts';
 
 /** The cluster as clients see it. */
@@ -58,12 +59,15 @@ interface FrontOptions {
   readonly peerPort: number;
   /** Where the gateway listens. */
   readonly host: string;
+  /** Whether it is part of `piazza-server`. */
+  readonly isBeside: boolean;
   readonly leader: Leader;
   readonly observer: Observer;
   readonly runner: CoordinatorRunner;
 }
 
 export class Front {
+  readonly sentinels: Sentinels;
   readonly #options: FrontOptions;
   readonly #files: UsersFiles;
   readonly #configuration: Settings;
@@ -79,6 +83,7 @@ export class Front {
     const { view, lost } = runner.state;
     this.#shown = { view, lost: new Set(lost.keys()) };
     this.#configuration = configurationOf(config);
+    this.sentinels = new Sentinels({ ...options, view: () => this.#shown.view, gateway: () => this.gateway });
     this.#files = new UsersFiles(config, {
       log,
       order: (change, by) => this.#order({ kind: 'users', change }, by),
@@ -94,11 +99,12 @@ export class Front {
   async open(): Promise<void> {
     const { config, directory } = this.#options;
     await this.#bind(config.port, directory.own);
+    await this.sentinels.open();
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#gateway?.close();
+    await Promise.all([this.sentinels.close(), this.#gateway?.close()]);
   }
 
   /** Of our own coordinator, or of the server that leads. */
@@ -107,6 +113,7 @@ export class Front {
     this.#shown = shown;
     if (!isAlike) void this.#serveAnew();
     else if (!this.#isMoving) this.gateway.updateView(shown.view, shown.lost);
+    this.sentinels.refresh();
   }
 
   get info(): readonly InfoSection[] {
@@ -196,8 +203,7 @@ export class Front {
         allowFlush: allowFlush === 'yes',
         version: packageVersion(),
         configuration: this.#configuration,
-        isAlone: () => leader.isCutOff,
-        colleagues: () => leader.otherGateways,
+        sentinel: this.sentinels.atGateway,
         callbacks: {
           changeUsers: (request, by) => this.changeUsers(request, by),
           changeLibraries: (change, by) => this.changeLibraries(change, by),
@@ -235,7 +241,7 @@ const configurationOf = (config: CoordinationConfig): Settings =>
     ['maxclients', `${clientsMax()}`],
     // A password is not shown to anybody.
     ...Object.entries(coordinationSettings)
-      .filter(([name]) => name !== 'password')
+      .filter(([, setting]) => !('form' in setting) || setting.form !== 'password')
       .map(
         // The keys of a config are the names of its settings.
         ([name, { option }]) => [option, textOf(config[name as keyof CoordinationConfig])] as const,

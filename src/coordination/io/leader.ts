@@ -9,7 +9,7 @@
 import { hostname, networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
 
-import { type Address, dialHost, formatAddress, isAnyHost } from '../../common/address.ts';
+import { type Address, dialHost, formatAddress, isAnyHost, plainHost } from '../../common/address.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import { now } from '../../common/io/clock.ts';
@@ -17,7 +17,12 @@ import type { Log } from '../../common/io/log.ts';
 import type { Answer } from '../../common/journal/keeper.ts';
 import type { Keeping } from '../../common/message/admin.ts';
 import type { FromSlave, ToSlave } from '../../common/message/control.ts';
-import { type FromServer, type ServerPorts, SIGN_EVERY_MS } from '../../common/message/servers.ts';
+import {
+  type FromServer,
+  type ServerFront,
+  type ServerPorts,
+  SIGN_EVERY_MS,
+} from '../../common/message/servers.ts';
 import type { InfoSection } from '../../redis/session/info.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
@@ -65,6 +70,8 @@ export interface LeaderOptions {
   readonly begun: () => void;
   /** Another server leads, and has told us this. */
   readonly follows: (leader: Leading) => void;
+  /** Which server is heard as the leader, or which others are there, may have changed. */
+  readonly changed: () => void;
   readonly users: (users: UsersRecord) => void;
   /** Does what a client of another server wants from the leader. */
   readonly errand: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
@@ -136,7 +143,10 @@ export class Leader {
       leadership: () => this.#leadership,
       clusterId: () => clusterIn(directory.store),
       level: () => levelIn(directory.store),
-      asked: () => this.#standBy(),
+      asked: () => {
+        this.#standBy();
+        options.changed();
+      },
       absences: () => this.#noteAbsent(),
       lost: () => {
         this.#lookNow();
@@ -167,13 +177,25 @@ export class Leader {
     return this.isLeading ? undefined : this.#colleagues.standby.leader;
   }
 
-  /** There are other servers, but for some time none has led that this one can reach. */
-  get isCutOff(): boolean {
-    return this.#trouble !== undefined && !isAlone(this.#colleagues.company) && this.elsewhere === undefined;
+  /** The gateway of `elsewhere`, while that server is heard. The link to one that has vanished stays open for longer. */
+  get heardLeader(): Address | undefined {
+    const { elsewhere } = this;
+    if (elsewhere === undefined || elsewhere.server !== this.#leadership.leaderAt(now())) return undefined;
+    return { host: elsewhere.advertise ?? plainHost(elsewhere.host), port: elsewhere.port };
   }
 
-  get otherGateways(): readonly Address[] {
-    return this.#colleagues.attendants.gateways;
+  /** No other server is listed, or has ever been here. */
+  get isAlone(): boolean {
+    return isAlone(this.#colleagues.company) && this.reachedAt === undefined;
+  }
+
+  get otherServers(): readonly ServerFront[] {
+    return this.#colleagues.attendants.fronts;
+  }
+
+  /** The address at which another server has reached this one, if any ever has. */
+  get reachedAt(): string | undefined {
+    return this.#colleagues.attendants.reachedAt;
   }
 
   /** Clients of all other servers hear it. */
@@ -234,6 +256,7 @@ export class Leader {
     this.#options.links().dropSilent();
     this.#sendElsewhere();
     this.#tellTrouble();
+    this.#options.changed();
   }
 
   #sendElsewhere(): void {
@@ -285,6 +308,7 @@ export class Leader {
 
   #noteServers(): void {
     this.#runner?.feed({ kind: 'earlier-servers', names: this.#leadership.earlierServers });
+    this.#options.changed();
   }
 
   #noteAbsent(): void {

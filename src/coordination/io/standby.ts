@@ -69,8 +69,8 @@ export class Standby {
   told(server: string, message: ToServer | ToSlave, host: string): void {
     const known = this.#leaders.get(server);
     if (message.kind === 'leads') {
-      const { clusterId, view, term, port, peerPort, httpPort } = message;
-      const ports = { port, peerPort, httpPort };
+      const { clusterId, view, term, port, peerPort, httpPort, advertise } = message;
+      const ports = { port, peerPort, httpPort, advertise };
       this.#learn({ server, host, term, ...ports, view: viewOf(clusterId, view), lost: new Set(), info: [] });
     } else if (message.kind === 'done') this.#finish(message);
     else if (message.kind === 'users') {

@@ -265,9 +265,14 @@ function recordOf(state: State, message: Registration): SlaveRecord {
     readPort,
     pid,
     zone,
+    ...(traitsOf(state).isServedAnywhere && { arrival: isReconnection ? known.arrival : nextArrival(state) }),
     stage: stage === 'gone' ? 'joining' : stage,
   }; // The codec has checked the store's form.
 }
+
+/** Sentinels name the gateway that has been there longest, so one that comes later does not take the clients away from it. */
+const nextArrival = ({ view }: State): number =>
+  1 + Math.max(0, ...[...view.slaves.values()].map(({ arrival = 0 }) => arrival));
 
 function open(state: State, link: LinkId, { slave, store, boot, program }: Registration): void {
   const before = state.sessions.get(slave);

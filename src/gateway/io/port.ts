@@ -1,5 +1,4 @@
 /** The gateway's interface: its options, its callbacks and its counters. */
-import type { Address } from '../../common/address.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
@@ -12,6 +11,7 @@ import type { Latencies } from '../../common/latencies.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Interpreter } from '../../redis/scripting/interpreter.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
+import type { Sentinel } from '../../redis/sentinel/sentinel.ts';
 import type { Message } from '../../redis/session/channels.ts';
 import type { Settings } from '../../redis/session/settings.ts';
 import type { Instant } from '../../common/time.ts';
@@ -85,10 +85,8 @@ export interface GatewayOptions {
   readonly readFrom: 'owner' | 'any';
   /** The slave in whose process it runs, which answers reads of what it holds. */
   readonly near?: SlaveId;
-  /** Whether that slave hears nobody of its cluster. */
-  readonly isAlone?: () => boolean;
-  /** The gateways of other coordination servers. */
-  readonly colleagues?: () => readonly Address[];
+  /** Left out where SENTINEL is not answered. */
+  readonly sentinel?: Sentinel | undefined;
   /** Whether FLUSHALL may delete everything. If not, it is refused. */
   readonly allowFlush: boolean;
   /** Piazza's version. */

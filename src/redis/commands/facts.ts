@@ -59,6 +59,7 @@ keyrange 1 cluster 0.1.0 stale @slow ~nondeterministic_output
 keyrange_read 1 cluster 0.1.0 stale @slow ~nondeterministic_output
 sentinel -2 server 2.8.4 loading stale no_auth @slow
 sentinel|ckquorum 3 server 2.8.4 loading stale no_auth @slow
+sentinel|failover 3 server 2.8.4 loading stale no_auth @slow
 sentinel|get-master-addr-by-name 3 server 2.8.4 loading stale no_auth @slow
 sentinel|help 2 server 6.2.0 loading stale no_auth @slow
 sentinel|master 3 server 2.8.4 loading stale no_auth @slow

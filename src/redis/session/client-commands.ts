@@ -36,11 +36,16 @@ export function nameSession(session: Session, name: Buffer): Failure | undefined
 /** An error if this name is not allowed. */
 export const checkName = (name: Buffer): Failure | undefined => (isAttribute(name) ? undefined : badName);
 
-const subcommands: Readonly<Record<string, SessionCommand>> = {
+/** The subcommands that need nothing but the connection itself. */
+export const ownClient: Readonly<Record<string, (args: readonly Buffer[], session: Session) => Reply>> = {
   id: (_, { id }) => id,
   getname: (_, { name }) => (name === '' ? undefined : Buffer.from(name, 'latin1')),
   setname: ([, , name = EMPTY], session) => nameSession(session, name) ?? OK,
   setinfo: setInfo,
+};
+
+const subcommands: Readonly<Record<string, SessionCommand>> = {
+  ...ownClient,
   list: (args, _, surroundings) => list(args, surroundings),
   kill: killClients,
   'no-evict': ([, , word = EMPTY]) => (isWord(word, 'on') || isWord(word, 'off') ? OK : syntaxError),

@@ -19,39 +19,44 @@ const unknown = new Failure('ERR Invalid command specified');
 const keyless = new Failure('ERR The command has no key arguments');
 const badArity = new Failure('ERR Invalid number of arguments specified for command');
 
-export const command: SessionCommand = (args) => {
+type Specs = readonly CommandSpec[];
+
+export const command: SessionCommand = (args) => listCommands(args, commands);
+
+/** `known`: the commands of this port. */
+export function listCommands(args: readonly Buffer[], known: Specs): Reply {
   const [, subcommand] = args;
-  if (subcommand === undefined) return commands.map(description);
+  if (subcommand === undefined) return known.map(description);
   switch (subcommand.toString('latin1').toLowerCase()) {
     case 'count':
-      return commands.length;
+      return known.length;
     case 'info':
-      return info(args.slice(2));
+      return info(args.slice(2), known);
     case 'docs':
-      return docs(args.slice(2));
+      return docs(args.slice(2), known);
     case 'list':
-      return list(args.slice(2));
+      return list(args.slice(2), known);
     case 'getkeys':
       return getKeys(args.slice(2));
     default:
       return help;
   }
-};
+}
 
-function info(names: readonly Buffer[]): Reply {
-  if (names.length === 0) return commands.map(description);
+function info(names: readonly Buffer[], known: Specs): Reply {
+  if (names.length === 0) return known.map(description);
   return names.map((name) => {
-    const spec = specOf(name);
+    const spec = specOf(name, known);
     return spec && description(spec);
   });
 }
 
 /** The command with this name. That of a subcommand includes its container: `client|id`. */
-function specOf(name: Buffer): CommandSpec | undefined {
+function specOf(name: Buffer, known: Specs): CommandSpec | undefined {
   const bar = name.indexOf('|');
-  if (bar === -1) return commandOf(name);
-  const container = commandOf(name.subarray(0, bar));
-  return container && subcommandOf(container, name.subarray(bar + 1));
+  const container = commandOf(bar === -1 ? name : name.subarray(0, bar));
+  if (container === undefined || !known.includes(container)) return undefined;
+  return bar === -1 ? container : subcommandOf(container, name.subarray(bar + 1));
 }
 
 interface Listed extends Facts {
@@ -104,8 +109,8 @@ const unsaid = typed('unknown', {});
 const simples = (words: readonly string[]): readonly Simple[] => words.map((word) => new Simple(word));
 
 /** Unknown names are left out, as in Redis. */
-function docs(names: readonly Buffer[]): Reply {
-  const specs = names.length === 0 ? commands : names.map(specOf).filter((spec) => spec !== undefined);
+function docs(names: readonly Buffer[], known: Specs): Reply {
+  const specs = names.length === 0 ? known : names.flatMap((name) => specOf(name, known) ?? []);
   return new Pairs(specs.map(documentation));
 }
 
@@ -120,10 +125,10 @@ function documentation(spec: CommandSpec): readonly [string, Reply] {
 }
 
 /** `[FILTERBY (MODULE name | ACLCAT category | PATTERN pattern)]` */
-function list(options: readonly Buffer[]): Reply {
+function list(options: readonly Buffer[], known: Specs): Reply {
   const wanted = filterOf(options);
   if (wanted instanceof Failure) return wanted;
-  const all = commands.flatMap((spec) => [spec, ...(spec.subcommands ?? [])]);
+  const all = known.flatMap((spec) => [spec, ...(spec.subcommands ?? [])]);
   return all.filter(wanted).map((spec) => Buffer.from(spec.name));
 }
 

@@ -44,7 +44,7 @@ export class Doorkeeper {
   }
 
   /** Whether the command is a log-in that has to wait. If so, it is held back. */
-  brakes({ connection }: Guest, { name }: CommandSpec, args: readonly Buffer[]): boolean {
+  brakes({ connection }: Pick<Guest, 'connection'>, { name }: CommandSpec, args: readonly Buffer[]): boolean {
     if (name !== 'auth' && !(name === 'hello' && args.some((word) => isWord(word, 'auth')))) return false;
     if (this.#braked.delete(connection)) return false;
     const waitMs = this.#accounts.brake.waitMsOf(hostIn(connection.remoteAddress), this.#clock.wall());

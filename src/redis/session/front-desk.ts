@@ -22,7 +22,6 @@ import { helpOf } from '../commands/help.ts';
 import { type CommandSpec, nameOf } from '../commands/registry.ts';
 import { isWord } from '../commands/word.ts';
 import { ScanBook } from '../commands/scan-book.ts';
-import type { Address } from '../../common/address.ts';
 import { DATABASES_MAX, type Key, type Slot } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
@@ -34,6 +33,7 @@ import { isScript } from '../scripting/script-words.ts';
 import type { Interpreter } from '../scripting/interpreter.ts';
 import type { Libraries } from '../scripting/libraries.ts';
 import type { ScriptBook } from '../scripting/script-book.ts';
+import type { Sentinel } from '../sentinel/sentinel.ts';
 import { Audience, type Spectator } from './audience.ts';
 import { block, type BlockingClient } from './blocking.ts';
 import type { Message } from './channels.ts';
@@ -110,8 +110,6 @@ export interface RoleCommands<C extends Client> {
   onLibrariesChange?(client: C, args: readonly Buffer[]): void;
   /** Sends a message to the clients of other servers. */
   publish(message: Message): void;
-  /** Where clients can send any command, too. Undefined, or left out, if they cannot do so here. */
-  otherGateways?(): readonly Address[] | undefined;
 }
 
 export interface DeskOptions {
@@ -124,6 +122,8 @@ export interface DeskOptions {
   readonly accounts: Accounts;
   /** Shared by all front desks of the process. */
   readonly scripts: Interpreter;
+  /** Left out where SENTINEL is not answered. */
+  readonly sentinel?: Sentinel | undefined;
   /** Returns a random number, 0 ≤ x < 1. */
   readonly random: () => number;
   /**
@@ -201,8 +201,8 @@ export class FrontDesk<C extends Client> implements Surroundings {
     return this.#options.info(this.#commands, [clients, ...this.audience.info(), ...this.figures.info()]);
   }
 
-  otherGateways(): readonly Address[] | undefined {
-    return this.#role.otherGateways?.();
+  get sentinel(): Sentinel | undefined {
+    return this.#options.sentinel;
   }
 
   *sessions(): Iterable<Session> {

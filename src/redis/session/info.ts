@@ -29,7 +29,7 @@ export interface ProcessFacts {
   /** Milliseconds since 1970. */
   readonly wallMs: number;
   /** Which program this is. */
-  readonly role: 'slave' | 'gateway';
+  readonly role: 'slave' | 'gateway' | 'sentinel';
   readonly pid: number;
   readonly port: number;
   readonly uptimeMs: number;

@@ -18,11 +18,11 @@ import { REDIS_VERSION, renderInfo } from './info.ts';
 import { integerOf } from '../commands/integer.ts';
 import { commands, type CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/word.ts';
+import { sentinelHelp } from '../sentinel/sentinel.ts';
 import { functions } from './functions.ts';
 import { script } from './scripting.ts';
-import { sentinel } from './sentinel.ts';
 import { latency, role, time } from './server-commands.ts';
-import type { Session, SessionCommand, Surroundings } from './session.ts';
+import type { Entrance, Session, SessionCommand, Surroundings } from './session.ts';
 
 export type { Session, SessionCommand, Surroundings } from './session.ts';
 
@@ -42,12 +42,16 @@ const mustLogIn = new Failure(
     'can be used to authenticate the client and select the RESP protocol version at the same time',
 );
 
-const ping: SessionCommand = (args, { subscriptions, protocol }) => {
+const noSentinel = new Failure(
+  'ERR this port is no Sentinel: ask piazza-server at its --sentinel-port, or ask the coordination server, at its --port',
+);
+
+export function ping(args: readonly Buffer[], { subscriptions, protocol }: Session): Reply {
   if (args.length > 2) return wrongArity('ping');
   // In RESP2, subscribers only expect arrays.
   if (subscriptions > 0 && protocol === 2) return [Buffer.from('pong'), args[1] ?? EMPTY];
   return args[1] ?? PONG;
-};
+}
 
 const echo: SessionCommand = (args) => args[1] ?? EMPTY;
 
@@ -74,18 +78,18 @@ const select: SessionCommand = ([, argument = EMPTY], session, { databases }) =>
 };
 
 /** `AUTH [user] password` */
-const auth: SessionCommand = (args, session, surroundings) => {
+export function auth(args: readonly Buffer[], session: Session, surroundings: Entrance): Reply {
   if (args.length > 3) return syntaxError;
   const [name, password = EMPTY] = args.length === 2 ? [DEFAULT, args[1]] : args.slice(1);
   if (args.length === 2 && surroundings.accounts.takesNoPassword) return noPassword;
   return logIn([args[0], name, password], session, surroundings) ?? OK;
-};
+}
 
 /** Returns an error if the name or the password is wrong. They follow the name of the command. */
 function logIn(
   [word, name = EMPTY, password = EMPTY]: readonly (Buffer | undefined)[],
   session: Session,
-  around: Surroundings,
+  around: Entrance,
 ): Failure | undefined {
   const { accounts, nowMs } = around;
   const user = name.toString('latin1');
@@ -108,7 +112,15 @@ const readwrite: SessionCommand = (_, session) => {
 /** We never redirect a client with ASK, so ASKING has no effect. */
 const asking: SessionCommand = () => OK;
 
-const hello: SessionCommand = (args, session, surroundings) => {
+const hello: SessionCommand = (args, session, surroundings) =>
+  handshake(args, session, surroundings) ?? greeting(session, surroundings);
+
+/** Does all that HELLO asks for, or nothing and returns an error. */
+export function handshake(
+  args: readonly Buffer[],
+  session: Session,
+  surroundings: Entrance,
+): Failure | undefined {
   const version = versionOf(args[1], session);
   if (version instanceof Failure) return version;
   const options = helloOptionsOf(args);
@@ -120,8 +132,8 @@ const hello: SessionCommand = (args, session, surroundings) => {
   // Everything has been checked, so the command takes effect as a whole.
   if (options.name !== undefined) nameSession(session, options.name);
   session.protocol = version;
-  return greeting(session, surroundings);
-};
+  return undefined;
+}
 
 function versionOf(argument: Buffer | undefined, session: Session): 2 | 3 | Failure {
   if (argument === undefined) return session.protocol;
@@ -175,6 +187,9 @@ const info: SessionCommand = (args, _, surroundings) =>
   Buffer.from(renderInfo(surroundings.info(), args.slice(1).map(textOf)));
 
 const slowlog: SessionCommand = (args, _, { slowLog }) => slowLog.answer(args);
+
+const sentinel: SessionCommand = (args, session, around) =>
+  isWord(args[1] ?? EMPTY, 'help') ? sentinelHelp : (around.sentinel?.answer(args, session) ?? noSentinel);
 
 /** The functions, by the names of their commands. */
 export const sessionCommands: ReadonlyMap<string, SessionCommand> = new Map(

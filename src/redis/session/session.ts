@@ -5,10 +5,10 @@
  * Nothing here depends on sockets.
  */
 import type { Accounts, Guest } from '../users/accounts.ts';
-import type { Address } from '../../common/address.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Libraries } from '../scripting/libraries.ts';
 import type { ScriptBook } from '../scripting/script-book.ts';
+import type { Sentinel } from '../sentinel/sentinel.ts';
 import type { Listener } from './channels.ts';
 import type { ClientPause } from './client-pause.ts';
 import type { CommandFigures } from './command-figures.ts';
@@ -90,8 +90,8 @@ export interface Surroundings {
   /** The one of them with this id. */
   sessionOf(id: number): Session | undefined;
   standingOf(session: Session): Standing;
-  /** Where clients can send any command, too. Undefined if they cannot do so here. */
-  otherGateways(): readonly Address[] | undefined;
+  /** Undefined if this port is none. */
+  readonly sentinel: Sentinel | undefined;
   readonly settings: Settings;
   readonly figures: CommandFigures;
   readonly slowLog: SlowLog;
@@ -102,6 +102,9 @@ export interface Surroundings {
   readonly scripts: ScriptBook;
   readonly libraries: Libraries;
 }
+
+/** What a log-in needs of it. */
+export type Entrance = Pick<Surroundings, 'accounts' | 'nowMs' | 'standingOf'>;
 
 /** `args` begins with the command's name and has passed `checkCommand`. */
 export type SessionCommand = (args: readonly Buffer[], session: Session, surroundings: Surroundings) => Reply;

@@ -33,7 +33,7 @@ export async function startMachine(config: ServerConfig, { log, ending }: Around
 
   const beside = slaveId(machine.id);
   const coordination = await CoordinationThread.start({ config: parts.coordination, beside }, ending);
-  const { peerPort, httpPort } = coordination.ports;
+  const { peerPort, httpPort, sentinelPort = 0 } = coordination.ports;
   const own = { host: dialHost(parts.coordination.host), port: peerPort };
   const slave = await startSlave({
     config: machine.entry === undefined ? { ...parts.slave, coordination: [own] } : parts.slave,
@@ -41,6 +41,6 @@ export async function startMachine(config: ServerConfig, { log, ending }: Around
   });
   // With several machines, commands wait for the others.
   const served = config.servers.length > 1 ? Promise.resolve() : slave.served;
-  void served.then(() => say(`ready port=${slave.port} http-port=${httpPort}`));
+  void served.then(() => say(`ready port=${slave.port} sentinel-port=${sentinelPort} http-port=${httpPort}`));
   return { stop: (why) => stopMachine(coordination, slave, why) };
 }

@@ -11,6 +11,7 @@ import { typeOf } from '../../redis/commands/data/entry.ts';
 import { usersFrom } from '../../redis/users/users.ts';
 import { gatewayWithin } from '../../gateway/io/gateway-server.ts';
 import type { Coordination, Gateway } from '../../gateway/io/port.ts';
+import type { SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { Uncertainty } from '../../common/fault.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -25,6 +26,8 @@ import {
   type RespServerOptions,
   serveResp,
 } from '../../redis/protocol/io/server.ts';
+import { Sentinel } from '../../redis/sentinel/sentinel.ts';
+import { slaveTopologyOf } from '../../redis/sentinel/topology.ts';
 import type { UncertainCount } from '../../common/message/uncertain-count.ts';
 import { type InfoSection, infoSections } from '../../redis/session/info.ts';
 import { type ClusterSettings, isFounded, type View } from '../../common/view.ts';
@@ -46,12 +49,17 @@ export interface ClientServerOptions extends Pick<
   readonly encryption: RespServerOptions['encryption'];
   readonly secret: ClusterSecret | undefined;
   readonly log: Log;
+  readonly sentinelNames: readonly string[];
+  /** Whether another slave that is not dead in the view is taken to live. Without a coordination server, the view gets old. */
+  readonly isReached: (slave: SlaveId) => boolean;
   /** The coordination server in the same process. */
   readonly coordination?: Coordination | undefined;
 }
 
 export class ClientServer {
   readonly commands: SlaveCommands;
+  /** That of its gateway. `piazza-server` has a port for this instead. */
+  readonly sentinel: Sentinel | undefined;
   readonly #uncertain: UncertainLog;
   readonly #info: SlaveInfo;
   #reception: Reception | undefined;
@@ -80,6 +88,19 @@ export class ClientServer {
         infoSections(process.facts(this.#server, commands), [...own, ...this.#sections()]),
     });
     this.commands.data.onUncertain = (what) => this.#noteUncertain(what);
+    this.sentinel = options.coordination === undefined ? this.#newSentinel() : undefined;
+  }
+
+  #newSentinel(): Sentinel {
+    const { runner, sentinelNames, isAlone, isReached } = this.#options;
+    return new Sentinel({
+      names: sentinelNames,
+      topology: () =>
+        this.#view === undefined || this.#gateway === undefined || isAlone()
+          ? undefined
+          : slaveTopologyOf(this.#view, runner.state.config.self.slave, isReached),
+      publish: (event) => this.#gateway?.deliver({ isShard: false, ...event }),
+    });
   }
 
   /** Listens; 0: on a port that the system picks. Rejects if it cannot, for instance because the port is taken. */
@@ -116,6 +137,7 @@ export class ClientServer {
     if (traits[view.settings.replication].isServedAnywhere)
       this.#gateway ??= this.#openGateway(view.settings);
     this.#showView();
+    this.sentinel?.refresh();
     if (isFounded(view)) this.#onServed();
   }
 
@@ -142,6 +164,7 @@ export class ClientServer {
       name: { id: self.store, start: boots },
       ...{ port, peerPort: 0, settings, near: self.slave },
       readFrom: 'owner',
+      sentinel: this.sentinel,
       callbacks: {
         admin: (args, by) => coordination?.admin(args, by) ?? askTheGateway,
         ...(coordination && {

@@ -122,6 +122,10 @@ export class PeerLinks {
     return this.#heardAt;
   }
 
+  isOpen(slave: SlaveId): boolean {
+    return this.#open.has(slave);
+  }
+
   /** Asks all peers for a sign of life: a ping about no partition is answered like any other. */
   ask(): void {
     for (const slave of this.#open.keys()) this.send(slave, [{ kind: 'ping', sentAt: now(), items: [] }]);

@@ -59,7 +59,7 @@ export const surroundingsOf = (...sessions: readonly Session[]): Surroundings =>
   sessions: () => sessions,
   sessionOf: (id) => sessions.find((session) => session.id === id),
   standingOf: () => NOTHING_SPECIAL,
-  otherGateways: () => [{ host: '10.0.0.2', port: 7001 }],
+  sentinel: undefined,
   slowLog: new SlowLog(),
   pause: new ClientPause({ now: () => 0, after: () => undefined }),
   tracking: new Tracking(() => false),

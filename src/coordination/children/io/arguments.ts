@@ -3,7 +3,7 @@
  *
  * They do not inherit our environment variables or our config file (`supervisor.ts` sees to that). So settings that
  * concern all of them are passed on here: the address to bind, the secret, the certificate for clients, the format of log
- * lines, the kind of sockets, and whether `FLUSHALL` is allowed.
+ * lines, the kind of sockets, the names for Sentinel, and whether `FLUSHALL` is allowed.
  */
 import { networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
@@ -23,6 +23,7 @@ export function childArguments({
   tlsKey,
   tlsClientCa,
   tlsOnly,
+  sentinelName,
 }: CoordinationConfig): readonly string[] {
   return [
     ...(host === coordinationSettings.host.preset ? [] : ['--host', host, ...advertiseArguments(host)]),
@@ -40,6 +41,8 @@ export function childArguments({
     logLevel,
     '--allow-flush',
     allowFlush,
+    '--sentinel-name',
+    sentinelName.join(','),
     '--sockets',
     sockets,
     // The system chooses the port, and clients learn it from the cluster. A fixed one often collides with a second

@@ -67,7 +67,7 @@ export const server: readonly Row[] = [
 export const discovery: readonly Row[] = [
   command('server', 'role', 'Whether this server is the first or a copy'),
   command('server', 'sentinel', 'A container for Sentinel commands', {
-    remark: 'every gateway is a [Sentinel](clients.md#with-redis-sentinel), and itself the master',
+    remark: 'at a [Sentinel](clients.md#with-redis-sentinel); `FAILOVER` is refused',
     subcommands: {
       'get-master-addr-by-name': 'Get port and address of a master',
       master: 'Shows the state of a master',
@@ -77,6 +77,7 @@ export const discovery: readonly Row[] = [
       slaves: 'List the monitored replicas',
       myid: 'Get the Sentinel instance ID',
       ckquorum: 'Check for a Sentinel quorum',
+      failover: 'Force a failover',
     },
   }),
 ];

@@ -1,0 +1,102 @@
+/**
+ * The two places at which a coordination server answers as a Sentinel: its gateway's port, and a port of its own if it has one.
+ * Both name the same master (`sentinel-topology.ts`), and none while no leader is heard.
+ */
+import { type Address, dialHost } from '../../common/address.ts';
+import type { CoordinationConfig } from '../../common/config/schema.ts';
+import type { Log } from '../../common/io/log.ts';
+import { bindPort } from '../../common/io/ports.ts';
+import type { View } from '../../common/view.ts';
+import type { Gateway } from '../../gateway/io/port.ts';
+import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
+import { type SentinelPort, serveSentinel } from '../../redis/sentinel/io/sentinel-port.ts';
+import { Sentinel } from '../../redis/sentinel/sentinel.ts';
+import type { Topology } from '../../redis/sentinel/topology.ts';
+import {
+  gatewaySentinelTopologyOf,
+  type Knowledge,
+  sentinelTopologyOf,
+  type Situation,
+} from '../sentinel-topology.ts';
+import type { Leader } from './leader.ts';
+
+interface SentinelsOptions {
+  readonly config: CoordinationConfig;
+  readonly log: Log;
+  readonly encryption: ClientTls | undefined;
+  readonly leader: Leader;
+  readonly isBeside: boolean;
+  readonly view: () => View;
+  readonly gateway: () => Gateway;
+}
+
+export class Sentinels {
+  /** Undefined in `piazza-server`, whose clients do not come to this gateway. */
+  readonly atGateway: Sentinel | undefined;
+  readonly #options: SentinelsOptions;
+  readonly #situation: Situation;
+  #port: SentinelPort | undefined;
+  #isOpen = false;
+
+  constructor(options: SentinelsOptions) {
+    const { config, isBeside, gateway } = options;
+    this.#options = options;
+    this.#situation = { host: config.host, advertise: config.advertise, isBeside };
+    this.atGateway = isBeside
+      ? undefined
+      : new Sentinel({
+          names: config.sentinelName,
+          topology: () => this.#topologyAt('port'),
+          publish: (event) => gateway().deliver({ isShard: false, ...event }),
+        });
+  }
+
+  get port(): number | undefined {
+    return this.#port?.port;
+  }
+
+  /** Called when the gateway listens. */
+  async open(): Promise<void> {
+    const { config, log, encryption } = this.#options;
+    const { host, sockets, sentinelPort, sentinelName: names, sentinelPassword: password } = config;
+    this.#isOpen = true;
+    if (sentinelPort === undefined) return;
+    this.#port = await bindPort({ host, port: sentinelPort, option: '--sentinel-port' }, (port) =>
+      serveSentinel({
+        ...{ host, port, sockets, encryption, names, password, log: log.child('sentinel') },
+        topology: () => this.#topologyAt('sentinelPort'),
+      }),
+    );
+  }
+
+  async close(): Promise<void> {
+    this.#isOpen = false;
+    await this.#port?.close();
+  }
+
+  /** The view, the leader or the other servers may have changed. */
+  refresh(): void {
+    this.atGateway?.refresh();
+    this.#port?.refresh();
+  }
+
+  #topologyAt(kind: 'port' | 'sentinelPort'): Topology | undefined {
+    const { leader, view } = this.#options;
+    const gateway = this.#isOpen ? this.#leadingGateway() : undefined;
+    if (gateway === undefined) return undefined;
+    const others = leader.otherServers.flatMap(({ host, [kind]: port }) =>
+      port === undefined ? [] : [{ host, port }],
+    );
+    const knowledge: Knowledge = { view: view(), leader: gateway, others, isAlone: leader.isAlone };
+    return (kind === 'port' ? gatewaySentinelTopologyOf : sentinelTopologyOf)(knowledge, this.#situation);
+  }
+
+  /** The only server names its own gateway before it leads, too: commands wait there. */
+  #leadingGateway(): Address | undefined {
+    const { config, leader, isBeside, gateway } = this.#options;
+    const { heardLeader } = leader;
+    if (heardLeader !== undefined) return heardLeader;
+    if (!leader.isLeading && (isBeside || !leader.isAlone)) return undefined;
+    return { host: config.advertise ?? leader.reachedAt ?? dialHost(config.host), port: gateway().port };
+  }
+}

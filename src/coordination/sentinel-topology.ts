@@ -1,0 +1,54 @@
+/**
+ * Whom the Sentinel of a coordination server names as the master:
+ *
+ *     in piazza-server                  the slave that owns the first partition
+ *     where every slave is a gateway    the one that has been there longest, as the slaves say, too
+ *     otherwise                         the gateway of the server that leads
+ */
+import { type Address, isAnyHost, isLoopback } from '../common/address.ts';
+import { traits } from '../common/replication.ts';
+import type { View } from '../common/view.ts';
+import { gatewaysOf, gatewayTopologyOf, ownerTopologyOf, type Topology } from '../redis/sentinel/topology.ts';
+
+/** What a coordination server knows while it hears a leader. */
+export interface Knowledge {
+  readonly view: View;
+  /** The gateway of the server that leads. */
+  readonly leader: Address;
+  /** The other coordination servers, each with its port of the same kind as the one that is asked. */
+  readonly others: readonly Address[];
+  /** Whether this is the only one, and always was. */
+  readonly isAlone: boolean;
+}
+
+export interface Situation {
+  /** The address on which it listens. */
+  readonly host: string;
+  readonly advertise: string | undefined;
+  /** Whether it is part of `piazza-server`. */
+  readonly isBeside: boolean;
+}
+
+/** At the Sentinel port. */
+export function sentinelTopologyOf(knowledge: Knowledge, situation: Situation): Topology | undefined {
+  const { view, leader, others, isAlone } = knowledge;
+  const { host, advertise, isBeside } = situation;
+  const [slave] = isBeside ? [] : slaveGatewaysOf(view, host);
+  if (slave !== undefined) return gatewayTopologyOf(slave, others, view);
+  const topology = isBeside ? ownerTopologyOf(view, others) : gatewayTopologyOf(leader, others, view);
+  if (topology === undefined || advertise !== undefined) return topology;
+  return { ...topology, isHostDialled: isAlone || (isAnyHost(host) && isLoopback(topology.master.host)) };
+}
+
+/** At the gateway's port. Slaves that are gateways answer SENTINEL in the same way, so they are listed. */
+export const gatewaySentinelTopologyOf = (knowledge: Knowledge, situation: Situation): Topology | undefined =>
+  sentinelTopologyOf(
+    { ...knowledge, others: [...knowledge.others, ...slaveGatewaysOf(knowledge.view, situation.host)] },
+    situation,
+  );
+
+/** Only those that the clients of this server can reach. */
+const slaveGatewaysOf = (view: View, host: string): readonly Address[] =>
+  traits[view.settings.replication].isServedAnywhere
+    ? gatewaysOf(view).filter((slave) => isLoopback(host) || !isLoopback(slave.host))
+    : [];

@@ -1,0 +1,71 @@
+/** Opens the Sentinel port: connects `sentinel-desk.ts` to sockets, a clock and its password. */
+import { idleClock } from '../../../common/io/clock.ts';
+import type { Log } from '../../../common/io/log.ts';
+import type { Bound } from '../../../common/io/ports.ts';
+import { SeldomLine } from '../../../common/io/seldom-line.ts';
+import { packageVersion } from '../../../common/io/version.ts';
+import {
+  type RespLimits,
+  type RespServer,
+  type RespServerOptions,
+  serveResp,
+} from '../../protocol/io/server.ts';
+import { infoSections } from '../../session/info.ts';
+import { ProcessInfo } from '../../session/io/process-info.ts';
+import { Accounts } from '../../users/accounts.ts';
+import { passwords } from '../../users/io/passwords.ts';
+import { DEFAULT_USER } from '../../users/user.ts';
+import { openUsers, type Users, usersFrom } from '../../users/users.ts';
+import { SentinelDesk } from '../sentinel-desk.ts';
+import type { SentinelOptions } from '../sentinel.ts';
+
+const [KiB, MiB] = [1024, 1024 * 1024];
+
+/** Anybody may connect, and all that is said here is short. */
+const LIMITS: Partial<RespLimits> = {
+  request: { argumentBytesMax: KiB, argumentsMax: 128, commandBytesMax: 16 * KiB },
+  processGatheredBytesMax: 32 * MiB,
+  processUnreadBytesMax: 32 * MiB,
+  pushedBytesMax: MiB,
+};
+
+export interface SentinelPortOptions
+  extends
+    Omit<SentinelOptions, 'publish'>,
+    Pick<RespServerOptions, 'host' | 'port' | 'sockets' | 'encryption'> {
+  readonly password: string | undefined;
+  readonly log: Log;
+}
+
+export interface SentinelPort extends Bound {
+  /** The topology may be another. */
+  refresh(): void;
+}
+
+/** Rejects if it cannot listen, for instance because the port is taken. */
+export async function serveSentinel(options: SentinelPortOptions): Promise<SentinelPort> {
+  const { host, port, sockets, encryption, names, topology, password, log } = options;
+  const [refusals, hangUps] = [new SeldomLine(log), new SeldomLine(log)];
+  // As in Redis, a Sentinel without a password is open to other machines, too: it has nothing but addresses.
+  const accounts = new Accounts({
+    ...{ passwords, isProtected: false },
+    onRefused: (who) => refusals.warn(`wrong password at the Sentinel port: ${who}`),
+  });
+  accounts.replace(password === undefined ? openUsers : usersWith(password));
+  const process = new ProcessInfo({ version: packageVersion(), role: 'sentinel' });
+  const desk = new SentinelDesk({
+    ...{ names, topology, accounts, clock: idleClock },
+    info: (commands) => infoSections(process.facts(server, commands), []),
+    warn: (text) => hangUps.warn(text),
+  });
+  const server: RespServer = await serveResp({
+    ...{ host, port, sockets, encryption, log },
+    ...{ handler: desk, limits: LIMITS },
+  });
+  return { port: server.port, close: () => server.close(), refresh: () => void desk.refresh() };
+}
+
+function usersWith(password: string): Users {
+  const hash = passwords.hash(Buffer.from(password, 'utf8').toString('latin1'));
+  return usersFrom([`user ${DEFAULT_USER} on #${hash} +@all`]);
+}

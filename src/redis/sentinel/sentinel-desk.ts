@@ -1,0 +1,221 @@
+/**
+ * Takes the commands at the Sentinel port: those that a Sentinel of Redis has for its clients, and no others. It has its own
+ * log-in and its own channels, so nothing of the application can be reached from here.
+ *
+ * A Sentinel that is not sure of the master must not name one. A failover is short, so questions wait for its end. After that
+ * time, a Sentinel that hears no leader hangs up on those who ask or listen. That is the only answer after which every library
+ * asks the next Sentinel: some give up after a null, and others after an error.
+ */
+import { Failure, OK, Pairs, type Reply } from '../../common/reply.ts';
+import type { Clock } from '../../common/runner.ts';
+import { checkCommand } from '../commands/check.ts';
+import { textOf, unknownCommand, unknownSubcommand } from '../commands/errors.ts';
+import { commands, type CommandSpec, nameOf } from '../commands/registry.ts';
+import type { Request } from '../protocol/request.ts';
+import { Audience } from '../session/audience.ts';
+import { ownClient } from '../session/client-commands.ts';
+import { listCommands } from '../session/command-listing.ts';
+import { Doorkeeper } from '../session/doorkeeper.ts';
+import type { DeskConnection as Connection } from '../session/front-desk.ts';
+import { type InfoSection, REDIS_VERSION, renderInfo } from '../session/info.ts';
+import { auth, handshake, ping } from '../session/session-commands.ts';
+import type { Session, Standing } from '../session/session.ts';
+import type { Accounts } from '../users/accounts.ts';
+import { bulk } from './descriptions.ts';
+import { Sentinel, type SentinelOptions } from './sentinel.ts';
+import { sentinelInfo } from './sentinel-info.ts';
+
+/** Longer than a failover takes, also if the leader has died with the master. */
+export const FAILOVER_WAIT_MS = 2_000;
+
+/** Every event is compared with every pattern, in the thread that decides failovers. Redis has some forty events. */
+const SUBSCRIPTIONS_MAX = 64;
+
+const NAMES: ReadonlySet<string> = new Set([
+  ...['auth', 'client', 'command', 'hello', 'info', 'ping', 'quit', 'role', 'sentinel'],
+  ...['subscribe', 'psubscribe', 'unsubscribe', 'punsubscribe'],
+]);
+
+const COMMANDS = commands.filter(({ name }) => NAMES.has(name));
+
+/** These need no topology. */
+const ABOUT_ITSELF: ReadonlySet<string> = new Set(['sentinel|help', 'sentinel|myid', 'sentinel|ckquorum']);
+
+const tooMany = new Failure(`LIMIT a Sentinel takes at most ${SUBSCRIPTIONS_MAX} subscriptions of a client`);
+
+export interface SentinelDeskOptions extends Omit<SentinelOptions, 'publish'> {
+  readonly clock: Clock;
+  /** Of this port alone. */
+  readonly accounts: Accounts;
+  /** What INFO says of the process. `commands`: how many were taken here. */
+  readonly info: (commands: number) => readonly InfoSection[];
+  readonly warn: (text: string) => void;
+}
+
+export class SentinelDesk {
+  readonly accounts: Accounts;
+  readonly #options: SentinelDeskOptions;
+  readonly #sentinel: Sentinel;
+  readonly #audience: Audience;
+  readonly #doorkeeper: Doorkeeper;
+  readonly #connections = new Set<Connection>();
+  /** Those whose question waits for the end of a failover. */
+  readonly #waiting = new Set<Connection>();
+  /** Since the master is in doubt, until questions no longer wait for it. Cancels its timer. */
+  #endWait: (() => void) | undefined;
+  #isWaitOver = false;
+  #commands = 0;
+
+  constructor(options: SentinelDeskOptions) {
+    const { clock, accounts } = options;
+    this.accounts = accounts;
+    this.#options = options;
+    this.#doorkeeper = new Doorkeeper(accounts, clock, (session) => this.standingOf(session));
+    this.#audience = new Audience({
+      ...{ nowMs: () => clock.wall(), after: (ms, then) => clock.after(ms, then) },
+      ...{ passOn: () => undefined, wantedEvents: () => '' },
+    });
+    this.#sentinel = new Sentinel({
+      ...options,
+      publish: (event) => this.#audience.deliver({ isShard: false, ...event }),
+    });
+  }
+
+  get nowMs(): number {
+    return this.#options.clock.wall();
+  }
+
+  standingOf(session: Session): Standing {
+    return { queued: undefined, queuedBytes: 0, keptBytes: 0, ...this.#audience.standingOf(session) };
+  }
+
+  /** Called whenever the topology may be another. Returns what becomes of a question about the master. */
+  refresh(): 'answer' | 'wait' | 'hang-up' {
+    const topology = this.#sentinel.refresh();
+    if (topology?.master.health === 'up') {
+      this.#endWait?.();
+      this.#endWait = undefined;
+      this.#isWaitOver = false;
+    } else if (!this.#isWaitOver) {
+      this.#endWait ??= this.#options.clock.after(FAILOVER_WAIT_MS, () => this.#onWaitOver());
+      return 'wait';
+    }
+    for (const connection of this.#waiting) connection.letGo();
+    this.#waiting.clear();
+    if (topology !== undefined) return 'answer';
+    for (const connection of this.#connections) if (connection.subscriptions > 0) this.#hangUp(connection);
+    return 'hang-up';
+  }
+
+  #onWaitOver(): void {
+    this.#isWaitOver = true;
+    this.refresh();
+  }
+
+  opened(connection: Connection): void {
+    connection.user = this.accounts.firstUserOf(connection);
+    this.#connections.add(connection);
+  }
+
+  commands(connection: Connection, requests: readonly Request[]): void {
+    for (const { args } of requests) {
+      this.#commands += 1;
+      this.#receive(connection, args);
+      if (!connection.isOpen) break;
+    }
+  }
+
+  closed(connection: Connection): void {
+    this.#audience.forget(connection);
+    this.#doorkeeper.forget(connection);
+    this.#waiting.delete(connection);
+    this.#connections.delete(connection);
+  }
+
+  #receive(connection: Connection, args: readonly Buffer[]): void {
+    const checked = NAMES.has(textOf(args[0]).toLowerCase()) ? checkCommand(args) : unknownCommand(args);
+    if (checked instanceof Failure) return connection.reply(checked);
+    const { spec } = checked;
+    const refusal = this.#refusalOf(connection, spec, args);
+    if (refusal !== undefined) return connection.reply(refusal);
+    if (this.#doorkeeper.brakes({ connection }, spec, args)) return;
+    connection.lastCommand = nameOf(spec, args);
+    if (this.#isHeld(connection, spec)) return;
+    if (spec.kind !== 'pubsub') return connection.reply(this.#replyTo(connection, spec, args));
+    this.#audience.take(connection, spec, args);
+    connection.keptBytes = this.#audience.weightOf(connection);
+  }
+
+  #refusalOf(connection: Connection, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+    // At a gateway, SENTINEL needs no log-in. This port has a password of its own for just that.
+    const needsLogIn = spec.name === 'sentinel' || !spec.flags.includes('no_auth');
+    if (connection.user === undefined && needsLogIn) return this.accounts.whyNobody();
+    if (isSubscribe(spec) && connection.subscriptions + args.length - 1 > SUBSCRIPTIONS_MAX) return tooMany;
+    return this.#audience.notice(connection, spec, args);
+  }
+
+  /** Whether the command gets no answer now, because the master is not known. */
+  #isHeld(connection: Connection, spec: CommandSpec): boolean {
+    const isQuestion = spec.name === 'sentinel' && !ABOUT_ITSELF.has(connection.lastCommand);
+    if (!isQuestion && !isSubscribe(spec)) return false;
+    const verdict = this.refresh();
+    if (verdict === 'answer' || (verdict === 'wait' && !isQuestion)) return false;
+    connection.holdBack();
+    if (verdict === 'wait') this.#waiting.add(connection);
+    else this.#hangUp(connection);
+    return true;
+  }
+
+  #hangUp(connection: Connection): void {
+    this.#options.warn('this Sentinel hears no leader, so it hangs up on its clients: they ask another one');
+    connection.closeAfterReplies();
+  }
+
+  #replyTo(connection: Connection, { name }: CommandSpec, args: readonly Buffer[]): Reply {
+    switch (name) {
+      case 'sentinel':
+        return this.#sentinel.answer(args, connection);
+      case 'auth':
+        return auth(args, connection, this);
+      case 'hello':
+        return handshake(args, connection, this) ?? greetingOf(connection);
+      case 'client':
+        return (ownClient[connection.lastCommand.slice('client|'.length)] ?? unknownSubcommand)(
+          args,
+          connection,
+        );
+      case 'command':
+        return listCommands(args, COMMANDS);
+      case 'info':
+        return this.#info(connection, args);
+      case 'role':
+        return [bulk('sentinel'), this.#sentinel.names.map(bulk)];
+      case 'quit':
+        connection.closeAfterThis();
+        return OK;
+      default:
+        return ping(args, connection);
+    }
+  }
+
+  #info(connection: Connection, args: readonly Buffer[]): Reply {
+    const sections = sentinelInfo(this.#options.info(this.#commands), {
+      clients: this.#connections.size,
+      names: this.#sentinel.names,
+      topology: this.#sentinel.topologyFor(connection),
+    });
+    return Buffer.from(renderInfo(sections, args.slice(1).map(textOf)));
+  }
+}
+
+const isSubscribe = ({ name }: CommandSpec): boolean => name === 'subscribe' || name === 'psubscribe';
+
+const greetingOf = ({ protocol, id }: Session): Reply =>
+  new Pairs([
+    ['server', bulk('redis')],
+    ['version', bulk(REDIS_VERSION)],
+    ['proto', protocol],
+    ['id', id],
+    ['mode', bulk('sentinel')],
+    ['modules', []],
+  ]);

@@ -1,0 +1,152 @@
+/**
+ * A Sentinel: how most client libraries find the master, and hear that it has changed.
+ *
+ *     SENTINEL GET-MASTER-ADDR-BY-NAME mymaster ─► the master of the topology
+ *     the topology changes ─► +switch-master mymaster …, and other events
+ *
+ * It decides no failover, and does not know where the topology comes from. It answers at a gateway's port, or at a port of its
+ * own (`sentinel-desk.ts`).
+ *
+ * Applications have names of their own for the master, and all are right. But listeners compare the name in an event with
+ * theirs, so names that were asked for are remembered.
+ */
+import { type Address, hostIn, plainHost } from '../../common/address.ts';
+import { EMPTY } from '../../common/empty.ts';
+import { Failure, type Reply, Simple } from '../../common/reply.ts';
+import { nodeIdOfGateway } from '../commands/node-id.ts';
+import type { Guest } from '../users/accounts.ts';
+import { bulk, describeMaster, describeReplica, describeSentinel } from './descriptions.ts';
+import { eventsBetween } from './events.ts';
+import type { Topology } from './topology.ts';
+
+/** Anybody may ask, and each name multiplies the events. Beyond this, the one that was asked for longest ago is forgotten. */
+const ASKED_MAX = 64;
+
+/** Events are words with blanks between them. */
+const NAME = /^[^\0- ]{1,128}$/;
+
+const noSuchMaster = new Failure('ERR No such master with that name');
+
+/** With this code, Sentinels of Redis have sent clients on to the next. */
+const unknown = new Failure('IDONTKNOW this server hears no leader of its cluster: ask another Sentinel');
+
+const noQuorum = new Failure('NOQUORUM this server hears no leader of its cluster');
+
+const noFailover = new Failure(
+  'ERR the master changes only when its server stops or dies. To move it, stop that server with SIGTERM: it hands over first',
+);
+
+export interface SentinelOptions {
+  /** Those of the settings. */
+  readonly names: readonly string[];
+  /** Undefined while what this server knows may be outdated. */
+  readonly topology: () => Topology | undefined;
+  /** To the clients of this port alone. */
+  readonly publish: (event: { readonly channel: Buffer; readonly payload: Buffer }) => void;
+}
+
+export class Sentinel {
+  /** Those that `MASTERS` lists. */
+  readonly names: readonly string[];
+  readonly #options: SentinelOptions;
+  /** The latest comes last. */
+  readonly #asked = new Set<string>();
+  /** What listeners were last told. */
+  #published: Topology | undefined;
+
+  constructor(options: SentinelOptions) {
+    this.#options = options;
+    this.names = [...new Set(options.names)];
+  }
+
+  /** Publishes what has changed, and returns the topology. Called whenever that may be another, and before every answer. */
+  refresh(): Topology | undefined {
+    const [before, after] = [this.#published, this.#options.topology()];
+    this.#published = after ?? before;
+    if (before === undefined || after === undefined) return after;
+    for (const name of new Set([...this.names, ...this.#asked]))
+      for (const [channel, text] of eventsBetween(before, after, name))
+        this.#options.publish({ channel: bulk(channel), payload: bulk(text) });
+    return after;
+  }
+
+  /** `SENTINEL subcommand [name]`, which has passed `checkCommand`. */
+  answer([, word = EMPTY, given]: readonly Buffer[], client: Guest): Reply {
+    const subcommand = word.toString('latin1').toLowerCase();
+    const name = given?.toString('latin1');
+    const dialled = dialledAddressOf(client);
+    if (subcommand === 'help') return sentinelHelp;
+    if (subcommand === 'myid') return bulk(nodeIdOfGateway(dialled.host, dialled.port));
+    if (subcommand === 'failover') return noFailover;
+    const topology = this.topologyFor(client);
+    // redis-py asks the next Sentinel after an empty list, but not after an error.
+    if (name === undefined) return topology ? this.names.map((one) => describeMaster(one, topology)) : [];
+    if (!NAME.test(name)) return noSuchMaster;
+    this.#remember(name);
+    if (topology === undefined) return subcommand === 'ckquorum' ? noQuorum : unknown;
+    return answerAbout(name, subcommand, topology);
+  }
+
+  /** Whoever has not logged in hears of the master alone. */
+  topologyFor(client: Guest): Topology | undefined {
+    const topology = this.refresh();
+    if (topology === undefined) return undefined;
+    const { master, isHostDialled = false } = topology;
+    return {
+      ...topology,
+      ...(isHostDialled && { master: { ...master, host: dialledAddressOf(client).host } }),
+      ...(client.user === undefined && { replicas: [], sentinels: [] }),
+    };
+  }
+
+  #remember(name: string): void {
+    this.#asked.delete(name);
+    this.#asked.add(name);
+    const [oldest] = this.#asked;
+    if (this.#asked.size > ASKED_MAX && oldest !== undefined) this.#asked.delete(oldest);
+  }
+}
+
+function answerAbout(name: string, subcommand: string, topology: Topology): Reply {
+  const { master, replicas, sentinels } = topology;
+  switch (subcommand) {
+    case 'get-master-addr-by-name':
+      return [master.host, master.port].map(bulk);
+    case 'master':
+      return describeMaster(name, topology);
+    case 'sentinels':
+      return sentinels.map(describeSentinel);
+    case 'ckquorum':
+      return new Simple(
+        `OK ${sentinels.length + 1} usable Sentinels. Quorum and failover authorization can be reached`,
+      );
+    // REPLICAS, and SLAVES as it was called before.
+    default:
+      return replicas.map((replica) => describeReplica(replica, master));
+  }
+}
+
+const dialledAddressOf = ({ localAddress }: Guest): Address => ({
+  host: plainHost(hostIn(localAddress)),
+  port: Number(localAddress.slice(localAddress.lastIndexOf(':') + 1)),
+});
+
+export const sentinelHelp: Reply = [
+  'SENTINEL <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+  'CKQUORUM <master-name>',
+  '    Check that this Sentinel hears the leader of the cluster.',
+  'GET-MASTER-ADDR-BY-NAME <master-name>',
+  '    Return the ip and port number of the master. Any name is right.',
+  'MASTER <master-name>',
+  '    Show the state and info of the master.',
+  'MASTERS',
+  '    Show the master under each name of --sentinel-name.',
+  'MYID',
+  '    Return the ID of the Sentinel instance.',
+  'REPLICAS <master-name>',
+  '    Show a list of replicas for this master and their state.',
+  'SENTINELS <master-name>',
+  '    Show a list of the other Sentinel instances.',
+  'HELP',
+  '    Prints this help.',
+].map((line) => new Simple(line));
