@@ -1,6 +1,7 @@
 /**
  * The global variables. One set is for all scripts, and none of them can change it. `KEYS`, `ARGV` and `_G`, which has these
  * two, belong to the run. A library that is loaded has only `redis`, and that is another one.
+ * `server` is Valkey's name for `redis`.
  */
 import { functionAt, textAt, wrong } from './arguments.ts';
 import { basics, stringMeta } from './basics.ts';
@@ -59,6 +60,7 @@ const fixed: Readonly<Record<string, Value>> = {
   },
   math: shared(mathematics),
   redis: shared(redisLibrary),
+  server: shared(redisLibrary),
   string: shared(strings),
   struct: shared(struct),
   table: shared(tables),
@@ -90,7 +92,7 @@ export const globals: Globals = {
 };
 
 /** What a library finds while it is loaded. */
-const loading = tableOf({ redis: shared(registrar) });
+const loading = tableOf({ redis: shared(registrar), server: shared(registrar) });
 registrar.meta = loading.meta = meta;
 shared(loading);
 

@@ -40,6 +40,10 @@ describe('a script', () => {
     expect([reply, left]).to.deep.equal(['7', ['k=7']]);
   });
 
+  it('finds `redis` under the name `server`, too, as in Valkey', () => {
+    expect(run("return server.call('incr', 'k')").reply).to.equal('1');
+  });
+
   it('may call more commands than a function can have arguments', () => {
     const scripts = new Interpreter({ clock: () => 0, log: () => undefined }).within(1);
     const text = "for i = 1, 150000 do redis.call('incr', KEYS[1]) end return redis.call('get', 'k')";

@@ -30,6 +30,10 @@ describe('FUNCTION', () => {
     expect(ask('FUNCTION LIST withcode')).to.match(/ \$12 library_code \$\d+ #!lua name=mylib\nredis/);
   });
 
+  it('knows `redis` as `server`, too, as Valkey does', () => {
+    expect(librariesFrom([TEXT.replace('redis.', 'server.')]).functionNamed('get')).to.not.equal(undefined);
+  });
+
   it('counts them, dumps them, and has none to kill', () => {
     expect(ask('FUNCTION STATS')).to.equal(
       '%2 $14 running_script _ $7 engines %1 $3 LUA %2 $15 libraries_count :1 $15 functions_count :1',
