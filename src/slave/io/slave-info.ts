@@ -5,9 +5,8 @@ import type { Keyspace } from '../../common/database-counts.ts';
 import { ownedKeys } from '../serving/scan.ts';
 import type { State } from '../state.ts';
 
-/**
- * Keys are counted no more often than this, because each key that is not in the tables' store yet must be looked up.
- */
+/** Each key that is not in the tables' store yet must be looked up. If they are many, a count is good for some time. */
+const UNSTORED_KEYS_MAX = 1_000;
 const COUNTED_EVERY_MS = 100;
 
 /** What the client server knows. */
@@ -49,7 +48,9 @@ export class SlaveInfo {
 
   #countKeys(): Keyspace {
     const at = now();
-    if (at - this.#keyspace.at >= COUNTED_EVERY_MS) this.#keyspace = { counts: ownedKeys(this.#state), at };
+    const unstored = this.#state.replicas.reduce((sum, one) => sum + (one?.table.overlay.size ?? 0), 0);
+    if (unstored <= UNSTORED_KEYS_MAX || at - this.#keyspace.at >= COUNTED_EVERY_MS)
+      this.#keyspace = { counts: ownedKeys(this.#state), at };
     return this.#keyspace.counts;
   }
 }

@@ -1,0 +1,30 @@
+/** What programs ask of one Redis, and never of a cluster. */
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/piazza-servers.ts';
+
+describe('one machine of piazza-server', () => {
+  let server: PiazzaServer;
+  let client: Redis;
+
+  const connect = (): Redis =>
+    new Redis({ host: server.host, port: server.port, retryStrategy: () => undefined });
+
+  before(async () => {
+    [server] = (await startPiazzaServers(1)) as [PiazzaServer];
+    client = connect();
+  });
+
+  after(async () => {
+    client.disconnect();
+    await removeAll([server]);
+  });
+
+  it('counts a key in INFO as soon as it is written', async () => {
+    for (const count of [1, 2, 3]) {
+      await client.set(`counted${count}`, 'x');
+      expect(await client.info('keyspace')).to.include(`db0:keys=${count},`);
+    }
+  });
+});
