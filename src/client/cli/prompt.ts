@@ -10,13 +10,17 @@
  * succeeds again. If the input is a pipe, replies are printed raw, and the exit status is that of the last command that
  * failed. At a terminal it is always 0, since the user has seen the errors.
  */
+import { clientSettings } from '../../common/config/client-settings.ts';
+import { variableOf } from '../../common/config/setting.ts';
 import { splitInline } from '../../redis/protocol/inline.ts';
 import { PiazzaError } from '../errors.ts';
 import { commandNames } from './commands/index.ts';
+import { withServer } from './default-server.ts';
 import { clusterOf } from './log-in.ts';
+import { replyOf } from './own-connection.ts';
 import { isUtf8 } from './record.ts';
-import { isForPrompt, isRead, redisWords } from './redis-words.ts';
-import { rawReply, replyText } from './reply-text.ts';
+import { runRedisCommand } from './redis-command.ts';
+import { isForPrompt, redisWords } from './redis-words.ts';
 import { explain } from './run-errors.ts';
 import { type Global, type Settings, settingsOf } from './settings.ts';
 import { type Cluster, exit, type ExitStatus, type World } from './world.ts';
@@ -27,13 +31,13 @@ type RunCommand = (
   otherwise: (global: Global) => Promise<ExitStatus>,
 ) => Promise<ExitStatus>;
 
-const OWN_WORDS: readonly string[] = ['help', 'quit', 'exit'];
+const OWN_WORDS: readonly string[] = ['help', 'select', 'quit', 'exit'];
 
 const HELP = `put KEY VALUE [--ttl SECONDS]   get KEY        delete KEY     where KEY
 status [--watch]                ring           keyrange       keyrange-read
 events [--follow]               drain ID       forget ID      forfeit PARTITION
 veto ID on|off                  import FILE    export FILE    restore FILE
-help                            quit
+select DATABASE                 help           quit
 
 COMMAND --help says more. Quotes as in redis-cli: "a b\\n\\x00" or 'a b'.
 Any other word, or one in capitals, is a Redis command: SET, GET, TTL, INCR, ...
@@ -43,7 +47,7 @@ Any other word, or one in capitals, is a Redis command: SET, GET, TTL, INCR, ...
 const SECRET = /^\s*(auth|hello|acl\s+setuser|config\s+set\s+\S*pass)/i;
 
 export async function converse(global: Global, world: World, runCommand: RunCommand): Promise<ExitStatus> {
-  const settings = await settingsOf(global, world);
+  const settings = await withServer(await settingsOf(global, world), world);
   const cluster = await clusterOf(settings, world);
   const prompt = new Prompt({ settings, cluster, world, runCommand });
   try {
@@ -63,10 +67,12 @@ interface Parts {
 class Prompt {
   readonly #parts: Parts;
   #connected = true;
+  #database: number;
   #status: ExitStatus = exit.done;
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    this.#database = parts.settings.database;
   }
 
   async run(): Promise<ExitStatus> {
@@ -105,7 +111,7 @@ class Prompt {
   }
 
   #text(): string {
-    const place = this.#parts.settings.addresses[0] ?? '';
+    const place = `${this.#parts.settings.addresses[0] ?? ''}${this.#database === 0 ? '' : `[${this.#database}]`}`;
     return this.#connected ? `${place}> ` : `${place} (not connected)> `;
   }
 
@@ -128,6 +134,7 @@ class Prompt {
     const own = commandNames.includes(word) || word.startsWith('-');
     const status = await this.#guarded(() => {
       if (word.toLowerCase() === 'help') return this.#help();
+      if (word.toLowerCase() === 'select') return this.#select(split.args, signal);
       return own ? this.#runOwn(split.args, signal) : this.#runRaw(split.args, signal);
     });
     if (status !== exit.done) this.#status = status;
@@ -136,6 +143,16 @@ class Prompt {
 
   async #help(): Promise<ExitStatus> {
     await this.#parts.world.out(HELP);
+    return exit.done;
+  }
+
+  /** Each command names its database, so the server is only asked whether there is such a one for this user. */
+  async #select(args: readonly Buffer[], signal: AbortSignal): Promise<ExitStatus> {
+    const { world, settings } = this.#parts;
+    await replyOf(args, settings, { ...world, signal });
+    this.#connected = true;
+    this.#database = Number(String(args[1]));
+    await world.out('OK\n');
     return exit.done;
   }
 
@@ -151,7 +168,12 @@ class Prompt {
       this.#connected = connected;
     });
     const terminal = { ...world.terminal, newline: true };
-    const here: World = { ...world, signal, terminal, connect: () => Promise.resolve(shared) };
+    const env = {
+      ...world.env,
+      [variableOf(clientSettings.connect)]: settings.addresses.join(','),
+      [variableOf(clientSettings.database)]: `${this.#database}`,
+    };
+    const here: World = { ...world, signal, terminal, env, connect: () => Promise.resolve(shared) };
     const options = ['--timeout', String(timeoutMs), ...(json ? ['--json'] : [])];
     const words = args.map((arg) => arg.toString('utf8'));
     // `--timeout` may be given only once, so one in the line replaces the prompt's.
@@ -160,7 +182,7 @@ class Prompt {
   }
 
   async #runRaw(args: readonly Buffer[], signal: AbortSignal): Promise<ExitStatus> {
-    const { world, cluster } = this.#parts;
+    const { world, cluster, settings } = this.#parts;
     const words = args.map((arg) => arg.toString('latin1'));
     if (!isForPrompt(words)) {
       world.complain(
@@ -168,10 +190,16 @@ class Prompt {
       );
       return exit.refused;
     }
-    const purpose = isRead(words) ? 'read' : 'write';
-    const reply = await cluster.command(args, { purpose, signal });
+    const call = { signal, timeoutMs: settings.timeoutMs };
+    await runRedisCommand(args, {
+      world,
+      cluster,
+      call,
+      json: false,
+      target: settings,
+      database: this.#database,
+    });
     this.#connected = true;
-    await world.out(world.terminal.out ? `${replyText(reply)}\n` : rawReply(reply));
     return exit.done;
   }
 

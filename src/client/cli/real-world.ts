@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { PiazzaClient } from '../client.ts';
+import { repliesTo } from '../io/replies.ts';
 import { ReadlineConversation } from './conversation.ts';
 import { PipedConversation } from './piped-conversation.ts';
 import { openSink, openSource, readText } from './files.ts';
@@ -53,6 +54,7 @@ function realWorld(): World {
     wallMs: () => Date.now(),
     sleep,
     connect: (options) => PiazzaClient.connect(options),
+    repliesTo,
     readText,
     exists: existsSync,
     openSource: (path) =>

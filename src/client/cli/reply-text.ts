@@ -9,6 +9,7 @@
 import { quoted } from '../../common/quoted.ts';
 import { Double, Failure, Pairs, type Reply, Simple } from '../../common/reply.ts';
 import { elementsOf } from '../../redis/protocol/writer.ts';
+import { isUtf8 } from './record.ts';
 
 /** The text has no newline at the end. */
 export function replyText(reply: Reply): string {
@@ -43,6 +44,20 @@ function pairsText({ entries }: Pairs): string {
 /** Puts a label before the first line, and indents the others by its length. */
 const hung = (label: string, text: string): string =>
   label + text.replaceAll('\n', `\n${' '.repeat(label.length)}`);
+
+/** One line of JSON. Bytes that are not UTF-8 become `{ "base64": … }`. */
+export function jsonReply(reply: Reply): string {
+  if (reply === undefined) return 'null';
+  if (typeof reply === 'number' || typeof reply === 'bigint') return `${reply}`;
+  if (Buffer.isBuffer(reply))
+    return JSON.stringify(isUtf8(reply) ? reply.toString() : { base64: reply.toString('base64') });
+  if (reply instanceof Simple) return JSON.stringify(reply.text);
+  if (reply instanceof Failure) return JSON.stringify({ error: reply.text });
+  if (reply instanceof Double) return JSON.stringify(`${reply.value}`);
+  if (reply instanceof Pairs)
+    return `{${reply.entries.map(([name, value]) => `${JSON.stringify(String(name))}:${jsonReply(value)}`).join(',')}}`;
+  return `[${elementsOf(reply, 2).map(jsonReply).join(',')}]`;
+}
 
 /** The bytes as they are, with each element on a line: for programs. */
 export function rawReply(reply: Reply): Buffer {

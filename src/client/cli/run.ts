@@ -4,7 +4,7 @@
  * yargs parses the words and formats the help. The commands are in `commands/`, and `run-errors.ts` turns errors into a
  * status. Nothing here ends the process.
  */
-import yargs, { type Argv } from 'yargs';
+import yargs, { type Argv, type Options } from 'yargs';
 
 import { nearest } from '../../common/config/nearest.ts';
 import { unknownVariables } from '../../common/config/resolve.ts';
@@ -14,14 +14,43 @@ import { presetText } from '../../common/config/setting-text.ts';
 import { PiazzaError } from '../errors.ts';
 import { commandNames, commands } from './commands/index.ts';
 import type { Run } from './commands/command.ts';
+import { withServer } from './default-server.ts';
 import { clusterOf } from './log-in.ts';
 import { converse } from './prompt.ts';
+import { runRedisCommand } from './redis-command.ts';
+import { isRedisWord } from './redis-words.ts';
 import { explain, Misuse } from './run-errors.ts';
 import { type Global, settingsOf } from './settings.ts';
 import { plainText, plainWord, shielded } from './shield.ts';
 import { exit, type ExitStatus, type World } from './world.ts';
 
 const HELP_COLUMNS_MAX = 100;
+
+/** The options of all commands. The short ones are those of redis-cli. */
+const OPTIONS = {
+  connect: { array: true, ...valued(clientSettings.connect) },
+  url: { alias: 'u', ...valued('redis://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS') },
+  host: { alias: 'h', ...valued('the host of the server; without -p, its port 7000 or else 6379') },
+  port: { alias: 'p', ...valued('the port of the server') },
+  database: { alias: 'n', ...valued(clientSettings.database) },
+  timeout: valued(clientSettings.timeoutMs),
+  user: valued(clientSettings.user),
+  password: { alias: 'a', ...valued(clientSettings.password) },
+  'password-file': valued(clientSettings.passwordFile),
+  tls: { type: 'boolean', ...describedBy(clientSettings.tls) },
+  'tls-ca': valued(clientSettings.tlsCa),
+  'tls-cert': valued(clientSettings.tlsCert),
+  'tls-key': valued(clientSettings.tlsKey),
+  json: { type: 'boolean', ...describedBy(clientSettings.json) },
+  config: valued('a JSON file of settings: { "connect": ["db1:7000"], "timeout": 2000 }'),
+} as const;
+
+/** Those that the next word belongs to. */
+const VALUED: ReadonlySet<string> = new Set(
+  Object.entries<Options>(OPTIONS).flatMap(([name, { requiresArg, alias }]) =>
+    requiresArg === true ? [`--${name}`, ...(typeof alias === 'string' ? [`-${alias}`] : [])] : [],
+  ),
+);
 
 export async function run(argv: readonly string[], world: World): Promise<ExitStatus> {
   for (const warning of unknownVariables(world.env)) world.complain(`piazza-client: ${warning}`);
@@ -44,12 +73,15 @@ export async function runCommand(
       '$0 [words..]',
       false,
       (args) => args.positional('words', { type: 'string', array: true }),
-      async ({ words, ...global }) => {
-        if (words !== undefined && words.length > 0) throw unknownCommand(words);
-        status = await otherwise(global);
+      async ({ words = [], ...global }) => {
+        const args = words.map((word) => Buffer.from(plainWord(word)));
+        if (args.length === 0) status = await otherwise(global);
+        else if (isRedisWord(String(args[0])))
+          await perform(global, (context) => runRedisCommand(args, context));
+        else throw unknownCommand(words);
       },
     );
-    await parser.parseAsync([...shielded(argv)], {}, (_error, _argv, output) => {
+    await parser.parseAsync([...forParser(argv)], {}, (_error, _argv, output) => {
       printed = output;
     });
   } catch (error) {
@@ -59,13 +91,25 @@ export async function runCommand(
   return status;
 }
 
-/** The positional `words` only catches unknown commands, so the help must not show it. */
+function forParser(argv: readonly string[]): readonly string[] {
+  // Without a host, this asks for help, as with the servers.
+  if (argv.at(-1) === '-h' && !argv.includes('--')) return shielded([...argv.slice(0, -1), '--help']);
+  const at = argv.findIndex((word, index) => !word.startsWith('-') && !VALUED.has(argv[index - 1] ?? ''));
+  const name = argv[at] ?? '';
+  if (commandNames.includes(name) || !isRedisWord(name) || argv.slice(0, at).includes('--'))
+    return shielded(argv);
+  return [...shielded(argv.slice(0, at)), ...shielded(argv.slice(at), true)];
+}
+
+/** The positional `words` only catches other commands than ours, so the help must not show it. */
 const withoutWords = (help: string): string => help.replace(/Positionals:\n {2}words .*\n\n/, '');
 
 function parserOf(perform: Run, world: World): Argv<Global> {
   const parser = yargs()
     .scriptName('piazza-client')
-    .usage('$0 [options] COMMAND\n\nTalk to a Piazza cluster. Without a command: an interactive prompt.')
+    .usage(
+      '$0 [options] COMMAND\n\nTalk to a Piazza cluster. COMMAND is one of those below, or any Redis command: hset h a b\nWithout a command: an interactive prompt.',
+    )
     .locale('en')
     .wrap(Math.min(HELP_COLUMNS_MAX, world.terminal.columns()))
     .parserConfiguration({
@@ -76,34 +120,7 @@ function parserOf(perform: Run, world: World): Argv<Global> {
       'parse-positional-numbers': false,
       'short-option-groups': false,
     })
-    .option('connect', {
-      type: 'string',
-      array: true,
-      requiresArg: true,
-      ...describedBy(clientSettings.connect),
-    })
-    .option('timeout', {
-      type: 'string',
-      requiresArg: true,
-      ...describedBy(clientSettings.timeoutMs),
-    })
-    .option('user', { type: 'string', requiresArg: true, ...describedBy(clientSettings.user) })
-    .option('password', { type: 'string', requiresArg: true, ...describedBy(clientSettings.password) })
-    .option('password-file', {
-      type: 'string',
-      requiresArg: true,
-      ...describedBy(clientSettings.passwordFile),
-    })
-    .option('tls', { type: 'boolean', ...describedBy(clientSettings.tls) })
-    .option('tls-ca', { type: 'string', requiresArg: true, ...describedBy(clientSettings.tlsCa) })
-    .option('tls-cert', { type: 'string', requiresArg: true, ...describedBy(clientSettings.tlsCert) })
-    .option('tls-key', { type: 'string', requiresArg: true, ...describedBy(clientSettings.tlsKey) })
-    .option('json', { type: 'boolean', ...describedBy(clientSettings.json) })
-    .option('config', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'a JSON file of settings: { "connect": ["db1:7000"], "timeout": 2000 }',
-    })
+    .options(OPTIONS)
     .epilogue(
       'A value that looks like an option goes after --.\n' +
         'Exit status: 0 done, 1 absent or refused, 2 wrong usage, 3 cluster not reached in time, 4 outcome unknown.',
@@ -118,12 +135,14 @@ function parserOf(perform: Run, world: World): Argv<Global> {
   return commands.reduce<Argv<Global>>((built, command) => command(built, perform), parser);
 }
 
-const describedBy = (
-  setting: Setting,
-): { readonly describe: string; readonly defaultDescription: string } => ({
-  describe: `${setting.what} (${variableOf(setting)})`,
-  defaultDescription: presetText(setting),
-});
+function describedBy(setting: Setting): { readonly describe: string; readonly defaultDescription: string } {
+  return { describe: `${setting.what} (${variableOf(setting)})`, defaultDescription: presetText(setting) };
+}
+
+function valued(what: Setting | string) {
+  const description = typeof what === 'string' ? { describe: what } : describedBy(what);
+  return { type: 'string', requiresArg: true, ...description } as const;
+}
 
 /** yargs reports wrong usage as a complaint or as an error named YError. Any other error is a bug. */
 function asMisuse(complaint: string | undefined, error: Error | undefined): Error {
@@ -141,13 +160,18 @@ function unknownCommand(words: readonly string[]): Misuse {
   return new Misuse(`unknown command "${word}"${near === undefined ? '' : `; did you mean ${near}?`}`);
 }
 
-async function inContext(global: Global, world: World, body: Parameters<Run>[1]): Promise<ExitStatus> {
-  const settings = await settingsOf(global, world);
-  const { addresses, timeoutMs, json } = settings;
+async function inContext(
+  global: Parameters<Run>[0],
+  world: World,
+  body: Parameters<Run>[1],
+): Promise<ExitStatus> {
+  const given = await settingsOf(global, world);
+  const settings = global.isOffline === true ? given : await withServer(given, world);
+  const { database, timeoutMs, json } = settings;
   const { signal } = world;
   const cluster = await clusterOf(settings, world);
   try {
-    return await body({ world, cluster, json, addresses, call: { signal, timeoutMs } });
+    return await body({ world, cluster, json, target: settings, database, call: { signal, timeoutMs } });
   } finally {
     await cluster.close();
   }

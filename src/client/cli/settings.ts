@@ -1,21 +1,26 @@
 /**
  * The settings of the command line. Options come first, then the environment, then the file given with --config, then
- * the defaults, as for the servers.
+ * the defaults, as for the servers. What the URL of the server says comes right behind the options.
  */
 import type { ConnectionOptions } from 'node:tls';
 
-import { formatAddress } from '../../common/address.ts';
+import { formatAddress, hostIn, isHost, parseRedisAddress } from '../../common/address.ts';
 import { configFileIn, resolve, type Sources } from '../../common/config/resolve.ts';
 import { clientSettings } from '../../common/config/client-settings.ts';
 import { CONFIG_OPTION, type Configs } from '../../common/config/schema.ts';
+import { variableOf } from '../../common/config/setting.ts';
 import { secretLinesIn } from '../../common/io/secret-lines.ts';
 import { trimmed } from '../../common/trimmed.ts';
 import { UsageError } from '../errors.ts';
+import { OWN_HOST, REDIS_PORT, withoutUrls } from './redis-url.ts';
 import { plainWord } from './shield.ts';
 import type { World } from './world.ts';
 
 export interface Settings {
   readonly addresses: readonly string[];
+  /** No port was given, so the server may be at this address instead (`default-server.ts`). */
+  readonly fallback: string | undefined;
+  readonly database: number;
   readonly timeoutMs: number;
   readonly json: boolean;
   readonly user: string;
@@ -29,6 +34,10 @@ export interface Settings {
 /** The options as yargs returns them: text, or a list if an option was given more than once. */
 export interface Global {
   readonly connect?: readonly string[] | undefined;
+  readonly url?: string | readonly string[] | undefined;
+  readonly host?: string | readonly string[] | undefined;
+  readonly port?: string | readonly string[] | undefined;
+  readonly database?: string | readonly string[] | undefined;
   readonly timeout?: string | readonly string[] | undefined;
   readonly user?: string | readonly string[] | undefined;
   readonly password?: string | readonly string[] | undefined;
@@ -51,18 +60,71 @@ export async function settingsOf(words: Global, world: World): Promise<Settings>
   });
   if ('complaint' in named) throw new UsageError(named.complaint);
   const { name } = named;
-  const found = resolve('piazza-client', {
-    commandLine: typed(words),
-    ...around,
-    ...(name === undefined ? {} : { file: { name, text: await world.readText(name) } }),
-  });
+  const file = name === undefined ? undefined : { name, text: await world.readText(name) };
+  const { options, fallback } = serverOf(
+    words,
+    world.env[variableOf(clientSettings.connect)] ?? connectIn(file),
+  );
+  const { connect: _, ...others } = typed(words);
+  // Otherwise the password of a URL would win over this file.
+  const { password: __, ...withoutPassword } = options;
+  const commandLine = { ...(words['password-file'] === undefined ? options : withoutPassword), ...others };
+  const found = resolve('piazza-client', { commandLine, ...around, ...(file && { file }) });
   if (found.kind === 'complaints') throw new UsageError(found.complaints.join('; '));
-  const { connect, timeoutMs, json, user } = found.config;
+  const { connect, database, timeoutMs, json, user } = found.config;
   return {
-    ...{ addresses: connect.map(formatAddress), timeoutMs, json, user },
+    ...{ addresses: connect.map(formatAddress), fallback, database, timeoutMs, json, user },
     ...(await passwordOf(found.config, world)),
     tls: await tlsOf(found.config, world),
   };
+}
+
+interface Server {
+  /** The settings that follow from how the server was named. */
+  readonly options: Sources['commandLine'];
+  readonly fallback?: string;
+}
+
+/** `otherwise`: what the environment or the file says. */
+function serverOf({ connect = [], url = [], host, port }: Global, otherwise: unknown): Server {
+  const typedTexts = [connect, url].flat().map(plainWord);
+  if (host !== undefined || port !== undefined) {
+    if (typedTexts.length > 0)
+      throw new UsageError('-h and -p cannot be given together with --connect or -u');
+    return serverAt(textOf(host ?? OWN_HOST), port === undefined ? undefined : textOf(port));
+  }
+  if (typedTexts.length === 0 && otherwise === undefined) return serverAt(OWN_HOST, undefined);
+  const texts = typedTexts.length > 0 ? typedTexts : [otherwise].flat().map(String);
+  // A complaint about a plain address names the place where it was found.
+  if (typedTexts.length === 0 && !texts.some((text) => text.includes('://'))) return { options: {} };
+  const { connect: addresses, options } = withoutUrls(texts);
+  return { options: { ...options, connect: addresses } };
+}
+
+function serverAt(host: string | readonly string[], port: string | readonly string[] | undefined): Server {
+  if (typeof host !== 'string' || typeof port === 'object')
+    throw new UsageError('-h and -p can be given only once');
+  const name = hostIn(`${host}:${REDIS_PORT}`);
+  if (!isHost(name) || name.split(':').length === 2)
+    throw new UsageError('-h must be a host name or an address, without a port');
+  const [preset] = clientSettings.connect.preset;
+  const address = parseRedisAddress(port === undefined ? preset : `${name}:${port}`);
+  if (address === undefined || port?.includes(':') === true)
+    throw new UsageError('-p must be a port, from 1 to 65535');
+  const options = { connect: formatAddress({ host: name, port: address.port }) };
+  return port === undefined
+    ? { options, fallback: formatAddress({ host: name, port: REDIS_PORT }) }
+    : { options };
+}
+
+/** What is wrong with the file is said when all settings are resolved. */
+function connectIn(file: Sources['file']): unknown {
+  try {
+    return file && Reflect.get(Object(JSON.parse(file.text)) as object, clientSettings.connect.option); // It is one now.
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
 }
 
 async function passwordOf(

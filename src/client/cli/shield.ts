@@ -13,13 +13,16 @@ const MARK = '\0';
 
 const isMisread = (word: string): boolean => word === '-' || word.startsWith(MARK) || /^-\.?\d/.test(word);
 
-/** The same words, safe to parse. The `--` itself is removed. */
-export function shielded(argv: readonly string[]): readonly string[] {
+/** As in `-inf`. One letter is an option, as in `-n`. The parser would drop a last `help`, and print ours. */
+const isRedisValue = (word: string): boolean => /^-[^-]./s.test(word) || word === 'help';
+
+/** The same words, safe to parse. The `--` itself is removed. `isRedis`: they are a Redis command. */
+export function shielded(argv: readonly string[], isRedis = false): readonly string[] {
   const end = argv.indexOf('--');
   const before = end === -1 ? argv : argv.slice(0, end);
   const behind = end === -1 ? [] : argv.slice(end + 1);
   return [
-    ...before.map((word) => (isMisread(word) ? MARK + word : word)),
+    ...before.map((word) => (isMisread(word) || (isRedis && isRedisValue(word)) ? MARK + word : word)),
     ...behind.map((word) => MARK + word),
   ];
 }

@@ -3,7 +3,10 @@
  *
  * Commands use only this and a `Cluster`: no process, console, clock or file system. `real-world.ts` has the real one.
  */
+import type { Reply } from '../../common/reply.ts';
 import type { ConnectOptions, PiazzaClient } from '../client.ts';
+import type { Dial } from '../io/replies.ts';
+import type { Words } from '../words.ts';
 
 /** Exit statuses are part of the contract: scripts read them. */
 export const exit = {
@@ -110,6 +113,8 @@ export interface World {
   /** Resolves early, without an error, when the signal aborts. */
   sleep(ms: number, signal: AbortSignal): Promise<void>;
   connect(options: ConnectOptions): Promise<Cluster>;
+  /** Sends one command over a connection of its own (`io/replies.ts`). */
+  repliesTo(words: Words, dial: Dial): AsyncIterable<Reply>;
   /**
    * Reads a small text file. Rejects with a `UsageError` if it cannot, or if the text is not UTF-8. With `latin1`, any bytes will do,
    * and each becomes a character.

@@ -1,4 +1,5 @@
 /** The settings of `piazza-client`, and the defaults of the client library; see `schema.ts`. */
+import { DATABASES_MAX } from '../ids.ts';
 import type { Settings } from './setting.ts';
 
 export const clientSettings = {
@@ -9,8 +10,18 @@ export const clientSettings = {
     preset: ['127.0.0.1:7000'],
     max: 16,
     isAsRedis: true,
-    what: 'HOST:PORT of a server; repeat it for several, which are tried in turn',
-    why: 'The gateway of a cluster on this machine. It can also be a slave, or several of either.',
+    what: 'HOST:PORT or redis:// URL of a server; repeat it for several, which are tried in turn',
+    why: 'The gateway of a cluster on this machine; if nobody listens there, a piazza-server at port 6379. It can also be a slave, or several of either.',
+  },
+  database: {
+    kind: 'integer',
+    option: 'database',
+    group: 'Network',
+    preset: 0,
+    min: 0,
+    max: DATABASES_MAX - 1,
+    what: 'the database for commands on keys',
+    why: 'As with Redis. Backups and exports take all of them.',
   },
   user: {
     kind: 'text',

@@ -49,6 +49,21 @@ describe('the prompt', () => {
     expect(prompts[0]).to.equal('127.0.0.1:7000> ');
   });
 
+  it('runs its own commands and those of Redis in the database that was selected', async () => {
+    const databases: unknown[] = [];
+    const note = (options?: { readonly database?: number | undefined }): Promise<undefined> => {
+      databases.push(options?.database);
+      return Promise.resolve(undefined);
+    };
+    const cluster = mapCluster({
+      get: (_, options) => note(options),
+      command: (_, options) => note(options),
+    });
+    const { prompts } = await typed(cluster, ['select 5', 'get k', 'TTL k', 'SELECT 0', 'get k'], pipe);
+    expect(databases).to.deep.equal([5, 5, 0]);
+    expect(prompts.slice(0, 2)).to.deep.equal(['127.0.0.1:7000> ', '127.0.0.1:7000[5]> ']);
+  });
+
   it('logs in as a command does', async () => {
     const logins: unknown[] = [];
     const world = stringWorld(mapCluster(), {

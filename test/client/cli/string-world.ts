@@ -1,6 +1,6 @@
 /** A world made of strings, for commands: what they write is kept, what they ask for is handed in. */
 import type { KeyRange, RingPicture, Status, Where } from '../../../src/common/message/admin.ts';
-import type { Reply } from '../../../src/common/reply.ts';
+import { OK, type Reply } from '../../../src/common/reply.ts';
 import type { ScanPage } from '../../../src/client/scan-page.ts';
 import { UsageError } from '../../../src/client/errors.ts';
 import { run } from '../../../src/client/cli/run.ts';
@@ -136,6 +136,9 @@ export function stringWorld(cluster: Cluster, parts: Partial<World> = {}): Strin
     wallMs: () => 1_000_000,
     sleep: () => Promise.resolve(),
     connect: () => Promise.resolve(cluster),
+    repliesTo: async function* () {
+      yield OK;
+    },
     readText: contentOf,
     openSource: async (path) => {
       const content = Buffer.from(await contentOf(path));

@@ -21,7 +21,7 @@ import { TornSnapshot } from '../snapshot-pages.ts';
 import { SnapshotWords } from '../snapshot-words.ts';
 import { type Finding, Snapshots } from '../snapshots.ts';
 import { exit } from '../world.ts';
-import { type Command, type Context, printJson } from './command.ts';
+import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';
 import { totalOf } from './export.ts';
 
 /** The version of Redis whose commands Piazza has. */
@@ -62,7 +62,7 @@ export const backup: Command = (parser, run) =>
           describe: 'read at most so many bytes per second',
         }),
     ({ file, exact: isExact = false, 'without-lost': mayMiss = false, rate, ...global }) =>
-      run(global, async (context) => {
+      run(ofAllDatabases(global), async (context) => {
         const { world, json } = context;
         const path = plainWord(file);
         const begunMs = world.monotonicMs();

@@ -2,6 +2,8 @@
 import type { Argv } from 'yargs';
 
 import type { CallOptions } from '../../client.ts';
+import type { Target } from '../own-connection.ts';
+import { Misuse } from '../run-errors.ts';
 import type { Global } from '../settings.ts';
 import { type Cluster, exit, type ExitStatus, type World } from '../world.ts';
 
@@ -10,15 +12,28 @@ export interface Context {
   readonly cluster: Cluster;
   /** Print JSON. */
   readonly json: boolean;
-  readonly addresses: readonly string[];
+  /** For a command that needs a connection of its own. */
+  readonly target: Target;
+  /** For commands on keys. */
+  readonly database: number;
   /** Pass this to every call: the program's signal and the command's timeout. */
   readonly call: CallOptions & { readonly timeoutMs: number; readonly signal: AbortSignal };
 }
 
-/** Runs a body with a client for the cluster. Errors that it throws become an exit status. */
-export type Run = (global: Global, body: (context: Context) => Promise<ExitStatus>) => Promise<void>;
+/** Runs a body with a client for the cluster. Errors that it throws become an exit status. `isOffline`: it needs no server. */
+export type Run = (
+  global: Global & { readonly isOffline?: boolean },
+  body: (context: Context) => Promise<ExitStatus>,
+) => Promise<void>;
 
 export type Command = (parser: Argv<Global>, run: Run) => Argv<Global>;
+
+/** For a command that takes all databases. Whoever names one expects something else. */
+export function ofAllDatabases(global: Global): Global {
+  if (global.database !== undefined)
+    throw new Misuse('this command takes all databases, so -n cannot be given');
+  return global;
+}
 
 export const printJson = ({ world }: Context, value: unknown): Promise<void> =>
   world.out(`${JSON.stringify(value)}\n`);

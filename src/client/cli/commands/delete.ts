@@ -11,7 +11,7 @@ export const remove: Command = (parser, run) =>
     ({ key, ...global }) =>
       run(global, async (context) => {
         const name = plainWord(key);
-        const deleted = await context.cluster.delete(name, context.call);
+        const deleted = await context.cluster.delete(name, { ...context.call, database: context.database });
         if (context.json) await printJson(context, { key: name, deleted });
         else if (deleted) await context.world.out('deleted\n');
         if (!deleted) context.world.complain(`"${name}" does not exist`);

@@ -11,7 +11,7 @@ import { libraryText, recordText } from '../record.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type Sink } from '../world.ts';
 import { RefusedError } from '../../errors.ts';
-import { type Command, type Context, printJson } from './command.ts';
+import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';
 
 /** Keys per request. The server returns fewer if the values are large. */
 const PAGE_KEYS = 512;
@@ -24,7 +24,7 @@ export const exportFile: Command = (parser, run) =>
     'Write every key as a line of NDJSON; - writes to standard output',
     (args) => args.positional('file', { type: 'string', demandOption: true, describe: 'the file, or -' }),
     ({ file, ...global }) =>
-      run(global, async (context) => {
+      run(ofAllDatabases(global), async (context) => {
         const { world } = context;
         const path = plainWord(file);
         // Before the file is touched, so that a refusal leaves no file behind.

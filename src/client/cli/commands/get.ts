@@ -11,9 +11,9 @@ export const get: Command = (parser, run) =>
     (args) => args.positional('key', { type: 'string', demandOption: true, describe: 'the key' }),
     ({ key, ...global }) =>
       run(global, async (context) => {
-        const { world, cluster, call } = context;
+        const { world, cluster, call, database } = context;
         const name = plainWord(key);
-        const value = await cluster.get(name, call);
+        const value = await cluster.get(name, { ...call, database });
         if (value === undefined) {
           world.complain(`"${name}" does not exist`);
           return exit.refused;

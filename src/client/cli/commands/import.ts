@@ -16,7 +16,7 @@ import { Progress } from '../progress.ts';
 import { isUtf8, isWithoutRecord, parseRecord } from '../record.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type ExitStatus, type Source } from '../world.ts';
-import { type Command, type Context, printJson } from './command.ts';
+import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';
 
 export const importFile: Command = (parser, run) =>
   parser.command(
@@ -24,7 +24,7 @@ export const importFile: Command = (parser, run) =>
     'Store every line of an NDJSON file: {"key","value","encoding"}; - reads standard input',
     (args) => args.positional('file', { type: 'string', demandOption: true, describe: 'the file, or -' }),
     ({ file, ...global }) =>
-      run(global, async (context) => {
+      run(ofAllDatabases(global), async (context) => {
         const source = await context.world.openSource(plainWord(file));
         const load = new Load(context, source);
         await load.run();

@@ -11,7 +11,7 @@ import { forget } from './forget.ts';
 import { get } from './get.ts';
 import { importFile } from './import.ts';
 import { keyrange, keyrangeRead } from './keyrange.ts';
-import { notBuilt, notBuiltNames } from './not-built.ts';
+import { notBuilt } from './not-built.ts';
 import { put } from './put.ts';
 import { restore } from './restore.ts';
 import { ring } from './ring.ts';
@@ -66,5 +66,5 @@ export const commandNames: readonly string[] = [
   'forfeit',
   'rescue',
   'upgrade',
-  ...notBuiltNames,
+  'bench',
 ];

@@ -17,7 +17,11 @@ export const put: Command = (parser, run) =>
       run(global, async (context) => {
         const name = plainWord(key);
         const ttlSeconds = ttl === undefined ? undefined : secondsOf(ttl);
-        const result = await context.cluster.put(name, plainWord(value), { ...context.call, ttlSeconds });
+        const result = await context.cluster.put(name, plainWord(value), {
+          ...context.call,
+          database: context.database,
+          ttlSeconds,
+        });
         if (context.json) await printJson(context, { key: name, result });
         else await context.world.out(`${result}\n`);
         return exit.done;

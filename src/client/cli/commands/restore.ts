@@ -34,7 +34,7 @@ import {
 import { explain } from '../run-errors.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type ExitStatus, type KeptSource } from '../world.ts';
-import { type Command, type Context, printJson } from './command.ts';
+import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';
 
 interface Wish {
   /** Undefined: the cluster must be empty. */
@@ -85,7 +85,7 @@ export const restore: Command = (parser, run) =>
           describe: 'only say whether the dump is whole and can be restored; needs no cluster',
         }),
     ({ file, merge, match, users = false, check = false, partly, 'strings-only': stringsOnly, ...global }) =>
-      run(global, async (context) => {
+      run({ ...ofAllDatabases(global), isOffline: check }, async (context) => {
         // The parser makes a list of an option that is given twice.
         if (Array.isArray(merge)) throw new UsageError('--merge can be given only once');
         if (Array.isArray(match)) throw new UsageError('--match can be given only once');

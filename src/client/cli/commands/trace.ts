@@ -20,12 +20,12 @@ export const trace: Command = (parser, run) =>
       }),
     ({ command, ...global }) =>
       run(global, async (context) => {
-        const { world, cluster, call } = context;
+        const { world, cluster, call, database } = context;
         const words = command.map((word) => plainWord(word));
         // Connecting takes time, too, and is no part of the command.
         await cluster.command(['PING'], call);
         const began = world.monotonicMs();
-        const answer = await cluster.command(['PIAZZA', 'TRACE', ...words], call);
+        const answer = await cluster.command(['PIAZZA', 'TRACE', ...words], { ...call, database });
         const tookMs = rounded(world.monotonicMs() - began);
         const traced = tracedIn(answer);
         if (traced === undefined) throw new AnswerError('PIAZZA TRACE was answered without a trace');
