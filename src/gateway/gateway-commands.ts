@@ -5,6 +5,8 @@
  *     SCAN, KEYS, FLUSHALL …         ─► errands, which ask the machine one question after the other
  *     PIAZZA …                       ─► the process around it
  *
+ * Where it stands for one Redis, `way.ts` comes first.
+ *
  * Which slave answers, and when, is not known here.
  */
 import { notHere, usersRequestIn } from '../redis/users/change.ts';
@@ -24,7 +26,7 @@ import { encodeSpans, rounded, tracedIn } from '../common/message/trace.ts';
 import { Numbered } from '../common/numbered.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../common/reply.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
-import type { Request } from '../redis/protocol/request.ts';
+import { type Request, requestOf } from '../redis/protocol/request.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
 import { isScript } from '../redis/scripting/script-words.ts';
 import { asksForChanges } from '../redis/session/audience.ts';
@@ -38,6 +40,8 @@ import {
   type RoleCommands,
 } from '../redis/session/front-desk.ts';
 import { answerElsewhere, librariesOrderIn } from '../redis/session/functions.ts';
+import type { LocalSlave } from '../redis/session/local-slave.ts';
+import { noCluster, readOnlyReplica, type Standalone } from '../redis/session/standalone.ts';
 import {
   EARLIER_TRANSACTION_LIMITS,
   type OwnerStep,
@@ -46,6 +50,7 @@ import {
   TRANSACTION_LIMITS,
 } from '../redis/session/transaction.ts';
 import type { View } from '../common/view.ts';
+import type { Asker, Work } from './direct.ts';
 import { type ErrandHost, runErrand } from './errand-runner.ts';
 import { flushOf, KEYS_MAX } from './errands.ts';
 import type { GatewayHost } from './gateway-host.ts';
@@ -63,11 +68,14 @@ import {
 } from './route.ts';
 import { LongAnswers } from './long-answers.ts';
 import { allByName, byName, type Known, placeOf } from './scripts.ts';
+import { machinesIn, NO_MACHINES } from './standalone.ts';
 import type { Forward } from './state.ts';
-import { after, completed, holding, numbered, withNulls } from './tickets.ts';
+import { after, completed, holding, numbered, onlyAnswer, withNulls } from './tickets.ts';
+import { Way } from './way.ts';
 
 interface GatewayClient extends Client {
   readonly connection: Connection;
+  readonly way: Way | undefined;
 }
 
 type Words = readonly (Buffer | string)[];
@@ -78,12 +86,18 @@ export interface GatewayCommandsOptions extends DeskOptions {
   readonly partitions: number;
   /** Whether FLUSHALL may delete every key of the cluster. If not, it is refused. */
   readonly allowFlush: boolean;
+  /** Whether it stands for one Redis. The cluster has one partition then. */
+  readonly isStandalone?: boolean;
+  /** The slave in whose process it does so. */
+  readonly local?: LocalSlave | undefined;
 }
 
 const stopping = fault('CLUSTERDOWN', 'the gateway is stopping');
 
 const [BULK, LIST, NULL] = [0x24, 0x2a, 0x5f];
 const NULL_BYTES = '$-1\r\n'.length;
+
+const OF_CLUSTERS: ReadonlySet<string> = new Set(['cluster', 'asking']);
 
 const NOTHING: readonly Queued[] = [];
 
@@ -99,7 +113,7 @@ interface PassingOn {
 const AS_IT_IS: PassingOn = { split: crossSlot, around: (ticket) => ticket };
 
 /** Slaves do what gateways say, whoever it is for. So they are told whose scripts may not do everything. */
-const inNameOf = ({ user }: Connection, words: Words): Words =>
+const inNameOf = ({ user }: Asker, words: Words): Words =>
   user === undefined || user.mayDoAll ? words : ['PIAZZA', 'AS', Buffer.from(user.name, 'latin1'), ...words];
 
 export class GatewayCommands implements RoleCommands<GatewayClient> {
@@ -114,6 +128,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   /** Commands of the present batch for the machine. */
   #routed: Routed[] = [];
   #isStopping = false;
+  readonly #ways = new Map<number, Way>();
 
   constructor(host: GatewayHost, options: GatewayCommandsOptions) {
     this.#host = host;
@@ -161,7 +176,17 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
       () => this.#options.partitions,
       () => (this.#isBelowLevel4 ? EARLIER_TRANSACTION_LIMITS : TRANSACTION_LIMITS),
     );
-    return { connection, transaction, isServer: false };
+    const { isStandalone, local } = this.#options;
+    const host = local && { slave: local, forward: (asker: Asker, work: Work) => this.#again(asker, work) };
+    const way = isStandalone === true ? new Way(connection, transaction, host) : undefined;
+    if (way !== undefined) this.#ways.set(connection.id, way);
+    return { connection, transaction, isServer: false, way };
+  }
+
+  standalone(): Standalone | undefined {
+    const { isStandalone, local } = this.#options;
+    if (isStandalone !== true) return undefined;
+    return local === undefined ? NO_MACHINES : machinesIn(this.view);
   }
 
   databases(): number | undefined {
@@ -180,25 +205,35 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     return this.view !== undefined && hasEarlier(this.view);
   }
 
-  batchTaken({ connection: { id: client } }: GatewayClient): void {
+  batchTaken({ connection }: GatewayClient): void {
+    this.#options.local?.listen(this.desk.audience.wantsChanges);
+    this.#handOver(connection.id);
+  }
+
+  #handOver(client: number): void {
     const commands = this.#routed;
     if (commands.length === 0) return;
     this.#routed = [];
     this.#host.feed({ kind: 'commands', client, commands });
   }
 
-  closed({ connection: { id: client } }: GatewayClient): void {
+  closed({ connection: { id: client }, way }: GatewayClient): void {
+    way?.direct?.withdraw();
+    this.#ways.delete(client);
+    this.#options.local?.listen(this.desk.audience.wantsChanges);
     const { relay } = this.#host;
     if (relay.isListening && !this.desk.audience.wantsChanges) relay.stopListening();
     this.#host.feed({ kind: 'client-closed', client });
   }
 
-  withdraw({ connection: { id: client } }: GatewayClient): void {
+  withdraw({ connection: { id: client }, way }: GatewayClient): void {
+    way?.direct?.withdraw();
     this.#host.feed({ kind: 'client-closed', client, isStillReading: true });
   }
 
   /** A client that asks for changes must wait until the slaves report them. */
-  mustWait({ connection }: GatewayClient, spec: CommandSpec, args: readonly Buffer[]): boolean {
+  mustWait({ connection, way }: GatewayClient, spec: CommandSpec, args: readonly Buffer[]): boolean {
+    if (way?.mustWait(spec) === true) return true;
     const { relay } = this.#host;
     if (relay.isListening || !asksForChanges(spec, args)) return false;
     if (relay.listen(() => connection.letGo())) return false;
@@ -206,12 +241,31 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     return true;
   }
 
-  onKeys({ connection }: GatewayClient, spec: CommandSpec, request: Request): void {
+  onKeys({ connection, way }: GatewayClient, spec: CommandSpec, request: Request): void {
+    if (way?.direct?.command(spec, request.args) === true) return;
+    const step = way?.transactionFor({ spec, args: request.args, database: connection.database });
+    if (step === undefined) return this.#onKeys(connection, spec, request);
+    this.#onStep(connection, step, (ticket) =>
+      onlyAnswer(connection.protocol === 3 ? withNulls(ticket) : ticket),
+    );
+  }
+
+  /** Forwards what the slave in this process has refused. */
+  #again(asker: Asker, work: Work): void {
+    if ('step' in work) this.#onTransaction(asker, work.step, work.finish);
+    else this.#onKeys(asker, work.spec, requestOf(work.args));
+    this.#handOver(asker.id);
+  }
+
+  #onKeys(connection: Asker, spec: CommandSpec, request: Request): void {
     if (isScript(spec)) return this.#onScript(connection, [], { spec, args: request.args }, AS_IT_IS);
     const wanted = spec.shaped
       ? { args: request.args, raw: this.#shaped(connection, request.args) }
       : request;
-    const routed = route(this.#tickets.next, spec, wanted, this.#options.partitions);
+    // One Redis does MGET and DEL at one instant.
+    const isWhole = this.#options.isStandalone === true && !this.#isBelowLevel4 && spec.splits !== undefined;
+    const whole = isWhole ? { ...spec, splits: undefined } : spec;
+    const routed = route(this.#tickets.next, whole, wanted, this.#options.partitions);
     const done = this.desk.tracking.isFollowed ? [{ spec, args: request.args }] : NOTHING;
     const hasNulls = spec.splits === 'mget' && connection.protocol === 3;
     const isLong = spec.lists && !(routed instanceof Failure);
@@ -220,7 +274,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   }
 
   /** For an answer that may come in parts. */
-  #gathered(connection: Connection, routed: Routed): Around {
+  #gathered(connection: Asker, routed: Routed): Around {
     const { id: client, protocol, database } = connection;
     const encode = (words: Words): Buffer => this.#shaped({ protocol }, words);
     const command = routedIn(database, routed);
@@ -237,7 +291,16 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     return encodeCommand(isAsked ? ['PIAZZA', 'THREE', ...words] : words);
   }
 
-  onTransaction({ connection }: GatewayClient, step: OwnerStep, finish: Finish | undefined): void {
+  onTransaction({ connection, way }: GatewayClient, step: OwnerStep, finish: Finish | undefined): void {
+    if (way?.direct?.transaction(step, finish) !== true) this.#onTransaction(connection, step, finish);
+  }
+
+  #onTransaction(connection: Asker, step: OwnerStep, finish: Finish | undefined): void {
+    const plain = connection.protocol === 3 ? withNulls : undefined;
+    this.#onStep(connection, step, finish ? (ticket) => completed(finish, ticket) : plain);
+  }
+
+  #onStep(connection: Asker, step: OwnerStep, around: Around | undefined): void {
     const named = allByName(step.kind === 'execute' ? step.commands : NOTHING, this.#scripts);
     const { commands: done, scripts } = named;
     const findsKeys = done.some(({ spec }) => isScript(spec) || spec.kind === 'ring');
@@ -248,30 +311,25 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     const told = step.kind === 'execute' ? { ...step, commands: done } : step;
     const encoding = { encode, isPacked: !this.#isBelowLevel4 };
     const routed = naming(scripts, routeStep(this.#tickets.next, told, this.#options.partitions, encoding));
-    const plain = connection.protocol === 3 ? withNulls : undefined;
-    this.#forward(connection, routed, done, finish ? (ticket) => completed(finish, ticket) : plain);
+    this.#forward(connection, routed, done, around);
   }
 
   ask(client: GatewayClient, spec: CommandSpec, request: Request, ticket: Ticket): void {
-    const { connection } = client;
+    const { connection, way } = client;
     this.batchTaken(client);
+    if (way?.direct?.ask({ spec, args: request.args }, ticket) === true) return;
     const raw = spec.shaped ? this.#shaped(connection, request.args) : request.raw;
     const wanted = { args: request.args, raw };
     const routed = route(this.#tickets.next, spec, wanted, this.#options.partitions);
     if (routed instanceof Failure) return ticket.answer(routed);
     if (this.#isStopping) return ticket.answer(stopping);
-    this.#expect(this.#telling([{ spec, args: request.args }], ticket));
+    this.#expect(this.#telling([{ spec, args: request.args }], way?.forwarded(routed, ticket) ?? ticket));
     const commands = [routedIn(connection.database, routed)];
     this.#host.feed({ kind: 'commands', client: connection.id, commands });
   }
 
   /** `head`: the words before the command, such as PIAZZA ONCE. */
-  #onScript(
-    connection: Connection,
-    head: readonly Buffer[],
-    command: Queued,
-    { split, around }: PassingOn,
-  ): void {
+  #onScript(connection: Asker, head: readonly Buffer[], command: Queued, { split, around }: PassingOn): void {
     const { scripts, clock, partitions } = this.#options;
     const named = byName(command.args, this.#scripts);
     if (named instanceof Failure) return connection.reply(named);
@@ -293,13 +351,14 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
    * changes its answer.
    */
   #forward(
-    connection: Connection,
+    connection: Asker,
     routed: Routed | Failure,
     done: readonly Queued[] = NOTHING,
     around?: Around,
   ): void {
     if (routed instanceof Failure) return connection.reply(routed);
-    const ticket = connection.defer();
+    const deferred = connection.defer();
+    const ticket = this.#ways.get(connection.id)?.forwarded(routed, deferred) ?? deferred;
     const answered = around === undefined ? ticket : around(ticket);
     if (this.#isStopping) return answered.answer(stopping);
     const command = routedIn(connection.database, routed);
@@ -325,7 +384,9 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     return keys.length === 0 ? ticket : after(() => tracking.changed(keys), ticket);
   }
 
-  refusalOf({ transaction }: GatewayClient, spec: CommandSpec): Failure | undefined {
+  refusalOf({ transaction, connection }: GatewayClient, spec: CommandSpec): Failure | undefined {
+    if (connection.isForReads && (spec.kind === 'write' || isFlush(spec))) return readOnlyReplica;
+    if (this.#options.isStandalone === true && OF_CLUSTERS.has(spec.name)) return noCluster;
     const isQueued = transaction.isOpen && isFlush(spec);
     return isQueued ? refusalToQueueFlush(spec, this.view, this.#options.allowFlush) : undefined;
   }
@@ -451,7 +512,8 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     this.#forward(connection, isSplit ? split : routed, [{ spec, args }], around);
   }
 
-  onPiazza({ connection }: GatewayClient, word: Buffer, args: readonly Buffer[]): void {
+  onPiazza({ connection, way }: GatewayClient, word: Buffer, args: readonly Buffer[]): void {
+    if (way?.mustWaitToForward() === true) return;
     if (isWord(word, 'trace')) return this.#trace(connection, args);
     if (isWord(word, 'once')) return this.#once(connection, args);
     const { partitions } = this.#options;

@@ -30,6 +30,14 @@ export function completed(finish: Finish, ticket: Ticket): Ticket {
   return { answer: complete, answerRaw: (raw) => complete(decodeReply(raw)) };
 }
 
+const ONE = '*1\r\n';
+
+/** For a command that was sent as a transaction of its own. An error is that of the transaction. */
+export const onlyAnswer = (ticket: Ticket): Ticket => ({
+  answer: (reply) => ticket.answer(reply),
+  answerRaw: (raw) => ticket.answerRaw(raw[0] === ARRAY ? raw.subarray(ONE.length) : raw),
+});
+
 /** For a write that its client has numbered. */
 export const numbered = (ticket: Ticket): Ticket => ({
   answer: (reply) => ticket.answer(reply),

@@ -99,6 +99,15 @@ export const coordinationSettings = {
     what: 'which slave answers reads through the gateway, the owner of the key or any that holds it',
     why: 'owner: every read is up to date. any: more slaves share the reads, but a read may miss recent writes of other clients. A connection always sees its own writes and never goes back in time.',
   },
+  gatewayMode: {
+    kind: 'choice',
+    option: 'gateway-mode',
+    group: 'Network',
+    choices: ['cluster', 'standalone'],
+    preset: 'cluster',
+    what: 'whether the gateway calls itself a node of a Redis Cluster or one Redis; standalone needs --partitions 1',
+    why: 'Some clients choose their mode by it, and refuse commands on several keys in a cluster.',
+  },
   allowFlush: {
     kind: 'choice',
     option: 'allow-flush',

@@ -103,6 +103,11 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   },
   {
     kind: 'complaint',
+    holds: ({ gatewayMode, partitions }) => gatewayMode === 'cluster' || partitions === 1,
+    otherwise: () => '--gateway-mode standalone needs --partitions 1: one Redis takes any keys together',
+  },
+  {
+    kind: 'complaint',
     holds: ({ minCopies, replicas }) => replicas === 'all' || minCopies <= replicas,
     otherwise: ({ minCopies, replicas }) =>
       `--min-copies ${minCopies} is more than --replicas ${replicas}: every write would be refused`,

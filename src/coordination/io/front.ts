@@ -19,7 +19,7 @@ import { type OwnDirectory, takeDirectory } from '../../common/journal/io/own-di
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { messageOf } from '../../common/thrown.ts';
 import type { View } from '../../common/view.ts';
-import type { ClusterFacts, Gateway } from '../../gateway/io/port.ts';
+import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
 import { serveGateway } from '../../gateway/io/gateway-server.ts';
 import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
 import { clientsMax } from '../../redis/protocol/io/open-files.ts';
@@ -109,7 +109,7 @@ export class Front {
 
   /** Of our own coordinator, or of the server that leads. */
   show(shown: Shown): void {
-    const isAlike = isServedAlike(this.#shown.view, shown.view);
+    const isAlike = isServedAlike(this.#shown.view.settings, shown.view.settings);
     this.#shown = shown;
     if (!isAlike) void this.#serveAnew();
     else if (!this.#isMoving) this.gateway.updateView(shown.view, shown.lost);
@@ -201,6 +201,7 @@ export class Front {
         port: at,
         settings: this.#shown.view.settings,
         allowFlush: allowFlush === 'yes',
+        isStandalone: config.gatewayMode === 'standalone',
         version: packageVersion(),
         configuration: this.#configuration,
         sentinel: this.sentinels.atGateway,
@@ -223,12 +224,6 @@ export class Front {
     gateway.updateView(this.#shown.view, this.#shown.lost);
   }
 }
-
-/** Whether a gateway can go on with this view. */
-const isServedAlike = (a: View, b: View): boolean =>
-  a.settings.partitions === b.settings.partitions &&
-  a.settings.replication === b.settings.replication &&
-  a.settings.requestTimeoutMs === b.settings.requestTimeoutMs;
 
 const textOf = (value: CoordinationConfig[keyof CoordinationConfig]): string =>
   typeof value === 'object'

@@ -18,6 +18,7 @@ import { textOf } from '../../redis/commands/errors.ts';
 import type { Partition } from '../../common/ids.ts';
 import { idleClock, machineClock, now } from '../../common/io/clock.ts';
 import { ProcessInfo } from '../../redis/session/io/process-info.ts';
+import type { KeyChange } from '../../common/key-change.ts';
 import { Latencies } from '../../common/latencies.ts';
 import { traits } from '../../common/replication.ts';
 import { Failure } from '../../common/reply.ts';
@@ -41,6 +42,7 @@ import {
 } from '../gateway.ts';
 import { GatewayCommands } from '../gateway-commands.ts';
 import type { GatewayHost } from '../gateway-host.ts';
+import { InPlace } from '../in-place.ts';
 import { isLargeLink, LARGE_BYTES } from '../state.ts';
 import { ChangeLinks } from './change-links.ts';
 import { CommandLinks, greetingOf } from './command-links.ts';
@@ -95,12 +97,13 @@ class GatewayServer implements Gateway {
       deliver: (message) => this.#commands.desk.audience.deliver(message),
     });
     this.#changes = new ChangeLinks(secret, {
-      changed: (changes) => this.#commands.desk.audience.changed(changes, this.#isReadingCopies),
+      changed: (changes) => this.changed(changes),
       missed: () => this.#commands.desk.audience.missed(),
     });
     this.#commands = new GatewayCommands(this.#host(), {
       ...options,
       partitions,
+      isStandalone: options.isStandalone === true && partitions === 1,
       clock: idleClock,
       random: Math.random,
       scripts: options.scripts ?? new Interpreter({ clock: now, log: () => undefined }),
@@ -158,7 +161,18 @@ class GatewayServer implements Gateway {
   }
 
   get handler(): RespHandler {
-    return this.#commands.desk;
+    const { desk } = this.#commands;
+    const { local } = this.#options;
+    if (local === undefined) return desk;
+    const inPlace = new InPlace(desk, local);
+    return {
+      opened: (connection) => desk.opened(connection),
+      commands: (connection, requests) => desk.commands(connection, requests),
+      answerInPlace: (connection, input, output) => inPlace.answer(connection, input, output),
+      takeInPlace: (connection, input) => inPlace.take(connection, input),
+      slow: (connection, args, tookMs) => desk.slow(connection, args, tookMs),
+      closed: (connection) => desk.closed(connection),
+    };
   }
 
   get counters(): GatewayCounters {
@@ -185,6 +199,10 @@ class GatewayServer implements Gateway {
     this.#commands.desk.audience.deliver(message);
   }
 
+  changed(changes: readonly KeyChange[]): void {
+    this.#commands.desk.audience.changed(changes, this.#isReadingCopies);
+  }
+
   usersChanged(isFirst: boolean): void {
     this.#commands.desk.usersChanged(isFirst);
   }
@@ -198,7 +216,8 @@ class GatewayServer implements Gateway {
     this.#slaves.follow(list);
     if (this.#isReadingCopies) this.#copies.follow(list);
     this.#relay.follow(list);
-    this.#changes.follow(list);
+    const { local, near } = this.#options;
+    this.#changes.follow(new Map([...list].filter(([slave]) => local === undefined || slave !== near)));
   }
 
   async close(): Promise<void> {

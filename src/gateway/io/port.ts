@@ -7,12 +7,14 @@ import type { InfoSection } from '../../redis/session/info.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { RespHandler, RespLimits, RespServerOptions } from '../../redis/protocol/io/server.ts';
+import type { KeyChange } from '../../common/key-change.ts';
 import type { Latencies } from '../../common/latencies.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Interpreter } from '../../redis/scripting/interpreter.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { Sentinel } from '../../redis/sentinel/sentinel.ts';
 import type { Message } from '../../redis/session/channels.ts';
+import type { LocalSlave } from '../../redis/session/local-slave.ts';
 import type { Settings } from '../../redis/session/settings.ts';
 import type { Instant } from '../../common/time.ts';
 import type { ClusterSettings, View } from '../../common/view.ts';
@@ -85,6 +87,10 @@ export interface GatewayOptions {
   readonly readFrom: 'owner' | 'any';
   /** The slave in whose process it runs, which answers reads of what it holds. */
   readonly near?: SlaveId;
+  /** Whether it stands for one Redis, if the cluster has one partition. */
+  readonly isStandalone?: boolean;
+  /** With it, commands go to the slave `near` without a connection while that owns them, and `changed` tells its changes. */
+  readonly local?: LocalSlave | undefined;
   /** Left out where SENTINEL is not answered. */
   readonly sentinel?: Sentinel | undefined;
   /** Whether FLUSHALL may delete everything. If not, it is refused. */
@@ -129,9 +135,17 @@ export interface Gateway {
   readonly latencies: Latencies;
   /** Delivers a message to its clients. */
   deliver(message: Message): void;
+  /** Keys have changed at the `local` slave. */
+  changed(changes: readonly KeyChange[]): void;
   /** The `accounts` have changed. `isFirst`: they were not known before. */
   usersChanged(isFirst: boolean): void;
   updateView(view: View, unavailable: ReadonlySet<Partition>): void;
   /** Answers all open commands, within little more than a second, and closes all of its own connections. */
   close(): Promise<void>;
 }
+
+/** A gateway has some settings for life. Whether it can go on with others. */
+export const isServedAlike = (a: ClusterSettings, b: ClusterSettings): boolean =>
+  a.partitions === b.partitions &&
+  a.replication === b.replication &&
+  a.requestTimeoutMs === b.requestTimeoutMs;

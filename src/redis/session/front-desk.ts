@@ -48,6 +48,7 @@ import type { Session, Standing, Surroundings } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './settings.ts';
 import { SlowLog } from './slow-log.ts';
+import type { Standalone } from './standalone.ts';
 import { answerOfAll, type OwnerStep, type Queued, type Transaction } from './transaction.ts';
 
 export interface DeskConnection extends Spectator, BlockingClient {
@@ -81,6 +82,8 @@ export interface RoleCommands<C extends Client> {
   clientOf(connection: C['connection']): C;
   /** How many databases there are (`commands/database.ts`); undefined if that is not known yet. */
   databases(): number | undefined;
+  /** Undefined, or left out, where it is a node of a cluster. */
+  standalone?(): Standalone | undefined;
   /** Called after each batch of commands. */
   batchTaken(client: C): void;
   closed(client: C): void;
@@ -194,6 +197,10 @@ export class FrontDesk<C extends Client> implements Surroundings {
 
   get databases(): number | undefined {
     return this.#role.databases();
+  }
+
+  get standalone(): Standalone | undefined {
+    return this.#role.standalone?.();
   }
 
   info(): readonly InfoSection[] {

@@ -3,13 +3,15 @@ import { EMPTY } from '../../common/empty.ts';
 import { type Reply, Simple } from '../../common/reply.ts';
 import { isWord } from '../commands/word.ts';
 import type { SessionCommand } from './session.ts';
+import { roleOf } from './standalone.ts';
 
 /** Seconds and microseconds. The clock has whole milliseconds, so the last three digits are 0. */
 export const time: SessionCommand = (_, __, { nowMs }) =>
   [Math.floor(nowMs / 1_000), (nowMs % 1_000) * 1_000].map((part) => Buffer.from(`${part}`));
 
-/** As in INFO, every server is a master, without an offset and without replicas. */
-export const role: SessionCommand = () => [Buffer.from('master'), 0, []];
+/** As in INFO, every node of a cluster is a master, without an offset and without replicas. */
+export const role: SessionCommand = (_, { isForReads }, { standalone }) =>
+  standalone === undefined ? [Buffer.from('master'), 0, []] : roleOf(standalone, isForReads);
 
 /** Nothing is monitored, as in Redis by default. */
 export const latency: SessionCommand = ([, word = EMPTY]) => {

@@ -23,6 +23,7 @@ import { functions } from './functions.ts';
 import { script } from './scripting.ts';
 import { latency, role, time } from './server-commands.ts';
 import type { Entrance, Session, SessionCommand, Surroundings } from './session.ts';
+import { standaloneInfo } from './standalone.ts';
 
 export type { Session, SessionCommand, Surroundings } from './session.ts';
 
@@ -177,14 +178,18 @@ const greeting = (session: Session, surroundings: Surroundings): Reply =>
     ['version', Buffer.from(REDIS_VERSION)],
     ['proto', session.protocol],
     ['id', session.id],
-    ['mode', Buffer.from('cluster')],
-    ['role', Buffer.from('master')],
+    ['mode', Buffer.from(surroundings.standalone === undefined ? 'cluster' : 'standalone')],
+    ['role', Buffer.from(surroundings.standalone !== undefined && session.isForReads ? 'replica' : 'master')],
     ['modules', []],
     ['piazza_version', Buffer.from(surroundings.version)],
   ]);
 
-const info: SessionCommand = (args, _, surroundings) =>
-  Buffer.from(renderInfo(surroundings.info(), args.slice(1).map(textOf)));
+const info: SessionCommand = (args, { isForReads }, surroundings) => {
+  const { standalone } = surroundings;
+  const sections = surroundings.info();
+  const told = standalone === undefined ? sections : standaloneInfo(sections, standalone, isForReads);
+  return Buffer.from(renderInfo(told, args.slice(1).map(textOf)));
+};
 
 const slowlog: SessionCommand = (args, _, { slowLog }) => slowLog.answer(args);
 

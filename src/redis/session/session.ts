@@ -15,6 +15,7 @@ import type { CommandFigures } from './command-figures.ts';
 import type { InfoSection } from './info.ts';
 import type { Settings } from './settings.ts';
 import type { SlowLog } from './slow-log.ts';
+import type { Standalone } from './standalone.ts';
 import type { Tracking } from './tracking.ts';
 import type { Waits } from './waits.ts';
 
@@ -83,6 +84,8 @@ export interface Surroundings {
   readonly nowMs: number;
   /** How many databases there are; undefined if that is not known yet. */
   readonly databases: number | undefined;
+  /** Undefined: it is a node of a cluster. */
+  readonly standalone: Standalone | undefined;
   /** The sections of INFO, in order. They are only computed when a client asks. */
   info(): readonly InfoSection[];
   /** All client connections of this process. */

@@ -148,6 +148,10 @@ export class Transaction {
     return this.#commands !== undefined;
   }
 
+  get isWatching(): boolean {
+    return this.#watches.length > 0;
+  }
+
   get queued(): readonly Queued[] {
     return this.#commands ?? NOTHING;
   }

@@ -10,12 +10,13 @@ import { createHash } from 'node:crypto';
 import { typeOf } from '../../redis/commands/data/entry.ts';
 import { usersFrom } from '../../redis/users/users.ts';
 import { gatewayWithin } from '../../gateway/io/gateway-server.ts';
-import type { Coordination, Gateway } from '../../gateway/io/port.ts';
+import { type Coordination, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { Uncertainty } from '../../common/fault.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import { idleClock } from '../../common/io/clock.ts';
+import type { KeyChange } from '../../common/key-change.ts';
 import type { Log } from '../../common/io/log.ts';
 import { ProcessInfo } from '../../redis/session/io/process-info.ts';
 import { UncertainLog } from '../../common/io/uncertain-log.ts';
@@ -68,6 +69,8 @@ export class ClientServer {
   #server: RespServer | undefined;
   #readPort = 0;
   #view: View | undefined;
+  /** With which the gateway was opened. */
+  #settings: ClusterSettings | undefined;
   #onServed = (): void => undefined;
   /** Resolves when it is known who owns the partitions. */
   readonly served = new Promise<void>((resolve) => (this.#onServed = resolve));
@@ -105,40 +108,51 @@ export class ClientServer {
 
   /** Listens; 0: on a port that the system picks. Rejects if it cannot, for instance because the port is taken. */
   async listen(port: number): Promise<void> {
-    const { desk } = this.commands;
+    const { commands } = this;
+    const { desk } = commands;
     const { host, runner, sockets, encryption, log } = this.#options;
-    const handler: RespHandler = {
+    const handler = guarded(runner, {
       opened: (connection) => desk.opened(connection),
-      commands: (connection, requests) =>
-        runner.guard(() => {
-          runner.wake();
-          desk.commands(connection, requests);
-        }),
-      // After a sleep it answers nothing, and the commands come to the function above.
-      answerInPlace: (connection, input, output) =>
-        runner.guard(() => this.commands.answerInPlace(connection, input, output)) ?? 0,
-      takeInPlace: (connection, input) =>
-        runner.guard(() => this.commands.takeInPlace(connection, input)) === true,
+      commands: (connection, requests) => desk.commands(connection, requests),
+      answerInPlace: (connection, input, output) => commands.answerInPlace(connection, input, output),
+      takeInPlace: (connection, input) => commands.takeInPlace(connection, input),
       slow: (connection, args, tookMs) => desk.slow(connection, args, tookMs),
       closed: (connection) => desk.closed(connection),
-    };
+    });
     this.#reception = new Reception(handler);
     this.#server = await serveResp({ host, port, handler: this.#reception, sockets, encryption, log });
     const { coordination } = this.#options;
     if (coordination === undefined) return;
     this.setUsers(coordination.users);
-    this.#gateway = this.#openGateway(coordination.facts.settings);
+    const { settings } = coordination.facts;
+    this.#gateway = this.#openGateway(settings);
+    this.#reception.holdBack();
+    setTimeout(() => this.#reception?.admit(), settings.requestTimeoutMs).unref();
     coordination.onFacts = () => this.#showView();
   }
 
   /** The cluster has changed, or is known for the first time. */
   follow(view: View): void {
+    const assumed = this.#view === undefined ? this.#settings : undefined;
     this.#view = view;
+    // It has sent nothing yet, so another one may have its name.
+    if (assumed !== undefined && !isServedAlike(assumed, view.settings)) {
+      void this.#gateway?.close();
+      this.#gateway = this.#openGateway(view.settings);
+    }
     if (traits[view.settings.replication].isServedAnywhere)
       this.#gateway ??= this.#openGateway(view.settings);
     this.#showView();
     this.sentinel?.refresh();
-    if (isFounded(view)) this.#onServed();
+    if (!isFounded(view)) return;
+    this.#reception?.admit();
+    this.#onServed();
+  }
+
+  /** Tells clients and gateways which keys have changed here. */
+  news(changes: readonly KeyChange[]): void {
+    this.commands.news(changes);
+    if (this.commands.local.wantsChanges) this.#gateway?.changed(changes);
   }
 
   /** A slave alone does not know which partitions are lost. Their commands wait for as long as a request may take. */
@@ -159,8 +173,12 @@ export class ClientServer {
     const { runner, boots, coordination, ...options } = this.#options;
     const { port } = this.#server;
     const { self } = runner.state.config;
+    const isStandalone = coordination !== undefined && settings.partitions === 1;
+    this.#settings = settings;
     const gateway = gatewayWithin(this.#server, {
       ...options,
+      isStandalone,
+      local: isStandalone ? this.commands.local : undefined,
       name: { id: self.store, start: boots },
       ...{ port, peerPort: 0, settings, near: self.slave },
       readFrom: 'owner',
@@ -178,14 +196,29 @@ export class ClientServer {
           this.commands.desk.audience.deliver(message);
           this.commands.passOn(message);
         },
-        info: () => this.#sections(),
+        info: () => this.#gatewaySections(),
         uncertain: (what) => this.#noteUncertain(what),
         clusterReply: (spec, args, database) =>
           this.commands.clusterReplyTo({ isForReads: false, database }, spec, args),
       },
     });
-    this.#reception.open(gateway.handler);
+    this.#reception.open(guarded(runner, gateway.handler), isStandalone);
     return gateway;
+  }
+
+  /** With a coordination server they are about the whole cluster. The only owner knows its keys better. */
+  #gatewaySections(): readonly InfoSection[] {
+    const ours = this.#sections();
+    const theirs = this.#options.coordination?.facts.info;
+    if (theirs === undefined) return ours;
+    const others = (sections: readonly InfoSection[]): readonly InfoSection[] =>
+      sections.filter(([title]) => title !== 'Keyspace');
+    const { self } = this.#options.runner.state.config;
+    const view = this.#view;
+    const hasAll = view?.configurations.every(
+      (configuration) => configuration.members[0]?.slave === self.slave,
+    );
+    return hasAll === true ? [...others(theirs), ...ours] : [...theirs, ...others(ours)];
   }
 
   #sections(): readonly InfoSection[] {
@@ -245,6 +278,22 @@ export class ClientServer {
     await this.#server?.close();
   }
 }
+
+/** A handler that may look into the store: a failure of that ends the slave, and a sleep is noticed first. */
+const guarded = (runner: MachineRunner, handler: RespHandler): RespHandler => ({
+  opened: (connection) => handler.opened(connection),
+  commands: (connection, requests) =>
+    runner.guard(() => {
+      runner.wake();
+      handler.commands(connection, requests);
+    }),
+  // After a sleep it answers nothing, and the commands come to the function above.
+  answerInPlace: (connection, input, output) =>
+    runner.guard(() => handler.answerInPlace?.(connection, input, output)) ?? 0,
+  takeInPlace: (connection, input) => runner.guard(() => handler.takeInPlace?.(connection, input)) === true,
+  slow: (connection, args, tookMs) => handler.slow?.(connection, args, tookMs),
+  closed: (connection) => handler.closed(connection),
+});
 
 /** The fingerprint of what a watched key holds. */
 const printOf: Fingerprint = (entry) =>

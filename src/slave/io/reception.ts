@@ -2,10 +2,10 @@
  * Leads each connection to the desk that serves it.
  *
  *     a server, whose first command is PIAZZA GATEWAY, READER or RELAY ─► the slave
- *     a client at the port for reads                                  ─► the slave
+ *     a client at the port for reads                                  ─► the slave, unless the gateway stands for one Redis
  *     any other client ─► the gateway in this process, if there is one; otherwise the slave
  *
- * There is a gateway if clients may send any command to any slave (`common/replication.ts`).
+ * There is a gateway if clients may send any command to any slave (`common/replication.ts`), and in `piazza-server`.
  */
 import type { Input, Output } from '../../common/wire/in-place.ts';
 import type { Request, RespConnection, RespHandler } from '../../redis/protocol/io/server.ts';
@@ -21,6 +21,9 @@ interface Guest {
 export class Reception implements RespHandler {
   readonly #slave: RespHandler;
   #gateway: RespHandler | undefined;
+  #takesReaders = false;
+  /** Clients that wait until the cluster is known. Undefined: none has to. */
+  #early: Set<RespConnection> | undefined;
   readonly #guests = new Map<RespConnection, Guest>();
 
   constructor(slave: RespHandler) {
@@ -28,14 +31,29 @@ export class Reception implements RespHandler {
   }
 
   /** From now on this gateway serves clients. Those that are here already are closed, and will come back. */
-  open(gateway: RespHandler): void {
+  open(gateway: RespHandler, takesReaders: boolean): void {
     this.#gateway = gateway;
-    for (const [connection, { isServer }] of this.#guests)
-      if (!isServer && !connection.isForReads) connection.closeAfterReplies();
+    this.#takesReaders = takesReaders;
+    for (const [connection, { isServer, desk }] of this.#guests)
+      if (!isServer && desk !== this.#deskFor(connection)) connection.closeAfterReplies();
+  }
+
+  /** Commands of clients wait from now on, until `admit`. */
+  holdBack(): void {
+    this.#early = new Set();
+  }
+
+  admit(): void {
+    for (const connection of this.#early ?? []) connection.letGo();
+    this.#early = undefined;
+  }
+
+  #deskFor({ isForReads }: RespConnection): RespHandler {
+    return isForReads && !this.#takesReaders ? this.#slave : (this.#gateway ?? this.#slave);
   }
 
   opened(connection: RespConnection): void {
-    this.#lead(connection, connection.isForReads ? this.#slave : (this.#gateway ?? this.#slave));
+    this.#lead(connection, this.#deskFor(connection));
   }
 
   commands(connection: RespConnection, requests: readonly Request[]): void {
@@ -43,6 +61,10 @@ export class Reception implements RespHandler {
     if (guest === undefined) return;
     if (guest.isNew) guest.isServer = isGreeting(requests[0]?.args);
     guest.isNew = false;
+    if (this.#early !== undefined && !guest.isServer) {
+      this.#early.add(connection);
+      return connection.holdBack();
+    }
     if (!guest.isServer || guest.desk === this.#slave) return guest.desk.commands(connection, requests);
     guest.desk.closed(connection);
     this.#lead(connection, this.#slave, true);
@@ -65,6 +87,7 @@ export class Reception implements RespHandler {
   closed(connection: RespConnection): void {
     const guest = this.#guests.get(connection);
     this.#guests.delete(connection);
+    this.#early?.delete(connection);
     guest?.desk.closed(connection);
   }
 

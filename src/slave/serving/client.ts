@@ -1,9 +1,9 @@
 /** What a slave remembers of a connection for its commands on keys (`data-commands.ts`). */
-import type { Reply } from '../../common/reply.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import type { Protocol } from '../../redis/protocol/writer.ts';
 import type { Finish } from '../../redis/session/front-desk.ts';
+import type { Answering } from '../../redis/session/local-slave.ts';
 import { Transaction } from '../../redis/session/transaction.ts';
 import type { User } from '../../redis/users/rights.ts';
 import { SERVER } from '../../redis/users/user.ts';
@@ -12,23 +12,6 @@ import { LinkScripts } from './link-scripts.ts';
 import { type Line, Pending } from './pending.ts';
 import type { Request } from './request.ts';
 import { Watches } from './transaction.ts';
-
-/** What a connection must be able to do. Its answers are sent in the order of the commands. */
-export interface Answering {
-  /** The client has said READONLY. */
-  readonly readOnly: boolean;
-  /** In which its commands run. */
-  readonly database: number;
-  /** As whom. Undefined: it may do everything. */
-  readonly user?: User | undefined;
-  /** In which version of RESP its present command is answered. */
-  readonly protocol: Protocol;
-  readonly open?: { isForMany: boolean };
-  /** The number of the current command on this connection. */
-  readonly nextAnswer: number;
-  reply(reply: Reply): void;
-  defer(): Ticket;
-}
 
 /** A connection, as far as its commands on keys go. */
 export class Client<Connection extends Answering = Answering> {

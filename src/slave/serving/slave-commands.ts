@@ -53,6 +53,7 @@ import {
   FrontDesk,
   type RoleCommands,
 } from '../../redis/session/front-desk.ts';
+import type { Answering } from '../../redis/session/local-slave.ts';
 import { messageOf, weightOf, wordsOf, wordsOfChanges } from '../../redis/session/relayed.ts';
 import type { OwnerStep } from '../../redis/session/transaction.ts';
 import { slotsOf } from '../../common/slot.ts';
@@ -60,11 +61,12 @@ import type { Instant } from '../../common/time.ts';
 import { readableOf } from '../control/registration.ts';
 import { onceOfClient } from '../log/done-writes.ts';
 import type { SnapshotWish, State } from '../state.ts';
-import { type Answering, Client, nobody } from './client.ts';
+import { Client, nobody } from './client.ts';
 import { DataCommands, type DataHost } from './data-commands.ts';
 import { flushOwned, KEYS_MAX, runAlone } from './errands.ts';
 import { badGreeting, badNumber, type Greeting, greetingOf, numberIn, senderIn } from './greeting.ts';
 import { LinkOrder } from './link-order.ts';
+import { LocalClients } from './local-clients.ts';
 import { forgetUnread } from './long-answers.ts';
 import { PlainReads } from './plain-reads.ts';
 import { PlainWrites } from './plain-writes.ts';
@@ -122,6 +124,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   readonly desk: FrontDesk<SlaveClient>;
   readonly data: DataCommands;
   readonly snapshots: Snapshots;
+  readonly local: LocalClients;
   readonly #host: Host;
   readonly #state: State;
   readonly #options: SlaveOptions;
@@ -171,6 +174,10 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
       ...{ now: () => host.now(), wall: () => host.wall(), isAwake: () => host.isAwake() },
     });
     this.#transactions = new Transactions(host.state, this.data, options.printOf);
+    this.local = new LocalClients({
+      ...{ host, data: this.data, transactions: this.#transactions, allowFlush: options.allowFlush },
+      listen: () => this.#listen(),
+    });
   }
 
   clientOf(connection: Connection): SlaveClient {
@@ -243,7 +250,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
 
   /** Makes the machine report which keys change, while anybody wants to know. */
   #listen(): void {
-    const isWanted = this.#listeners.size > 0 || this.desk.audience.wantsChanges;
+    const isWanted = this.#listeners.size > 0 || this.desk.audience.wantsChanges || this.local.wantsChanges;
     if (isWanted === this.#isListening) return;
     this.#isListening = isWanted;
     this.#host.feed({ kind: 'news', isWanted });

@@ -42,7 +42,7 @@ import type { SnapshotWish, State } from '../state.ts';
 import type { Table } from '../storage/tables.ts';
 import { isOwnerNow } from './authority.ts';
 import { ownersTime } from './committed-reads.ts';
-import type { Answering } from './client.ts';
+import type { Answering } from '../../redis/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { Rests } from './rests.ts';
 import { badPlace, type StoredPart, type StoredPlace, storedPageOf } from './scan.ts';

@@ -1,0 +1,70 @@
+/**
+ * What a server says of itself that stands for one Redis. Many clients choose their mode by it.
+ *
+ * Every main port is the master, since it takes every command. A port for reads is a replica of the owner's machine.
+ */
+import type { Address } from '../../common/address.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
+import type { InfoField, InfoSection } from './info.ts';
+
+export interface Standalone {
+  /** The port for clients at the owner's machine. Undefined if that is not known. */
+  readonly master: Address | undefined;
+  /** The ports for reads at the other members. */
+  readonly replicas: readonly Address[];
+}
+
+export const noCluster = new Failure('ERR This instance has cluster support disabled');
+export const readOnlyReplica = new Failure("READONLY You can't write against a read only replica.");
+
+const NOWHERE: Address = { host: '?', port: 0 };
+
+const bulk = (value: string | number): Buffer => Buffer.from(`${value}`);
+
+/** The answer to ROLE. No write is acknowledged before the replicas have it, so there are no offsets to compare. */
+export function roleOf({ master, replicas }: Standalone, isForReads: boolean): Reply {
+  if (!isForReads) return [bulk('master'), 0, replicas.map(({ host, port }) => [host, port, 0].map(bulk))];
+  const { host, port } = master ?? NOWHERE;
+  return [bulk('slave'), bulk(host), port, bulk(master === undefined ? 'connect' : 'connected'), 0];
+}
+
+function replicationOf({ master, replicas }: Standalone, isForReads: boolean): readonly InfoField[] {
+  const listed = (isForReads ? [] : replicas).map(({ host, port }, at): InfoField => [
+    `slave${at}`,
+    `ip=${host},port=${port},state=online,offset=0,lag=0`,
+  ]);
+  const { host, port } = master ?? NOWHERE;
+  const ofReplica: readonly InfoField[] = [
+    ['master_host', host],
+    ['master_port', port],
+    ['master_link_status', master === undefined ? 'down' : 'up'],
+    ['master_sync_in_progress', 0],
+    ['slave_repl_offset', 0],
+    ['slave_read_only', 1],
+  ];
+  return [
+    ['role', isForReads ? 'slave' : 'master'],
+    ...(isForReads ? ofReplica : []),
+    ['connected_slaves', listed.length],
+    ...listed,
+    ['master_repl_offset', 0],
+  ];
+}
+
+/** The sections of INFO, as one Redis has them. */
+export function standaloneInfo(
+  sections: readonly InfoSection[],
+  standalone: Standalone,
+  isForReads: boolean,
+): readonly InfoSection[] {
+  const changed = ([name, value]: InfoField): InfoField => {
+    if (name === 'redis_mode') return [name, 'standalone'];
+    if (name === 'cluster_enabled') return [name, 0];
+    // Clients tell servers apart by it.
+    return name === 'run_id' && isForReads ? [name, `${value}`.split('').reverse().join('')] : [name, value];
+  };
+  return sections.map(([title, fields]) => [
+    title,
+    title === 'Replication' ? replicationOf(standalone, isForReads) : fields.map(changed),
+  ]);
+}

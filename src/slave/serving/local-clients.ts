@@ -1,0 +1,85 @@
+/** Clients of the gateway in this process, whose commands come without a connection. They are treated like the slave's own. */
+import { partition } from '../../common/ids.ts';
+import type { CommandFigures } from '../../redis/session/command-figures.ts';
+import type { Answering, LocalClient, LocalReads, LocalSlave } from '../../redis/session/local-slave.ts';
+import { isAuthority } from '../replication/replica.ts';
+import { mayReadHere } from './authority.ts';
+import { Client } from './client.ts';
+import type { DataCommands, DataHost } from './data-commands.ts';
+import { PlainReads } from './plain-reads.ts';
+import { PlainWrites } from './plain-writes.ts';
+import type { Transactions } from './transactions.ts';
+
+const ONLY = partition(0);
+
+interface Parts {
+  readonly host: DataHost;
+  readonly data: DataCommands;
+  readonly transactions: Transactions;
+  readonly allowFlush: boolean;
+  /** Called when `wantsChanges` has changed. */
+  readonly listen: () => void;
+}
+
+export class LocalClients implements LocalSlave {
+  wantsChanges = false;
+  readonly #parts: Parts;
+  readonly #writes: PlainWrites;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#writes = new PlainWrites(parts.host.state);
+  }
+
+  serves(isCopyEnough: boolean): boolean {
+    const { host } = this.#parts;
+    const replica = host.state.replicas[ONLY];
+    // An elected owner may be replaced at any time while it lives. Then only numbered writes have a known outcome.
+    if (replica === undefined || host.state.host.protocol.elections !== undefined) return false;
+    const now = host.now();
+    return isAuthority(replica, now) || (isCopyEnough && mayReadHere(host.state, ONLY, now));
+  }
+
+  clientOf(connection: Answering): LocalClient {
+    const { data, transactions, allowFlush } = this.#parts;
+    const client = new Client(connection);
+    client.mayFlush = allowFlush;
+    return {
+      command: (spec, args) => data.take(client, spec, args),
+      transaction: (step) => transactions.take(client, step),
+      takeInPlace: (input, accept) => {
+        const start = input.at;
+        const write = this.#writes.next(input);
+        const isTaken = write !== undefined && accept(write.args, input.at - start);
+        if (isTaken) data.write(client, write);
+        else input.at = start;
+        return isTaken;
+      },
+    };
+  }
+
+  readsFor(figures: CommandFigures): LocalReads {
+    const { host, data } = this.#parts;
+    const reads = new PlainReads(host, figures);
+    return {
+      get lastCommand() {
+        return reads.lastCommand;
+      },
+      answer: (input, output, protocol) => {
+        const count = reads.answer(input, output, protocol);
+        if (count > 0) data.tellUse(host.now());
+        return count;
+      },
+    };
+  }
+
+  listen(isWanted: boolean): void {
+    if (isWanted === this.wantsChanges) return;
+    this.wantsChanges = isWanted;
+    this.#parts.listen();
+  }
+
+  atTurnEnd(then: () => void): void {
+    this.#parts.host.atTurnEnd(then);
+  }
+}
