@@ -3,7 +3,7 @@
  * tried.
  *
  *     waiting ─► dialling ─► registering ─► registered ─► (closed, refused, no answer) ─► waiting …
- *                 100 ms, doubling to 500 ms, after each failure; the servers in turn
+ *                 100 ms, doubling to 500 ms, after each failure; the servers in turn, at first without a pause
  *
  * A machine that is gone closes no connection. So a server that is silent is kept, and another one asked. If that one leads, it
  * takes the slave; otherwise it says who does.
@@ -42,7 +42,7 @@ const DIAL_MS_MAX = 2_000;
 
 /**
  * Where others can be asked instead, each server gets no more time in the first rounds: a machine that is gone answers nobody.
- * Later ones are for a busy server, which needs longer.
+ * Later ones are for a busy server, which needs longer, and have pauses.
  */
 const DIAL_MS_SHORT = 300;
 const SHORT_ROUNDS = 2;
@@ -146,9 +146,13 @@ export class ControlLink {
 
   #open(server: Address, handler: (link: Link) => LinkHandler): Promise<unknown> {
     this.#dials += 1;
-    const hasTime = this.#servers.length < 2 || this.#dials > SHORT_ROUNDS * this.#servers.length;
+    const hasTime = this.#dials > this.#shortDials;
     const timeoutMs = hasTime ? DIAL_MS_MAX : DIAL_MS_SHORT;
     return dialLink({ ...server, timeoutMs, secret: this.#secret, handler });
+  }
+
+  get #shortDials(): number {
+    return this.#servers.length < 2 ? 0 : SHORT_ROUNDS * this.#servers.length;
   }
 
   #onTrial(link: Link, server: Address): LinkHandler {
@@ -289,7 +293,9 @@ export class ControlLink {
     if (this.#isClosed) return;
     // It is on its way to the one that leads.
     if (this.#leader === undefined) this.#sayWait(why);
-    this.#redial.later();
+    // Clients may wait for a failover, and that waits for this slave to find the next leader.
+    if (this.#dials > 0 && this.#dials < this.#shortDials) this.#dial();
+    else this.#redial.later();
   }
 
   #sayWait(why: string): void {
