@@ -10,6 +10,7 @@ import type { Draft } from '../../redis/commands/data/draft.ts';
 import { textOf } from '../../redis/commands/errors.ts';
 import type { Run } from '../../redis/commands/row.ts';
 import { runOn } from '../../redis/commands/run.ts';
+import { checksum } from '../../common/checksum.ts';
 import { EMPTY } from '../../common/empty.ts';
 import { noteCommand } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
@@ -22,9 +23,8 @@ import type { Wanted } from './request.ts';
 /** Longer than gateways and client libraries send a command again. */
 const QUARANTINE_MS = 60_000;
 
-/** So many words, and so many bytes at the end of each, tell commands apart well enough. */
-const WORDS_MAX = 8;
-const BYTES_MAX = 24;
+/** From this length on a word is summed faster by a call of the library. */
+const LONG_BYTES = 48;
 
 const FNV_PRIME = 0x0100_0193;
 
@@ -69,14 +69,13 @@ function isQuarantined({ quarantine: commands, host }: State, fingerprint: numbe
   return commands.has(fingerprint);
 }
 
-/** The same at every slave, and never 0. */
+/** Of all its bytes, so that no other command is refused with it. The same at every slave, and never 0. */
 export function fingerprintOf({ slot, args }: Command): number {
   let hash = Math.imul(slot + 1, FNV_PRIME) ^ args.length;
-  for (let index = Math.min(args.length, WORDS_MAX) - 1; index >= 0; index -= 1) {
-    const word = args[index] ?? EMPTY;
+  for (const word of args) {
     hash = Math.imul(hash ^ word.length, FNV_PRIME);
-    for (let at = Math.max(0, word.length - BYTES_MAX); at < word.length; at += 1)
-      hash = Math.imul(hash ^ (word[at] ?? 0), FNV_PRIME);
+    if (word.length >= LONG_BYTES) hash = checksum(word, hash >>> 0);
+    else for (let at = 0; at < word.length; at += 1) hash = Math.imul(hash ^ (word[at] ?? 0), FNV_PRIME);
   }
   return hash >>> 0 || 1;
 }

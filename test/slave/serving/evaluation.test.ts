@@ -54,4 +54,13 @@ describe('a command', () => {
     bench.wait(60_000);
     expect(bench.run(`INCR ${K1}`)).to.equal('0');
   });
+
+  it('is told from one that differs only early in a long word, or in a late one', () => {
+    const texts = ['a', 'b'].flatMap((one) => [
+      `SET ${K1} ${one}${'x'.repeat(30)}`,
+      `SET ${K1} ${one}${'x'.repeat(300)}`,
+      `SADD ${K1} 1 2 3 4 5 6 7 8 ${one}`,
+    ]);
+    expect(new Set(texts.map((text) => fingerprintOf(bench.request(text)))).size).to.equal(texts.length);
+  });
 });
