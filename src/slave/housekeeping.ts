@@ -14,7 +14,7 @@ import { discard } from './replication/oath.ts';
 import { giveUpLate } from './replication/history.ts';
 import { remindPeers } from './replication/owner.ts';
 import { renew } from './replication/renewal.ts';
-import { growOf, type Host, isOpen, isRetired, type Replica } from './replication/replica.ts';
+import { growOf, type Host, isLevelCopy, isOpen, isRetired, type Replica } from './replication/replica.ts';
 import { giveUpParked, remindOthers } from './serving/parked.ts';
 import { pausesEndAt } from './serving/pause.ts';
 import { replicasOf, type State, TICK_MS, URGENT_TICK_MS } from './state.ts';
@@ -209,6 +209,7 @@ function report(state: State, replicas: readonly Replica[]): void {
   const elsewhere = new DatabaseCounts();
   const ownKeys = keysOf(state, own, elsewhere);
   const ownElsewhere = elsewhere.others.map(([database, { keys }]) => ({ database, keys }));
+  const outOfSync = previous.filter((replica) => !isLevelCopy(replica)).length;
   host.out.tell({
     kind: 'report',
     ownPartitions: own.length,
@@ -216,6 +217,7 @@ function report(state: State, replicas: readonly Replica[]): void {
     ...(ownElsewhere.length > 0 && { ownElsewhere }),
     previousPartitions: previous.length,
     previousKeys: keysOf(state, previous),
+    ...(outOfSync > 0 && { outOfSync }),
     isLowOnSpace: host.isLowOnSpace,
     commands: state.commands,
     copiedBytes: host.copiedBytes,

@@ -1,10 +1,13 @@
 /**
- * The status of a cluster as a page for people: first what it means now, then the slaves.
+ * The status of a cluster as a page for people: first what it means now, then the slaves and the machines.
  *
  *     healthy    every key has all its copies
  *
  *     SLAVE  STATE  ADDRESS         PID   OWN         KEYS  PREVIOUS  KEYS
  *     s1     alive  127.0.0.1:7001  4242  86 (33.6%)  1234  84        1199
+ *
+ *     MACHINE    COORDINATION  SLAVES
+ *     127.0.0.1  leads         s1 alive
  *
  * The sentences use the contract's words for the four states. This file only formats a status.
  */
@@ -13,11 +16,13 @@ import { unreachable } from '../../common/invariant.ts';
 import type {
   ClusterState,
   LostPartition,
+  ServerState,
   SlaveState,
   SlaveStatus,
   Status,
 } from '../../common/message/admin.ts';
 import { keepingText } from '../../common/keeping-text.ts';
+import { machineRows, safetyText } from '../../common/machines-text.ts';
 import { isMixed, slaveColumns } from '../../common/slave-columns.ts';
 import { upgradeText } from '../../common/upgrade-text.ts';
 import { waitingText } from '../../common/waiting-text.ts';
@@ -34,7 +39,10 @@ const STATE_COLORS: Readonly<Record<ClusterState, Color>> = {
   unavailable: 'red',
 };
 
-const SLAVE_COLORS: Readonly<Record<SlaveState, Color>> = {
+const PROGRAM_COLORS: Readonly<Record<SlaveState | ServerState, Color>> = {
+  leads: 'green',
+  standby: 'green',
+  down: 'red',
   joining: 'cyan',
   alive: 'green',
   suspect: 'yellow',
@@ -55,17 +63,19 @@ export function statusText(status: Status, paint: Paint, progress?: string): str
       `epoch ${epoch}, ${replication}, ${copies}, ${counted(partitions, 'partition', 'partitions')}${upText(status)}`,
       'dim',
     ),
+    ...safetyLines(status, paint),
     ...(progress === undefined ? [] : [progress]),
     ...lostLines(status.lost ?? [], paint),
     ...journalLines(status, paint),
     ...(upgrading === undefined ? [] : [paint(upgradeText(upgrading), 'yellow')]),
     '',
   ];
-  return `${lines.join('\n')}\n${slaveTable(status, paint)}`;
+  return `${lines.join('\n')}\n${slaveTable(status, paint)}${machineTable(status, paint)}`;
 }
 
 /** What the state means for users of the cluster right now. */
-export function meaningOf({ state, healing, waiting, partitions, lost, slaves }: Status): string {
+export function meaningOf(status: Status): string {
+  const { state, healing, waiting, partitions, lost, slaves } = status;
   switch (state) {
     case 'healthy':
       return slaves.length === 0
@@ -79,7 +89,7 @@ export function meaningOf({ state, healing, waiting, partitions, lost, slaves }:
     case 'degraded':
       return 'all data is available, but there are too few slaves to make all copies: start another slave';
     case 'unavailable':
-      if (lost === undefined) return 'the cluster is starting: it is waiting for its slaves';
+      if (lost === undefined) return absenceText(status);
       return (
         `${counted(lost.length, 'partition has', 'partitions have')} no live full copy: ${lost.length === 1 ? 'its' : 'their'} keys can be ` +
         'neither read nor written until one of the slaves listed here returns'
@@ -87,6 +97,23 @@ export function meaningOf({ state, healing, waiting, partitions, lost, slaves }:
     default:
       return unreachable(state);
   }
+}
+
+/** No partition is known to be lost: there is none yet, or no coordination server that could tell. */
+function absenceText({ journal, slaves }: Status): string {
+  if (journal?.trouble === undefined || slaves.length === 0)
+    return 'the cluster is starting: it is waiting for its slaves';
+  return 'no coordination server can lead, because too many machines are down or cut off';
+}
+
+function safetyLines(status: Status, paint: Paint): readonly string[] {
+  const text = safetyText(status);
+  return text === undefined ? [] : [paint(text, status.safety?.isSafe === true ? 'green' : 'yellow')];
+}
+
+function machineTable(status: Status, paint: Paint): string {
+  const rows = machineRows(status, (state) => paint(state, PROGRAM_COLORS[state]));
+  return rows.length === 0 ? '' : `\n${columns(rows)}`;
 }
 
 function upText(status: Status): string {
@@ -123,7 +150,7 @@ function slaveTable(status: Status, paint: Paint): string {
   const rows = slaves.map((slave) => [
     slave.id,
     ...more.map((column) => column.of(slave)),
-    paint(slave.state, SLAVE_COLORS[slave.state]),
+    paint(slave.state, PROGRAM_COLORS[slave.state]),
     slave.address,
     String(slave.pid),
     `${slave.own.partitions} (${((100 * slave.own.partitions) / Math.max(1, partitions)).toFixed(1)}%)`,

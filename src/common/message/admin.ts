@@ -123,6 +123,31 @@ export interface Keeping {
   readonly trouble?: string;
 }
 
+export type ServerState = 'leads' | 'standby' | 'down';
+
+/** A coordination server. */
+export interface ServerStatus {
+  /** The host:port for slaves and other coordination servers. */
+  readonly address: string;
+  readonly state: ServerState;
+}
+
+/** Programs that are lost together. */
+export interface MachineStatus {
+  /** The host:port for clients of a `piazza-server`; the host of separate programs. */
+  readonly address: string;
+  readonly servers: readonly ServerStatus[];
+  /** Their ids. */
+  readonly slaves: readonly string[];
+}
+
+/** Whether the cluster would go on, with every key, if any one machine were lost now. */
+export interface Safety {
+  readonly isSafe: boolean;
+  /** Why not. */
+  readonly why?: string;
+}
+
 /** The reply to `PIAZZA STATUS` and HTTP `/status`, and the output of `piazza-client status --json`. */
 export interface Status {
   readonly epoch: number;
@@ -144,6 +169,9 @@ export interface Status {
   readonly level?: number;
   /** While an upgrade is not finished: the servers that it waits for. */
   readonly upgrading?: readonly string[];
+  /** Both are left out by servers of earlier versions. */
+  readonly machines?: readonly MachineStatus[];
+  readonly safety?: Safety;
 }
 
 /** Where a key is stored: the reply to `PIAZZA WHERE key`. */
@@ -288,6 +316,11 @@ const slaveStatus = record<SlaveStatus>({
   writeTimes: optional(writeTimes),
   uncertain: optional(uncertainCounts),
 });
+const machine = record<MachineStatus>({
+  address: phrase,
+  servers: all(record<ServerStatus>({ address: phrase, state: oneOf('leads', 'standby', 'down') })),
+  slaves: all(phrase),
+});
 const status = record<Status>({
   epoch: count,
   replication: phrase,
@@ -315,6 +348,8 @@ const status = record<Status>({
   ),
   level: optional(count),
   upgrading: optional(all(phrase)),
+  machines: optional(all(machine)),
+  safety: optional(record<Safety>({ isSafe: flag, why: optional(phrase) })),
 });
 const where = record<Where>({
   key: phrase,

@@ -227,6 +227,8 @@ const fromSlave = union<FromSlave>({
     previousKeys: count,
     ownPartitions: count,
     previousPartitions: count,
+    outOfSync: optional(count),
+    isStopping: optional(flag),
     isLowOnSpace: flag,
     commands: count,
     copiedBytes: count,

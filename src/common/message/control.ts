@@ -125,6 +125,10 @@ export interface SlaveReport {
   readonly previousKeys: number;
   readonly ownPartitions: number;
   readonly previousPartitions: number;
+  /** How many of its copies are not in sync with their owners. Left out if there are none. */
+  readonly outOfSync?: number | undefined;
+  /** Its process has been told to stop. Left out if not. */
+  readonly isStopping?: boolean | undefined;
   readonly isLowOnSpace: boolean;
   readonly commands: number;
   /** The bytes of keys and values that it has sent to learners since it started, repetitions included. */

@@ -25,7 +25,7 @@ import { TOO_OLD } from '../membership/versions.ts';
 import type { LinkId } from '../state.ts';
 import { Attendants, type AttendantsOptions } from './attendants.ts';
 import type { ControlLinks } from './control-links.ts';
-import { OtherServers } from './other-servers.ts';
+import { type ListedServer, OtherServers } from './other-servers.ts';
 import { Standby, type StandbyEvents } from './standby.ts';
 
 export interface ColleaguesOptions {
@@ -112,6 +112,10 @@ export class Colleagues {
   /** The addresses of those that cannot be reached. */
   get absent(): readonly string[] {
     return this.#others.absent;
+  }
+
+  get listed(): readonly ListedServer[] {
+    return this.#others.listed;
   }
 
   /** All ports are open. */

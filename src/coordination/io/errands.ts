@@ -4,6 +4,7 @@
  *     PIAZZA …           as the client has sent it
  *     USERS change       a change of the users, as JSON
  *     FUNCTIONS change   the same for the libraries of functions
+ *     PROBE kind store   whether that server's machine is `ready`, or `safe` (`probes.ts`)
  */
 import { Failure, type Reply } from '../../common/reply.ts';
 import { flag, list, oneOf, REFUSED, text, union } from '../../common/wire/shape.ts';

@@ -9,7 +9,14 @@
 import { hostname, networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
 
-import { type Address, dialHost, formatAddress, isAnyHost, plainHost } from '../../common/address.ts';
+import {
+  type Address,
+  dialHost,
+  formatAddress,
+  isAnyHost,
+  plainHost,
+  isLoopback,
+} from '../../common/address.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import { now } from '../../common/io/clock.ts';
@@ -45,6 +52,7 @@ import {
   type StartJournal,
 } from './journal-store.ts';
 import type { ControlLinks } from './control-links.ts';
+import { Roster } from './roster.ts';
 import type { Leading } from './standby.ts';
 import { StartOptions } from './start-options.ts';
 
@@ -81,20 +89,24 @@ export interface LeaderOptions {
   readonly info: () => readonly InfoSection[];
 }
 
-/** The place of this server among all, as far as its own addresses tell; -1: it is not there. */
-function placeOf({ coordination, host, peerPort }: CoordinationConfig): number {
+function ownHostsOf({ host }: CoordinationConfig): ReadonlySet<string> {
   const own = new Set([host, dialHost(host), hostname()]);
   if (isAnyHost(host))
     for (const { address } of Object.values(networkInterfaces()).flatMap((each) => each ?? []))
       own.add(address);
-  return coordination.findIndex((server) => server.port === peerPort && own.has(server.host));
+  return own;
 }
 
+/** The place of this server among all, as far as its own addresses tell; -1: it is not there. */
+const placeOf = ({ coordination, peerPort }: CoordinationConfig, own: ReadonlySet<string>): number =>
+  coordination.findIndex((server) => server.port === peerPort && own.has(server.host));
+
 /** As the others know it, if they do. */
-const addressOf = ({ coordination, host, peerPort: port }: CoordinationConfig, place: number): string =>
-  formatAddress(coordination[place] ?? { host: dialHost(host), port });
+const addressOf = ({ coordination, host, peerPort: port }: CoordinationConfig, place: number): Address =>
+  coordination[place] ?? { host: dialHost(host), port };
 
 export class Leader {
+  readonly roster: Roster;
   readonly #options: LeaderOptions;
   readonly #leadership: Leadership;
   readonly #colleagues: Colleagues;
@@ -112,8 +124,9 @@ export class Leader {
     this.#options = options;
     const { config, directory, links, log, secret, ports, errand, published, info, follows } = options;
     const { own, keeper } = directory;
-    const place = placeOf(config);
-    const address = addressOf(config, place);
+    const ownHosts = ownHostsOf(config);
+    const place = placeOf(config, ownHosts);
+    const address = formatAddress(addressOf(config, place));
     const known = this.#known();
     const isStandingBy = known === undefined && config.coordination.length > 1;
     this.#startOptions = new StartOptions(config, directory, isStandingBy);
@@ -150,9 +163,7 @@ export class Leader {
       absences: () => this.#noteAbsent(),
       lost: () => {
         this.#lookNow();
-        // What this start has found is outdated.
-        if (!this.isLeading && this.elsewhere === undefined)
-          this.#runner?.show(this.#known() ?? this.#journal);
+        this.#showOwnJournal();
       },
       events: {
         follows: (leader) => {
@@ -165,6 +176,17 @@ export class Leader {
         },
       },
     });
+    this.roster = new Roster({
+      ...{ own: own.store, beside: options.beside, leadership: this.#leadership, links },
+      address: () => addressOf({ ...config, ...ports() }, this.#colleagues.company.place),
+      isOwnHost: (host) => ownHosts.has(host) || isLoopback(host),
+      listed: () => this.#colleagues.listed,
+    });
+  }
+
+  /** Nobody leads, so what this start has found or was told is outdated. */
+  #showOwnJournal(): void {
+    if (!this.isLeading && this.elsewhere === undefined) this.#runner?.show(this.#known() ?? this.#journal);
   }
 
   /** Whether the coordinator has begun. */
@@ -298,12 +320,15 @@ export class Leader {
   }
 
   answered(link: LinkId, answer: Answer): void {
+    this.roster.answered(link, answer);
     this.#leadership.answered(link, answer, now());
   }
 
   attended(link: LinkId, message: FromServer): void {
     this.#colleagues.attended(link, message);
-    if (message.kind === 'attend') this.#noteServers();
+    if (message.kind !== 'attend') return;
+    this.roster.attended(link, message);
+    this.#noteServers();
   }
 
   #noteServers(): void {
@@ -318,6 +343,7 @@ export class Leader {
   closed(link: LinkId): void {
     this.#leadership.closed(link, now());
     this.#colleagues.attendants.closed(link);
+    this.roster.closed(link);
     this.#noteServers();
     this.#runner?.feed({ kind: 'link-closed', link });
   }
@@ -370,6 +396,7 @@ export class Leader {
     this.#options.links().closeAll();
     // Whoever has taken our place has told us already, and was not believed.
     this.#colleagues.standby.showAll();
+    this.#showOwnJournal();
   }
 
   #rest(): void {

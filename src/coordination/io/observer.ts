@@ -15,14 +15,18 @@ import type { View } from '../../common/view.ts';
 import { eventsSince } from '../reporting/event-log.ts';
 import { orderOf } from '../membership/order-words.ts';
 import type { Order } from '../membership/order.ts';
+import { machinesOf, machineStatusOf } from '../reporting/machines.ts';
+import { whyNotSafe } from '../reporting/probes.ts';
 import { statusPage } from '../reporting/status-page.ts';
-import { meaningOf, ringPictureOf, statusOf, waitingOf, whereOf } from '../reporting/status.ts';
+import { ringPictureOf, statusOf, waitingOf, whereOf } from '../reporting/status.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import type { Leader } from './leader.ts';
+import { PROBE, type Probe, Probes } from './probes.ts';
 
 export class Observer {
   readonly #runner: CoordinatorRunner;
   readonly #leader: Leader;
+  readonly #probes: Probes;
   readonly #startedAt = performance.now();
   readonly #version = packageVersion();
   readonly #status: Kept<number, Status>;
@@ -34,6 +38,7 @@ export class Observer {
   constructor(runner: CoordinatorRunner, leader: Leader) {
     this.#runner = runner;
     this.#leader = leader;
+    this.#probes = new Probes(runner, leader);
     this.#status = new Kept(() => statusOf(runner.state));
   }
 
@@ -48,7 +53,18 @@ export class Observer {
     // Waiting times grow even if nothing changes.
     const waiting = waitingOf(this.#runner.state);
     const coordination = { pid: process.pid, uptimeMs, version: this.#version };
-    return { ...status, waiting, coordination, journal: this.#leader.keeping };
+    return { ...status, waiting, coordination, journal: this.#leader.keeping, ...this.#machines() };
+  }
+
+  /** Unlike a probe, this asks nobody: a status must come at once, also if a machine is silent. */
+  #machines(): Pick<Status, 'machines' | 'safety'> {
+    const { state } = this.#runner;
+    const contacts = this.#leader.roster.contacts(state);
+    const why = this.#leader.isLeading ? whyNotSafe(state, contacts) : 'no coordination server leads';
+    return {
+      machines: machinesOf(state.view, contacts).map(machineStatusOf),
+      safety: why === undefined ? { isSafe: true } : { isSafe: false, why },
+    };
   }
 
   get keeping(): Keeping {
@@ -59,21 +75,14 @@ export class Observer {
     return statusPage(this.status());
   }
 
-  /** Why this server is not ready; undefined if it is. */
-  notReady(): string | undefined {
-    if (!this.#isServing) return 'starting: not all ports are open yet';
-    if (this.#leader.elsewhere !== undefined) return undefined;
-    const status = this.#status.at(this.#runner.version);
-    if (status.state !== 'unavailable') return undefined;
-    const { trouble } = this.#leader;
-    if (trouble !== undefined) return `unavailable: ${trouble}`;
-    return status.slaves.length === 0
-      ? 'unavailable: no slave has joined yet'
-      : `unavailable: ${meaningOf(status)}`;
+  /** Why the probe fails; undefined if it succeeds. */
+  async whyNot(probe: Probe): Promise<string | undefined> {
+    return this.#isServing ? this.#probes.whyNot(probe) : 'starting: not all ports are open yet';
   }
 
-  /** Answers `PIAZZA …`. `args` begin with that word. `by`: who asks. */
-  admin(args: readonly Buffer[], by: string): Reply | Promise<Reply> | undefined {
+  /** Answers `PIAZZA …`, and what only servers say (`errands.ts`). `args` begin with that word. `by`: who asks. */
+  admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
+    if (textOf(args[0]) === PROBE) return this.#probes.answer(args.slice(1).map((word) => textOf(word)));
     const { view } = this.#runner.state;
     const name = textOf(args[1]).toUpperCase();
     switch (name) {

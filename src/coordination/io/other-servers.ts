@@ -68,6 +68,9 @@ interface Other {
   heardAt: Instant;
 }
 
+/** Another server that the settings name. `store`: the directory that has last answered there. */
+export type ListedServer = Readonly<Pick<Other, 'address' | 'store'>>;
+
 interface OtherServersOptions {
   readonly own: StoreId;
   /** All coordination servers that the settings name, this one perhaps among them. */
@@ -103,6 +106,10 @@ export class OtherServers {
   /** The addresses of servers whose link has ended, and of those in the list that have never answered. */
   get absent(): readonly string[] {
     return [...this.#absent.keys()];
+  }
+
+  get listed(): readonly ListedServer[] {
+    return [...this.#others.values()].filter(({ isMet }) => !isMet);
   }
 
   begin(): void {

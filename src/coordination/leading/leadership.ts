@@ -143,8 +143,12 @@ export class Leadership {
   }
 
   /** Only for reading. */
-  get leading(): Pick<Leading, 'isSettled' | 'lists' | 'term'> {
+  get leading(): Pick<Leading, 'isLeading' | 'isSettled' | 'lists' | 'term' | 'asked' | 'isSure'> {
     return this.#leading;
+  }
+
+  get callers(): Pick<Callers, 'all' | 'get'> {
+    return this.#callers;
   }
 
   /** Returns how soon to look again, in milliseconds. */

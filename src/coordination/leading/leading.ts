@@ -92,6 +92,16 @@ export class Leading {
     return this.#writer?.lists ?? newestWhere(this.#marks(), ({ lists }) => lists.length > 0)?.lists ?? [];
   }
 
+  /** The last question whether it still leads. */
+  get asked(): number {
+    return this.#writer?.asked ?? 0;
+  }
+
+  /** Whether this keeper has every change, and has answered since that question. */
+  isSure(keeper: StoreId, since: number): boolean {
+    return this.#writer?.isSure(keeper, since) === true;
+  }
+
   /** Whether anybody knows of a journal. */
   get isKnown(): boolean {
     return this.lists.length > 0;

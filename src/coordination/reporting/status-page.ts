@@ -11,6 +11,7 @@
  */
 import type { LostPartition, Status } from '../../common/message/admin.ts';
 import { keepingText } from '../../common/keeping-text.ts';
+import { machineRows, safetyText } from '../../common/machines-text.ts';
 import { slaveColumns } from '../../common/slave-columns.ts';
 import { upgradeText } from '../../common/upgrade-text.ts';
 import { meaningOf } from './status.ts';
@@ -32,9 +33,12 @@ export function statusPage(status: Status): string {
     upgrading,
   } = status;
   const copies = replicas === 'all' ? 'a copy on every slave' : `${replicas} copies of each key`;
+  const safety = safetyText(status);
+  const machines = columns(machineRows(status));
   const lines = [
     `${state}: ${meaningOf(status)}`,
     `epoch ${epoch}, ${replication}, ${copies}, ${partitions} partitions`,
+    ...(safety === undefined ? [] : [safety]),
     ...(healing.partitions === 0
       ? []
       : [`${healing.partitions} partitions are changing hands or waiting for a copy`]),
@@ -43,6 +47,7 @@ export function statusPage(status: Status): string {
     ...(upgrading === undefined ? [] : [upgradeText(upgrading)]),
     '',
     ...(slaves.length === 0 ? ['no slave has joined yet'] : tableOf(status)),
+    ...(machines.length === 0 ? [] : ['', ...machines]),
   ];
   return `${lines.join('\n')}\n`;
 }

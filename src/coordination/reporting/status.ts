@@ -25,6 +25,7 @@ import {
   type View,
 } from '../../common/view.ts';
 import { type Waiting, waitingText } from '../../common/waiting-text.ts';
+import { compareNames } from './machines.ts';
 import { isRead } from './outages.ts';
 import { perSecond } from './reported-sum.ts';
 import { isAwaited } from '../reconfiguration/fencing.ts';
@@ -77,7 +78,7 @@ export function present(state: State, { members }: Configuration): readonly Memb
 }
 
 /** How many members a partition should have. With `all`, that is the number of slaves. */
-function wantedCopies(state: State): number {
+export function wantedCopies(state: State): number {
   const { replicas } = settingsOf(state);
   const { size } = state.view.slaves;
   return Math.max(replicas === 0 ? size : replicas, settingsOf(state).minCopies);
@@ -104,11 +105,8 @@ function isAsWanted(members: readonly Member[], wanted: readonly string[]): bool
   );
 }
 
-/** Sorts s2 before s10. */
-const names = new Intl.Collator('en', { numeric: true });
-
 const inOrder = ({ slaves }: View): readonly SlaveRecord[] =>
-  [...slaves.values()].sort((a, b) => names.compare(a.id, b.id));
+  [...slaves.values()].sort((a, b) => compareNames(a.id, b.id));
 
 export function statusOf(state: State): Status {
   const { view, lost } = state;

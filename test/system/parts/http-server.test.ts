@@ -24,7 +24,8 @@ describe('the HTTP server', () => {
       pages: statusPages({
         status: () => ({ epoch: 12, state: 'healthy' }),
         text: () => 'epoch 12, healthy',
-        ready: () => notReady,
+        ready: async () => notReady,
+        safe: async () => 'there is no second copy',
         metrics: { contentType: 'text/plain; version=0.0.4', text: async () => 'piazza_up 1\n' },
       }),
     });
@@ -53,6 +54,7 @@ describe('the HTTP server', () => {
   it('answers probes', async () => {
     expect(await (await ask('/healthz')).text()).to.equal('ok\n');
     expect((await ask('/readyz')).status).to.equal(200);
+    expect((await ask('/safez')).status).to.equal(503);
     notReady = 'the journal is being read';
     const answer = await ask('/readyz');
     expect(answer.status).to.equal(503);
@@ -90,7 +92,9 @@ describe('the HTTP server', () => {
   it('says what it does not have, and what it does not do', async () => {
     const missing = await ask('/admin');
     expect(missing.status).to.equal(404);
-    expect(await missing.text()).to.equal('page not found; there are / /status /healthz /readyz /metrics\n');
+    expect(await missing.text()).to.equal(
+      'page not found; there are / /status /healthz /readyz /safez /metrics\n',
+    );
     const write = await ask('/status', 'POST');
     expect(write.status).to.equal(405);
     expect(write.headers.get('allow')).to.equal('GET, HEAD');

@@ -53,7 +53,8 @@ export async function bindPages(
   const status = statusPages({
     status: () => observer.status(),
     text: () => observer.page(),
-    ready: () => observer.notReady(),
+    ready: () => observer.whyNot('ready'),
+    safe: () => observer.whyNot('safe'),
     metrics,
   });
   const { pages, orders } = dashboardRoutes({

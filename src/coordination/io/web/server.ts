@@ -75,8 +75,8 @@ function serverWith(certify: HttpOptions['certify']): Server {
   return secure;
 }
 
-/** Whoever probes may use any name, since the answer tells nothing of the data or the slaves. */
-const PROBES: readonly string[] = ['/healthz', '/readyz'];
+/** Whoever probes may use any name, since the answer tells nothing of keys or values. */
+const PROBES: readonly string[] = ['/healthz', '/readyz', '/safez'];
 
 /** Collectors of metrics often cannot log in, and metrics contain neither keys nor values. */
 const FOR_ALL: readonly string[] = [...PROBES, '/metrics'];
@@ -126,7 +126,7 @@ function routeAt(path: string, method: string | undefined, { pages, orders }: Ht
 }
 
 const notFound: Route = (_, response) =>
-  sendText(response, 404, 'page not found; there are / /status /healthz /readyz /metrics');
+  sendText(response, 404, 'page not found; there are / /status /healthz /readyz /safez /metrics');
 
 const notAllowed =
   (allowed: readonly string[]): Route =>

@@ -2,11 +2,12 @@
  * The pages for people at a terminal, health checks and metrics collectors.
  *
  *    /         the status as text          /healthz  ok, as long as the process serves
- *    /status   the status as JSON          /readyz   ok, or 503 and the reason
- *    /metrics  for Prometheus
+ *    /status   the status as JSON          /readyz   ok if this machine answers commands, or 503 and the reason
+ *    /metrics  for Prometheus              /safez    the same, for whether any one machine may be lost now
  *
  * They only read.
  */
+import { inTime } from '../in-time.ts';
 import { JSON_TYPE, type Route, send, sendText } from './server.ts';
 
 /** A page that takes longer is answered with an error. Health checks give up even sooner. */
@@ -18,11 +19,19 @@ export interface StatusSources {
   /** The content of `/`. */
   readonly text: () => string;
   /** Why the server is not ready; undefined if it is. */
-  readonly ready: () => string | undefined;
+  readonly ready: () => Promise<string | undefined>;
+  /** Why it is not safe to lose a machine; undefined if it is. */
+  readonly safe: () => Promise<string | undefined>;
   readonly metrics: { readonly contentType: string; text(): Promise<string> };
 }
 
-export const statusPages = ({ status, text, ready, metrics }: StatusSources): ReadonlyMap<string, Route> =>
+export const statusPages = ({
+  status,
+  text,
+  ready,
+  safe,
+  metrics,
+}: StatusSources): ReadonlyMap<string, Route> =>
   new Map<string, Route>([
     ['/', (_, response) => sendText(response, 200, text())],
     [
@@ -30,34 +39,21 @@ export const statusPages = ({ status, text, ready, metrics }: StatusSources): Re
       (_, response) => send(response, 200, JSON_TYPE, `${JSON.stringify(status(), undefined, 2)}\n`),
     ],
     ['/healthz', (_, response) => sendText(response, 200, 'ok')],
-    [
-      '/readyz',
-      (_, response) => {
-        const why = ready();
-        sendText(response, why === undefined ? 200 : 503, why ?? 'ok');
-      },
-    ],
+    ['/readyz', probe(ready)],
+    ['/safez', probe(safe)],
     [
       '/metrics',
       async (_, response) => {
-        const body = await inTime(metrics.text());
+        const body = await inTime(metrics.text(), ANSWER_MS_MAX);
         if (body === undefined) sendText(response, 503, `no answer within ${ANSWER_MS_MAX} ms`);
         else send(response, 200, metrics.contentType, body);
       },
     ],
   ]);
 
-/** Undefined if it takes too long. */
-async function inTime<Value>(value: Promise<Value>): Promise<Value | undefined> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<undefined>((resolve) => {
-    timer = setTimeout(() => {
-      resolve(undefined);
-    }, ANSWER_MS_MAX);
-  });
-  try {
-    return await Promise.race([value, late]);
-  } finally {
-    clearTimeout(timer);
-  }
-}
+const probe =
+  (whyNot: () => Promise<string | undefined>): Route =>
+  async (_, response) => {
+    const why = await whyNot();
+    sendText(response, why === undefined ? 200 : 503, why ?? 'ok');
+  };

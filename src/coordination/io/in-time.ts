@@ -1,0 +1,16 @@
+/** A bound on the wait for an answer. */
+
+/** Undefined if it takes longer. */
+export async function inTime<Value>(value: Promise<Value>, msMax: number): Promise<Value | undefined> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<undefined>((resolve) => {
+    timer = setTimeout(() => {
+      resolve(undefined);
+    }, msMax);
+  });
+  try {
+    return await Promise.race([value, late]);
+  } finally {
+    clearTimeout(timer);
+  }
+}

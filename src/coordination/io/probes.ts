@@ -1,0 +1,111 @@
+/**
+ * Answers `/readyz` and `/safez`, at the leader and at a standby.
+ *
+ *     probe ─► standby ── PROBE ──► leader ── `sure` ──► every slave and server ── `is-sure` ──► decision
+ *
+ * Invariant: a probe succeeds only on answers to a question that was sent after the probe came. A link keeps its order, so
+ * whoever had begun to stop by then has said so first, and whoever had died does not answer.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+
+import type { StoreId } from '../../common/ids.ts';
+import { now } from '../../common/io/clock.ts';
+import { Failure, OK, type Reply } from '../../common/reply.ts';
+import { after } from '../../common/time.ts';
+import { isFounded } from '../../common/view.ts';
+import { whyNotReady, whyNotSafe } from '../reporting/probes.ts';
+import type { CoordinatorRunner } from './coordinator-runner.ts';
+import { inTime } from './in-time.ts';
+import type { Leader } from './leader.ts';
+import type { Asked } from './roster.ts';
+import type { Leading } from './standby.ts';
+
+/** Who has not answered by then does not count. Health checks often give up after a second. */
+const ANSWERS_MS_MAX = 800;
+const LOOK_MS = 5;
+
+/** For the leader's own wait, and the way there and back. */
+const LEADER_MS_MAX = 2 * ANSWERS_MS_MAX;
+
+const DECISIONS = { ready: whyNotReady, safe: whyNotSafe } as const;
+
+export type Probe = keyof typeof DECISIONS;
+
+/** Why the probe fails; undefined if it succeeds. */
+type Verdict = string | undefined;
+
+export const PROBE = 'PROBE';
+
+export class Probes {
+  readonly #runner: CoordinatorRunner;
+  readonly #leader: Leader;
+  readonly #last = new Map<Probe, Promise<Verdict>>();
+  /** Those of them that have not begun. */
+  readonly #waiting = new Set<Probe>();
+
+  constructor(runner: CoordinatorRunner, leader: Leader) {
+    this.#runner = runner;
+    this.#leader = leader;
+  }
+
+  /** Anybody may probe. So one of each kind runs at a time, and all that come meanwhile share the next. */
+  whyNot(probe: Probe): Promise<Verdict> {
+    const last = this.#last.get(probe) ?? Promise.resolve(undefined);
+    if (this.#waiting.has(probe)) return last;
+    this.#waiting.add(probe);
+    const next = last.then(() => {
+      this.#waiting.delete(probe);
+      const { elsewhere, roster } = this.#leader;
+      return elsewhere === undefined ? this.#decide(probe, roster.own) : this.#askLeader(probe, elsewhere);
+    });
+    this.#last.set(probe, next);
+    return next;
+  }
+
+  /** Answers a standby. The words are those after `PROBE`. */
+  async answer([probe, asker = '']: readonly string[]): Promise<Reply | undefined> {
+    if (probe !== 'ready' && probe !== 'safe') return undefined;
+    const why = await this.#decide(probe, asker as StoreId); // It is only compared.
+    return why === undefined ? OK : new Failure(`ERR ${why}`);
+  }
+
+  /** Why nothing can be said here; undefined while this server leads. */
+  get #whyNoLeader(): Verdict {
+    const { isLeading, trouble } = this.#leader;
+    if (isLeading) return undefined;
+    const hasSlaves = this.#runner.state.view.slaves.size > 0;
+    return `unavailable: ${trouble ?? (hasSlaves ? 'no coordination server leads' : 'no slave has joined yet')}`;
+  }
+
+  async #decide(probe: Probe, asker: StoreId): Promise<Verdict> {
+    const { roster } = this.#leader;
+    const decide = (question?: Asked): Verdict =>
+      this.#whyNoLeader ??
+      DECISIONS[probe](this.#runner.state, roster.contacts(this.#runner.state, question), asker);
+    // If it fails even though everybody answers, there is nothing to wait for.
+    const known = decide();
+    if (known !== undefined) return known;
+    const question = roster.askAll();
+    const end = after(now(), ANSWERS_MS_MAX);
+    for (;;) {
+      await pause(LOOK_MS);
+      const why = decide(question);
+      if (why === undefined || now() >= end || decide() !== undefined) return why;
+    }
+  }
+
+  async #askLeader(probe: Probe, leader: Leading): Promise<Verdict> {
+    const words = [PROBE, probe, this.#leader.roster.own].map((word) => Buffer.from(word));
+    const asked = this.#leader.ask(leader, words, 'a probe').then((reply) => ({ reply }));
+    const answer = await inTime(asked, LEADER_MS_MAX);
+    if (answer === undefined) return 'unavailable: the coordination server that leads does not answer';
+    if (answer.reply === undefined) return whyNotWithEarlier(probe, this.#leader.elsewhere ?? leader);
+    return answer.reply instanceof Failure ? answer.reply.text.replace(/^ERR /, '') : undefined;
+  }
+}
+
+/** A leader of an earlier version knows no probes, but its standbys must be ready while a cluster is upgraded. */
+function whyNotWithEarlier(probe: Probe, { view, lost }: Leading): Verdict {
+  if (lost.size > 0 || !isFounded(view)) return 'unavailable: some partitions have no live full copy';
+  return probe === 'ready' ? undefined : 'the coordination server that leads cannot tell: upgrade it first';
+}

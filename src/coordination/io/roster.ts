@@ -1,0 +1,169 @@
+/**
+ * Who is there, for the status and the probes: all coordination servers and slaves, where they run, and who has answered.
+ *
+ * To find out who is there *now*, the leader asks everybody the question by which it makes sure that it leads (J8). Programs of
+ * earlier versions answer that, too.
+ */
+import { type Address, formatAddress } from '../../common/address.ts';
+import type { SlaveId, StoreId } from '../../common/ids.ts';
+import type { Answer, Question } from '../../common/journal/keeper.ts';
+import type { Attendance } from '../../common/message/servers.ts';
+import type { View } from '../../common/view.ts';
+import { HERE } from '../leading/candidates.ts';
+import type { Leadership } from '../leading/leadership.ts';
+import type { Contact, Contacts, ServerContact } from '../reporting/machines.ts';
+import type { LinkId, State } from '../state.ts';
+import type { ControlLinks } from './control-links.ts';
+import type { ListedServer } from './other-servers.ts';
+
+/** More servers than anybody starts. Beyond that, the one that attended first is forgotten. */
+const REMEMBERED_MAX = 64;
+
+export type Asked = Question & { readonly kind: 'sure' };
+
+interface RosterOptions {
+  readonly own: StoreId;
+  /** Where others find this server. */
+  readonly address: () => Address;
+  readonly beside: SlaveId | undefined;
+  /** Whether this is a name or an address of this machine. */
+  readonly isOwnHost: (host: string) => boolean;
+  readonly leadership: Leadership;
+  readonly links: () => ControlLinks;
+  readonly listed: () => readonly ListedServer[];
+}
+
+/** A server as it was when it last attended. */
+interface Seen {
+  readonly link: LinkId;
+  readonly address: string;
+  readonly host: string;
+  readonly beside: SlaveId | undefined;
+}
+
+const ABSENT = { keeper: undefined, isHeard: false, isUpToDate: false } as const;
+
+export class Roster {
+  readonly #options: RosterOptions;
+  readonly #seen = new Map<StoreId, Seen>();
+  /** The last question that was answered on each link. */
+  readonly #answers = new Map<LinkId, Omit<Asked, 'kind'>>();
+
+  constructor(options: RosterOptions) {
+    this.#options = options;
+  }
+
+  get own(): StoreId {
+    return this.#options.own;
+  }
+
+  attended(link: LinkId, { keeper: { store }, peerPort, beside }: Attendance): void {
+    if (store === this.own) return;
+    const links = this.#options.links();
+    const address = formatAddress({ host: links.addressOf(link) ?? '', port: peerPort });
+    this.#seen.delete(store);
+    this.#seen.set(store, { link, address, host: this.#hostAt(links.machineOf(link)), beside });
+    const [oldest] = this.#seen.keys();
+    if (oldest !== undefined && this.#seen.size > REMEMBERED_MAX) this.#seen.delete(oldest);
+  }
+
+  answered(link: LinkId, answer: Answer): void {
+    // The number 0 only shows a server without a vote who leads.
+    if (answer.kind === 'is-sure' && answer.number > 0) this.#answers.set(link, answer);
+  }
+
+  closed(link: LinkId): void {
+    this.#answers.delete(link);
+  }
+
+  /** Only while this server leads. */
+  askAll(): Asked {
+    const { leadership, links } = this.#options;
+    leadership.surely(() => undefined);
+    const { term, asked: number } = leadership.leading;
+    const question = { kind: 'sure', term, number } as const;
+    for (const [link] of leadership.callers.all) links().ask(link, question);
+    return question;
+  }
+
+  /** Without a question, everybody who is connected counts as heard and up to date. */
+  contacts({ view, sessions }: State, question?: Asked): Contacts {
+    const slaves = [...view.slaves.values()].map(({ id, host }) => {
+      const contact = this.#contactAt(sessions.get(id)?.link, question);
+      return [id, contact ?? { host: this.#hostNamed(host), ...ABSENT }] as const;
+    });
+    const { lists } = this.#options.leadership.leading;
+    return {
+      servers: [this.#self(question), ...this.#others(view, question)],
+      slaves: new Map(slaves),
+      lists,
+    };
+  }
+
+  #self(question: Asked | undefined): ServerContact {
+    const { own, beside, leadership } = this.#options;
+    const address = this.#options.address();
+    return {
+      ...{
+        address: formatAddress(address),
+        state: leadership.leading.isLeading ? 'leads' : 'standby',
+        beside,
+      },
+      ...{ host: address.host, keeper: own, isHeard: true, isUpToDate: this.#isUpToDate(own, question) },
+    };
+  }
+
+  /** Those that attend, by their names in the list if they have one, and those of the list that do not. */
+  #others(view: View, question: Asked | undefined): readonly ServerContact[] {
+    const missing = new Set(this.#options.listed());
+    const attending = [...this.#seen].flatMap(([store, { link, address, beside }]): ServerContact[] => {
+      const contact = this.#contactAt(link, question);
+      if (contact === undefined) return [];
+      const entries = [...missing].filter(
+        (one) => one.store === store || formatAddress(one.address) === address,
+      );
+      for (const entry of entries) missing.delete(entry);
+      const name = entries[0] === undefined ? address : formatAddress(entries[0].address);
+      return [{ ...contact, address: name, state: 'standby', beside }];
+    });
+    return [...attending, ...[...missing].map((listed) => this.#down(listed, view))];
+  }
+
+  #down({ address, store }: ListedServer, view: View): ServerContact {
+    const { host, beside } = (store && this.#seen.get(store)) ?? this.#guessed(address, view);
+    return { address: formatAddress(address), state: 'down', host, beside, ...ABSENT };
+  }
+
+  /** Of a server that has not attended since this one started. In the list of a piazza-server, it is one, too. */
+  #guessed(address: Address, { slaves }: View): Pick<Seen, 'host' | 'beside'> {
+    const { host, port } = address;
+    if (this.#options.beside === undefined) return { host: this.#hostNamed(host), beside: undefined };
+    const slave = [...slaves.values()].find((one) => one.host === host && one.peerPort === port + 1);
+    return { host: formatAddress(address), beside: slave?.id };
+  }
+
+  /** Undefined if the link is gone. */
+  #contactAt(link: LinkId | undefined, question: Asked | undefined): Contact | undefined {
+    const caller = link === undefined ? undefined : this.#options.leadership.callers.get(link);
+    if (link === undefined || caller === undefined) return undefined;
+    const answer = this.#answers.get(link);
+    const keeper = caller.keeper?.store;
+    return {
+      ...{ host: this.#hostAt(caller.machine), keeper },
+      isHeard: question === undefined || (answer?.term === question.term && answer.number >= question.number),
+      isUpToDate: keeper !== undefined && this.#isUpToDate(keeper, question),
+    };
+  }
+
+  #isUpToDate(keeper: StoreId, question: Asked | undefined): boolean {
+    return question === undefined || this.#options.leadership.leading.isSure(keeper, question.number);
+  }
+
+  #hostAt(machine: string): string {
+    return machine === HERE ? this.#options.address().host : machine;
+  }
+
+  #hostNamed(host: string): string {
+    return this.#options.isOwnHost(host) ? this.#options.address().host : host;
+  }
+}

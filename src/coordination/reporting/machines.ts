@@ -1,0 +1,77 @@
+/**
+ * The machines of a cluster: which coordination servers and slaves are lost together.
+ *
+ *     piazza-server         its coordination server and the slave beside it, also if several share a host
+ *     separate programs     all that connect from one address; if a piazza-server runs there, they are lost with it
+ */
+import type { SlaveId, StoreId } from '../../common/ids.ts';
+import type { List } from '../../common/journal/votes.ts';
+import type { MachineStatus, ServerStatus } from '../../common/message/admin.ts';
+import type { View } from '../../common/view.ts';
+
+/** What a coordination server knows of a program: of itself, of another one, or of a slave. */
+export interface Contact {
+  /** The same text for all programs at one address. */
+  readonly host: string;
+  /** Its directory that keeps the journal, or could. */
+  readonly keeper: StoreId | undefined;
+  /** It is connected, and has answered if it was asked. */
+  readonly isHeard: boolean;
+  /** Its directory has every change of the journal. */
+  readonly isUpToDate: boolean;
+}
+
+export interface ServerContact extends Contact, ServerStatus {
+  /** The slave in the same process. */
+  readonly beside: SlaveId | undefined;
+}
+
+export interface Contacts {
+  /** All coordination servers, also those that are down. */
+  readonly servers: readonly ServerContact[];
+  /** All slaves of the view. */
+  readonly slaves: ReadonlyMap<SlaveId, Contact>;
+  /** Who has votes on the journal. */
+  readonly lists: readonly List[];
+}
+
+export interface Machine {
+  readonly address: string;
+  readonly servers: ServerContact[];
+  readonly slaves: SlaveId[];
+}
+
+/** Sorts s2 before s10. */
+export const compareNames = new Intl.Collator('en', { numeric: true }).compare;
+
+export function machinesOf(view: View, { servers, slaves }: Contacts): readonly Machine[] {
+  const machines: Machine[] = [];
+  const byHost = new Map<string, Machine>();
+  const add = (host: string, machine: Machine): Machine => {
+    machines.push(machine);
+    if (!byHost.has(host)) byHost.set(host, machine);
+    return machine;
+  };
+  const at = (host: string): Machine =>
+    byHost.get(host) ?? add(host, { address: host, servers: [], slaves: [] });
+  const separate = new Map(slaves);
+  for (const server of servers) {
+    if (server.beside === undefined) continue;
+    const record = view.slaves.get(server.beside);
+    const address = record === undefined ? server.address : `${record.host}:${record.port}`;
+    add(server.host, {
+      address,
+      servers: [server],
+      slaves: separate.delete(server.beside) ? [server.beside] : [],
+    });
+  }
+  for (const server of servers) if (server.beside === undefined) at(server.host).servers.push(server);
+  for (const [slave, { host }] of separate) at(host).slaves.push(slave);
+  return machines.sort((a, b) => compareNames(a.address, b.address));
+}
+
+export const machineStatusOf = ({ address, servers, slaves }: Machine): MachineStatus => ({
+  address,
+  servers: servers.map((server) => ({ address: server.address, state: server.state })),
+  slaves: [...slaves].sort(compareNames),
+});

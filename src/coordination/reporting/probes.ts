@@ -1,0 +1,188 @@
+/**
+ * What the leader answers to `/readyz` and `/safez`: the reason why not, or undefined.
+ *
+ *     ready   the machine answers commands
+ *     safe    it holds all that it should, and the cluster would go on with every key if any one machine were lost
+ *
+ * Only who is heard counts, for copies and for votes. How fresh that knowledge is, is up to the caller (`io/probes.ts`).
+ */
+import { counted } from '../../common/amounts.ts';
+import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
+import { areMajority } from '../../common/journal/votes.ts';
+import type { Configuration } from '../../common/view.ts';
+import { complaints } from '../liveness/heartbeat-tally.ts';
+import { isAwaited } from '../reconfiguration/fencing.ts';
+import { isAlive, partitionsText, settingsOf, type State, traitsOf } from '../state.ts';
+import { type Contact, type Contacts, type Machine, machinesOf } from './machines.ts';
+import { healthOf, newsOf, wantedCopies } from './status.ts';
+
+/** `asker`: the directory of the coordination server that was probed. */
+export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): string | undefined {
+  const beside = contacts.servers.find(({ keeper }) => keeper === asker)?.beside;
+  const voters = keepersAmong(everybodyIn(contacts).filter(({ isHeard }) => isHeard));
+  return (
+    whyUnavailable(state) ??
+    (beside === undefined ? undefined : whyAbsent(state, contacts, beside)) ??
+    (areMajority(contacts.lists, (keeper) => voters.has(keeper))
+      ? undefined
+      : 'unavailable: the coordination server that leads hears no majority of the votes on the journal')
+  );
+}
+
+/** Without an `asker`, this is about the cluster alone. */
+export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): string | undefined {
+  const machines = machinesOf(state.view, contacts);
+  const own = machines.find(({ servers }) => asker && servers.some(({ keeper }) => keeper === asker));
+  const why =
+    whyUnavailable(state) ??
+    whyNoSecond(state, machines) ??
+    whyInDoubt(state, contacts) ??
+    firstOf(own?.slaves ?? [], (slave) => whyIncomplete(state, slave)) ??
+    whyUnsettled(state) ??
+    firstOf(machines, (machine) => whyNeeded(state, contacts, machine));
+  return why && `${why}${downText(state, contacts)}`;
+}
+
+function whyUnavailable(state: State): string | undefined {
+  if (healthOf(state) !== 'unavailable') return undefined;
+  return `unavailable: ${state.view.slaves.size === 0 ? 'no slave has joined yet' : newsOf(state, 'unavailable')}`;
+}
+
+function whyNoSecond(state: State, machines: readonly Machine[]): string | undefined {
+  const hasOneCopy = wantedCopies(state) === 1 || state.view.slaves.size === 1;
+  const reasons = [
+    ...(machines.length === 1 ? ['everything runs on one machine'] : []),
+    ...(hasOneCopy ? ['there is no second copy of any key'] : []),
+  ];
+  return reasons.join(', and ') || undefined;
+}
+
+/** Somebody is just coming or going, and the cluster has not drawn its conclusions yet. */
+function whyInDoubt(state: State, contacts: Contacts): string | undefined {
+  const running = contacts.servers.filter((server) => server.state !== 'down');
+  const alive = [...state.view.slaves.keys()].filter((slave) => isAlive(state, slave));
+  const slaves = new Set([...alive, ...running.flatMap(({ beside }) => beside ?? [])]);
+  return (
+    firstOf(slaves, (slave) => whyAbsent(state, contacts, slave) ?? whyBehind(state, slave)) ??
+    firstOf(running, ({ address, isHeard }) =>
+      isHeard ? undefined : `coordination server ${address} does not answer`,
+    ) ??
+    firstOf(
+      complaints(state.tally, state.now),
+      ([by, peers]) => `slave ${by} cannot reach ${[...peers].join(', ')}`,
+    )
+  );
+}
+
+function whyAbsent(state: State, contacts: Contacts, slave: SlaveId): string | undefined {
+  const session = state.sessions.get(slave);
+  if (session?.isWelcome !== true) return `slave ${slave} is not registered`;
+  if (session.report?.isStopping === true) return `slave ${slave} is stopping`;
+  return contacts.slaves.get(slave)?.isHeard === true ? undefined : `slave ${slave} does not answer`;
+}
+
+/** A slave that restarts quickly is still a member. Only its own report says that this start is in sync. */
+function whyBehind({ view, sessions }: State, slave: SlaveId): string | undefined {
+  const stage = view.slaves.get(slave)?.stage;
+  if (stage === 'draining' || stage === 'suspect') return `slave ${slave} is ${stage}`;
+  const report = sessions.get(slave)?.report;
+  if (report === undefined) return `slave ${slave} has not reported yet what it holds`;
+  const { outOfSync = 0 } = report;
+  return outOfSync === 0 ? undefined : `slave ${slave} is not in sync for ${partitionsText(outOfSync)}`;
+}
+
+function whyIncomplete(state: State, slave: SlaveId): string | undefined {
+  const lacking = state.view.configurations.filter(
+    (configuration, index) =>
+      state.target[index]?.includes(slave) === true &&
+      !holdersOf(state, configuration, index).includes(slave),
+  );
+  const stage = state.view.slaves.get(slave)?.stage;
+  if (stage !== 'dead' && lacking.length > 0)
+    return `slave ${slave} still lacks ${partitionsText(lacking.length)}`;
+  return stage === 'alive' ? undefined : `slave ${slave} is ${stage}`;
+}
+
+function whyUnsettled(state: State): string | undefined {
+  const { configurations } = state.view;
+  const wanted = wantedCopies(state);
+  const closed = configurations.filter((configuration, index) => !isOpen(state, configuration, index)).length;
+  if (closed > 0) return `${counted(closed, 'partition is', 'partitions are')} changing owner or members`;
+  const short = configurations.filter((one, index) => holdersOf(state, one, index).length < wanted).length;
+  if (short > 0) return `${counted(short, 'partition has', 'partitions have')} fewer than ${wanted} copies`;
+  return undefined;
+}
+
+/** What the cluster would lack without this machine. */
+function whyNeeded(state: State, contacts: Contacts, machine: Machine): string | undefined {
+  const lack = lackOfData(state, new Set(machine.slaves)) ?? lackOfLeader(contacts, machine);
+  return lack && `without machine ${machine.address}, ${lack}`;
+}
+
+function lackOfData(state: State, lost: ReadonlySet<SlaveId>): string | undefined {
+  if (lost.size === 0) return undefined;
+  const { configurations, slaves } = state.view;
+  const { isMajorityEnough } = traitsOf(state);
+  const gone = configurations.filter((configuration, index) => {
+    const left = holdersOf(state, configuration, index).filter((slave) => !lost.has(slave)).length;
+    return left <= (isMajorityEnough ? configuration.members.length / 2 : 0);
+  });
+  if (gone.length > 0) return `${partitionsText(gone.length)} would be lost`;
+  const left = [...slaves.keys()].filter((slave) => isAlive(state, slave) && !lost.has(slave));
+  return left.length < settingsOf(state).minCopies
+    ? 'too few slaves would be left for --min-copies'
+    : undefined;
+}
+
+function lackOfLeader({ servers, slaves, lists }: Contacts, machine: Machine): string | undefined {
+  const others = servers.filter((server) => server.isHeard && !machine.servers.includes(server));
+  if (others.length === 0) return 'no coordination server would be left';
+  const left = [...slaves].flatMap(([slave, contact]) => (machine.slaves.includes(slave) ? [] : [contact]));
+  const voters = keepersAmong(
+    [...others, ...left].filter(({ isHeard, isUpToDate }) => isHeard && isUpToDate),
+  );
+  return areMajority(lists, (keeper) => voters.has(keeper))
+    ? undefined
+    : 'the journal would have no majority of its votes';
+}
+
+/** The likely cause of whatever is the matter. */
+function downText({ view }: State, { servers }: Contacts): string {
+  const down = [
+    ...servers.flatMap(({ address, state }) => (state === 'down' ? [`coordination server ${address}`] : [])),
+    ...[...view.slaves.values()].flatMap(({ id, stage }) => (stage === 'dead' ? [`slave ${id}`] : [])),
+  ];
+  if (down.length === 0) return '';
+  const more = down.length - DOWN_SHOWN_MAX;
+  return ` (down: ${down.slice(0, DOWN_SHOWN_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''})`;
+}
+
+const DOWN_SHOWN_MAX = 4;
+
+/** The live members that have all data of the partition at this index of the configurations. */
+function holdersOf(state: State, { members }: Configuration, index: number): readonly SlaveId[] {
+  const unfit = state.unfit.get(index as Partition); // An index of configurations is a partition.
+  return members.flatMap((member) =>
+    isAwaited(state, member) && !unfit?.has(member.slave) ? [member.slave] : [],
+  );
+}
+
+/** An owner that has restarted has opened nothing, even before its fence is planned. */
+function isOpen(state: State, { members: [owner], ownerNonce }: Configuration, index: number): boolean {
+  const partition = index as Partition; // As above.
+  const isSameStart = owner !== undefined && state.sessions.get(owner.slave)?.nonce === ownerNonce;
+  return isSameStart && state.serving.has(partition) && !state.closed.has(partition);
+}
+
+const everybodyIn = ({ servers, slaves }: Contacts): readonly Contact[] => [...servers, ...slaves.values()];
+
+const keepersAmong = (contacts: readonly Contact[]): ReadonlySet<StoreId> =>
+  new Set(contacts.flatMap(({ keeper }) => keeper ?? []));
+
+function firstOf<Item>(items: Iterable<Item>, whyOf: (item: Item) => string | undefined): string | undefined {
+  for (const item of items) {
+    const why = whyOf(item);
+    if (why !== undefined) return why;
+  }
+  return undefined;
+}

@@ -1,0 +1,96 @@
+/** What operators see of three machines: the probes, the status and the events, also through `piazza-client`. */
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { PiazzaClient } from '../../../src/client/client.ts';
+import { statusText } from '../../../src/client/cli/status-text.ts';
+import type { Status } from '../../../src/common/message/admin.ts';
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/piazza-servers.ts';
+import { until } from '../../support/program.ts';
+
+async function statusAt({ host, port }: PiazzaServer): Promise<Status> {
+  const client = await PiazzaClient.connect({ addresses: [`${host}:${port}`] });
+  return client.status().finally(() => client.close());
+}
+
+const codesOf = (path: string, servers: readonly PiazzaServer[]): Promise<readonly number[]> =>
+  Promise.all(servers.map(async (server) => (await server.get(path)).status));
+
+async function untilSafe(server: PiazzaServer): Promise<void> {
+  let text = '';
+  await until('safe', async () => (text = (await server.get('/safez')).text) === 'ok\n', { now: () => text });
+}
+
+describe('the probes of three machines', () => {
+  let servers: readonly PiazzaServer[] = [];
+  let leader: PiazzaServer;
+  let standbys: readonly PiazzaServer[];
+
+  before(async () => {
+    servers = await startPiazzaServers(3, ['--partitions', '4']);
+    for (const server of servers) await untilSafe(server);
+    const { machines = [] } = await statusAt(servers[0]);
+    const leads = machines.find((machine) => machine.servers[0].state === 'leads');
+    [leader] = servers.filter(({ host, port }) => leads?.address === `${host}:${port}`);
+    standbys = servers.filter((server) => server !== leader);
+  });
+
+  after(() => removeAll(servers));
+
+  it('succeed at the leader and at the standbys, and the status says the same', async () => {
+    expect(await codesOf('/readyz', servers)).to.deep.equal([200, 200, 200]);
+    const text = statusText(await statusAt(standbys[0]), (plain) => plain);
+    expect(text.split('\n')[2]).to.equal('safe to lose any one machine');
+    expect(text.match(/^[\d.:]+ +(leads|standby) +\S+ alive$/gm)).to.have.length(3);
+  });
+
+  it('find at once that a machine stands still, before anybody suspects it', async () => {
+    standbys[0].program.signal('SIGSTOP');
+    const answers = Promise.all([
+      codesOf('/safez', [leader, standbys[1]]),
+      codesOf('/readyz', [leader, standbys[1]]),
+    ]);
+    expect(await answers.finally(() => standbys[0].program.signal('SIGCONT'))).to.deep.equal([
+      [503, 503],
+      [200, 200],
+    ]);
+    await untilSafe(standbys[0]);
+  });
+
+  it('let the machine of the leader restart without an error at the others', async () => {
+    const client = new Redis({
+      host: standbys[0].host,
+      port: standbys[0].port,
+      retryStrategy: () => undefined,
+    });
+    const state = { isOver: false, count: 0 };
+    const counting = (async () => {
+      while (!state.isOver) expect(await client.incr('count')).to.equal((state.count += 1));
+    })();
+    const restart = async (): Promise<void> => {
+      await leader.stop();
+      expect(await codesOf('/safez', standbys)).to.deep.equal([503, 503]);
+      await leader.start();
+      await untilSafe(leader);
+      const { slaves } = await statusAt(leader);
+      expect(slaves.map(({ own, previous }) => own.partitions + previous.partitions)).to.deep.equal([
+        4, 4, 4,
+      ]);
+    };
+    await Promise.all([counting, restart().finally(() => (state.isOver = true))]).finally(() =>
+      client.disconnect(),
+    );
+  });
+
+  it('fail at the last machine, whose status says who is down', async () => {
+    const [last, ...others] = servers;
+    await Promise.all(others.map((server) => server.kill()));
+    expect([...(await codesOf('/readyz', [last])), ...(await codesOf('/safez', [last]))]).to.deep.equal([
+      503, 503,
+    ]);
+    await until('unavailable', async () => (await statusAt(last)).state === 'unavailable');
+    const text = statusText(await statusAt(last), (plain) => plain);
+    expect(text).to.match(/^unavailable {2}no coordination server can lead/);
+    expect(text.match(/^[\d.:]+ +down /gm)).to.have.length(2);
+  });
+});
