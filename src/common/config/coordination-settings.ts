@@ -53,7 +53,7 @@ export const coordinationSettings = {
     preset: { derive: 'sum', of: 'port', plus: 80 },
     min: 0,
     max: PORT_MAX,
-    what: 'TCP port of the dashboard and of /status, /metrics, /healthz and /readyz',
+    what: 'TCP port of the dashboard and of /status, /metrics, /healthz, /readyz and /safez',
     why: 'Above the ports of the slaves that --with-slaves can start.',
   },
   ...sentinelSettings,
