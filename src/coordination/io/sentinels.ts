@@ -4,6 +4,7 @@
  */
 import { type Address, dialHost } from '../../common/address.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
+import { idleClock } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import { bindPort } from '../../common/io/ports.ts';
 import type { View } from '../../common/view.ts';
@@ -45,6 +46,7 @@ export class Sentinels {
     this.atGateway = isBeside
       ? undefined
       : new Sentinel({
+          clock: idleClock,
           names: config.sentinelName,
           topology: () => this.#topologyAt('port'),
           publish: (event) => gateway().deliver({ isShard: false, ...event }),

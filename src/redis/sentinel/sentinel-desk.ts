@@ -7,7 +7,6 @@
  * asks the next Sentinel: some give up after a null, and others after an error.
  */
 import { Failure, OK, Pairs, type Reply } from '../../common/reply.ts';
-import type { Clock } from '../../common/runner.ts';
 import { checkCommand } from '../commands/check.ts';
 import { textOf, unknownCommand, unknownSubcommand } from '../commands/errors.ts';
 import { commands, type CommandSpec, nameOf } from '../commands/registry.ts';
@@ -44,7 +43,6 @@ const ABOUT_ITSELF: ReadonlySet<string> = new Set(['sentinel|help', 'sentinel|my
 const tooMany = new Failure(`LIMIT a Sentinel takes at most ${SUBSCRIPTIONS_MAX} subscriptions of a client`);
 
 export interface SentinelDeskOptions extends Omit<SentinelOptions, 'publish'> {
-  readonly clock: Clock;
   /** Of this port alone. */
   readonly accounts: Accounts;
   /** What INFO says of the process. `commands`: how many were taken here. */

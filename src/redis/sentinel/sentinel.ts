@@ -13,10 +13,11 @@
 import { type Address, hostIn, plainHost } from '../../common/address.ts';
 import { EMPTY } from '../../common/empty.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
+import type { Clock } from '../../common/runner.ts';
 import { nodeIdOfGateway } from '../commands/node-id.ts';
 import type { Guest } from '../users/accounts.ts';
 import { bulk, describeMaster, describeReplica, describeSentinel } from './descriptions.ts';
-import { eventsBetween } from './events.ts';
+import { type Event, eventsBetween } from './events.ts';
 import type { Topology } from './topology.ts';
 
 /** Anybody may ask, and each name multiplies the events. Beyond this, the one that was asked for longest ago is forgotten. */
@@ -24,6 +25,12 @@ const ASKED_MAX = 64;
 
 /** Events are words with blanks between them. */
 const NAME = /^[^\0- ]{1,128}$/;
+
+/**
+ * Answers name a new master so much sooner than events do. ioredis with `failoverDetector` gives up for good if it hears of a
+ * switch while it is asking for the master, and at the end of a failover everybody is asking.
+ */
+const EVENTS_AFTER_MS = 200;
 
 const noSuchMaster = new Failure('ERR No such master with that name');
 
@@ -37,6 +44,7 @@ const noFailover = new Failure(
 );
 
 export interface SentinelOptions {
+  readonly clock: Clock;
   /** Those of the settings. */
   readonly names: readonly string[];
   /** Undefined while what this server knows may be outdated. */
@@ -51,8 +59,8 @@ export class Sentinel {
   readonly #options: SentinelOptions;
   /** The latest comes last. */
   readonly #asked = new Set<string>();
-  /** What listeners were last told. */
-  #published: Topology | undefined;
+  /** The last one that was known. */
+  #known: Topology | undefined;
 
   constructor(options: SentinelOptions) {
     this.#options = options;
@@ -61,13 +69,17 @@ export class Sentinel {
 
   /** Publishes what has changed, and returns the topology. Called whenever that may be another, and before every answer. */
   refresh(): Topology | undefined {
-    const [before, after] = [this.#published, this.#options.topology()];
-    this.#published = after ?? before;
+    const [before, after] = [this.#known, this.#options.topology()];
+    this.#known = after ?? before;
     if (before === undefined || after === undefined) return after;
-    for (const name of new Set([...this.names, ...this.#asked]))
-      for (const [channel, text] of eventsBetween(before, after, name))
-        this.#options.publish({ channel: bulk(channel), payload: bulk(text) });
+    const names = [...new Set([...this.names, ...this.#asked])];
+    const events = names.flatMap((name) => eventsBetween(before, after, name));
+    if (events.length > 0) this.#options.clock.after(EVENTS_AFTER_MS, () => this.#publish(events));
     return after;
+  }
+
+  #publish(events: readonly Event[]): void {
+    for (const [channel, text] of events) this.#options.publish({ channel: bulk(channel), payload: bulk(text) });
   }
 
   /** `SENTINEL subcommand [name]`, which has passed `checkCommand`. */

@@ -97,6 +97,7 @@ export class ClientServer {
   #newSentinel(): Sentinel {
     const { runner, sentinelNames, isAlone, isReached } = this.#options;
     return new Sentinel({
+      clock: idleClock,
       names: sentinelNames,
       topology: () =>
         this.#view === undefined || this.#gateway === undefined || isAlone()

@@ -53,14 +53,15 @@ describe('the Sentinel port', () => {
     }
     becomes(topologyOf('b'));
     expect(client.heard()).to.deep.equal(['*2 $1 b $4 6379', '+PONG']);
+    while (clock.timers.length > 0) clock.ring();
     expect(listener.heard().join()).to.include('mymaster a 6379 b 6379');
-    expect(clock.timers).to.deep.equal([]);
+    expect(listener.connection.isClosing).to.equal(false);
   });
 
   it('names a master that stays down, when it has waited', () => {
     becomes(topologyOf('a!'));
     client.say('SENTINEL MASTER mymaster');
-    clock.ring();
+    while (clock.timers.length > 0) clock.ring();
     expect(clock.time).to.equal(FAILOVER_WAIT_MS);
     expect(client.heard().join()).to.include('s_down,o_down,master');
     expect(listener.connection.isClosing).to.equal(false);

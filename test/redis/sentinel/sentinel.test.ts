@@ -3,12 +3,14 @@ import { expect } from 'chai';
 
 import { Sentinel } from '../../../src/redis/sentinel/sentinel.ts';
 import type { Topology } from '../../../src/redis/sentinel/topology.ts';
+import { HandClock } from '../../support/hand-clock.ts';
 import { topologyOf } from '../../support/topologies.ts';
 import { type FakeSession, fakeSession, surroundingsOf, wireOf } from '../commands/fake-session.ts';
 
 const ADDRESS = 'SENTINEL GET-MASTER-ADDR-BY-NAME shop';
 
 describe('SENTINEL', () => {
+  const clock = new HandClock();
   let client: FakeSession;
   let topology: Topology | undefined;
   let sentinel: Sentinel;
@@ -28,12 +30,14 @@ describe('SENTINEL', () => {
   function becomes(next: Topology | undefined): void {
     topology = next;
     sentinel.refresh();
+    while (clock.timers.length > 0) clock.ring();
   }
 
   beforeEach(() => {
     client = fakeSession();
     switches = [];
     sentinel = new Sentinel({
+      clock,
       names: ['mymaster'],
       topology: () => topology,
       publish: ({ channel, payload }) => {
@@ -95,10 +99,12 @@ describe('SENTINEL', () => {
     expect(switches).to.deep.equal(['mymaster a 6379 b 6379', 'shop a 6379 b 6379']);
   });
 
-  it('publishes a switch before it names the new master', () => {
+  it('publishes a switch only when those who are asking have had time to hear of it', () => {
     topology = topologyOf('b');
-    ask('SENTINEL MASTERS');
-    expect(switches).to.have.length(1);
+    expect(ask(ADDRESS)).to.equal('*2 $1 b $4 6379');
+    expect(switches).to.deep.equal([]);
+    clock.ring();
+    expect(switches).to.include('mymaster a 6379 b 6379');
   });
 
   it('remembers the 64 names that were asked for last, and none that an event cannot have', () => {

@@ -31,7 +31,7 @@ const LIMITS: Partial<RespLimits> = {
 
 export interface SentinelPortOptions
   extends
-    Omit<SentinelOptions, 'publish'>,
+    Pick<SentinelOptions, 'names' | 'topology'>,
     Pick<RespServerOptions, 'host' | 'port' | 'sockets' | 'encryption'> {
   readonly password: string | undefined;
   readonly log: Log;
