@@ -72,7 +72,7 @@ export class Network {
     const chance =
       share === undefined ? [] : ['-m', 'statistic', '--mode', 'random', '--probability', `${share}`];
     const words = ['iptables', '-w', verb, 'INPUT', ...source, ...chance, '-j', 'DROP'];
-    const [command = '', ...args] = [...this.prefixOf(at), ...words];
+    const [command = '', ...args] = at === DRIVER ? words : [...this.prefixOf(at), ...words];
     await toolOutput(command, args);
   }
 }

@@ -6,6 +6,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { Redis } from 'ioredis';
+
 import { Program, until } from './program.ts';
 
 /** Below the ports that `free-port.ts` and the system give out, and so are those that follow from it. */
@@ -22,10 +24,13 @@ export class PiazzaServer {
   readonly dir = mkdtempSync(join(tmpdir(), 'piazza-server-'));
   /** Beside its address and directory. They count from the next start on. */
   args: readonly string[] = [];
+  readonly #prefix: readonly string[];
   #program: Program | undefined;
 
-  constructor(host: string) {
+  /** `prefix`: the words of a command that runs it, such as in a network namespace. */
+  constructor(host: string, prefix: readonly string[] = []) {
     this.host = host;
+    this.#prefix = prefix;
   }
 
   get program(): Program {
@@ -36,7 +41,9 @@ export class PiazzaServer {
   /** Resolves with its ready line. */
   start(): Promise<string> {
     const own = ['--bind', this.host, '--port', `${this.port}`, '--dir', this.dir];
-    this.#program = new Program('piazza-server', [...own, ...this.args]);
+    this.#program = new Program('piazza-server', [...own, ...this.args], process.env, {
+      prefix: this.#prefix,
+    });
     return this.#program.line('ready ');
   }
 
@@ -53,6 +60,14 @@ export class PiazzaServer {
   async remove(): Promise<void> {
     await this.kill();
     rmSync(this.dir, { recursive: true, force: true });
+  }
+
+  /** The address that its Sentinel gives for the master. */
+  async namedMaster(): Promise<string> {
+    const sentinel = new Redis({ host: this.host, port: this.sentinelPort, retryStrategy: () => undefined });
+    const address = await sentinel.call('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster');
+    sentinel.disconnect();
+    return String(address).replace(',', ':');
   }
 
   async get(path: string): Promise<{ status: number; text: string }> {

@@ -45,15 +45,16 @@ export class Program {
   readonly #waiting = new Set<() => void>();
   #end: ProgramEnd | undefined;
 
-  /** `detached`: in a session of its own, as from another terminal. */
+  /** `detached`: in a session of its own, as from another terminal. `prefix`: the words of a command that runs it. */
   constructor(
     name: ProgramName,
     args: readonly string[],
     env: NodeJS.ProcessEnv = process.env,
-    { detached = false } = {},
+    { detached = false, prefix = [] }: { detached?: boolean; prefix?: readonly string[] } = {},
   ) {
     this.#title = [name, ...args].join(' ');
-    const child = spawn(process.execPath, [programFile(name), ...args], {
+    const [command = '', ...words] = [...prefix, process.execPath, programFile(name), ...args];
+    const child = spawn(command, words, {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: withoutOurs(env),
       detached,

@@ -1,6 +1,6 @@
 /** A real Redis to compare with: it keeps nothing on disk, and leaves nothing behind. */
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -53,11 +53,24 @@ export function describeWith(
 export const startRedis = (...options: readonly string[]): Promise<RealRedis> =>
   startServer('redis-server', ...options);
 
-export async function startServer(program: string, ...options: readonly string[]): Promise<RealRedis> {
+export const startServer = (program: string, ...options: readonly string[]): Promise<RealRedis> =>
+  launch(program, (where) => [...where, '--save', '', '--appendonly', 'no', ...options]);
+
+/** The same as a Sentinel, with these lines in its file. */
+export const startSentinel = (lines: readonly string[]): Promise<RealRedis> =>
+  launch('redis-server', (where, dir) => {
+    const file = join(dir, 'sentinel.conf');
+    writeFileSync(file, lines.join('\n'));
+    return [file, '--sentinel', ...where];
+  });
+
+async function launch(
+  program: string,
+  argumentsOf: (where: readonly string[], dir: string) => readonly string[],
+): Promise<RealRedis> {
   const port = await freePort();
   const dir = mkdtempSync(join(tmpdir(), 'piazza-redis-'));
-  const where = ['--port', `${port}`, '--bind', HOST, '--dir', dir];
-  const child = spawn(program, [...where, '--save', '', '--appendonly', 'no', ...options], {
+  const child = spawn(program, argumentsOf(['--port', `${port}`, '--bind', HOST, '--dir', dir], dir), {
     stdio: 'ignore',
     // SORT compares texts as the locale says.
     env: { ...process.env, LC_ALL: 'C' },

@@ -79,7 +79,8 @@ export class Sentinel {
   }
 
   #publish(events: readonly Event[]): void {
-    for (const [channel, text] of events) this.#options.publish({ channel: bulk(channel), payload: bulk(text) });
+    for (const [channel, text] of events)
+      this.#options.publish({ channel: bulk(channel), payload: bulk(text) });
   }
 
   /** `SENTINEL subcommand [name]`, which has passed `checkCommand`. */

@@ -1,5 +1,5 @@
-/** Gateways as Redis Sentinels: libraries that know several find one that lives, and go on at the next when it dies. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+/** Gateways as Redis Sentinels: all name the same one as the master, and libraries go on at the next when it dies. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -7,8 +7,11 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 import { createSentinel } from 'redis';
 
+import { Authority } from '../../support/certificates.ts';
 import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { until } from '../../support/program.ts';
+import { Conversation } from '../../support/conversation.ts';
+import { freePort } from '../../support/free-port.ts';
+import { Program, until } from '../../support/program.ts';
 import { runTool, toolOutput } from '../../support/tools.ts';
 
 const PYTHON = '/usr/bin/python3';
@@ -39,19 +42,44 @@ function countInPython(ports: readonly number[], { kills = false, password = 'No
 const placesOf = (ports: readonly number[]): { host: string; port: number }[] =>
   ports.map((port) => ({ host: HOST, port }));
 
+/** The ports that these Sentinels give for the master, each once. */
+async function mastersAt(ports: readonly number[]): Promise<readonly number[]> {
+  const named = ports.map(async (port) => {
+    const sentinel = new Conversation({ host: HOST, port });
+    const [answer = ''] = await sentinel.say('SENTINEL GET-MASTER-ADDR-BY-NAME shop');
+    sentinel.close();
+    return Number(answer.split(' ').at(-1));
+  });
+  return [...new Set(await Promise.all(named))];
+}
+
+async function listenerAt(port: number): Promise<Conversation> {
+  const listener = new Conversation({ host: HOST, port });
+  await listener.say('SUBSCRIBE +switch-master');
+  return listener;
+}
+
 describe('a coordination server as a Sentinel', function () {
   this.timeout(60_000);
   const dir = mkdtempSync(join(tmpdir(), 'piazza-sentinels-'));
+  const authority = new Authority(dir);
   let cluster: ClusterProcesses;
+  let sentinelPort: number;
 
   before(async () => {
+    const { cert, key } = authority.sign('server');
+    sentinelPort = await freePort();
     const [secret, password] = [join(dir, 'secret'), join(dir, 'password')];
     writeFileSync(secret, 's'.repeat(44), { mode: 0o600 });
     writeFileSync(password, 'first', { mode: 0o600 });
     cluster = await ClusterProcesses.start({
       slaves: 2,
       password: 'first',
-      coordination: ['--secret-file', secret, '--password-file', password],
+      coordination: [
+        ...['--secret-file', secret, '--password-file', password, '--advertise', 'localhost'],
+        ...['--tls-cert', cert, '--tls-key', key, '--tls-only', 'no'],
+        ...['--sentinel-port', `${sentinelPort}`, '--sentinel-password', 'second'],
+      ],
       slave: ['--secret-file', secret],
     });
   });
@@ -74,6 +102,23 @@ describe('a coordination server as a Sentinel', function () {
     }
   });
 
+  it('has a port for that alone, with its own password and the same certificate', async () => {
+    const tls = { ca: readFileSync(authority.files.cert) };
+    const client = new Redis({
+      ...{ sentinels: placesOf([sentinelPort]), name: 'any', sentinelTLS: tls },
+      ...{ password: 'first', sentinelPassword: 'second' },
+    });
+    const stranger = new Conversation({ host: HOST, port: sentinelPort });
+    try {
+      expect(await client.config('GET', 'sentinel-password')).to.deep.equal([]);
+      const answers = await stranger.say('AUTH first', 'AUTH second', 'SENTINEL GET-MASTER-ADDR-BY-NAME any');
+      expect(answers.join()).to.match(/^-WRONGPASS .*,\+OK,\*2 \$9 localhost /);
+    } finally {
+      client.disconnect();
+      stranger.close();
+    }
+  });
+
   it('is found by redis-py, whose Sentinels have no password', async function () {
     if (!(await hasPython())) this.skip();
     expect(await countInPython([cluster.ports.port], { password: "'first'" })).to.equal('100 0\n');
@@ -87,6 +132,35 @@ describe('a coordination server as a Sentinel', function () {
     } finally {
       slave.disconnect();
     }
+  });
+});
+
+describe('two coordination servers as Sentinels', function () {
+  this.timeout(60_000);
+  let cluster: ClusterProcesses | undefined;
+  let second: Program | undefined;
+
+  after(async () => {
+    await second?.kill();
+    await cluster?.end();
+  });
+
+  it('name the gateway of the leader, and publish that it is another', async () => {
+    const [port, peerPort] = [await freePort(), await freePort()];
+    cluster = await ClusterProcesses.start({ slaves: 2, slave: ['--coordination', `${HOST}:${peerPort}`] });
+    const first = cluster.ports;
+    second = new Program('coordination-server', [
+      ...['--dir', join(cluster.dir, 'second'), '--port', `${port}`, '--peer-port', `${peerPort}`],
+      ...['--http-port', '0', '--sentinel-name', 'one', '--sentinel-name', 'two'],
+      ...['--coordination', `${HOST}:${first.peerPort},${HOST}:${peerPort}`],
+    ]);
+    await cluster.reach('kept by both', ({ journal }) => journal?.keepers.length === 3 && journal.away === 0);
+    await until('agreed', async () => (await mastersAt([first.port, port])).join() === `${first.port}`);
+    const listener = await listenerAt(port);
+    await cluster.coordination.kill();
+    for (const name of ['one', 'two', 'shop'])
+      await listener.hears(`${name} ${HOST} ${first.port} ${HOST} ${port}`);
+    listener.close();
   });
 });
 
@@ -119,8 +193,33 @@ describe('slaves as Sentinels', function () {
     expect(last).to.be.within(100, 101);
   }
 
+  /** Kills the master that all name, and resolves with the next when the others have published it. */
+  async function failOver(): Promise<number | undefined> {
+    const [master, ...more] = await mastersAt(ports());
+    expect(more).to.deep.equal([]);
+    const others = ports().filter((port) => port !== master);
+    const listeners = await Promise.all(others.map(listenerAt));
+    await cluster.kill(cluster.ids.find((id) => cluster.seat(id).port === master) ?? 'none');
+    for (const listener of listeners) await listener.hears(`shop ${HOST} ${master} ${HOST} `);
+    for (const listener of listeners) listener.close();
+    const next = await mastersAt(others);
+    expect(next).to.have.length(1).and.not.include(master);
+    return next[0];
+  }
+
+  it('name one of them, as the coordination server does, and keep to the next when that one returns', async () => {
+    const next = await failOver();
+    await cluster.startAll();
+    expect(await mastersAt([cluster.ports.port, ...ports()])).to.deep.equal([next]);
+  });
+
+  it('name the next one also without a coordination server', async () => {
+    await cluster.coordination.kill();
+    await failOver();
+  });
+
   it('take over the clients of a dead one: ioredis, which knew only that one and has asked it for others', async () => {
-    const client = new Redis({ sentinels: placesOf(ports().slice(0, 1)), name: 'any' });
+    const client = new Redis({ sentinels: placesOf(await mastersAt(ports())), name: 'any' });
     client.on('error', () => undefined);
     try {
       await countOn(
