@@ -1,17 +1,31 @@
 #!/usr/bin/env node
 /** The executable `piazza-server`: reads the settings, and runs a coordination server and a slave in one process. */
-import { loadConfig } from '../common/config/io/command-line.ts';
-import { createLog } from '../common/io/log.ts';
+import { endWith } from '../common/config/io/command-line.ts';
 import { runProgram } from '../common/io/process.ts';
+import { readServerCommandLine } from './config/io/command-line.ts';
+import { daemonize, takeDaemonMark } from './io/daemon.ts';
+import { logFileComplaint, logOf } from './io/log-file.ts';
 import { startMachine } from './io/machine.ts';
+import { isDaemonWanted } from './io/service.ts';
 
 const name = 'piazza-server';
-const config = loadConfig(name, process.argv.slice(2), process.env);
-const log = createLog({ format: config.logFormat, level: config.logLevel });
+const isDaemon = takeDaemonMark();
+const outcome = readServerCommandLine(process.argv.slice(2), process.env);
+if (outcome.kind !== 'setup') endWith(name, outcome);
+const { setup, input } = outcome;
+const { config, redis, passedOver, warnings } = setup;
+const complaint = logFileComplaint(config);
+if (complaint !== undefined) endWith(name, { kind: 'complaints', complaints: [complaint] });
+if (isDaemonWanted(redis) && !isDaemon) process.exit(await daemonize(input));
+
+const log = logOf(config);
+if (passedOver.size > 0)
+  log.info(`these directives have no effect here: ${[...passedOver.keys()].join(' ')}`);
+for (const warning of warnings) log.warn(warning);
 
 runProgram({
   name,
   log,
   stopMs: config.drainTimeoutMs,
-  start: (ending) => startMachine(config, { log, ending }),
+  start: (ending) => startMachine(setup, { log, ending }),
 });

@@ -8,11 +8,12 @@
  * Nobody else needs the two ports between servers of a machine without `--servers`. There the system chooses them, so that
  * it can run beside one on the next port, as a Redis can.
  */
-import { type Address, dialHost, PORT_MAX } from '../common/address.ts';
+import { type Address, dialHost, isLoopback, PORT_MAX } from '../common/address.ts';
 import { coordinationFindings, type Findings, slaveFindings } from '../common/config/relations.ts';
 import { resolve } from '../common/config/resolve.ts';
 import type { Configs, CoordinationConfig, ServerConfig, SlaveConfig } from '../common/config/schema.ts';
 import { invariant } from '../common/invariant.ts';
+import type { Additions } from './config/setup.ts';
 
 const DISTANCES = { coordination: 10_000, peers: 10_001, reads: 10_002 };
 
@@ -31,16 +32,17 @@ export interface Machine {
 }
 
 export interface Parts {
-  readonly coordination: CoordinationConfig;
+  readonly coordination: CoordinationConfig & Additions;
   /** Without a list, `coordination` is empty: the port is known when that part has started. */
-  readonly slave: SlaveConfig;
+  readonly slave: SlaveConfig & Additions;
 }
 
 /** The machines of `--servers`, each with its port for clients. */
 export const serversOf = ({ servers, port }: ServerConfig): readonly Address[] =>
   servers.map((server) => (server.port === 0 ? { ...server, port } : server));
 
-export function partsOf(config: ServerConfig, { id, home, entry, secretFile }: Machine): Parts {
+/** `bind` is one host here: that for all ports of the machine. */
+export function partsOf(config: ServerConfig & Additions, { id, home, entry, secretFile }: Machine): Parts {
   const host = config.bind ?? entry?.host ?? '127.0.0.1';
   const coordination = serversOf(config).map((one) => ({ ...one, port: one.port + DISTANCES.coordination }));
   const above = (distance: number): number =>
@@ -69,6 +71,17 @@ export function partsOf(config: ServerConfig, { id, home, entry, secretFile }: M
   };
 }
 
+const NO_SECRET =
+  'requirepass and user protect nothing as long as anybody can pass for a server of the cluster: ' +
+  'give all machines the same --secret-file as well ("openssl rand -base64 32" makes a secret)';
+
+/** Of a name, nothing is known here. */
+const isFarAddress = (host: string): boolean => /^[\d.]+$|:/.test(host) && !isLoopback(host);
+
+/** The file of Debian binds only the loopback addresses. */
+const unreachable = ({ host, advertise }: SlaveConfig): string =>
+  `the other machines cannot reach ${advertise} with bind ${host}: add that address to bind`;
+
 /** What does not fit together. */
 export function findingsOf(config: ServerConfig, { coordination, slave }: Parts): Findings {
   const found = [coordinationFindings(coordination), slaveFindings(slave)];
@@ -80,6 +93,10 @@ export function findingsOf(config: ServerConfig, { coordination, slave }: Parts)
   return {
     complaints: [
       ...tooHigh.map(({ host }) => `the port of ${host} in --servers must be from 1 to ${highest}`),
+      ...(coordination.usersChange !== undefined && coordination.secretFile === undefined ? [NO_SECRET] : []),
+      ...(isLoopback(slave.host) && isFarAddress(slave.advertise) && config.servers.length > 1
+        ? [unreachable(slave)]
+        : []),
       ...all('complaints'),
     ],
     warnings: all('warnings'),

@@ -33,6 +33,17 @@ cluster was created.
 - **Files** may be UTF-8 or UTF-16, with the line ends of any system.
 `;
 
+const REDIS_CONF = `### redis.conf
+
+\`piazza-server [FILE] [-] [--directive value …]\` reads what \`redis-server\` reads; its own options may stand in the file, too.
+\`--help\` lists the directives that it follows. The log lists those without effect, such as \`save\` and \`maxmemory\`. Others, such as
+\`replicaof\`, are refused with their line. Unlike in Redis:
+
+- A password stays when its line is removed; \`requirepass ""\` ends it.
+- With \`daemonize yes\`, the command returns when the server is ready.
+- \`port 0\` without \`unixsocket\` or \`tls-port\` lets the system choose.
+`;
+
 const settingsOf = (name: keyof typeof programs): readonly Setting[] =>
   Object.values(programs[name].settings);
 
@@ -56,6 +67,7 @@ export const configPage = (): string =>
       server.filter((setting) => !isOfParts(setting)),
     ),
     `It also has these options of the sections below: ${written(server.filter(isOfParts).map(optionOf).join(', '))}.\n`,
+    REDIS_CONF,
     section('Both servers', coordination.filter(isShared)),
     section('coordination-server', coordination.filter(isOwn)),
     section('slave-server', slave.filter(isOwn)),

@@ -41,6 +41,8 @@ export interface Sources {
   readonly commandLine: Readonly<Record<string, string | readonly string[]>>;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly file?: { readonly name: string; readonly text: string };
+  /** From the option to its value in a `redis.conf`. */
+  readonly lines?: ReadonlyMap<string, Found>;
   /** Whether there is a file or a directory of exactly this name. Without it, there is none with blanks at the edge of its name. */
   readonly exists?: Exists;
 }
@@ -101,7 +103,7 @@ function contentOf({ name, text }: Sources['file'] & object): Content | string {
     : { name, entries: new Map(Object.entries(content)) };
 }
 
-interface Found {
+export interface Found {
   readonly raw: unknown;
   /** The setting as the user wrote it: `--port abc`, `PIAZZA_PORT=abc`, `piazza.json: "port": "abc"`. */
   readonly place: string;
@@ -109,7 +111,7 @@ interface Found {
 
 function lookUp(
   setting: Setting,
-  { commandLine, env, exists = () => false }: Sources,
+  { commandLine, env, lines, exists = () => false }: Sources,
   file: Content | undefined,
 ): Found | undefined {
   const typed = Object.hasOwn(commandLine, setting.option) ? commandLine[setting.option] : undefined;
@@ -130,7 +132,7 @@ function lookUp(
     return { raw: text, place: `${variable}=${shown(setting, text)}` };
   }
 
-  if (file?.entries.has(setting.option) !== true) return undefined;
+  if (file?.entries.has(setting.option) !== true) return lines?.get(setting.option);
   const written = file.entries.get(setting.option);
   const plain = (one: unknown): unknown => (typeof one === 'string' ? meant(setting, one, exists) : one);
   const raw = Array.isArray(written) ? written.map(plain) : plain(written);

@@ -19,12 +19,12 @@ const { zone, copyRate, drainTimeoutMs, durability, logKeepBytes } = slaveSettin
 export const serverSettings = {
   bind: {
     kind: 'text',
-    form: 'host',
+    form: 'bind',
     isOptional: true,
     option: 'bind',
     group: 'Network',
-    what: "address to listen on; by default this machine's address in --servers, or 127.0.0.1",
-    why: 'Clients of other machines need a password: see --protected-mode.',
+    what: "addresses to listen on; by default this machine's address in --servers, or the loopback ones",
+    why: 'The first also has all other ports. Clients of other machines need a password: see --protected-mode.',
   },
   port: {
     kind: 'integer',

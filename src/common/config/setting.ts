@@ -72,7 +72,7 @@ export interface TextSetting extends Common {
   readonly form: TextForm;
 }
 
-export type TextForm = 'host' | 'path' | 'name' | 'ports' | 'password';
+export type TextForm = 'host' | 'bind' | 'path' | 'name' | 'ports' | 'password';
 
 export interface ChoiceSetting extends Common {
   readonly kind: 'choice';

@@ -50,9 +50,21 @@ export function wanted(setting: Setting): string {
   }
 }
 
+/** As in Redis. */
+const BINDS_MAX = 16;
+
+function isBind(text: string): boolean {
+  const hosts = text.split(/[\s,]+/).map((word) => word.replace(/^-/, ''));
+  return hosts.length <= BINDS_MAX && hosts.every((host) => isHost(host) || host === '*' || host === '::*');
+}
+
 const textForms: Readonly<Record<TextForm, { readonly wanted: string; matches(text: string): boolean }>> = {
   password: { wanted: 'a password, without line breaks', matches: (text) => /^[^\r\n\0]{1,512}$/.test(text) },
   host: { wanted: 'a host name or an address', matches: isHost },
+  bind: {
+    wanted: `up to ${BINDS_MAX} addresses of this machine, * or ::*; with - before one that may be missing`,
+    matches: isBind,
+  },
   path: { wanted: 'a path', matches: (text) => !text.includes('\0') && text.length <= 4096 },
   name: { wanted: NAME_WANTED, matches: isName },
   ports: { wanted: 'ports, separated by commas', matches: (text) => portsOf(text) !== undefined },

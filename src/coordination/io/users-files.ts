@@ -33,7 +33,10 @@ interface Around {
   readonly users: () => Users;
 }
 
-type Files = Partial<Pick<CoordinationConfig, 'password' | 'passwordFile' | 'usersFile'>>;
+interface Files extends Partial<Pick<CoordinationConfig, 'password' | 'passwordFile' | 'usersFile'>> {
+  /** What `requirepass` and `user` say, at `piazza-server`. */
+  readonly usersChange?: UsersChange | undefined;
+}
 
 /** The users with which the server starts, if they are not those of the journal. Throws an Error for a person. */
 export function usersAtStart(files: Files, known?: UsersRecord): UsersRecord | undefined {
@@ -44,10 +47,10 @@ export function usersAtStart(files: Files, known?: UsersRecord): UsersRecord | u
   return { ...known, version: (known?.version ?? 0) + 1, lines: linesOf(users) };
 }
 
-function changeAtStart({ password, passwordFile, usersFile }: Files): UsersChange | undefined {
+function changeAtStart({ password, passwordFile, usersFile, usersChange }: Files): UsersChange | undefined {
   if (usersFile !== undefined) return changeOf(usersFile);
   if (passwordFile !== undefined) return passwordOf(passwordFile);
-  return password === undefined ? undefined : passwordsAre([bytesOf(password)]);
+  return password === undefined ? usersChange : passwordsAre([bytesOf(password)]);
 }
 
 /** As characters of one byte each: as clients send it. */

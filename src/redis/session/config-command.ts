@@ -2,7 +2,9 @@
 import { EMPTY } from '../../common/empty.ts';
 import { Failure, OK, Pairs, type Reply, Simple } from '../../common/reply.ts';
 import { DATABASES_PRESET } from '../commands/database.ts';
+import type { CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/word.ts';
+import { DEFAULT_USER } from '../users/user.ts';
 import type { SessionCommand } from './session.ts';
 
 export const config: SessionCommand = ([, word = EMPTY, ...more], _, around) => {
@@ -19,6 +21,18 @@ export const config: SessionCommand = ([, word = EMPTY, ...more], _, around) => 
   figures.reset();
   return OK;
 };
+
+/** `CONFIG SET requirepass PASSWORD` as the `ACL SETUSER` that does it. Undefined for any other command. */
+export function passwordChangeIn(
+  { name }: CommandSpec,
+  args: readonly Buffer[],
+): readonly Buffer[] | undefined {
+  const [, word = EMPTY, setting = EMPTY, password] = args;
+  if (name !== 'config' || args.length !== 4 || password === undefined) return undefined;
+  if (!isWord(word, 'set') || !isWord(setting, 'requirepass')) return undefined;
+  const rule = password.length === 0 ? Buffer.from('nopass') : Buffer.concat([Buffer.from('>'), password]);
+  return [...['ACL', 'SETUSER', DEFAULT_USER, 'resetpass'].map((text) => Buffer.from(text)), rule];
+}
 
 /** It begins as in Redis, which clients may look for. */
 const noFile = new Failure(

@@ -40,6 +40,7 @@ import type { Message } from './channels.ts';
 import { ClientPause } from './client-pause.ts';
 import { isUsersChange } from './acl-command.ts';
 import { CommandFigures } from './command-figures.ts';
+import { passwordChangeIn } from './config-command.ts';
 import { Doorkeeper } from './doorkeeper.ts';
 import { isLibrariesChange } from './functions.ts';
 import type { InfoSection } from './info.ts';
@@ -469,6 +470,8 @@ export class FrontDesk<C extends Client> implements Surroundings {
   /** A command that needs no key. The role sees to what all servers must hear of. */
   #settle(client: C, { spec, args }: Queued): void {
     if (isUsersChange(spec, args)) return this.#role.onUsersChange(client, args);
+    const passwordChange = this.settings.takesPassword ? passwordChangeIn(spec, args) : undefined;
+    if (passwordChange !== undefined) return this.#role.onUsersChange(client, passwordChange);
     if (this.#role.onLibrariesChange !== undefined && isLibrariesChange(spec, args))
       return this.#role.onLibrariesChange(client, args);
     client.connection.reply(this.#replyTo(client, { spec, args }));

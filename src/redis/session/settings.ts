@@ -1,8 +1,8 @@
 /**
  * The settings of one server, as CONFIG shows and takes them.
  *
- * What clients set has no effect, except on the events that they are sent, because only such values are taken. It is kept as
- * a Redis keeps it: by this server alone, for all its clients, until it ends.
+ * What clients set has no effect, except on the events that they are sent and on live settings, because only such values are taken.
+ * It is kept as a Redis keeps it: by this server alone, for all its clients, until it ends.
  *
  * Invariant: at most one value is kept for each line of the table, and none is longer than a number or a few words.
  */
@@ -32,14 +32,37 @@ const presets: readonly Named[] = [...fixed, ...immutable, ...idle].map(([name, 
 const failed = (name: string, why: string): Failure =>
   echoing(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);
 
+/** A setting that takes effect when it is set. Both are given a value in its normal form. */
+interface Live {
+  readonly apply: (value: string) => void;
+  readonly refusalOf?: (value: string) => string | undefined;
+}
+
+/** What `piazza-server` has from the configuration of a Redis. */
+interface TakenOver {
+  readonly facts: readonly Named[];
+  readonly live: Readonly<Record<string, Live>>;
+}
+
 export class Settings {
   /** What is so here, whatever clients set. */
-  readonly #facts: ReadonlyMap<string, string>;
+  readonly #facts: Map<string, string>;
+  #live: TakenOver['live'] | undefined;
   readonly #kept = new Map<string, string>();
 
   /** `own`: what this server knows better than the table, and its own settings. Names are in lower case. */
   constructor(own: readonly Named[] = []) {
     this.#facts = new Map([...presets, ...own]);
+  }
+
+  takeOver({ facts, live }: TakenOver): void {
+    for (const [name, value] of facts) this.#facts.set(name, value);
+    this.#live = live;
+  }
+
+  /** Whether `CONFIG SET requirepass` changes the password of the user `default`. */
+  get takesPassword(): boolean {
+    return this.#live !== undefined;
   }
 
   /** Which events about keys clients are sent, such as `AKE`. */
@@ -67,7 +90,10 @@ export class Settings {
       if ('why' in found) return failed(name, found.why);
       taken.set(firstNameOf(name), found.value);
     }
-    for (const [name, value] of taken) this.#kept.set(name, value);
+    for (const [name, value] of taken) {
+      this.#kept.set(name, value);
+      this.#live?.[name]?.apply(value);
+    }
     return OK;
   }
 
@@ -97,6 +123,11 @@ export class Settings {
     const { read, refusal, less = [] } = settable.get(name) as Settable; // #refusalOf has looked.
     const found = read(bytes);
     if ('why' in found || refusal === undefined) return found;
+    const live = this.#live?.[name];
+    if (live !== undefined) {
+      const why = live.refusalOf?.(found.value);
+      return why === undefined ? found : { why };
+    }
     const isSo = found.value === this.#facts.get(name) || less.includes(found.value);
     return isSo ? found : { why: refusal };
   }

@@ -5,7 +5,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
 
 import { Bug, invariant, unreachable } from '../../common/invariant.ts';
-import { createLog } from '../../common/io/log.ts';
 import type { Ending } from '../../common/io/process.ts';
 import { messageOf } from '../../common/thrown.ts';
 import {
@@ -13,6 +12,7 @@ import {
   startCoordinationServer,
 } from '../../coordination/io/coordination-server.ts';
 import { encodeReply } from '../../redis/protocol/writer.ts';
+import { logOf } from './log-file.ts';
 import type { Call, FromThread, ThreadData, ToThread } from './thread-messages.ts';
 
 /** How old the facts that the main thread has may be. Nothing depends on them but INFO and how long a client waits for an error. */
@@ -65,7 +65,7 @@ function serve(server: CoordinationServer): void {
   }, FACTS_EVERY_MS);
 }
 
-const log = createLog({ format: config.logFormat, level: config.logLevel });
+const log = logOf(config);
 try {
   serve(await startCoordinationServer(config, { log, ending, beside }));
 } catch (error) {

@@ -6,16 +6,20 @@
  *                                             └─ PIAZZA …, users, functions ─► the coordination thread
  */
 import { dialHost } from '../../common/address.ts';
-import type { ServerConfig } from '../../common/config/schema.ts';
 import { slaveId } from '../../common/ids.ts';
 import type { Log } from '../../common/io/log.ts';
 import { type Ending, type Running, say } from '../../common/io/process.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import { startSlave } from '../../slave/io/slave-process.ts';
+import type { Setup } from '../config/setup.ts';
 import { findingsOf, partsOf } from '../parts.ts';
+import { hostsOf } from './binding.ts';
 import { CoordinationThread } from './coordination-thread.ts';
+import { openEntrances } from './entrances.ts';
 import { settle } from './home.ts';
 import { ownEntryOf } from './own-entry.ts';
+import { Service } from './service.ts';
+import { applySettings } from './shown-settings.ts';
 import { stopMachine } from './stopping.ts';
 
 interface Around {
@@ -24,7 +28,10 @@ interface Around {
 }
 
 /** Rejects with a message for the user if it cannot start. */
-export async function startMachine(config: ServerConfig, { log, ending }: Around): Promise<Running> {
+export async function startMachine(setup: Setup, { log, ending }: Around): Promise<Running> {
+  const service = new Service(setup.redis, log);
+  const [bind, ...otherHosts] = await hostsOf(setup);
+  const config = { ...setup.config, bind };
   const machine = settle(config, await ownEntryOf(config));
   const parts = partsOf(config, machine);
   const { complaints, warnings } = findingsOf(config, parts);
@@ -39,8 +46,20 @@ export async function startMachine(config: ServerConfig, { log, ending }: Around
     config: machine.entry === undefined ? { ...parts.slave, coordination: [own] } : parts.slave,
     ...{ version: packageVersion(), log, ending, coordination },
   });
+  const { host } = parts.slave;
+  applySettings(setup, { ...slave.clients, host, log });
+  await openEntrances(slave.clients.server, [host, ...otherHosts], setup);
+  service.started();
   // With several machines, commands wait for the others.
   const served = config.servers.length > 1 ? Promise.resolve() : slave.served;
-  void served.then(() => say(`ready port=${slave.port} sentinel-port=${sentinelPort} http-port=${httpPort}`));
-  return { stop: (why) => stopMachine(coordination, slave, why) };
+  void served.then(() => {
+    say(`ready port=${slave.port} sentinel-port=${sentinelPort} http-port=${httpPort}`);
+    service.ready();
+  });
+  return {
+    stop: (why) => {
+      service.stopping();
+      return stopMachine(coordination, slave, why);
+    },
+  };
 }

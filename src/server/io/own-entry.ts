@@ -1,10 +1,10 @@
 /** Finds this machine in `--servers`. */
-import { lookup } from 'node:dns/promises';
 import { hostname, networkInterfaces } from 'node:os';
 
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import { serversOf } from '../parts.ts';
+import { addressesOf } from './binding.ts';
 
 /** Undefined if there is no list. Rejects with a message for the user if no entry fits, or several. */
 export async function ownEntryOf(config: ServerConfig): Promise<Address | undefined> {
@@ -37,10 +37,3 @@ export async function ownEntryOf(config: ServerConfig): Promise<Address | undefi
       'give its entry with --bind HOST or --advertise HOST, and --port PORT',
   );
 }
-
-/** None if the name cannot be resolved. */
-const addressesOf = (host: string): Promise<readonly string[]> =>
-  lookup(host, { all: true }).then(
-    (found) => found.map(({ address }) => address),
-    () => [],
-  );

@@ -5,9 +5,10 @@ import type { ServerPorts } from '../../common/message/servers.ts';
 import type { ClusterFacts } from '../../gateway/io/port.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
+import type { Additions } from '../config/setup.ts';
 
 export interface ThreadData {
-  readonly config: CoordinationConfig;
+  readonly config: CoordinationConfig & Additions;
   readonly beside: SlaveId;
 }
 

@@ -253,6 +253,11 @@ export class ClientServer {
     this.#readPort = await this.#server.listenForReads(port);
   }
 
+  get server(): RespServer {
+    invariant(this.#server !== undefined, 'it listens first');
+    return this.#server;
+  }
+
   /** The kind of its sockets. */
   get sockets(): string {
     return this.#server?.sockets ?? '';

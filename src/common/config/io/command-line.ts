@@ -29,6 +29,19 @@ const CONFIG_FILE_BYTES_MAX = 1024 * 1024;
 
 const HELP_COLUMNS_MAX = 110;
 
+/** The first line of the help, and its last paragraph. */
+interface Wording {
+  readonly usage: string;
+  readonly epilogue: string;
+}
+
+const WORDING: Wording = {
+  usage: '$0 [options]',
+  epilogue:
+    'Each option can also be set in the environment (PIAZZA_PORT for --port) or in the file given with --config; ' +
+    'the command line wins, then the environment, then the file.',
+};
+
 export type CommandLine<Name extends ServerName> =
   | Resolution<Name>
   /** For `--help` and `--version`: print the text and exit with status 0. */
@@ -42,19 +55,22 @@ export function loadConfig<Name extends ServerName>(
 ): Configs[Name] {
   const wrong = wrongWords(argv, env);
   const outcome = wrong.length > 0 ? complain(...wrong) : readCommandLine(program, argv, env);
-  if (outcome.kind === 'print') {
-    writeAll(1, `${outcome.text}\n`);
-    process.exit(0);
-  }
-  if (outcome.kind === 'complaints') {
-    for (const complaint of outcome.complaints) writeAll(2, `${program}: ${complaint}\n`);
-    writeAll(2, `${program}: --help lists all options\n`);
-    process.exit(2);
-  }
+  if (outcome.kind !== 'config') return endWith(program, outcome);
   const { config, warnings } = outcome;
   const log = createLog({ format: config.logFormat, level: config.logLevel });
   for (const warning of warnings) log.warn(warning);
   return config;
+}
+
+/** Prints the text or the complaints, and ends the process. */
+export function endWith(program: ServerName, outcome: Exclude<Words, { readonly kind: 'words' }>): never {
+  if (outcome.kind === 'print') {
+    writeAll(1, `${outcome.text}\n`);
+    process.exit(0);
+  }
+  for (const complaint of outcome.complaints) writeAll(2, `${program}: ${complaint}\n`);
+  writeAll(2, `${program}: --help lists all options\n`);
+  process.exit(2);
 }
 
 /**
@@ -69,13 +85,28 @@ export function readCommandLine<Name extends ServerName>(
   const words = split(programs[program], argv);
   if (words.kind !== 'words') return words;
 
-  const found = configFileIn({ commandLine: words.options, env, exists: existsSync });
-  if ('complaint' in found) return complain(found.complaint);
+  const found = settingsFileOf(words.options, env);
+  if (typeof found === 'string') return complain(found);
   const { [CONFIG_OPTION]: _, ...commandLine } = words.options;
-  const sources = { commandLine, env, exists: existsSync };
-  if (found.name === undefined) return resolve(program, sources);
+  return resolve(program, { commandLine, env, exists: existsSync, ...found });
+}
+
+/** The file that `--config` or its variable names, if there is one; or a complaint as a string. */
+export function settingsFileOf(
+  commandLine: Sources['commandLine'],
+  env: Env,
+): Pick<Sources, 'file'> | string {
+  const found = configFileIn({ commandLine, env, exists: existsSync });
+  if ('complaint' in found) return found.complaint;
+  if (found.name === undefined) return {};
   const file = readFile(found.name);
-  return typeof file === 'string' ? complain(file) : resolve(program, { ...sources, file });
+  return typeof file === 'string' ? file : { file };
+}
+
+/** The help of a program that splits its words itself. */
+export function helpOf(program: ServerName, wording: Wording): string {
+  const words = split(programs[program], ['--help'], wording);
+  return words.kind === 'print' ? words.text : '';
 }
 
 type Words =
@@ -83,9 +114,9 @@ type Words =
   | { readonly kind: 'print'; readonly text: string }
   | { readonly kind: 'complaints'; readonly complaints: readonly string[] };
 
-function split(program: Program, argv: readonly string[]): Words {
+function split(program: Program, argv: readonly string[], wording = WORDING): Words {
   let printed = '';
-  const parsed: unknown = parser(program).parse([...argv], {}, (_error, _argv, output) => {
+  const parsed: unknown = parser(program, wording).parse([...argv], {}, (_error, _argv, output) => {
     printed = output;
   });
   if (printed !== '') return { kind: 'print', text: withoutTypes(printed) };
@@ -106,11 +137,11 @@ function split(program: Program, argv: readonly string[]): Words {
 const textsOf = (value: unknown): string | readonly string[] =>
   Array.isArray(value) ? value.map(String) : value === true ? '' : String(value);
 
-function parser(program: Program): ReturnType<typeof yargs> {
+function parser(program: Program, { usage, epilogue }: Wording): ReturnType<typeof yargs> {
   const settings = Object.values(program.settings);
   let parsing = yargs([])
     .scriptName(program.name)
-    .usage(`$0 [options]\n\n${program.summary}`)
+    .usage(`${usage}\n\n${program.summary}`)
     .locale('en')
     .wrap(Math.min(HELP_COLUMNS_MAX, process.stdout.columns || HELP_COLUMNS_MAX))
     .parserConfiguration({
@@ -138,10 +169,7 @@ function parser(program: Program): ReturnType<typeof yargs> {
     group: 'General',
   });
   for (const [command, what] of program.examples) parsing = parsing.example(command, what);
-  return parsing.epilogue(
-    'Each option can also be set in the environment (PIAZZA_PORT for --port) or in the file given with --config; ' +
-      'the command line wins, then the environment, then the file.',
-  );
+  return parsing.epilogue(epilogue);
 }
 
 const yargsOption = (setting: Setting): Options => ({

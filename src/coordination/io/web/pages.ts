@@ -1,6 +1,7 @@
 /** Opens the HTTP port of a coordination server, with all its pages. */
 import { dialHost, isLoopback } from '../../../common/address.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
+import type { TlsRules } from '../../../common/config/tls-settings.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { keepingText } from '../../../common/keeping-text.ts';
 import { bindPort, type Bound } from '../../../common/io/ports.ts';
@@ -33,7 +34,7 @@ interface Sources {
 }
 
 export async function bindPages(
-  config: CoordinationConfig,
+  config: CoordinationConfig & { readonly tlsRules?: TlsRules },
   { observer, listener, secret, accounts, certify, happenings, links, gateway, state, leader }: Sources,
 ): Promise<{ readonly bound: Bound; readonly live: Live }> {
   const { host, httpPort, httpWrites, httpName: names = [] } = config;
@@ -62,6 +63,9 @@ export async function bindPages(
     at: () => ({ host: dialHost(host), port: gateway().port }),
     mayWrite: () => httpWrites === 'yes' || (httpWrites === 'auto' && (isLoopback(host) || !accounts.isOpen)),
   });
+  // The dashboard would show the data to those whom the permissions of the Unix socket keep out.
+  if (httpPort === 0 && config.tlsRules?.isForServersOnly === true)
+    return { bound: { port: 0, close: () => Promise.resolve() }, live };
   const bound = await bindPort({ host, port: httpPort, option: '--http-port' }, (port) =>
     serveHttp({
       ...{ host, port, certify, names, orders },

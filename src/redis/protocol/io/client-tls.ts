@@ -9,6 +9,7 @@ import type { Socket } from 'node:net';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
 
 import { endsOf } from '../../../common/address.ts';
+import type { TlsRules } from '../../../common/config/tls-settings.ts';
 import { codeOf } from '../../../common/thrown.ts';
 import { type Certificate, followCertificate } from '../../../common/io/certificate.ts';
 import { type ClusterSecret, knowsSecret, SECRET_CIPHER } from '../../../common/io/cluster-secret.ts';
@@ -19,23 +20,32 @@ import type { Agreed, Encryption } from './tls-or-plain.ts';
 /** Clients may be far away, and this server busy. */
 const HANDSHAKE_MS_MAX = 10_000;
 
-const RULES = {
-  minVersion: 'TLSv1.2',
-  maxVersion: 'TLSv1.3',
-  // Those of TLS 1.3; those of TLS 1.2 with fresh keys for each connection; and the one for servers.
-  ciphers: [
-    ...['TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256', 'TLS_AES_128_GCM_SHA256'],
-    ...['ECDHE+AESGCM', 'ECDHE+CHACHA20', SECRET_CIPHER, '!aNULL'],
-  ].join(':'),
-  // With a ticket, somebody could come back whose secret or certificate is no longer accepted.
-  secureOptions: constants.SSL_OP_NO_TICKET,
-} as const;
+const MIN_VERSION = 'TLSv1.2';
+
+/** Those of TLS 1.3, and those of TLS 1.2 with fresh keys for each connection. */
+const CIPHERSUITES = 'TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256';
+const CIPHERS = 'ECDHE+AESGCM:ECDHE+CHACHA20';
+
+/** Servers always speak TLS 1.2, with a cipher of their own. Clients that may not speak it find no other. */
+function contextOf(rules: TlsRules): SecureContextOptions {
+  const { passphrase, protocols = 'TLSv1.2 TLSv1.3', ciphers = CIPHERS, ciphersuites = CIPHERSUITES } = rules;
+  // What follows `!` could never be added again, and such lists often have `!PSK`.
+  const older = protocols.includes('1.2') ? [ciphers.replaceAll('!', '-')] : [];
+  return {
+    ...{ minVersion: MIN_VERSION, maxVersion: protocols.includes('1.3') ? 'TLSv1.3' : 'TLSv1.2' },
+    ciphers: [ciphersuites, ...older, '-PSK', SECRET_CIPHER, '!aNULL'].join(':'),
+    // With a ticket, somebody could come back whose secret or certificate is no longer accepted.
+    secureOptions: constants.SSL_OP_NO_TICKET,
+    passphrase,
+  };
+}
 
 export interface TlsSettings {
   readonly tlsCert: string | undefined;
   readonly tlsKey: string | undefined;
   readonly tlsClientCa: string | undefined;
   readonly tlsOnly: 'yes' | 'no';
+  readonly tlsRules?: TlsRules;
 }
 
 type Certified = Pick<Server, 'setSecureContext'>;
@@ -47,15 +57,17 @@ export class ClientTls implements Encryption {
   /** Those that are agreeing on keys, by their two ends. */
   readonly #agreeing = new Map<string, Agreed>();
   readonly #others: Certified[] = [];
+  readonly #context: SecureContextOptions;
   #certificate: Certificate | undefined;
 
   /** @throws an Error with a message for a person if the certificate cannot be used. */
   constructor(secret: ClusterSecret, settings: TlsSettings, log: Log) {
-    const { tlsCert: cert, tlsKey: key, tlsClientCa: ca, tlsOnly } = settings;
-    this.isRequired = cert !== undefined && tlsOnly === 'yes';
+    const { tlsCert: cert, tlsKey: key, tlsClientCa: ca, tlsOnly, tlsRules = {} } = settings;
+    this.isRequired = cert === undefined ? tlsRules.isForServersOnly === true : tlsOnly === 'yes';
+    this.#context = contextOf(tlsRules);
     const mustProve = ca !== undefined;
     this.#server = createServer({
-      ...{ ...secret.listening, ...RULES, handshakeTimeout: HANDSHAKE_MS_MAX },
+      ...{ ...secret.listening, ...this.#context, handshakeTimeout: HANDSHAKE_MS_MAX },
       ...{ requestCert: mustProve, rejectUnauthorized: mustProve },
     });
     const complaints = new SeldomLine(log);
@@ -80,13 +92,13 @@ export class ClientTls implements Encryption {
     if (certificate === undefined) return undefined;
     return (other) => {
       this.#others.push(other);
-      other.setSecureContext(withoutProof(certificate));
+      other.setSecureContext(withoutProof(certificate, this.#context));
     };
   }
 
   #show(certificate: Certificate): void {
-    this.#server.setSecureContext({ ...RULES, ...certificate });
-    for (const other of this.#others) other.setSecureContext(withoutProof(certificate));
+    this.#server.setSecureContext({ ...this.#context, ...certificate });
+    for (const other of this.#others) other.setSecureContext(withoutProof(certificate, this.#context));
     this.#certificate = certificate;
   }
 
@@ -111,9 +123,12 @@ export class ClientTls implements Encryption {
 }
 
 /** For a port at which clients need no certificates of their own. */
-const withoutProof = ({ cert, key }: Certificate): SecureContextOptions => ({
-  ...{ cert, key },
-  minVersion: RULES.minVersion,
+const withoutProof = (
+  { cert, key }: Certificate,
+  { passphrase }: SecureContextOptions,
+): SecureContextOptions => ({
+  ...{ cert, key, passphrase },
+  minVersion: MIN_VERSION,
 });
 
 /** Undefined without a secret: then the ports for clients do not speak TLS at all. */

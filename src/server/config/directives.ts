@@ -1,0 +1,84 @@
+/**
+ * Cuts a `redis.conf`, and the command line of `redis-server`, into directives, by the rules of Redis' `config.c` and `server.c`.
+ *
+ *     save 60 1            in a file
+ *     --save 60 1          on the command line, also as --save "60 1", "--save 60 1" or --save=60 1
+ *
+ * It does not know what they mean. A complaint names the place and never quotes it, since a password may stand anywhere.
+ */
+import { splitInline } from '../../redis/protocol/inline.ts';
+
+export interface Directive {
+  /** In lower case. */
+  readonly name: string;
+  readonly args: readonly Buffer[];
+  /** `file:line`; undefined on the command line. */
+  readonly line: string | undefined;
+}
+
+/** What is wrong, for a person. */
+export type Complaint = string;
+
+export const complaintAbout = ({ name, line }: Directive, why: string): Complaint =>
+  `${line === undefined ? '--' : `${line}: `}${name}: ${why}`;
+
+const UNBALANCED = 'unbalanced quotes, or no blank after the closing one';
+
+/** Files that were joined have a byte order mark in their midst, and old editors of Windows end a file with Ctrl-Z. */
+const EDGES = /^(?:[ \t\r]|\xef\xbb\xbf)+|\x1a$/g;
+
+/** `lines`: with a character for each byte. Comments may be in any encoding. */
+export function directivesIn(file: string, lines: readonly string[]): readonly (Directive | Complaint)[] {
+  return lines.flatMap((whole, index): readonly (Directive | Complaint)[] => {
+    const line = `${file}:${index + 1}`;
+    const bytes = Buffer.from(whole.replaceAll(EDGES, ''), 'latin1');
+    if (whole.replaceAll(EDGES, '').startsWith('#') && !bytes.includes(0)) return [];
+    if (!isText(bytes) || bytes.includes(0))
+      return [`${line}: has bytes that are not UTF-8: save the file as UTF-8`];
+    const split = splitInline(bytes);
+    if (split.kind === 'broken') return [`${line}: ${UNBALANCED}`];
+    const [name, ...args] = split.args;
+    return name === undefined ? [] : [{ name: name.toString().toLowerCase(), args, line }];
+  });
+}
+
+export const isText = (bytes: Buffer): boolean => Buffer.from(bytes.toString()).equals(bytes);
+
+export interface CommandWords {
+  /** The first word, unless it is a flag. */
+  readonly file: string | undefined;
+  /** Whether the first or the last word is `-`. */
+  readonly readsInput: boolean;
+  readonly flags: readonly (Directive | Complaint)[];
+}
+
+/** Redis takes these without a value. After any other flag, the next word is its value even if it begins with dashes. */
+const WITHOUT_VALUE = ['save', 'sentinel', 'help', 'version'];
+
+const SHORT_FLAGS: Readonly<Record<string, string>> = { '-h': '--help', '-v': '--version' };
+
+export function commandWordsOf(argv: readonly string[]): CommandWords {
+  const file = argv[0]?.startsWith('-') === false ? argv[0] : undefined;
+  const flags: ((Directive & { readonly args: Buffer[] }) | Complaint)[] = [];
+  let readsInput = false;
+  for (const [at, typed] of argv.entries()) {
+    const last = flags.at(-1);
+    const open = typeof last === 'object' ? last : undefined;
+    const isValue = open?.args.length === 0 && !WITHOUT_VALUE.includes(open.name);
+    const word = isValue ? typed : (SHORT_FLAGS[typed] ?? typed);
+    if (at === 0 && file !== undefined) continue;
+    if (word === '-' && (at === 0 || at === argv.length - 1)) readsInput = true;
+    else if (word.startsWith('--') && !isValue) flags.push(flagOf(word, at));
+    else if (open !== undefined) open.args.push(Buffer.from(word));
+    else if (last === undefined)
+      flags.push(`argument ${at + 1} is no option: the file comes first, and options begin with --`);
+  }
+  return { file, readsInput, flags };
+}
+
+function flagOf(word: string, at: number): (Directive & { readonly args: Buffer[] }) | Complaint {
+  const [, name = '', mark = '', rest = ''] = /^--([^\s=]*)([\s=]?)(.*)$/s.exec(word) ?? [];
+  const split = mark === '=' ? undefined : splitInline(Buffer.from(`- ${rest}`));
+  if (split?.kind === 'broken') return `argument ${at + 1}: ${UNBALANCED}`;
+  return { name: name.toLowerCase(), args: split?.args.slice(1) ?? [Buffer.from(rest)], line: undefined };
+}

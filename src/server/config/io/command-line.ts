@@ -1,0 +1,64 @@
+/** Reads the command line of `piazza-server`, which is that of `redis-server`: `[FILE] [-] [--directive value …]`. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+import { helpOf, settingsFileOf } from '../../../common/config/io/command-line.ts';
+import { CONFIG_OPTION } from '../../../common/config/schema.ts';
+import { packageVersion } from '../../../common/io/version.ts';
+import { wrongWords } from '../../../common/io/wrong-words.ts';
+import { messageOf } from '../../../common/thrown.ts';
+import { passwords } from '../../../redis/users/io/passwords.ts';
+import { commandWordsOf, type Complaint, type Directive } from '../directives.ts';
+import { redisNames } from '../redis-settings.ts';
+import { type Setup, setupOf } from '../setup.ts';
+import { bytesOf, ConfigFiles } from './files.ts';
+
+type Env = Readonly<Record<string, string | undefined>>;
+
+export type Outcome =
+  /** `input`: what was read from standard input. */
+  | { readonly kind: 'setup'; readonly setup: Setup; readonly input: Buffer | undefined }
+  | { readonly kind: 'print'; readonly text: string }
+  | { readonly kind: 'complaints'; readonly complaints: readonly Complaint[] };
+
+const USAGE = '$0 [redis.conf] [-] [options]';
+
+const EPILOGUE =
+  'The file is one of Redis, and - reads one from standard input. Any directive of Redis can be an option, and any option a line of the file. These directives are followed as in Redis: ' +
+  `include, user, min-replicas-to-write, ${redisNames.filter((name) => name !== 'maxmemory').join(', ')}.\n\n` +
+  'The options above can also be set in the environment (PIAZZA_PORT for --port); the command line wins, then the environment, then the file.';
+
+/** It prints nothing, and does not end the process. */
+export function readServerCommandLine(argv: readonly string[], env: Env): Outcome {
+  const wrong = wrongWords(argv, env);
+  if (wrong.length > 0) return { kind: 'complaints', complaints: wrong };
+  const { file, readsInput, flags } = commandWordsOf(argv);
+  const named = (name: string): Directive | undefined =>
+    flags.filter((flag) => typeof flag !== 'string').findLast((flag) => flag.name === name);
+  if (named('help'))
+    return { kind: 'print', text: helpOf('piazza-server', { usage: USAGE, epilogue: EPILOGUE }) };
+  if (named('version')) return { kind: 'print', text: packageVersion() };
+
+  const json = named(CONFIG_OPTION)?.args.join(' ');
+  const found = settingsFileOf(json === undefined ? {} : { [CONFIG_OPTION]: json }, env);
+  if (typeof found === 'string') return { kind: 'complaints', complaints: [found] };
+
+  const files = new ConfigFiles();
+  if (file !== undefined) files.addFile(file);
+  const input = readsInput ? addInput(files) : undefined;
+  files.add(flags.filter((flag) => typeof flag === 'string' || flag.name !== CONFIG_OPTION));
+  const around = { env, exists: existsSync, hash: passwords.hash, pathOf: resolve, ...found };
+  const setup = setupOf(files.directives, around);
+  return 'complaints' in setup ? { kind: 'complaints', ...setup } : { kind: 'setup', setup, input };
+}
+
+function addInput(files: ConfigFiles): Buffer | undefined {
+  try {
+    const input = bytesOf(0);
+    files.addText('standard input', input);
+    return input;
+  } catch (error) {
+    files.add([`standard input: ${messageOf(error)}`]);
+    return undefined;
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * The directives of Redis that `piazza-server` follows and that are no options of Piazza already: how each is read, and its default.
+ * Values are kept as CONFIG GET shows them. The last directive of a name counts.
+ */
+import { PORT_MAX } from '../../common/address.ts';
+import {
+  events,
+  INT_MAX,
+  integer,
+  oneOf,
+  type Reader,
+  size,
+  yesOrNo,
+} from '../../redis/session/setting-values.ts';
+import { isText } from './directives.ts';
+
+const text: Reader = (bytes) =>
+  isText(bytes) && !bytes.includes(0) ? { value: bytes.toString() } : { why: 'must be text in UTF-8' };
+
+const fileName: Reader = (bytes) =>
+  bytes.length === 0 || bytes.includes('/') ? { why: "can't be a path, just a filename" } : text(bytes);
+
+/** With a character for each byte, as clients send it. */
+const password: Reader = (bytes) => ({ value: bytes.toString('latin1') });
+
+const permissions: Reader = (bytes) =>
+  /^0*[0-7]{1,3}$/.test(bytes.toString())
+    ? { value: parseInt(bytes.toString(), 8).toString(8) }
+    : { why: 'must be an octal number from 0 to 777' };
+
+/** Older ones may be named, but are never spoken. */
+const protocols: Reader = (bytes) => {
+  const names = bytes.toString().trim();
+  const isValid = names === '' || (/^(TLSv1(\.[1-3])?( +|$))+$/i.test(names) && /1\.[23]/.test(names));
+  return isValid ? { value: names } : { why: 'must name TLSv1.2 or TLSv1.3, or both' };
+};
+
+/** The empty text: there is none, or Piazza's own default holds. */
+const table = {
+  unixsocket: [text, ''],
+  unixsocketperm: [permissions, '0'],
+  unixsocketgroup: [text, ''],
+  requirepass: [password, ''],
+  aclfile: [text, ''],
+  'tls-port': [integer(0, PORT_MAX), '0'],
+  'tls-cert-file': [text, ''],
+  'tls-key-file': [text, ''],
+  'tls-key-file-pass': [text, ''],
+  'tls-ca-cert-file': [text, ''],
+  'tls-auth-clients': [oneOf('yes', 'no', 'optional'), 'yes'],
+  'tls-protocols': [protocols, ''],
+  'tls-ciphers': [text, ''],
+  'tls-ciphersuites': [text, ''],
+  maxclients: [integer(1, 2 ** 32 - 1), ''],
+  timeout: [integer(0, INT_MAX), '0'],
+  'notify-keyspace-events': [events, 'AKE'],
+  maxmemory: [size(0, 2n ** 64n - 1n), '0'],
+  logfile: [text, ''],
+  loglevel: [oneOf('debug', 'verbose', 'notice', 'warning', 'nothing'), 'notice'],
+  pidfile: [text, ''],
+  daemonize: [yesOrNo, 'no'],
+  supervised: [oneOf('no', 'auto', 'systemd', 'upstart'), 'no'],
+  dbfilename: [fileName, 'dump.rdb'],
+  appendfilename: [fileName, 'appendonly.aof'],
+  appenddirname: [fileName, 'appendonlydir'],
+} as const satisfies Readonly<Record<string, readonly [read: Reader, preset: string]>>;
+
+export type RedisName = keyof typeof table;
+export type RedisSettings = Readonly<Record<RedisName, string>>;
+
+// The keys of the table are its names.
+export const redisNames = Object.keys(table) as readonly RedisName[];
+
+export const isRedisName = (name: string): name is RedisName => Object.hasOwn(table, name);
+
+export const readerOf = (name: RedisName): Reader => table[name][0];
+
+// Each name is there.
+export const redisPresets = Object.fromEntries(
+  redisNames.map((name) => [name, table[name][1]]),
+) as RedisSettings;
+
+/** Never shown to anybody. */
+export const secretNames: readonly RedisName[] = ['requirepass', 'tls-key-file-pass'];
+
+/** If these are relative, they begin in `dir`, to which Redis changes. */
+export const pathNames: readonly RedisName[] = [
+  ...(['unixsocket', 'aclfile', 'logfile', 'pidfile'] as const),
+  ...(['tls-cert-file', 'tls-key-file', 'tls-ca-cert-file'] as const),
+];

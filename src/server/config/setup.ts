@@ -1,0 +1,145 @@
+/**
+ * All that `piazza-server` is told at its start. Flags win over the environment, and that over the file.
+ *
+ *     directives ─► `sorting.ts` ─► Piazza's options ─► `resolve.ts` ─┐
+ *                               └─► the settings of Redis ────────────┴─► a setup, or all complaints
+ */
+import { resolve, type Sources } from '../../common/config/resolve.ts';
+import type { ServerConfig } from '../../common/config/schema.ts';
+import { serverSettings } from '../../common/config/server-settings.ts';
+import type { TlsRules } from '../../common/config/tls-settings.ts';
+import type { UsersChange } from '../../redis/users/change.ts';
+import type { Hash } from '../../redis/users/rules.ts';
+import { type Complaint, complaintAbout, type Directive } from './directives.ts';
+import { pathNames, type RedisName, redisPresets, type RedisSettings } from './redis-settings.ts';
+import { sort, type Sorted } from './sorting.ts';
+import { usersChangeOf } from './users.ts';
+
+/** What both parts of a machine get from the settings of Redis, beside their options. */
+export interface Additions {
+  readonly tlsRules: TlsRules;
+  readonly usersChange: UsersChange | undefined;
+  readonly logFile: string | undefined;
+}
+
+export interface Setup {
+  /** `port` is the one that servers use and from which the others follow: `tls-port` if Redis would have no other. */
+  readonly config: ServerConfig & Additions;
+  /** Their paths are absolute. */
+  readonly redis: RedisSettings;
+  /** Where Redis would have its files: `dir` if one is given, or else the directory in which the program was started. */
+  readonly workDir: string;
+  /** Whether `port` is 0 in the sense of Redis: clients cannot use TCP without TLS. */
+  readonly isPlainOff: boolean;
+  /** With their values, some of which are passwords. */
+  readonly passedOver: ReadonlyMap<string, string>;
+  readonly warnings: readonly string[];
+}
+
+export interface Surroundings extends Pick<Sources, 'env' | 'exists' | 'file'> {
+  readonly hash: Hash;
+  /** Makes an absolute path, each part from the one before. */
+  readonly pathOf: (...parts: readonly string[]) => string;
+}
+
+export function setupOf(
+  directives: readonly (Directive | Complaint)[],
+  around: Surroundings,
+): Setup | { readonly complaints: readonly Complaint[] } {
+  const sorted = sort(directives);
+  const resolveWith = (more: Sources['commandLine']) =>
+    resolve('piazza-server', { ...around, commandLine: { ...sorted.flags, ...more }, lines: sorted.lines });
+  const given = resolveWith({});
+  if (given.kind === 'complaints') return { complaints: [...sorted.complaints, ...given.complaints] };
+
+  const { dir, port } = given.config;
+  const workDir = around.pathOf(dir === serverSettings.dir.preset ? '.' : dir);
+  const redis = redisSettingsOf(sorted, (path) => around.pathOf(workDir, path));
+  const hasTls = redis['tls-port'] !== '0';
+  const isPlainOff = port === 0 && (hasTls || redis.unixsocket !== '');
+  const moved = isPlainOff ? resolveWith({ port: redis['tls-port'] }) : given;
+  if (moved.kind === 'complaints') return moved;
+
+  const password = redis.aclfile === '' ? sorted.redis.get('requirepass')?.value : undefined;
+  const users = usersChangeOf(password, sorted.users, around.hash);
+  const complaints = [
+    ...sorted.complaints,
+    ...usersComplaints(sorted, redis, given.config),
+    ...tlsComplaints(sorted, redis, port),
+  ];
+  if (typeof users === 'string' || complaints.length > 0)
+    return { complaints: typeof users === 'string' ? [...complaints, users] : complaints };
+  const config = {
+    ...moved.config,
+    ...tlsOf(redis, isPlainOff),
+    usersFile: given.config.usersFile ?? (redis.aclfile || undefined),
+    usersChange: users,
+    logFile: redis.logfile || undefined,
+  };
+  const warnings = [...given.warnings, ...warningsOf(redis)];
+  return { config, redis, workDir, isPlainOff, passedOver: sorted.passedOver, warnings };
+}
+
+function redisSettingsOf(sorted: Sorted, absolute: (path: string) => string): RedisSettings {
+  const settings: Record<RedisName, string> = { ...redisPresets };
+  for (const [name, { value }] of sorted.redis)
+    settings[name] = value !== '' && pathNames.includes(name) ? absolute(value) : value;
+  return settings;
+}
+
+function tlsOf(
+  redis: RedisSettings,
+  isPlainOff: boolean,
+): Partial<ServerConfig> & { readonly tlsRules: TlsRules } {
+  if (redis['tls-port'] === '0') return { tlsRules: { isForServersOnly: isPlainOff } };
+  return {
+    tlsCert: redis['tls-cert-file'],
+    tlsKey: redis['tls-key-file'],
+    // With `optional`, Redis lets in whoever has no certificate.
+    tlsClientCa: redis['tls-auth-clients'] === 'yes' ? redis['tls-ca-cert-file'] : undefined,
+    tlsOnly: isPlainOff ? 'yes' : 'no',
+    tlsRules: {
+      passphrase: redis['tls-key-file-pass'] || undefined,
+      protocols: redis['tls-protocols'] || undefined,
+      ciphers: redis['tls-ciphers'] || undefined,
+      ciphersuites: redis['tls-ciphersuites'] || undefined,
+    },
+  };
+}
+
+function tlsComplaints(sorted: Sorted, redis: RedisSettings, port: number): readonly Complaint[] {
+  const from = sorted.redis.get('tls-port')?.from;
+  if (from === undefined || redis['tls-port'] === '0') return [];
+  const lacks = (name: RedisName): boolean => redis[name] === '';
+  return [
+    redis['tls-port'] === `${port}` && 'must differ from port, which may be 0',
+    (lacks('tls-cert-file') || lacks('tls-key-file')) && 'needs tls-cert-file and tls-key-file',
+    lacks('tls-ca-cert-file') &&
+      redis['tls-auth-clients'] === 'yes' &&
+      'needs tls-ca-cert-file, or tls-auth-clients no',
+  ].flatMap((why) => (why === false ? [] : [complaintAbout(from, why)]));
+}
+
+function usersComplaints(sorted: Sorted, redis: RedisSettings, config: ServerConfig): readonly Complaint[] {
+  const [user] = sorted.users;
+  if (user !== undefined && redis.aclfile !== '')
+    return [complaintAbout(user, 'users are defined either here or in an aclfile, not in both')];
+  const from = user ?? sorted.redis.get(redis.aclfile === '' ? 'requirepass' : 'aclfile')?.from;
+  const hasOwn = (config.password ?? config.passwordFile ?? config.usersFile) !== undefined;
+  return from !== undefined && hasOwn
+    ? [complaintAbout(from, 'cannot be combined with --password, --password-file or --users-file')]
+    : [];
+}
+
+const warningsOf = ({ maxmemory, aclfile, requirepass }: RedisSettings): readonly string[] => [
+  ...(maxmemory === '0'
+    ? []
+    : [
+        `maxmemory ${maxmemory} has no effect: no key is evicted, whatever maxmemory-policy says, and the data grows on disk. Give keys a time to live`,
+      ]),
+  ...(aclfile === '' || requirepass === ''
+    ? []
+    : [
+        `requirepass is ignored beside an aclfile, as in Redis: give the user default its password in ${aclfile}`,
+      ]),
+];

@@ -1,0 +1,161 @@
+/**
+ * Sorts directives by what becomes of them. Each is exactly one of these:
+ *
+ *     an option of Piazza     port, bind, dir, servers …           `common/config/resolve.ts` checks its value
+ *     a setting of Redis      unixsocket, requirepass, user …      `redis-settings.ts`
+ *     passed over             save, hz, io-threads …               `other-directives.ts`
+ *     a complaint             replicaof, an unknown name, a wrong value
+ *
+ * Invariant: no complaint has the value of a password, or a word that could be one.
+ */
+import { nearest } from '../../common/config/nearest.ts';
+import type { Found } from '../../common/config/resolve.ts';
+import { CONFIG_OPTION } from '../../common/config/schema.ts';
+import { serverSettings } from '../../common/config/server-settings.ts';
+import type { Setting } from '../../common/config/setting.ts';
+import { type Complaint, complaintAbout, type Directive } from './directives.ts';
+import { passedOver, refused } from './other-directives.ts';
+import { isRedisName, readerOf, type RedisName, redisNames } from './redis-settings.ts';
+
+export interface Sorted {
+  /** Piazza's options, from the command line and from files. The environment ranks between them. */
+  readonly flags: Record<string, string | readonly string[]>;
+  readonly lines: Map<string, Found>;
+  readonly redis: Map<RedisName, { readonly value: string; readonly from: Directive }>;
+  readonly users: Directive[];
+  /** With the last value of each. */
+  readonly passedOver: Map<string, string>;
+  readonly complaints: Complaint[];
+}
+
+const options: ReadonlyMap<string, Setting> = new Map(
+  Object.values(serverSettings).map((setting) => [setting.option, setting]),
+);
+
+const LOG_LEVELS: Readonly<Record<string, string>> = {
+  ...{ debug: 'debug', verbose: 'info', notice: 'info', warning: 'warn', nothing: 'error' },
+};
+
+/** Valkey's names for what is no JSON. */
+const TEXT_FORMATS = ['legacy', 'logfmt'];
+
+const COPIES_NAMES = ['min-replicas-to-write', 'min-slaves-to-write'];
+
+const known = [
+  ...options.keys(),
+  ...redisNames,
+  ...refused.keys(),
+  ...passedOver,
+  ...COPIES_NAMES,
+  'user',
+  'include',
+];
+
+export function sort(directives: readonly (Directive | Complaint)[]): Sorted {
+  const sorted: Sorted = {
+    ...{ flags: {}, lines: new Map(), redis: new Map(), users: [], passedOver: new Map(), complaints: [] },
+  };
+  for (const directive of directives) {
+    const complaint = typeof directive === 'string' ? directive : take(sorted, directive);
+    if (complaint !== undefined) sorted.complaints.push(complaint);
+  }
+  return sorted;
+}
+
+function take(sorted: Sorted, directive: Directive): Complaint | undefined {
+  const { name, line } = directive;
+  const setting = options.get(name);
+  if (setting !== undefined) return takeOption(sorted, directive, setting);
+  if (isRedisName(name)) return takeSetting(sorted, directive, name);
+  if (COPIES_NAMES.includes(name)) return takeCopies(sorted, directive);
+  if (name === 'user') sorted.users.push(directive);
+  else if (name === CONFIG_OPTION && line === undefined) sorted.flags[name] = valueOf(directive);
+  else return takeOther(sorted, directive);
+  return undefined;
+}
+
+function takeOption(sorted: Sorted, directive: Directive, setting: Setting): Complaint | undefined {
+  const { name, args, line } = directive;
+  const isList = ['addresses', 'hosts', 'names'].includes(setting.kind);
+  if (hasComment(directive) || (args.length !== 1 && !isList && name !== 'bind'))
+    return wrongCount(directive);
+  const typed = valueOf(directive);
+  if (isList) {
+    const before = line === undefined ? sorted.flags[name] : sorted.lines.get(name)?.raw;
+    setOption(
+      sorted,
+      directive,
+      name,
+      [...(typeof before === 'string' ? [before] : []), typed.replaceAll(/,? +/g, ',')].join(','),
+    );
+  } else {
+    const value = setting.kind === 'choice' ? typed.toLowerCase() : typed;
+    setOption(
+      sorted,
+      directive,
+      name,
+      name === 'log-format' && TEXT_FORMATS.includes(value) ? 'text' : value,
+    );
+  }
+  return undefined;
+}
+
+function setOption(sorted: Sorted, { name, line }: Directive, option: string, raw: string): void {
+  if (line === undefined) sorted.flags[option] = raw;
+  else sorted.lines.set(option, { raw, place: `${line}: ${name}` });
+}
+
+function takeSetting(sorted: Sorted, directive: Directive, name: RedisName): Complaint | undefined {
+  const [arg, ...more] = directive.args;
+  if (arg === undefined || more.length > 0) return wrongCount(directive);
+  const found = readerOf(name)(arg);
+  if ('why' in found) return complaintAbout(directive, found.why);
+  sorted.redis.set(name, { value: found.value, from: directive });
+  if (name === 'loglevel') setOption(sorted, directive, 'log-level', LOG_LEVELS[found.value] ?? 'info');
+  return undefined;
+}
+
+/** Redis counts the replicas, and Piazza the owner, too. */
+function takeCopies(sorted: Sorted, directive: Directive): Complaint | undefined {
+  const replicas = valueOf(directive);
+  if (!/^(\d|1[0-5])$/.test(replicas))
+    return complaintAbout(directive, 'must be a whole number from 0 to 15');
+  setOption(sorted, directive, 'min-copies', `${Number(replicas) + 1}`);
+  return undefined;
+}
+
+function takeOther(sorted: Sorted, directive: Directive): Complaint | undefined {
+  const { name, args } = directive;
+  const refusal = refused.get(name);
+  if (refusal === undefined && !passedOver.has(name)) return unknown(directive);
+  if (refusal !== undefined && refusal.harmless !== valueOf(directive).toLowerCase())
+    return complaintAbout(directive, `not supported: ${refusal.instead}`);
+  if (args.length === 0 && name !== 'save') return wrongCount(directive);
+  sorted.passedOver.set(name, valueOf(directive));
+  return undefined;
+}
+
+/** A line of a file may be a password that an editor has wrapped, or have one joined to the name. So that is not quoted. */
+function unknown({ name, line }: Directive): Complaint {
+  const near = nearest(/^[\w-]*/.exec(name)?.[0] ?? '', known);
+  const dashes = line === undefined ? '--' : '';
+  const hint = near === undefined ? '' : `; did you mean ${dashes}${near}?`;
+  if (line === undefined) return `unknown option --${name}${hint}`;
+  const shape = /^[\w.-]*$/.test(name)
+    ? ''
+    : ' (name and value are separated by a plain blank, and comments begin with #)';
+  return `${line}: unknown directive${shape}${hint}`;
+}
+
+const hasComment = ({ args }: Directive): boolean =>
+  args.slice(1).some((word) => word.toString().startsWith('#'));
+
+function wrongCount(directive: Directive): Complaint {
+  if (directive.args.length === 0) return complaintAbout(directive, 'needs a value');
+  const why = hasComment(directive)
+    ? 'a comment needs a line of its own'
+    : 'a value with blanks needs quotes';
+  return complaintAbout(directive, `wrong number of arguments: ${why}`);
+}
+
+const valueOf = ({ args }: Directive): string => args.map((word) => word.toString()).join(' ');

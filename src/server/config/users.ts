@@ -1,0 +1,49 @@
+/** The users that `requirepass` and the `user` lines of a configuration make. As in Redis, `user default` wins over `requirepass`. */
+import type { UsersChange } from '../../redis/users/change.ts';
+import { changedBy, type Hash, hasSpace, Mistake } from '../../redis/users/rules.ts';
+import { DEFAULT_USER, NO_RULES, OPEN_RULES, userWith } from '../../redis/users/user.ts';
+import type { User } from '../../redis/users/rights.ts';
+import { type Complaint, complaintAbout, type Directive } from './directives.ts';
+
+/** `password`: undefined if there is no `requirepass`. Without either, the users stay as they are. Only hashes leave here. */
+export function usersChangeOf(
+  password: string | undefined,
+  lines: readonly Directive[],
+  hash: Hash,
+): UsersChange | Complaint | undefined {
+  const passwords = password === undefined || password === '' ? [] : [hash(password)];
+  if (lines.length === 0) {
+    const words = [
+      'on',
+      'resetpass',
+      ...(passwords.length === 0 ? ['nopass'] : passwords.map((one) => `#${one}`)),
+    ];
+    return password === undefined ? undefined : { kind: 'set', name: DEFAULT_USER, words };
+  }
+  const users = new Map<string, User>();
+  for (const line of lines) {
+    const user = userOf(line, hash);
+    if (typeof user === 'string') return complaintAbout(line, user);
+    if (users.has(user.name)) return complaintAbout(line, 'this user is defined twice');
+    users.set(user.name, user);
+  }
+  if (!users.has(DEFAULT_USER))
+    users.set(
+      DEFAULT_USER,
+      userWith(DEFAULT_USER, { ...OPEN_RULES, isOpen: passwords.length === 0, passwords }),
+    );
+  return { kind: 'replace', lines: [...users.values()].map(({ line }) => line) };
+}
+
+/** A wrong rule may be a password without its `>`, so only its number is said. */
+function userOf({ args }: Directive, hash: Hash): User | string {
+  const [name, ...words] = args.map((word) => word.toString('latin1'));
+  if (name === undefined || name === '' || hasSpace(name)) return 'needs a name without blanks';
+  let rules = NO_RULES;
+  for (const [index, word] of words.entries()) {
+    const changed = changedBy(rules, word, hash);
+    if (changed instanceof Mistake) return `rule ${index + 1}: ${changed.text}`;
+    rules = changed;
+  }
+  return userWith(name, rules);
+}

@@ -1,0 +1,70 @@
+/** The addresses that `bind` names, as far as this machine has them. */
+import { lookup } from 'node:dns/promises';
+import { createServer } from 'node:net';
+
+import { ANY_IPV6_HOST, isAnyHost, isLoopback } from '../../common/address.ts';
+import { listen } from '../../common/io/listen.ts';
+import { codeOf } from '../../common/thrown.ts';
+import type { Setup } from '../config/setup.ts';
+
+/** As in Redis, an address of IPv6 takes no connections by IPv4. */
+const HOSTS: Readonly<Record<string, string>> = { '*': '0.0.0.0', '::': ANY_IPV6_HOST };
+
+const MISSING = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EPROTONOSUPPORT', 'ENOTFOUND'];
+
+/**
+ * The first one has all ports of the machine, and the others only those for clients. None: that of its entry in `--servers`.
+ * Rejects with a message for the user.
+ */
+export async function hostsOf({ config }: Setup): Promise<readonly string[]> {
+  const { bind, servers, port, tlsRules } = config;
+  if (tlsRules.isForServersOnly === true) return ['127.0.0.1'];
+  if (bind === undefined && servers.length > 0) return [];
+  // A port that the system chooses at one address may be taken at another.
+  const words = (bind ?? (port === 0 ? '127.0.0.1' : '127.0.0.1 -::1')).split(/[\s,]+/);
+  const hosts = [...new Set((await Promise.all(words.map(presentOf))).flat())];
+  if (hosts.length === 0)
+    throw new Error(`this machine has none of the addresses of bind ${words.join(' ')}`);
+  const own = await hostForServers(
+    hosts,
+    servers.map(({ host }) => host),
+  );
+  return own === undefined ? hosts : [own, ...hosts.filter((host) => host !== own)];
+}
+
+/** An address with `-` before it may be missing. */
+async function presentOf(word: string): Promise<readonly string[]> {
+  const name = word.replace(/^-/, '');
+  const host = HOSTS[name] ?? name;
+  if (name === word) return [host];
+  const server = createServer((socket) => socket.destroy());
+  try {
+    await listen(server, { host, port: 0 });
+    server.close();
+    return [host];
+  } catch (error) {
+    if (MISSING.includes(codeOf(error) ?? '')) return [];
+    throw error;
+  }
+}
+
+/** The one at which the other machines arrive. */
+async function hostForServers(
+  hosts: readonly string[],
+  servers: readonly string[],
+): Promise<string | undefined> {
+  if (servers.length === 0 || hosts.length === 1) return undefined;
+  const listed = [...servers, ...(await Promise.all(servers.map(addressesOf))).flat()];
+  return (
+    hosts.find((host) => listed.includes(host)) ??
+    hosts.find(isAnyHost) ??
+    hosts.find((host) => !isLoopback(host))
+  );
+}
+
+/** None if the name cannot be resolved. */
+export const addressesOf = (host: string): Promise<readonly string[]> =>
+  lookup(host, { all: true }).then(
+    (found) => found.map(({ address }) => address),
+    () => [],
+  );

@@ -1,0 +1,50 @@
+/**
+ * The log of `piazza-server`, for each of its threads. As in Redis, a `logfile` is opened anew for each line. So logrotate need
+ * only rename it, and lines of both threads do not mix.
+ */
+import { appendFileSync, mkdirSync } from 'node:fs';
+import { dirname } from 'node:path';
+
+import { createLog, type Log, type LogLevel, writeToStandardError } from '../../common/io/log.ts';
+import { messageOf } from '../../common/thrown.ts';
+
+export interface LogSettings {
+  readonly logFormat: 'text' | 'json';
+  readonly logLevel: LogLevel;
+  /** Undefined: standard error. */
+  readonly logFile: string | undefined;
+}
+
+export function logOf({ logFormat: format, logLevel: level, logFile }: LogSettings): Log {
+  if (logFile === undefined) return createLog({ format, level });
+  const write = (line: string): void => {
+    try {
+      // Nobody else adds the day, as the journal of systemd would.
+      appendFileSync(logFile, format === 'text' ? `${new Date().toISOString().slice(0, 10)} ${line}` : line);
+    } catch {
+      writeToStandardError(line);
+    }
+  };
+  const log = createLog({ format, level, write });
+  const terminal = createLog({ format, level });
+  return {
+    ...log,
+    // Whoever has started the server sees why it ends.
+    error: (text, fields) => {
+      log.error(text, fields);
+      terminal.error(text, fields);
+    },
+  };
+}
+
+/** Why no line could be written. Its directory is made, since that is often `dir`, which need not be there yet. */
+export function logFileComplaint({ logFile }: LogSettings): string | undefined {
+  if (logFile === undefined) return undefined;
+  try {
+    mkdirSync(dirname(logFile), { recursive: true });
+    appendFileSync(logFile, '');
+    return undefined;
+  } catch (error) {
+    return `cannot open the logfile (${messageOf(error)}): name another, or log to standard error with --logfile ""`;
+  }
+}

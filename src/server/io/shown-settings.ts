@@ -1,0 +1,59 @@
+/** Puts into force the settings that concern the connections of clients, and tells CONFIG of all, under the names of Redis. */
+import { resolve } from 'node:path';
+
+import type { Log } from '../../common/io/log.ts';
+import { clientsMaxOf, filesMax } from '../../redis/protocol/io/open-files.ts';
+import type { RespServer } from '../../redis/protocol/io/server.ts';
+import type { Settings } from '../../redis/session/settings.ts';
+import { idle } from '../../redis/session/settings-table.ts';
+import { redisNames, secretNames } from '../config/redis-settings.ts';
+import type { Setup } from '../config/setup.ts';
+
+interface Around {
+  readonly server: RespServer;
+  readonly settings: Settings;
+  readonly log: Log;
+  /** The address that it listens on if there is no `bind`. */
+  readonly host: string;
+}
+
+export function applySettings(setup: Setup, { server, settings, log, host }: Around): void {
+  const { config, redis, isPlainOff, passedOver } = setup;
+  const { maxclients, timeout } = redis;
+  const allowed = maxclients === '' ? server.connectionsMax : server.limitClients(Number(maxclients));
+  if (allowed < Number(maxclients))
+    log.warn(
+      `maxclients is ${allowed} instead of ${maxclients}, because this process may not open more files: raise ulimit -n, or LimitNOFILE=`,
+    );
+  server.closeIdleAfter(Number(timeout) * 1_000);
+  // What has no effect is shown as it was given, as after CONFIG SET. No bound of memory is, since somebody might rely on it.
+  const idleValues = idle.flatMap(([name, , read]) => {
+    const found = passedOver.has(name) ? read(Buffer.from(passedOver.get(name) ?? '')) : undefined;
+    return found !== undefined && 'value' in found ? [[name, found.value] as const] : [];
+  });
+  const shown = redisNames.filter((name) => name !== 'maxmemory' && !secretNames.includes(name));
+  settings.takeOver({
+    facts: [
+      ...idleValues,
+      ...shown.map((name) => [name, redis[name]] as const),
+      ['maxclients', `${allowed}`],
+      ['port', `${isPlainOff ? 0 : server.port}`],
+      ['host', config.bind ?? host],
+      ['dir', resolve(config.dir)],
+      ['protected-mode', config.protectedMode],
+      ['min-replicas-to-write', `${config.minCopies - 1}`],
+    ],
+    live: {
+      timeout: { apply: (seconds) => server.closeIdleAfter(Number(seconds) * 1_000) },
+      maxclients: { apply: (max) => void server.limitClients(Number(max)), refusalOf: tooManyFiles },
+    },
+  });
+}
+
+/** In the words of Redis. */
+function tooManyFiles(wanted: string): string | undefined {
+  const possible = clientsMaxOf(filesMax(), Number(wanted));
+  return possible < Number(wanted)
+    ? `The operating system is not able to handle the specified number of clients, try with ${possible}`
+    : undefined;
+}

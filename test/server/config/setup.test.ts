@@ -1,0 +1,225 @@
+import { expect } from 'chai';
+
+import { commandWordsOf, directivesIn } from '../../../src/server/config/directives.ts';
+import { type Setup, setupOf } from '../../../src/server/config/setup.ts';
+
+const hash = (password: string): string => Buffer.from(password, 'latin1').toString('hex').padStart(64, '0');
+const pathOf = (...parts: readonly string[]): string =>
+  parts.reduce(
+    (path, part) => (part.startsWith('/') ? part : part === '.' ? path : `${path}/${part}`),
+    '/cwd',
+  );
+
+function outcomeOf(text: string, argv: readonly string[] = [], env = {}) {
+  const lines = Buffer.from(text).toString('latin1').split('\n');
+  return setupOf([...directivesIn('redis.conf', lines), ...commandWordsOf(argv).flags], {
+    env,
+    hash,
+    pathOf,
+  });
+}
+
+function setup(text: string, argv: readonly string[] = [], env = {}): Setup {
+  const outcome = outcomeOf(text, argv, env);
+  if ('complaints' in outcome) throw new Error(outcome.complaints.join('\n'));
+  return outcome;
+}
+
+function complaints(text: string, argv: readonly string[] = []): string {
+  const outcome = outcomeOf(text, argv);
+  return 'complaints' in outcome ? outcome.complaints.join('\n') : '';
+}
+
+describe('the setup of piazza-server', () => {
+  describe('from a file', () => {
+    it('takes names in any case, quotes, escapes and the last of two lines', () => {
+      const { config, redis } = setup(
+        `PORT 1\n  Port "7777"  \r\n# port 2\nlogfile "/a b/\\x41"\npidfile '/it\\'s'\nprotected-mode NO`,
+      );
+      expect(config).to.include({ port: 7777, httpPort: 7857, protectedMode: 'no', logFile: '/a b/A' });
+      expect(redis.pidfile).to.equal("/it's");
+    });
+
+    it('ranks below the environment, and that below the flags', () => {
+      const env = { PIAZZA_PORT: '2', PIAZZA_DATABASES: '2' };
+      const { config } = setup('port 1\ndatabases 1\ndir /d', ['--port', '3'], env);
+      expect(config).to.include({ port: 3, databases: 2, dir: '/d' });
+    });
+
+    it('has options of Piazza, whose lists grow with each line', () => {
+      const { config } = setup(
+        'servers a b:7\nservers c\nsecret-file /s\nmin-replicas-to-write 1\nloglevel warning',
+      );
+      expect(config.servers.map(({ host }) => host)).to.deep.equal(['a', 'b', 'c']);
+      expect(config).to.include({ secretFile: '/s', minCopies: 2, logLevel: 'warn' });
+    });
+
+    it('has paths that begin in dir, wherever that line stands', () => {
+      expect(setup('unixsocket r.sock\ndir /d').redis.unixsocket).to.equal('/d/r.sock');
+      expect(setup('unixsocket r.sock').redis.unixsocket).to.equal('/cwd/r.sock');
+    });
+
+    it('lists what it passes over, and warns of a bound on memory', () => {
+      const { passedOver, warnings } = setup(
+        'save 60 1\nhz 10\nsave ""\nreplicaof NO ONE\ncluster-enabled no\nmaxmemory 2kb',
+      );
+      expect([...passedOver.keys()]).to.deep.equal(['save', 'hz', 'replicaof', 'cluster-enabled']);
+      expect(warnings.join()).to.match(/^maxmemory 2048 has no effect/);
+      expect(setup('maxmemory 0\nmaxmemory-policy allkeys-lru').warnings).to.deep.equal([]);
+    });
+
+    for (const [line, expected] of [
+      ['replicaof a 1', /replicaof: not supported: .*--servers/],
+      ['SLAVEOF a 1', /slaveof: not supported/],
+      ['cluster-enabled yes', /cluster-enabled: not supported: .*--partitions/],
+      ['loadmodule /m.so', /loadmodule: not supported/],
+      ['rename-command FLUSHALL ""', /rename-command: not supported: .*-flushall/],
+      ['prot 1', /unknown directive; did you mean port\?/],
+      ['port abc', /port: must be a whole number/],
+      ['port 1 # ours', /a comment needs a line of its own/],
+      ['bind ::1 # ours', /a comment needs a line of its own/],
+      ['timeout', /timeout: needs a value/],
+      ['dir "/a', /unbalanced quotes/],
+      ['maxmemory 1tb', /must be a memory value/],
+      ['unixsocketperm 778', /octal/],
+      ['dbfilename a/b', /just a filename/],
+      ['tls-port 1', /needs tls-cert-file and tls-key-file/],
+      ['tls-protocols TLSv1.1', /must name TLSv1.2 or TLSv1.3/],
+    ] as const)
+      it(`refuses ${line} with its line`, () => {
+        expect(complaints(`# head\n\n${line}`))
+          .to.match(/^redis\.conf:3: /)
+          .and.match(expected);
+      });
+
+    it('takes comments in any encoding, but no values', () => {
+      const found = directivesIn('f', ['# gr\xfc\xdfe', 'requirepass gr\xfc\xdfe', 'p\0o\0r\0t\0']);
+      expect(found).to.deep.equal(
+        [2, 3].map((line) => `f:${line}: has bytes that are not UTF-8: save the file as UTF-8`),
+      );
+    });
+
+    it('never quotes what may be a password', () => {
+      const lines = [
+        'sesame',
+        'requirepass=sesame',
+        'requirepass\u00a0sesame',
+        'requirepass open sesame',
+        'requirepass "sesame',
+      ];
+      for (const line of [
+        ...lines,
+        'user a on sesame',
+        'user a <sesame',
+        'port 1 requirepass sesame',
+        'password a sesame',
+      ])
+        expect(complaints(line), line)
+          .to.match(/^redis\.conf:1: /)
+          .and.not.include('sesame');
+      for (const argv of [
+        ['--requirepas', 'sesame'],
+        ['--requirepas=sesame'],
+        ['--requirepas sesame'],
+        ['a', 'sesame'],
+      ])
+        expect(complaints('', argv))
+          .to.match(/option/)
+          .and.not.include('sesame');
+    });
+  });
+
+  describe('from flags', () => {
+    it('takes several words for one, in all the ways of Redis', () => {
+      const { config, redis, passedOver } = setup('', [
+        ...[
+          '--save',
+          '--bind',
+          '*',
+          '-::*',
+          '--port 7',
+          '--timeout=9',
+          '--requirepass',
+          '--x',
+          '--save',
+          '60',
+          '1',
+        ],
+      ]);
+      expect(config).to.include({ bind: '* -::*', port: 7 });
+      expect(redis).to.include({ timeout: '9', requirepass: '--x' });
+      expect(passedOver.get('save')).to.equal('60 1');
+    });
+
+    it('takes an empty word for no value', () => {
+      expect(setup('logfile /l', ['--logfile', '', '--save', '']).config.logFile).to.equal(undefined);
+    });
+
+    it('knows the file by its place, and standard input by a dash at either end', () => {
+      expect(commandWordsOf(['a.conf', '--port', '1', '-'])).to.include({ file: 'a.conf', readsInput: true });
+      expect(commandWordsOf(['-', '--port', '1'])).to.include({ file: undefined, readsInput: true });
+      expect(commandWordsOf(['--requirepass', '-', '--port', '1'])).to.include({ readsInput: false });
+    });
+  });
+
+  describe('of ports', () => {
+    const TLS = 'tls-cert-file /c\ntls-key-file /k\ntls-ca-cert-file /a\n';
+
+    it('lets the system choose for port 0 only if clients have no other way in', () => {
+      expect(setup('port 0')).to.include({ isPlainOff: false });
+      expect(setup('port 0\nunixsocket /s').config.tlsRules).to.deep.equal({ isForServersOnly: true });
+    });
+
+    it('goes by tls-port if there is no other', () => {
+      const { config } = setup(`${TLS}port 0\ntls-port 6380`);
+      expect(config).to.include({ port: 6380, httpPort: 6460, tlsOnly: 'yes', tlsClientCa: '/a' });
+    });
+
+    it('leaves port to plain text beside a tls-port, and certificates unused without one', () => {
+      const { config } = setup(`${TLS}tls-port 6380\ntls-auth-clients optional`);
+      expect(config).to.include({ port: 6379, tlsOnly: 'no', tlsCert: '/c', tlsClientCa: undefined });
+      expect(setup(TLS).config.tlsCert).to.equal(undefined);
+    });
+  });
+
+  describe('of users', () => {
+    const linesOf = (text: string): readonly string[] => {
+      const change = setup(text).config.usersChange;
+      return change?.kind === 'replace' ? change.lines : [];
+    };
+
+    it('hashes the bytes of requirepass, and takes an empty one for none', () => {
+      expect(setup('requirepass "ü\\xff"').config.usersChange).to.deep.include({
+        words: ['on', 'resetpass', `#${hash('\xc3\xbc\xff')}`],
+      });
+      expect(setup('requirepass ""').config.usersChange).to.deep.include({
+        words: ['on', 'resetpass', 'nopass'],
+      });
+      expect(setup('').config.usersChange).to.equal(undefined);
+    });
+
+    it('keeps requirepass beside other users, unless a line defines default', () => {
+      expect(linesOf('user a on ">b c" ~* +get\nrequirepass p')).to.deep.equal([
+        `user a on #${hash('b c')} ~* resetchannels -@all +get`,
+        `user default on #${hash('p')} ~* &* +@all`,
+      ]);
+      expect(linesOf('user default off\nrequirepass p')).to.deep.equal([
+        'user default off resetchannels -@all',
+      ]);
+    });
+
+    it('ignores requirepass beside an aclfile, and says so', () => {
+      const { config, warnings } = setup('aclfile /u\nrequirepass p');
+      expect(config).to.include({ usersFile: '/u', usersChange: undefined });
+      expect(warnings.join()).to.include('requirepass is ignored');
+    });
+
+    it('refuses what contradicts itself', () => {
+      expect(complaints('aclfile /u\nuser a')).to.match(/:2: user: .*not in both/);
+      expect(complaints('user a\nuser a')).to.match(/:2: user: .*twice/);
+      expect(complaints('requirepass p', ['--password-file', '/p'])).to.match(
+        /:1: requirepass: cannot be combined/,
+      );
+    });
+  });
+});
