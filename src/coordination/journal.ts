@@ -29,6 +29,8 @@ export interface Journal {
   readonly start: number;
   /** How this server is called, if there are several. It is not kept. */
   readonly server?: string;
+  /** The slave in the process of the leader before this one, if that has fallen silent. It is not kept. */
+  readonly silent?: SlaveId | undefined;
   /** What all servers of the cluster can (`common/level.ts`). */
   readonly level: number;
   readonly slaves: readonly SlaveRecord[];

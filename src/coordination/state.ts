@@ -378,6 +378,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     if (stage === 'dead') continue;
     stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce: boot.nonce, now });
     stepTally(state.tally, { kind: 'link-closed', slave });
+    if (slave === journal.silent) stepTally(state.tally, { kind: 'silent-before', slave });
   }
   return state;
 }

@@ -41,6 +41,8 @@ const OPERATOR_MS = { least: 300, most: 3_000 };
 export interface Arrangement {
   /** How many coordination servers there are. */
   readonly servers: number;
+  /** How many slaves there are at first, if that is planned: they may share the machines of the servers (`machines.ts`). */
+  readonly slaves?: number;
   readonly readFrom: 'owner' | 'any';
   /** Over how many zones its slaves are spread; 0: they have none. */
   readonly zones: number;

@@ -99,8 +99,9 @@ export class OtherServers {
 
   /** A server that is not in its own list comes after all of them. */
   get company(): Company {
-    const { length } = this.#options.servers;
-    return length === 0 ? ALONE : { place: this.#place < 0 ? length : this.#place, servers: length };
+    const names = this.#options.servers.map(formatAddress);
+    const servers = names.length;
+    return servers === 0 ? ALONE : { place: this.#place < 0 ? servers : this.#place, servers, names };
   }
 
   /** The addresses of servers whose link has ended, and of those in the list that have never answered. */

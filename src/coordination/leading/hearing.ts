@@ -15,9 +15,18 @@ const LEAST_MS = 30;
 
 const CANDIDATE_MS = 500;
 
+interface Places {
+  /** Of this server among all. */
+  readonly place: number;
+  /** Those in the list. */
+  readonly names?: readonly string[];
+}
+
 export class Hearing {
   #heard: { readonly server: string; readonly until: Instant; readonly isLeader: boolean } | undefined;
   #freeSince: Instant;
+  /** The server that was heard last. Nobody waits for its turn. */
+  #gone: string | undefined;
   readonly #chanceMs: number;
 
   /** `chance`: below 1. Two servers may have the same place. */
@@ -40,6 +49,7 @@ export class Hearing {
   lost(server: string, now: Instant): void {
     if (this.#heard?.server !== server) return;
     this.#heard = undefined;
+    this.#gone = server;
     this.#freeSince = now;
   }
 
@@ -61,9 +71,10 @@ export class Hearing {
     return this.#heard?.isLeader === true ? server : undefined;
   }
 
-  /** When this server may stand, if it hears nobody until then. `place`: among all servers. */
-  standsAt(now: Instant, place: number): Instant {
+  /** When this server may stand, if it hears nobody until then. */
+  standsAt(now: Instant, { place, names = [] }: Places): Instant {
     if (this.whom(now) !== undefined) return FOREVER;
-    return after(this.#freeSince, LEAST_MS + place * TURN_MS + this.#chanceMs);
+    const turn = names.slice(0, place).some((server) => server === this.#gone) ? place - 1 : place;
+    return after(this.#freeSince, LEAST_MS + turn * TURN_MS + this.#chanceMs);
   }
 }

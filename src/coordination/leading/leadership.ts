@@ -80,6 +80,8 @@ export interface Company {
   readonly place: number;
   /** How many the list names. */
   readonly servers: number;
+  /** Of our links to them, in the order of the list. */
+  readonly names?: readonly string[];
 }
 
 export const ALONE: Company = { place: 0, servers: 1 };
@@ -180,7 +182,7 @@ export class Leadership {
 
   /** There are no others: nobody else can lead, so there is nobody to wait for. */
   #standsAt(now: Instant): Instant {
-    return this.#hasOthers ? this.#hearing.standsAt(now, this.#options.company().place) : now;
+    return this.#hasOthers ? this.#hearing.standsAt(now, this.#options.company()) : now;
   }
 
   #defers(now: Instant): boolean {

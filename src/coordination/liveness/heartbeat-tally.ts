@@ -11,7 +11,8 @@
  * The rules are in `failure-detector.ts`. What happens after a death is up to the planner.
  *
  * A slave counts as heard in the window in which it enrols. So after a start of the server, when all slaves in the
- * journal are enrolled at once, everybody has one full window before anybody is declared dead.
+ * journal are enrolled at once, everybody has one full window before anybody is declared dead. Only one that is known to be
+ * silent already is judged at the end of that window.
  *
  * On busy machines signs of life arrive late, and every slave gets more time. `lateness.ts` computes how much, from
  * what the coordinator notes there.
@@ -46,6 +47,8 @@ export interface Identity {
 export type Input =
   | ({ readonly kind: 'enrolled'; readonly now: Instant } & Identity)
   | { readonly kind: 'withdrawn'; readonly slave: SlaveId }
+  /** Its process had been silent for a window when it was enrolled. */
+  | { readonly kind: 'silent-before'; readonly slave: SlaveId }
   | ({ readonly kind: 'beat'; readonly unheard: readonly SlaveId[]; readonly now: Instant } & Identity & Beat)
   /** The slave's control link. The caller must leave out links of earlier starts. */
   | { readonly kind: 'link-closed' | 'link-opened'; readonly slave: SlaveId }
@@ -186,6 +189,8 @@ function dispatch(state: State, input: Input): readonly Effect[] {
     case 'withdrawn':
       state.pulses.delete(input.slave);
       return [];
+    case 'silent-before':
+      return onSilentBefore(state, input.slave);
     case 'beat':
       return onBeat(state, input);
     case 'link-closed':
@@ -222,6 +227,14 @@ function onEnrolled(
     unheard: new Map(),
   });
   return before && isSuspect(before) ? [{ kind: 'back', slave }] : [];
+}
+
+function onSilentBefore({ pulses, config }: State, slave: SlaveId): readonly Effect[] {
+  const pulse = pulses.get(slave);
+  if (pulse === undefined) return [];
+  pulse.heard = 0;
+  pulse.quietSince = after(pulse.quietSince, -config.windowMs);
+  return [];
 }
 
 function onBeat(

@@ -9,6 +9,7 @@ import type { Attendance } from '../../../src/common/message/servers.ts';
 import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
 import { instant, type Instant } from '../../../src/common/time.ts';
 import type { View } from '../../../src/common/view.ts';
+import { Hearing } from '../../../src/coordination/leading/hearing.ts';
 import { Leadership } from '../../../src/coordination/leading/leadership.ts';
 import { timed } from '../../simulation/disk.ts';
 
@@ -194,6 +195,18 @@ describe('several coordination servers', () => {
     bench.run(10_000);
     expect(bench.story).to.deep.equal(['P leads', 'Q leads', 'P steps aside']);
   });
+});
+
+it('a coordination server does not wait for the turn of the leader that it has lost', () => {
+  const names = ['P', 'Q', 'R'];
+  const standsWithout = (leader: string, place: number): number => {
+    const hearing = new Hearing(instant(0), 0);
+    hearing.heard(leader, instant(0), 1_000);
+    hearing.lost(leader, instant(0));
+    return hearing.standsAt(instant(0), { place, names });
+  };
+  expect([standsWithout('P', 1), standsWithout('P', 2)]).to.deep.equal([30, 180]);
+  expect([standsWithout('R', 0), standsWithout('R', 1)]).to.deep.equal([30, 180]);
 });
 
 describe('several coordination servers without a journal', () => {

@@ -143,7 +143,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: 'return this.#hasOthers ? this.#hearing.standsAt(now, this.#options.company().place) : now;',
+        find: 'return this.#hasOthers ? this.#hearing.standsAt(now, this.#options.company()) : now;',
         replace: 'return now;',
       },
       {
@@ -185,7 +185,7 @@ export const journal: readonly Bug[] = [
     rule: 'J15',
     leavesOut:
       'The vote of a server that is away goes to slaves: when it returns, two of three may be no majority.',
-    test: 'test/coordination/leading/absent-keepers.test.ts',
+    worlds: { servers: 3, slaves: 3, kinds: ['crash-in-turn'], troubledMs: 3_000 },
     edits: [{ file: LEADERSHIP, find: 'seats: [...seats, ...kept]', replace: 'seats' }],
   },
   {
