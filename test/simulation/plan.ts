@@ -8,6 +8,7 @@ import { type Replication, REPLICATIONS, traits } from '../../src/common/replica
 import type { ClusterSettings } from '../../src/common/view.ts';
 import { CALM_POLICY, type Policy } from '../../src/coordination/membership/grace.ts';
 import type { Fault, FaultKind } from './faults.ts';
+import { hasMachines } from './machines.ts';
 import { isOfServers, SERVER_FAULTS } from './server-faults.ts';
 import { CALM, type Weather } from './weather.ts';
 import { type Manner, MANNERS } from './workload.ts';
@@ -89,6 +90,7 @@ const MIX: Readonly<Record<FaultKind, readonly [weight: number, msLeast: number,
   'lose-server': [5, 20, 3_000],
   'cut-server': [10, 100, 6_000],
   'crash-server-behind': [8, 300, 8_000],
+  'crash-in-turn': [4, 500, 5_000],
   stranger: [6, 500, 8_000],
   repeat: [4, 500, 6_000],
 };
@@ -195,7 +197,7 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
   const replication = chosenOr(choice.replication, REPLICATIONS, between);
   const span = { from: quietMs, to: QUIET_MS + troubledMs, aims };
   const more = moreFaults({ choice, kinds }, span, between);
-  const { servers, faults: ofServers } = serversOf(seed, { choice, kinds }, span);
+  const { servers, faults: ofServers } = serversOf(seed, { choice, kinds }, { ...span, slaves });
   const busy = busyFaults(seed, { choice, kinds }, span);
   return {
     ...{
@@ -286,7 +288,7 @@ function moreFaults(chosen: Chosen, { from, to, aims }: Span, between: Between):
 function serversOf(
   seed: number,
   chosen: Chosen,
-  { from, to }: Span,
+  { from, to, slaves }: Span & { readonly slaves: number },
 ): { readonly servers: number; readonly faults: readonly Fault[] } {
   const random = prng(seed + SERVERS_SEED);
   const between = (least: number, most: number): number => least + below(random, most - least + 1);
@@ -297,6 +299,9 @@ function serversOf(
   const faults: Fault[] = [];
   for (let at = from; at < to; at += between(1, 2 * everyMs))
     faults.push(faultOf(at, { kinds: SERVER_FAULTS, aims: [1, 2, 3].slice(0, servers) }, between));
+  if (hasMachines({ servers, slaves }))
+    for (let left = between(1, 3); left > 0; left -= 1)
+      faults.push(faultOf(between(from, to - 1), { kinds: ['crash-in-turn'], aims: [1, 2, 3] }, between));
   return { servers, faults };
 }
 

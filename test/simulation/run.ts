@@ -4,6 +4,7 @@
  *     npm run sim -- --seed 7 [--count 100 | --seconds 120] [--replication chain] [--servers 3] [--story] [--shrink] [--twice]
  *
  * `--shiviz FILE [--partition 13] [--from 3500 --to 6000]` draws a run as a space-time diagram (`space-time.ts`).
+ * `--troubled 20000` makes the trouble last for so many milliseconds, for more seeds in the same time.
  * `--story` tells each run; `--shrink` looks for a shorter plan that fails too, and tells that one; `--twice`
  * runs each seed twice and compares. What a run never reached it has not tested: with forty seeds or more,
  * something on the list of what should happen that never did is a failure too.
@@ -33,6 +34,7 @@ const { values } = parseArgs({
     partitions: { type: 'string' },
     replication: { type: 'string' },
     faults: { type: 'string' },
+    troubled: { type: 'string' },
     shiviz: { type: 'string' },
     partition: { type: 'string' },
     from: { type: 'string', default: '0' },
@@ -51,6 +53,7 @@ const choice: Choice = {
   partitions: numberOf(values.partitions),
   replication: REPLICATIONS.find((name) => name === values.replication),
   kinds: faultsNamed(values.faults),
+  ...(values.troubled !== undefined && { troubledMs: Number(values.troubled) }),
 };
 
 const frame: Frame = {
@@ -132,7 +135,9 @@ function main(): void {
     `${sum.runs - sum.failed.length} passed, ${sum.failed.length + Math.sign(missing.length)} failed`,
   );
   const [seed] = sum.failed;
-  if (seed !== undefined) console.log(`to watch it: npm run lab -- --seed ${seed}${optionsText()}`);
+  // The laboratory knows only runs of the usual length.
+  const how = values.troubled === undefined ? 'lab --' : `sim -- --story --troubled ${values.troubled}`;
+  if (seed !== undefined) console.log(`to watch it: npm run ${how} --seed ${seed}${optionsText()}`);
   process.exitCode = sum.failed.length + missing.length > 0 ? 1 : 0;
 }
 

@@ -3,6 +3,7 @@ import { slaveId } from '../../src/common/ids.ts';
 import type { Cluster } from './cluster.ts';
 import type { CoordinationProcess } from './coordination.ts';
 import { crashServer, crashServerBehind, cutFor, standStill } from './damage.ts';
+import { crashInTurn } from './machines.ts';
 import { SERVER_WORDS, wordOf } from './traps.ts';
 
 const KINDS = [
@@ -18,10 +19,10 @@ const KINDS = [
 
 export const SERVER_FAULTS: readonly ServerFaultKind[] = KINDS;
 
-export type ServerFaultKind = (typeof KINDS)[number];
+export type ServerFaultKind = (typeof KINDS)[number] | 'crash-in-turn';
 
 export const isOfServers = (kind: string): kind is ServerFaultKind =>
-  SERVER_FAULTS.some((known) => known === kind);
+  kind === 'crash-in-turn' || SERVER_FAULTS.some((known) => known === kind);
 
 /** Whether the next server is struck, too. */
 export const isOfTwo = (number: number): boolean => number % 4 === 0;
@@ -50,6 +51,10 @@ const hands: Readonly<Record<ServerFaultKind, Hand>> = {
     if (cluster.loseServer(server)) cluster.world.in(ms, () => cluster.startServer(server));
   },
   'cut-server': cutServer,
+  'crash-in-turn': (cluster, server, ms, number) => {
+    const first = cluster.servers.indexOf(server);
+    crashInTurn(cluster, first, (first + 1 + (number % 2)) % cluster.servers.length, ms);
+  },
   // All that it says to other servers takes longer, and keeps its order.
   'slow-server-links': (cluster, server, ms) => {
     cluster.between.lags.set(server, { until: cluster.world.now + ms, ms: cluster.world.between(50, 2_500) });

@@ -5,7 +5,8 @@ import { Failure, OK, type Reply } from '../../src/common/reply.ts';
 import { CALM_POLICY } from '../../src/coordination/membership/grace.ts';
 import { Cluster } from './cluster.ts';
 import { strike } from './faults.ts';
-import { USUAL_PACE } from './plan.ts';
+import { planOf, USUAL_PACE } from './plan.ts';
+import { attempt, complaintOf } from './trial.ts';
 import { World } from './world.ts';
 
 const SETTINGS = {
@@ -58,4 +59,15 @@ describe('several coordination servers', () => {
     cluster.world.runUntil(20_000);
     expect([leadersOf(cluster), cluster.reigns, cluster.health]).to.deep.equal([['C2'], 2, 'healthy']);
   });
+});
+
+describe('three machines', () => {
+  for (const partitions of [1, 8])
+    it(`serve ${partitions} partitions when two have died in turn, and the first is back`, () => {
+      const shape = { servers: 3, slaves: 3, replicas: 3, partitions, replication: 'successor' } as const;
+      const trouble = { kinds: ['crash-in-turn'], troubledMs: 3_000, pace: USUAL_PACE } as const;
+      const outcome = attempt(planOf(1, { ...shape, ...trouble, clients: ['gateway'] }));
+      expect(complaintOf(outcome)).to.equal(undefined);
+      expect(outcome.story.filter((line) => /machine \d is back/.test(line))).to.have.length(2);
+    }).timeout(30_000);
 });

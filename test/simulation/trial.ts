@@ -3,9 +3,11 @@
  *
  * What must hold: the truths at every event (`truths.ts`), every history linearizable, reads at copies never
  * made up and never going back, an answer to everything that was asked of a server that could answer, and,
- * once the trouble is over, a healthy cluster that answers for every key within bounded time.
+ * once the trouble is over, a healthy cluster that answers for every key within bounded time. Three machines must do that
+ * again when two of them have died in turn, and the first is back.
  */
 import { invariant } from '../../src/common/invariant.ts';
+import { traits } from '../../src/common/replication.ts';
 import { partitionOf } from '../../src/common/slot.ts';
 import type { ClusterSettings } from '../../src/common/view.ts';
 import { judgeCopies } from '../judge/copies.ts';
@@ -15,6 +17,7 @@ import { slotOfName } from './databases.ts';
 import { Cluster } from './cluster.ts';
 import type { Coverage } from './coverage.ts';
 import { type FaultKind, makePeace, strike } from './faults.ts';
+import { crashMachine, hasMachines, MACHINES, startMachine } from './machines.ts';
 import type { Onlooker } from './onlooker.ts';
 import { isHarmless, type Pace, type Plan, QUIET_MS, USUAL_PACE } from './plan.ts';
 import { Workload } from './workload.ts';
@@ -46,6 +49,8 @@ const healingMsOf = ({ promiseMs }: Pace): number =>
 
 /** What was broken last comes back by itself within this: operators, timers, late messages. */
 const SETTLING_MS = 6_000;
+/** The end of a link may be noticed so late. */
+const NOTICING_MS = 2_000;
 const READING_MS = 12_000;
 
 /** `onlooker` watches what happens. */
@@ -145,6 +150,7 @@ export class Trial {
     yield { until: peaceAt + SETTLING_MS };
     cluster.forfeitAgain();
     yield { until: peaceAt + healingMsOf(plan.pace), isOver: () => cluster.health === 'healthy' };
+    if (hasMachines(plan) && cluster.health === 'healthy') yield* this.#loseTwoInTurn();
     this.#health = cluster.health;
     const { reigns } = cluster;
     yield* this.#lookBack();
@@ -153,6 +159,44 @@ export class Trial {
       () =>
         `the leader changed ${cluster.reigns - reigns} times in a healthy cluster to which nothing is done`,
     );
+  }
+
+  /** Two machines of three are enough, whichever two, and in whatever order they failed (J15). */
+  *#loseTwoInTurn(): Generator<Leg, void> {
+    const { cluster } = this;
+    const { world } = cluster;
+    const first = world.pick(MACHINES);
+    const second = world.pick(MACHINES.filter((place) => place !== first));
+    yield* this.#goOn(`machine ${first + 1} dies`, () => crashMachine(cluster, first));
+    cluster.say(`── machine ${second + 1} dies`);
+    crashMachine(cluster, second);
+    yield { until: world.now + world.between(20, 3_000) };
+    yield* this.#goOn(`machine ${first + 1} is back`, () => startMachine(cluster, first));
+    // Where members elect their owner, one that has missed more than the log holds helps no majority (R16).
+    if (!traits[this.#plan.replication].isSelfGoverned) yield* this.#expectAnswers();
+    yield* this.#goOn(`machine ${second + 1} is back`, () => startMachine(cluster, second), 'healthy');
+  }
+
+  *#expectAnswers(): Generator<Leg, void> {
+    let unread: readonly string[] | undefined;
+    this.#workload.readAll((names) => (unread = names));
+    yield { until: this.cluster.world.now + READING_MS, isOver: () => unread !== undefined };
+    invariant(
+      unread?.length === 0,
+      () => `two machines do not answer for ${unread?.join(', ') ?? 'any key'}`,
+    );
+  }
+
+  /** After this has happened, and everybody has noticed, the cluster must come to rest with all its data. */
+  *#goOn(what: string, happen: () => void, worst = 'degraded'): Generator<Leg, void> {
+    const { cluster } = this;
+    const { pace } = this.#plan;
+    cluster.say(`── ${what}`);
+    happen();
+    yield { until: cluster.world.now + NOTICING_MS + 3 * pace.windowMs };
+    const isAtRest = (): boolean => cluster.health === 'healthy' || cluster.health === worst;
+    yield { until: cluster.world.now + healingMsOf(pace), isOver: isAtRest };
+    invariant(isAtRest(), () => `${what}, and long after that the cluster is ${cluster.health}`);
   }
 
   /** What strangers say, and what comes a second time, costs no slave its place, and no leader. */
