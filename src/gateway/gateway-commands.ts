@@ -30,7 +30,6 @@ import { type Request, requestOf } from '../redis/protocol/request.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
 import { isScript } from '../redis/scripting/script-words.ts';
 import { asksForChanges } from '../redis/session/audience.ts';
-import type { Message } from '../redis/session/channels.ts';
 import {
   type Client,
   type DeskConnection as Connection,
@@ -337,7 +336,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     const { database, user } = connection;
     const place = placeOf(command, scripts, { database, user, wall: clock.wall() });
     if ('reply' in place) {
-      for (const message of place.messages) this.desk.audience.publish(message);
+      this.desk.publishFor(connection.id, place.messages);
       return connection.reply(place.reply);
     }
     const raw = this.#shaped(connection, inNameOf(connection, [...head, ...args]));
@@ -463,10 +462,6 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   ): void {
     const ticket = holding(connection, connection.defer());
     begin((refusal) => ticket.answer(refusal === undefined ? reply : new Failure(`ERR ${refusal}`)));
-  }
-
-  publish(message: Message): void {
-    this.#host.publish?.(message);
   }
 
   #trace(connection: Connection, words: readonly Buffer[]): void {

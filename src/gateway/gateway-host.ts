@@ -5,7 +5,6 @@ import type { Happening } from '../common/runner.ts';
 import type { Answerer } from '../redis/commands/cluster-commands.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
 import type { LibrariesChange } from '../redis/scripting/libraries.ts';
-import type { Message } from '../redis/session/channels.ts';
 import type { DeskConnection as Connection } from '../redis/session/front-desk.ts';
 import type { UsersRequest } from '../redis/users/change.ts';
 import type { Input } from './gateway.ts';
@@ -25,8 +24,6 @@ type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | 
 /** The process around it. */
 export interface GatewayHost {
   readonly relay: ChangeRelay;
-  /** Passes a published message on to other servers. */
-  publish?(message: Message): void;
   /** Passes an input to the machine. */
   feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' }>>): void;
   /** Answers `PIAZZA word …`. */

@@ -23,13 +23,12 @@ import type { PeerMessage } from './peers/messages.ts';
 import { AnswerCache } from './storage/answer-cache.ts';
 import { emptyRecordLog, type RecordLog } from './log/record-log.ts';
 import { BusySlaves } from './replication/busy-slaves.ts';
-import { type Answer, Outbox } from './replication/outbox.ts';
+import { type Answer, Outbox, type Published } from './replication/outbox.ts';
 import { protocols } from './replication/protocols.ts';
 import { type Continuation, emptyReplica, type Host, type Replica } from './replication/replica.ts';
 import type { Role } from './replication/role.ts';
 import { newRolls } from './replication/rolls.ts';
 import type { Table } from './storage/tables.ts';
-import type { Message } from '../redis/session/channels.ts';
 import type { ListPart } from '../redis/session/gathering.ts';
 import type { Interpreter } from '../redis/scripting/interpreter.ts';
 
@@ -102,7 +101,7 @@ export type Effect =
   | { readonly kind: 'tell'; readonly message: FromSlave }
   /** These changes are committed here. */
   | { readonly kind: 'news'; readonly changes: readonly KeyChange[] }
-  | { readonly kind: 'publish'; readonly messages: readonly Message[] }
+  | { readonly kind: 'publish'; readonly messages: readonly Published[] }
   /** This pause is held, or is broken. It may break later, too. */
   | { readonly kind: 'paused'; readonly name: string; readonly why: string | undefined }
   /** The view has changed: whom to dial, and what to tell clients. */

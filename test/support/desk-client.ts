@@ -31,11 +31,16 @@ const requestWith = (args: readonly Buffer[]): Request => ({ args, raw: encodeCo
 
 const shown = (bytes: Buffer): string => bytes.toString('latin1').trimEnd().replaceAll('\r\n', ' ');
 
+interface Answer {
+  text: string | undefined;
+  readonly number?: number;
+}
+
 export class DeskClient {
   readonly connection: Connection;
   readonly #desk: Desk;
   /** Answers in their order; undefined: one that is owed. */
-  readonly #answers: { text: string | undefined }[] = [];
+  readonly #answers: Answer[] = [];
   #batch: readonly Request[] = [];
   #claimed = 0;
   #nextAnswer = 0;
@@ -51,6 +56,7 @@ export class DeskClient {
     const push = (bytes: Buffer): void => void this.#answers.push({ text: shown(bytes) });
     const nextAnswer = (): number => this.#nextAnswer;
     const isOpen = (): boolean => !this.#isHeldBack && !(this.#isLast && this.#claimed > 0);
+    const answers = this.#answers;
     this.#desk = desk;
     this.connection = {
       ...{ ...fakeSession(id), isForReads, isFromServer, remoteAddress, push, pushFirst: push },
@@ -59,6 +65,16 @@ export class DeskClient {
       },
       get nextAnswer() {
         return nextAnswer();
+      },
+      get pending() {
+        return answers.filter(({ text }) => text === undefined).length;
+      },
+      get firstUnwritten() {
+        return answers.find(({ text }) => text === undefined)?.number ?? nextAnswer();
+      },
+      withhold: () => {
+        const answer = this.#place();
+        return () => void answers.splice(answers.indexOf(answer), 1);
       },
       reply: (reply) => this.#claim().answer(reply),
       replyRaw: (bytes) => this.#claim().answerRaw(bytes),
@@ -86,6 +102,7 @@ export class DeskClient {
 
   /** What it has heard since the last time. What was held back, and may go on, is handed over first. */
   heard(): readonly string[] {
+    this.connection.onAnswered?.();
     if (!this.#isHeldBack && this.#batch.length > 0) this.#give();
     const isOwed = ({ text }: { text: string | undefined }): boolean => text === undefined;
     const first = this.#answers.findIndex(isOwed);
@@ -107,15 +124,20 @@ export class DeskClient {
     );
   }
 
+  #place(): Answer {
+    const answer = { text: undefined, number: this.#nextAnswer };
+    this.#answers.push(answer);
+    this.#nextAnswer += 1;
+    return answer;
+  }
+
   #claim(): Ticket {
     if (this.#accepted > 0) this.#accepted -= 1;
     else {
       invariant(this.#claimed < this.#batch.length, 'an answer belongs to a command');
       this.#claimed += 1;
     }
-    const answer: { text: string | undefined } = { text: undefined };
-    this.#answers.push(answer);
-    this.#nextAnswer += 1;
+    const answer = this.#place();
     const { protocol } = this.connection;
     return {
       answer: (reply: Reply) => void (answer.text = shown(encodeReply(reply, protocol))),

@@ -33,7 +33,6 @@ export class GuardedDesk {
         onPiazza: answer,
         clusterReply: () => OK,
         onUsersChange: ({ connection }, args) => connection.reply(this.#change(args)),
-        publish: () => undefined,
       },
       { ...deskOptionsOf(new HandClock()), accounts },
     );

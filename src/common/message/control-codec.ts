@@ -184,6 +184,7 @@ const fromServer = union<FromServer>({
     keeper,
     isLed: flag,
     beside: optional(slave),
+    meshName: optional(phrase),
     ...serverPorts,
   },
   hears: { isLed: flag, users: count },

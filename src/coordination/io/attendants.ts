@@ -2,7 +2,7 @@
  * The other coordination servers that attend this one. While it leads, they are told all that their gateways need, and bring
  * what their clients want from the leader.
  */
-import { formatAddress, plainHost } from '../../common/address.ts';
+import { type Address, formatAddress, plainHost } from '../../common/address.ts';
 import { now } from '../../common/io/clock.ts';
 import { after } from '../../common/time.ts';
 import type { Partition, StoreId } from '../../common/ids.ts';
@@ -49,7 +49,12 @@ export interface AttendantsOptions {
   readonly errand: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
 }
 
+/** Where another server finds a gateway. */
+export type OtherGateway = Address & Pick<Attendance, 'meshName'>;
+
 interface Attendant {
+  /** Undefined if it has no clients. */
+  readonly gateway: OtherGateway | undefined;
   readonly place: ServerPlace;
   readonly front: ServerFront;
   /** The version of the users by which it goes. */
@@ -87,6 +92,10 @@ export class Attendants {
     return [...this.#known.values()].map(({ front }) => front);
   }
 
+  get gateways(): readonly OtherGateway[] {
+    return [...this.#known.values()].flatMap(({ gateway }) => gateway ?? []);
+  }
+
   closed(link: LinkId): void {
     this.#known.delete(link);
     this.#tellWaiting();
@@ -104,13 +113,16 @@ export class Attendants {
     this.#options.send(link, { kind: 'attended', store: this.#options.own, others, info });
   }
 
-  #greet(link: LinkId, { keeper, port, peerPort, sentinelPort, advertise }: Attendance): void {
+  #greet(link: LinkId, attendance: Attendance): void {
+    const { keeper, port, peerPort, sentinelPort, advertise } = attendance;
     const host = this.#options.hostOf(link);
     // We have called ourselves, to find our place in the list.
     if (keeper.store === this.#options.own) return;
     const place = { store: keeper.store, host, port: peerPort };
     const front = { host: advertise ?? plainHost(host), port, sentinelPort };
-    this.#known.set(link, { place, front, users: 0 });
+    const { meshName } = attendance;
+    const gateway = attendance.beside === undefined ? { host: plainHost(host), port, meshName } : undefined;
+    this.#known.set(link, { place, gateway, front, users: 0 });
     this.reachedAt ??= plainHost(this.#options.ownHostOf(link));
     if (this.#court !== undefined) this.#welcome([link], this.#court);
   }

@@ -6,6 +6,8 @@
  *
  * Both links carry what decides who leads (`leading/leadership.ts`).
  */
+import { randomBytes } from 'node:crypto';
+
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
@@ -20,6 +22,7 @@ import type { Keeper } from '../../common/journal/keeper.ts';
 import { attendanceClaim } from '../../common/message/claims.ts';
 import type { Attendance, FromServer, ServerPorts } from '../../common/message/servers.ts';
 import { PROTOCOL } from '../../common/wire/protocol.ts';
+import { meshNameOfGateway } from '../../gateway/io/mesh-links.ts';
 import type { Company, Leadership } from '../leading/leadership.ts';
 import { TOO_OLD } from '../membership/versions.ts';
 import type { LinkId } from '../state.ts';
@@ -55,7 +58,11 @@ export interface ColleaguesOptions {
   readonly events: Omit<StandbyEvents, 'tell'>;
 }
 
+const NONCE_BYTES = 12;
+
 export class Colleagues {
+  /** Only other servers hear it, so it proves that a link to the gateway is theirs. */
+  readonly meshName: string | undefined;
   readonly #options: ColleaguesOptions;
   readonly attendants: Attendants;
   readonly standby: Standby;
@@ -68,6 +75,8 @@ export class Colleagues {
 
   constructor(options: ColleaguesOptions) {
     this.#options = options;
+    const nonce = randomBytes(NONCE_BYTES).toString('hex');
+    this.meshName = options.beside === undefined ? meshNameOfGateway(nonce) : undefined;
     const { own, servers, place, secret, log, links, leadership, ports, errand, published, info, events } =
       options;
     this.attendants = new Attendants({
@@ -199,6 +208,7 @@ export class Colleagues {
       program: { version: packageVersion(), protocol: PROTOCOL, level: LEVEL },
       keeper: { store, mark: keeper.durable, proof: '' },
       beside,
+      meshName: this.meshName,
     };
     const proof = proverOf(own.secret)(attendanceClaim(attendance)).toString('base64');
     return { ...attendance, keeper: { ...attendance.keeper, proof } };

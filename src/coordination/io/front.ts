@@ -23,7 +23,7 @@ import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io
 import { serveGateway } from '../../gateway/io/gateway-server.ts';
 import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
 import { clientsMax } from '../../redis/protocol/io/open-files.ts';
-import { messageOf as publishedIn, wordsOf } from '../../redis/session/relayed.ts';
+import { messageOf as publishedIn } from '../../redis/session/relayed.ts';
 import type { InfoSection } from '../../redis/session/info.ts';
 import type { Interpreter } from '../../redis/scripting/interpreter.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
@@ -37,6 +37,7 @@ import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { errandOf, orderErrandIn, refusalIn } from './errands.ts';
 import type { JournalDirectory } from './journal-store.ts';
 import type { Leader } from './leader.ts';
+import { Messages } from './messages.ts';
 import type { Observer } from './observer.ts';
 import { Sentinels } from './sentinels.ts';
 import { UsersFiles } from './users-files.ts';
@@ -68,6 +69,7 @@ interface FrontOptions {
 
 export class Front {
   readonly sentinels: Sentinels;
+  readonly messages: Messages;
   readonly #options: FrontOptions;
   readonly #files: UsersFiles;
   readonly #configuration: Settings;
@@ -84,6 +86,10 @@ export class Front {
     this.#shown = { view, lost: new Set(lost.keys()) };
     this.#configuration = configurationOf(config);
     this.sentinels = new Sentinels({ ...options, view: () => this.#shown.view, gateway: () => this.gateway });
+    this.messages = new Messages({
+      ...{ leader: options.leader, servers: config.coordination.length, secret: options.secret },
+      ...{ book: options.scripts.book, settings: this.#configuration, log: log.child('gateway') },
+    });
     this.#files = new UsersFiles(config, {
       log,
       order: (change, by) => this.#order({ kind: 'users', change }, by),
@@ -104,6 +110,7 @@ export class Front {
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    await this.messages.close();
     await Promise.all([this.sentinels.close(), this.#gateway?.close()]);
   }
 
@@ -111,6 +118,7 @@ export class Front {
   show(shown: Shown): void {
     const isAlike = isServedAlike(this.#shown.view.settings, shown.view.settings);
     this.#shown = shown;
+    if (!this.#isClosed) this.messages.follow(shown.view);
     if (!isAlike) void this.#serveAnew();
     else if (!this.#isMoving) this.gateway.updateView(shown.view, shown.lost);
     this.sentinels.refresh();
@@ -204,13 +212,12 @@ export class Front {
         isStandalone: config.gatewayMode === 'standalone',
         version: packageVersion(),
         configuration: this.#configuration,
+        pubsub: this.messages.pubsub,
         sentinel: this.sentinels.atGateway,
         callbacks: {
           changeUsers: (request, by) => this.changeUsers(request, by),
           changeLibraries: (change, by) => this.changeLibraries(change, by),
           admin: (args, by) => this.admin(args, by),
-          share: (message) => leader.publish(wordsOf(message)),
-          isSecond: () => leader.elsewhere !== undefined,
           info: () => observer.info(),
           slackMs: () => this.#slackMs,
           busyAt: () => leader.busyAt,

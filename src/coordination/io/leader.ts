@@ -220,6 +220,14 @@ export class Leader {
     return this.#colleagues.attendants.reachedAt;
   }
 
+  get meshName(): string | undefined {
+    return this.#colleagues.meshName;
+  }
+
+  get otherGateways(): Colleagues['attendants']['gateways'] {
+    return this.#colleagues.attendants.gateways;
+  }
+
   /** Clients of all other servers hear it. */
   publish(words: readonly Buffer[]): void {
     this.#colleagues.publish(words);

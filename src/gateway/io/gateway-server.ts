@@ -48,7 +48,6 @@ import { ChangeLinks } from './change-links.ts';
 import { CommandLinks, greetingOf } from './command-links.ts';
 import { Interpreter } from '../../redis/scripting/interpreter.ts';
 import type { Gateway, GatewayCounters, GatewayOptions } from './port.ts';
-import { Relay } from './relay.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
 /** Starts a gateway with a port of its own. Rejects if it cannot listen, for instance because the port is taken. */
@@ -74,7 +73,6 @@ class GatewayServer implements Gateway {
   readonly #slaves: CommandLinks;
   readonly #copies: SlaveConnections;
   readonly #commands: GatewayCommands;
-  readonly #relay: Relay;
   readonly #changes: ChangeLinks;
   readonly latencies = new Latencies();
   #server: RespServer | undefined;
@@ -90,12 +88,6 @@ class GatewayServer implements Gateway {
     const process = new ProcessInfo({ version: options.version, role: 'gateway' });
     const { secret, settings } = options;
     const { partitions, requestTimeoutMs } = settings;
-    this.#relay = new Relay(secret, {
-      publish: options.callbacks.publish,
-      share: options.callbacks.share,
-      isSecond: options.callbacks.isSecond,
-      deliver: (message) => this.#commands.desk.audience.deliver(message),
-    });
     this.#changes = new ChangeLinks(secret, {
       changed: (changes) => this.changed(changes),
       missed: () => this.#commands.desk.audience.missed(),
@@ -183,7 +175,7 @@ class GatewayServer implements Gateway {
       waiting,
       inFlight: this.#runner.state.live - waiting,
       clients: this.#server?.connections.size ?? 0,
-      messagesMissed: this.#relay.missed,
+      messagesMissed: this.#commands.desk.pubsub.relaying?.missed ?? 0,
     };
   }
 
@@ -215,7 +207,6 @@ class GatewayServer implements Gateway {
     const list = dialListOf(view);
     this.#slaves.follow(list);
     if (this.#isReadingCopies) this.#copies.follow(list);
-    this.#relay.follow(list);
     const { local, near } = this.#options;
     this.#changes.follow(new Map([...list].filter(([slave]) => local === undefined || slave !== near)));
   }
@@ -228,9 +219,10 @@ class GatewayServer implements Gateway {
     this.#runner.feed({ kind: 'stop' });
     this.#slaves.close();
     this.#copies.close();
-    this.#relay.close();
     this.#changes.close();
     if (!this.#isGuest) await this.#server?.close();
+    const { pubsub, audience } = this.#commands.desk;
+    if (!this.#isGuest) pubsub.desks.delete(audience);
     this.#runner.stop();
   }
 
@@ -238,7 +230,6 @@ class GatewayServer implements Gateway {
     const { host, peerPort, callbacks } = this.#options;
     return {
       relay: this.#changes,
-      publish: (message) => this.#relay.publish(message),
       feed: (input) => this.#runner.feed(input),
       address: () => ({ host, port: this.port, peerPort }),
       clusterReply: callbacks.clusterReply,

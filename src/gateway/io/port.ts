@@ -10,6 +10,7 @@ import type { RespHandler, RespLimits, RespServerOptions } from '../../redis/pro
 import type { KeyChange } from '../../common/key-change.ts';
 import type { Latencies } from '../../common/latencies.ts';
 import type { Reply } from '../../common/reply.ts';
+import type { PubSub } from '../../redis/pubsub/pubsub.ts';
 import type { Interpreter } from '../../redis/scripting/interpreter.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { Sentinel } from '../../redis/sentinel/sentinel.ts';
@@ -32,12 +33,6 @@ export interface GatewayCallbacks {
   readonly changeUsers?: (request: UsersRequest, by: string) => Promise<string | undefined>;
   /** The same for the libraries of functions. */
   readonly changeLibraries?: (change: LibrariesChange, by: string) => Promise<string | undefined>;
-  /** Passes a published message on to other servers, if the gateway is part of a slave. */
-  readonly publish?: (message: Message) => void;
-  /** Passes a message of the gateway's clients on to other gateways, if there are several of equal rank. */
-  readonly share?: (message: Message) => void;
-  /** Whether another gateway passes the messages of slaves on to the others. */
-  readonly isSecond?: () => boolean;
   /** How many commands this process has answered without the gateway. INFO counts them, too. */
   commandsBeside?(): number;
   /** The sections of INFO that only this process has. */
@@ -103,6 +98,8 @@ export interface GatewayOptions {
   readonly accounts: Accounts;
   /** Those of the process, if others of it know scripts, too. */
   readonly scripts?: Interpreter;
+  /** That of the process. Left out: messages reach only the gateway's own clients. */
+  readonly pubsub?: PubSub;
   readonly callbacks: GatewayCallbacks;
   readonly limits?: Partial<RespLimits>;
   readonly sockets?: RespServerOptions['sockets'];

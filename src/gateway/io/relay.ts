@@ -1,5 +1,5 @@
 /**
- * Pub/sub over the whole cluster: a message that is published at one server reaches the clients of all others.
+ * How messages reach all servers while one of them knows no mesh (`redis/pubsub/pubsub.ts`). It runs at coordination servers.
  *
  *     a client of s1 ── PUBLISH ──► s1 ── relay ──► each gateway's clients
  *                                             └───► s2 ──► its clients …      only by the gateway that leads
@@ -22,15 +22,10 @@ import { SlaveConnections } from './slave-connections.ts';
 const WAITING_BYTES_MAX = 16 << 20;
 
 export interface RelayEvents {
-  /**
-   * Passes a message on to other servers. Left out where this relay does that itself, for the whole cluster: at the
-   * coordination server.
-   */
-  readonly publish?: ((message: Message) => void) | undefined;
   /** Passes a message of its own clients on to other gateways of the cluster. */
-  readonly share?: ((message: Message) => void) | undefined;
+  share(message: Message): void;
   /** Whether another gateway passes the messages of slaves on to the others. */
-  readonly isSecond?: (() => boolean) | undefined;
+  isSecond(): boolean;
   /** Delivers a message to the gateway's own clients. */
   deliver(message: Message): void;
 }
@@ -44,7 +39,8 @@ export class Relay {
 
   constructor(secret: ClusterSecret | undefined, events: RelayEvents) {
     this.#events = events;
-    this.#slaves = new SlaveConnections(['PIAZZA', 'RELAY'], secret, {
+    // Without the last word, slaves would take this gateway for one that knows no mesh.
+    this.#slaves = new SlaveConnections(['PIAZZA', 'RELAY', 'SPARE'], secret, {
       opened: (slave) => {
         this.#waiting.set(slave, 0);
       },
@@ -68,8 +64,7 @@ export class Relay {
 
   /** Sends a message to all slaves except the one that it comes from. */
   publish(message: Message, from?: SlaveId): void {
-    if (this.#events.publish !== undefined) return this.#events.publish(message);
-    if (from === undefined) this.#events.share?.(message);
+    if (from === undefined) this.#events.share(message);
     const bytes = encodeCommand(['PIAZZA', 'DELIVER', ...wordsOf(message)]);
     for (const [slave, waiting] of this.#waiting) {
       if (slave === from) continue;
@@ -96,9 +91,7 @@ export class Relay {
     const words: readonly Reply[] = Array.isArray(reply) ? reply : [];
     const message = messageOf(words);
     if (message === undefined) return this.#slaves.drop(slave, 'it sent an invalid message');
-    // The coordination server sends it to all servers. It would arrive twice otherwise.
-    if (this.#events.publish !== undefined) return;
     this.#events.deliver(message);
-    if (this.#events.isSecond?.() !== true) this.publish(message, slave);
+    if (!this.#events.isSecond()) this.publish(message, slave);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The gateway's connections to slaves: one for each, redialled until it is open, written to once per turn.
+ * Connections to the ports for clients of slaves, or of other servers: one for each, redialled until it is open, written to once per turn.
  *
  *    follow(list) ──► dial ──► the greeting ──► +OK ──► opened ──► send … replies … ──► closed ──► dial again
  *                      ▲ 20 ms, doubling to 500, after each failure
@@ -10,6 +10,7 @@
  *
  * If the cluster has a secret, the connections are encrypted, and slaves know by it that they are a gateway's.
  */
+import { EMPTY } from '../../common/empty.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import { Redial } from '../../common/io/redial.ts';
@@ -18,14 +19,19 @@ import { SIGN } from '../../redis/protocol/scanner.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
 import { type Place, samePlace } from '../dial-list.ts';
 
-export interface ConnectionEvents {
-  opened(slave: SlaveId): void;
+export interface ConnectionEvents<Name = SlaveId> {
+  /** After so long without traffic TCP checks that the other side still has the connection. Left out: after hours. */
+  readonly keepAliveMs?: number;
+  /** `answer`: to the greeting. */
+  opened(slave: Name, answer: Buffer): void;
+  /** A connection has ended before it was open. */
+  failed?(slave: Name, why: string): void;
   /** Complete replies as bytes: everything that one read of the socket brought. */
-  replies(slave: SlaveId, replies: readonly Buffer[]): void;
+  replies(slave: Name, replies: readonly Buffer[]): void;
   /** A long command or reply gets on. */
-  progressed?(slave: SlaveId): void;
+  progressed?(slave: Name): void;
   /** Called only after `opened`. The last `unsent` commands were never sent. */
-  closed(slave: SlaveId, unsent: number, why: string): void;
+  closed(slave: Name, unsent: number, why: string): void;
 }
 
 const REDIAL = { firstMs: 20, maxMs: 500 };
@@ -36,19 +42,23 @@ const GREETING_MS_MAX = 1_000;
 /** Larger pieces are written separately, since copying them would cost more than another write. */
 const COPIED_BYTES_MAX = 4 * 1024;
 
-export class SlaveConnections {
-  readonly #manner: Manner;
-  readonly #events: ConnectionEvents;
-  readonly #connections = new Map<SlaveId, SlaveConnection>();
+/** The command that tells the other side what kind of connection this is. */
+type Greeting<Name> = readonly string[] | ((to: Name) => readonly string[]);
 
-  /** `greeting` is the command that tells the slave what kind of connection this is. */
-  constructor(greeting: readonly string[], secret: ClusterSecret | undefined, events: ConnectionEvents) {
-    this.#manner = { greeting: encodeCommand(greeting), secret };
+export class SlaveConnections<Name = SlaveId> {
+  readonly #greeting: Greeting<Name>;
+  readonly #secret: ClusterSecret | undefined;
+  readonly #events: ConnectionEvents<Name>;
+  readonly #connections = new Map<Name, SlaveConnection<Name>>();
+
+  constructor(greeting: Greeting<Name>, secret: ClusterSecret | undefined, events: ConnectionEvents<Name>) {
+    this.#greeting = greeting;
+    this.#secret = secret;
     this.#events = events;
   }
 
   /** Connects to all slaves on the list, and closes all other connections. */
-  follow(list: ReadonlyMap<SlaveId, Place>): void {
+  follow(list: ReadonlyMap<Name, Place>): void {
     for (const [slave, connection] of this.#connections) {
       const place = list.get(slave);
       if (place !== undefined && samePlace(place, connection.place)) continue;
@@ -57,16 +67,17 @@ export class SlaveConnections {
     }
     for (const [slave, place] of list) {
       if (this.#connections.has(slave)) continue;
-      this.#connections.set(slave, new SlaveConnection({ slave, place, ...this.#manner }, this.#events));
+      const greeting = encodeCommand(typeof this.#greeting === 'function' ? this.#greeting(slave) : this.#greeting);
+      this.#connections.set(slave, new SlaveConnection({ slave, place, greeting, secret: this.#secret }, this.#events));
     }
   }
 
-  send(slave: SlaveId, parts: readonly Buffer[], commands: number): void {
+  send(slave: Name, parts: readonly Buffer[], commands: number): void {
     this.#connections.get(slave)?.send(parts, commands);
   }
 
   /** Closes a connection that has become useless. It is dialled again. */
-  drop(slave: SlaveId, why: string): void {
+  drop(slave: Name, why: string): void {
     this.#connections.get(slave)?.drop(why);
   }
 
@@ -75,23 +86,19 @@ export class SlaveConnections {
   }
 }
 
-/** How slaves are spoken to. */
-interface Manner {
+interface Target<Name> {
   readonly greeting: Buffer;
   readonly secret: ClusterSecret | undefined;
-}
-
-interface Target extends Manner {
-  readonly slave: SlaveId;
+  readonly slave: Name;
   readonly place: Place;
 }
 
-class SlaveConnection {
+class SlaveConnection<Name> {
   readonly place: Place;
-  readonly #slave: SlaveId;
+  readonly #slave: Name;
   readonly #greeting: Buffer;
   readonly #secret: ClusterSecret | undefined;
-  readonly #events: ConnectionEvents;
+  readonly #events: ConnectionEvents<Name>;
   readonly #redial = new Redial(REDIAL, () => this.#dial());
   #connection: ClientConnection | undefined;
   #greetingTimer: NodeJS.Timeout | undefined;
@@ -101,7 +108,7 @@ class SlaveConnection {
   #pieces: Buffer[] = [];
   #unsent = 0;
 
-  constructor({ slave, place, greeting, secret }: Target, events: ConnectionEvents) {
+  constructor({ slave, place, greeting, secret }: Target<Name>, events: ConnectionEvents<Name>) {
     this.#slave = slave;
     this.place = place;
     this.#greeting = greeting;
@@ -136,7 +143,7 @@ class SlaveConnection {
     this.#greetingTimer = setTimeout(() => this.drop('it did not answer the greeting'), GREETING_MS_MAX);
     const { host, port } = this.place;
     const connection = new ClientConnection(
-      { host, port, keepAliveMs: 0, tls: this.#secret?.dialling },
+      { host, port, keepAliveMs: this.#events.keepAliveMs ?? 0, tls: this.#secret?.dialling },
       {
         opened: () => connection.send(this.#greeting),
         replies: (replies) => this.#onReplies(replies),
@@ -149,15 +156,15 @@ class SlaveConnection {
 
   #onReplies(replies: readonly Buffer[]): void {
     if (this.#isOpen) return this.#handOn(replies);
-    const [greeting, ...others] = replies;
-    if (greeting?.[0] === SIGN.error) {
+    const [greeting = EMPTY, ...others] = replies;
+    if (greeting[0] === SIGN.error) {
       this.drop(`it refused the gateway: ${greeting.toString('utf8', 1).trimEnd()}`);
       return;
     }
     clearTimeout(this.#greetingTimer);
     this.#isOpen = true;
     this.#redial.reset();
-    this.#events.opened(this.#slave);
+    this.#events.opened(this.#slave, greeting);
     this.#handOn(others);
   }
 
@@ -181,7 +188,7 @@ class SlaveConnection {
   #onClosed(why: string): void {
     clearTimeout(this.#greetingTimer);
     if (!this.#isOver) this.#redial.later();
-    if (!this.#isOpen) return;
+    if (!this.#isOpen) return this.#events.failed?.(this.#slave, why);
     this.#isOpen = false;
     const unsent = this.#unsent;
     this.#pieces = [];

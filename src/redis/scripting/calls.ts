@@ -1,7 +1,7 @@
 /**
  * The commands that a script calls, with `redis.call`: each runs as a part of the script's draft, on top of those before it.
  *
- * Commands on keys can be called, those that look at all keys, and those that need nothing but the time or a channel. Others are refused by name.
+ * Commands on keys can be called, those that look at all keys, and those that ask the server something. Others are refused by name.
  */
 import { EMPTY } from '../../common/empty.ts';
 import { type Key, key, keysIn } from '../../common/ids.ts';
@@ -36,7 +36,11 @@ export const ANYWHERE = key(EMPTY);
 
 const PONG = new Simple('PONG');
 
+/** Answers a command without keys as the server would now, but publishes nothing. Undefined: a script cannot call it. */
+export type Server = (spec: CommandSpec, args: readonly Buffer[]) => Reply | undefined;
+
 export interface CallsOptions {
+  readonly server: Server;
   readonly isReadOnly: boolean;
   /** Why commands that need more space are refused, as long as the script has written nothing. */
   readonly refusalToGrow: Failure | undefined;
@@ -140,9 +144,9 @@ export class Calls {
       case 'spublish':
         if (this.#options.isReadOnly) return onlyReads;
         this.#draft.publish({ isShard: spec.name === 'spublish', channel: word, payload });
-        return 0;
+        return this.#options.server(spec, args) ?? 0;
       default:
-        return new Failure(`ERR a script cannot call '${nameOf(spec, args)}' here`);
+        return this.#options.server(spec, args) ?? new Failure(`ERR a script cannot call '${nameOf(spec, args)}' here`);
     }
   }
 }

@@ -19,7 +19,7 @@ import type { Draft, Scripts } from '../commands/data/draft.ts';
 import { Budget, Exhausted } from '../lua/budget.ts';
 import type { LibraryFunction } from '../lua/library.ts';
 import type { Script } from '../lua/script.ts';
-import { ANYWHERE, Calls, type CallsOptions } from './calls.ts';
+import { ANYWHERE, Calls, type CallsOptions, type Server } from './calls.ts';
 import { noLibraries } from './libraries.ts';
 import { Rest } from './rest.ts';
 import { ScriptBook } from './script-book.ts';
@@ -97,6 +97,8 @@ export class Interpreter {
   readonly rest: Rest;
   /** Those of the cluster, as far as this server has heard. */
   libraries = noLibraries;
+  /** Set by the front desk. */
+  server: Server = () => undefined;
   readonly #options: InterpreterOptions;
   #runs = 0;
 
@@ -152,6 +154,7 @@ export class Interpreter {
     own.limitTo(isTimeOver);
     const { keys, code, isReadOnly: onlyReads } = wanted;
     const calls = new Calls(own, {
+      server: this.server,
       isReadOnly: onlyReads,
       named: keys,
       onKeys,

@@ -24,7 +24,13 @@ const BYTES_MAX = 64 << 20;
 /** What a compiled script takes, at most, for each byte of its text. */
 const BYTES_A_BYTE = 60;
 
+/** What it costs to send a text, besides its bytes. */
+const TEXT_BYTES = 256;
+
 export class ScriptBook {
+  /** Hears of each text that is new here or is loaded again, unless it comes from another server's book. */
+  onLoaded: (text: string) => void = () => undefined;
+  onFlushed: () => void = () => undefined;
   readonly #bytesMax: number;
   /** Both in the order in which they came. */
   readonly #bySha = new Map<string, Known>();
@@ -38,8 +44,12 @@ export class ScriptBook {
 
   /** `SCRIPT LOAD`: the script's name, or why the text is none. */
   load(text: Buffer): string | Failure {
+    const known = this.#byText.get(text.toString('latin1'));
     const script = this.scriptOf(text);
-    return script instanceof Failure ? script : script.sha;
+    if (script instanceof Failure) return script;
+    // Others may have forgotten it.
+    if (known !== undefined) this.onLoaded(known.text);
+    return script.sha;
   }
 
   /** The script, or why the text is none. */
@@ -47,7 +57,7 @@ export class ScriptBook {
     const known = this.#byText.get(text.toString('latin1'));
     if (known?.script !== undefined) return known.script;
     const script = compile(text);
-    if (!(script instanceof Failure)) this.#keep(known ?? this.#noted(text, script.sha), script);
+    if (!(script instanceof Failure)) this.#keep(known ?? this.#loaded(text, script.sha), script);
     return script;
   }
 
@@ -64,17 +74,41 @@ export class ScriptBook {
 
   /** Remembers a text for `EVALSHA`, without looking whether it is a script. */
   note(text: Buffer): NamedText {
-    return this.#byText.get(text.toString('latin1')) ?? this.#noted(text, sha1(text));
+    return this.#byText.get(text.toString('latin1')) ?? this.#loaded(text, sha1(text));
+  }
+
+  /** The same for a text from the book of another server. */
+  learn(text: Buffer): void {
+    if (!this.#byText.has(text.toString('latin1'))) this.#noted(text, sha1(text));
+  }
+
+  /** The newest texts that have so many bytes together, the oldest of them first. */
+  newest(bytesMax: number): readonly string[] {
+    const texts = [...this.#byText.keys()];
+    let bytes = 0;
+    return texts.slice(texts.findLastIndex(({ length }) => (bytes += TEXT_BYTES + length) > bytesMax) + 1);
   }
 
   textNamed(sha: string): NamedText | undefined {
     return this.#bySha.get(sha);
   }
 
+  /** `SCRIPT FLUSH` */
+  flush(): void {
+    this.clear();
+    this.onFlushed();
+  }
+
   clear(): void {
     this.#bySha.clear();
     this.#byText.clear();
     this.#bytes = 0;
+  }
+
+  #loaded(bytes: Buffer, sha: string): Known {
+    const known = this.#noted(bytes, sha);
+    this.onLoaded(known.text);
+    return known;
   }
 
   #noted(bytes: Buffer, sha: string): Known {

@@ -11,6 +11,7 @@ import { checkCommand } from '../commands/check.ts';
 import { textOf, unknownCommand, unknownSubcommand } from '../commands/errors.ts';
 import { commands, type CommandSpec, nameOf } from '../commands/registry.ts';
 import type { Request } from '../protocol/request.ts';
+import { pubsubAlone } from '../pubsub/alone.ts';
 import { Audience } from '../session/audience.ts';
 import { ownClient } from '../session/client-commands.ts';
 import { listCommands } from '../session/command-listing.ts';
@@ -71,7 +72,7 @@ export class SentinelDesk {
     this.#doorkeeper = new Doorkeeper(accounts, clock, (session) => this.standingOf(session));
     this.#audience = new Audience({
       ...{ nowMs: () => clock.wall(), after: (ms, then) => clock.after(ms, then) },
-      ...{ passOn: () => undefined, wantedEvents: () => '' },
+      ...{ pubsub: pubsubAlone(clock), wantedEvents: () => '' },
     });
     this.#sentinel = new Sentinel({
       ...options,

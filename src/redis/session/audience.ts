@@ -5,33 +5,37 @@
  *     every command ─► notice ─► clients that monitor               SUBSCRIBE, PUBLISH, PUBSUB, MONITOR … ─► take
  *     every change  ─► changed ─► keyspace notifications, and clients that cache what they read (`tracking.ts`)
  *
- * The gateway and each slave have one. A published message is for the clients of all processes, so it goes to `passOn`,
- * and messages from other processes arrive through `deliver`. Changes need only be reported while `wantsChanges` is
- * true.
+ * Each front desk has one. Subscriptions and messages concern all servers, so they go through `pubsub/pubsub.ts`. Changes need
+ * only be reported while `wantsChanges` is true.
  */
 import { mayHear } from '../users/permission.ts';
 import type { User } from '../users/rights.ts';
 import { EMPTY } from '../../common/empty.ts';
 import { databaseOf, keyBytes, nameOf } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
-import { type Failure, OK, Push, type Reply, Simple } from '../../common/reply.ts';
+import { type Failure, isList, OK, Push, type Reply, Simple } from '../../common/reply.ts';
 import { encodeReply } from '../protocol/writer.ts';
 import { Channels, isAboutKeys, keyeventOf, keyspaceOf, type Listening, type Message } from './channels.ts';
 import { echoing } from '../commands/errors.ts';
 import { isWanted } from './event-classes.ts';
-import { matchesExactly } from '../commands/glob.ts';
 import type { InfoSection } from './info.ts';
 import { monitorLine } from './monitor-line.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/word.ts';
+import type { Gap } from '../pubsub/mesh.ts';
+import { type Publisher, Publishers } from '../pubsub/publishers.ts';
+import type { PubSub, Subscribers } from '../pubsub/pubsub.ts';
+import { isPublish, messageIn } from '../pubsub/transactions.ts';
 import type { Clock } from '../../common/runner.ts';
+import { isScript } from '../scripting/script-words.ts';
+import { pubsubReply } from './pubsub-command.ts';
 import type { Session, Standing } from './session.ts';
 import { Tracking } from './tracking.ts';
+import { answerOfAll, type Queued, type Transaction } from './transaction.ts';
 import { Waits } from './waits.ts';
 
 /** A client's connection, to which messages can be sent. */
-export interface Spectator extends Session {
-  reply(reply: Reply): void;
+export interface Spectator extends Session, Publisher {
   /** Answers with messages. They are sent even if the client has turned off replies (CLIENT REPLY). */
   replyRaw(bytes: Buffer): void;
 }
@@ -61,18 +65,20 @@ const SUBSCRIPTIONS_MAX = 65_536;
 interface Around {
   /** Milliseconds since 1970. */
   readonly nowMs: () => number;
-  /** Sends a message to the clients of other processes. */
-  readonly passOn: (message: Message) => void;
+  readonly pubsub: PubSub;
   /** The setting `notify-keyspace-events` of this process. */
   readonly wantedEvents: () => string;
   readonly after: Clock['after'];
 }
 
-export class Audience {
-  readonly #channels = new Channels();
+export class Audience implements Subscribers {
+  readonly #channels = new Channels<Session>((kind, name, change) =>
+    this.#around.pubsub.mesh.count(kind, name, change),
+  );
   readonly tracking = new Tracking((client, channel) =>
     this.#channels.namesOf(client, 'channel').has(channel),
   );
+  readonly publishers: Publishers;
   readonly waits: Waits;
   readonly #monitors = new Set<Session>();
   readonly #around: Around;
@@ -80,6 +86,8 @@ export class Audience {
   constructor(around: Around) {
     this.#around = around;
     this.waits = new Waits(around);
+    this.publishers = new Publishers(around.pubsub);
+    around.pubsub.desks.add(this);
   }
 
   /** Whether any client of this process wants to know about changes of keys. */
@@ -106,14 +114,65 @@ export class Audience {
   }
 
   /** Runs and answers a command of the kind `pubsub`. */
-  take(client: Spectator, { name }: CommandSpec, args: readonly Buffer[]): void {
-    const [joining, leaving] = [JOINING[name], LEAVING[name]];
+  take(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): void {
+    const [joining, leaving] = [JOINING[spec.name], LEAVING[spec.name]];
     if (joining !== undefined) this.#join(client, joining, args);
     else if (leaving !== undefined) this.#leave(client, leaving, args);
-    else client.reply(this.answer(client, name, args));
+    else if (isPublish(spec)) this.publishers.publish(client, messageIn(spec, args));
+    else client.reply(this.answer(client, spec.name, args));
   }
 
-  /** Sends a message to the clients of this process, and returns to how many. */
+  /** Holds the client back if this command must wait for other servers, or for the client's own messages. */
+  holds(
+    { connection: client, transaction }: { readonly connection: Spectator; readonly transaction: Transaction },
+    spec: CommandSpec,
+  ): boolean {
+    const { publishers } = this;
+    if (publishers.isIdle) return false;
+    if (spec.name === 'exec')
+      return publishers.holds(
+        client,
+        transaction.queued.some((queued) => isScript(queued.spec)),
+      );
+    if (transaction.isOpen || (spec.kind !== 'pubsub' && spec.group !== 'scripting')) return false;
+    return publishers.holds(client, !isPublish(spec));
+  }
+
+  /**
+   * Completes the owner's reply to a transaction. `answer` runs the other commands without keys. To be called before EXEC is
+   * answered or deferred.
+   */
+  finishOf(client: Spectator, all: readonly Queued[], answer: (command: Queued) => Reply): (theirs: Reply) => Reply {
+    const own = all.filter(({ spec }) => isPublish(spec)).map(({ spec, args }) => messageIn(spec, args));
+    if (own.length === 0) return (theirs) => answerOfAll(all, theirs, answer);
+    const publish = this.publishers.reserve(client, own);
+    const { pubsub } = this.#around;
+    return (theirs) => {
+      const reply = answerOfAll(all, theirs, (one) =>
+        isPublish(one.spec) ? pubsub.receiversOf(messageIn(one.spec, one.args)) : answer(one),
+      );
+      publish(isList(theirs));
+      return reply;
+    };
+  }
+
+  /** The client's next answer waits until all servers that can be reached have what they were told so far. */
+  confirm(client: Spectator): void {
+    const receipt = this.#around.pubsub.mesh.confirm();
+    if (!receipt.isDone) receipt.whenDone(client.withhold(0));
+  }
+
+  cutOff(gap: Gap): number {
+    const channels = this.#channels;
+    const clients = gap.kind === 'after' ? channels.listenersAfter(gap.number) : channels.listenersOf(gap.kind, gap.name);
+    for (const client of clients) {
+      channels.forget(client);
+      client.closeAfterReplies();
+    }
+    return clients.length;
+  }
+
+  /** Sends a message to the clients of this front desk, and returns to how many. */
   deliver(message: Message): number {
     return this.#channels.deliver(message);
   }
@@ -217,6 +276,7 @@ export class Audience {
       this.#channels.join(client, kind, name.toString('latin1'));
       return this.#confirmation(client, kind, [word, name]);
     });
+    this.confirm(client);
     client.replyRaw(Buffer.concat(answers));
   }
 
@@ -230,6 +290,7 @@ export class Audience {
       if (name !== undefined) this.#channels.leave(client, kind, name.toString('latin1'));
       return this.#confirmation(client, kind, [word, name]);
     });
+    this.confirm(client);
     client.replyRaw(Buffer.concat(answers));
   }
 
@@ -248,42 +309,11 @@ export class Audience {
     return encodeReply(new Push([said, name, count]), client.protocol);
   }
 
-  /** Runs a command with a single reply: PUBLISH, SPUBLISH, PUBSUB or MONITOR. */
+  /** Runs PUBSUB or MONITOR. */
   answer(client: Spectator, name: string, args: readonly Buffer[]): Reply {
-    if (name === 'pubsub') return this.#look(args);
-    if (name === 'monitor') {
-      this.#monitors.add(client);
-      return OK;
-    }
-    const [, channel = EMPTY, payload = EMPTY] = args;
-    return this.publish({ isShard: name === 'spublish', channel, payload });
-  }
-
-  /** Returns how many clients of this process hear it. */
-  publish(message: Message): number {
-    this.#around.passOn(message);
-    return this.#channels.deliver(message);
-  }
-
-  /** `PUBSUB …`: only about the clients of this process, as in a Redis Cluster. */
-  #look([, word = EMPTY, ...rest]: readonly Buffer[]): Reply {
-    const subcommand = word.toString('latin1').toLowerCase();
-    const kind = subcommand.startsWith('shard') ? 'shard' : 'channel';
-    switch (subcommand) {
-      case 'channels':
-      case 'shardchannels': {
-        const pattern = (rest[0] ?? Buffer.from('*')).toString('latin1');
-        const names = this.#channels.names(kind).filter((name) => matchesExactly(pattern, name));
-        return names.map((name) => Buffer.from(name, 'latin1'));
-      }
-      case 'numsub':
-      case 'shardnumsub':
-        return rest.flatMap((name) => [name, this.#channels.countOf(kind, name.toString('latin1'))]);
-      case 'numpat':
-        return this.#channels.sizeOf('pattern');
-      default:
-        return help;
-    }
+    if (name === 'pubsub') return pubsubReply(args, this.#around.pubsub);
+    this.#monitors.add(client);
+    return OK;
   }
 
   #show(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): void {
@@ -305,20 +335,3 @@ export function asksForChanges({ name, waits }: CommandSpec, args: readonly Buff
 const tooMany = echoing(
   `LIMIT a connection can subscribe to at most ${SUBSCRIPTIONS_MAX} channels and patterns`,
 );
-
-const help: Reply = [
-  'PUBSUB <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
-  'CHANNELS [<pattern>]',
-  "    Return the currently active channels matching a <pattern> (default: '*').",
-  'NUMPAT',
-  '    Return number of subscriptions to patterns.',
-  'NUMSUB [<channel> ...]',
-  '    Return the number of subscribers for the specified channels, excluding',
-  '    pattern subscriptions(default: no channels).',
-  'SHARDCHANNELS [<pattern>]',
-  "    Return the currently active shard level channels matching a <pattern> (default: '*').",
-  'SHARDNUMSUB [<shardchannel> ...]',
-  '    Return the number of subscribers for the specified shard level channel(s)',
-  'HELP',
-  '    Prints this help.',
-].map((line) => new Simple(line));

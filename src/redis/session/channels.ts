@@ -44,15 +44,18 @@ export interface Message {
   readonly payload: Buffer;
 }
 
-/** Names as strings with one character per byte. */
-type Names = Record<Listening, Set<string>> & { weight: number };
+/** Names as strings with one character per byte. `last`: the number that its last subscription got. */
+type Names = Record<Listening, Set<string>> & { weight: number; last: number };
+
+/** Hears that a name has a subscriber more or less, and returns a number that rises. */
+type Counting = (kind: Listening, name: string, change: 1 | -1) => number;
 
 /** What a subscription takes besides its name. */
 const SUBSCRIPTION_BYTES = 256;
 
 const weightOf = (name: string): number => SUBSCRIPTION_BYTES + name.length;
 
-const KINDS: readonly Listening[] = ['channel', 'pattern', 'shard'];
+export const KINDS: readonly Listening[] = ['channel', 'pattern', 'shard'];
 
 const NOTHING: ReadonlySet<string> = new Set();
 
@@ -87,27 +90,35 @@ function matchesBeginning(pattern: string, start: string): boolean {
   return false;
 }
 
-export class Channels {
-  readonly #listeners: Record<Listening, Map<string, Set<Listener>>> = {
+export class Channels<L extends Listener = Listener> {
+  readonly #listeners: Record<Listening, Map<string, Set<L>>> = {
     channel: new Map(),
     pattern: new Map(),
     shard: new Map(),
   };
-  readonly #names = new Map<Listener, Names>();
+  readonly #names = new Map<Listener, Names & { readonly listener: L }>();
+  readonly #count: Counting;
   keyEvents = 0;
 
-  join(listener: Listener, kind: Listening, name: string): void {
+  constructor(count: Counting) {
+    this.#count = count;
+  }
+
+  join(listener: L, kind: Listening, name: string): void {
     noteProgress();
     const none = {
       channel: new Set<string>(),
       pattern: new Set<string>(),
       shard: new Set<string>(),
+      listener,
       weight: 0,
+      last: 0,
     };
     const names = this.#names.get(listener) ?? none;
     if (names[kind].has(name)) return;
     names[kind].add(name);
     names.weight += weightOf(name);
+    names.last = this.#count(kind, name, 1);
     listener.subscriptions += 1;
     if (isAboutKeys(kind, name)) this.keyEvents += 1;
     this.#names.set(listener, names);
@@ -116,11 +127,12 @@ export class Channels {
     else others.add(listener);
   }
 
-  leave(listener: Listener, kind: Listening, name: string): void {
+  leave(listener: L, kind: Listening, name: string): void {
     noteProgress();
     const names = this.#names.get(listener);
     if (names?.[kind].delete(name) !== true) return;
     names.weight -= weightOf(name);
+    this.#count(kind, name, -1);
     listener.subscriptions -= 1;
     if (isAboutKeys(kind, name)) this.keyEvents -= 1;
     if (listener.subscriptions === 0) this.#names.delete(listener);
@@ -130,7 +142,7 @@ export class Channels {
   }
 
   /** Removes all subscriptions of a listener. */
-  forget(listener: Listener): void {
+  forget(listener: L): void {
     for (const kind of KINDS)
       for (const name of [...this.namesOf(listener, kind)]) this.leave(listener, kind, name);
   }
@@ -140,22 +152,25 @@ export class Channels {
   }
 
   /** The bytes that its subscriptions take. */
-  weightOf(listener: Listener): number {
+  weightOf(listener: L): number {
     return this.#names.get(listener)?.weight ?? 0;
   }
 
-  /** All names of this kind that have a subscriber. */
-  names(kind: Listening): readonly string[] {
-    return [...this.#listeners[kind].keys()];
-  }
-
-  /** How many these are. */
+  /** How many names of this kind have a subscriber. */
   sizeOf(kind: Listening): number {
     return this.#listeners[kind].size;
   }
 
-  countOf(kind: Listening, name: string): number {
-    return this.#listeners[kind].get(name)?.size ?? 0;
+  /** Those who get the messages of this channel. */
+  listenersOf(kind: 'channel' | 'shard', name: string): readonly L[] {
+    const patterns = kind === 'shard' ? [] : [...this.#listeners.pattern];
+    const byPattern = patterns.flatMap(([pattern, all]) => (matchesExactly(pattern, name) ? [...all] : []));
+    return [...new Set([...(this.#listeners[kind].get(name) ?? []), ...byPattern])];
+  }
+
+  /** Those whose last subscription got a higher number. */
+  listenersAfter(number: number): readonly L[] {
+    return [...this.#names.values()].flatMap(({ listener, last }) => (last > number ? [listener] : []));
   }
 
   /** Returns how many times the message was sent. Clients that are subscribed by name and by pattern get it twice. */

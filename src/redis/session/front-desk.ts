@@ -13,6 +13,7 @@
  */
 import type { Accounts } from '../users/accounts.ts';
 import { maySee } from '../users/rights.ts';
+import { SERVER } from '../users/user.ts';
 import { checkCommand } from '../commands/check.ts';
 import { databaseFrom } from '../commands/database.ts';
 import { carriedIn, notInside, selectionOf } from '../commands/elsewhere.ts';
@@ -29,6 +30,10 @@ import type { Ticket } from '../protocol/answer-queue.ts';
 import { type Request, requestOf } from '../protocol/request.ts';
 import type { Clock } from '../../common/runner.ts';
 import { Draft, nowhere } from '../commands/data/draft.ts';
+import { AcceptedLink, isMeshGreeting, type LinkConnection } from '../pubsub/accepted-link.ts';
+import { pubsubAlone } from '../pubsub/alone.ts';
+import { isShared, type PubSub } from '../pubsub/pubsub.ts';
+import { withMessagesInOrder } from '../pubsub/transactions.ts';
 import { isScript } from '../scripting/script-words.ts';
 import type { Interpreter } from '../scripting/interpreter.ts';
 import type { Libraries } from '../scripting/libraries.ts';
@@ -43,6 +48,7 @@ import { CommandFigures } from './command-figures.ts';
 import { passwordChangeIn } from './config-command.ts';
 import { Doorkeeper } from './doorkeeper.ts';
 import { isLibrariesChange } from './functions.ts';
+import { replyInScript } from './in-scripts.ts';
 import type { InfoSection } from './info.ts';
 import { RestingClients } from './resting-clients.ts';
 import type { Session, Standing, Surroundings } from './session.ts';
@@ -50,9 +56,9 @@ import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './settings.ts';
 import { SlowLog } from './slow-log.ts';
 import type { Standalone } from './standalone.ts';
-import { answerOfAll, type OwnerStep, type Queued, type Transaction } from './transaction.ts';
+import { type OwnerStep, type Queued, type Transaction } from './transaction.ts';
 
-export interface DeskConnection extends Spectator, BlockingClient {
+export interface DeskConnection extends Spectator, BlockingClient, LinkConnection {
   /** Whether the next command may be handled now: the connection has not ended and is not held back. */
   readonly isOpen: boolean;
   /** So many bytes are kept here for the client until further notice. Clients for which too much is kept are cut off. */
@@ -67,7 +73,9 @@ export interface Client {
   readonly connection: DeskConnection;
   readonly transaction: Transaction;
   /** Whether the client is another server of the cluster. Such a client is never paused, listed or killed. */
-  readonly isServer: boolean;
+  isServer: boolean;
+  /** Set if it is a link of the mesh, which brings no commands. */
+  link?: AcceptedLink | undefined;
 }
 
 /**
@@ -112,8 +120,6 @@ export interface RoleCommands<C extends Client> {
   onUsersChange(client: C, args: readonly Buffer[]): void;
   /** `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE`. Left out where libraries cannot be changed. */
   onLibrariesChange?(client: C, args: readonly Buffer[]): void;
-  /** Sends a message to the clients of other servers. */
-  publish(message: Message): void;
 }
 
 export interface DeskOptions {
@@ -126,6 +132,8 @@ export interface DeskOptions {
   readonly accounts: Accounts;
   /** Shared by all front desks of the process. */
   readonly scripts: Interpreter;
+  /** Shared by all front desks of the process. Left out: there are no other servers. */
+  readonly pubsub?: PubSub | undefined;
   /** Left out where SENTINEL is not answered. */
   readonly sentinel?: Sentinel | undefined;
   /** Returns a random number, 0 ≤ x < 1. */
@@ -143,6 +151,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   readonly slowLog = new SlowLog();
   readonly figures = new CommandFigures();
   readonly pause: ClientPause;
+  readonly pubsub: PubSub;
   readonly audience: Audience;
   readonly accounts: Accounts;
   readonly scripts: ScriptBook;
@@ -167,9 +176,11 @@ export class FrontDesk<C extends Client> implements Surroundings {
     this.#doorkeeper = new Doorkeeper(accounts, clock, (session) => this.standingOf(session));
     this.pause = new ClientPause(clock);
     this.#resting = new RestingClients(scripts.rest, clock);
+    this.pubsub = options.pubsub ?? pubsubAlone(clock);
+    scripts.server = (spec, args) => replyInScript(spec, args, this);
     this.audience = new Audience({
       nowMs: () => clock.wall(),
-      passOn: (message) => role.publish(message),
+      pubsub: this.pubsub,
       wantedEvents: () => configuration.wantedEvents,
       after: (ms, then) => clock.after(ms, then),
     });
@@ -250,6 +261,14 @@ export class FrontDesk<C extends Client> implements Surroundings {
     });
   }
 
+  /** What a script without keys has published for this client. To be called before that is answered. */
+  publishFor(id: number, messages: readonly Message[]): void {
+    if (messages.length === 0) return;
+    const client = this.#clients.get(id);
+    if (client === undefined) this.pubsub.publish(messages);
+    else this.audience.publishers.reserve(client.connection, messages)(true);
+  }
+
   isConnected(id: number): boolean {
     return this.#clients.has(id);
   }
@@ -266,6 +285,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   commands({ id }: C['connection'], requests: readonly Request[]): void {
     const client = this.#clients.get(id);
     invariant(client !== undefined, 'commands come on open connections');
+    if (client.link !== undefined) return client.link.take(requests);
     for (const request of requests) {
       if (this.#resting.holds(client.connection)) break;
       this.#commands += 1;
@@ -299,7 +319,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   }
 
   slow(client: C['connection'], args: readonly Buffer[], tookMs: number): void {
-    this.slowLog.note({ args, tookMs, client, nowMs: this.nowMs });
+    if (this.#clients.get(client.id)?.link === undefined) this.slowLog.note({ args, tookMs, client, nowMs: this.nowMs });
   }
 
   /**
@@ -326,6 +346,8 @@ export class FrontDesk<C extends Client> implements Surroundings {
 
   closed(connection: C['connection']): void {
     const client = this.#clients.get(connection.id);
+    client?.link?.closed();
+    this.audience.publishers.closed(connection);
     this.audience.forget(connection);
     this.waits.forget(connection);
     this.pause.forget(connection);
@@ -356,7 +378,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const denial = this.#doorkeeper.refusalOf(client, spec, args);
     if (denial !== undefined) refuse(client, denial);
     if (denial !== undefined || this.#doorkeeper.brakes(client, spec, args)) return true;
-    return this.pause.holds(client.connection, spec, args);
+    return this.pause.holds(client.connection, spec, args) || this.audience.holds(client, spec);
   }
 
   /** PIAZZA is not in the registry, because Redis has no such command. */
@@ -368,9 +390,17 @@ export class FrontDesk<C extends Client> implements Surroundings {
     connection.lastCommand = 'piazza';
     if (word === undefined) return connection.reply(wrongArity('piazza'));
     if (isWord(word, 'in')) return this.#runElsewhere(client, args);
+    if (isMeshGreeting(args)) return this.#greet(client, args);
     const denial = client.isServer ? undefined : this.#doorkeeper.refusalOfOurs(client, word, args);
     if (denial === undefined) this.#role.onPiazza(client, word, args);
     else connection.reply(denial);
+  }
+
+  #greet(client: C, args: readonly Buffer[]): void {
+    client.link = AcceptedLink.greeted(this.pubsub, client.connection, args);
+    if (client.link === undefined) return;
+    client.isServer = true;
+    client.connection.user = SERVER;
   }
 
   /** `PIAZZA IN database command …`: this one command runs in that database. */
@@ -393,20 +423,20 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const { database } = connection;
     const keys = transaction.isOpen ? this.#keysWithin(client, command) : undefined;
     this.#watches += 1;
-    const step = transaction.take(
+    const taken = transaction.take(
       { spec, args, database, keys, selects: this.#selectedBy(command) },
       this.#watches,
       (slot) => this.#role.refusalToQueue?.(slot),
     );
     this.#weigh(client);
-    if (step === undefined) return false;
+    if (taken === undefined) return false;
+    const step = withMessagesInOrder(taken);
     if (step.kind === 'reply') {
       connection.reply(step.reply);
       return true;
     }
     const all = step.kind === 'watch' ? undefined : step.all;
-    const finish =
-      all && ((theirs: Reply) => answerOfAll(all, theirs, (each) => this.#replyTo(client, each)));
+    const finish = all && this.audience.finishOf(connection, all, (each) => this.#replyTo(client, each));
     if (step.kind === 'alone') connection.reply(finish?.([]));
     else if (finish !== undefined && all?.some(isSelect) === true) this.#finishFirst(client, step, finish);
     else this.#role.onTransaction(client, step, finish);
@@ -474,7 +504,9 @@ export class FrontDesk<C extends Client> implements Surroundings {
     if (passwordChange !== undefined) return this.#role.onUsersChange(client, passwordChange);
     if (this.#role.onLibrariesChange !== undefined && isLibrariesChange(spec, args))
       return this.#role.onLibrariesChange(client, args);
-    client.connection.reply(this.#replyTo(client, { spec, args }));
+    const reply = this.#replyTo(client, { spec, args });
+    if (isShared(spec, args)) this.audience.confirm(client.connection);
+    client.connection.reply(reply);
   }
 
   #block(client: C, command: Queued): void {

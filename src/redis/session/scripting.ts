@@ -11,7 +11,7 @@ export const script: SessionCommand = ([, word = EMPTY, ...more], _, { scripts }
   if (isWord(word, 'kill')) return notBusy;
   if (!isWord(word, 'flush')) return scriptHelp;
   if (!isFlushMode(more)) return badScriptFlush;
-  scripts.clear();
+  scripts.flush();
   return OK;
 };
 

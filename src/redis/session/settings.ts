@@ -2,7 +2,7 @@
  * The settings of one server, as CONFIG shows and takes them.
  *
  * What clients set has no effect, except on the events that they are sent and on live settings, because only such values are taken.
- * It is kept as a Redis keeps it: by this server alone, for all its clients, until it ends.
+ * It is kept as a Redis keeps it: by this server, until it ends. Only the events are shared with other servers.
  *
  * Invariant: at most one value is kept for each line of the table, and none is longer than a number or a few words.
  */
@@ -45,6 +45,8 @@ interface TakenOver {
 }
 
 export class Settings {
+  /** Called when a client has set the events, which all servers share. */
+  onEventsSet: () => void = () => undefined;
   /** What is so here, whatever clients set. */
   readonly #facts: Map<string, string>;
   #live: TakenOver['live'] | undefined;
@@ -94,7 +96,13 @@ export class Settings {
       this.#kept.set(name, value);
       this.#live?.[name]?.apply(value);
     }
+    if (taken.has(EVENTS)) this.onEventsSet();
     return OK;
+  }
+
+  /** A client of another server has set the events. */
+  learnEvents(wanted: string): void {
+    this.#kept.set(EVENTS, wanted);
   }
 
   #valueOf(name: string): string {

@@ -292,7 +292,7 @@ export class Transaction {
 }
 
 /** The words of a queued command are costly, so they are looked at only if they can matter. */
-function isOnKeys(command: Queued): boolean {
+export function isOnKeys(command: Queued): boolean {
   noteProgress();
   const { spec } = command;
   const isHelp = spec.subcommands !== undefined && helpOf(spec, command.args) !== undefined;

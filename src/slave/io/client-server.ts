@@ -10,6 +10,7 @@ import { createHash } from 'node:crypto';
 import { typeOf } from '../../redis/commands/data/entry.ts';
 import { usersFrom } from '../../redis/users/users.ts';
 import { gatewayWithin } from '../../gateway/io/gateway-server.ts';
+import { MeshLinks, meshNameOfSlave } from '../../gateway/io/mesh-links.ts';
 import { type Coordination, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
@@ -46,6 +47,8 @@ export interface ClientServerOptions extends Pick<
   readonly runner: MachineRunner;
   /** How often this slave's store was started. */
   readonly boots: number;
+  /** How many coordination servers with clients of their own there should be. */
+  readonly gateways: number;
   readonly sockets: RespServerOptions['sockets'];
   readonly encryption: RespServerOptions['encryption'];
   readonly secret: ClusterSecret | undefined;
@@ -63,6 +66,7 @@ export class ClientServer {
   readonly sentinel: Sentinel | undefined;
   readonly #uncertain: UncertainLog;
   readonly #info: SlaveInfo;
+  readonly #mesh: MeshLinks;
   #reception: Reception | undefined;
   #gateway: Gateway | undefined;
   readonly #options: ClientServerOptions;
@@ -81,12 +85,21 @@ export class ClientServer {
     this.#info = new SlaveInfo(runner.state);
     this.#options = options;
     this.#uncertain = new UncertainLog(options.log);
+    const { self, nonce } = runner.state.config;
+    this.#mesh = new MeshLinks({
+      ...{ name: meshNameOfSlave(self.slave, nonce), secret: options.secret, log: options.log },
+      ...{ book: options.scripts.book, settings: options.configuration, gateways: options.gateways },
+    });
+    this.#mesh.pubsub.relaying = {
+      isNeeded: () => this.#mesh.hasEarlier || this.commands.hasEarlierGateway,
+      send: (message) => this.commands.relay(message),
+    };
     this.commands = new SlaveCommands(runner, {
       ...options,
       clock: idleClock,
       random: Math.random,
       printOf,
-      deliverBeside: (message) => this.#gateway?.deliver(message),
+      pubsub: this.#mesh.pubsub,
       info: (commands, own) =>
         infoSections(process.facts(this.#server, commands), [...own, ...this.#sections()]),
     });
@@ -136,6 +149,7 @@ export class ClientServer {
   follow(view: View): void {
     const assumed = this.#view === undefined ? this.#settings : undefined;
     this.#view = view;
+    this.#mesh.follow(view);
     // It has sent nothing yet, so another one may have its name.
     if (assumed !== undefined && !isServedAlike(assumed, view.settings)) {
       void this.#gateway?.close();
@@ -183,6 +197,7 @@ export class ClientServer {
       name: { id: self.store, start: boots },
       ...{ port, peerPort: 0, settings, near: self.slave },
       readFrom: 'owner',
+      pubsub: this.#mesh.pubsub,
       sentinel: this.sentinel,
       callbacks: {
         admin: (args, by) => coordination?.admin(args, by) ?? askTheGateway,
@@ -193,10 +208,6 @@ export class ClientServer {
         }),
         busyAt: () => runner.busyAt,
         commandsBeside: () => this.commands.desk.commandCount,
-        publish: (message) => {
-          this.commands.desk.audience.deliver(message);
-          this.commands.passOn(message);
-        },
         info: () => this.#gatewaySections(),
         uncertain: (what) => this.#noteUncertain(what),
         clusterReply: (spec, args, database) =>
@@ -245,6 +256,7 @@ export class ClientServer {
   /** Stops passing on commands for other slaves. Those that are under way are answered first. */
   async closeGateway(): Promise<void> {
     await this.#gateway?.close();
+    await this.#mesh.flush();
   }
 
   /** Opens the port for clients that read from copies. To be called after `listen`, which makes the server. */
@@ -281,6 +293,7 @@ export class ClientServer {
   async close(): Promise<void> {
     this.commands.data.stop();
     this.commands.data.giveUp();
+    this.#mesh.close();
     await this.#server?.close();
   }
 }

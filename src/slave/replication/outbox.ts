@@ -27,6 +27,14 @@ import type {
   VoteRequestItem,
 } from '../peers/messages.ts';
 
+/** The messages of one script or transaction. */
+export interface Published {
+  readonly ticket: Answer['ticket'];
+  readonly messages: readonly Message[];
+  /** False: that will never be known here. */
+  readonly isCommitted: boolean;
+}
+
 export interface Answer {
   readonly ticket: number;
   readonly reply: Reply;
@@ -72,7 +80,7 @@ export class Outbox<Then> {
   tableWrites: TableWrite<Then>[] = [];
   answers: Answer[] = [];
   /** What scripts have published, for the clients of all servers. */
-  published: Message[] = [];
+  published: Published[] = [];
   told: FromSlave[] = [];
   /** Partitions that this slave has opened as their elected owner. Everybody is told (`elected.ts`). */
   elected: AdoptedConfiguration[] = [];

@@ -52,7 +52,7 @@ export class Client<Connection extends Answering = Answering> {
 export interface Handed extends Request, Ordered {
   readonly from: Client;
   /** For the answer to the client, in its version of RESP. */
-  readonly response: Ticket;
+  response: Ticket;
   readonly protocol: Protocol;
   readonly bytes: number;
   readonly line: Line;

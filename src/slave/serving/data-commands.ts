@@ -17,6 +17,8 @@ import { Draft, nowhere } from '../../redis/commands/data/draft.ts';
 import { countOf } from '../../redis/commands/data/count.ts';
 import { textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { refusalWithoutKeys } from '../../redis/commands/run.ts';
+import { afterReceipt, Receipt } from '../../redis/pubsub/receipt.ts';
+import { ANYWHERE } from '../../redis/scripting/calls.ts';
 import type { Message } from '../../redis/session/channels.ts';
 import type { Beginning } from '../../redis/scripting/interpreter.ts';
 import type { Answering } from '../../redis/session/local-slave.ts';
@@ -37,7 +39,7 @@ import { Gathering } from '../../redis/session/gathering.ts';
 import { isRefusal, type LinkLane } from './link-order.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../replication/history.ts';
 import type { Once } from '../log/done-writes.ts';
-import type { Answer } from '../replication/outbox.ts';
+import type { Answer, Published } from '../replication/outbox.ts';
 import { hasLapsed, isFenced, isLevelCopy } from '../replication/replica.ts';
 import type { Own, Place, Request, Wanted } from './request.ts';
 import { readCommitted, readingOf } from './committed-reads.ts';
@@ -78,8 +80,10 @@ const inForm = (once: Once, { protocol }: Answering): Once => (protocol === 3 ? 
 export class DataCommands {
   /** Hears of each client, other than a gateway, that is told that the outcome of a write is not known. */
   onUncertain: (what: Uncertainty) => void = () => undefined;
-  /** Hears what scripts publish that need no partition. */
-  onPublished: (messages: readonly Message[]) => void = () => undefined;
+  /** Sends what a script has published to all subscribers. */
+  publish: (messages: readonly Message[]) => Receipt = () => new Receipt();
+  /** Hears of messages that are not sent, though their script may have taken effect. */
+  onMissed: (messages: readonly Message[]) => void = () => undefined;
   readonly #host: DataHost;
   readonly #state: State;
   readonly #handed = new Numbered<Handed>();
@@ -152,7 +156,8 @@ export class DataCommands {
   }
 
   /** The keys that say where a command runs. Undefined: it names none, and is answered. A script may need none. */
-  #keysOf({ connection }: Client, spec: CommandSpec, args: readonly Buffer[]): readonly Key[] | undefined {
+  #keysOf(client: Client, spec: CommandSpec, args: readonly Buffer[]): readonly Key[] | undefined {
+    const { connection } = client;
     const { database, user } = connection;
     const keys = keysIn(database, keysOf(spec, args));
     const { scripts } = this.#state.config;
@@ -164,9 +169,31 @@ export class DataCommands {
     const draft = new Draft(nowhere(this.#host.wall()), database, user);
     const begun: Beginning = scripts.begin(args, draft);
     if (begun.kind === 'keys') return begun.keys;
-    this.onPublished(draft.messages);
+    if (draft.messages.length > 0) return this.#publishFor(client, draft.messages, begun.reply);
     connection.reply(begun.reply);
     return undefined;
+  }
+
+  /** For a script that only publishes. Its messages must not overtake the client's earlier commands. */
+  #publishFor(client: Client, messages: readonly Message[], reply: Reply): readonly Key[] | undefined {
+    // With one partition it takes its place among them, and so later ones cannot overtake it either.
+    if (client.pending.total > 0 && this.#state.view?.settings.partitions === 1) return [ANYWHERE];
+    const ticket = client.connection.defer();
+    whenIdle(client, () => afterReceipt(this.publish(messages), ticket).answer(reply));
+    return undefined;
+  }
+
+  /** Sends the messages of scripts that are committed. Their answers wait until these have arrived. */
+  published(all: readonly Published[]): void {
+    for (const { ticket, messages, isCommitted } of all) {
+      if (!isCommitted) {
+        this.onMissed(messages);
+        continue;
+      }
+      const receipt = this.publish(messages);
+      const handed = this.#handed.get(ticket);
+      if (handed !== undefined) handed.response = afterReceipt(receipt, handed.response);
+    }
   }
 
   /** Answers a read, or a look at a partition, at once or behind the unfinished commands of its own connection. */

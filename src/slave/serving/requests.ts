@@ -8,7 +8,6 @@
  * does, until everything on top of which it was evaluated is committed: its answer reveals state (W1). A read that
  * meets an expired key removes the key first, so that it can never reappear (W4).
  */
-import { addAll } from '../../common/add-to.ts';
 import { Draft } from '../../redis/commands/data/draft.ts';
 import type { Message } from '../../redis/session/channels.ts';
 import { fault, refusalIn } from '../../common/fault.ts';
@@ -174,11 +173,12 @@ const waitingOf = ({ ticket, from, at }: Request, seq: number, reply: Reply, isL
   isLogged,
 });
 
-/** What a script publishes is sent when its effects are committed, and before its answer. */
+/** What a script publishes is sent when its effects are committed. Its answer waits until that has arrived. */
 const publishing = (waiting: Waiting, messages: readonly Message[]): Waiting => ({
   ...waiting,
+  messages,
   read({ out }) {
-    addAll(out.published, messages);
+    out.published.push({ ticket: waiting.ticket, messages, isCommitted: true });
     return waiting.reply;
   },
 });

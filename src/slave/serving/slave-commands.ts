@@ -19,7 +19,7 @@
  *     SNAPSHOT word partition …               what partitions held at one moment (`snapshots.ts`)
  *     SCRIPT name text                        commands behind this one name the script (`link-scripts.ts`)
  *     AS user command …                       a command with scripts, which may do what this user may
- *     RELAY, DELIVER, CHANGES ON|OFF          published messages, and which keys change
+ *     RELAY, DELIVER, CHANGES ON|OFF          relayed messages, and which keys change
  *
  * It does not know who may answer for a partition.
  */
@@ -60,6 +60,7 @@ import { slotsOf } from '../../common/slot.ts';
 import type { Instant } from '../../common/time.ts';
 import { readableOf } from '../control/registration.ts';
 import { onceOfClient } from '../log/done-writes.ts';
+import type { Published } from '../replication/outbox.ts';
 import type { SnapshotWish, State } from '../state.ts';
 import { Client, nobody } from './client.ts';
 import { DataCommands, type DataHost } from './data-commands.ts';
@@ -91,8 +92,6 @@ export interface SlaveOptions extends DeskOptions {
   /** Whether this slave hears nobody of its cluster. Others may own everything by now. */
   isAlone(): boolean;
   readonly printOf: Fingerprint;
-  /** Delivers a message to clients that another front desk of this process serves. */
-  readonly deliverBeside?: (message: Message) => void;
 }
 
 const cutOff = fault('CLUSTERDOWN', 'this slave is cut off from the cluster: ask another one');
@@ -131,8 +130,9 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   readonly #transactions: Transactions;
   readonly #plainReads: PlainReads;
   readonly #plainWrites: PlainWrites;
-  /** Gateways' links, on which published messages are passed on. */
+  /** Gateways' links, on which messages are relayed while a server knows no mesh; and the links of such servers. */
   readonly #relays = new Set<Connection>();
+  readonly #earlierRelays = new Set<Connection>();
   /** Links on which changed keys are reported. */
   readonly #listeners = new Set<Connection>();
   #isListening = false;
@@ -162,7 +162,8 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     this.#options = options;
     this.desk = new FrontDesk(this, options);
     this.data = new DataCommands(host);
-    this.data.onPublished = (messages) => this.published(messages);
+    this.data.publish = (messages) => this.desk.pubsub.publish(messages);
+    this.data.onMissed = (messages) => this.desk.pubsub.missed(messages);
     this.#plainReads = new PlainReads(host, this.desk.figures);
     this.#plainWrites = new PlainWrites(host.state);
     this.snapshots = new Snapshots({
@@ -221,6 +222,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
 
   closed({ connection }: SlaveClient): void {
     this.#relays.delete(connection);
+    this.#earlierRelays.delete(connection);
     this.#listeners.delete(connection);
     this.snapshots.closed(connection);
     this.#listen();
@@ -354,17 +356,17 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   }
 
   /** What scripts have published here. */
-  published(messages: readonly Message[]): void {
-    for (const message of messages) this.desk.audience.publish(message);
+  published(all: readonly Published[]): void {
+    this.data.published(all);
   }
 
-  publish(message: Message): void {
-    this.#options.deliverBeside?.(message);
-    this.passOn(message);
+  /** Whether a gateway is connected that knows no mesh. */
+  get hasEarlierGateway(): boolean {
+    return this.#earlierRelays.size > 0;
   }
 
-  /** Passes the message to the coordination server, which tells the others. */
-  passOn(message: Message): void {
+  /** Passes the message to the gateways of coordination servers. The one that leads tells the other slaves. */
+  relay(message: Message): void {
     const bytes = encodeReply(wordsOf(message), 2);
     for (const relay of this.#relays) relay.push(bytes);
   }
@@ -450,6 +452,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     if (sender !== undefined) client.order ??= new LinkOrder(sender);
     else if (greeting === 'reader') client.connection.readOnly = true;
     else this.#relays.add(client.connection);
+    if (greeting === 'relay' && rest.length === 0) this.#earlierRelays.add(client.connection);
     client.connection.reply(OK);
   }
 
@@ -464,8 +467,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   #deliver(words: readonly Buffer[]): Reply {
     const message = messageOf(words);
     if (message === undefined) return wrongArity('piazza|deliver');
-    this.desk.audience.deliver(message);
-    this.#options.deliverBeside?.(message);
+    this.desk.pubsub.deliver(message);
     return weightOf(message);
   }
 

@@ -2,11 +2,12 @@
 import { expect } from 'chai';
 
 import { asksForChanges, Audience, type Spectator } from '../../../src/redis/session/audience.ts';
-import type { Message } from '../../../src/redis/session/channels.ts';
+import { pubsubAlone } from '../../../src/redis/pubsub/alone.ts';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import type { Key } from '../../../src/common/ids.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { encodeReply } from '../../../src/redis/protocol/writer.ts';
+import { HandClock } from '../../support/hand-clock.ts';
 import { fakeSession } from '../commands/fake-session.ts';
 
 class Connection {
@@ -34,11 +35,10 @@ class Connection {
 }
 
 class World {
-  readonly passedOn: Message[] = [];
   wantedEvents = 'AKE';
   readonly audience = new Audience({
     nowMs: () => 1_767_225_600_123,
-    passOn: (message) => this.passedOn.push(message),
+    pubsub: pubsubAlone(new HandClock()),
     wantedEvents: () => this.wantedEvents,
   });
 
@@ -132,18 +132,6 @@ describe('the audience', () => {
     world.say(anna, 'RESET');
     world.say(anna, 'GET', 'key');
     expect(anna.heard()).to.deep.equal([]);
-  });
-
-  it('is passed on what is published here, and not what comes from elsewhere', () => {
-    const message = { isShard: false, channel: Buffer.from('news'), payload: Buffer.from('hello') };
-    world.say(anna, 'SUBSCRIBE', 'news');
-    anna.heard();
-    world.say(berta, 'PUBLISH', 'news', 'hello');
-    expect(world.passedOn).to.deep.equal([message]);
-    anna.heard();
-    expect(world.audience.deliver(message)).to.equal(1);
-    expect(anna.heard()).to.have.length(1);
-    expect(world.passedOn).to.have.length(1);
   });
 
   it('can be counted', () => {

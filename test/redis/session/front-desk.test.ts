@@ -88,9 +88,6 @@ class FakeRole implements RoleCommands<Client> {
 
   onUsersChange = (): void => void this.noted.push('users');
   onLibrariesChange = (): void => void this.noted.push('functions');
-
-  publish: RoleCommands<Client>['publish'] = ({ payload }) =>
-    void this.noted.push(`publish ${payload.toString()}`);
 }
 
 describe('the front desk', () => {
@@ -133,7 +130,7 @@ describe('the front desk', () => {
       ['CLUSTER INFO', '+OK', 'cluster|info'],
       ['PIAZZA STATUS now', '+OK', 'piazza STATUS'],
       ['piazza', "-ERR wrong number of arguments for 'piazza' command"],
-      ['PUBLISH news x', ':0', 'publish x'],
+      ['PUBLISH news x', ':0'],
       ['PING', '+PONG'],
       ['CONFIG GET nothing', '*0'],
       ['EXEC', '-ERR EXEC without MULTI'],
@@ -204,12 +201,27 @@ describe('the front desk', () => {
     it('gives the owner what is on keys, and answers the rest when that is done', () => {
       const queued = ['+OK', '+QUEUED', '+QUEUED', '+QUEUED'];
       const lines = ['MULTI', 'SET a 1', 'PUBLISH news x', 'CLUSTER INFO'];
-      expect(client.say(...lines, 'EXEC')).to.deep.equal([...queued, '+OK']);
+      const listener = new DeskClient(desk, { id: 8 });
+      listener.say('SUBSCRIBE news');
+      role.heard();
+      expect(client.say(...lines, 'EXEC')).to.deep.equal(queued);
       expect(role.heard(), 'nothing is done before the owner has').to.deep.equal(['execute', 'batch']);
       expect(role.finish?.(new Failure('TRYAGAIN'))).to.deep.equal(new Failure('TRYAGAIN'));
-      expect(role.heard(), 'or if it has done nothing').to.deep.equal([]);
-      expect(role.finish?.([1])).to.deep.equal([1, 0, OK]);
-      expect(role.heard()).to.deep.equal(['publish x', 'cluster|info']);
+      expect([role.heard(), listener.heard()], 'or if it has done nothing').to.deep.equal([[], []]);
+      client.say(...lines, 'EXEC');
+      role.heard();
+      expect(role.finish?.([1])).to.deep.equal([1, 1, OK]);
+      expect(role.heard()).to.deep.equal(['cluster|info']);
+      expect(listener.heard()).to.deep.equal(['*3 $7 message $4 news $1 x']);
+    });
+
+    it('has the owner publish what comes before a script', () => {
+      client.say('MULTI', 'PUBLISH news 1', 'EVAL return 1 k', 'PUBLISH news 2', 'EXEC');
+      const commands = role.step?.kind === 'execute' ? role.step.commands : [];
+      expect(commands.map(({ args }) => [args[0], ...args.slice(3)].join(' '))).to.deep.equal([
+        'EVAL PUBLISH news 1',
+        'EVAL k',
+      ]);
     });
 
     it('needs no owner where there are no keys', () => {

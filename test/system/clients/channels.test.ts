@@ -53,16 +53,12 @@ describe('channels', function () {
     );
     for (const [name, port] of doors()) {
       const client = connect(port);
-      // While a cluster is young its servers may not be connected yet.
-      await until('heard by all', async () => {
-        await client.publish('news', 'hello');
-        return listeners.every((heard) => heard.includes('news: hello'));
-      });
       const texts = Array.from({ length: 100 }, (_, index) => `${name} ${index}`);
-      await Promise.all(texts.map((text) => client.publish('news', text)));
+      const counts = await Promise.all(texts.map((text) => client.publish('news', text)));
+      expect(new Set(counts)).to.deep.equal(new Set([listeners.length]));
       await until('the last has come', () => listeners.every((heard) => heard.includes(`news: ${name} 99`)));
       for (const heard of listeners.map((all) => all.splice(0)))
-        expect(heard.filter((text) => text !== 'news: hello')).to.deep.equal(
+        expect(heard).to.deep.equal(
           texts.map((text) => `news: ${text}`),
         );
     }

@@ -12,13 +12,13 @@ export const pubsub: readonly Row[] = [
   command('pubsub', 'sunsubscribe', 'Receive no more from these shard channels, or from any'),
   command('pubsub', 'publish', 'Send a message to all who listen to a channel', {
     remark:
-      'reaches subscribers at every server, once; the answer counts those at this server. Messages between servers go through the coordination server: while it is down they reach only the subscribers at the same server',
+      'reaches and counts the subscribers at every server',
   }),
   command('pubsub', 'spublish', 'Send a message to all who listen to a shard channel', {
     remark: 'like `PUBLISH`: subscribers at every server get the message',
   }),
   command('pubsub', 'pubsub', 'Who listens to what', {
-    remark: 'about the clients of this server',
+    remark: 'counts at every server',
     subcommands: {
       numpat: 'How many patterns somebody listens to',
       shardnumsub: 'How many listen to each of these shard channels',

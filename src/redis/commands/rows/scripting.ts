@@ -15,7 +15,7 @@ export const scripting: readonly Row[] = [
   write('eval', run, 'Run a script', {
     ...writing,
     remark:
-      'an error that ends the script undoes it; all its keys must be in one partition, declared or not; it is undone after 5 s of processor time (`--script-time-limit`), and other clients wait for it instead of hearing `BUSY`; it can call commands on keys, those about all keys that `MULTI` takes, and `TIME`, `PUBLISH`, `SPUBLISH`, `SELECT`, `PING`, `ECHO`',
+      'an error that ends the script undoes it; all its keys must be in one partition, declared or not; it is undone after 5 s of processor time (`--script-time-limit`), and other clients wait for it instead of hearing `BUSY`; it can call commands on keys, those about all keys that `MULTI` takes, and `TIME`, `PUBLISH`, `SPUBLISH`, `PUBSUB`, `INFO`, `COMMAND`, `SLOWLOG`, `SELECT`, `PING`, `ECHO`',
   }),
   write('evalsha', run, 'Run a script that the server knows', writing),
   read('eval_ro', look, 'Run a script that only reads', { shaped: true }),
@@ -24,7 +24,7 @@ export const scripting: readonly Row[] = [
   read('fcall_ro', look, 'Call a function that only reads', { shaped: true }),
   command('server', 'script', 'Commands about scripts', {
     remark:
-      'no script can be killed: each ends by itself. A server forgets the oldest scripts if all take more than 64 MiB',
+      '`LOAD` and `FLUSH` count at every server. No script can be killed: each ends by itself. A server forgets the oldest scripts if all take more than 64 MiB',
     subcommands: {
       exists: 'Which of these scripts are known',
       flush: 'Forget all scripts',

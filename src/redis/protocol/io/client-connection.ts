@@ -167,8 +167,11 @@ const told = (reply: Buffer, refusal: Buffer): Buffer => (startsWith(reply, NO_A
 
 const UNKNOWN_AUTHORITY = "the server's certificate is signed by an authority that is not known here";
 
+/** Nothing listens there. */
+export const CONNECTION_REFUSED = 'connection refused';
+
 const REASONS: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'connection refused',
+  ECONNREFUSED: CONNECTION_REFUSED,
   ECONNRESET: 'the connection was reset',
   EPIPE: 'the connection was closed',
   ETIMEDOUT: 'the connection timed out',

@@ -22,6 +22,7 @@
  *   4. After `destroy`, or once the connection has closed, answers are ignored.
  */
 import type { User } from '../../users/rights.ts';
+import { EMPTY } from '../../../common/empty.ts';
 import { faults } from '../../../common/fault.ts';
 import type { Latencies } from '../../../common/latencies.ts';
 import { invariant } from '../../../common/invariant.ts';
@@ -71,6 +72,7 @@ const BATCH_OUTPUT_BYTES = 32 * 1024 * 1024;
 const LONG_MS = 1_000;
 
 const NO_COMMANDS: WireRequest[] = [];
+const NO_WORDS: readonly Buffer[] = [];
 
 /** For commands after the one that ended the connection. */
 const unheard: Ticket = { answer: () => undefined, answerRaw: () => undefined };
@@ -97,6 +99,8 @@ export class RespConnection implements Holder {
   figures: CommandFigures | undefined;
   /** Hears of a command that is refused because it is too large. Set by the handler. */
   onOversized: (() => void) | undefined;
+  /** Called in each turn in which a deferred answer has come. Set by the handler. */
+  onAnswered: (() => void) | undefined;
   /** Whether the client connected to a port for reads. */
   readonly isForReads: boolean;
   /** Whether the client has asked for reads from copies. */
@@ -135,6 +139,7 @@ export class RespConnection implements Holder {
   #stalled = false;
   /** Whether the client has ended its side of the connection. */
   #inputOver = false;
+  #isLink = false;
 
   constructor({ id, isForReads }: Arrival, socket: ClientSocket, around: Surroundings) {
     this.id = id;
@@ -210,6 +215,11 @@ export class RespConnection implements Holder {
     return this.#answers.next;
   }
 
+  /** The number of the first answer that is not written yet. */
+  get firstUnwritten(): number {
+    return this.#answers.written;
+  }
+
   /**
    * Sends such bytes at once, in front of the answers that are still to come. If the answer with the number `behind` is
    * one of these, they are sent a second time after it. In RESP2 they can only be sent after it.
@@ -228,6 +238,21 @@ export class RespConnection implements Holder {
     const ticket = this.#answers.defer(this.protocol, command);
     this.open.note(this.#answers);
     return this.#isSwallowed() ? silent(ticket) : ticket;
+  }
+
+  /** Keeps back all further answers until the returned function is called. So many bytes count as unanswered meanwhile. */
+  withhold(bytes: number): () => void {
+    if (this.#stage !== 'open') return () => undefined;
+    const ticket = this.#answers.defer(this.protocol, new WireRequest(NO_WORDS, bytes));
+    this.open.note(this.#answers);
+    return () => ticket.answerRaw(EMPTY);
+  }
+
+  /** It is another server's, and brings what unanswered commands wait for. So it is read however many of those there are. */
+  becomeLink(): void {
+    this.#isLink = true;
+    this.open.isForMany = true;
+    this.figures = undefined;
   }
 
   /** The handler has taken this command from the input itself. It is the next one to be answered or deferred. */
@@ -383,6 +408,7 @@ export class RespConnection implements Holder {
   }
 
   #onTurn(): void {
+    this.onAnswered?.();
     this.#flush();
     this.#around.holdings.answered(this.#answers.takeNewlyHeld());
     if (!this.#stalled || this.#stage !== 'open') return;
@@ -402,11 +428,12 @@ export class RespConnection implements Holder {
 
   #onSettling(command: WireRequest, reply: Reply, raw: Buffer | undefined): void {
     this.open.note(this.#answers);
+    this.#around.turn.add(this.#work);
+    if (command.args === NO_WORDS) return;
     const tookMs = ((micros(performance.now()) - command.takenAt) & MICROS) / 1_000;
     this.#around.latencies?.note(tookMs);
     this.#intake.onAnswered(tookMs, this.#answers.length);
     this.#time(command, tookMs, reply, raw);
-    this.#around.turn.add(this.#work);
   }
 
   /** Hands over what has arrived, as long as there is room. */
@@ -500,7 +527,7 @@ export class RespConnection implements Holder {
 
   /** Whether servers have answered enough for another command. Once they had not, half of it must be free again. */
   #hasServers(): boolean {
-    if (this.#isHeldBack || this.#around.budget.exhausted) return false;
+    if (this.#isHeldBack || (this.#around.budget.exhausted && !this.#isLink)) return false;
     const { length, requestBytes } = this.#answers;
     if (length === 0) return true;
     const share = this.#stalled ? 0.5 : 1;

@@ -1,0 +1,76 @@
+/**
+ * How the gateway of a coordination server exchanges messages and scripts with all other servers.
+ *
+ * In `piazza-server` it has no subscribers, so it stays out of the mesh. What the dashboard publishes there is relayed.
+ */
+import type { Address } from '../../common/address.ts';
+import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
+import { idleClock } from '../../common/io/clock.ts';
+import type { Log } from '../../common/io/log.ts';
+import type { View } from '../../common/view.ts';
+import { dialListOf } from '../../gateway/dial-list.ts';
+import { MeshLinks } from '../../gateway/io/mesh-links.ts';
+import { Relay } from '../../gateway/io/relay.ts';
+import { pubsubAlone } from '../../redis/pubsub/alone.ts';
+import type { PubSub, PubSubOptions } from '../../redis/pubsub/pubsub.ts';
+import { wordsOf } from '../../redis/session/relayed.ts';
+import type { Leader } from './leader.ts';
+
+interface MessagesOptions extends Pick<PubSubOptions, 'book' | 'settings'> {
+  readonly leader: Leader;
+  /** How many coordination servers the settings name. */
+  readonly servers: number;
+  readonly secret: ClusterSecret | undefined;
+  readonly log: Log;
+}
+
+export class Messages {
+  readonly pubsub: PubSub;
+  readonly #leader: Leader;
+  readonly #mesh: MeshLinks | undefined;
+  readonly #relay: Relay;
+  #hasEarlierGateway = false;
+
+  constructor({ leader, servers, ...options }: MessagesOptions) {
+    const { meshName: name } = leader;
+    const gateways = Math.max(0, servers - 1);
+    const mesh = name === undefined ? undefined : new MeshLinks({ name, gateways, ...options });
+    const relay = new Relay(options.secret, {
+      share: (message) => leader.publish(wordsOf(message)),
+      isSecond: () => leader.elsewhere !== undefined,
+      deliver: (message) => this.pubsub.deliver(message),
+    });
+    this.#leader = leader;
+    this.#mesh = mesh;
+    this.#relay = relay;
+    this.pubsub = mesh?.pubsub ?? pubsubAlone(idleClock);
+    this.pubsub.relaying = {
+      isNeeded: () => mesh === undefined || mesh.hasEarlier || this.#hasEarlierGateway,
+      send: (message) => relay.publish(message),
+      get missed() {
+        return relay.missed;
+      },
+    };
+  }
+
+  /** `view`: that of the server that leads. */
+  follow(view: View): void {
+    this.#mesh?.follow(view);
+    this.#relay.follow(dialListOf(view));
+  }
+
+  /** Other coordination servers may have come or gone. */
+  refresh(): void {
+    const gateways = new Map<string, Address>();
+    const all = this.#leader.otherGateways;
+    for (const { meshName, host, port } of all) if (meshName !== undefined) gateways.set(meshName, { host, port });
+    this.#hasEarlierGateway = all.some(({ meshName }) => meshName === undefined);
+    this.#mesh?.followGateways(gateways);
+  }
+
+  async close(): Promise<void> {
+    await this.#mesh?.flush();
+    this.#mesh?.close();
+    this.#relay.close();
+  }
+}

@@ -1,0 +1,167 @@
+/**
+ * The shell of the mesh (`redis/pubsub/mesh.ts`): dials the ports for clients of all other servers that this process knows.
+ *
+ *     a slave     dials the other slaves of its view
+ *     a gateway   of a coordination server dials all slaves, and the other such gateways
+ *
+ * Links that others open arrive at the front desk (`redis/pubsub/accepted-link.ts`).
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+
+import type { Address } from '../../common/address.ts';
+import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
+import type { SlaveId } from '../../common/ids.ts';
+import { idleClock, now } from '../../common/io/clock.ts';
+import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
+import type { Log } from '../../common/io/log.ts';
+import { isList, Simple } from '../../common/reply.ts';
+import type { View } from '../../common/view.ts';
+import { CONNECTION_REFUSED } from '../../redis/protocol/io/client-connection.ts';
+import { decodeReply } from '../../redis/protocol/scanner.ts';
+import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { meshGreetingOf, notThatServer, WELCOME } from '../../redis/pubsub/accepted-link.ts';
+import { frameIn, wordsOfFrame } from '../../redis/pubsub/frames.ts';
+import { GATEWAY_PATIENCE_MS, type Link } from '../../redis/pubsub/mesh.ts';
+import { PubSub, type PubSubOptions } from '../../redis/pubsub/pubsub.ts';
+import { dialListOf, type Place } from '../dial-list.ts';
+import { SlaveConnections } from './slave-connections.ts';
+
+/** A slave may be silent for so much longer than a script may run. If it is dead, the view says so much sooner. */
+const SLAVE_SLACK_MS = 5_000;
+
+/** How long a starting server waits for its first view, and then for gateways, before it takes subscriptions and messages. */
+const VIEW_MS_MAX = 5_000;
+const GATEWAYS_MS_MAX = 1_000;
+
+/** How long a stopping server waits until others have its last messages. */
+const CLOSING_MS = 500;
+const LOOK_MS = 5;
+
+/** A server that has dropped us may have closed the link while the network was down, and then we were not told. */
+const KEEP_ALIVE_MS = 2_000;
+
+const GATEWAY = 'gateway:';
+
+export const meshNameOfSlave = (id: SlaveId, nonce: string): string => `${id}/${nonce}`;
+export const meshNameOfGateway = (nonce: string): string => `${GATEWAY}${nonce}`;
+
+export interface MeshLinksOptions extends Pick<PubSubOptions, 'book' | 'settings'> {
+  readonly name: string;
+  readonly secret: ClusterSecret | undefined;
+  readonly log: Log;
+  /** How many gateways of coordination servers there should be, besides this one. */
+  readonly gateways: number;
+}
+
+export class MeshLinks {
+  readonly pubsub: PubSub;
+  readonly #name: string;
+  readonly #gatewaysExpected: number;
+  readonly #connections: SlaveConnections<string>;
+  readonly #links = new Map<string, Link>();
+  /** Slaves of the release before. */
+  readonly #earlier = new Set<string>();
+  #view: View | undefined;
+  #gateways: ReadonlyMap<string, Address> = new Map();
+  #isClosed = false;
+
+  constructor({ name, book, settings, secret, log, gateways }: MeshLinksOptions) {
+    this.#name = name;
+    this.#gatewaysExpected = gateways;
+    this.pubsub = new PubSub({
+      ...{ name, book, settings, log, after: idleClock.after },
+      soon: (then) => void setImmediate(then),
+    });
+    this.pubsub.expectPeers(() => this.#isListKnown);
+    idleClock.after(VIEW_MS_MAX, () => this.pubsub.expectNoMore());
+    this.#connections = new SlaveConnections<string>((peer) => meshGreetingOf(name, peer), secret, {
+      keepAliveMs: KEEP_ALIVE_MS,
+      opened: (peer, answer) => this.#onOpened(peer, answer),
+      replies: (peer, replies) => {
+        for (const raw of replies) this.#onFrame(peer, raw);
+      },
+      closed: (peer) => this.#onClosed(peer),
+      failed: (peer, why) => {
+        if (why === CONNECTION_REFUSED || why.endsWith(notThatServer.text)) this.pubsub.mesh.refused(peer);
+      },
+    });
+  }
+
+  /** Whether the view has a slave that knows no mesh. */
+  get hasEarlier(): boolean {
+    return this.#earlier.size > 0;
+  }
+
+  /** `view`: the one that is in force. */
+  follow(view: View): void {
+    if (this.#view === undefined) idleClock.after(GATEWAYS_MS_MAX, () => this.pubsub.expectNoMore());
+    this.#view = view;
+    this.#dial();
+  }
+
+  /** The gateways of other coordination servers, by their names in the mesh. */
+  followGateways(gateways: ReadonlyMap<string, Address>): void {
+    this.#gateways = gateways;
+    this.#dial();
+  }
+
+  /** Resolves when the others have what was sent so far, or after a short while. */
+  async flush(): Promise<void> {
+    const receipt = this.pubsub.mesh.confirm();
+    const end = now() + CLOSING_MS;
+    while (!receipt.isDone && now() < end) await pause(LOOK_MS);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#connections.close();
+  }
+
+  get #isListKnown(): boolean {
+    const gateways = this.pubsub.mesh.peers.filter((name) => name.startsWith(GATEWAY));
+    return this.#view !== undefined && gateways.length >= this.#gatewaysExpected;
+  }
+
+  #dial(): void {
+    if (this.#isClosed) return;
+    const places = new Map<string, Place>();
+    for (const [id, place] of this.#view === undefined ? [] : dialListOf(this.#view))
+      places.set(meshNameOfSlave(id, place.nonce), place);
+    for (const [name, address] of this.#gateways) places.set(name, { ...address, nonce: name });
+    for (const name of this.#earlier) if (!places.delete(name)) this.#earlier.delete(name);
+    places.delete(this.#name);
+    const slaveMs = (this.#view?.settings.scriptTimeLimitMs ?? SCRIPT_TIME_LIMIT_MS) + SLAVE_SLACK_MS;
+    const patienceOf = (name: string): number => (this.#gateways.has(name) ? GATEWAY_PATIENCE_MS : slaveMs);
+    this.#connections.follow(places);
+    this.pubsub.mesh.follow(new Map([...places.keys()].map((name) => [name, patienceOf(name)])));
+  }
+
+  #onOpened(peer: string, answer: Buffer): void {
+    const reply = decodeReply(answer);
+    if (!(reply instanceof Simple) || reply.text !== WELCOME.text) {
+      this.#earlier.add(peer);
+      return this.#dial();
+    }
+    const link: Link = {
+      send: (frame) => this.#connections.send(peer, [encodeCommand(wordsOfFrame(frame))], 1),
+      close: () => this.#connections.drop(peer, 'it is dropped from the mesh'),
+    };
+    this.#links.set(peer, link);
+    this.pubsub.mesh.opened(peer, link);
+  }
+
+  #onFrame(peer: string, raw: Buffer): void {
+    const link = this.#links.get(peer);
+    if (link === undefined) return;
+    const words = decodeReply(raw);
+    const frame = isList(words) && words.every((word) => Buffer.isBuffer(word)) ? frameIn(words) : undefined;
+    if (frame === undefined) this.#connections.drop(peer, 'it sent an invalid frame');
+    else this.pubsub.mesh.heard(peer, link, frame);
+  }
+
+  #onClosed(peer: string): void {
+    const link = this.#links.get(peer);
+    this.#links.delete(peer);
+    if (link !== undefined) this.pubsub.mesh.closed(peer, link);
+  }
+}

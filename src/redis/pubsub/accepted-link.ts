@@ -1,0 +1,82 @@
+/**
+ * A link of the mesh that another server has opened to our port for clients.
+ *
+ *     PIAZZA RELAY MESH from to ─► +MESH ─► frames in both directions, none of them answered
+ *
+ * Slaves of the release before take the greeting for that of a gateway's relay, and answer `+OK`. `to` names one start of a server,
+ * and only other servers are told a gateway's name. So no client gets past its password in this way.
+ */
+import { EMPTY } from '../../common/empty.ts';
+import { Failure, type Reply, Simple } from '../../common/reply.ts';
+import { textOf } from '../commands/errors.ts';
+import { isWord } from '../commands/word.ts';
+import type { Request } from '../protocol/request.ts';
+import { encodeCommand } from '../protocol/writer.ts';
+import { type Frame, frameIn, wordsOfFrame } from './frames.ts';
+import type { Link } from './mesh.ts';
+import type { PubSub } from './pubsub.ts';
+
+export const WELCOME = new Simple('MESH');
+export const notThatServer = new Failure('ERR this is not the server that you want to reach');
+
+export const meshGreetingOf = (from: string, to: string): readonly string[] => [
+  ...['PIAZZA', 'RELAY', 'MESH'],
+  ...[from, to],
+];
+
+export const isMeshGreeting = ([, first = EMPTY, second = EMPTY]: readonly Buffer[]): boolean =>
+  isWord(first, 'relay') && isWord(second, 'mesh');
+
+export interface LinkConnection {
+  /** Whether a server of the cluster is at the other end, as far as that can be known. */
+  readonly isFromServer: boolean;
+  /** From now on it carries acknowledgements, so it is read however much other clients have unanswered. */
+  becomeLink(): void;
+  reply(reply: Reply): void;
+  replyRaw(bytes: Buffer): void;
+  push(bytes: Buffer): void;
+  destroy(): void;
+}
+
+export class AcceptedLink implements Link {
+  readonly #pubsub: PubSub;
+  readonly #peer: string;
+  readonly #connection: LinkConnection;
+
+  /** Answers the greeting. Undefined if it is refused. */
+  static greeted(pubsub: PubSub, connection: LinkConnection, args: readonly Buffer[]): AcceptedLink | undefined {
+    const [, , , from, to] = args;
+    const isForUs = connection.isFromServer && to !== undefined && textOf(to) === pubsub.name;
+    connection.reply(isForUs ? WELCOME : notThatServer);
+    return isForUs ? new AcceptedLink(pubsub, textOf(from), connection) : undefined;
+  }
+
+  private constructor(pubsub: PubSub, peer: string, connection: LinkConnection) {
+    this.#pubsub = pubsub;
+    this.#peer = peer;
+    this.#connection = connection;
+    connection.becomeLink();
+    pubsub.mesh.opened(peer, this);
+  }
+
+  send(frame: Frame): void {
+    this.#connection.push(encodeCommand(wordsOfFrame(frame)));
+  }
+
+  close(): void {
+    this.#connection.destroy();
+  }
+
+  take(requests: readonly Request[]): void {
+    for (const { args } of requests) {
+      const frame = frameIn(args);
+      if (frame === undefined) return this.close();
+      this.#connection.replyRaw(EMPTY);
+      this.#pubsub.mesh.heard(this.#peer, this, frame);
+    }
+  }
+
+  closed(): void {
+    this.#pubsub.mesh.closed(this.#peer, this);
+  }
+}

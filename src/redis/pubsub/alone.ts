@@ -1,0 +1,12 @@
+/** For a front desk that has no other server to tell anything. */
+import type { Clock } from '../../common/runner.ts';
+import { ScriptBook } from '../scripting/script-book.ts';
+import { Settings } from '../session/settings.ts';
+import { PubSub } from './pubsub.ts';
+
+export const pubsubAlone = (clock: Pick<Clock, 'after'>): PubSub =>
+  new PubSub({
+    ...{ book: new ScriptBook(), settings: new Settings() },
+    after: (ms, then) => clock.after(ms, then),
+    soon: (then) => void clock.after(0, then),
+  });

@@ -1,0 +1,72 @@
+/**
+ * What two servers of the mesh tell each other, as the words of a command (`mesh.ts`).
+ *
+ *     frame    ack item …              `ack`: the number of the last item that the sender has received
+ *     item     number kind name value
+ *
+ * | kind | name | value |
+ * | --- | --- | --- |
+ * | `publish`, `spublish` | a channel | the message |
+ * | `channel`, `pattern`, `shard` | a name | how many subscribers it has at the sender now |
+ * | `missed` | a channel with messages that the receiver was not sent | `channel`, `shard`, or `all` for any channel |
+ * | `table` | | `again` if the sender has forgotten the receiver's; all subscriptions of the sender follow |
+ * | `complete` | | that was all of them |
+ *
+ * Other kinds are for the process around the mesh, which ignores those that it does not know.
+ */
+import { EMPTY } from '../../common/empty.ts';
+
+export interface Item {
+  readonly kind: string;
+  readonly name: Buffer;
+  readonly value: Buffer;
+}
+
+/** A server numbers all its items in one row, so the numbers that one peer gets have gaps. */
+export interface NumberedItem extends Item {
+  readonly number: number;
+}
+
+export interface Frame {
+  readonly ack: number;
+  readonly items: readonly NumberedItem[];
+}
+
+const WORDS_AN_ITEM = 4;
+
+/** What an item takes in memory besides its bytes, roughly. */
+const ITEM_BYTES = 256;
+
+export const weightOf = ({ name, value }: Item): number => ITEM_BYTES + name.length + value.length;
+
+/** Texts have one character for each byte. */
+export const itemOf = (kind: string, name = '', value = ''): Item => ({
+  kind,
+  name: Buffer.from(name, 'latin1'),
+  value: Buffer.from(value, 'latin1'),
+});
+
+export function wordsOfFrame({ ack, items }: Frame): readonly (Buffer | string)[] {
+  const words: (Buffer | string)[] = [`${ack}`];
+  for (const { number, kind, name, value } of items) words.push(`${number}`, kind, name, value);
+  return words;
+}
+
+/** Undefined if these words are no frame. */
+export function frameIn(words: readonly Buffer[]): Frame | undefined {
+  const ack = numberIn(words[0] ?? EMPTY);
+  if (ack === undefined || words.length % WORDS_AN_ITEM !== 1) return undefined;
+  const items: NumberedItem[] = [];
+  for (let at = 1; at < words.length; at += WORDS_AN_ITEM) {
+    const [digits = EMPTY, kind = EMPTY, name = EMPTY, value = EMPTY] = words.slice(at, at + WORDS_AN_ITEM);
+    const number = numberIn(digits);
+    if (number === undefined) return undefined;
+    items.push({ number, kind: kind.toString('latin1'), name, value });
+  }
+  return { ack, items };
+}
+
+export function numberIn(digits: Buffer): number | undefined {
+  const text = digits.toString('latin1');
+  return /^\d{1,15}$/.test(text) ? Number(text) : undefined;
+}

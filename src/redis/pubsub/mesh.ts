@@ -1,0 +1,367 @@
+/**
+ * The mesh: every server with clients knows the subscriptions of all others, and sends each message straight to those that have
+ * a subscriber for it (protocol, M1 to M3). There is one in each process.
+ *
+ *     listed, or a link opens ─► we send: missed, table … complete ─► changes and messages, each until it is acknowledged
+ *                 ▲                                                              │ silent, dead, or too far behind
+ *                 └────────────────────────── a link opens ◄───────── dropped ◄──┘
+ *
+ * A peer is one start of a server. Two peers may have several links, since both dial. Each sends on its newest one, and begins
+ * there with the first item that is not acknowledged. So a link that breaks loses nothing.
+ *
+ * It knows no sockets and no clients. Time passes only in ticks, so a process that was busy itself does not blame its peers.
+ *
+ * Invariants
+ *   1. A peer's items are applied once, and in the order of their numbers.
+ *   2. A peer that is not dropped is sent every message for which it has a subscriber; while its table is not complete, every
+ *      message.
+ *   3. A peer that was dropped hears which channels it has missed before it gets another message.
+ *   4. A subscription that a dropped peer has not acknowledged ends when that peer is back.
+ */
+import { noteProgress } from '../../common/progress.ts';
+import type { Clock } from '../../common/runner.ts';
+import { KINDS, type Listening, type Message } from '../session/channels.ts';
+import { type Frame, type Item, itemOf, type NumberedItem, numberIn } from './frames.ts';
+import { Receipt } from './receipt.ts';
+import { RecentChannels } from './recent-channels.ts';
+import { Stream } from './stream.ts';
+import { Subscriptions } from './subscriptions.ts';
+
+export const TICK_MS = 100;
+
+/**
+ * How long a peer may be silent that is not on our list: a gateway, as a slave meets it. Gateways run no long scripts, and
+ * answers to scripts that publish wait for this, so it is shorter than a request may take.
+ */
+export const GATEWAY_PATIENCE_MS = 2_000;
+
+/** Such a peer dials again at once if it lives. */
+const REDIAL_MS_MAX = 500;
+
+/** More than the largest transaction. A peer that is further behind is dropped. */
+const BEHIND_BYTES_MAX = 384 << 20;
+
+/** So many peers are remembered. Beyond that the oldest that were dropped are taken to have ended. */
+const PEERS_MAX = 1_024;
+
+export interface Link {
+  send(frame: Frame): void;
+  close(): void;
+}
+
+/** Subscribers that may have missed a message. */
+export type Gap =
+  | { readonly kind: 'channel' | 'shard'; readonly name: string }
+  /** Those whose last subscription has a higher number. */
+  | { readonly kind: 'after'; readonly number: number };
+
+export interface MeshEvents extends Pick<Clock, 'after'> {
+  /** Runs `then` at the end of this turn. */
+  soon(then: () => void): void;
+  /** A message of a peer. */
+  deliver(message: Message): void;
+  cutOff(gap: Gap): void;
+  /** An item that a peer has passed to `share`. */
+  shared(item: Item): void;
+  /** What a peer must know that may have missed such items. */
+  allShared(): readonly Item[];
+  /** `peers` or `isComplete` may have changed. */
+  met(): void;
+  /** For the log. */
+  dropped(peer: string, why: string): void;
+}
+
+interface Peer {
+  readonly name: string;
+  /** The newest is last. */
+  links: Link[];
+  /** Undefined: it is dropped. */
+  stream: Stream | undefined;
+  /** Undefined until it begins to send one. */
+  table: Subscriptions | undefined;
+  isComplete: boolean;
+  /** The number of its last item that we have applied, and whether it is still to be told. */
+  received: number;
+  isAckDue: boolean;
+  /** It knows our subscriptions up to this number, or sends us every message. */
+  acknowledged: number;
+  /** Set until it has acknowledged what it has missed: the messages with higher numbers. */
+  missedAfter: number | undefined;
+  /** The last of the items that tell it so. */
+  toldUpTo: number;
+  silentMs: number;
+}
+
+export class Mesh {
+  /** Of all clients of this process. */
+  readonly own = new Subscriptions();
+  readonly #events: MeshEvents;
+  readonly #recent = new RecentChannels();
+  readonly #peers = new Map<string, Peer>();
+  /** Those that are not dropped. */
+  readonly #present = new Set<Peer>();
+  /** The servers that should be there, and how long each may be silent. */
+  #listed: ReadonlyMap<string, number> = new Map();
+  #number = 0;
+  #isFlushDue = false;
+  #isTickDue = false;
+
+  constructor(events: MeshEvents) {
+    this.#events = events;
+  }
+
+  /** Our own subscriptions, and those of all peers. */
+  get tables(): readonly Subscriptions[] {
+    return [this.own, ...[...this.#present].flatMap(({ table }) => table ?? [])];
+  }
+
+  /** The names of those that are not dropped. */
+  get peers(): readonly string[] {
+    return [...this.#present].map(({ name }) => name);
+  }
+
+  /** Whether the subscriptions of all peers are known. */
+  get isComplete(): boolean {
+    return [...this.#present].every(({ isComplete }) => isComplete);
+  }
+
+  /** The servers that should be there, each with the time for which it may be silent. One that leaves the list is dropped. */
+  follow(listed: ReadonlyMap<string, number>): void {
+    const before = this.#listed;
+    this.#listed = listed;
+    for (const name of listed.keys()) if (!this.#peers.has(name)) this.#meet(name);
+    for (const peer of [...this.#present])
+      if (before.has(peer.name) && !listed.has(peer.name)) this.#drop(peer, 'it has left the cluster');
+    this.#events.met();
+  }
+
+  opened(name: string, link: Link): void {
+    const peer = this.#peers.get(name) ?? this.#meet(name);
+    peer.links.push(link);
+    this.#switchLink(peer);
+    if (peer.stream !== undefined) return;
+    this.#greet(peer, 'again');
+    this.#events.cutOff({ kind: 'after', number: peer.acknowledged });
+  }
+
+  closed(name: string, link: Link): void {
+    const peer = this.#peers.get(name);
+    if (peer === undefined) return;
+    if (peer.links.at(-1) === link) this.#switchLink(peer);
+    peer.links = peer.links.filter((other) => other !== link);
+  }
+
+  /** Nothing listens at its address. */
+  refused(name: string): void {
+    const peer = this.#peers.get(name);
+    if (peer?.links.length === 0) this.#drop(peer, 'it refuses connections');
+  }
+
+  heard(name: string, link: Link, { ack, items }: Frame): void {
+    const peer = this.#peers.get(name);
+    if (peer?.links.includes(link) !== true) return;
+    for (const item of items) {
+      if (item.number <= peer.received) continue;
+      peer.received = item.number;
+      // A long table is a sign of life.
+      if (!peer.isComplete) peer.silentMs = 0;
+      this.#apply(peer, item);
+    }
+    peer.isAckDue ||= items.length > 0;
+    this.#onAck(peer, ack);
+    this.#flushSoon();
+  }
+
+  /** A client of this process has subscribed (1) or unsubscribed (-1). Returns the number of this change. */
+  count(kind: Listening, name: string, change: 1 | -1): number {
+    const count = this.own.countOf(kind, name) + change;
+    this.own.set(kind, name, count);
+    if (this.#present.size > 0) this.share(itemOf(kind, name, `${count}`));
+    else this.#number += 1;
+    return this.#number;
+  }
+
+  /** Tells all peers. */
+  share(item: Item): void {
+    const numbered = this.#numbered(item);
+    for (const peer of this.#present) this.#add(peer, numbered);
+  }
+
+  /** Sends a message to the peers that have subscribers for it. The receipt counts these. */
+  publish({ isShard, channel, payload }: Message, receipt: Receipt): void {
+    const name = channel.toString('latin1');
+    const item = this.#numbered({ kind: isShard ? 'spublish' : 'publish', name: channel, value: payload });
+    this.#recent.note(isShard, name, item.number);
+    for (const peer of this.#present) {
+      const count = peer.table?.receiversOf(isShard, name) ?? 0;
+      if (count === 0 && peer.isComplete) continue;
+      this.#add(peer, item);
+      peer.stream?.expect(receipt, count);
+    }
+  }
+
+  /** Cuts off the subscribers of this message, here and at all peers. */
+  missed({ isShard, channel }: Message): void {
+    const item = itemOf('missed', channel.toString('latin1'), isShard ? 'shard' : 'channel');
+    this.share(item);
+    this.#recent.note(isShard, channel.toString('latin1'), this.#number);
+    this.#events.cutOff(gapIn(item));
+  }
+
+  /** It is done when all peers have what they were told so far. */
+  confirm(): Receipt {
+    const receipt = new Receipt();
+    for (const { stream } of this.#present) stream?.expect(receipt, 0);
+    return receipt;
+  }
+
+  #meet(name: string): Peer {
+    const peer: Peer = {
+      ...{ name, links: [], stream: undefined, table: undefined, isComplete: false },
+      ...{ received: 0, isAckDue: false, acknowledged: this.#number },
+      ...{ missedAfter: 0, toldUpTo: 0, silentMs: 0 },
+    };
+    this.#peers.set(name, peer);
+    for (const old of this.#peers.values()) {
+      if (this.#peers.size <= PEERS_MAX) break;
+      if (old !== peer && old.stream === undefined) this.#peers.delete(old.name);
+    }
+    this.#greet(peer, '');
+    return peer;
+  }
+
+  #greet(peer: Peer, word: '' | 'again'): void {
+    peer.stream = new Stream();
+    peer.silentMs = 0;
+    this.#present.add(peer);
+    for (const item of this.#recent.missedAfter(peer.missedAfter ?? 0)) this.#add(peer, this.#numbered(item));
+    this.#sendTable(peer, word);
+    peer.toldUpTo = this.#number;
+  }
+
+  #sendTable(peer: Peer, word: '' | 'again'): void {
+    const add = (item: Item): void => this.#add(peer, this.#numbered(item));
+    add(itemOf('table', '', word));
+    for (const kind of KINDS) for (const [name, count] of this.own.of(kind)) add(itemOf(kind, name, `${count}`));
+    for (const item of this.#events.allShared()) add(item);
+    add(itemOf('complete'));
+  }
+
+  #numbered({ kind, name, value }: Item): NumberedItem {
+    noteProgress();
+    this.#number += 1;
+    return { number: this.#number, kind, name, value };
+  }
+
+  #add(peer: Peer, item: NumberedItem): void {
+    peer.stream?.add(item);
+    this.#flushSoon();
+  }
+
+  /** What was sent on the link before may be lost, an acknowledgement too. */
+  #switchLink(peer: Peer): void {
+    peer.stream?.rewind();
+    peer.isAckDue = true;
+    this.#flushSoon();
+  }
+
+  #apply(peer: Peer, item: Item): void {
+    noteProgress();
+    const { kind, name, value } = item;
+    switch (kind) {
+      case 'publish':
+      case 'spublish':
+        return this.#events.deliver({ isShard: kind === 'spublish', channel: name, payload: value });
+      case 'channel':
+      case 'pattern':
+      case 'shard':
+        return peer.table?.set(kind, name.toString('latin1'), numberIn(value) ?? 0);
+      case 'missed':
+        return this.#events.cutOff(gapIn(item));
+      case 'table':
+        return this.#onTable(peer, value.length > 0);
+      case 'complete':
+        peer.isComplete = peer.table !== undefined;
+        return this.#events.met();
+      default:
+        return this.#events.shared(item);
+    }
+  }
+
+  #onTable(peer: Peer, isAgain: boolean): void {
+    peer.table = new Subscriptions();
+    peer.isComplete = false;
+    if (isAgain) this.#sendTable(peer, '');
+  }
+
+  #onAck(peer: Peer, ack: number): void {
+    if (ack <= peer.acknowledged) return;
+    peer.acknowledged = ack;
+    peer.silentMs = 0;
+    if (ack >= peer.toldUpTo) peer.missedAfter = undefined;
+    peer.stream?.acknowledge(ack);
+  }
+
+  #flushSoon(): void {
+    if (this.#isFlushDue) return;
+    this.#isFlushDue = true;
+    this.#events.soon(() => {
+      this.#isFlushDue = false;
+      for (const peer of [...this.#present]) this.#flush(peer);
+      this.#tickLater();
+    });
+  }
+
+  #flush(peer: Peer): void {
+    const { stream } = peer;
+    const link = peer.links.at(-1);
+    if (stream === undefined) return;
+    if (stream.bytes > BEHIND_BYTES_MAX) return this.#drop(peer, 'it is too far behind');
+    if (link === undefined) return;
+    for (let items = stream.take(); items.length > 0 || peer.isAckDue; items = stream.take()) {
+      peer.isAckDue = false;
+      link.send({ ack: peer.received, items });
+    }
+  }
+
+  #tickLater(): void {
+    if (this.#isTickDue || ![...this.#present].some(isAwaited)) return;
+    this.#isTickDue = true;
+    this.#events.after(TICK_MS, () => {
+      this.#isTickDue = false;
+      for (const peer of [...this.#present]) this.#onTick(peer);
+      this.#tickLater();
+    });
+  }
+
+  #onTick(peer: Peer): void {
+    peer.silentMs = isAwaited(peer) ? peer.silentMs + TICK_MS : 0;
+    const unlisted = peer.links.length === 0 ? REDIAL_MS_MAX : GATEWAY_PATIENCE_MS;
+    const patienceMs = this.#listed.get(peer.name) ?? unlisted;
+    if (peer.silentMs > patienceMs) this.#drop(peer, `it has not answered for ${patienceMs} ms`);
+  }
+
+  #drop(peer: Peer, why: string): void {
+    const { stream, links } = peer;
+    if (stream === undefined) return;
+    const unsure = [...stream.items].find(({ kind }) => ['publish', 'spublish', 'missed'].includes(kind));
+    peer.missedAfter ??= unsure === undefined ? this.#number : unsure.number - 1;
+    Object.assign(peer, { links: [], stream: undefined, table: undefined, isComplete: false });
+    this.#present.delete(peer);
+    for (const link of links) link.close();
+    this.#events.dropped(peer.name, why);
+    stream.abandon();
+    this.#events.met();
+  }
+}
+
+/** Whether it owes us something: a link, its table, or an acknowledgement. */
+const isAwaited = ({ links, isComplete, stream }: Peer): boolean =>
+  links.length === 0 || !isComplete || (stream?.bytes ?? 0) > 0;
+
+function gapIn({ name, value }: Item): Gap {
+  const kind = value.toString('latin1');
+  return kind === 'channel' || kind === 'shard'
+    ? { kind, name: name.toString('latin1') }
+    : { kind: 'after', number: 0 };
+}

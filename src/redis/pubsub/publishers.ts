@@ -1,0 +1,156 @@
+/**
+ * Keeps the messages of each connection in the order of its commands, and its answers until the messages have arrived (M4).
+ *
+ *     SET k v     PUBLISH a 1              EVAL …publish a 2…
+ *     at once     when SET is answered     when PUBLISH is answered: it leaves from another server, the owner
+ *
+ * Messages that leave from this server keep their order by themselves, so they do not wait for each other's answers.
+ */
+import { Deque } from '../../common/deque.ts';
+import type { Reply } from '../../common/reply.ts';
+import type { Ticket } from '../protocol/answer-queue.ts';
+import type { Message } from '../session/channels.ts';
+import type { Patient } from '../session/client-pause.ts';
+import type { PubSub } from './pubsub.ts';
+
+export interface Publisher extends Patient {
+  /** How many of its answers are still to come. */
+  readonly pending: number;
+  /** The number of the next answer, and of the first one that is not written yet. */
+  readonly nextAnswer: number;
+  readonly firstUnwritten: number;
+  /** Called in each turn in which an answer has come. */
+  onAnswered?: (() => void) | undefined;
+  reply(reply: Reply): void;
+  defer(): Ticket;
+  /** Keeps back all further answers until the returned function is called. So many bytes count as unanswered meanwhile. */
+  withhold(bytes: number): () => void;
+}
+
+/** A command that publishes, and has an open place among the answers. */
+interface Publication {
+  readonly answer: number;
+  /** Undefined until its transaction has run. */
+  messages: readonly Message[] | undefined;
+  readonly done: (count: number) => void;
+}
+
+/** A connection with unanswered publications. */
+interface Line {
+  readonly waiting: Deque<Publication>;
+  /** Those that wait, and those that are on their way. */
+  open: number;
+  isHeldBack: boolean;
+  isClosed: boolean;
+}
+
+export class Publishers {
+  readonly #pubsub: PubSub;
+  readonly #lines = new Map<Publisher, Line>();
+
+  constructor(pubsub: PubSub) {
+    this.#pubsub = pubsub;
+  }
+
+  /** Whether `holds` is false for all. */
+  get isIdle(): boolean {
+    return this.#lines.size === 0 && !this.#pubsub.isStarting;
+  }
+
+  /** Holds the client back if this process is starting, or if `isBehind` and the client has unanswered publications. */
+  holds(client: Publisher, isBehind: boolean): boolean {
+    const line = isBehind ? this.#lines.get(client) : undefined;
+    if (line === undefined && !this.#pubsub.isStarting) return false;
+    client.holdBack();
+    if (line === undefined) this.#pubsub.whenStarted(() => client.letGo());
+    else line.isHeldBack = true;
+    return true;
+  }
+
+  /** Runs and answers PUBLISH. */
+  publish(client: Publisher, message: Message): void {
+    if (client.pending > 0) {
+      const answer = client.nextAnswer;
+      const ticket = client.defer();
+      return this.#add(client, { answer, messages: [message], done: (count) => ticket.answer(count) });
+    }
+    const receipt = this.#pubsub.publish([message]);
+    if (receipt.isDone) return client.reply(receipt.count);
+    const ticket = client.defer();
+    const line = this.#open(client);
+    receipt.whenDone(() => {
+      ticket.answer(receipt.count);
+      this.#close(client, line);
+    });
+  }
+
+  /**
+   * For the messages of a script or a transaction, before it is answered or deferred. The returned function must be told
+   * whether it has run.
+   */
+  reserve(client: Publisher, messages: readonly Message[]): (hasRun: boolean) => void {
+    const answer = client.nextAnswer;
+    const done = client.withhold(messages.reduce((sum, { payload }) => sum + payload.length, 0));
+    const publication: Publication = { answer, messages: undefined, done };
+    const line = this.#open(client);
+    line.waiting.push(publication);
+    return (hasRun) => {
+      publication.messages = hasRun ? messages : [];
+      if (line.isClosed) this.#pubsub.publish(publication.messages);
+      else this.#send(client, line);
+    };
+  }
+
+  /** What a client has published is sent even if it does not wait for the answer. */
+  closed(client: Publisher): void {
+    const line = this.#lines.get(client);
+    if (line === undefined) return;
+    this.#lines.delete(client);
+    line.isClosed = true;
+    while (line.waiting.length > 0) {
+      const messages = line.waiting.shift()?.messages;
+      if (messages !== undefined) this.#pubsub.publish(messages);
+    }
+  }
+
+  #add(client: Publisher, publication: Publication): void {
+    const line = this.#open(client);
+    line.waiting.push(publication);
+    this.#send(client, line);
+  }
+
+  #open(client: Publisher): Line {
+    const line = this.#lines.get(client) ?? this.#begin(client);
+    line.open += 1;
+    return line;
+  }
+
+  #begin(client: Publisher): Line {
+    const line: Line = { waiting: new Deque(), open: 0, isHeldBack: false, isClosed: false };
+    this.#lines.set(client, line);
+    client.onAnswered = () => this.#send(client, line);
+    return line;
+  }
+
+  /** Sends those before which nothing else is unanswered. */
+  #send(client: Publisher, line: Line): void {
+    for (let first = line.waiting.at(0); first?.messages !== undefined; first = line.waiting.at(0)) {
+      if (client.pending > line.open && client.firstUnwritten < first.answer) return;
+      line.waiting.shift();
+      const { done } = first;
+      const receipt = this.#pubsub.publish(first.messages);
+      receipt.whenDone(() => {
+        done(receipt.count);
+        this.#close(client, line);
+      });
+    }
+  }
+
+  #close(client: Publisher, line: Line): void {
+    line.open -= 1;
+    if (line.open > 0) return;
+    this.#lines.delete(client);
+    client.onAnswered = undefined;
+    if (line.isHeldBack) client.letGo();
+  }
+}

@@ -1,0 +1,195 @@
+/**
+ * What the front desks of one process share with all other servers: subscribers, messages, scripts, and the setting
+ * `notify-keyspace-events`.
+ *
+ *     a client or a script ── publish ─┬─► the subscribers of each front desk here
+ *                                      └─► `mesh.ts` ─► those of other servers
+ *
+ * While the cluster has a server of the release before, messages take the way that it knows instead of the mesh (`Relaying`).
+ */
+import { EMPTY } from '../../common/empty.ts';
+import type { Clock } from '../../common/runner.ts';
+import { matchesExactly } from '../commands/glob.ts';
+import type { CommandSpec } from '../commands/registry.ts';
+import { isWord } from '../commands/word.ts';
+import type { ScriptBook } from '../scripting/script-book.ts';
+import type { Listening, Message } from '../session/channels.ts';
+import type { Settings } from '../session/settings.ts';
+import { type Item, itemOf, numberIn } from './frames.ts';
+import { type Gap, Mesh } from './mesh.ts';
+import { Receipt } from './receipt.ts';
+
+/** How much of the newest scripts a server gets that connects later. */
+const SCRIPT_BYTES_MAX = 8 << 20;
+
+/** Whether this command may change what all servers share. Its answer waits until they have heard. */
+export const isShared = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
+  name === 'script' ? isWord(word, 'load') || isWord(word, 'flush') : name === 'config' && isWord(word, 'set');
+
+/** The subscribers of one front desk. */
+export interface Subscribers {
+  /** Returns how many times the message was sent. */
+  deliver(message: Message): number;
+  /** Closes their connections, and returns how many they are. */
+  cutOff(gap: Gap): number;
+}
+
+/** Sends each message once by way of the gateway that leads. Nothing is acknowledged, so a server may miss some. */
+export interface Relaying {
+  /** Whether there is a server that gets messages in no other way. */
+  isNeeded(): boolean;
+  send(message: Message): void;
+  /** How many were not sent to a slave, because it had not taken the earlier ones. */
+  readonly missed?: number;
+}
+
+export interface PubSubOptions extends Pick<Clock, 'after'> {
+  /** Of this start of the server. Without one, no other server can reach it. */
+  readonly name?: string;
+  /** Runs `then` at the end of this turn. */
+  readonly soon: (then: () => void) => void;
+  readonly book: ScriptBook;
+  readonly settings: Settings;
+  readonly log?: { info(text: string): void; warn(text: string): void };
+}
+
+export class PubSub {
+  readonly name: string | undefined;
+  readonly mesh: Mesh;
+  readonly desks = new Set<Subscribers>();
+  relaying: Relaying | undefined;
+  readonly #options: PubSubOptions;
+  /** Defined while this process starts, with what waits for that. */
+  #starting: (() => void)[] | undefined;
+  #isListKnown = (): boolean => true;
+  /** Rises with each CONFIG SET of the events, at whichever server. Of two with one version, the greater text counts. */
+  #eventsVersion = 0;
+
+  constructor(options: PubSubOptions) {
+    const { soon, book, log } = options;
+    this.#options = options;
+    this.name = options.name;
+    this.mesh = new Mesh({
+      soon,
+      after: (ms, then) => options.after(ms, then),
+      deliver: (message) => void this.deliver(message),
+      cutOff: (gap) => this.#cutOff(gap),
+      shared: (item) => this.#onShared(item),
+      allShared: () => this.#allShared(),
+      met: () => this.#lookIfStarted(),
+      dropped: (peer, why) => log?.info(`no longer sending messages to ${peer}: ${why}`),
+    });
+    book.onLoaded = (text) => this.mesh.share(itemOf('script', '', text));
+    book.onFlushed = () => this.mesh.share(itemOf('flush'));
+    options.settings.onEventsSet = () => this.#onEventsSet();
+  }
+
+  /** Whether it has still to meet the other servers. Until then it does not know their subscribers and scripts. */
+  get isStarting(): boolean {
+    return this.#starting !== undefined;
+  }
+
+  /** It is starting until it knows which other servers there are, and has met them. */
+  expectPeers(isListKnown: () => boolean): void {
+    this.#starting = [];
+    this.#isListKnown = isListKnown;
+  }
+
+  /** Only those that it knows by now are waited for. */
+  expectNoMore(): void {
+    this.#isListKnown = () => true;
+    this.#lookIfStarted();
+  }
+
+  whenStarted(then: () => void): void {
+    if (this.#starting === undefined) then();
+    else this.#starting.push(then);
+  }
+
+  /** Sends messages to all subscribers. Those at this server have them when it returns. */
+  publish(messages: readonly Message[]): Receipt {
+    const receipt = new Receipt();
+    const relaying = this.relaying?.isNeeded() === true ? this.relaying : undefined;
+    for (const message of messages) {
+      if (relaying === undefined) {
+        this.mesh.publish(message, receipt);
+        receipt.count += this.deliver(message);
+      } else {
+        receipt.count += this.receiversOf(message);
+        relaying.send(message);
+        this.deliver(message);
+      }
+    }
+    return receipt;
+  }
+
+  /** These will never be sent, so their subscribers are cut off at all servers. */
+  missed(messages: readonly Message[]): void {
+    for (const message of messages) this.mesh.missed(message);
+  }
+
+  /** Sends a message to the subscribers at this server, and returns to how many. */
+  deliver(message: Message): number {
+    let count = 0;
+    for (const desk of this.desks) count += desk.deliver(message);
+    return count;
+  }
+
+  /** How many times this message would be delivered now. */
+  receiversOf({ isShard, channel }: Message): number {
+    const name = channel.toString('latin1');
+    return this.mesh.tables.reduce((sum, table) => sum + table.receiversOf(isShard, name), 0);
+  }
+
+  countOf(kind: Listening, name: string): number {
+    return this.mesh.tables.reduce((sum, table) => sum + table.countOf(kind, name), 0);
+  }
+
+  /** The names that have a subscriber and match this pattern. */
+  namesOf(kind: Listening, pattern = '*'): readonly string[] {
+    const names = new Set(this.mesh.tables.flatMap((table) => [...table.of(kind).keys()]));
+    return [...names].filter((name) => matchesExactly(pattern, name));
+  }
+
+  #onEventsSet(): void {
+    this.#eventsVersion += 1;
+    this.mesh.share(this.#eventsItem());
+  }
+
+  #eventsItem(): Item {
+    return itemOf('events', `${this.#eventsVersion}`, this.#options.settings.wantedEvents);
+  }
+
+  #allShared(): readonly Item[] {
+    const scripts = this.#options.book.newest(SCRIPT_BYTES_MAX).map((text) => itemOf('script', '', text));
+    return this.#eventsVersion === 0 ? scripts : [...scripts, this.#eventsItem()];
+  }
+
+  #onShared({ kind, name, value }: Item): void {
+    const { book } = this.#options;
+    if (kind === 'script') book.learn(value);
+    else if (kind === 'flush') book.clear();
+    else if (kind === 'events') this.#onEvents(numberIn(name) ?? 0, value);
+  }
+
+  #onEvents(version: number, value: Buffer): void {
+    const { settings } = this.#options;
+    const isGreater = value.toString('latin1') > settings.wantedEvents;
+    if (version < this.#eventsVersion || (version === this.#eventsVersion && !isGreater)) return;
+    this.#eventsVersion = version;
+    settings.learnEvents(value.toString('latin1'));
+  }
+
+  #cutOff(gap: Gap): void {
+    let count = 0;
+    for (const desk of this.desks) count += desk.cutOff(gap);
+    if (count > 0) this.#options.log?.warn(`closing ${count} subscribers: they may have missed messages from another server`);
+  }
+
+  #lookIfStarted(): void {
+    const waiting = this.#starting;
+    if (waiting === undefined || !this.#isListKnown() || !this.mesh.isComplete) return;
+    this.#starting = undefined;
+    for (const then of waiting) then();
+  }
+}

@@ -1,0 +1,37 @@
+/** Waits for the acknowledgements of several peers, and counts the subscribers that messages have reached. */
+import type { Ticket } from '../protocol/answer-queue.ts';
+
+export class Receipt {
+  /** Final when it is done. Subscribers at a peer that was dropped do not count. */
+  count = 0;
+  #missing = 0;
+  #then: (() => void) | undefined;
+
+  get isDone(): boolean {
+    return this.#missing === 0;
+  }
+
+  /** Runs `then` when it is done, at once if it is. Only one caller may wait. */
+  whenDone(then: () => void): void {
+    if (this.isDone) then();
+    else this.#then = then;
+  }
+
+  /** One more acknowledgement is needed. */
+  expect(): void {
+    this.#missing += 1;
+  }
+
+  /** One of them has come, for so many subscribers, or will never come. */
+  settle(count: number): void {
+    this.count += count;
+    this.#missing -= 1;
+    if (this.isDone) this.#then?.();
+  }
+}
+
+/** The answer is given when the receipt is done. */
+export const afterReceipt = (receipt: Receipt, ticket: Ticket): Ticket => ({
+  answer: (reply) => receipt.whenDone(() => ticket.answer(reply)),
+  answerRaw: (bytes) => receipt.whenDone(() => ticket.answerRaw(bytes)),
+});

@@ -1,0 +1,90 @@
+/**
+ * The items for one peer, in order, until it has acknowledged them.
+ *
+ *     add ─► waiting ─► sent ─► acknowledged ─► its receipts are settled
+ *               ▲         │
+ *               └─ rewind ┘  the link has changed
+ *
+ * It knows neither links nor what items mean.
+ */
+import { Deque } from '../../common/deque.ts';
+import { type NumberedItem, weightOf } from './frames.ts';
+import type { Receipt } from './receipt.ts';
+
+/** So much may be sent and not acknowledged, and one item more. A link carries that without being cut for it. */
+const WINDOW_BYTES = 8 << 20;
+
+/** A frame is handled in one turn, and acknowledged as a whole. */
+const FRAME_BYTES = 1 << 20;
+
+interface Expected {
+  readonly number: number;
+  readonly receipt: Receipt;
+  /** The subscribers for whom the acknowledgement stands. */
+  readonly count: number;
+}
+
+export class Stream {
+  readonly #items = new Deque<NumberedItem>();
+  readonly #expected = new Deque<Expected>();
+  /** How many of the items are sent, and their bytes. */
+  #sent = 0;
+  #sentBytes = 0;
+  bytes = 0;
+
+  /** Those that are not acknowledged. */
+  get items(): Iterable<NumberedItem> {
+    return this.#items;
+  }
+
+  add(item: NumberedItem): void {
+    this.#items.push(item);
+    this.bytes += weightOf(item);
+  }
+
+  /** The receipt waits until all items so far are acknowledged. Then it counts so many subscribers more. */
+  expect(receipt: Receipt, count: number): void {
+    const { last } = this.#items;
+    if (last === undefined) return;
+    receipt.expect();
+    this.#expected.push({ number: last.number, receipt, count });
+  }
+
+  /** The items for the next frame; none if all are sent, or the peer must acknowledge first. */
+  take(): readonly NumberedItem[] {
+    const taken: NumberedItem[] = [];
+    const end = Math.min(WINDOW_BYTES, this.#sentBytes + FRAME_BYTES);
+    while (this.#sentBytes < end) {
+      const item = this.#items.at(this.#sent);
+      if (item === undefined) break;
+      taken.push(item);
+      this.#sent += 1;
+      this.#sentBytes += weightOf(item);
+    }
+    return taken;
+  }
+
+  /** What is not acknowledged is sent again. */
+  rewind(): void {
+    this.#sent = 0;
+    this.#sentBytes = 0;
+  }
+
+  acknowledge(upTo: number): void {
+    for (let item = this.#items.at(0); item !== undefined && item.number <= upTo; item = this.#items.at(0)) {
+      this.#items.shift();
+      this.bytes -= weightOf(item);
+      this.#sent = Math.max(0, this.#sent - 1);
+      this.#sentBytes = Math.max(0, this.#sentBytes - weightOf(item));
+    }
+    while ((this.#expected.at(0)?.number ?? Infinity) <= upTo) {
+      const expected = this.#expected.shift();
+      expected?.receipt.settle(expected.count);
+    }
+  }
+
+  /** Nothing more will be acknowledged. */
+  abandon(): void {
+    for (const { receipt } of this.#expected) receipt.settle(0);
+  }
+}

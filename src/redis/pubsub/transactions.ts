@@ -1,0 +1,39 @@
+/**
+ * PUBLISH inside MULTI. It runs at the server with the client's connection, when the owner has done the rest. But a script
+ * publishes at the owner, so each PUBLISH in front of a script must go there, too.
+ */
+import { EMPTY } from '../../common/empty.ts';
+import { invariant } from '../../common/invariant.ts';
+import { type CommandSpec, commandOf } from '../commands/registry.ts';
+import { isScript } from '../scripting/script-words.ts';
+import type { Message } from '../session/channels.ts';
+import { isOnKeys, type Queued, type Step } from '../session/transaction.ts';
+
+const EVAL = Buffer.from('EVAL');
+
+/** A command that an owner of any version runs, and that publishes there. */
+const AT_OWNER = [EVAL, Buffer.from('return redis.call(unpack(ARGV))'), Buffer.from('0')];
+
+export const isPublish = ({ name }: CommandSpec): boolean => name === 'publish' || name === 'spublish';
+
+/** Of PUBLISH or SPUBLISH. */
+export const messageIn = ({ name }: CommandSpec, [, channel = EMPTY, payload = EMPTY]: readonly Buffer[]): Message => ({
+  isShard: name === 'spublish',
+  channel,
+  payload,
+});
+
+/** The same step, whose messages will be published in the order of its commands. */
+export function withMessagesInOrder(step: Step): Step {
+  if (step.kind !== 'execute' || step.all === undefined) return step;
+  const lastScript = step.all.findLastIndex(({ spec }) => isScript(spec));
+  if (lastScript === -1) return step;
+  const all = step.all.map((one, index) => (index < lastScript && isPublish(one.spec) ? atOwner(one) : one));
+  return { ...step, all, commands: all.filter(isOnKeys) };
+}
+
+function atOwner({ args, database = 0 }: Queued): Queued {
+  const spec = commandOf(EVAL);
+  invariant(spec !== undefined, 'EVAL is a command');
+  return { spec, args: [...AT_OWNER, ...args], database };
+}

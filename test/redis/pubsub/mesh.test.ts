@@ -1,0 +1,131 @@
+/** What servers of a mesh tell each other, and what it costs a client when one of them is slow or gone. */
+import { expect } from 'chai';
+
+import { Client, type Server, World } from './mesh-world.ts';
+
+describe('the mesh', () => {
+  let world: World;
+  let [a, b]: Server[] = [];
+
+  beforeEach(() => {
+    world = new World();
+    [a, b] = [world.start(), world.start()];
+    world.connect();
+  });
+
+  function subscriber(server: Server, ...words: readonly string[]): Client {
+    const client = new Client(server).say(...words);
+    world.settle();
+    return client;
+  }
+
+  it('confirms a subscription when the others count it', () => {
+    const client = new Client(b).say('SUBSCRIBE', 'news');
+    world.settle(a);
+    expect(client.isAnswered).to.equal(false);
+    world.settle();
+    expect([client.isAnswered, a.pubsub.countOf('channel', 'news')]).to.deep.equal([true, 1]);
+  });
+
+  it('answers PUBLISH at once, and sends nothing, if no other server has a subscriber', () => {
+    subscriber(b, 'SSUBSCRIBE', 'news');
+    subscriber(a, 'SUBSCRIBE', 'news');
+    expect(new Client(a).say('PUBLISH', 'news', 'x').answers).to.deep.equal([1]);
+    expect(a.endTurn()).to.equal(false);
+  });
+
+  it('counts a pattern once in PUBSUB NUMPAT, and each of its subscribers in PUBLISH', () => {
+    for (const server of [a, b, b]) subscriber(server, 'PSUBSCRIBE', 'n*');
+    const client = new Client(a).say('PUBSUB', 'NUMPAT').say('PUBLISH', 'news', 'x');
+    world.settle();
+    expect(client.answers).to.deep.equal([1, 3]);
+  });
+
+  it('sends a burst bit by bit, as it is acknowledged', () => {
+    const listener = subscriber(b, 'SUBSCRIBE', 'news');
+    for (let count = 0; count < 20; count += 1) new Client(a).say('PUBLISH', 'news', Buffer.alloc(1 << 20));
+    world.settle(b);
+    expect(world.ends.flatMap(({ frames }) => frames)).to.have.length(8);
+    world.settle();
+    expect(listener.messages).to.have.length(20);
+  });
+
+  it('waits for a server that is busy for five seconds', () => {
+    const listener = subscriber(b, 'SUBSCRIBE', 'news');
+    const publisher = new Client(a).say('PUBLISH', 'news', 'x');
+    world.pass(5_000, b);
+    expect(publisher.answers).to.deep.equal([]);
+    world.settle();
+    expect([publisher.answers, listener.messages, listener.isCutOff]).to.deep.equal([[1], ['x'], false]);
+  });
+
+  it('does not count the subscribers of a server that dies, and keeps its own', () => {
+    subscriber(b, 'SUBSCRIBE', 'news');
+    const listener = subscriber(a, 'SUBSCRIBE', 'news');
+    b.isAlive = false;
+    const publisher = new Client(a).say('PUBLISH', 'news', 'x');
+    world.inform(a, 10_000);
+    world.start();
+    world.connect();
+    expect([publisher.answers, listener.isCutOff]).to.deep.equal([[1], false]);
+  });
+
+  it('cuts off only those who have missed something when a dropped server is back', () => {
+    const listeners = ['news', 'sport'].map((name) => subscriber(b, 'SUBSCRIBE', name));
+    new Client(a).say('PUBLISH', 'sport', 'before');
+    world.settle();
+    world.breakLinks();
+    world.pass(11_000);
+    expect(new Client(a).say('PUBLISH', 'news', 'x').answers).to.deep.equal([0]);
+    world.connect();
+    expect(listeners.map(({ isCutOff }) => isCutOff)).to.deep.equal([true, false]);
+  });
+
+  it('cuts off all of them if there were too many channels to remember', () => {
+    const listener = subscriber(b, 'SUBSCRIBE', 'news');
+    world.breakLinks();
+    world.pass(11_000);
+    for (let count = 0; count < 10_000; count += 1) new Client(a).say('PUBLISH', `${count}`, 'x');
+    world.connect();
+    expect(listener.isCutOff).to.equal(true);
+  });
+
+  it('cuts off the subscribers of a message that will never be sent', () => {
+    const listeners = [subscriber(a, 'PSUBSCRIBE', 'n*'), ...['news', 'sport'].map((name) => subscriber(b, 'SUBSCRIBE', name))];
+    a.pubsub.missed([{ isShard: false, channel: Buffer.from('news'), payload: Buffer.from('x') }]);
+    world.settle();
+    expect(listeners.map(({ isCutOff }) => isCutOff)).to.deep.equal([true, true, false]);
+  });
+
+  it('shares scripts, also with a server that starts later, and forgets them everywhere', () => {
+    const sha = a.book.load(Buffer.from('return 42')) as string;
+    world.start();
+    world.connect();
+    expect(world.servers.map(({ book }) => book.has(sha))).to.deep.equal([true, true, true]);
+    b.book.flush();
+    world.settle();
+    expect(world.servers.map(({ book }) => book.has(sha))).to.deep.equal([false, false, false]);
+  });
+
+  it('agrees on the events about keys when two servers set them at once', () => {
+    for (const [server, value] of [[a, 'Ex'], [b, 'Kg']] as const) {
+      server.settings.set(['notify-keyspace-events', value].map((word) => Buffer.from(word)));
+    }
+    world.start();
+    world.connect();
+    expect(world.servers.map(({ settings }) => settings.wantedEvents)).to.deep.equal(['xE', 'xE', 'xE']);
+  });
+
+  it('is starting until it has the subscriptions of all servers on its list', () => {
+    const late = world.start();
+    let isListKnown = false;
+    late.pubsub.expectPeers(() => isListKnown);
+    isListKnown = true;
+    world.inform(late, 10_000);
+    world.dial(late, a);
+    world.settle();
+    expect(late.pubsub.isStarting).to.equal(true);
+    late.pubsub.mesh.refused(b.name);
+    expect(late.pubsub.isStarting).to.equal(false);
+  });
+});
