@@ -178,6 +178,8 @@ const hearing: Hearing = {
   vetoing: (state, slave, { isOn }) => onVetoing(state, slave, isOn),
   'users-heard': (state, slave, { version }) => onUsersHeard(state, slave, version),
   'login-refused': (state, slave, { who }) => noteRefusedLogin(state, slave, who),
+  // It comes back as an order (`io/front.ts`).
+  functions: () => undefined,
   'hand-over': handOver,
   leaving: (state, slave) => bury(state, slave, 'it was stopped'),
   failed(state, slave, message) {

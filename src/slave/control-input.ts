@@ -63,6 +63,8 @@ const hearing: Hearing = {
     state.extra.push({ kind: 'users', lines });
     state.host.out.tell({ kind: 'users-heard', version });
   },
+  // It is for whoever has asked (`io/function-orders.ts`).
+  'functions-done': () => undefined,
 
   // Whether this slave is in the cluster, and stays there.
   refused(state, message) {

@@ -81,6 +81,7 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
   fc.record({ ...kind('fenced'), epoch: epochs, answers: lists(answers) }),
   fc.record({ ...kind('outdated'), partition: partitions, epoch: epochs }),
   fc.record({ ...kind('users-heard'), version: safe }),
+  fc.record({ ...kind('functions'), number: safe, by: phrases, change: phrases }),
   fc.record({ ...kind('serving'), items: lists(fc.record({ partition: partitions, epoch: epochs })) }),
   fc.record({ ...kind('grown'), ...adopted }),
   fc.record({ ...kind('grow-dropped'), partition: partitions, epoch: epochs, why: phrases }),
@@ -151,6 +152,7 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
   fc.record(kind('buried')),
   fc.record({ ...kind('busy'), slaves: fc.array(slaves, { maxLength: 5 }) }),
   fc.record({ ...kind('quarantine'), slave: slaves, command: fc.nat() }),
+  fc.record({ ...kind('functions-done'), number: safe, refusal: phrases }),
 );
 
 const places = { port: ports, peerPort: ports, httpPort: ports };

@@ -62,11 +62,14 @@ describe('functions in a cluster', function () {
       );
   });
 
-  it('can only be changed at the coordination server', async () => {
-    const slave = at(cluster.seat('s1').port);
-    const refusal = await slave.call('FUNCTION', 'DELETE', 'shop').catch(String);
-    expect(refusal).to.match(/functions can only be changed at the coordination server/);
-    expect(await at(cluster.ports.port).call('FUNCTION', 'DELETE', 'shop')).to.equal('OK');
-    expect(await slave.call('FUNCTION', 'LIST')).to.deep.equal([]);
+  it('can be changed at all slaves at once, as cluster clients do it', async () => {
+    const slaves = ['s1', 's2', 's3'].map((id) => at(cluster.seat(id).port));
+    const atAll = (...words: readonly string[]): Promise<unknown[]> =>
+      Promise.all(slaves.map((slave) => slave.call('FUNCTION', ...words).catch(String)));
+    expect(await atAll('DELETE', 'shop')).to.deep.equal(['OK', 'OK', 'OK']);
+    expect(await atAll('LIST')).to.deep.equal([[], [], []]);
+    expect(await atAll('LOAD', LIBRARY)).to.deep.equal(['shop', 'shop', 'shop']);
+    expect(await at(cluster.ports.port).call('FCALL', 'count', 1, 'new')).to.equal(1);
+    expect((await atAll('LOAD', `${LIBRARY} `))[0]).to.match(/ERR Library 'shop' already exists/);
   });
 });

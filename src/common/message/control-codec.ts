@@ -239,6 +239,7 @@ const fromSlave = union<FromSlave>({
   vetoing: { isOn: flag },
   'users-heard': { version: count },
   'login-refused': { who: phrase },
+  functions: { number: count, by: phrase, change: text(WORD_MAX) },
   'hand-over': {},
   leaving: {},
   failed: { why: phrase },
@@ -284,6 +285,7 @@ const toSlave = union<ToSlave>({
   buried: {},
   busy: { slaves: perSlave(slave) },
   quarantine: { slave, command: count },
+  'functions-done': { number: count, refusal: optional(text(WORD_MAX)) },
 });
 
 /** The direction of each kind of message. The compiler checks that none is missing. */
@@ -294,6 +296,7 @@ const TYPES = {
   ...{ grown: TO_SERVER, 'grow-dropped': TO_SERVER, unfit: TO_SERVER, report: TO_SERVER },
   ...{ confirm: TO_SERVER, confirmed: FROM_SERVER, elected: TO_SERVER, wish: FROM_SERVER },
   ...{ 'users-heard': TO_SERVER, users: FROM_SERVER, 'login-refused': TO_SERVER },
+  ...{ functions: TO_SERVER, 'functions-done': FROM_SERVER },
   ...{ vetoing: TO_SERVER, 'hand-over': TO_SERVER, leaving: TO_SERVER, failed: TO_SERVER },
   ...{ registered: FROM_SERVER, refused: FROM_SERVER, view: FROM_SERVER, fence: FROM_SERVER },
   ...{ grow: FROM_SERVER, 'drop-grow': FROM_SERVER, buried: FROM_SERVER },

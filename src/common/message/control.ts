@@ -171,6 +171,8 @@ export type FromSlave =
   | { readonly kind: 'vetoing'; readonly isOn: boolean }
   /** A client has tried to log in with a wrong password. Sent once a second at most. */
   | { readonly kind: 'login-refused'; readonly who: string }
+  /** A client wants to change the libraries of functions. `change`: as JSON. The release before does not answer. */
+  | { readonly kind: 'functions'; readonly number: number; readonly by: string; readonly change: string }
   /** The slave goes by the users and the functions of this version. */
   | { readonly kind: 'users-heard'; readonly version: number }
   /** The slave is going to stop, and asks to hand over its partitions first. */
@@ -242,5 +244,7 @@ export type ToSlave =
   | { readonly kind: 'busy'; readonly slaves: readonly SlaveId[] }
   /** This slave has died of the command with this fingerprint. Nobody else is to run it (B4). */
   | { readonly kind: 'quarantine'; readonly slave: SlaveId; readonly command: number }
+  /** The answer to `functions`. Without a refusal, the change is in force at every server. */
+  | { readonly kind: 'functions-done'; readonly number: number; readonly refusal?: string | undefined }
   /** The slave has been declared dead and others have taken its place. It must register again. */
   | { readonly kind: 'buried' };

@@ -158,6 +158,12 @@ export class ControlLinks {
     return this.#last.bytes;
   }
 
+  /** Whether a slave has registered on it, and was accepted. */
+  isRegistered(id: LinkId): boolean {
+    const known = this.#known.get(id);
+    return known?.start !== undefined && known.deadline === undefined;
+  }
+
   /** The address from which it was dialled; undefined if the link is gone. */
   addressOf(id: LinkId): string | undefined {
     return this.#known.get(id)?.link.remoteAddress;

@@ -26,7 +26,7 @@ import { clientsMax } from '../../redis/protocol/io/open-files.ts';
 import { messageOf as publishedIn } from '../../redis/session/relayed.ts';
 import type { InfoSection } from '../../redis/session/info.ts';
 import type { Interpreter } from '../../redis/scripting/interpreter.ts';
-import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
+import { type LibrariesChange, repeatable } from '../../redis/scripting/libraries.ts';
 import { Settings } from '../../redis/session/settings.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
@@ -155,6 +155,13 @@ export class Front {
 
   changeLibraries(change: LibrariesChange, by: string): Promise<Refusal> {
     return this.#order({ kind: 'functions', change }, by);
+  }
+
+  /** `change`: as JSON. Cluster clients send the same one to every slave, and expect each to do it. */
+  async changeLibrariesForSlave(change: string, by: string): Promise<Refusal> {
+    const order = orderErrandIn([Buffer.from('FUNCTIONS'), Buffer.from(change)]);
+    if (order?.kind !== 'functions') return 'the coordination server does not know this change of functions';
+    return this.changeLibraries(repeatable(this.#options.runner.state.users.libraries, order.change), by);
   }
 
   /** A client of another server has published this. */

@@ -63,7 +63,8 @@ export class Messages {
   refresh(): void {
     const gateways = new Map<string, Address>();
     const all = this.#leader.otherGateways;
-    for (const { meshName, host, port } of all) if (meshName !== undefined) gateways.set(meshName, { host, port });
+    for (const { meshName, host, port } of all)
+      if (meshName !== undefined) gateways.set(meshName, { host, port });
     this.#hasEarlierGateway = all.some(({ meshName }) => meshName === undefined);
     this.#mesh?.followGateways(gateways);
   }

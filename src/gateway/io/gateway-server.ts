@@ -25,8 +25,8 @@ import { Failure } from '../../common/reply.ts';
 import { type RespHandler, type RespServer, serveResp } from '../../redis/protocol/io/server.ts';
 import { type Performers, Runner } from '../../common/runner.ts';
 import type { Message } from '../../redis/session/channels.ts';
+import { clientNameOf } from '../../redis/session/client-line.ts';
 import { infoSections } from '../../redis/session/info.ts';
-import type { Session } from '../../redis/session/session.ts';
 import type { View } from '../../common/view.ts';
 import { dialListOf } from '../dial-list.ts';
 import {
@@ -236,13 +236,14 @@ class GatewayServer implements Gateway {
       uncertain: (what) => callbacks.uncertain?.(what),
       changeUsers:
         callbacks.changeUsers &&
-        ((connection, request, then) => void callbacks.changeUsers?.(request, nameOf(connection)).then(then)),
+        ((connection, request, then) =>
+          void callbacks.changeUsers?.(request, clientNameOf(connection)).then(then)),
       changeLibraries:
         callbacks.changeLibraries &&
         ((connection, change, then) =>
-          void callbacks.changeLibraries?.(change, nameOf(connection)).then(then)),
+          void callbacks.changeLibraries?.(change, clientNameOf(connection)).then(then)),
       admin: (connection, word, args) => {
-        const answer = callbacks.admin(args, nameOf(connection));
+        const answer = callbacks.admin(args, clientNameOf(connection));
         if (answer instanceof Promise) {
           const ticket = connection.defer();
           void answer.then((reply) => ticket.answer(reply ?? unknownWord(word)));
@@ -261,10 +262,6 @@ class GatewayServer implements Gateway {
     };
   }
 }
-
-/** As events name a client. The dashboard gives its connection the name of the browser's address. */
-const nameOf = ({ user, remoteAddress, name }: Session): string =>
-  `${user?.name ?? 'nobody'} at ${remoteAddress}${name === '' ? '' : ` (${name})`}`;
 
 function unknownWord(word: Buffer): Failure {
   const shown = textOf(word)

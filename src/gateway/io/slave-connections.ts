@@ -67,8 +67,13 @@ export class SlaveConnections<Name = SlaveId> {
     }
     for (const [slave, place] of list) {
       if (this.#connections.has(slave)) continue;
-      const greeting = encodeCommand(typeof this.#greeting === 'function' ? this.#greeting(slave) : this.#greeting);
-      this.#connections.set(slave, new SlaveConnection({ slave, place, greeting, secret: this.#secret }, this.#events));
+      const greeting = encodeCommand(
+        typeof this.#greeting === 'function' ? this.#greeting(slave) : this.#greeting,
+      );
+      this.#connections.set(
+        slave,
+        new SlaveConnection({ slave, place, greeting, secret: this.#secret }, this.#events),
+      );
     }
   }
 

@@ -44,7 +44,11 @@ export class AcceptedLink implements Link {
   readonly #connection: LinkConnection;
 
   /** Answers the greeting. Undefined if it is refused. */
-  static greeted(pubsub: PubSub, connection: LinkConnection, args: readonly Buffer[]): AcceptedLink | undefined {
+  static greeted(
+    pubsub: PubSub,
+    connection: LinkConnection,
+    args: readonly Buffer[],
+  ): AcceptedLink | undefined {
     const [, , , from, to] = args;
     const isForUs = connection.isFromServer && to !== undefined && textOf(to) === pubsub.name;
     connection.reply(isForUs ? WELCOME : notThatServer);

@@ -242,7 +242,8 @@ export class Mesh {
   #sendTable(peer: Peer, word: '' | 'again'): void {
     const add = (item: Item): void => this.#add(peer, this.#numbered(item));
     add(itemOf('table', '', word));
-    for (const kind of KINDS) for (const [name, count] of this.own.of(kind)) add(itemOf(kind, name, `${count}`));
+    for (const kind of KINDS)
+      for (const [name, count] of this.own.of(kind)) add(itemOf(kind, name, `${count}`));
     for (const item of this.#events.allShared()) add(item);
     add(itemOf('complete'));
   }

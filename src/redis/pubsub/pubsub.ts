@@ -24,7 +24,9 @@ const SCRIPT_BYTES_MAX = 8 << 20;
 
 /** Whether this command may change what all servers share. Its answer waits until they have heard. */
 export const isShared = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
-  name === 'script' ? isWord(word, 'load') || isWord(word, 'flush') : name === 'config' && isWord(word, 'set');
+  name === 'script'
+    ? isWord(word, 'load') || isWord(word, 'flush')
+    : name === 'config' && isWord(word, 'set');
 
 /** The subscribers of one front desk. */
 export interface Subscribers {
@@ -183,7 +185,10 @@ export class PubSub {
   #cutOff(gap: Gap): void {
     let count = 0;
     for (const desk of this.desks) count += desk.cutOff(gap);
-    if (count > 0) this.#options.log?.warn(`closing ${count} subscribers: they may have missed messages from another server`);
+    if (count > 0)
+      this.#options.log?.warn(
+        `closing ${count} subscribers: they may have missed messages from another server`,
+      );
   }
 
   #lookIfStarted(): void {

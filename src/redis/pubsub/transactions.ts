@@ -17,7 +17,10 @@ const AT_OWNER = [EVAL, Buffer.from('return redis.call(unpack(ARGV))'), Buffer.f
 export const isPublish = ({ name }: CommandSpec): boolean => name === 'publish' || name === 'spublish';
 
 /** Of PUBLISH or SPUBLISH. */
-export const messageIn = ({ name }: CommandSpec, [, channel = EMPTY, payload = EMPTY]: readonly Buffer[]): Message => ({
+export const messageIn = (
+  { name }: CommandSpec,
+  [, channel = EMPTY, payload = EMPTY]: readonly Buffer[],
+): Message => ({
   isShard: name === 'spublish',
   channel,
   payload,

@@ -146,7 +146,10 @@ export class Calls {
         this.#draft.publish({ isShard: spec.name === 'spublish', channel: word, payload });
         return this.#options.server(spec, args) ?? 0;
       default:
-        return this.#options.server(spec, args) ?? new Failure(`ERR a script cannot call '${nameOf(spec, args)}' here`);
+        return (
+          this.#options.server(spec, args) ??
+          new Failure(`ERR a script cannot call '${nameOf(spec, args)}' here`)
+        );
     }
   }
 }

@@ -94,6 +94,18 @@ export function changedLibraries(libraries: Libraries, change: LibrariesChange):
   }
 }
 
+/** If the libraries are already as this change would leave them, one that leaves them so without an error. Otherwise itself. */
+export function repeatable({ all, texts }: Libraries, change: LibrariesChange): LibrariesChange {
+  if (change.kind === 'load' && texts.includes(change.text)) return { ...change, isReplacing: true };
+  if (change.kind === 'delete' && !all.has(change.name))
+    return { kind: 'restore', texts: [], policy: 'append' };
+  const isAppended =
+    change.kind === 'restore' &&
+    change.policy === 'append' &&
+    change.texts.every((text) => texts.includes(text));
+  return isAppended ? { ...change, policy: 'replace' } : change;
+}
+
 function loaded(libraries: Libraries, text: string, isReplacing: boolean): Libraries | Failure {
   if (text.length > LIBRARIES_BYTES_MAX) return tooLong;
   const name = libraryNameIn(text);

@@ -124,7 +124,10 @@ export class Audience implements Subscribers {
 
   /** Holds the client back if this command must wait for other servers, or for the client's own messages. */
   holds(
-    { connection: client, transaction }: { readonly connection: Spectator; readonly transaction: Transaction },
+    {
+      connection: client,
+      transaction,
+    }: { readonly connection: Spectator; readonly transaction: Transaction },
     spec: CommandSpec,
   ): boolean {
     const { publishers } = this;
@@ -142,7 +145,11 @@ export class Audience implements Subscribers {
    * Completes the owner's reply to a transaction. `answer` runs the other commands without keys. To be called before EXEC is
    * answered or deferred.
    */
-  finishOf(client: Spectator, all: readonly Queued[], answer: (command: Queued) => Reply): (theirs: Reply) => Reply {
+  finishOf(
+    client: Spectator,
+    all: readonly Queued[],
+    answer: (command: Queued) => Reply,
+  ): (theirs: Reply) => Reply {
     const own = all.filter(({ spec }) => isPublish(spec)).map(({ spec, args }) => messageIn(spec, args));
     if (own.length === 0) return (theirs) => answerOfAll(all, theirs, answer);
     const publish = this.publishers.reserve(client, own);
@@ -164,7 +171,8 @@ export class Audience implements Subscribers {
 
   cutOff(gap: Gap): number {
     const channels = this.#channels;
-    const clients = gap.kind === 'after' ? channels.listenersAfter(gap.number) : channels.listenersOf(gap.kind, gap.name);
+    const clients =
+      gap.kind === 'after' ? channels.listenersAfter(gap.number) : channels.listenersOf(gap.kind, gap.name);
     for (const client of clients) {
       channels.forget(client);
       client.closeAfterReplies();

@@ -67,3 +67,7 @@ function flagsOf(
   ].join('');
   return flags === '' ? 'N' : flags;
 }
+
+/** As events name a client. The dashboard gives its connection the name of the browser's address. */
+export const clientNameOf = ({ user, remoteAddress, name }: Session): string =>
+  `${user?.name ?? 'nobody'} at ${remoteAddress}${name === '' ? '' : ` (${name})`}`;

@@ -319,7 +319,8 @@ export class FrontDesk<C extends Client> implements Surroundings {
   }
 
   slow(client: C['connection'], args: readonly Buffer[], tookMs: number): void {
-    if (this.#clients.get(client.id)?.link === undefined) this.slowLog.note({ args, tookMs, client, nowMs: this.nowMs });
+    if (this.#clients.get(client.id)?.link === undefined)
+      this.slowLog.note({ args, tookMs, client, nowMs: this.nowMs });
   }
 
   /**

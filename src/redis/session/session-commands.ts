@@ -184,7 +184,11 @@ const greeting = (session: Session, surroundings: Surroundings): Reply =>
     ['piazza_version', Buffer.from(surroundings.version)],
   ]);
 
-export const info = (args: readonly Buffer[], { isForReads }: Pick<Session, 'isForReads'>, surroundings: Surroundings): Reply => {
+export const info = (
+  args: readonly Buffer[],
+  { isForReads }: Pick<Session, 'isForReads'>,
+  surroundings: Surroundings,
+): Reply => {
   const { standalone } = surroundings;
   const sections = surroundings.info();
   const told = standalone === undefined ? sections : standaloneInfo(sections, standalone, isForReads);

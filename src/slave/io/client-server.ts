@@ -47,6 +47,7 @@ export interface ClientServerOptions extends Pick<
   readonly runner: MachineRunner;
   /** How often this slave's store was started. */
   readonly boots: number;
+  readonly changeLibraries: Coordination['changeLibraries'];
   /** How many coordination servers with clients of their own there should be. */
   readonly gateways: number;
   readonly sockets: RespServerOptions['sockets'];
@@ -100,6 +101,7 @@ export class ClientServer {
       random: Math.random,
       printOf,
       pubsub: this.#mesh.pubsub,
+      changeLibraries: (change, by, then) => void options.changeLibraries(change, by).then(then),
       info: (commands, own) =>
         infoSections(process.facts(this.#server, commands), [...own, ...this.#sections()]),
     });
@@ -201,6 +203,7 @@ export class ClientServer {
       sentinel: this.sentinel,
       callbacks: {
         admin: (args, by) => coordination?.admin(args, by) ?? askTheGateway,
+        changeLibraries: options.changeLibraries,
         ...(coordination && {
           changeUsers: (request, by) => coordination.changeUsers(request, by),
           changeLibraries: (change, by) => coordination.changeLibraries(change, by),

@@ -45,6 +45,9 @@ import type { Input, Output } from '../../common/wire/in-place.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import type { Request } from '../../redis/protocol/request.ts';
 import { encodeReply } from '../../redis/protocol/writer.ts';
+import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
+import { clientNameOf } from '../../redis/session/client-line.ts';
+import { librariesOrderIn } from '../../redis/session/functions.ts';
 import type { Message } from '../../redis/session/channels.ts';
 import {
   type DeskConnection,
@@ -92,6 +95,8 @@ export interface SlaveOptions extends DeskOptions {
   /** Whether this slave hears nobody of its cluster. Others may own everything by now. */
   isAlone(): boolean;
   readonly printOf: Fingerprint;
+  /** Has the coordination server do it. `then` is called with the reason if it is refused. */
+  changeLibraries(change: LibrariesChange, by: string, then: (refusal: string | undefined) => void): void;
 }
 
 const cutOff = fault('CLUSTERDOWN', 'this slave is cut off from the cluster: ask another one');
@@ -330,6 +335,18 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
 
   onUsersChange({ connection }: SlaveClient): void {
     connection.reply(notHere);
+  }
+
+  /** The client's later commands wait until the change is in force at every server. */
+  onLibrariesChange({ connection }: SlaveClient, args: readonly Buffer[]): void {
+    const order = librariesOrderIn(args);
+    if (order instanceof Failure) return connection.reply(order);
+    const ticket = connection.defer();
+    connection.holdBack();
+    this.#options.changeLibraries(order.change, clientNameOf(connection), (refusal) => {
+      ticket.answer(refusal === undefined ? order.reply : new Failure(`ERR ${refusal}`));
+      connection.letGo();
+    });
   }
 
   onTransaction(client: SlaveClient, step: OwnerStep, finish: Finish | undefined): void {

@@ -115,7 +115,8 @@ class Run {
 
 const wants = ({ name }: Subscriber, { channel }: Published): boolean => name === '*' || name === channel;
 
-const stays = ({ client, hasLeft }: Subscriber): boolean => client.server.isAlive && !client.isCutOff && !hasLeft;
+const stays = ({ client, hasLeft }: Subscriber): boolean =>
+  client.server.isAlive && !client.isCutOff && !hasLeft;
 
 /** From each server a subscriber gets what it is owed in order, once and without a gap; all of it if both stay. */
 function checkSubscriber({ world, published }: Run, subscriber: Subscriber): void {
@@ -140,7 +141,9 @@ function check(run: Run): void {
     const reached = subscribers.filter(
       (one) => one.client.messages.includes(message.text) || (wants(one, message) && !stays(one)),
     );
-    expect(message.client.answers[0] ?? 0, 'whoever is counted has it, or is gone').to.be.at.most(reached.length);
+    expect(message.client.answers[0] ?? 0, 'whoever is counted has it, or is gone').to.be.at.most(
+      reached.length,
+    );
   }
   for (const { pubsub } of world.living)
     for (const name of CHANNELS) {

@@ -109,7 +109,8 @@ export class Client {
         const close = open();
         return { answer: (reply) => (this.answers.push(reply), close()), answerRaw: close };
       },
-      push: (bytes) => this.messages.push(String(decodeReply(Buffer.concat([Buffer.from('*'), bytes.subarray(1)])).at(-1))),
+      push: (bytes) =>
+        this.messages.push(String(decodeReply(Buffer.concat([Buffer.from('*'), bytes.subarray(1)])).at(-1))),
     };
   }
 
@@ -175,7 +176,7 @@ export class World {
   /** Until nothing moves any more. Those that are `busy` do nothing. */
   settle(...busy: readonly Server[]): void {
     const isFree = (server: Server): boolean => !busy.includes(server);
-    for (let hasMoved = true; hasMoved; ) {
+    for (let hasMoved = true; hasMoved;) {
       const moves = [
         ...this.living.filter(isFree).map((server) => server.endTurn()),
         ...this.ends.filter(({ peer }) => isFree(peer)).map((end) => end.carry()),

@@ -91,7 +91,10 @@ describe('the mesh', () => {
   });
 
   it('cuts off the subscribers of a message that will never be sent', () => {
-    const listeners = [subscriber(a, 'PSUBSCRIBE', 'n*'), ...['news', 'sport'].map((name) => subscriber(b, 'SUBSCRIBE', name))];
+    const listeners = [
+      subscriber(a, 'PSUBSCRIBE', 'n*'),
+      ...['news', 'sport'].map((name) => subscriber(b, 'SUBSCRIBE', name)),
+    ];
     a.pubsub.missed([{ isShard: false, channel: Buffer.from('news'), payload: Buffer.from('x') }]);
     world.settle();
     expect(listeners.map(({ isCutOff }) => isCutOff)).to.deep.equal([true, true, false]);
@@ -108,7 +111,10 @@ describe('the mesh', () => {
   });
 
   it('agrees on the events about keys when two servers set them at once', () => {
-    for (const [server, value] of [[a, 'Ex'], [b, 'Kg']] as const) {
+    for (const [server, value] of [
+      [a, 'Ex'],
+      [b, 'Kg'],
+    ] as const) {
       server.settings.set(['notify-keyspace-events', value].map((word) => Buffer.from(word)));
     }
     world.start();

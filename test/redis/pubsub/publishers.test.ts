@@ -38,7 +38,10 @@ describe('a connection that publishes', () => {
   it('is answered when the other server has the messages, which leave together', () => {
     expect(client.say('PUBLISH news 1', 'PUBLISH news 2')).to.deep.equal([]);
     world.settle();
-    expect([listener.messages, client.heard()]).to.deep.equal([['1', '2'], [':1', ':1']]);
+    expect([listener.messages, client.heard()]).to.deep.equal([
+      ['1', '2'],
+      [':1', ':1'],
+    ]);
   });
 
   it('does so in a transaction, too', () => {

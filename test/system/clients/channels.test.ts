@@ -58,9 +58,7 @@ describe('channels', function () {
       expect(new Set(counts)).to.deep.equal(new Set([listeners.length]));
       await until('the last has come', () => listeners.every((heard) => heard.includes(`news: ${name} 99`)));
       for (const heard of listeners.map((all) => all.splice(0)))
-        expect(heard).to.deep.equal(
-          texts.map((text) => `news: ${text}`),
-        );
+        expect(heard).to.deep.equal(texts.map((text) => `news: ${text}`));
     }
   });
 

@@ -47,7 +47,9 @@ describe('messages and scripts at three machines', function () {
   it('count a subscriber everywhere as soon as it is confirmed, and no longer when it has left', async () => {
     const [listener, ...others] = servers.map(connect) as [Redis, ...Redis[]];
     const counts = (): Promise<unknown> =>
-      Promise.all(others.map(async (other) => [await other.pubsub('NUMSUB', 'n'), await other.publish('n', 'x')]));
+      Promise.all(
+        others.map(async (other) => [await other.pubsub('NUMSUB', 'n'), await other.publish('n', 'x')]),
+      );
     for (let round = 0; round < 20; round += 1) {
       await listener.subscribe('n');
       expect(await counts()).to.deep.equal(others.map(() => [['n', 1], 1]));
@@ -103,7 +105,9 @@ describe('messages and scripts at three machines', function () {
     const heard = await subscribe(there, 'burst');
     const transaction = connect(here).multi();
     for (let count = 0; count < 12; count += 1) transaction.publish('burst', Buffer.alloc(1 << 20, 'x'));
-    const singles = Array.from({ length: 10 }, () => connect(here).publish('burst', Buffer.alloc(2 << 20, 'x')));
+    const singles = Array.from({ length: 10 }, () =>
+      connect(here).publish('burst', Buffer.alloc(2 << 20, 'x')),
+    );
     expect(await transaction.exec()).to.deep.equal(Array(12).fill([null, 1]));
     expect(await Promise.all(singles)).to.deep.equal(Array(10).fill(1));
     await untilAllHave([heard], 22);
@@ -115,7 +119,11 @@ describe('messages and scripts at three machines', function () {
       const sha = (await client.script('LOAD', `return ${at}`)) as string;
       expect(await Promise.all(all.map((other) => other.evalsha(sha, 0)))).to.deep.equal([at, at, at]);
       await client.script('FLUSH');
-      expect(await Promise.all(all.map((other) => other.script('EXISTS', sha)))).to.deep.equal([[0], [0], [0]]);
+      expect(await Promise.all(all.map((other) => other.script('EXISTS', sha)))).to.deep.equal([
+        [0],
+        [0],
+        [0],
+      ]);
     }
   });
 

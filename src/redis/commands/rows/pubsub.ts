@@ -11,8 +11,7 @@ export const pubsub: readonly Row[] = [
   }),
   command('pubsub', 'sunsubscribe', 'Receive no more from these shard channels, or from any'),
   command('pubsub', 'publish', 'Send a message to all who listen to a channel', {
-    remark:
-      'reaches and counts the subscribers at every server',
+    remark: 'reaches and counts the subscribers at every server',
   }),
   command('pubsub', 'spublish', 'Send a message to all who listen to a shard channel', {
     remark: 'like `PUBLISH`: subscribers at every server get the message',

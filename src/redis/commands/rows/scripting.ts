@@ -34,7 +34,7 @@ export const scripting: readonly Row[] = [
   }),
   command('server', 'function', 'Commands about functions', {
     remark:
-      'slaves refuse what changes the libraries: only the coordination server does that. All together have at most 1 MiB and 500 functions. None can be killed: each call ends by itself',
+      'a slave passes changes on to the coordination server. Cluster clients send them to every slave, so there it is no error if they are done already. All together have at most 1 MiB and 500 functions. None can be killed: each call ends by itself',
     subcommands: {
       delete: 'Remove a library',
       dump: 'All libraries in one string',

@@ -1,0 +1,59 @@
+/** Passes changes of the libraries of functions on to the coordination server, and waits for its answers. */
+import { CONTROL_TEXT_MAX } from '../../common/message/control-codec.ts';
+import type { FromSlave, ToSlave } from '../../common/message/control.ts';
+import { LIBRARIES_BYTES_MAX, type LibrariesChange } from '../../redis/scripting/libraries.ts';
+
+/** Longer than the coordination server waits for all others to confirm a change. */
+const ANSWER_MS_MAX = 10_000;
+
+/** Each client has at most one. */
+const ORDERS_MAX = 64;
+
+/** JSON has up to six characters for a byte. What is longer cannot be loaded, and must not hold up the control link. */
+const CHANGE_LENGTH_MAX = 7 * LIBRARIES_BYTES_MAX;
+
+const UNANSWERED = 'the coordination server has not answered: see with FUNCTION LIST whether it was done';
+
+/** Undefined: it is done. */
+type Refusal = string | undefined;
+
+interface Control {
+  readonly isRegistered: boolean;
+  tell(message: FromSlave): void;
+}
+
+export class FunctionOrders {
+  readonly #control: () => Control;
+  readonly #open = new Map<number, (refusal: Refusal) => void>();
+  #last = 0;
+
+  constructor(control: () => Control) {
+    this.#control = control;
+  }
+
+  /** `by`: the client, as events name it. */
+  async order(wanted: LibrariesChange, by: string): Promise<Refusal> {
+    const [control, change] = [this.#control(), JSON.stringify(wanted)];
+    if (change.length > CHANGE_LENGTH_MAX)
+      return `all libraries together can have at most ${LIBRARIES_BYTES_MAX} bytes`;
+    if (!control.isRegistered) return 'functions cannot be changed while no coordination server is reached';
+    if (this.#open.size >= ORDERS_MAX) return 'too many changes of functions are under way: try again';
+    const number = (this.#last += 1);
+    const answer = new Promise<Refusal>((resolve) => this.#open.set(number, resolve));
+    const timer = setTimeout(() => this.#open.get(number)?.(UNANSWERED), ANSWER_MS_MAX).unref();
+    control.tell({ kind: 'functions', number, by: by.slice(0, CONTROL_TEXT_MAX), change });
+    const refusal = await answer;
+    clearTimeout(timer);
+    this.#open.delete(number);
+    return refusal;
+  }
+
+  done({ number, refusal }: ToSlave & { readonly kind: 'functions-done' }): void {
+    this.#open.get(number)?.(refusal);
+  }
+
+  /** The link on which the answers would come has closed. */
+  closed(): void {
+    for (const answer of this.#open.values()) answer(UNANSWERED);
+  }
+}
