@@ -238,7 +238,6 @@ export class Audience implements Subscribers {
         'Clients',
         [
           ['tracking_clients', this.tracking.followers],
-          ['blocked_clients', this.waits.size],
         ],
       ],
       [

@@ -9,6 +9,8 @@ import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { integerOf } from '../commands/integer.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/word.ts';
+import { hasNoWrites, type KnownScripts } from '../scripting/read-only.ts';
+import { isScript } from '../scripting/script-words.ts';
 
 /** A connection that can be held back. */
 export interface Patient {
@@ -27,29 +29,51 @@ interface Around {
   readonly after: (ms: number, then: () => void) => void;
 }
 
+interface Command {
+  readonly spec: CommandSpec;
+  readonly args: readonly Buffer[];
+}
+
 /** The longest pause, so that a typing error does not block clients for years. */
 const PAUSE_MS_MAX = 24 * 3_600_000;
 
 export class ClientPause {
   readonly #around: Around;
+  readonly #scripts: KnownScripts;
   readonly #waiting = new Set<Patient>();
   #until = 0;
   #isForAll = false;
 
-  constructor(around: Around) {
+  constructor(around: Around, scripts: KnownScripts) {
     this.#around = around;
+    this.#scripts = scripts;
   }
 
   get isOn(): boolean {
     return this.#until > 0;
   }
 
-  /** Whether this command has to wait. If so, its client is held back. */
-  holds(client: Patient, spec: CommandSpec, args: readonly Buffer[]): boolean {
-    if (this.#until === 0 || !(this.#isForAll ? !isUnpause(spec, args) : mayChange(spec))) return false;
+  /** The clients that are held back. */
+  get waiting(): ReadonlySet<object> {
+    return this.#waiting;
+  }
+
+  /** Whether this command has to wait. If so, its client is held back. `queued`: the client's transaction. */
+  holds(client: Patient, spec: CommandSpec, args: readonly Buffer[], queued: readonly Command[]): boolean {
+    if (this.#until === 0) return false;
+    const commands = spec.name === 'exec' ? queued : [{ spec, args }];
+    const mustWait = this.#isForAll ? !isUnpause(spec, args) : commands.some((one) => this.#mayChange(one));
+    if (!mustWait) return false;
     client.holdBack();
     this.#waiting.add(client);
     return true;
+  }
+
+  /** Whether others may see its effect. The words of a queued command are costly, so only those of scripts are looked at. */
+  #mayChange(command: Command): boolean {
+    const { kind, flags, name } = command.spec;
+    if (kind === 'write') return !(isScript(command.spec) && hasNoWrites(command.args, this.#scripts));
+    return flags.includes('write') || name === 'publish' || name === 'spublish';
   }
 
   /** `CLIENT PAUSE ms [WRITE | ALL]`. If there are two pauses, the longer time and the stricter mode apply. */
@@ -90,10 +114,6 @@ export class ClientPause {
 /** UNPAUSE always runs. In Redis it has to wait like all others, and so cannot end the pause. */
 const isUnpause = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
   name === 'client' && isWord(word, 'unpause');
-
-/** Commands whose effect others can see. EXEC is one, because the transaction may contain writes. */
-const mayChange = ({ kind, flags, name }: CommandSpec): boolean =>
-  kind === 'write' || flags.includes('write') || name === 'exec' || name === 'publish' || name === 'spublish';
 
 const badTime = new Failure('ERR timeout is not an integer or out of range');
 const negativeTime = new Failure('ERR timeout is negative');

@@ -174,7 +174,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     this.#options = options;
     this.#book = new ScanBook(1 + Math.floor(random() * 2 ** 31));
     this.#doorkeeper = new Doorkeeper(accounts, clock, (session) => this.standingOf(session));
-    this.pause = new ClientPause(clock);
+    this.pause = new ClientPause(clock, scripts);
     this.#resting = new RestingClients(scripts.rest, clock);
     this.pubsub = options.pubsub ?? pubsubAlone(clock);
     scripts.server = (spec, args) => replyInScript(spec, args, this);
@@ -216,7 +216,9 @@ export class FrontDesk<C extends Client> implements Surroundings {
   }
 
   info(): readonly InfoSection[] {
-    const clients: InfoSection = ['Clients', [['connected_clients', [...this.sessions()].length]]];
+    const connected = ['connected_clients', [...this.sessions()].length] as const;
+    const blocked = ['blocked_clients', this.waits.size + this.pause.waiting.size] as const;
+    const clients: InfoSection = ['Clients', [connected, blocked]];
     return this.#options.info(this.#commands, [clients, ...this.audience.info(), ...this.figures.info()]);
   }
 
@@ -241,6 +243,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
       queuedBytes: transaction?.weight ?? 0,
       keptBytes: client?.connection.keptBytes ?? 0,
       ...this.audience.standingOf(session),
+      ...(this.pause.waiting.has(session) && { isWaiting: true }),
     };
   }
 
@@ -379,7 +382,8 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const denial = this.#doorkeeper.refusalOf(client, spec, args);
     if (denial !== undefined) refuse(client, denial);
     if (denial !== undefined || this.#doorkeeper.brakes(client, spec, args)) return true;
-    return this.pause.holds(client.connection, spec, args) || this.audience.holds(client, spec);
+    const { connection, transaction } = client;
+    return this.pause.holds(connection, spec, args, transaction.queued) || this.audience.holds(client, spec);
   }
 
   /** PIAZZA is not in the registry, because Redis has no such command. */

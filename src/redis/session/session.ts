@@ -69,7 +69,7 @@ export interface Standing {
   readonly queuedBytes: number;
   readonly keptBytes: number;
   readonly isMonitor: boolean;
-  /** Whether it waits for an element, such as with BLPOP. */
+  /** Whether it waits for an element, such as with BLPOP, or for the end of a pause. */
   readonly isWaiting: boolean;
   /** The flags of Redis for CLIENT TRACKING: `t`, `R` and `B`. */
   readonly tracking: string;

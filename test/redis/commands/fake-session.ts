@@ -1,6 +1,6 @@
 /** A connection and a process made of plain records, and commands said to them as text. */
 import { openUsers } from '../../../src/redis/users/users.ts';
-import { openAccounts } from '../../support/desk-options.ts';
+import { interpreter, openAccounts } from '../../support/desk-options.ts';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import type { Standing } from '../../../src/redis/session/session.ts';
 import { ClientPause } from '../../../src/redis/session/client-pause.ts';
@@ -61,7 +61,7 @@ export const surroundingsOf = (...sessions: readonly Session[]): Surroundings =>
   standingOf: () => NOTHING_SPECIAL,
   sentinel: undefined,
   slowLog: new SlowLog(),
-  pause: new ClientPause({ now: () => 0, after: () => undefined }),
+  pause: new ClientPause({ now: () => 0, after: () => undefined }, interpreter()),
   tracking: new Tracking(() => false),
   waits: new Waits({ after: () => () => undefined }),
   accounts: openAccounts(),

@@ -5,6 +5,7 @@ import { ClientPause } from '../../../src/redis/session/client-pause.ts';
 import { commandOf } from '../../../src/redis/commands/registry.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { OK } from '../../../src/common/reply.ts';
+import { interpreter } from '../../support/desk-options.ts';
 
 describe('CLIENT PAUSE', () => {
   let now: number;
@@ -16,7 +17,7 @@ describe('CLIENT PAUSE', () => {
     now = 1_000;
     timers = [];
     freed = 0;
-    pause = new ClientPause({ now: () => now, after: (ms, then) => timers.push({ at: now + ms, then }) });
+    pause = new ClientPause({ now: () => now, after: (ms, then) => timers.push({ at: now + ms, then }) }, interpreter());
   });
 
   const client = { holdBack: () => undefined, letGo: () => (freed += 1) };
@@ -28,7 +29,7 @@ describe('CLIENT PAUSE', () => {
     const args = wordsOf(text);
     const spec = args[0] && commandOf(args[0]);
     invariant(spec, `${text} is a command`);
-    return pause.holds(client, spec, args);
+    return pause.holds(client, spec, args, []);
   };
 
   const pass = (ms: number): void => {
@@ -52,7 +53,7 @@ describe('CLIENT PAUSE', () => {
   it('or what others could see', () => {
     pause.pause(wordsOf('CLIENT PAUSE 500 WRITE'));
     expect(['GET a', 'PING', 'SUBSCRIBE a', 'MULTI'].map(isHeld)).to.deep.equal([false, false, false, false]);
-    expect(['SET a 1', 'FLUSHALL', 'EXEC', 'PUBLISH a b'].map(isHeld)).to.deep.equal([
+    expect(['SET a 1', 'FLUSHALL', 'EVAL x 0', 'PUBLISH a b'].map(isHeld)).to.deep.equal([
       true,
       true,
       true,

@@ -11,6 +11,7 @@ import {
   FrontDesk,
   type RoleCommands,
 } from '../../../src/redis/session/front-desk.ts';
+import { librariesFrom } from '../../../src/redis/scripting/libraries.ts';
 import { type OwnerStep, Transaction } from '../../../src/redis/session/transaction.ts';
 import { DeskClient } from '../../support/desk-client.ts';
 import { deskOptionsOf, interpreter } from '../../support/desk-options.ts';
@@ -161,6 +162,31 @@ describe('the front desk', () => {
       clock.ring();
       expect(client.heard()).to.deep.equal(['+OK', '+OK']);
       expect(role.heard()).to.deep.equal(['keys set', 'keys get', 'batch']);
+    });
+
+    it('holds back a transaction only if it may write, and counts its client as blocked', () => {
+      const [writer, reader] = [new DeskClient(desk, { id: 8 }), new DeskClient(desk, { id: 9 })];
+      writer.say('MULTI', 'GET a', 'SET a 1');
+      client.say('CLIENT PAUSE 100 WRITE');
+      expect(reader.say('MULTI', 'GET a', 'EXEC')).to.deep.equal(['+OK', '+QUEUED', '+OK']);
+      expect(writer.say('EXEC')).to.deep.equal([]);
+      expect(client.say('INFO clients')[0]).to.include('blocked_clients:1 ');
+      expect(client.say('CLIENT LIST ID 8')[0]).to.match(/ flags=(xb|bx) /);
+    });
+
+    it('runs scripts and functions that have the flag no-writes', () => {
+      const scripts = interpreter();
+      const reads = '#!lua\tflags=no-writes\nreturn(1)';
+      const sha = scripts.book.load(Buffer.from(reads)) as string;
+      scripts.libraries = librariesFrom([
+        "#!lua name=l\nredis.register_function{function_name='r', callback=function() end, flags={'no-writes'}}\n" +
+          "redis.register_function('w', function() end)",
+      ]);
+      desk = new FrontDesk(role, { ...deskOptionsOf(clock), scripts });
+      new DeskClient(desk).say('CLIENT PAUSE 100 WRITE');
+      const runs = (call: string, id: number): boolean => new DeskClient(desk, { id }).say(`${call} 0`).length > 0;
+      expect([`EVAL ${reads}`, `EVALSHA ${sha}`, 'FCALL r'].map(runs)).to.not.include(false);
+      expect(['EVAL #!lua\nreturn(1)', 'EVALSHA x', 'FCALL w'].map(runs)).to.not.include(true);
     });
 
     it('serves other servers, and does not count them among the clients', () => {

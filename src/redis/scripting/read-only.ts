@@ -1,0 +1,21 @@
+/** Whether a script or a function has promised to write nothing. */
+import { EMPTY } from '../../common/empty.ts';
+import { Failure } from '../../common/reply.ts';
+import { compile } from '../lua/script.ts';
+import type { Interpreter } from './interpreter.ts';
+import { functionIn, shaIn } from './script-words.ts';
+
+export type KnownScripts = Pick<Interpreter, 'book' | 'libraries'>;
+
+/** Whether what `EVAL`, `EVALSHA` or `FCALL` calls has the flag `no-writes`. A text is not remembered for this. */
+export function hasNoWrites(args: readonly Buffer[], { book, libraries }: KnownScripts): boolean {
+  const [name, sha, text = EMPTY] = [functionIn(args), shaIn(args), args[1]];
+  if (name !== undefined) return isFlagged(libraries.functionNamed(name));
+  if (sha !== undefined) return isFlagged(book.scriptNamed(sha));
+  // Flags stand in a first line that begins like this, so other texts need not be compiled.
+  const script = text.toString('latin1', 0, 2) === '#!' ? compile(text) : undefined;
+  return !(script instanceof Failure) && isFlagged(script);
+}
+
+const isFlagged = (code: { readonly flags?: readonly string[] | undefined } | undefined): boolean =>
+  code?.flags?.includes('no-writes') === true;
