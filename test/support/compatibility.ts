@@ -103,7 +103,7 @@ meanwhile. Other commands, and all in a script or a transaction, make others wai
 for each element, and write up to 256 MiB. What exceeds this is refused with \`LIMIT\`, and nothing is done.
 `;
 
-const REDIS_TESTS = `Redis 7.0's own tests pass with \`--partitions 1 --allow-flush yes\`, except those that
+const REDIS_TESTS = `Redis 7.0's own tests pass at \`piazza-server\`, and with \`--partitions 1 --allow-flush yes\`, except those that
 
 | need | reason |
 | --- | --- |
@@ -112,10 +112,10 @@ const REDIS_TESTS = `Redis 7.0's own tests pass with \`--partitions 1 --allow-fl
 | \`BUSY\`, \`SCRIPT KILL\`, or a script that runs for long | a script ends by itself, before others take its slave for dead |
 | coroutines or \`string.dump\` in Lua | its Lua is its own, and scripts of packages do without them |
 | the commands of a script in \`MONITOR\` | they run at a slave, as parts of one write |
-| a client that waits to have its element before the next command of who brought it | its server asks for it a moment later |
+| a client that waits to have its element before the next command of who brought it, or from the first of several keys that are filled at once | its server asks for it a moment later, key by key |
 | the event \`new\` | a plain \`SET\` would have to read the key first |
 | a message about a changed key exactly once, behind the \`OK\`, or not at all with \`NOLOOP\` | [caches](#caches-at-clients) are told early, and rather too often |
-| the insides of Redis: buffers in \`CLIENT LIST\`, \`REFCOUNT\`, hidden settings, the number of scripts in \`INFO\`, the order of a large hash | Piazza is built differently |
+| the insides of Redis: buffers in \`CLIENT LIST\`, \`REFCOUNT\`, \`IDLETIME\`, hidden settings, the number of scripts in \`INFO\`, the order of a large hash | Piazza is built differently |
 `;
 
 const NOTIFICATIONS = `## Keyspace notifications

@@ -92,6 +92,8 @@ export interface GatewayOptions {
   readonly allowFlush: boolean;
   /** Piazza's version. */
   readonly version: string;
+  /** For SHUTDOWN. Left out where clients cannot stop the process. */
+  readonly shutDown?: ((why: string) => void) | undefined;
   /** For CONFIG. */
   readonly configuration: Settings;
   /** Shared with other front desks of the process. */

@@ -234,12 +234,7 @@ export class Audience implements Subscribers {
     const countOf = (kind: Listening): number => this.#channels.sizeOf(kind);
     const { keys, items, prefixes } = this.tracking.totals;
     return [
-      [
-        'Clients',
-        [
-          ['tracking_clients', this.tracking.followers],
-        ],
-      ],
+      ['Clients', [['tracking_clients', this.tracking.followers]]],
       [
         'Stats',
         [

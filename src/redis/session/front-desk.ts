@@ -54,11 +54,12 @@ import { RestingClients } from './resting-clients.ts';
 import type { Session, Standing, Surroundings } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './settings.ts';
+import { shutdown, type Stoppable, type StoppingClient } from './shutdown.ts';
 import { SlowLog } from './slow-log.ts';
 import type { Standalone } from './standalone.ts';
 import { type OwnerStep, type Queued, type Transaction } from './transaction.ts';
 
-export interface DeskConnection extends Spectator, BlockingClient, LinkConnection {
+export interface DeskConnection extends Spectator, BlockingClient, LinkConnection, StoppingClient {
   /** Whether the next command may be handled now: the connection has not ended and is not held back. */
   readonly isOpen: boolean;
   /** So many bytes are kept here for the client until further notice. Clients for which too much is kept are cut off. */
@@ -122,7 +123,7 @@ export interface RoleCommands<C extends Client> {
   onLibrariesChange?(client: C, args: readonly Buffer[]): void;
 }
 
-export interface DeskOptions {
+export interface DeskOptions extends Pick<Stoppable, 'shutDown'> {
   /** The version of Piazza. */
   readonly version: string;
   /** Shared by all front desks of the process. */
@@ -504,6 +505,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
 
   /** A command that needs no key. The role sees to what all servers must hear of. */
   #settle(client: C, { spec, args }: Queued): void {
+    if (spec.name === 'shutdown') return shutdown(client.connection, args, this.#options);
     if (isUsersChange(spec, args)) return this.#role.onUsersChange(client, args);
     const passwordChange = this.settings.takesPassword ? passwordChangeIn(spec, args) : undefined;
     if (passwordChange !== undefined) return this.#role.onUsersChange(client, passwordChange);

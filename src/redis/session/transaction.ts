@@ -63,6 +63,7 @@ const nested = new Failure('ERR MULTI calls can not be nested');
 const execAlone = new Failure('ERR EXEC without MULTI');
 const discardAlone = new Failure('ERR DISCARD without MULTI');
 const watchInside = new Failure('ERR WATCH inside MULTI is not allowed');
+const notInTransaction = new Failure('ERR Command not allowed inside a transaction');
 const aborted = new Failure('EXECABORT Transaction discarded because of previous errors.');
 const tooManyWatched = new Failure(
   'LIMIT a connection can watch at most 10000 keys, and fewer long ones: release them with EXEC, DISCARD or UNWATCH; nothing was done',
@@ -251,6 +252,7 @@ export class Transaction {
   #refusalOf({ spec, args, keys }: Taken): Failure | undefined {
     const name = nameOf(spec, args);
     const isSpread = spec.kind === 'ring' && (runOf(spec) === undefined || this.#partitions() > 1);
+    if (spec.flags.includes('no_multi')) return notInTransaction;
     if (isSpread || APART.has(name)) return new Failure(`ERR '${name}' cannot be part of a transaction`);
     return isOnKeys({ spec, args }) ? this.#claim(keys ?? keysOf(spec, args)) : undefined;
   }

@@ -41,7 +41,7 @@ import { SlaveInfo } from './slave-info.ts';
 
 export interface ClientServerOptions extends Pick<
   SlaveOptions,
-  'version' | 'configuration' | 'allowFlush' | 'isAlone' | 'accounts' | 'scripts'
+  'version' | 'configuration' | 'allowFlush' | 'isAlone' | 'accounts' | 'scripts' | 'shutDown'
 > {
   readonly host: string;
   readonly runner: MachineRunner;

@@ -17,7 +17,10 @@ describe('CLIENT PAUSE', () => {
     now = 1_000;
     timers = [];
     freed = 0;
-    pause = new ClientPause({ now: () => now, after: (ms, then) => timers.push({ at: now + ms, then }) }, interpreter());
+    pause = new ClientPause(
+      { now: () => now, after: (ms, then) => timers.push({ at: now + ms, then }) },
+      interpreter(),
+    );
   });
 
   const client = { holdBack: () => undefined, letGo: () => (freed += 1) };

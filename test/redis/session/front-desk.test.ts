@@ -11,6 +11,7 @@ import {
   FrontDesk,
   type RoleCommands,
 } from '../../../src/redis/session/front-desk.ts';
+import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
 import { librariesFrom } from '../../../src/redis/scripting/libraries.ts';
 import { type OwnerStep, Transaction } from '../../../src/redis/session/transaction.ts';
 import { DeskClient } from '../../support/desk-client.ts';
@@ -154,6 +155,44 @@ describe('the front desk', () => {
     expect(role.heard()).to.deep.equal(['keys set', 'keys get', 'batch']);
   });
 
+  describe('asked for SHUTDOWN', () => {
+    let reasons: string[];
+
+    beforeEach(() => {
+      reasons = [];
+      desk = new FrontDesk(role, { ...deskOptionsOf(clock), shutDown: (why) => reasons.push(why) });
+      client = new DeskClient(desk);
+    });
+
+    it('stops when the earlier commands are answered, and answers nothing more', () => {
+      let ticket: Ticket | undefined;
+      role.onKeys = ({ connection }) => void (ticket = connection.defer());
+      client.say('SET a 1', 'SHUTDOWN nosave NOW', 'PING');
+      clock.ring();
+      expect([client.heard(), reasons]).to.deep.equal([[], []]);
+      ticket?.answer(OK);
+      clock.ring();
+      expect([client.heard(), reasons]).to.deep.equal([['+OK'], ['SHUTDOWN by default at 127.0.0.1:50000']]);
+    });
+
+    it('refuses what Redis refuses', () => {
+      const wrong = ['SHUTDOWN x', 'SHUTDOWN SAVE NOSAVE', 'SHUTDOWN NOW ABORT'];
+      expect(client.say(...wrong)).to.deep.equal(wrong.map(() => '-ERR syntax error'));
+      expect(client.say('SHUTDOWN ABORT', 'MULTI', 'SHUTDOWN', 'EXEC')).to.deep.equal([
+        '-ERR No shutdown in progress.',
+        '+OK',
+        '-ERR Command not allowed inside a transaction',
+        ABORTED,
+      ]);
+      expect(reasons).to.deep.equal([]);
+    });
+
+    it('refuses it where clients cannot stop the process', () => {
+      const other = new DeskClient(new FrontDesk(role, deskOptionsOf(clock)));
+      expect(other.say('SHUTDOWN')[0]).to.match(/^-ERR unknown command 'shutdown': .* SIGTERM/);
+    });
+  });
+
   describe('during a pause', () => {
     it('holds back a command and everything behind it, until the pause is over', () => {
       expect(client.say('CLIENT PAUSE 100 WRITE', 'GET a', 'SET a 1', 'GET b')).to.deep.equal(['+OK', '+OK']);
@@ -184,7 +223,8 @@ describe('the front desk', () => {
       ]);
       desk = new FrontDesk(role, { ...deskOptionsOf(clock), scripts });
       new DeskClient(desk).say('CLIENT PAUSE 100 WRITE');
-      const runs = (call: string, id: number): boolean => new DeskClient(desk, { id }).say(`${call} 0`).length > 0;
+      const runs = (call: string, id: number): boolean =>
+        new DeskClient(desk, { id }).say(`${call} 0`).length > 0;
       expect([`EVAL ${reads}`, `EVALSHA ${sha}`, 'FCALL r'].map(runs)).to.not.include(false);
       expect(['EVAL #!lua\nreturn(1)', 'EVALSHA x', 'FCALL w'].map(runs)).to.not.include(true);
     });

@@ -122,8 +122,10 @@ describe('INFO and CONFIG', () => {
 describe('sessionCommandOf', () => {
   it('covers every command of a connection and of the server', () => {
     const without = commands.filter((spec) => sessionCommandOf(spec) === undefined);
-    const expected = commands.filter(({ kind }) =>
-      ['read', 'write', 'cluster', 'ring', 'transaction', 'pubsub'].includes(kind),
+    // SHUTDOWN has no answer, so the front desk sees to it.
+    const expected = commands.filter(
+      ({ kind, name }) =>
+        ['read', 'write', 'cluster', 'ring', 'transaction', 'pubsub'].includes(kind) || name === 'shutdown',
     );
     expect(without).to.deep.equal(expected);
   });

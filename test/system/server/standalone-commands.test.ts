@@ -27,4 +27,18 @@ describe('one machine of piazza-server', () => {
       expect(await client.info('keyspace')).to.include(`db0:keys=${count},`);
     }
   });
+
+  it('stops at SHUTDOWN of a user who may, with what was written before it', async () => {
+    await client.acl('SETUSER', 'app', 'on', '>secret', '~*', '+@all', '-@admin');
+    await client.auth('app', 'secret');
+    expect(await client.shutdown().catch(String)).to.include('NOPERM');
+    client.disconnect();
+    client = connect();
+    const [written, stopped] = await Promise.allSettled([client.set('last', 'x'), client.shutdown()]);
+    expect([written.status, stopped.status]).to.deep.equal(['fulfilled', 'rejected']);
+    expect((await server.program.ended).status).to.equal(0);
+    await server.start();
+    client = connect();
+    expect(await client.get('last')).to.equal('x');
+  });
 });

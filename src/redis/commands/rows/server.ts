@@ -43,6 +43,9 @@ export const server: readonly Row[] = [
     remark:
       'has the fields that exporters and dashboards read ([monitoring](#monitoring)). Only slaves count the keys with a time to live, and their mean (`avg_ttl`) is not computed',
   }),
+  command('server', 'shutdown', 'Stop this machine', {
+    remark: 'stops this `piazza-server` as SIGTERM does, whatever its options; the other programs refuse it',
+  }),
   command('server', 'time', 'What time it is at this server'),
   command('server', 'latency', 'Commands about what took long', {
     remark: 'always empty: nothing is monitored',
