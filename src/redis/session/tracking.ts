@@ -140,10 +140,11 @@ export class Tracking {
         if (follower.prefixes.some((prefix) => key.startsWith(prefix))) addTo(told, follower, key);
     }
     for (const [follower, names] of told)
-      this.#tell(
-        follower,
-        Array.from(new Set(names), (key) => Buffer.from(key, 'latin1')),
-      );
+      for (const message of messagesOf(follower, names))
+        this.#tell(
+          follower,
+          Array.from(new Set(message), (key) => Buffer.from(key, 'latin1')),
+        );
   }
 
   #drop(key: Key, readers: ReadonlySet<number>): void {
@@ -261,6 +262,18 @@ export class Tracking {
       ['prefixes', (follower?.prefixes ?? []).map((prefix) => Buffer.from(prefix, 'latin1'))],
     ]);
   }
+}
+
+/** The keys of each message. As in Redis, each prefix has its own. */
+function messagesOf({ prefixes }: Follower, keys: readonly Key[]): Iterable<readonly Key[]> {
+  if (prefixes.length <= 1) return [keys];
+  const byPrefix = new Map<string | undefined, Key[]>();
+  for (const key of keys) {
+    noteProgress();
+    const prefix = prefixes.find((one) => key.startsWith(one));
+    addTo(byPrefix, prefix, key);
+  }
+  return byPrefix.values();
 }
 
 /** The connection that got the messages is gone, so the client must hear that it hears nothing any more. */

@@ -131,10 +131,11 @@ describe('CLIENT TRACKING', () => {
 
   it('tells of all keys that begin so, whoever has read them', () => {
     say(anna, 'CLIENT TRACKING ON BCAST PREFIX user: PREFIX shop:');
-    change('user:1', 'other', 'shop:2');
+    change('user:1', 'other', 'shop:2', 'user:3');
     change('user:1');
     expect(anna.heard).to.deep.equal([
-      '>2 $10 invalidate *2 $6 user:1 $6 shop:2',
+      '>2 $10 invalidate *2 $6 user:1 $6 user:3',
+      '>2 $10 invalidate *1 $6 shop:2',
       '>2 $10 invalidate *1 $6 user:1',
     ]);
     say(anna, 'CLIENT TRACKING OFF', 'CLIENT TRACKING ON BCAST');
