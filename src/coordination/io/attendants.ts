@@ -2,7 +2,7 @@
  * The other coordination servers that attend this one. While it leads, they are told all that their gateways need, and bring
  * what their clients want from the leader.
  */
-import { type Address, formatAddress, plainHost } from '../../common/address.ts';
+import { formatAddress, plainHost } from '../../common/address.ts';
 import { now } from '../../common/io/clock.ts';
 import { after } from '../../common/time.ts';
 import type { Partition, StoreId } from '../../common/ids.ts';
@@ -49,8 +49,8 @@ export interface AttendantsOptions {
   readonly errand: (words: readonly Buffer[], by: string) => Promise<Reply | undefined>;
 }
 
-/** Where another server finds a gateway. */
-export type OtherGateway = Address & Pick<Attendance, 'meshName'>;
+/** The gateway of another server, and the directory of that. */
+export type OtherGateway = Pick<Attendance, 'port' | 'meshName'> & { readonly store: StoreId };
 
 interface Attendant {
   /** Undefined if it has no clients. */
@@ -121,7 +121,7 @@ export class Attendants {
     const place = { store: keeper.store, host, port: peerPort };
     const front = { host: advertise ?? plainHost(host), port, sentinelPort };
     const { meshName } = attendance;
-    const gateway = attendance.beside === undefined ? { host: plainHost(host), port, meshName } : undefined;
+    const gateway = attendance.beside === undefined ? { store: keeper.store, port, meshName } : undefined;
     this.#known.set(link, { place, gateway, front, users: 0 });
     this.reachedAt ??= plainHost(this.#options.ownHostOf(link));
     if (this.#court !== undefined) this.#welcome([link], this.#court);

@@ -26,7 +26,7 @@ import { meshNameOfGateway } from '../../gateway/io/mesh-links.ts';
 import type { Company, Leadership } from '../leading/leadership.ts';
 import { TOO_OLD } from '../membership/versions.ts';
 import type { LinkId } from '../state.ts';
-import { Attendants, type AttendantsOptions } from './attendants.ts';
+import { Attendants, type AttendantsOptions, type OtherGateway } from './attendants.ts';
 import type { ControlLinks } from './control-links.ts';
 import { type ListedServer, OtherServers } from './other-servers.ts';
 import { Standby, type StandbyEvents } from './standby.ts';
@@ -50,6 +50,8 @@ export interface ColleaguesOptions {
   readonly asked: () => void;
   /** One of them is gone. */
   readonly lost: () => void;
+  /** One of them has answered us, so `gateways` may have changed. */
+  readonly reached: () => void;
   /** `absent` has changed. */
   readonly absences: () => void;
   readonly errand: AttendantsOptions['errand'];
@@ -104,7 +106,10 @@ export class Colleagues {
           leadership().asked(server, question, answer, now());
           this.#options.asked();
         },
-        told: (server, message, host) => this.standby.told(server, message, host),
+        told: (server, message, host) => {
+          this.standby.told(server, message, host);
+          if (message.kind === 'attended') options.reached();
+        },
         lost: (server) => {
           leadership().lost(server, now());
           this.standby.lost(server);
@@ -125,6 +130,11 @@ export class Colleagues {
 
   get listed(): readonly ListedServer[] {
     return this.#others.listed;
+  }
+
+  /** Those of the others that have clients. The host is undefined until we have reached the server. */
+  get gateways(): readonly (OtherGateway & { readonly host: string | undefined })[] {
+    return this.attendants.gateways.map((one) => ({ ...one, host: this.#others.hostOf(one.store) }));
   }
 
   /** All ports are open. */

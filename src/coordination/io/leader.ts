@@ -160,6 +160,7 @@ export class Leader {
         this.#standBy();
         options.changed();
       },
+      reached: options.changed,
       absences: () => this.#noteAbsent(),
       lost: () => {
         this.#lookNow();
@@ -224,8 +225,8 @@ export class Leader {
     return this.#colleagues.meshName;
   }
 
-  get otherGateways(): Colleagues['attendants']['gateways'] {
-    return this.#colleagues.attendants.gateways;
+  get otherGateways(): Colleagues['gateways'] {
+    return this.#colleagues.gateways;
   }
 
   /** Clients of all other servers hear it. */

@@ -64,7 +64,7 @@ export class Messages {
     const gateways = new Map<string, Address>();
     const all = this.#leader.otherGateways;
     for (const { meshName, host, port } of all)
-      if (meshName !== undefined) gateways.set(meshName, { host, port });
+      if (meshName !== undefined && host !== undefined) gateways.set(meshName, { host, port });
     this.#hasEarlierGateway = all.some(({ meshName }) => meshName === undefined);
     this.#mesh?.followGateways(gateways);
   }

@@ -130,6 +130,11 @@ export class OtherServers {
     if (!isKnown && store !== this.#options.own && this.#others.size < SERVERS_MAX) this.#add(address, true);
   }
 
+  /** The host at which the server with this directory has answered us. Its own links may come from another address. */
+  hostOf(store: StoreId): string | undefined {
+    return [...this.#others.values()].find((other) => other.store === store)?.address.host;
+  }
+
   tellAll(message: FromServer): void {
     const frame = encodeControl(message);
     for (const { link } of this.#others.values()) link?.send(frame);
