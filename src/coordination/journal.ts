@@ -10,6 +10,7 @@
  *
  * Each record has a checksum. Only one coordination server at a time can open a journal: the directory is locked.
  */
+import type { DumpLoad } from '../common/dump-load.ts';
 import { epoch, type Epoch, type Partition, type SlaveId, type StoreId } from '../common/ids.ts';
 import type { ClusterEvent } from '../common/message/admin.ts';
 import { LEVEL } from '../common/level.ts';
@@ -49,6 +50,8 @@ export interface UsersRecord {
   readonly lines: readonly string[];
   /** The texts of the libraries of functions, with a character for each byte. Left out if there are none. */
   readonly libraries?: readonly string[] | undefined;
+  /** Left out if no machine has found a dump. */
+  readonly dump?: DumpLoad | undefined;
 }
 
 type Head = Pick<Journal, 'clusterId' | 'settings' | 'lastNumber' | 'failedStores' | 'start' | 'level'>;

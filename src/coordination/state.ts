@@ -265,6 +265,7 @@ export interface State {
   readonly users: {
     all: Users;
     libraries: Libraries;
+    dump: Shared['dump'];
     /** How often they have changed. */
     version: number;
     /** What slaves may be told. */
@@ -389,9 +390,9 @@ function startText({ server, lastNumber }: Journal): string {
 }
 
 function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {
-  const { version, lines, libraries } = users;
+  const { version, lines, libraries, dump } = users;
   return {
-    ...{ all: usersFrom(lines), libraries: librariesFrom(libraries) },
+    ...{ all: usersFrom(lines), libraries: librariesFrom(libraries), dump },
     ...{ version, durable: users, orders: new Map() },
   };
 }

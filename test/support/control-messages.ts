@@ -126,6 +126,7 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
   fc.record({
     ...{ ...kind('users'), version: safe, lines: lists(phrases) },
     libraries: fc.option(lists(phrases), { nil: undefined }),
+    dump: fc.constantFrom(undefined, { by: 'a', stage: 'loading' } as const),
   }),
   fc.record({ ...kind('calm'), epoch: epochs, partitions: lists(partitions) }),
   fc.record({ ...kind('veto'), isOn: fc.boolean() }),

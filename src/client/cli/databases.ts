@@ -15,7 +15,10 @@ export async function databasesWithKeys(context: Context): Promise<readonly numb
 }
 
 /** Undefined: there is no such database. */
-export async function keysIn({ cluster, call }: Context, database: number): Promise<number | undefined> {
+export async function keysIn(
+  { cluster, call }: Pick<Context, 'cluster' | 'call'>,
+  database: number,
+): Promise<number | undefined> {
   try {
     const keys = await cluster.command(['DBSIZE'], { ...call, database, purpose: 'read' });
     return typeof keys === 'number' ? keys : undefined;

@@ -34,14 +34,13 @@ export async function main(): Promise<void> {
   const argv = process.argv.slice(2);
   const wrong = wrongWords(argv, process.env);
   for (const complaint of wrong) process.stderr.write(`piazza-client: ${complaint}\n`);
-  const status = wrong.length > 0 ? exit.usage : await run(argv, realWorld());
+  const status = wrong.length > 0 ? exit.usage : await run(argv, realWorld(stopSignal()));
   await out('');
   // Without this, a pending read of standard input would keep the process running.
   process.exit(status);
 }
 
-function realWorld(): World {
-  const signal = stopSignal();
+export function realWorld(signal: AbortSignal): World {
   return {
     version: packageVersion(),
     env: process.env,

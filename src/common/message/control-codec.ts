@@ -8,6 +8,7 @@
  * version stays the same. A frame of another one is an offence, and so is one sent in the wrong direction. This file does
  * not know whether the sender may send such a message, or how it is answered.
  */
+import { dumpLoad } from '../dump-load.ts';
 import { USERS_BYTES_MAX } from './control.ts';
 import { PORT_MAX } from '../address.ts';
 import { DATABASES_MAX, type Epoch, isName, type Partition, SLOTS, slaveId, storeId } from '../ids.ts';
@@ -278,7 +279,7 @@ const toSlave = union<ToSlave>({
   wish: { partitions: perPartition(wish) },
   confirmed: { askedAt, partitions: perPartition(partition) },
   veto: { isOn: flag },
-  users: { version: count, lines, libraries: optional(lines) },
+  users: { version: count, lines, libraries: optional(lines), dump: optional(dumpLoad) },
   drain: {},
   'drain-refused': { why: phrase },
   drained: {},

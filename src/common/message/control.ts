@@ -7,6 +7,7 @@
  * A slave that is to leave says so whenever it registers (`isLeaving`), until it hears `drained` or `drain-refused`. If it
  * has left the cluster already, it is sent `drained` at once.
  */
+import type { DumpLoad } from '../dump-load.ts';
 import type { Epoch, Partition, SlaveId, StoreId } from '../ids.ts';
 import type { Mark } from '../journal/votes.ts';
 import type { Instant } from '../time.ts';
@@ -233,6 +234,7 @@ export type ToSlave =
       readonly version: number;
       readonly lines: readonly string[];
       readonly libraries?: readonly string[] | undefined;
+      readonly dump?: DumpLoad | undefined;
     }
   /** An operator wants the slave to leave the cluster. Until it has left, it says so whenever it registers. */
   | { readonly kind: 'drain' }

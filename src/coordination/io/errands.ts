@@ -4,8 +4,10 @@
  *     PIAZZA …           as the client has sent it
  *     USERS change       a change of the users, as JSON
  *     FUNCTIONS change   the same for the libraries of functions
+ *     DUMP change        the same for the stage of a dump
  *     PROBE kind store   whether that server's machine is `ready`, or `safe` (`probes.ts`)
  */
+import { dumpLoad } from '../../common/dump-load.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { flag, list, oneOf, REFUSED, text, union } from '../../common/wire/shape.ts';
 import { USERS_BYTES_MAX } from '../../common/message/control.ts';
@@ -35,12 +37,16 @@ export const errandOf = ({ kind, change }: SharedOrder): readonly Buffer[] => [
 /** Undefined: it is another errand, or invalid. */
 export function orderErrandIn([kind, json]: readonly Buffer[]): SharedOrder | undefined {
   const name = kind?.toString();
-  if (json === undefined || (name !== 'USERS' && name !== 'FUNCTIONS')) return undefined;
+  if (json === undefined || (name !== 'USERS' && name !== 'FUNCTIONS' && name !== 'DUMP')) return undefined;
   try {
     const value: unknown = JSON.parse(json.toString());
     if (name === 'USERS') {
       const change = usersChange(value);
       return change === REFUSED ? undefined : { kind: 'users', change };
+    }
+    if (name === 'DUMP') {
+      const change = dumpLoad(value);
+      return change === REFUSED ? undefined : { kind: 'dump', change };
     }
     const change = librariesChange(value);
     return change === REFUSED ? undefined : { kind: 'functions', change };

@@ -7,6 +7,7 @@
  */
 import { formatAddress } from '../../common/address.ts';
 import { coordinationSettings, type CoordinationConfig } from '../../common/config/schema.ts';
+import type { DumpLoad } from '../../common/dump-load.ts';
 import type { Partition } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -133,6 +134,10 @@ export class Front {
     return { settings: view.settings, lost: [...lost], info: this.info, slackMs: this.#slackMs };
   }
 
+  get dump(): DumpLoad | undefined {
+    return this.#options.accounts.dump;
+  }
+
   get users(): readonly string[] {
     return linesOf(this.#options.accounts.users);
   }
@@ -151,6 +156,10 @@ export class Front {
 
   changeUsers(request: UsersRequest, by: string): Promise<Refusal> {
     return this.#files.change(request, by);
+  }
+
+  changeDump(change: DumpLoad): Promise<Refusal> {
+    return this.#order({ kind: 'dump', change }, change.by);
   }
 
   changeLibraries(change: LibrariesChange, by: string): Promise<Refusal> {

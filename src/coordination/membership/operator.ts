@@ -41,7 +41,8 @@ export function onGateway(state: State, input: Input & { kind: 'order' | 'login-
 
 function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }): void {
   if (by !== undefined) note(state, 'ordered', `${by}: ${textOf(order)}`);
-  if (order.kind === 'users' || order.kind === 'functions') return orderUsers(state, request, order);
+  if (order.kind === 'users' || order.kind === 'functions' || order.kind === 'dump')
+    return orderUsers(state, request, order);
   if (order.kind === 'upgrade') return finishUpgrade(state, request);
   const refusal = order.kind === 'veto' ? orderVeto(state, request, order) : carryOut(state, order);
   // The slave must hear of a veto before the order is answered.
@@ -60,6 +61,8 @@ function textOf(order: Order): string {
       return usersText(order.change);
     case 'functions':
       return librariesText(order.change);
+    case 'dump':
+      return `its dump is ${order.change.stage}`;
     case 'forfeit':
       return `forfeit ${partitionsText(order.partitions.length)}`;
     case 'upgrade':

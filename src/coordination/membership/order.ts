@@ -2,6 +2,7 @@
 import type { Libraries, LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { UsersChange } from '../../redis/users/change.ts';
 import type { Users } from '../../redis/users/users.ts';
+import type { DumpLoad } from '../../common/dump-load.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { Instant } from '../../common/time.ts';
 
@@ -22,12 +23,14 @@ export type Order =
 export interface Shared {
   readonly all: Users;
   readonly libraries: Libraries;
+  readonly dump: DumpLoad | undefined;
 }
 
-/** Changes either of them. */
+/** Changes one of them. */
 export type SharedOrder =
   | { readonly kind: 'users'; readonly change: UsersChange }
-  | { readonly kind: 'functions'; readonly change: LibrariesChange };
+  | { readonly kind: 'functions'; readonly change: LibrariesChange }
+  | { readonly kind: 'dump'; readonly change: DumpLoad };
 
 /** The change is durable, but somebody has not confirmed it in time. */
 export const unconfirmedText = (
@@ -35,7 +38,9 @@ export const unconfirmedText = (
   who: 'slaves' | 'coordination servers',
   names: readonly string[],
 ): string =>
-  `the ${kind} have changed, but some ${who} have not confirmed it and may go by the old ${kind === 'users' ? 'rules' : 'ones'}: ${names.join(', ')}`;
+  kind === 'dump'
+    ? `some ${who} have not confirmed the stage of the dump: ${names.join(', ')}`
+    : `the ${kind} have changed, but some ${who} have not confirmed it and may go by the old ${kind === 'users' ? 'rules' : 'ones'}: ${names.join(', ')}`;
 
 /** Such a change that is durable, and that not all slaves have confirmed yet. */
 export interface UsersOrder {

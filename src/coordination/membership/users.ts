@@ -5,12 +5,13 @@
  *     order ─► the change is durable ─► sent to the gateway here, and to all slaves ─► all have heard ─► answered
  *                                                                                      └─► 2 s ─► it names the others
  *
- * Both are one record with one version. A slave that is not heard goes by the old one until it registers again, or is declared
+ * Both are one record with one version, together with the stage of a dump. A slave that is not heard goes by the old one until it registers again, or is declared
  * dead and stops serving.
  */
 import { changedUsers, type UsersChange } from '../../redis/users/change.ts';
 import { Mistake } from '../../redis/users/rules.ts';
 import { linesOf } from '../../redis/users/users.ts';
+import { mayFollow } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
 import { levelOf } from '../../common/level.ts';
@@ -54,22 +55,27 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
 
 /** What all servers go by when the order is carried out, or why it is refused. Undefined: they do already. */
 function changedBy({ users, view }: State, order: SharedOrder): Shared | string | undefined {
-  const { all, libraries } = users;
+  const { all, libraries, dump } = users;
+  if (order.kind === 'dump')
+    return mayFollow(dump, order.change)
+      ? { all, libraries, dump: order.change }
+      : 'the cluster has decided on its dump';
   if (order.kind === 'users') {
     const changed = changedUsers(all, order.change);
-    return changed instanceof Mistake ? changed.text : { all: changed, libraries };
+    return changed instanceof Mistake ? changed.text : { all: changed, libraries, dump };
   }
   const changed = changedLibraries(libraries, order.change);
   if (changed instanceof Failure) return changed.text.replace(/^ERR /, '');
   const isInForce = users.orders.size === 0 && users.durable.version === users.version;
   if (changed === libraries && isInForce) return undefined;
-  return changed.all.size > 0 && levelOf(view) < LEVEL_MIN ? TOO_EARLY : { all, libraries: changed };
+  return changed.all.size > 0 && levelOf(view) < LEVEL_MIN ? TOO_EARLY : { all, libraries: changed, dump };
 }
 
 /** Earlier versions do not know the field, and would lose it: they must neither lead nor serve. */
-const recordOf = (version: number, { all, libraries }: Shared): UsersRecord => ({
+const recordOf = (version: number, { all, libraries, dump }: Shared): UsersRecord => ({
   ...{ version, lines: linesOf(all) },
   ...(libraries.all.size > 0 && { libraries: libraries.texts }),
+  ...(dump && { dump }),
 });
 
 export function librariesText(change: LibrariesChange): string {

@@ -7,6 +7,7 @@
  * Only who is heard counts, for copies and for votes. How fresh that knowledge is, is up to the caller (`io/probes.ts`).
  */
 import { counted } from '../../common/amounts.ts';
+import { isLoading } from '../../common/dump-load.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import { areMajority } from '../../common/journal/votes.ts';
 import type { Configuration } from '../../common/view.ts';
@@ -44,6 +45,8 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): s
 }
 
 function whyUnavailable(state: State): string | undefined {
+  const { dump } = state.users;
+  if (dump !== undefined && isLoading(dump)) return `loading: clients wait for the dump of ${dump.by}`;
   if (healthOf(state) !== 'unavailable') return undefined;
   return `unavailable: ${state.view.slaves.size === 0 ? 'no slave has joined yet' : newsOf(state, 'unavailable')}`;
 }

@@ -4,10 +4,11 @@
  */
 import type { Accounts } from '../users/accounts.ts';
 import type { User } from '../users/rights.ts';
+import { SERVER } from '../users/user.ts';
 import { type Denial, denialOfAbsent, denialOfOurs } from '../users/permission.ts';
 import { hostIn } from '../../common/address.ts';
 import { checkCommand } from '../commands/check.ts';
-import type { CommandSpec } from '../commands/registry.ts';
+import { type CommandSpec, specIn } from '../commands/registry.ts';
 import { isWord } from '../commands/word.ts';
 import { Failure } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
@@ -29,6 +30,8 @@ const CARRIERS = [
 
 /** With these words a server says that it is one. Whether that is true is checked elsewhere. */
 const GREETINGS = ['gateway', 'reader', 'relay'] as const;
+
+const loading = new Failure('LOADING Redis is loading the dataset in memory');
 
 export class Doorkeeper {
   readonly #accounts: Accounts;
@@ -59,6 +62,7 @@ export class Doorkeeper {
   userNow(connection: Session, isFirst: boolean): User | undefined {
     const accounts = this.#accounts;
     const { user } = connection;
+    if (user === SERVER) return user;
     if (user !== undefined && !isFirst) return accounts.users.get(user.name);
     const first = accounts.firstUserOf(connection);
     const isSame = accounts.users.size === 1 && first?.line === user?.line;
@@ -72,8 +76,11 @@ export class Doorkeeper {
   /** The error if the client may not run this command. */
   refusalOf(guest: Guest, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
     const { connection } = guest;
-    if (connection.user?.mayDoAll === true) return undefined;
-    return this.#errorFor(guest, this.#accounts.denialOf(connection, spec, args));
+    const { user } = connection;
+    const denial = user?.mayDoAll === true ? undefined : this.#accounts.denialOf(connection, spec, args);
+    if (denial !== undefined) return this.#errorFor(guest, denial);
+    if (!this.#accounts.isLoading || user === SERVER) return undefined;
+    return specIn(spec, args).flags.includes('loading') ? undefined : loading;
   }
 
   /** The same for a command that Redis has and Piazza does not. */
@@ -85,7 +92,8 @@ export class Doorkeeper {
   /** The same for `PIAZZA word …`. */
   refusalOfOurs(guest: Guest, word: Buffer, args: readonly Buffer[]): Failure | undefined {
     const { user } = guest.connection;
-    if (user?.mayDoAll === true || GREETINGS.some((greeting) => isWord(word, greeting))) return undefined;
+    const isFree = user?.mayDoAll === true && !this.#accounts.isLoading;
+    if (isFree || GREETINGS.some((greeting) => isWord(word, greeting))) return undefined;
     if (user === undefined) return this.#accounts.whyNobody();
     const [, from] = CARRIERS.find(([carrier]) => isWord(word, carrier)) ?? [];
     if (from === undefined)

@@ -220,7 +220,13 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const connected = ['connected_clients', [...this.sessions()].length] as const;
     const blocked = ['blocked_clients', this.waits.size + this.pause.waiting.size] as const;
     const clients: InfoSection = ['Clients', [connected, blocked]];
-    return this.#options.info(this.#commands, [clients, ...this.audience.info(), ...this.figures.info()]);
+    const loading: InfoSection = ['Persistence', [['loading', Number(this.accounts.isLoading)]]];
+    return this.#options.info(this.#commands, [
+      clients,
+      loading,
+      ...this.audience.info(),
+      ...this.figures.info(),
+    ]);
   }
 
   get sentinel(): Sentinel | undefined {
@@ -309,6 +315,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
       database > 0 ||
       user?.mayDoAll !== true ||
       this.pause.isOn ||
+      this.accounts.isLoading ||
       this.audience.noticesReads
     )
       return undefined;

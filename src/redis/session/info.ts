@@ -100,7 +100,6 @@ function commonSections(facts: ProcessFacts): readonly InfoSection[] {
     [
       'Persistence',
       [
-        ['loading', 0],
         ['rdb_changes_since_last_save', 0],
         ['rdb_bgsave_in_progress', 0],
         ['rdb_last_bgsave_status', 'ok'],

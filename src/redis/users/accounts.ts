@@ -9,6 +9,7 @@
  */
 import { hostIn, isLocal } from '../../common/address.ts';
 import type { CommandSpec } from '../commands/registry.ts';
+import { type DumpLoad, isLoading } from '../../common/dump-load.ts';
 import { quoted } from '../../common/quoted.ts';
 import { Failure } from '../../common/reply.ts';
 import { AccessLog, type Refused } from './access-log.ts';
@@ -16,7 +17,7 @@ import { type Denial, denialOf, refusalOfPatterns } from './permission.ts';
 import { LoginBrake } from './login-brake.ts';
 import type { Hash } from './rules.ts';
 import type { User } from './rights.ts';
-import { DEFAULT_USER } from './user.ts';
+import { DEFAULT_USER, SERVER } from './user.ts';
 import { openUsers, type Users } from './users.ts';
 
 /** A client's connection, as far as its user is concerned. */
@@ -58,6 +59,12 @@ export class Accounts {
   readonly #onRefused: (who: string) => void;
   #users = openUsers;
   #isKnown = false;
+  /** What the cluster has said last. */
+  dump: DumpLoad | undefined;
+  /** This machine has found a dump, and the cluster has not decided on it yet. */
+  isDumpPending = false;
+  /** The hash of the password of this process' own client. */
+  #ownPassword: string | undefined;
 
   constructor({ passwords, isProtected, onRefused = () => undefined }: AccountsOptions) {
     this.passwords = passwords;
@@ -81,6 +88,17 @@ export class Accounts {
     return isFirst;
   }
 
+  /** Whether clients get LOADING. */
+  get isLoading(): boolean {
+    return this.isDumpPending || isLoading(this.dump);
+  }
+
+  /** Lets a client of this process log in as a server, whatever the users are. Returns its name. */
+  admitOwnClient(password: string): string {
+    this.#ownPassword = this.passwords.hash(password);
+    return SERVER.name;
+  }
+
   /** Whether clients need no password: they begin as the user `default`. */
   get isOpen(): boolean {
     const user = this.#users.get(DEFAULT_USER);
@@ -102,8 +120,10 @@ export class Accounts {
   /** Returns whether the name and the password are right. */
   logIn(guest: Guest, name: string, password: string, nowMs: number): boolean {
     if (!this.#isKnown) return true;
-    const user = this.#users.get(name);
     const hash = this.passwords.hash(password);
+    const isOwn =
+      name === SERVER.name && this.#ownPassword !== undefined && isAmong([this.#ownPassword], hash);
+    const user = isOwn ? SERVER : this.#users.get(name);
     if (user?.isOn === true && (user.isOpen || isAmong(user.passwords, hash))) {
       guest.user = user;
       return true;

@@ -1,6 +1,7 @@
 /** The coordination server of `piazza-server`, as the main thread sees it. If its thread ends, the process does. */
 import { Worker } from 'node:worker_threads';
 
+import type { DumpLoad } from '../../common/dump-load.ts';
 import { unreachable } from '../../common/invariant.ts';
 import type { Ending } from '../../common/io/process.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
@@ -16,6 +17,8 @@ type Started = FromThread & { readonly kind: 'started' };
 export class CoordinationThread implements Coordination {
   readonly ports: ServerPorts;
   readonly users: readonly string[];
+  /** As its own copy of the journal had it at the start. */
+  readonly dump: DumpLoad | undefined;
   facts: ClusterFacts;
   onFacts = (): void => undefined;
   readonly #worker: Worker;
@@ -43,11 +46,12 @@ export class CoordinationThread implements Coordination {
     });
   }
 
-  private constructor(worker: Worker, { ports, facts, users }: Started) {
+  private constructor(worker: Worker, { ports, facts, users, dump }: Started) {
     this.#worker = worker;
     this.ports = ports;
     this.facts = facts;
     this.users = users;
+    this.dump = dump;
   }
 
   async admin(args: readonly Buffer[], by: string): Promise<Reply | undefined> {
@@ -61,6 +65,10 @@ export class CoordinationThread implements Coordination {
 
   changeLibraries(change: LibrariesChange, by: string): Promise<string | undefined> {
     return this.#call({ kind: 'libraries', change, by });
+  }
+
+  changeDump(change: DumpLoad): Promise<string | undefined> {
+    return this.#call({ kind: 'dump', change });
   }
 
   async stop(why: string): Promise<void> {

@@ -41,6 +41,8 @@ async function answerOf(server: CoordinationServer, call: Call): Promise<string 
       return front.changeUsers(call.request, call.by);
     case 'libraries':
       return front.changeLibraries(call.change, call.by);
+    case 'dump':
+      return front.changeDump(call.change);
     case 'stop':
       await server.stop(call.why);
       return undefined;
@@ -55,7 +57,7 @@ function serve(server: CoordinationServer): void {
   parentPort.on('message', ({ number, call }: ToThread) => {
     void answerOf(server, call).then((text) => tell({ kind: 'answer', number, text }));
   });
-  tell({ kind: 'started', ports, facts: front.facts, users: front.users });
+  tell({ kind: 'started', ports, facts: front.facts, users: front.users, dump: front.dump });
   let told = '';
   setInterval(() => {
     const { facts } = front;

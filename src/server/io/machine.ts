@@ -7,17 +7,21 @@
  */
 import { dialHost } from '../../common/address.ts';
 import { slaveId } from '../../common/ids.ts';
+import { Bug } from '../../common/invariant.ts';
 import type { Log } from '../../common/io/log.ts';
 import { type Ending, type Running, say } from '../../common/io/process.ts';
 import { packageVersion } from '../../common/io/version.ts';
+import { messageOf } from '../../common/thrown.ts';
 import { startSlave } from '../../slave/io/slave-process.ts';
 import type { Setup } from '../config/setup.ts';
 import { findingsOf, partsOf } from '../parts.ts';
 import { hostsOf } from './binding.ts';
 import { CoordinationThread } from './coordination-thread.ts';
 import { openEntrances } from './entrances.ts';
+import { untilLoaded } from './first-data.ts';
 import { settle } from './home.ts';
 import { ownEntryOf } from './own-entry.ts';
+import { redisFilesOf } from './redis-files.ts';
 import { Service } from './service.ts';
 import { applySettings } from './shown-settings.ts';
 import { stopMachine } from './stopping.ts';
@@ -38,6 +42,8 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
   if (complaints.length > 0) throw new Error(complaints.join('; '));
   for (const warning of warnings) log.warn(warning);
 
+  const { home } = machine;
+  const files = redisFilesOf(setup, home);
   const beside = slaveId(machine.id);
   const coordination = await CoordinationThread.start({ config: parts.coordination, beside }, ending);
   const { peerPort, httpPort, sentinelPort = 0 } = coordination.ports;
@@ -46,18 +52,29 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
     config: machine.entry === undefined ? { ...parts.slave, coordination: [own] } : parts.slave,
     ...{ version: packageVersion(), log, ending, coordination },
   });
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  const loaded = untilLoaded({ config: parts.slave, slave, coordination, home, files, signal, log }).catch(
+    (error: unknown) => {
+      if (signal.aborted) return;
+      if (error instanceof Bug) throw error;
+      ending.fail(messageOf(error));
+    },
+  );
   const { host } = parts.slave;
   applySettings(setup, { ...slave.clients, host, log });
   await openEntrances(slave.clients.server, [host, ...otherHosts], setup);
   service.started();
   // With several machines, commands wait for the others.
-  const served = config.servers.length > 1 ? Promise.resolve() : slave.served;
+  const served = config.servers.length > 1 && !files.arePending ? Promise.resolve() : loaded;
   void served.then(() => {
+    if (signal.aborted) return;
     say(`ready port=${slave.port} sentinel-port=${sentinelPort} http-port=${httpPort}`);
     service.ready();
   });
   return {
     stop: (why) => {
+      stopping.abort();
       service.stopping();
       return stopMachine(coordination, slave, why);
     },

@@ -1,5 +1,6 @@
 /** What the two threads of `piazza-server` say to each other. The coordination server answers each call once. */
 import type { CoordinationConfig } from '../../common/config/schema.ts';
+import type { DumpLoad } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
 import type { ClusterFacts } from '../../gateway/io/port.ts';
@@ -17,6 +18,7 @@ export type Call =
   | { readonly kind: 'admin'; readonly words: readonly string[]; readonly by: string }
   | { readonly kind: 'users'; readonly request: UsersRequest; readonly by: string }
   | { readonly kind: 'libraries'; readonly change: LibrariesChange; readonly by: string }
+  | { readonly kind: 'dump'; readonly change: DumpLoad }
   | { readonly kind: 'stop'; readonly why: string };
 
 export interface ToThread {
@@ -30,6 +32,7 @@ export type FromThread =
       readonly ports: ServerPorts;
       readonly facts: ClusterFacts;
       readonly users: readonly string[];
+      readonly dump: DumpLoad | undefined;
     }
   | { readonly kind: 'facts'; readonly facts: ClusterFacts }
   /** A reply in RESP, or why a change was refused. */

@@ -4,6 +4,7 @@
  */
 import { expect } from 'chai';
 
+import type { DumpLoad } from '../../../src/common/dump-load.ts';
 import { LEVEL } from '../../../src/common/level.ts';
 import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import type { LibrariesChange } from '../../../src/redis/scripting/libraries.ts';
@@ -219,5 +220,55 @@ describe('an order that changes no library', () => {
     expect(answers(bench)).to.deep.equal(['1 done', '2 done']);
     orderFunctions(bench, load('one', true), 3);
     expect(answers(bench)).to.deep.equal(['1 done', '2 done', '3 done']);
+  });
+});
+
+describe('the stage of a dump', () => {
+  /** The answer to each order, when all slaves have heard what there is to hear. */
+  function outcomes(bench: CoordinatorBench, ...steps: readonly (readonly [string, DumpLoad['stage']])[]) {
+    for (const [request, [by, stage]] of steps.entries()) {
+      bench.feed({ kind: 'order', request, order: { kind: 'dump', change: { by, stage } } });
+      bench.persist();
+      if (bench.sent('a', 'users').length > 0) hears(bench, 'a', 'b', 'c');
+    }
+    return answers(bench).map((answer) => answer.endsWith(' done'));
+  }
+
+  it('is claimed by one machine, which alone takes it further, and never back', () => {
+    const { bench } = cast();
+    const steps = [
+      ...([
+        ['a', 'loading'],
+        ['a', 'claimed'],
+        ['b', 'claimed'],
+        ['a', 'loading'],
+        ['a', 'loading'],
+      ] as const),
+      ...([
+        ['b', 'over'],
+        ['a', 'over'],
+        ['a', 'loading'],
+        ['b', 'claimed'],
+      ] as const),
+    ];
+    expect(outcomes(bench, ...steps)).to.deep.equal([
+      false,
+      true,
+      false,
+      true,
+      true,
+      false,
+      true,
+      false,
+      false,
+    ]);
+  });
+
+  it('stays as it is when the users change', () => {
+    const { bench } = cast();
+    outcomes(bench, ['a', 'claimed']);
+    order(bench);
+    bench.persist();
+    expect(bench.lastSent('b', 'users')).to.deep.include({ version: 2, dump: { by: 'a', stage: 'claimed' } });
   });
 });

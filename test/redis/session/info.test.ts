@@ -28,7 +28,7 @@ describe('INFO', () => {
   it('has the words by which clients decide', () => {
     const lines = renderInfo(infoSections(facts, []), []).split('\r\n');
     expect(lines).to.include.members([
-      ...['redis_version:7.0.15', 'redis_mode:cluster', 'cluster_enabled:1', 'role:master', 'loading:0'],
+      ...['redis_version:7.0.15', 'redis_mode:cluster', 'cluster_enabled:1', 'role:master'],
       ...['piazza_version:0.1.0', 'piazza_role:slave', 'uptime_in_seconds:90000', 'uptime_in_days:1'],
     ]);
   });

@@ -1,0 +1,108 @@
+/** The commands of `piazza-client`, run by a machine at its own port. They may do everything, also while other clients get LOADING. */
+import { randomBytes } from 'node:crypto';
+import type { ConnectionOptions } from 'node:tls';
+import { setTimeout as pause } from 'node:timers/promises';
+
+import type { Context } from '../../client/cli/commands/command.ts';
+import { keysIn } from '../../client/cli/databases.ts';
+import { realWorld } from '../../client/cli/real-world.ts';
+import { run } from '../../client/cli/run.ts';
+import { exit, type World } from '../../client/cli/world.ts';
+import { type ConnectOptions, PiazzaClient } from '../../client/client.ts';
+import { PiazzaError } from '../../client/errors.ts';
+import { type Address, formatAddress } from '../../common/address.ts';
+import type { Log } from '../../common/io/log.ts';
+import { SeldomLine } from '../../common/io/seldom-line.ts';
+import type { Accounts } from '../../redis/users/accounts.ts';
+
+/** A disk that is busy with the dump may take its time, and nobody sits in front of it. */
+const TIMEOUT_MS = 60_000;
+const AGAIN_MS = 200;
+
+type Asking = Pick<Context, 'cluster' | 'call'>;
+
+export interface OwnClientOptions {
+  readonly address: Address;
+  /** How servers connect, if they have a secret: the port may refuse plain text, and ask clients for a certificate. */
+  readonly tls: ConnectionOptions | undefined;
+  readonly accounts: Accounts;
+  readonly signal: AbortSignal;
+  readonly log: Log;
+}
+
+export class OwnClient {
+  readonly #connecting: ConnectOptions;
+  readonly #options: OwnClientOptions;
+  readonly #trouble: SeldomLine;
+
+  constructor(options: OwnClientOptions) {
+    const { address, tls, accounts, log } = options;
+    const password = randomBytes(32).toString('hex');
+    const user = accounts.admitOwnClient(password);
+    this.#connecting = {
+      addresses: [formatAddress(address)],
+      tls,
+      user,
+      password,
+      timeoutMs: TIMEOUT_MS,
+      lazy: true,
+    };
+    this.#options = options;
+    this.#trouble = new SeldomLine(log);
+  }
+
+  /** Whether there is a key or a function. It asks until the cluster answers. */
+  async hasData(): Promise<boolean> {
+    const { signal } = this.#options;
+    for (;;) {
+      try {
+        return await this.#withContext(hasData);
+      } catch (error) {
+        if (!(error instanceof PiazzaError) || signal.aborted) throw error;
+        this.#trouble.warn(`the dump waits for the cluster: ${error.message}`);
+        await pause(AGAIN_MS, undefined, { signal });
+      }
+    }
+  }
+
+  async flush(): Promise<void> {
+    await this.#withContext(({ cluster, call }) => cluster.command(['FLUSHALL'], call));
+  }
+
+  /** Runs `restore`, and resolves with what it has said. */
+  async restore(file: string): Promise<{ readonly isDone: boolean; readonly said: string }> {
+    const lines: string[] = [];
+    const address = formatAddress(this.#options.address);
+    const words = ['restore', file, '--merge', 'replace', '--connect', address, '--timeout', `${TIMEOUT_MS}`];
+    const status = await run(words, { ...this.#world(), complain: (line) => void lines.push(line) });
+    return { isDone: status === exit.done, said: lines.join('; ') };
+  }
+
+  #world(): World {
+    const world = realWorld(this.#options.signal);
+    const connect = (): Promise<PiazzaClient> => PiazzaClient.connect(this.#connecting);
+    return { ...world, env: {}, terminal: { ...world.terminal, err: false }, connect };
+  }
+
+  async #withContext<T>(use: (context: Asking) => Promise<T>): Promise<T> {
+    const cluster = await PiazzaClient.connect(this.#connecting);
+    const call = { signal: this.#options.signal, timeoutMs: TIMEOUT_MS };
+    try {
+      return await use({ cluster, call });
+    } finally {
+      await cluster.close();
+    }
+  }
+}
+
+async function hasData(context: Asking): Promise<boolean> {
+  const { cluster, call } = context;
+  const libraries = await cluster.command(['FUNCTION', 'LIST'], { ...call, purpose: 'read' });
+  if (Array.isArray(libraries) && libraries.length > 0) return true;
+  for (let database = 0; ; database += 1) {
+    const keys = await keysIn(context, database);
+    // Database 0 is always there, so whatever was said of it was no count.
+    if (keys === undefined) return database === 0;
+    if (keys > 0) return true;
+  }
+}

@@ -1,0 +1,79 @@
+/** A `dump.rdb` in the directory of `piazza-server`. */
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+
+import { DumpWriter } from '../../../src/common/dump/writer.ts';
+import { askOnce } from '../../support/asking.ts';
+import { type PiazzaServer, piazzaServers, removeAll } from '../../support/piazza-servers.ts';
+import { until } from '../../support/program.ts';
+
+function dumpOf(count: number, value: string): Buffer {
+  const writer = new DumpWriter();
+  const records = Array.from({ length: count }, (_, at) => ({
+    key: Buffer.from(`k${at}`),
+    value: Buffer.from(value),
+  }));
+  return Buffer.concat([writer.begin({}), writer.records(records), writer.end()]);
+}
+
+const dumpAt = ({ dir }: PiazzaServer): string => join(dir, 'dump.rdb');
+const ask = ({ host, port }: PiazzaServer, command: string): Promise<string> =>
+  askOnce({ host, port }, command);
+
+async function failureOf(server: PiazzaServer): Promise<string> {
+  await server.start().catch(() => undefined);
+  expect((await server.program.ended).status).to.equal(1);
+  return server.program.errors.join('\n');
+}
+
+describe('the files of a Redis in the directory', () => {
+  let servers: readonly PiazzaServer[] = [];
+  afterEach(() => removeAll(servers));
+
+  it('stop the start while they are append-only or damaged; then the dump is loaded once, and left as it is', async () => {
+    servers = piazzaServers(1);
+    const [server] = servers as [PiazzaServer];
+    const dump = dumpOf(100, 'v');
+    writeFileSync(dumpAt(server), dump.subarray(0, -20));
+    mkdirSync(join(server.dir, 'appendonlydir'));
+    writeFileSync(join(server.dir, 'appendonlydir/appendonly.aof.manifest'), '');
+    expect(await failureOf(server)).to.include('redis-cli SAVE');
+    rmSync(join(server.dir, 'appendonlydir'), { recursive: true });
+    expect(await failureOf(server)).to.include('the dump cannot be loaded');
+
+    writeFileSync(dumpAt(server), dump);
+    await server.start();
+    expect(await ask(server, 'DBSIZE')).to.equal(':100');
+    expect(await ask(server, 'FLUSHALL')).to.equal('+OK');
+    await server.kill();
+    await server.start();
+    expect(await ask(server, 'DBSIZE')).to.equal(':0');
+    expect(readFileSync(dumpAt(server)).equals(dump)).to.equal(true);
+  });
+
+  it('keep the clients of all machines waiting until the dump of one is whole, also through a kill', async () => {
+    servers = piazzaServers(3);
+    const [other, loader, late] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
+    writeFileSync(dumpAt(loader), dumpOf(40_000, 'first'));
+    const killed = loader.start().catch(() => 'killed');
+    await other.start();
+    await until('loading', () => loader.program.errors.some((line) => line.includes('clients get LOADING')));
+    await loader.kill();
+    expect(await killed).to.equal('killed');
+    expect(await ask(other, 'SET k1 early')).to.match(/^-LOADING/);
+    expect(await ask(other, 'INFO persistence')).to.include('loading:1');
+
+    renameSync(dumpAt(loader), dumpAt(late));
+    writeFileSync(dumpAt(loader), dumpOf(500, 'second'));
+    await loader.start();
+    expect([await ask(other, 'DBSIZE'), await ask(other, 'GET k1')]).to.deep.equal([':500', '$6 second']);
+
+    await ask(other, 'FLUSHALL');
+    await late.start();
+    expect(await ask(late, 'DBSIZE')).to.equal(':0');
+    expect(late.program.errors.join()).to.include('is not loaded');
+    expect(existsSync(dumpAt(late))).to.equal(true);
+  });
+});
