@@ -76,6 +76,11 @@ interface Known {
   attendedAt: Instant | undefined;
 }
 
+function turnAway(link: Link, why: string): LinkHandler {
+  link.destroy(why);
+  return { frames: () => undefined, closed: () => undefined };
+}
+
 export class ControlLinks {
   readonly #events: LinkEvents;
   readonly #log: Log;
@@ -84,6 +89,7 @@ export class ControlLinks {
   readonly #known = new Map<LinkId, Known>();
   #last: { readonly message: ToSlave | ToServer; readonly bytes: Buffer } | undefined;
   #isReading = false;
+  #isOver = false;
   #lastId = 0;
   #unregistered = 0;
   #malformed = 0;
@@ -110,13 +116,13 @@ export class ControlLinks {
   }
 
   accept(link: Link): LinkHandler {
+    if (this.#isOver) return turnAway(link, 'the coordination server is stopping');
     if (this.#unregistered >= UNREGISTERED_MAX) {
       this.#turnedAway += 1;
       this.#complaints.warn(
         `more than ${UNREGISTERED_MAX} connections are waiting to register: ${link.remote} was refused`,
       );
-      link.destroy('too many unregistered links');
-      return { frames: () => undefined, closed: () => undefined };
+      return turnAway(link, 'too many unregistered links');
     }
     this.#lastId += 1;
     const known: Known = {
@@ -189,6 +195,12 @@ export class ControlLinks {
 
   closeAll(): void {
     for (const id of this.#known.keys()) this.close(id);
+  }
+
+  /** Closes all links, and takes no new ones. */
+  end(): void {
+    this.#isOver = true;
+    this.closeAll();
   }
 
   /** Sends what is still waiting, then closes the link. */

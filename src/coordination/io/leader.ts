@@ -264,6 +264,8 @@ export class Leader {
     clearTimeout(this.#timer);
     this.#runner = undefined;
     this.#colleagues.close();
+    // Another one takes over at once, while the clients of this one are still being answered.
+    if (!isAlone(this.#colleagues.company)) this.#options.links().end();
   }
 
   /** Something may have to happen sooner than was planned. */
@@ -275,6 +277,8 @@ export class Leader {
   /** While another server leads and shows itself, the next look can wait. */
   #standBy(): void {
     if (this.isLeading) return;
+    // Slaves that have waited here for a leader are told of it now.
+    this.#sendElsewhere();
     if (now() >= after(this.#lookedAt, SIGN_EVERY_MS)) this.#lookNow();
     else this.#timer?.refresh();
   }
@@ -440,7 +444,7 @@ export class Leader {
     if (isOther) log.warn(`${dir} had no journal, or not all of it: other directories had it`);
     this.#keyOf = heartbeatKeys(heartbeatSecret);
     const server = this.#leadership.name;
-    runner.begin({ ...this.#journal, ...(server && { server }) }, isOther);
+    runner.begin({ ...this.#journal, silent: this.#silentSlave, ...(server && { server }) }, isOther);
     const { view, lost, users } = runner.state;
     this.#leadership.follow(view);
     this.#colleagues.attendants.lead({
@@ -451,6 +455,14 @@ export class Leader {
     this.#noteServers();
     for (const [link, message] of this.#leadership.registrations)
       runner.feed({ kind: 'message', link, message });
+  }
+
+  /** The slave in the process of a leader that was replaced although its link is open (J11). */
+  get #silentSlave(): SlaveId | undefined {
+    const { standby, listed } = this.#colleagues;
+    const former = listed.find(({ address }) => formatAddress(address) === standby.leader?.server);
+    const callers = this.#leadership.callers.all.map(([, caller]) => caller);
+    return former && callers.find(({ keeper }) => keeper?.store === former.store)?.beside;
   }
 
   #known(): Journal | undefined {

@@ -99,9 +99,9 @@ export class OtherServers {
 
   /** A server that is not in its own list comes after all of them. */
   get company(): Company {
-    const names = this.#options.servers.map(formatAddress);
-    const servers = names.length;
-    return servers === 0 ? ALONE : { place: this.#place < 0 ? servers : this.#place, servers, names };
+    const { 0: first, length: servers } = this.#options.servers;
+    if (first === undefined) return ALONE;
+    return { place: this.#place < 0 ? servers : this.#place, servers, first: formatAddress(first) };
   }
 
   /** The addresses of servers whose link has ended, and of those in the list that have never answered. */

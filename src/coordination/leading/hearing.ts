@@ -18,14 +18,14 @@ const CANDIDATE_MS = 500;
 interface Places {
   /** Of this server among all. */
   readonly place: number;
-  /** Those in the list. */
-  readonly names?: readonly string[];
+  /** The first in the list. */
+  readonly first?: string;
 }
 
 export class Hearing {
   #heard: { readonly server: string; readonly until: Instant; readonly isLeader: boolean } | undefined;
   #freeSince: Instant;
-  /** The server that was heard last. Nobody waits for its turn. */
+  /** The server that was heard last. If it has the first turn, nobody waits for that. */
   #gone: string | undefined;
   readonly #chanceMs: number;
 
@@ -72,9 +72,9 @@ export class Hearing {
   }
 
   /** When this server may stand, if it hears nobody until then. */
-  standsAt(now: Instant, { place, names = [] }: Places): Instant {
+  standsAt(now: Instant, { place, first }: Places): Instant {
     if (this.whom(now) !== undefined) return FOREVER;
-    const turn = names.slice(0, place).some((server) => server === this.#gone) ? place - 1 : place;
+    const turn = place > 0 && first !== undefined && first === this.#gone ? place - 1 : place;
     return after(this.#freeSince, LEAST_MS + turn * TURN_MS + this.#chanceMs);
   }
 }

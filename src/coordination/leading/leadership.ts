@@ -80,8 +80,8 @@ export interface Company {
   readonly place: number;
   /** How many the list names. */
   readonly servers: number;
-  /** Of our links to them, in the order of the list. */
-  readonly names?: readonly string[];
+  /** The name of our link to the first one. */
+  readonly first?: string;
 }
 
 export const ALONE: Company = { place: 0, servers: 1 };

@@ -197,13 +197,12 @@ describe('several coordination servers', () => {
   });
 });
 
-it('a coordination server does not wait for the turn of the leader that it has lost', () => {
-  const names = ['P', 'Q', 'R'];
+it('a coordination server does not wait for the turn of the first one if that has led', () => {
   const standsWithout = (leader: string, place: number): number => {
     const hearing = new Hearing(instant(0), 0);
     hearing.heard(leader, instant(0), 1_000);
     hearing.lost(leader, instant(0));
-    return hearing.standsAt(instant(0), { place, names });
+    return hearing.standsAt(instant(0), { place, first: 'P' });
   };
   expect([standsWithout('P', 1), standsWithout('P', 2)]).to.deep.equal([30, 180]);
   expect([standsWithout('R', 0), standsWithout('R', 1)]).to.deep.equal([30, 180]);
