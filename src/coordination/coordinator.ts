@@ -40,12 +40,13 @@ import {
 import { onAbsentServers } from './liveness/absent-servers.ts';
 import { hearBusy, quarantineSuspect } from './liveness/busy-slaves.ts';
 import { noteLate, OURSELVES } from './liveness/lateness.ts';
-import { noteDeath } from './membership/grace.ts';
+import { noteDeath, noteStop } from './membership/grace.ts';
 import { isPossible, mayHold } from './membership/credible.ts';
 import { areAllAccountedFor } from './membership/missing.ts';
 import { hearBeat, isOnTrial } from './membership/newcomers.ts';
 import { handOver, onGateway, partIfEmpty } from './membership/operator.ts';
 import { expectHeartbeats, onDialled, onFailed, onRegister } from './membership/registration.ts';
+import { onStepDown, tendStopping } from './membership/stepping-down.ts';
 import { healthOf, newsOf } from './reporting/status.ts';
 import {
   configurationAt,
@@ -81,6 +82,7 @@ export function step(state: State, input: Input): readonly Effect[] {
   settleStages(state);
   lookForLaggards(state);
   plan(state);
+  tendStopping(state);
   announce(state);
   if (input.kind === 'tick' || state.changes.length > 0) journalEvents(state);
   if (input.kind === 'tick' || isWaiting(state)) state.nextTick = nextTickOf(state, input.kind === 'tick');
@@ -130,7 +132,7 @@ function dispatch(state: State, input: Input): void {
       state.upgrade.servers = input.names;
       return;
     case 'absent-servers':
-      return onAbsentServers(state, input.addresses);
+      return onAbsentServers(state, input);
     case 'tick':
       return onTick(state);
     default:
@@ -181,6 +183,7 @@ const hearing: Hearing = {
   // It comes back as an order (`io/front.ts`).
   functions: () => undefined,
   'hand-over': handOver,
+  'step-down': onStepDown,
   leaving: (state, slave) => bury(state, slave, 'it was stopped'),
   failed(state, slave, message) {
     onFailed(state, slave, message);
@@ -335,14 +338,17 @@ function buryUnheard(state: State, slave: SlaveId, why: 'window' | 'stuck' | 're
 function bury(state: State, slave: SlaveId, why: string, silentMs = 0): void {
   if (!isAlive(state, slave)) return;
   changeStage(state, slave, 'died');
-  noteDeath(state.grace, slave, state.now);
   stepTally(state.tally, { kind: 'withdrawn', slave });
   sendTo(state, slave, { kind: 'buried' });
   const link = state.sessions.get(slave)?.link;
   if (link !== undefined) state.links.delete(link);
   state.sessions.delete(slave);
+  const stopping = state.stopping.get(slave);
+  state.stopping.delete(slave);
+  (stopping === undefined ? noteDeath : noteStop)(state.grace, slave, state.now);
+  if (stopping === 'released') return;
   note(state, 'declared-dead', `${slave} declared dead: ${why}`, {
-    ...{ level: 'warn', slave, why, since: state.wall - silentMs },
+    ...{ level: stopping === undefined ? 'warn' : 'info', slave, why, since: state.wall - silentMs },
   });
   quarantineSuspect(state, slave);
 }

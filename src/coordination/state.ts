@@ -35,7 +35,7 @@ import {
 } from '../common/view.ts';
 import { add, type Chronicle, chronicleOf } from './reporting/event-log.ts';
 import { newSum, type ReportedSum } from './reporting/reported-sum.ts';
-import { CALM_POLICY, type Grace, newGrace, type Policy } from './membership/grace.ts';
+import { CALM_POLICY, type Grace, newGrace, noteStop, type Policy } from './membership/grace.ts';
 import { slackOf } from './liveness/lateness.ts';
 import {
   type Identity,
@@ -90,7 +90,12 @@ export type Input = Timed &
     /** Other coordination servers of earlier versions are here, or none any more. */
     | { readonly kind: 'earlier-servers'; readonly names: readonly string[] }
     /** The other coordination servers that cannot be reached now. */
-    | { readonly kind: 'absent-servers'; readonly addresses: readonly string[] }
+    | {
+        readonly kind: 'absent-servers';
+        readonly addresses: readonly string[];
+        /** By address: the slave in the same process, if there is one. */
+        readonly beside?: ReadonlyMap<string, SlaveId>;
+      }
     /** A client of the gateway has tried to log in with a wrong password. */
     | { readonly kind: 'login-refused'; readonly who: string }
     | { readonly kind: 'tick' }
@@ -259,6 +264,8 @@ export interface State {
   graceEnd: Instant;
   /** Slaves whose removal is on its way to the journal. */
   readonly parting: Set<SlaveId>;
+  /** Slaves that step down (`membership/stepping-down.ts`), until they are gone. */
+  readonly stopping: Map<SlaveId, 'asked' | 'released'>;
   readonly busy: BusySlaves;
   /** An operator's vetoes that the slaves have not heard yet, by the number of the order. */
   readonly vetoes: Map<number, Veto>;
@@ -345,10 +352,11 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     lost: new Map(),
     target: [],
     placement: [],
-    placed: [],
+    placed: slaves.filter(({ stage }) => stage === 'dead').map(({ id }) => id),
     grace: newGrace(policy),
     graceEnd: now,
     parting: new Set(),
+    stopping: new Map(),
     busy: { at: LONG_AGO, slaves: new Map(), told: new Set(), toldAt: LONG_AGO, suspects: new Map() },
     vetoes: new Map(),
     users: usersOf(journal),
@@ -375,8 +383,12 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
   };
   add(state.chronicle, { at: wall, level: 'info', kind: 'started', text: startText(journal) });
   for (const { id: slave, store, boot, stage } of state.view.slaves.values()) {
+    // Only one that has stepped down is journaled as dead. Its rejoin grace begins again.
+    if (stage === 'dead') {
+      noteStop(state.grace, slave, now);
+      continue;
+    }
     // Its heartbeats count even before its link is back, since it may still be waiting to dial again.
-    if (stage === 'dead') continue;
     stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce: boot.nonce, now });
     stepTally(state.tally, { kind: 'link-closed', slave });
     if (slave === journal.silent) stepTally(state.tally, { kind: 'silent-before', slave });
@@ -533,6 +545,7 @@ export function removeSlave(state: State, slave: SlaveId): void {
   const link = state.sessions.get(slave)?.link;
   if (link !== undefined) state.links.delete(link);
   state.sessions.delete(slave);
+  state.stopping.delete(slave);
 }
 
 export const isAlive = (state: State, slave: SlaveId): boolean => {

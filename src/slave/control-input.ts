@@ -76,9 +76,13 @@ const hearing: Hearing = {
   },
   'drain-refused'(state, { why }) {
     state.isLeaving = false;
+    if (state.stopRequest === 'hand-over') state.stopRequest = undefined;
     state.extra.push({ kind: 'stays', why });
   },
   drained: onDrained,
+  'stepped-down'(state, message) {
+    if (state.stopRequest === 'step-down') state.extra.push(message);
+  },
 };
 
 /** The cluster does not have this slave any more. */
@@ -113,11 +117,16 @@ function onDrained(state: State): void {
   });
 }
 
-/** The process is to stop, and asks to hand over its data. If nobody hears that, the next registration says it. */
+/** The process is to stop, and asks to hand over its data. */
 export function onLeave(state: State): void {
   if (state.isLeaving) return;
   state.isLeaving = true;
-  if (state.isRegistered) state.host.out.tell({ kind: 'hand-over' });
+  askToStop(state, 'hand-over');
+}
+
+export function askToStop(state: State, kind: NonNullable<State['stopRequest']>): void {
+  state.stopRequest = kind;
+  if (state.isRegistered) state.host.out.tell({ kind });
 }
 
 function onRegistered(state: State, { clusterId, view }: Of<'registered'>): void {
@@ -140,6 +149,7 @@ function onRegistered(state: State, { clusterId, view }: Of<'registered'>): void
 function tellWhatIs(state: State): void {
   const { out } = state.host;
   if (state.usersVersion !== undefined) out.tell({ kind: 'users-heard', version: state.usersVersion });
+  if (state.stopRequest !== undefined) out.tell({ kind: state.stopRequest });
   const open = replicasOf(state).filter(isOpen);
   if (state.host.protocol.elections !== undefined) {
     for (const { partition, configuration } of open) out.elected.push({ partition, configuration });

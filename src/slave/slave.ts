@@ -14,7 +14,7 @@
  */
 import { unreachable } from '../common/invariant.ts';
 import { after, type Instant, sooner } from '../common/time.ts';
-import { endCalm, onControl, onLeave } from './control-input.ts';
+import { askToStop, endCalm, onControl, onLeave } from './control-input.ts';
 import { onPeer, onPeerOpened } from './peer-input.ts';
 import { spreadElected } from './elected.ts';
 import { nextTickOf, tick } from './housekeeping.ts';
@@ -82,6 +82,8 @@ function dispatch(state: State, input: Exclude<Input, { kind: 'tick' | 'turn' | 
       return onDurable(state, input.store);
     case 'leave':
       return onLeave(state);
+    case 'step-down':
+      return askToStop(state, 'step-down');
     case 'slept':
     case 'peer-closed':
     case 'control-closed':

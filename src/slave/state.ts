@@ -77,6 +77,8 @@ export type Input = Timed &
     | { readonly kind: 'snapshot'; readonly wish: SnapshotWish }
     /** The process is to stop, and wants to hand over its data first. */
     | { readonly kind: 'leave' }
+    /** The process is to stop for a while. It keeps its data, and wants others to go on without it. */
+    | { readonly kind: 'step-down' }
     /** `busyAt`: when this slave's own main loop was last found busy (B1). */
     | { readonly kind: 'tick'; readonly busyAt?: Instant }
     /** Several, in the order in which they came. */
@@ -114,7 +116,9 @@ export type Effect =
   /** It asked to hand over its data, and was refused. */
   | { readonly kind: 'stays'; readonly why: string }
   /** It has handed over all of its data, and is no longer in the cluster. */
-  | { readonly kind: 'drained' };
+  | { readonly kind: 'drained' }
+  /** Nobody waits for it any more, so it may stop. */
+  | { readonly kind: 'stepped-down' };
 
 /** A request that waits before it is evaluated. */
 export interface Parked {
@@ -197,6 +201,8 @@ export interface State {
   named: readonly AdoptedConfiguration[];
   /** Whether it is to hand over its data. */
   isLeaving: boolean;
+  /** What its process has asked for before it stops. It is said again after each registration. */
+  stopRequest: 'hand-over' | 'step-down' | undefined;
   commands: number;
   nextTick: Instant;
   /** When a client last needed leases. */
@@ -273,6 +279,7 @@ export function init(config: Config, tables: TableStore, { now, wall }: Timed): 
     hasHeard: false,
     named: [],
     isLeaving: false,
+    stopRequest: undefined,
     commands: 0,
     nextTick: now,
     usedAt: now,

@@ -69,6 +69,8 @@ export class Cluster {
   isAtPeace = false;
   /** Until then clients ask without a thought. */
   rushesUntil = 0;
+  /** Slaves that step down, and what ends the process of each. */
+  readonly stopping = new Map<SlaveProcess, () => void>();
   readonly truths = new Truths(this.slaves);
   readonly traps = new Traps();
   readonly stranger = new Stranger(this);
@@ -224,6 +226,11 @@ export class Cluster {
         this.truths.checkLeaving(slave);
         this.world.in(0, () => this.crashSlave(slave));
         this.#mendLater(slave);
+      },
+      steppedDown: () => {
+        this.coverage.steppedDown += 1;
+        this.control.tell(slave, { kind: 'leaving' });
+        this.world.in(0, () => this.stopping.get(slave)?.());
       },
       answered: (given) => {
         this.truths.checkAnswer(slave, given);

@@ -30,6 +30,7 @@ export interface Coverage {
   leftoversCleared: number;
   /** Slaves that handed everything over and left. */
   drained: number;
+  steppedDown: number;
   /** Partitions that were learnt from where they had been left. */
   ledOn: number;
   crashesBehindAWord: number;
@@ -86,6 +87,7 @@ export const newCoverage = (): Coverage => ({
   versionsTold: 0,
   leftoversCleared: 0,
   drained: 0,
+  steppedDown: 0,
   ledOn: 0,
   crashesBehindAWord: 0,
   coordinationCrashesBehindAWord: 0,

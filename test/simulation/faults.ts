@@ -58,6 +58,7 @@ export type FaultKind =
   | 'forfeit'
   | 'join'
   | 'drain'
+  | 'step-down'
   | 'stranger'
   | 'repeat';
 
@@ -253,6 +254,7 @@ const hands: Readonly<Record<Exclude<FaultKind, ServerFaultKind>, Hand>> = {
   },
   forfeit,
   drain: (cluster, { target }) => cluster.coordination.order({ kind: 'drain', slave: target.id }),
+  'step-down': stepDown,
   join: (cluster) => {
     if (cluster.slaves.size < SLAVES_MAX) cluster.addSlave(`s${cluster.slaves.size + 1}`);
   },
@@ -289,6 +291,25 @@ function crash(cluster: Cluster, targets: readonly SlaveProcess[], ms: number): 
     strikeDown(cluster, target);
     cluster.world.in(cluster.world.between(20, 20 + ms), () => cluster.startSlave(target));
   }
+}
+
+const STEP_DOWN_MS_MAX = 5_000;
+
+/** It stops when it has stepped down or its time is over, now and then together with a coordination server, and comes back. */
+function stepDown(cluster: Cluster, { target, ms, number }: Struck): void {
+  const { world, stopping, servers } = cluster;
+  if (!target.isUp) return;
+  const { nonce } = target.state.config;
+  const stop = (): void => {
+    if (!target.isUp || target.state.config.nonce !== nonce) return;
+    cluster.crashSlave(target);
+    world.in(ms, () => cluster.startSlave(target));
+    const beside = number % 2 === 0 ? undefined : servers[number % servers.length];
+    if (beside !== undefined && !cluster.isAtPeace) crashServer(cluster, beside, ms);
+  };
+  stopping.set(target, stop);
+  target.process.to(() => target.feed({ kind: 'step-down' }));
+  world.in(STEP_DOWN_MS_MAX, stop);
 }
 
 /** Down now, and back one after the other behind so long. */

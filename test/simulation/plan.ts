@@ -82,6 +82,7 @@ const MIX: Readonly<Record<FaultKind, readonly [weight: number, msLeast: number,
   forfeit: [3, 2_000, 6_000],
   join: [3, 1, 2],
   drain: [5, 1, 2],
+  'step-down': [8, 20, 3_000],
   'crash-server': [8, 20, 4_000],
   'pause-server': [6, 20, 3_000],
   'starve-server': [3, 1_000, 8_000],
@@ -101,7 +102,7 @@ export const ALL_FAULTS = Object.keys(MIX) as readonly FaultKind[]; // The names
 const LATER_FAULTS: readonly FaultKind[] = ['full-at-flush', 'lose-journal', 'lose-coordination'];
 
 const FIRST_FAULTS = ALL_FAULTS.filter(
-  (kind) => ![...LATER_FAULTS, 'busy'].includes(kind) && !isOfServers(kind),
+  (kind) => ![...LATER_FAULTS, 'busy', 'step-down'].includes(kind) && !isOfServers(kind),
 );
 
 /**
@@ -143,6 +144,7 @@ const PACES: readonly Pace[] = [
 /** Far from every seed that anybody begins with. */
 const SERVERS_SEED = 0x5eed_0000;
 const BUSY_SEED = 0x6eed_0000;
+const STOPS_SEED = 0x8eed_0000;
 
 const ZONES = [0, 0, 2, 3];
 
@@ -198,6 +200,7 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
   const span = { from: quietMs, to: QUIET_MS + troubledMs, aims };
   const more = moreFaults({ choice, kinds }, span, between);
   const { servers, faults: ofServers } = serversOf(seed, { choice, kinds }, { ...span, slaves });
+  const stops = stopFaults(seed, { choice, kinds }, span);
   const busy = busyFaults(seed, { choice, kinds }, span);
   return {
     ...{
@@ -210,7 +213,7 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
     },
     ...{ weather, pace },
     ...{ clients, readFrom, zones, graces, troubledMs },
-    faults: [...faults, ...more, ...ofServers, ...busy].sort((one, other) => one.at - other.at),
+    faults: [...faults, ...more, ...ofServers, ...busy, ...stops].sort((one, other) => one.at - other.at),
   };
 }
 
@@ -312,6 +315,15 @@ function busyFaults(seed: number, chosen: Chosen, { from, to, aims }: Span): rea
   if (!mayHaveMore(chosen) || between(0, 1) === 0) return [];
   const times = Array.from({ length: between(1, 6) }, () => between(from, to - 1));
   return times.map((at) => faultOf(at, { kinds: ['busy'], aims }, between));
+}
+
+/** In a third of all runs, slaves step down now and then. What is drawn here changes nothing else in a plan. */
+function stopFaults(seed: number, chosen: Chosen, { from, to, aims }: Span): readonly Fault[] {
+  const random = prng(seed + STOPS_SEED);
+  const between = (least: number, most: number): number => least + below(random, most - least + 1);
+  if (!mayHaveMore(chosen) || between(0, 2) > 0) return [];
+  const times = Array.from({ length: between(2, 20) }, () => between(from, to - 1));
+  return times.map((at) => faultOf(at, { kinds: ['step-down'], aims }, between));
 }
 
 interface Mix {

@@ -102,6 +102,7 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
   }),
   fc.record({ ...kind('vetoing'), isOn: fc.boolean() }),
   fc.record(kind('hand-over')),
+  fc.record(kind('step-down')),
   fc.record(kind('leaving')),
   fc.record({ ...kind('failed'), why: phrases }),
 );
@@ -133,6 +134,7 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
   fc.record(kind('drain')),
   fc.record({ ...kind('drain-refused'), why: phrases }),
   fc.record(kind('drained')),
+  fc.record(kind('stepped-down')),
   fc.record({
     ...kind('view'),
     epoch: epochs,

@@ -277,6 +277,7 @@ export type EventKind =
   | 'found-again'
   | 'draining'
   | 'drained'
+  | 'stepped-down'
   | 'forgotten'
   | 'veto'
   | 'forfeited'

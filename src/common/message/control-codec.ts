@@ -242,6 +242,7 @@ const fromSlave = union<FromSlave>({
   'login-refused': { who: phrase },
   functions: { number: count, by: phrase, change: text(WORD_MAX) },
   'hand-over': {},
+  'step-down': {},
   leaving: {},
   failed: { why: phrase },
 });
@@ -283,6 +284,7 @@ const toSlave = union<ToSlave>({
   drain: {},
   'drain-refused': { why: phrase },
   drained: {},
+  'stepped-down': {},
   buried: {},
   busy: { slaves: perSlave(slave) },
   quarantine: { slave, command: count },
@@ -301,6 +303,7 @@ const TYPES = {
   ...{ vetoing: TO_SERVER, 'hand-over': TO_SERVER, leaving: TO_SERVER, failed: TO_SERVER },
   ...{ registered: FROM_SERVER, refused: FROM_SERVER, view: FROM_SERVER, fence: FROM_SERVER },
   ...{ grow: FROM_SERVER, 'drop-grow': FROM_SERVER, buried: FROM_SERVER },
+  ...{ 'step-down': TO_SERVER, 'stepped-down': FROM_SERVER },
   ...{ busy: FROM_SERVER, quarantine: FROM_SERVER },
   ...{
     veto: FROM_SERVER,

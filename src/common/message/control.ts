@@ -178,6 +178,8 @@ export type FromSlave =
   | { readonly kind: 'users-heard'; readonly version: number }
   /** The slave is going to stop, and asks to hand over its partitions first. */
   | { readonly kind: 'hand-over' }
+  /** The slave is going to stop for a while, and asks that its partitions go on without it (F8). It keeps its data. */
+  | { readonly kind: 'step-down' }
   /** The slave stops now. */
   | { readonly kind: 'leaving' }
   /** Its disk has failed, so the data in this store must not be trusted again (I3). */
@@ -242,6 +244,8 @@ export type ToSlave =
   | { readonly kind: 'drain-refused'; readonly why: string }
   /** The slave holds nothing any more and has left the cluster, so it may stop. */
   | { readonly kind: 'drained' }
+  /** No partition waits for the slave any more, so it may stop. */
+  | { readonly kind: 'stepped-down' }
   /** These slaves are alive, but will answer late (B2). It is said again for as long as that lasts. */
   | { readonly kind: 'busy'; readonly slaves: readonly SlaveId[] }
   /** This slave has died of the command with this fingerprint. Nobody else is to run it (B4). */

@@ -37,6 +37,7 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   'login-refused': none,
   functions: none,
   'hand-over': none,
+  'step-down': none,
   leaving: none,
   failed: none,
 };

@@ -46,8 +46,14 @@ export function noteDeath({ deaths, returned }: Grace, slave: SlaveId, now: Inst
   returned.delete(slave);
 }
 
+/** A slave that was stopped on purpose has its place kept like a dead one, but has not died. */
+export function noteStop({ deaths, returned }: Grace, slave: SlaveId, now: Instant): void {
+  deaths.set(slave, { count: 0, lastAt: now });
+  returned.delete(slave);
+}
+
 export function noteReturn({ policy, deaths, returned }: Grace, slave: SlaveId, now: Instant): void {
-  const doubled = Math.min((deaths.get(slave)?.count ?? 1) - 1, DOUBLED_MAX);
+  const doubled = Math.min(Math.max(0, (deaths.get(slave)?.count ?? 0) - 1), DOUBLED_MAX);
   const graceMs = policy.handBackGraceMs * 2 ** doubled;
   if (graceMs > 0) returned.set(slave, after(now, graceMs));
 }

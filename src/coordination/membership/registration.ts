@@ -136,6 +136,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
   if (before === undefined) state.unused.add(message.slave);
   if (before !== undefined && (isStart || before.stage === 'dead'))
     noteReturn(state.grace, message.slave, state.now);
+  if (isStart) state.stopping.delete(message.slave);
   lookForMissing(state, message);
   setRecord(state, record);
   open(state, link, message);

@@ -268,7 +268,7 @@ export function orderGrow(state: State, partition: Partition): void {
     });
 }
 
-function dropGrow(state: State, partition: Partition, epoch: Epoch): void {
+export function dropGrow(state: State, partition: Partition, epoch: Epoch): void {
   const grow = state.grows.get(partition);
   if (grow?.isDropping === true) return;
   // There may be no entry: the grow may have been ordered before the last restart.

@@ -46,6 +46,6 @@ function hasForgotten(state: State, slave: SlaveId): boolean {
   return session !== undefined && state.now < after(session.since, settingsOf(state).promiseMs);
 }
 
-/** Whether one of these slaves is leaving. */
-export const isAnyLeaving = ({ view }: State, members: readonly { readonly slave: SlaveId }[]): boolean =>
-  members.some(({ slave }) => view.slaves.get(slave)?.stage === 'draining');
+/** Whether one of these slaves is leaving, or steps down. */
+export const isAnyLeaving = (state: State, members: readonly { readonly slave: SlaveId }[]): boolean =>
+  members.some(({ slave }) => state.view.slaves.get(slave)?.stage === 'draining' || state.stopping.has(slave));

@@ -11,6 +11,7 @@ import type { Partition, SlaveId } from '../../common/ids.ts';
 import { isFounded } from '../../common/view.ts';
 import { bent, isAwaitedBack, nextEnd } from '../membership/grace.ts';
 import { isOnTrial } from '../membership/newcomers.ts';
+import { withoutStopping } from '../membership/stepping-down.ts';
 import { type Placement, placementOf } from '../placement/placement.ts';
 import { reseated } from '../placement/ring.ts';
 import { singlePlacementOf } from '../placement/single-partition.ts';
@@ -22,13 +23,15 @@ export function retarget(state: State): void {
   const { grace, now, view } = state;
   const isGraceOver = now >= state.graceEnd;
   const isSingle = settingsOf(state).partitions === 1 && isFounded(view);
-  const isChanged = state.changedSlaves.size > 0 || (isSingle && state.changedPartitions.size > 0);
+  const followsMembers = isSingle || state.stopping.size > 0;
+  const isChanged = state.changedSlaves.size > 0 || (followsMembers && state.changedPartitions.size > 0);
   if (!isChanged && !isGraceOver && state.target.length > 0) return;
   const slaves = seatedSlaves(state);
   aimAt(state, slaves);
-  state.target = isSingle
+  const wanted = isSingle
     ? placeSingle(state, slaves)
     : bent(grace, state.placement, view.configurations, now);
+  state.target = withoutStopping(state, wanted);
   state.graceEnd = nextEnd(grace, now);
   if (isGraceOver) state.mustPlan = true;
 }

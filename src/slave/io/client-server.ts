@@ -282,6 +282,11 @@ export class ClientServer {
     return this.#server?.port ?? 0;
   }
 
+  /** Undefined until it listens. */
+  get reception(): Reception | undefined {
+    return this.#reception;
+  }
+
   get readPort(): number {
     return this.#readPort;
   }

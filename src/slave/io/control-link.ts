@@ -35,6 +35,8 @@ export interface ControlEvents {
   /** The server asks the keeper of its journal, whether this slave is registered or not. */
   question(question: Question, answer: (answer: Answer) => void): void;
   closed(): void;
+  /** `isLeaderInReach` has become false, or still is. */
+  unreachable(): void;
 }
 
 const REDIAL = { firstMs: 100, maxMs: 500 };
@@ -74,6 +76,8 @@ export class ControlLink {
   #turn = 0;
   /** Since the last registration. */
   #dials = 0;
+  /** The servers that could not be dialled since a link was last opened. */
+  readonly #unreached = new Set<Address>();
   /** The server that leads, as another one has told us. */
   #leader: Address | undefined;
   /** Asks another server whether it leads, while the present one is silent. */
@@ -89,6 +93,13 @@ export class ControlLink {
 
   get isRegistered(): boolean {
     return this.#isRegistered;
+  }
+
+  /** Whether the slave is registered, or may be again soon: it was, and another server of the list may take over. */
+  get isLeaderInReach(): boolean {
+    if (this.#isRegistered) return true;
+    const hasOthers = this.#servers.length > 1 && this.#registeredAt !== NEVER;
+    return hasOthers && this.#servers.some((server) => !this.#unreached.has(server));
   }
 
   start(): void {
@@ -220,15 +231,17 @@ export class ControlLink {
   #dial(): void {
     const server = this.#next();
     if (server === undefined || this.#isClosed) return;
-    this.#open(server, (link) => this.#onOpened(link, server)).catch((error: unknown) =>
-      this.#dialLater(messageOf(error)),
-    );
+    this.#open(server, (link) => this.#onOpened(link, server)).catch((error: unknown) => {
+      if (this.#servers.includes(server)) this.#unreached.add(server);
+      this.#dialLater(messageOf(error));
+    });
   }
 
   #onOpened(link: Link, server: Address): LinkHandler {
     if (this.#isClosed) link.close();
     this.#link = link;
     this.#server = server;
+    this.#unreached.clear();
     this.register();
     let isAnswered = false;
     return {
@@ -291,6 +304,7 @@ export class ControlLink {
 
   #dialLater(why: string): void {
     if (this.#isClosed) return;
+    if (!this.isLeaderInReach) this.#events.unreachable();
     // It is on its way to the one that leads.
     if (this.#leader === undefined) this.#sayWait(why);
     // Clients may wait for a failover, and that waits for this slave to find the next leader.

@@ -4,7 +4,7 @@
  *     stop ─► ask ─► drained ─► end         nothing is left to heal
  *                └─► refused, out of time, or nobody there to ask ─► end, and the ring heals as after a death
  *
- * Clients are served meanwhile. This file only waits, and decides nothing.
+ * Clients are served meanwhile, and the server that leads may change. This file only waits, and decides nothing.
  */
 import type { Log } from '../../common/io/log.ts';
 
@@ -54,15 +54,16 @@ export class HandOver {
     this.#giveUp(why);
   }
 
-  /** The coordination server cannot be reached, and without it nothing is handed over. */
+  /** No coordination server can be reached, and without one nothing is handed over. */
   alone(): void {
-    if (this.#settle !== undefined) this.#giveUp('the coordination server cannot be reached');
+    this.#giveUp('the coordination server cannot be reached');
   }
 
   #giveUp(why: string): void {
+    if (this.#settle === undefined) return;
     this.#options.log.warn(
       `stopping before everything is handed over; the data stays in this slave's directory: ${why}`,
     );
-    this.#settle?.();
+    this.#settle();
   }
 }

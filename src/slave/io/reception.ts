@@ -25,6 +25,7 @@ export class Reception implements RespHandler {
   /** Clients that wait until the cluster is known. Undefined: none has to. */
   #early: Set<RespConnection> | undefined;
   readonly #guests = new Map<RespConnection, Guest>();
+  #isDismissing = false;
 
   constructor(slave: RespHandler) {
     this.#slave = slave;
@@ -52,8 +53,20 @@ export class Reception implements RespHandler {
     return isForReads && !this.#takesReaders ? this.#slave : (this.#gateway ?? this.#slave);
   }
 
+  /** The process stops. Clients get the answers to the commands that were taken, and then only the end of the connection. */
+  dismiss(): void {
+    this.#isDismissing = true;
+    for (const [connection, { isServer }] of this.#guests) if (!isServer) connection.closeAfterReplies();
+  }
+
+  /** Whether a client waits for an answer. */
+  get hasUnanswered(): boolean {
+    return [...this.#guests].some(([connection, { isServer }]) => !isServer && connection.pending > 0);
+  }
+
   opened(connection: RespConnection): void {
     this.#lead(connection, this.#deskFor(connection));
+    if (this.#isDismissing) connection.closeAfterReplies();
   }
 
   commands(connection: RespConnection, requests: readonly Request[]): void {

@@ -1,0 +1,106 @@
+/**
+ * Stepping down: a slave stops for a while, and keeps its data and its place (protocol F8).
+ *
+ *     it asks ─► the target leaves it out ─► hand-overs ─► journaled as dead ─► durable ─► it is told, and stops
+ *
+ * Nothing is copied in its place. The journal says that it is dead, so that the next leader neither waits for it nor
+ * reports a death: the server that leads now may be on the same machine. Nothing here survives that change of leaders
+ * otherwise; a slave asks again whenever it has registered.
+ *
+ * Invariant: stepping down leaves a partition at least half as many members as it should have. So, if every machine has a
+ * copy, every majority of the machines includes a member, however many are told to stop at once.
+ */
+import type { Partition, SlaveId } from '../../common/ids.ts';
+import type { Configuration, SlaveRecord } from '../../common/view.ts';
+import { slaveChange } from '../journal.ts';
+import type { Placement } from '../placement/placement.ts';
+import { dropGrow } from '../reconfiguration/director.ts';
+import { isAwaited } from '../reconfiguration/fencing.ts';
+import { namedIn } from '../reconfiguration/holders.ts';
+import { configurationAt, isAlive, note, sendTo, settingsOf, type State, traitsOf } from '../state.ts';
+
+export function onStepDown(state: State, slave: SlaveId): void {
+  state.stopping.set(slave, 'asked');
+  // The target is computed again.
+  state.graceEnd = state.now;
+}
+
+/** Whether it steps down, or has done so and is not back. */
+export const isStopped = (state: State, slave: SlaveId): boolean =>
+  state.stopping.has(slave) || (!isAlive(state, slave) && state.grace.deaths.get(slave)?.count === 0);
+
+/** The target, without the slaves that step down. */
+export function withoutStopping(state: State, target: Placement): Placement {
+  if (state.stopping.size === 0) return target;
+  return state.view.configurations.map((configuration, index) =>
+    wantedMeanwhile(state, configuration, target[index] ?? []),
+  );
+}
+
+/** A partition that a stopping slave has, or should have, keeps its other members. It is balanced when that slave is gone. */
+function wantedMeanwhile(
+  state: State,
+  configuration: Configuration,
+  wanted: readonly SlaveId[],
+): readonly SlaveId[] {
+  const isStopping = (slave: SlaveId): boolean => state.stopping.has(slave);
+  const members = configuration.members.filter((one) => isAwaited(state, one)).map(({ slave }) => slave);
+  if (![...members, ...wanted].some(isStopping)) return wanted;
+  const others = [...new Set([...wanted, ...members])].filter((one) => !isStopping(one) && isAlive(state, one));
+  const staying = others.filter((slave) => members.includes(slave));
+  const stopping = members.filter(isStopping);
+  // Where a majority is enough, nobody waits for a member that is gone (R16).
+  if (traitsOf(state).isMajorityEnough) return [...staying, ...stopping];
+  const lacking = membersMin(state) - staying.length;
+  if (lacking <= 0) return staying;
+  return [...new Set([...staying, ...stopping.slice(-lacking), ...others])];
+}
+
+function membersMin(state: State): number {
+  const { replicas } = settingsOf(state);
+  return Math.ceil((replicas === 0 ? state.view.slaves.size : replicas) / 2);
+}
+
+/** To be called after each plan. Lets those slaves go for which nobody would have to wait. */
+export function tendStopping(state: State): void {
+  if (state.stopping.size === 0) return;
+  dropNeedlessGrows(state);
+  // A new owner may not have heard yet that it is one, and this server may stop together with the slave.
+  if ([...state.closed.keys()].some((partition) => !state.lost.has(partition))) return;
+  for (const [slave, stage] of state.stopping) {
+    const record = state.view.slaves.get(slave);
+    if (record === undefined || stage !== 'asked' || state.parting.has(slave)) continue;
+    // An index of configurations is a partition.
+    if (!state.view.configurations.some((_, index) => isNeeded(state, slave, index as Partition)))
+      release(state, record);
+  }
+}
+
+/** A copy may take minutes, and there is no hand-over before it is done. */
+function dropNeedlessGrows(state: State): void {
+  for (const [partition, intention] of state.intentions) {
+    if (intention.kind !== 'grow' || state.target[partition]?.includes(intention.learner.slave)) continue;
+    if (intention.members.some(({ slave }) => state.stopping.has(slave)))
+      dropGrow(state, partition, intention.epoch);
+  }
+}
+
+function isNeeded(state: State, slave: SlaveId, partition: Partition): boolean {
+  const { members } = state.concluding.get(partition) ?? configurationAt(state, partition);
+  const intention = state.intentions.get(partition);
+  if (intention !== undefined && namedIn(intention).some((one) => one.slave === slave)) return true;
+  // There is nobody to hand over to.
+  if (state.target[partition]?.every((one) => one === slave)) return false;
+  const awaited = traitsOf(state).isMajorityEnough ? members.slice(0, 1) : members;
+  return awaited.some((one) => one.slave === slave);
+}
+
+function release(state: State, record: SlaveRecord): void {
+  const { id: slave } = record;
+  state.stopping.set(slave, 'released');
+  state.changes.push(slaveChange({ ...record, stage: 'dead' }));
+  note(state, 'stepped-down', `${slave} has stepped down to stop; it keeps its data`, { slave });
+  state.continuations.push(() => {
+    if (state.stopping.get(slave) === 'released') sendTo(state, slave, { kind: 'stepped-down' });
+  });
+}
