@@ -145,8 +145,7 @@ export class Clients {
 }
 
 /** All gateways. Each client begins with another one. */
-function gatewaysFrom({ coordination }: Cluster, number: number): readonly Seat[] {
-  const seats = [...coordination.values()].map(({ seat }) => seat);
+function gatewaysFrom({ gateways: seats }: Cluster, number: number): readonly Seat[] {
   const first = number % seats.length;
   return [...seats.slice(first), ...seats.slice(0, first)];
 }
@@ -212,7 +211,10 @@ function libraryClient(name: string, contacts: readonly Seat[]): Client {
 }
 
 function copyReader(name: string, slaves: readonly Seat[], random: Prng): Client {
-  const connections = slaves.map((seat) => ({ seat, connection: new RespClient([seat], ['READONLY']) }));
+  const connections = slaves.map((seat) => ({
+    seat,
+    connection: new RespClient([{ ...seat, port: seat.readPort }], ['READONLY']),
+  }));
   let reads = 0;
   let current = connections[0];
   const turn = (): string => {

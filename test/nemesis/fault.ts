@@ -2,14 +2,15 @@
 import type { Durability } from '../../src/common/store/io/lmdb-environment.ts';
 import type { Disk } from './disk.ts';
 import type { Network } from './network.ts';
+import type { RunPlan } from './plan.ts';
 import type { Shape, Strike } from './schedule.ts';
-import type { Server } from './server.ts';
+import type { Seat, Server } from './server.ts';
 
 /** What this machine, and this run, has for making faults. */
 export interface Means {
   readonly replicas: number;
   readonly durability: Durability;
-  /** The coordination servers. */
+  /** The coordination servers. None with `piazza-server`, whose machines count as slaves. */
   readonly coordination: readonly string[];
   readonly slaves: readonly string[];
   /** Why there are no namespaces of our own, in which alone networks and disks are touched; undefined: there are. */
@@ -24,6 +25,8 @@ export interface World {
   readonly slaves: ReadonlyMap<string, Server>;
   /** All of them. */
   readonly servers: readonly Server[];
+  /** The ports that take any command. */
+  readonly gateways: readonly Seat[];
   /** Undefined: all servers are on the loopback. */
   readonly network: Network | undefined;
   readonly disks: ReadonlyMap<string, Disk>;
@@ -39,6 +42,8 @@ export type Heal = () => void | Promise<void>;
 
 export interface Fault {
   readonly shape: Omit<Shape, 'among'>;
+  /** It makes sense only in a cluster of this program. */
+  readonly only?: RunPlan['program'];
   /** Which servers can be struck; left out: each. */
   among?(means: Means): readonly string[];
   /** Why it cannot be had here; undefined: it can. */

@@ -8,9 +8,11 @@ import { kills } from './faults/kill.ts';
 import { networkFaults } from './faults/network.ts';
 import { pauses } from './faults/pause.ts';
 import { powerFaults } from './faults/power.ts';
+import { stops } from './faults/stop.ts';
 
 export const allFaults: readonly Fault[] = [
   ...kills,
+  ...stops,
   ...pauses,
   ...networkFaults,
   ...diskCallFaults,

@@ -6,7 +6,7 @@ describe('the plan of a nemesis run', () => {
   it('has defaults, and the seed that it is given', () => {
     expect(planOf([], 42)).to.deep.equal({
       ...{ seconds: 120, seed: 42, servers: 2, slaves: 5, replicas: 2, replication: 'successor' },
-      ...{ durability: 'fsync', faults: [], keep: false },
+      ...{ program: 'coordination-server', partitions: 64, durability: 'fsync', faults: [], keep: false },
     });
   });
 
@@ -26,8 +26,19 @@ describe('the plan of a nemesis run', () => {
     ];
     expect(planOf([...args, '--replication', 'chain'], 42)).to.deep.equal({
       ...{ seconds: 9, seed: 3, servers: 1, slaves: 5, replicas: 3, replication: 'chain' },
-      ...{ durability: 'os', faults: ['kill', 'pause-long'], keep: true },
+      ...{
+        program: 'coordination-server',
+        partitions: 64,
+        durability: 'os',
+        faults: ['kill', 'pause-long'],
+        keep: true,
+      },
     });
+  });
+
+  it('has three machines with three copies of one partition for piazza-server', () => {
+    const plan = planOf(['--program', 'piazza-server'], 42);
+    expect(plan).to.include({ servers: 0, slaves: 3, replicas: 3, partitions: 1 });
   });
 
   it('has one coordination server in half of all runs', () => {
@@ -45,6 +56,8 @@ describe('the plan of a nemesis run', () => {
     ['--servers', '4'],
     ['--replication', 'none'],
     ['--slaves', '2', '--replicas', '3'],
+    ['--program', 'redis-server'],
+    ['--program', 'piazza-server', '--slaves', '4'],
     ['--unknown'],
   ])
     it(`refuses ${args.join(' ')}`, () => {

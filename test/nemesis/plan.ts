@@ -5,12 +5,18 @@ import { below, prng } from '../../src/common/prng.ts';
 import type { Durability } from '../../src/common/store/io/lmdb-environment.ts';
 import { type Replication, REPLICATIONS, traits } from '../../src/common/replication.ts';
 
+const PROGRAMS = ['coordination-server', 'piazza-server'] as const;
+
 export interface RunPlan {
   readonly seconds: number;
   readonly seed: number;
-  /** Coordination servers. */
+  /** `coordination-server`: with `slave-server`. */
+  readonly program: (typeof PROGRAMS)[number];
+  /** Coordination servers in processes of their own. */
   readonly servers: number;
+  /** Or the machines of `piazza-server`. */
   readonly slaves: number;
+  readonly partitions: number;
   readonly replicas: number;
   readonly replication: Replication;
   readonly durability: Durability;
@@ -22,6 +28,8 @@ export interface RunPlan {
 
 const SECONDS_MAX = 24 * 3_600;
 const SLAVES_MAX = 20;
+/** The judge of copies knows no more. */
+const PARTITIONS_MAX = 256;
 
 /** Throws with a line that says what is wrong. */
 export function planOf(args: readonly string[], anySeed: number): RunPlan {
@@ -30,8 +38,10 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
     options: {
       seconds: { type: 'string', default: '120' },
       seed: { type: 'string', default: String(anySeed) },
+      program: { type: 'string', default: 'coordination-server' },
       servers: { type: 'string' },
-      slaves: { type: 'string', default: '5' },
+      slaves: { type: 'string' },
+      partitions: { type: 'string' },
       replicas: { type: 'string' },
       replication: { type: 'string', default: 'successor' },
       durability: { type: 'string', default: 'fsync' },
@@ -39,16 +49,19 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
       keep: { type: 'boolean', default: false },
     },
   });
-  const replication = replicationNamed(values.replication);
+  const program = oneOf('program', values.program, PROGRAMS);
+  const replication = oneOf('replication', values.replication, REPLICATIONS);
   const seed = whole('seed', values.seed, [0, 2 ** 32 - 1]);
+  const isMachine = program === 'piazza-server';
+  const hasThreeCopies = isMachine || traits[replication].isSelfGoverned;
   const plan = {
     seconds: whole('seconds', values.seconds, [1, SECONDS_MAX]),
-    seed,
-    servers: whole('servers', values.servers ?? `${serversOf(seed)}`, [1, 3]),
-    slaves: whole('slaves', values.slaves, [2, SLAVES_MAX]),
-    replicas: whole('replicas', values.replicas ?? (traits[replication].isSelfGoverned ? '3' : '2'), [2, 3]),
+    ...{ seed, program, ...(isMachine ? machinesOf(values) : serversOf(values, seed)) },
+    // Fewer than usual heal sooner, so more faults meet a cluster that is whole.
+    partitions: whole('partitions', values.partitions ?? (isMachine ? '1' : '64'), [1, PARTITIONS_MAX]),
+    replicas: whole('replicas', values.replicas ?? (hasThreeCopies ? '3' : '2'), [2, 3]),
     replication,
-    durability: durabilityNamed(values.durability),
+    durability: oneOf('durability', values.durability, ['fsync', 'os'] as const),
     faults: values.faults.split(',').filter((name) => name !== ''),
     keep: values.keep,
   };
@@ -57,19 +70,27 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
   return plan;
 }
 
-/** Half of all runs have one, as most clusters do. */
-const serversOf = (seed: number): number => [1, 1, 2, 3][below(prng(seed), 4)] ?? 1;
+type Counts = Pick<RunPlan, 'servers' | 'slaves'>;
+type Given = { readonly [Name in keyof Counts]?: string | undefined };
 
-function replicationNamed(text: string): Replication {
-  const found = REPLICATIONS.find((name) => name === text);
-  if (found === undefined)
-    throw new Error(`--replication is one of ${REPLICATIONS.join(', ')}, not "${text}"`);
-  return found;
+function serversOf({ servers, slaves = '5' }: Given, seed: number): Counts {
+  // Half of all runs have one, as most clusters do.
+  const drawn = [1, 1, 2, 3][below(prng(seed), 4)] ?? 1;
+  return {
+    servers: whole('servers', servers ?? `${drawn}`, [1, 3]),
+    slaves: whole('slaves', slaves, [2, SLAVES_MAX]),
+  };
 }
 
-function durabilityNamed(text: string): Durability {
-  if (text !== 'fsync' && text !== 'os') throw new Error(`--durability is fsync or os, not "${text}"`);
-  return text;
+function machinesOf({ servers = '3', slaves }: Given): Counts {
+  if (slaves !== undefined) throw new Error('--program piazza-server has --servers instead of --slaves');
+  return { servers: 0, slaves: whole('servers', servers, [3, 5]) };
+}
+
+function oneOf<Word extends string>(name: string, text: string, words: readonly Word[]): Word {
+  const found = words.find((word) => word === text);
+  if (found === undefined) throw new Error(`--${name} is one of ${words.join(', ')}, not "${text}"`);
+  return found;
 }
 
 function whole(name: string, text: string, [min, max]: readonly [number, number]): number {

@@ -20,6 +20,8 @@ export interface Seat {
   readonly dir: string;
   readonly host: string;
   readonly port: number;
+  /** Where its copies are read, after READONLY. */
+  readonly readPort: number;
   readonly logFile: string;
   /** What stands before the command line, to run it elsewhere. */
   readonly prefix: readonly string[];

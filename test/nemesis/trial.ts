@@ -48,9 +48,17 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
     ...{ replicas: plan.replicas, durability: plan.durability, coordination, slaves, noRoom },
     ...{ hasTool, hasFile: existsSync },
   };
-  const { had, skipped } = choiceOf(plan.faults.length === 0 ? allFaults : faultsNamed(plan.faults), means);
+  const named = plan.faults.length === 0 ? allFaults : faultsNamed(plan.faults);
+  const { had, skipped } = choiceOf(
+    named.filter(({ only = plan.program }) => only === plan.program),
+    means,
+  );
+  const servers =
+    plan.program === 'piazza-server'
+      ? `${plan.slaves} machines`
+      : `${plan.servers} coordination servers, ${plan.slaves} slaves`;
   story.tell(
-    `seed ${plan.seed}, ${plan.servers} coordination servers, ${plan.slaves} slaves, ${plan.replicas} copies, ${plan.replication}; ${had.map(nameOf).join(', ')}`,
+    `seed ${plan.seed}, ${servers}, ${plan.replicas} copies, ${plan.replication}; ${had.map(nameOf).join(', ')}`,
   );
   tellSkipped(story, skipped);
   const cluster = await clusterOf({ plan, dir, noRoom }, { faults: had, means, story });
@@ -100,12 +108,10 @@ async function clusterOf(
   const names = faults.map(nameOf);
   const hasPower = names.some((name) => name.startsWith('power'));
   const cluster = await Cluster.prepare({
+    ...plan,
     dir,
     coordination: means.coordination,
     slaves: means.slaves,
-    replicas: plan.replicas,
-    replication: plan.replication,
-    durability: plan.durability,
     hasNetwork: noRoom === undefined,
     disks: new Map([
       ...(hasPower ? disksOf(means) : []),

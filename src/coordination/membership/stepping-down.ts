@@ -46,7 +46,9 @@ function wantedMeanwhile(
   const isStopping = (slave: SlaveId): boolean => state.stopping.has(slave);
   const members = configuration.members.filter((one) => isAwaited(state, one)).map(({ slave }) => slave);
   if (![...members, ...wanted].some(isStopping)) return wanted;
-  const others = [...new Set([...wanted, ...members])].filter((one) => !isStopping(one) && isAlive(state, one));
+  const others = [...new Set([...wanted, ...members])].filter(
+    (one) => !isStopping(one) && isAlive(state, one),
+  );
   const staying = others.filter((slave) => members.includes(slave));
   const stopping = members.filter(isStopping);
   // Where a majority is enough, nobody waits for a member that is gone (R16).

@@ -48,4 +48,6 @@ function hasForgotten(state: State, slave: SlaveId): boolean {
 
 /** Whether one of these slaves is leaving, or steps down. */
 export const isAnyLeaving = (state: State, members: readonly { readonly slave: SlaveId }[]): boolean =>
-  members.some(({ slave }) => state.view.slaves.get(slave)?.stage === 'draining' || state.stopping.has(slave));
+  members.some(
+    ({ slave }) => state.view.slaves.get(slave)?.stage === 'draining' || state.stopping.has(slave),
+  );

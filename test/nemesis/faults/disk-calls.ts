@@ -6,7 +6,8 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { pause } from '../../support/program.ts';
 import { type Fault, missing, startAgain, victimOf, type World } from '../fault.ts';
@@ -51,7 +52,7 @@ const failing: Fault = {
     await changeJournal(world);
     await stopsItself(world, server);
     await detach(tracer);
-    return () => (world.slaves.has(server.id) ? returnsEmpty(world, server) : startAgain([server]));
+    return () => (isSlaveFailed(server) ? returnsEmpty(world, server) : startAgain([server]));
   },
 };
 
@@ -78,8 +79,8 @@ async function detach(tracer: ChildProcess): Promise<void> {
 }
 
 /** A coordination server may have nothing else to write for minutes. */
-async function changeJournal({ coordination }: World): Promise<void> {
-  const client = new RespClient([...coordination.values()].map(({ seat }) => seat));
+async function changeJournal({ gateways }: World): Promise<void> {
+  const client = new RespClient(gateways);
   // Users are part of the journal. The answer may need the server whose disk fails.
   await client.ask(['ACL', 'SETUSER', 'somebody'], ORDER_MS);
   client.end();
@@ -97,6 +98,10 @@ async function stopsItself({ finding, tell }: World, server: Server): Promise<vo
   if (said === undefined) finding(`${server.id} did not say that its disk had failed`);
   else tell(`${server.id} stopped itself: ${said.slice(0, 200)}`);
 }
+
+/** In `piazza-server`, the part that meets the error first ends both. */
+const isSlaveFailed = ({ seat: { program, dir } }: Server): boolean =>
+  program === 'slave-server' || existsSync(join(dir, 'piazza-server/slave/FAILED'));
 
 async function returnsEmpty({ finding }: World, slave: Server): Promise<void> {
   slave.start();

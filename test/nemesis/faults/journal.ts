@@ -11,8 +11,9 @@ const lost: Fault = {
     const server = victimOf(world, strike);
     await server.kill();
     // A slave has its data beside it, and they stay.
-    if (world.slaves.has(server.id))
-      rmSync(join(server.seat.dir, 'journal'), { recursive: true, force: true });
+    const { dir, program } = server.seat;
+    const folder = program === 'piazza-server' ? 'piazza-server/coordination' : 'journal';
+    if (world.slaves.has(server.id)) rmSync(join(dir, folder), { recursive: true, force: true });
     else server.empty();
     return () => startAgain([server]);
   },

@@ -20,6 +20,7 @@ const killTwo: Fault = {
 
 const killCoordination: Fault = {
   shape: { name: 'kill-coordination', weight: 'light', victims: 1, lastsMs: DOWN_MS },
+  only: 'coordination-server',
   among: theCoordination,
   needs: nothing,
   strike: (world, strike) => killed(victimsOf(world, strike)),

@@ -51,6 +51,7 @@ const fromCoordination: Fault = {
   ...cut('cut-coordination', { weight: 'down', victims: 1 }, (world, strike) =>
     apart(strike.victims, someOf([...world.coordination.keys()], strike)),
   ),
+  only: 'coordination-server',
   among: theSlaves,
 };
 
@@ -74,6 +75,7 @@ const together: Fault = {
     const island = [...strike.victims, beside];
     return apart(island, othersThan(world, ...island));
   }),
+  only: 'coordination-server',
   among: theSlaves,
 };
 

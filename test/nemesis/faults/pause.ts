@@ -16,6 +16,7 @@ const pauseLong: Fault = {
 
 const pauseCoordination: Fault = {
   shape: { name: 'pause-coordination', weight: 'light', victims: 1, lastsMs: [200, 4_000] },
+  only: 'coordination-server',
   among: theCoordination,
   needs: nothing,
   strike: async (world, strike) => paused(victimsOf(world, strike)),

@@ -1,0 +1,105 @@
+/** Where each server of the cluster under attack runs, and with which options. */
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { freePort } from '../support/free-port.ts';
+import { bootedAs } from './boots.ts';
+import type { Disk } from './disk.ts';
+import type { Network } from './network.ts';
+import type { RunPlan } from './plan.ts';
+import type { Seat } from './server.ts';
+
+export interface SeatPlan extends Pick<
+  RunPlan,
+  'program' | 'partitions' | 'replicas' | 'replication' | 'durability'
+> {
+  readonly dir: string;
+  readonly coordination: readonly string[];
+  /** Or the machines of `piazza-server`. */
+  readonly slaves: readonly string[];
+  /** A network of their own; else all servers are on the loopback. */
+  readonly hasNetwork: boolean;
+}
+
+/** Whether slaves must notice that their power was lost. Without a network there is no room either, in which alone it can be. */
+export const hasBoots = ({ durability, hasNetwork }: SeatPlan): boolean => durability === 'os' && hasNetwork;
+
+interface Ports {
+  readonly port: number;
+  readonly peerPort: number;
+}
+
+const LOOPBACK = '127.0.0.1';
+
+/** On an address of its own everybody has the same ports. */
+const OWN_PORTS: Ports = { port: 7_000, peerPort: 17_000 };
+
+/** Of `piazza-server`. The others follow from the first, so each machine has an address of its own, on the loopback too. */
+const MACHINE_PORTS = { port: 1_379, readPort: 11_381 };
+
+type Place = Pick<Seat, 'id' | 'program' | 'host' | 'port' | 'readPort' | 'options'>;
+
+export async function seatsOf(
+  plan: SeatPlan,
+  network: Network | undefined,
+  disks: ReadonlyMap<string, Disk>,
+): Promise<readonly Seat[]> {
+  const logs = join(plan.dir, 'logs');
+  mkdirSync(logs, { recursive: true });
+  const secret = join(plan.dir, 'secret');
+  writeFileSync(secret, randomBytes(32).toString('hex'), { mode: 0o600 });
+  const places =
+    plan.program === 'piazza-server' ? machinesOf(plan, network) : await serversOf(plan, network);
+  return places.map(({ options, ...place }) => ({
+    ...place,
+    dir: disks.get(place.id)?.dir ?? join(plan.dir, place.id),
+    logFile: join(logs, `${place.id}.log`),
+    prefix: [
+      ...(network?.prefixOf(place.id) ?? []),
+      ...(hasBoots(plan) && plan.slaves.includes(place.id) ? bootedAs(plan.dir, place.id) : []),
+    ],
+    // Its clients come from another machine, without a password.
+    options: ['--port', `${place.port}`, '--secret-file', secret, '--protected-mode', 'no', ...options],
+  }));
+}
+
+const shapeOf = ({ replicas, replication, partitions }: SeatPlan): readonly string[] => [
+  ...['--replicas', `${replicas}`, '--replication', replication, '--partitions', `${partitions}`],
+];
+
+function machinesOf(plan: SeatPlan, network: Network | undefined): readonly Place[] {
+  const hostOf = (id: string): string =>
+    network?.addressOf(id) ?? `127.255.${process.pid % 256}.${1 + plan.slaves.indexOf(id)}`;
+  const servers = ['--servers', plan.slaves.map(hostOf).join(',')];
+  return plan.slaves.map((id) => ({
+    ...{ id, program: 'piazza-server', host: hostOf(id), ...MACHINE_PORTS },
+    options: ['--bind', hostOf(id), ...servers, ...shapeOf(plan), '--durability', plan.durability],
+  }));
+}
+
+async function serversOf(plan: SeatPlan, network: Network | undefined): Promise<readonly Place[]> {
+  const ports = new Map<string, Ports>();
+  for (const id of [...plan.coordination, ...plan.slaves])
+    ports.set(id, network === undefined ? { port: await freePort(), peerPort: await freePort() } : OWN_PORTS);
+  const portsOf = (id: string): Ports => ports.get(id) ?? OWN_PORTS;
+  const hostOf = (id: string): string => network?.addressOf(id) ?? LOOPBACK;
+  const all = plan.coordination.flatMap((id) => ['--coordination', `${hostOf(id)}:${portsOf(id).peerPort}`]);
+  const place = (program: Seat['program'], id: string, options: readonly string[]): Place => {
+    const { port, peerPort } = portsOf(id);
+    return {
+      ...{ id, program, port, readPort: port, host: hostOf(id) },
+      options: ['--host', hostOf(id), '--peer-port', `${peerPort}`, ...options],
+    };
+  };
+  // One that is alone needs to know of nobody.
+  const others = plan.coordination.length > 1 ? all : [];
+  return [
+    ...plan.coordination.map((id) =>
+      place('coordination-server', id, ['--http-port', '0', ...shapeOf(plan), ...others]),
+    ),
+    ...plan.slaves.map((id) =>
+      place('slave-server', id, ['--id', id, ...all, '--read-port', '0', '--durability', plan.durability]),
+    ),
+  ];
+}
