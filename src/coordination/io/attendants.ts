@@ -40,7 +40,7 @@ export interface AttendantsOptions {
   /** The address from which a link comes. */
   readonly hostOf: (link: LinkId) => string;
   /** The address here to which it is connected. */
-  readonly ownHostOf: (link: LinkId) => string;
+  readonly ownHostOf: (link: LinkId) => string | undefined;
   /** What INFO says of the cluster. */
   readonly info: () => readonly InfoSection[];
   /** A client of another server has published this. */
@@ -123,7 +123,8 @@ export class Attendants {
     const { meshName } = attendance;
     const gateway = attendance.beside === undefined ? { store: keeper.store, port, meshName } : undefined;
     this.#known.set(link, { place, gateway, front, users: 0 });
-    this.reachedAt ??= plainHost(this.#options.ownHostOf(link));
+    const own = this.#options.ownHostOf(link);
+    this.reachedAt ??= own && plainHost(own);
     if (this.#court !== undefined) this.#welcome([link], this.#court);
   }
 

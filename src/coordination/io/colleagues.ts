@@ -85,7 +85,7 @@ export class Colleagues {
       ...{ own: own.store, ports, errand, published, info },
       send: (link, message) => links().send(link, message),
       hostOf: (link) => links().addressOf(link) ?? '',
-      ownHostOf: (link) => links().ownAddressOf(link) ?? '',
+      ownHostOf: (link) => links().ownAddressOf(link),
     });
     this.standby = new Standby({
       ...events,

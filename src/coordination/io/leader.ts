@@ -200,6 +200,11 @@ export class Leader {
     return this.isLeading ? undefined : this.#colleagues.standby.leader;
   }
 
+  /** Whether it leads, and is not cut off from the others. */
+  get isHeard(): boolean {
+    return this.isLeading && this.#leadership.isHeard(now());
+  }
+
   /** The gateway of `elsewhere`, while that server is heard. The link to one that has vanished stays open for longer. */
   get heardLeader(): Address | undefined {
     const { elsewhere } = this;

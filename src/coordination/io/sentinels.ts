@@ -98,7 +98,7 @@ export class Sentinels {
     const { config, leader, isBeside, gateway } = this.#options;
     const { heardLeader } = leader;
     if (heardLeader !== undefined) return heardLeader;
-    if (!leader.isLeading && (isBeside || !leader.isAlone)) return undefined;
+    if (!leader.isHeard && (isBeside || !leader.isAlone)) return undefined;
     return { host: config.advertise ?? leader.reachedAt ?? dialHost(config.host), port: gateway().port };
   }
 }

@@ -213,10 +213,11 @@ export class Leadership {
 
   /** Whether it leads and is heard, or hears another leader. */
   #hearsAny(now: Instant): boolean {
-    return this.#isHeard(now) || this.#hearing.whom(now) !== undefined;
+    return this.isHeard(now) || this.#hearing.whom(now) !== undefined;
   }
 
-  #isHeard(now: Instant): boolean {
+  /** Whether it leads, and a majority has answered within the last window. */
+  isHeard(now: Instant): boolean {
     const { isLeading, term } = this.#leading;
     const { term: known, at } = this.#heard;
     return isLeading && (!this.#hasOthers || term !== known || now < after(at, this.#windowMs));
@@ -349,7 +350,7 @@ export class Leadership {
     const { kind, term } = question;
     if (kind === 'support') {
       const whom = this.#hearing.whom(now);
-      if (this.#isHeard(now) || (whom !== undefined && whom !== server))
+      if (this.isHeard(now) || (whom !== undefined && whom !== server))
         return answer({ kind: 'supported', term, isGiven: false, mark: own.durable });
       this.#hearing.supported(server, now);
     } else if (kind !== 'fetch' && term >= own.mark.term) this.#hearing.heard(server, now, this.#windowMs);

@@ -24,6 +24,7 @@ import type { Accounts } from '../users/accounts.ts';
 import { bulk } from './descriptions.ts';
 import { Sentinel, type SentinelOptions } from './sentinel.ts';
 import { sentinelInfo } from './sentinel-info.ts';
+import type { Topology } from './topology.ts';
 
 /** Longer than a failover takes, also if the leader has died with the master. */
 export const FAILOVER_WAIT_MS = 2_000;
@@ -43,6 +44,9 @@ const ABOUT_ITSELF: ReadonlySet<string> = new Set(['sentinel|help', 'sentinel|my
 
 const tooMany = new Failure(`LIMIT a Sentinel takes at most ${SUBSCRIPTIONS_MAX} subscriptions of a client`);
 
+/** What becomes of a question about the master. */
+type Verdict = 'answer' | 'wait' | 'hang-up';
+
 export interface SentinelDeskOptions extends Omit<SentinelOptions, 'publish'> {
   /** Of this port alone. */
   readonly accounts: Accounts;
@@ -60,8 +64,9 @@ export class SentinelDesk {
   readonly #connections = new Set<Connection>();
   /** Those whose question waits for the end of a failover. */
   readonly #waiting = new Set<Connection>();
-  /** Since the master is in doubt, until questions no longer wait for it. Cancels its timer. */
-  #endWait: (() => void) | undefined;
+  #verdict: Verdict = 'wait';
+  #cancelWait: (() => void) | undefined;
+  /** The master has been in doubt for `FAILOVER_WAIT_MS`. */
   #isWaitOver = false;
   #commands = 0;
 
@@ -88,25 +93,31 @@ export class SentinelDesk {
     return { queued: undefined, queuedBytes: 0, keptBytes: 0, ...this.#audience.standingOf(session) };
   }
 
-  /** Called whenever the topology may be another. Returns what becomes of a question about the master. */
-  refresh(): 'answer' | 'wait' | 'hang-up' {
-    const topology = this.#sentinel.refresh();
-    if (topology?.master.health === 'up') {
-      this.#endWait?.();
-      this.#endWait = undefined;
-      this.#isWaitOver = false;
-    } else if (!this.#isWaitOver) {
-      this.#endWait ??= this.#options.clock.after(FAILOVER_WAIT_MS, () => this.#onWaitOver());
-      return 'wait';
-    }
+  /** Called whenever the topology may be another. */
+  refresh(): void {
+    const before = this.#verdict;
+    this.#verdict = this.#verdictOn(this.#sentinel.refresh());
+    if (this.#verdict === before) return;
     for (const connection of this.#waiting) connection.letGo();
     this.#waiting.clear();
-    if (topology !== undefined) return 'answer';
+    if (this.#verdict !== 'hang-up') return;
     for (const connection of this.#connections) if (connection.subscriptions > 0) this.#hangUp(connection);
-    return 'hang-up';
+  }
+
+  #verdictOn(topology: Topology | undefined): Verdict {
+    if (topology?.master.health === 'up') {
+      this.#cancelWait?.();
+      this.#cancelWait = undefined;
+      this.#isWaitOver = false;
+      return 'answer';
+    }
+    if (this.#isWaitOver) return topology === undefined ? 'hang-up' : 'answer';
+    this.#cancelWait ??= this.#options.clock.after(FAILOVER_WAIT_MS, () => this.#onWaitOver());
+    return 'wait';
   }
 
   #onWaitOver(): void {
+    this.#cancelWait = undefined;
     this.#isWaitOver = true;
     this.refresh();
   }
@@ -157,7 +168,8 @@ export class SentinelDesk {
   #isHeld(connection: Connection, spec: CommandSpec): boolean {
     const isQuestion = spec.name === 'sentinel' && !ABOUT_ITSELF.has(connection.lastCommand);
     if (!isQuestion && !isSubscribe(spec)) return false;
-    const verdict = this.refresh();
+    this.refresh();
+    const verdict = this.#verdict;
     if (verdict === 'answer' || (verdict === 'wait' && !isQuestion)) return false;
     connection.holdBack();
     if (verdict === 'wait') this.#waiting.add(connection);

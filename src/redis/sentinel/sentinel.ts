@@ -72,9 +72,10 @@ export class Sentinel {
     const [before, after] = [this.#known, this.#options.topology()];
     this.#known = after ?? before;
     if (before === undefined || after === undefined) return after;
+    if (eventsBetween(before, after, '').length === 0) return after;
     const names = [...new Set([...this.names, ...this.#asked])];
     const events = names.flatMap((name) => eventsBetween(before, after, name));
-    if (events.length > 0) this.#options.clock.after(EVENTS_AFTER_MS, () => this.#publish(events));
+    this.#options.clock.after(EVENTS_AFTER_MS, () => this.#publish(events));
     return after;
   }
 

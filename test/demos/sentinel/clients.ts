@@ -92,10 +92,12 @@ function nodeRedis(site: Site, tally: Tally): void {
   const socket = { connectTimeout: TIMEOUT_MS };
   const client = createSentinel({
     ...{ name: 'mymaster', sentinelRootNodes: sentinelsOf(site) },
-    // It listens to one Sentinel only, which may be on the silent machine.
-    scanInterval: TIMEOUT_MS,
     nodeClientOptions: { password: site.password, socket },
-    sentinelClientOptions: { socket },
+    // It listens to one Sentinel only, which may be on the silent machine.
+    sentinelClientOptions: {
+      pingInterval: TIMEOUT_MS / 2,
+      socket: { ...socket, socketTimeout: 2 * TIMEOUT_MS },
+    },
   });
   client.on('error', (error) => tally.failed(messageOf(error)));
   void client.connect().then(() => work(client, tally));

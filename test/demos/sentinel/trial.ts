@@ -94,6 +94,7 @@ class Trial {
     if (isWanted('Socket.IO')) this.#socketIo = await SocketIo.start(site);
     if (isWanted('Socket.IO') && this.#socketIo === undefined) missing.push('Socket.IO');
     if (missing.length > 0) tell(`not installed, so left out: ${missing.join(', ')}`);
+    tell(`started, first answers after ms: ${textOf(await untilGoneOn(this.#tallies))}`);
     await this.#untilWhole();
   }
 
@@ -110,8 +111,7 @@ class Trial {
     const survivors = this.#tallies.filter((tally) => tally !== this.#plain.get(victim));
     const pausesMs = await untilGoneOn(survivors, struckAt);
     this.#rounds.push({ blow, pausesMs });
-    const pauses = [...pausesMs].map(([name, ms]) => `${name} ${ms}`);
-    tell(`${blow} of ${this.#idOf(victim)}, pauses in ms: ${pauses.join(', ')}`);
+    tell(`${blow} of ${this.#idOf(victim)}, pauses in ms: ${textOf(pausesMs)}`);
     this.#master = await masterAt(others);
     await this.#socketIo?.untilTogether(others);
     await victim.kill();
@@ -124,6 +124,7 @@ class Trial {
     const { host, port } = await masterAt(this.#site.servers);
     const redis = new Redis({ host, port, password: PASSWORD });
     for (const tally of this.#tallies) await tally.verify(redis);
+    redis.disconnect();
     return printReport(this.#rounds, this.#tallies);
   }
 
@@ -173,6 +174,9 @@ async function untilGoneOn(
   });
   return new Map(tallies.map((tally) => [tally.name, (tally.servedAfter(since) ?? from) - from]));
 }
+
+const textOf = (timesMs: ReadonlyMap<string, number>): string =>
+  [...timesMs].map(([name, ms]) => `${name} ${ms}`).join(', ');
 
 /** The Sentinels of these machines must agree on it. */
 async function masterAt(servers: readonly PiazzaServer[]): Promise<PiazzaServer> {
