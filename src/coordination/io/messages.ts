@@ -34,7 +34,10 @@ export class Messages {
   constructor({ leader, servers, ...options }: MessagesOptions) {
     const { meshName: name } = leader;
     const gateways = Math.max(0, servers - 1);
-    const mesh = name === undefined ? undefined : new MeshLinks({ name, gateways, ...options });
+    const mesh =
+      name === undefined
+        ? undefined
+        : new MeshLinks({ name, gateways, busyAt: () => leader.busyAt, ...options });
     const relay = new Relay(options.secret, {
       share: (message) => leader.publish(wordsOf(message)),
       isSecond: () => leader.elsewhere !== undefined,

@@ -15,6 +15,7 @@ import { idleClock, now } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Log } from '../../common/io/log.ts';
 import { isList, Simple } from '../../common/reply.ts';
+import { after, type Instant } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import { CONNECTION_REFUSED } from '../../redis/protocol/io/client-connection.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
@@ -26,7 +27,10 @@ import { PubSub, type PubSubOptions } from '../../redis/pubsub/pubsub.ts';
 import { dialListOf, type Place } from '../dial-list.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
-/** A slave may be silent for so much longer than a script may run. If it is dead, the view says so much sooner. */
+/**
+ * A slave may be silent for so much longer than a script may run, or than it is known to be busy. If it is dead, the view says so
+ * much sooner.
+ */
 const SLAVE_SLACK_MS = 5_000;
 
 /** How long a starting server waits for its first view, and then for gateways, before it takes subscriptions and messages. */
@@ -51,6 +55,8 @@ export interface MeshLinksOptions extends Pick<PubSubOptions, 'book' | 'settings
   readonly log: Log;
   /** How many gateways of coordination servers there should be, besides this one. */
   readonly gateways: number;
+  /** When a slave was last known to be busy with long work. */
+  readonly busyAt: () => Instant;
 }
 
 export class MeshLinks {
@@ -65,12 +71,13 @@ export class MeshLinks {
   #gateways: ReadonlyMap<string, Address> = new Map();
   #isClosed = false;
 
-  constructor({ name, book, settings, secret, log, gateways }: MeshLinksOptions) {
+  constructor({ name, book, settings, secret, log, gateways, busyAt }: MeshLinksOptions) {
     this.#name = name;
     this.#gatewaysExpected = gateways;
     this.pubsub = new PubSub({
       ...{ name, book, settings, log, after: idleClock.after },
       soon: (then) => void setImmediate(then),
+      isBusy: (peer) => !peer.startsWith(GATEWAY) && now() < after(busyAt(), SLAVE_SLACK_MS),
     });
     this.pubsub.expectPeers(() => this.#isListKnown);
     idleClock.after(VIEW_MS_MAX, () => this.pubsub.expectNoMore());

@@ -18,6 +18,7 @@
  *   3. A peer that was dropped hears which channels it has missed before it gets another message.
  *   4. A subscription that a dropped peer has not acknowledged ends when that peer is back.
  */
+import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';
 import { KINDS, type Listening, type Message } from '../session/channels.ts';
@@ -67,6 +68,8 @@ export interface MeshEvents extends Pick<Clock, 'after'> {
   allShared(): readonly Item[];
   /** `peers` or `isComplete` may have changed. */
   met(): void;
+  /** Whether the cluster says that this peer may be busy with long work, such as a script on a loaded machine (B2). */
+  isBusy(peer: string): boolean;
   /** For the log. */
   dropped(peer: string, why: string): void;
 }
@@ -338,7 +341,9 @@ export class Mesh {
   #onTick(peer: Peer): void {
     peer.silentMs = isAwaited(peer) ? peer.silentMs + TICK_MS : 0;
     const unlisted = peer.links.length === 0 ? REDIAL_MS_MAX : GATEWAY_PATIENCE_MS;
-    const patienceMs = this.#listed.get(peer.name) ?? unlisted;
+    const patienceMs = this.#events.isBusy(peer.name)
+      ? BUSY_WAIT_MS_MAX
+      : (this.#listed.get(peer.name) ?? unlisted);
     if (peer.silentMs > patienceMs) this.#drop(peer, `it has not answered for ${patienceMs} ms`);
   }
 

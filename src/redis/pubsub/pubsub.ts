@@ -16,7 +16,7 @@ import type { ScriptBook } from '../scripting/script-book.ts';
 import type { Listening, Message } from '../session/channels.ts';
 import type { Settings } from '../session/settings.ts';
 import { type Item, itemOf, numberIn } from './frames.ts';
-import { type Gap, Mesh } from './mesh.ts';
+import { type Gap, Mesh, type MeshEvents } from './mesh.ts';
 import { Receipt } from './receipt.ts';
 
 /** How much of the newest scripts a server gets that connects later. */
@@ -50,6 +50,7 @@ export interface PubSubOptions extends Pick<Clock, 'after'> {
   readonly name?: string;
   /** Runs `then` at the end of this turn. */
   readonly soon: (then: () => void) => void;
+  readonly isBusy?: MeshEvents['isBusy'];
   readonly book: ScriptBook;
   readonly settings: Settings;
   readonly log?: { info(text: string): void; warn(text: string): void };
@@ -68,11 +69,12 @@ export class PubSub {
   #eventsVersion = 0;
 
   constructor(options: PubSubOptions) {
-    const { soon, book, log } = options;
+    const { soon, book, log, isBusy = () => false } = options;
     this.#options = options;
     this.name = options.name;
     this.mesh = new Mesh({
       soon,
+      isBusy,
       after: (ms, then) => options.after(ms, then),
       deliver: (message) => void this.deliver(message),
       cutOff: (gap) => this.#cutOff(gap),

@@ -90,6 +90,7 @@ export class ClientServer {
     this.#mesh = new MeshLinks({
       ...{ name: meshNameOfSlave(self.slave, nonce), secret: options.secret, log: options.log },
       ...{ book: options.scripts.book, settings: options.configuration, gateways: options.gateways },
+      busyAt: () => runner.busyAt,
     });
     this.#mesh.pubsub.relaying = {
       isNeeded: () => this.#mesh.hasEarlier || this.commands.hasEarlierGateway,

@@ -17,6 +17,8 @@ export class Server {
   readonly pubsub: PubSub;
   readonly audience: Audience;
   isAlive = true;
+  /** The others, as far as the cluster says that they are busy. */
+  readonly busy = new Set<string>();
   readonly #soon: (() => void)[] = [];
   readonly #timers: (() => void)[] = [];
 
@@ -27,7 +29,8 @@ export class Server {
       return () => undefined;
     };
     const { book, settings } = this;
-    this.pubsub = new PubSub({ name, book, settings, after, soon: (then) => this.#soon.push(then) });
+    const isBusy = (peer: string): boolean => this.busy.has(peer);
+    this.pubsub = new PubSub({ name, isBusy, book, settings, after, soon: (then) => this.#soon.push(then) });
     this.audience = new Audience({ pubsub: this.pubsub, after, nowMs: () => 0, wantedEvents: () => '' });
   }
 

@@ -59,6 +59,16 @@ describe('the mesh', () => {
     expect([publisher.answers, listener.messages, listener.isCutOff]).to.deep.equal([[1], ['x'], false]);
   });
 
+  it('waits for two minutes at most while the cluster says that a server is busy', () => {
+    subscriber(b, 'SUBSCRIBE', 'news');
+    const publisher = new Client(a).say('PUBLISH', 'news', 'x');
+    a.busy.add(b.name);
+    world.pass(119_000, b);
+    expect(publisher.answers).to.deep.equal([]);
+    world.pass(2_000, b);
+    expect(publisher.answers).to.deep.equal([0]);
+  });
+
   it('does not count the subscribers of a server that dies, and keeps its own', () => {
     subscriber(b, 'SUBSCRIBE', 'news');
     const listener = subscriber(a, 'SUBSCRIBE', 'news');
