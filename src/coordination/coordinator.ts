@@ -22,6 +22,7 @@ import { ANSWERED_ONE_IN } from '../common/wire/datagram.ts';
 import { after, type Instant, sooner } from '../common/time.ts';
 import type { SlaveRecord, ViewChange } from '../common/view.ts';
 import { changesOf, checkInvariants as checkChronicle, isBehind } from './reporting/event-log.ts';
+import { noteCrossSlot } from './reporting/cross-slots.ts';
 import { closeAllOf } from './reporting/outages.ts';
 import { addReport, restart } from './reporting/reported-sum.ts';
 import { onGrowDropped, onGrown, onUnfit, plan } from './reconfiguration/director.ts';
@@ -127,6 +128,7 @@ function dispatch(state: State, input: Input): void {
       return onDurable(state);
     case 'order':
     case 'login-refused':
+    case 'cross-slot':
       return onGateway(state, input);
     case 'earlier-servers':
       state.upgrade.servers = input.names;
@@ -182,6 +184,7 @@ const hearing: Hearing = {
   'login-refused': (state, slave, { who }) => noteRefusedLogin(state, slave, who),
   // It comes back as an order (`io/front.ts`).
   functions: () => undefined,
+  'cross-slot': (state, _slave, news) => noteCrossSlot(state, news),
   'hand-over': handOver,
   'step-down': onStepDown,
   leaving: (state, slave) => bury(state, slave, 'it was stopped'),

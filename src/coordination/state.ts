@@ -20,6 +20,7 @@ import type {
   ToSlave,
   Wish,
 } from '../common/message/control.ts';
+import type { CrossSlot } from '../common/message/cross-slot.ts';
 import type { Change } from '../common/store/ordered-store.ts';
 import { type Traits, traits } from '../common/replication.ts';
 import { type Instant, LONG_AGO, type Stamp } from '../common/time.ts';
@@ -98,6 +99,7 @@ export type Input = Timed &
       }
     /** A client of the gateway has tried to log in with a wrong password. */
     | { readonly kind: 'login-refused'; readonly who: string }
+    | ({ readonly kind: 'cross-slot' } & CrossSlot)
     | { readonly kind: 'tick' }
   );
 

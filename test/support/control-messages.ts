@@ -101,6 +101,7 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
     }),
   }),
   fc.record({ ...kind('vetoing'), isOn: fc.boolean() }),
+  fc.record({ ...kind('cross-slot'), command: phrases, client: phrases }),
   fc.record(kind('hand-over')),
   fc.record(kind('step-down')),
   fc.record(kind('leaving')),

@@ -285,6 +285,7 @@ export type EventKind =
   | 'server-down'
   | 'server-up'
   | 'login-refused'
+  | 'cross-slot'
   | 'ordered';
 
 const phrase = text(Number.MAX_SAFE_INTEGER);

@@ -13,6 +13,7 @@ import type { Mark } from '../journal/votes.ts';
 import type { Instant } from '../time.ts';
 import type { Boot, Configuration, Member, ViewChange, WireView } from '../view.ts';
 import type { WriteTimes } from './trace.ts';
+import type { CrossSlot } from './cross-slot.ts';
 import type { DatabaseCount } from './database-count.ts';
 import type { UncertainCount } from './uncertain-count.ts';
 
@@ -174,6 +175,7 @@ export type FromSlave =
   | { readonly kind: 'login-refused'; readonly who: string }
   /** A client wants to change the libraries of functions. `change`: as JSON. The release before does not answer. */
   | { readonly kind: 'functions'; readonly number: number; readonly by: string; readonly change: string }
+  | ({ readonly kind: 'cross-slot' } & CrossSlot)
   /** The slave goes by the users and the functions of this version. */
   | { readonly kind: 'users-heard'; readonly version: number }
   /** The slave is going to stop, and asks to hand over its partitions first. */

@@ -6,8 +6,10 @@
  *     FUNCTIONS change   the same for the libraries of functions
  *     DUMP change        the same for the stage of a dump
  *     PROBE kind store   whether that server's machine is `ready`, or `safe` (`probes.ts`)
+ *     CROSSSLOT command client   for the events
  */
 import { dumpLoad } from '../../common/dump-load.ts';
+import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { flag, list, oneOf, REFUSED, text, union } from '../../common/wire/shape.ts';
 import { USERS_BYTES_MAX } from '../../common/message/control.ts';
@@ -33,6 +35,11 @@ export const errandOf = ({ kind, change }: SharedOrder): readonly Buffer[] => [
   Buffer.from(kind.toUpperCase()),
   Buffer.from(JSON.stringify(change)),
 ];
+
+export const CROSS_SLOT = 'CROSSSLOT';
+
+export const crossSlotErrandOf = ({ command, client }: CrossSlot): readonly Buffer[] =>
+  [CROSS_SLOT, command, client].map((text) => Buffer.from(text));
 
 /** Undefined: it is another errand, or invalid. */
 export function orderErrandIn([kind, json]: readonly Buffer[]): SharedOrder | undefined {

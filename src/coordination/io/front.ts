@@ -35,7 +35,7 @@ import { linesOf } from '../../redis/users/users.ts';
 import type { Refusal, SharedOrder } from '../membership/order.ts';
 import { patienceMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
-import { errandOf, orderErrandIn, refusalIn } from './errands.ts';
+import { crossSlotErrandOf, errandOf, orderErrandIn, refusalIn } from './errands.ts';
 import type { JournalDirectory } from './journal-store.ts';
 import type { Leader } from './leader.ts';
 import { Messages } from './messages.ts';
@@ -237,6 +237,7 @@ export class Front {
           info: () => observer.info(),
           slackMs: () => this.#slackMs,
           busyAt: () => leader.busyAt,
+          crossSlot: (news) => void this.admin(crossSlotErrandOf(news), 'the gateway'),
           uncertain: (what) => uncertain.note(what),
           linkChanged: (slave, isOpen, why) =>
             log.debug(isOpen ? `connected to ${slave}` : `no longer connected to ${slave}: ${why}`),

@@ -20,6 +20,7 @@ import { whyNotSafe } from '../reporting/probes.ts';
 import { statusPage } from '../reporting/status-page.ts';
 import { ringPictureOf, statusOf, waitingOf, whereOf } from '../reporting/status.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
+import { CROSS_SLOT } from './errands.ts';
 import type { Leader } from './leader.ts';
 import { PROBE, type Probe, Probes } from './probes.ts';
 
@@ -82,7 +83,14 @@ export class Observer {
 
   /** Answers `PIAZZA …`, and what only servers say (`errands.ts`). `args` begin with that word. `by`: who asks. */
   admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
-    if (textOf(args[0]) === PROBE) return this.#probes.answer(args.slice(1).map((word) => textOf(word)));
+    const first = textOf(args[0]);
+    if (first === PROBE) return this.#probes.answer(args.slice(1).map((word) => textOf(word)));
+    if (first !== CROSS_SLOT) return this.#piazza(args, by);
+    this.#runner.feed({ kind: 'cross-slot', command: textOf(args[1]), client: textOf(args[2]) });
+    return OK;
+  }
+
+  #piazza(args: readonly Buffer[], by: string): Reply | Promise<Reply> | undefined {
     const { view } = this.#runner.state;
     const name = textOf(args[1]).toUpperCase();
     switch (name) {

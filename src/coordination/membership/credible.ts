@@ -35,6 +35,7 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   vetoing: none,
   'users-heard': none,
   'login-refused': none,
+  'cross-slot': none,
   functions: none,
   'hand-over': none,
   'step-down': none,

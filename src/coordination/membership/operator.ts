@@ -31,11 +31,13 @@ import {
 } from '../state.ts';
 import { finishUpgrade } from './upgrade.ts';
 import { librariesText, noteRefusedLogin, orderUsers, usersText } from './users.ts';
+import { noteCrossSlot } from '../reporting/cross-slots.ts';
 import { orderVeto } from './veto.ts';
 
 /** What the gateway passes on. */
-export function onGateway(state: State, input: Input & { kind: 'order' | 'login-refused' }): void {
+export function onGateway(state: State, input: Input & { kind: 'order' | 'login-refused' | 'cross-slot' }): void {
   if (input.kind === 'order') onOrder(state, input);
+  else if (input.kind === 'cross-slot') noteCrossSlot(state, input);
   else noteRefusedLogin(state, 'the gateway', input.who);
 }
 

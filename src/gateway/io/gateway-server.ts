@@ -28,6 +28,7 @@ import type { Message } from '../../redis/session/channels.ts';
 import { clientNameOf } from '../../redis/session/client-line.ts';
 import { infoSections } from '../../redis/session/info.ts';
 import type { View } from '../../common/view.ts';
+import { CrossSlots } from '../cross-slots.ts';
 import { dialListOf } from '../dial-list.ts';
 import {
   COMMANDS_MAX,
@@ -105,6 +106,7 @@ class GatewayServer implements Gateway {
         return infoSections(process.facts(this.#server, all), [...own, ...callbacks.info()]);
       },
     });
+    this.#watchForCrossSlots();
     const areCopiesStrong = traits[options.settings.replication].isReadAnywhere;
     this.#isReadingCopies = areCopiesStrong || options.readFrom === 'any';
     const readFrom = this.#isReadingCopies ? 'any' : 'owner';
@@ -146,6 +148,14 @@ class GatewayServer implements Gateway {
       replies: (slave, replies) => this.#runner.feed({ kind: 'read-replies', slave, replies }),
       closed: (slave) => this.#runner.feed({ kind: 'read-link-closed', slave }),
     });
+  }
+
+  #watchForCrossSlots(): void {
+    const crossSlots = new CrossSlots();
+    this.#commands.desk.figures.onError = (client, args, error) => {
+      const news = crossSlots.newsOf(client, args, error, now());
+      if (news !== undefined) this.#options.callbacks.crossSlot?.(news);
+    };
   }
 
   get port(): number {

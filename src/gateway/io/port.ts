@@ -9,6 +9,7 @@ import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { RespHandler, RespLimits, RespServerOptions } from '../../redis/protocol/io/server.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import type { Latencies } from '../../common/latencies.ts';
+import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { PubSub } from '../../redis/pubsub/pubsub.ts';
 import type { Interpreter } from '../../redis/scripting/interpreter.ts';
@@ -43,6 +44,8 @@ export interface GatewayCallbacks {
   busyAt?(): Instant;
   /** For the log: a client is told that the outcome of a write is not known. */
   uncertain?(what: Uncertainty): void;
+  /** For the events: a client needs keys of several partitions together. */
+  crossSlot?(news: CrossSlot): void;
   /** For the log: a connection to a slave has opened or closed. */
   linkChanged?(slave: SlaveId, open: boolean, why: string): void;
 }

@@ -19,6 +19,7 @@ export const sumOverflows = new Failure('ERR increment or decrement would overfl
 
 export const sumNotFinite = new Failure('ERR increment would produce NaN or Infinity');
 
+export const nonLocalKey = new Failure('ERR Script attempted to access a non local key in a cluster node');
 export const crossSlot = new Failure("CROSSSLOT Keys in request don't hash to the same slot");
 
 export const tooLarge = fault('LIMIT');

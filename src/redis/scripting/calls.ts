@@ -7,6 +7,7 @@ import { EMPTY } from '../../common/empty.ts';
 import { type Key, key, keysIn } from '../../common/ids.ts';
 import { KeyMap } from '../../common/key-map.ts';
 import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
+import { nonLocalKey } from '../commands/errors.ts';
 import { checkCommand, keysOf } from '../commands/check.ts';
 import { databaseFrom } from '../commands/database.ts';
 import type { Draft } from '../commands/data/draft.ts';
@@ -19,7 +20,6 @@ const unknown = new Failure('ERR Unknown Redis command called from script');
 const wrongCount = new Failure('ERR Wrong number of args calling Redis command from script');
 const notAllowed = new Failure('ERR This Redis command is not allowed from script');
 const onlyReads = new Failure('ERR Write commands are not allowed from read-only scripts.');
-const elsewhere = new Failure('ERR Script attempted to access a non local key in a cluster node');
 
 const denials = {
   command: new Failure("ERR The user executing the script can't run this command or subcommand"),
@@ -86,7 +86,7 @@ export class Calls {
 
   #onData(spec: CommandSpec, args: readonly Buffer[], isWrite: boolean): Reply {
     if (isWrite && this.#options.isReadOnly) return onlyReads;
-    if (!this.#isOnNamed(spec, args) && !this.#reaches(spec, args)) return elsewhere;
+    if (!this.#isOnNamed(spec, args) && !this.#reaches(spec, args)) return nonLocalKey;
     const { refusalToGrow } = this.#options;
     if (refusalToGrow !== undefined && spec.grows && !this.#hasWritten) return refusalToGrow;
     this.#hasWritten ||= isWrite;

@@ -48,6 +48,17 @@ const CODES_MAX = 128;
 
 const MINUS = 0x2d;
 
+/** Enough to tell one error from another. */
+const ERROR_BYTES_READ = 80;
+
+/** Whose command it was. */
+export interface Caller {
+  readonly id: number;
+  readonly remoteAddress: string;
+  readonly name: string;
+  readonly user: { readonly name: string } | undefined;
+}
+
 export class CommandFigures {
   readonly #calls = new Float64Array(names.length);
   readonly #tookMs = new Float64Array(names.length);
@@ -57,6 +68,8 @@ export class CommandFigures {
   /** Keys that reads have found, and those that they have not. */
   hits = 0;
   misses = 0;
+  /** For a role that draws conclusions from the errors of its clients. */
+  onError: ((client: Caller, args: readonly Buffer[], text: string) => void) | undefined;
 
   addCall(place: number): void {
     add(this.#calls, place, 1);
@@ -66,17 +79,22 @@ export class CommandFigures {
     add(this.#tookMs, place, ms);
   }
 
-  /** A command was answered. `raw`: the answer, if it was encoded already. */
-  note(said: readonly Buffer[], tookMs: number, reply: Reply, raw: Buffer | undefined): void {
+  /** A command was answered. `raw`: the answer, if it was encoded already. Returns the beginning of its text if it is an error. */
+  note(said: readonly Buffer[], tookMs: number, reply: Reply, raw: Buffer | undefined): string | undefined {
     const args = commandIn(said);
     const place = placeOf(args);
-    const isError = raw === undefined ? reply instanceof Failure : raw[0] === MINUS;
-    if (isError && !this.#hasRun(place, args, codeOf(reply, raw))) return;
-    if (place === UNKNOWN) return;
+    const error = errorIn(reply, raw);
+    if (error !== undefined && !this.#hasRun(place, args, codeOf(error))) return error;
+    if (place === UNKNOWN) return error;
     this.addCall(place);
     this.addTime(place, tookMs);
+    if (error === undefined) this.#countKeys(place, args, reply, raw);
+    return error;
+  }
+
+  #countKeys(place: number, args: readonly Buffer[], reply: Reply, raw: Buffer | undefined): void {
     const finder = finderAt[place];
-    if (isError || finder === undefined) return;
+    if (finder === undefined) return;
     const found = raw === undefined ? finder.inReply(reply) : finder.inBytes(raw);
     if (found === undefined) return;
     this.hits += found;
@@ -141,8 +159,10 @@ function add(figures: Float64Array, place: number, more: number): void {
   figures[place] = (figures[place] as number) + more; // Every place is within the arrays.
 }
 
-/** The first word of an error. */
-function codeOf(reply: Reply, raw: Buffer | undefined): string {
-  const text = reply instanceof Failure ? reply.text : (raw?.toString('latin1', 1, 32) ?? '');
-  return /^[A-Z][A-Z0-9_]*(?= )/.exec(text)?.[0] ?? 'ERR';
+function errorIn(reply: Reply, raw: Buffer | undefined): string | undefined {
+  if (raw !== undefined) return raw[0] === MINUS ? raw.toString('latin1', 1, ERROR_BYTES_READ) : undefined;
+  return reply instanceof Failure ? reply.text : undefined;
 }
+
+/** The first word of an error. */
+const codeOf = (error: string): string => /^[A-Z][A-Z0-9_]*(?= )/.exec(error)?.[0] ?? 'ERR';

@@ -7,6 +7,7 @@ import type { User } from '../users/rights.ts';
 import { SERVER } from '../users/user.ts';
 import { type Denial, denialOfAbsent, denialOfOurs } from '../users/permission.ts';
 import { hostIn } from '../../common/address.ts';
+import { carriedBy } from '../commands/carried.ts';
 import { checkCommand } from '../commands/check.ts';
 import { type CommandSpec, specIn } from '../commands/registry.ts';
 import { isWord } from '../commands/word.ts';
@@ -21,12 +22,6 @@ interface Guest {
   readonly connection: Session & Patient;
   readonly transaction: Transaction;
 }
-
-/** Where the command begins in `PIAZZA TRACE command` and `PIAZZA ONCE writer number until command`. */
-const CARRIERS = [
-  ['trace', 2],
-  ['once', 5],
-] as const;
 
 /** With these words a server says that it is one. Whether that is true is checked elsewhere. */
 const GREETINGS = ['gateway', 'reader', 'relay'] as const;
@@ -95,10 +90,9 @@ export class Doorkeeper {
     const isFree = user?.mayDoAll === true && !this.#accounts.isLoading;
     if (isFree || GREETINGS.some((greeting) => isWord(word, greeting))) return undefined;
     if (user === undefined) return this.#accounts.whyNobody();
-    const [, from] = CARRIERS.find(([carrier]) => isWord(word, carrier)) ?? [];
-    if (from === undefined)
+    const carried = carriedBy(word, args);
+    if (carried === undefined)
       return this.#errorFor(guest, denialOfOurs(user, `piazza|${word.toString('latin1').toLowerCase()}`));
-    const carried = args.slice(from);
     const checked = checkCommand(carried);
     // What is wrong with it is said where it is run.
     return checked instanceof Failure ? undefined : this.refusalOf(guest, checked.spec, carried);

@@ -18,6 +18,7 @@ import type { Uncertainty } from '../../common/fault.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import { idleClock } from '../../common/io/clock.ts';
 import type { KeyChange } from '../../common/key-change.ts';
+import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import type { Log } from '../../common/io/log.ts';
 import { ProcessInfo } from '../../redis/session/io/process-info.ts';
 import { UncertainLog } from '../../common/io/uncertain-log.ts';
@@ -48,6 +49,7 @@ export interface ClientServerOptions extends Pick<
   /** How often this slave's store was started. */
   readonly boots: number;
   readonly changeLibraries: Coordination['changeLibraries'];
+  readonly crossSlot: (news: CrossSlot) => void;
   /** How many coordination servers with clients of their own there should be. */
   readonly gateways: number;
   readonly sockets: RespServerOptions['sockets'];
@@ -210,6 +212,7 @@ export class ClientServer {
           changeLibraries: (change, by) => coordination.changeLibraries(change, by),
           slackMs: () => coordination.facts.slackMs,
         }),
+        crossSlot: options.crossSlot,
         busyAt: () => runner.busyAt,
         commandsBeside: () => this.commands.desk.commandCount,
         info: () => this.#gatewaySections(),

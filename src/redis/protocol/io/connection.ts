@@ -498,7 +498,8 @@ export class RespConnection implements Holder {
   }
 
   #time({ args }: WireRequest, tookMs: number, reply: Reply, raw: Buffer | undefined): void {
-    this.figures?.note(args, tookMs, reply, raw);
+    const error = this.figures?.note(args, tookMs, reply, raw);
+    if (error !== undefined) this.figures?.onError?.(this, args, error);
     const { handler, limits } = this.#around;
     if (tookMs >= limits.slowMs) handler.slow?.(this, args, tookMs);
   }

@@ -1,0 +1,25 @@
+/**
+ * Tells operators of applications that need all their keys in one partition.
+ *
+ * Any client can cause this event, and it must not push others out of the log. So it is bounded by what the log itself holds,
+ * which also counts what earlier leaders have noted.
+ */
+import { type CrossSlot, withoutPorts } from '../../common/message/cross-slot.ts';
+import { note, type State } from '../state.ts';
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+
+const EACH_HOUR_MAX = 10;
+const EACH_DAY_MAX = 30;
+
+export function noteCrossSlot(state: State, { command, client }: CrossSlot): void {
+  const text =
+    `CROSSSLOT: ${command} of ${client} was refused, because its keys, or those of its transaction, are in different partitions. ` +
+    'Give keys that are used together the same {tag}, or use piazza-server, which by default has all keys in one partition';
+  const today = state.chronicle.events.filter(({ kind, at }) => kind === 'cross-slot' && state.wall - at < DAY_MS);
+  const lately = today.filter(({ at }) => state.wall - at < HOUR_MS);
+  if (today.length >= EACH_DAY_MAX || lately.length >= EACH_HOUR_MAX) return;
+  if (today.some((event) => withoutPorts(event.text) === withoutPorts(text))) return;
+  note(state, 'cross-slot', text, { level: 'warn' });
+}
