@@ -30,18 +30,24 @@ describe('a client whose keys are in different partitions', () => {
 
   it('is also one whose script reaches for another partition', () => {
     const error = `${nonLocalKey.text} script: 12ab, on @user_script:1.`;
-    expect(newsOf(new CrossSlots(), 'PIAZZA IN 5 PIAZZA ONCE w 1 9 evalsha 12ab 0', { error })).to.match(/^EVALSHA of/);
+    expect(newsOf(new CrossSlots(), 'PIAZZA IN 5 PIAZZA ONCE w 1 9 evalsha 12ab 0', { error })).to.match(
+      /^EVALSHA of/,
+    );
   });
 
   it('is told of once a minute, however many connections it opens', () => {
     const watch = new CrossSlots();
-    const told = Array.from({ length: 1_000 }, (_, id) => newsOf(watch, 'mset a 1 b 2', { id, at: id * 100 }));
+    const told = Array.from({ length: 1_000 }, (_, id) =>
+      newsOf(watch, 'mset a 1 b 2', { id, at: id * 100 }),
+    );
     expect(told.filter(Boolean)).to.have.length(2);
   });
 
   it('cannot flood the leader by changing its name', () => {
     const watch = new CrossSlots();
-    const told = Array.from({ length: 1_000 }, (_, id) => newsOf(watch, 'mset a 1 b 2', { id, name: `n${id}` }));
+    const told = Array.from({ length: 1_000 }, (_, id) =>
+      newsOf(watch, 'mset a 1 b 2', { id, name: `n${id}` }),
+    );
     expect(told.filter(Boolean)).to.have.length(10);
   });
 

@@ -35,7 +35,10 @@ import { noteCrossSlot } from '../reporting/cross-slots.ts';
 import { orderVeto } from './veto.ts';
 
 /** What the gateway passes on. */
-export function onGateway(state: State, input: Input & { kind: 'order' | 'login-refused' | 'cross-slot' }): void {
+export function onGateway(
+  state: State,
+  input: Input & { kind: 'order' | 'login-refused' | 'cross-slot' },
+): void {
   if (input.kind === 'order') onOrder(state, input);
   else if (input.kind === 'cross-slot') noteCrossSlot(state, input);
   else noteRefusedLogin(state, 'the gateway', input.who);

@@ -17,7 +17,9 @@ export function noteCrossSlot(state: State, { command, client }: CrossSlot): voi
   const text =
     `CROSSSLOT: ${command} of ${client} was refused, because its keys, or those of its transaction, are in different partitions. ` +
     'Give keys that are used together the same {tag}, or use piazza-server, which by default has all keys in one partition';
-  const today = state.chronicle.events.filter(({ kind, at }) => kind === 'cross-slot' && state.wall - at < DAY_MS);
+  const today = state.chronicle.events.filter(
+    ({ kind, at }) => kind === 'cross-slot' && state.wall - at < DAY_MS,
+  );
   const lately = today.filter(({ at }) => state.wall - at < HOUR_MS);
   if (today.length >= EACH_DAY_MAX || lately.length >= EACH_HOUR_MAX) return;
   if (today.some((event) => withoutPorts(event.text) === withoutPorts(text))) return;

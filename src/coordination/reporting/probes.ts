@@ -80,7 +80,7 @@ function whyInDoubt(state: State, contacts: Contacts): string | undefined {
 function whyAbsent(state: State, contacts: Contacts, slave: SlaveId): string | undefined {
   const session = state.sessions.get(slave);
   if (session?.isWelcome !== true) return `slave ${slave} is not registered`;
-  if (session.report?.isStopping === true) return `slave ${slave} is stopping`;
+  if (session.report?.isStopping === true || state.stopping.has(slave)) return `slave ${slave} is stopping`;
   return contacts.slaves.get(slave)?.isHeard === true ? undefined : `slave ${slave} does not answer`;
 }
 

@@ -7,7 +7,8 @@ const HOUR_MS = 3_600_000;
 const refuse = (bench: CoordinatorBench, client: string): unknown =>
   bench.feed({ kind: 'cross-slot', command: 'MSET', client });
 
-const eventsOf = ({ state }: CoordinatorBench) => state.chronicle.events.filter(({ kind }) => kind === 'cross-slot');
+const eventsOf = ({ state }: CoordinatorBench) =>
+  state.chronicle.events.filter(({ kind }) => kind === 'cross-slot');
 
 describe('the event of a CROSSSLOT', () => {
   it('names the command, the client and both remedies, also if the gateway is in a slave', () => {
