@@ -19,7 +19,7 @@ export const childrenSettings = {
     option: 'slave-ports',
     group: 'Slaves',
     what: 'the ports of these slaves, separated by commas, if not the next ones',
-    why: 'One for each slave of --with-slaves, in their order. Their peer ports are 10000 higher.',
+    why: 'One for each slave of --with-slaves, in their order, or a single 0 for all. Their peer ports are 10000 higher.',
   },
   restartAfterMs: {
     kind: 'integer',

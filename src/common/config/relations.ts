@@ -128,8 +128,7 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
   },
   {
     kind: 'complaint',
-    holds: ({ slavePorts, withSlaves }) =>
-      slavePorts === undefined || portsOf(slavePorts)?.length === withSlaves,
+    holds: (config) => slavePortsOf(config).length === config.withSlaves,
     otherwise: ({ slavePorts, withSlaves }) =>
       `--slave-ports ${slavePorts} must name one port for each slave of --with-slaves ${withSlaves}`,
   },
@@ -213,10 +212,10 @@ function portsOfCoordination(config: CoordinationConfig): readonly PortOption[] 
 
 /** The ports of the slaves that this server starts. 0: chosen by the system, as this server's own. */
 export function slavePortsOf({ port, withSlaves, slavePorts }: CoordinationConfig): readonly number[] {
-  if (slavePorts !== undefined) return portsOf(slavePorts) ?? [];
+  if (slavePorts !== undefined && slavePorts !== '0') return portsOf(slavePorts) ?? [];
   return Array.from({ length: withSlaves }, (_, index) => {
     const next = port + 1 + index;
-    return port === 0 || next > PORT_MAX ? 0 : next;
+    return port === 0 || slavePorts === '0' || next > PORT_MAX ? 0 : next;
   });
 }
 

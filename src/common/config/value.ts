@@ -72,7 +72,7 @@ const textForms: Readonly<Record<TextForm, { readonly wanted: string; matches(te
 
 /** The ports in a text such as `7001,7002`. Undefined if it is anything else. */
 export function portsOf(text: string): readonly number[] | undefined {
-  const ports = text.split(',').map((word) => wholeNumber(word, { min: 1, max: PORT_MAX }));
+  const ports = text.split(',').map((word) => wholeNumber(word, { min: 0, max: PORT_MAX }));
   return ports.every((port) => port !== undefined) ? ports : undefined;
 }
 

@@ -23,6 +23,12 @@ describe('relations', () => {
     expect(slave({})).to.deep.equal([]);
   });
 
+  it('let the system choose the port of each slave that is started, or of all', () => {
+    expect(coordination({ 'with-slaves': '3', 'slave-ports': '0,7005,0' })).to.deep.equal([]);
+    expect(coordination({ 'with-slaves': '3', 'slave-ports': '0' })).to.deep.equal([]);
+    expect(coordination({ 'with-slaves': '3', 'slave-ports': '7005' })[0]).to.contain('one port for each slave');
+  });
+
   it('want three heartbeats in a window', () => {
     expect(coordination({ heartbeat: '200', window: '600' })).to.deep.equal([]);
     expect(coordination({ heartbeat: '201' })[0]).to.match(/^--window 600 .* --heartbeat 201.* 603/);
