@@ -39,6 +39,12 @@ describe('a cluster with a coordination server that stands by', function () {
     await other.line('ready ');
     const addresses = [cluster.ports.port, port].map((each) => `${HOST}:${each}`);
     const client = await PiazzaClient.connect({ addresses, timeoutMs: 20_000 });
+    redis = new Redis({ host: HOST, port });
+    await redis.mset('a', 1, 'b', 2).catch(() => undefined);
+    await until('told of the CROSSSLOT at the standby', async () =>
+      (await client.events()).some(({ text }) => text.startsWith('CROSSSLOT: MSET of default')),
+    );
+    redis.disconnect();
     const counts = [0, 0, 0, 0, 0, 0, 0, 0];
     let isOver = false;
     const counting = counts.map(async (_, number) => {

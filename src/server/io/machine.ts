@@ -74,6 +74,7 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
   });
   return {
     stop: (why) => {
+      slave.announceStop();
       stopping.abort();
       service.stopping();
       return stopMachine(coordination, slave, why);

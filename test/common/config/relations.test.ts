@@ -26,7 +26,9 @@ describe('relations', () => {
   it('let the system choose the port of each slave that is started, or of all', () => {
     expect(coordination({ 'with-slaves': '3', 'slave-ports': '0,7005,0' })).to.deep.equal([]);
     expect(coordination({ 'with-slaves': '3', 'slave-ports': '0' })).to.deep.equal([]);
-    expect(coordination({ 'with-slaves': '3', 'slave-ports': '7005' })[0]).to.contain('one port for each slave');
+    expect(coordination({ 'with-slaves': '3', 'slave-ports': '7005' })[0]).to.contain(
+      'one port for each slave',
+    );
   });
 
   it('want three heartbeats in a window', () => {

@@ -3,8 +3,12 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { PiazzaClient } from '../../../src/client/client.ts';
+import { withServer } from '../../../src/client/cli/default-server.ts';
+import { settingsOf } from '../../../src/client/cli/settings.ts';
 import { statusText } from '../../../src/client/cli/status-text.ts';
+import { repliesTo } from '../../../src/client/io/replies.ts';
 import type { Status } from '../../../src/common/message/admin.ts';
+import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/piazza-servers.ts';
 import { until } from '../../support/program.ts';
 
@@ -21,7 +25,7 @@ async function untilSafe(server: PiazzaServer): Promise<void> {
   await until('safe', async () => (text = (await server.get('/safez')).text) === 'ok\n', { now: () => text });
 }
 
-describe('the probes of three machines', () => {
+describe('three machines with a ring', () => {
   let servers: readonly PiazzaServer[] = [];
   let leader: PiazzaServer;
   let standbys: readonly PiazzaServer[];
@@ -37,14 +41,46 @@ describe('the probes of three machines', () => {
 
   after(() => removeAll(servers));
 
-  it('succeed at the leader and at the standbys, and the status says the same', async () => {
+  it('are ready and safe, the leader like the standbys, and the status says the same', async () => {
     expect(await codesOf('/readyz', servers)).to.deep.equal([200, 200, 200]);
     const text = statusText(await statusAt(standbys[0]), (plain) => plain);
     expect(text.split('\n')[2]).to.equal('safe to lose any one machine');
     expect(text.match(/^[\d.:]+ +(leads|standby) +\S+ alive$/gm)).to.have.length(3);
   });
 
-  it('find at once that a machine stands still, before anybody suspects it', async () => {
+  it('have an event for a client with keys in several partitions, whichever machine it uses', async () => {
+    const clients = servers.map(
+      ({ host, port }, at) => new Redis({ host, port, connectionName: `app-${at}` }),
+    );
+    await Promise.allSettled([
+      clients[0].mset('a', 1, 'b', 2),
+      clients[1].multi().set('a', 1).incr('b').exec(),
+      clients[2].eval("return redis.call('get', 'b')", 1, 'a'),
+    ]);
+    let told: readonly string[] = [];
+    await until('three events', async () => {
+      told = String(await clients[0].call('PIAZZA', 'EVENTS')).match(/(?<=CROSSSLOT: ).*?\)/g) ?? [];
+      return told.length === 3;
+    }).finally(() => clients.forEach((client) => client.disconnect()));
+    expect(told.map((text) => text.replace(/ at \S+/, ''))).to.have.members([
+      'MSET of default (app-0)',
+      'INCR of default (app-1)',
+      'EVAL of default (app-2)',
+    ]);
+  });
+
+  it('are found by piazza-client if nobody listens at its first port', async () => {
+    const world = stringWorld(mapCluster(), { repliesTo });
+    const fallback = `${leader.host}:${leader.port}`;
+    const settings = {
+      ...(await settingsOf({}, world)),
+      addresses: [`${leader.host}:${leader.port + 1}`],
+      fallback,
+    };
+    expect((await withServer(settings, world)).addresses).to.deep.equal([fallback]);
+  });
+
+  it('are not safe once one stands still, before anybody suspects it', async () => {
     standbys[0].program.signal('SIGSTOP');
     const answers = Promise.all([
       codesOf('/safez', [leader, standbys[1]]),
@@ -82,7 +118,7 @@ describe('the probes of three machines', () => {
     );
   });
 
-  it('fail at the last machine, whose status says who is down', async () => {
+  it('are neither ready nor safe when one is left, whose status says who is down', async () => {
     const [last, ...others] = servers;
     await Promise.all(others.map((server) => server.kill()));
     expect([...(await codesOf('/readyz', [last])), ...(await codesOf('/safez', [last]))]).to.deep.equal([
