@@ -5,7 +5,7 @@
  *     none ─► claimed ─► loading ─► over
  *                └────────────────────▲
  *
- * Invariants
+ * Invariants (protocol S3)
  *   1. Only one machine ever claims it, and only that one takes it further. So no second dump is loaded, not even after FLUSHALL.
  *   2. From `claimed` until `over`, clients of every machine get LOADING. So half a dump is never served.
  *   3. Keys are written only at `loading`, which begins when the cluster had none although clients were kept out.

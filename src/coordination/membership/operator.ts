@@ -67,7 +67,7 @@ function textOf(order: Order): string {
     case 'functions':
       return librariesText(order.change);
     case 'dump':
-      return `its dump is ${order.change.stage}`;
+      return `set the stage of the dump to "${order.change.stage}"`;
     case 'forfeit':
       return `forfeit ${partitionsText(order.partitions.length)}`;
     case 'upgrade':

@@ -54,7 +54,7 @@ const secondsSince = (thenMs: number, nowMs: number): number =>
   Math.max(0, Math.floor((nowMs - thenMs) / 1_000));
 
 function flagsOf(
-  { subscriptions, readOnly }: Session,
+  { subscriptions, readOnly, remoteAddress }: Session,
   { isMonitor, isWaiting, queued, tracking }: Standing,
 ): string {
   const flags = [
@@ -63,6 +63,7 @@ function flagsOf(
     queued === undefined ? '' : 'x',
     isWaiting ? 'b' : '',
     tracking,
+    remoteAddress.startsWith('/') ? 'U' : '',
     readOnly ? 'r' : '',
   ].join('');
   return flags === '' ? 'N' : flags;

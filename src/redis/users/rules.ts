@@ -59,6 +59,8 @@ const SWITCHES: ReadonlyMap<string, Partial<Rules>> = new Map(
     nocommands: { commands: NONE },
     reset: NO_RULES,
     // About payloads of RESTORE and about selectors, which Piazza does not have.
+    // Valkey 9.1 writes it into every line. Here every user has all databases.
+    alldbs: {},
     ...{ 'sanitize-payload': {}, 'skip-sanitize-payload': {}, clearselectors: {} },
   }),
 );

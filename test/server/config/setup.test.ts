@@ -199,7 +199,7 @@ describe('the setup of piazza-server', () => {
     });
 
     it('keeps requirepass beside other users, unless a line defines default', () => {
-      expect(linesOf('user a on ">b c" ~* +get\nrequirepass p')).to.deep.equal([
+      expect(linesOf('user a on ">b c" ~* alldbs +get\nrequirepass p')).to.deep.equal([
         `user a on #${hash('b c')} ~* resetchannels -@all +get`,
         `user default on #${hash('p')} ~* &* +@all`,
       ]);

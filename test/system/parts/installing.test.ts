@@ -3,7 +3,16 @@
  * repository, from which npm builds the package itself. The repository is this one, as it was committed.
  */
 import { execFile, spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
@@ -14,6 +23,7 @@ import packageLock from '../../../package-lock.json' with { type: 'json' };
 import { freePort } from '../../support/free-port.ts';
 import { PATIENCE_MS, until } from '../../support/program.ts';
 import { guardGroup } from '../../support/session.ts';
+import { hasTool, toolOutput } from '../../support/tools.ts';
 
 const run = promisify(execFile);
 
@@ -28,6 +38,32 @@ await piazza.close();
 `;
 
 const TYPES = ['--strict', '--module', 'nodenext', '--target', 'es2023', '--types', 'node'];
+
+const DEBIAN_CONF = '/etc/redis/redis.conf';
+
+function hasDebianRedis(): boolean {
+  try {
+    accessSync(DEBIAN_CONF, constants.R_OK);
+    return hasTool('redis-cli');
+  } catch {
+    return false;
+  }
+}
+
+/** The file makes it a daemon, so the command returns when it is ready. */
+async function expectStartWithDebianConf(home: string): Promise<void> {
+  const [pidfile, logfile] = [join(home, 'redis.pid'), join(home, 'redis.log')];
+  const places = ['--port', '0', '--dir', join(home, 'data'), '--pidfile', pidfile, '--logfile', logfile];
+  const { stdout } = await run(join(home, 'node_modules/.bin/piazza-server'), [DEBIAN_CONF, ...places]);
+  const [, port = ''] = /^ready port=(\d+)/.exec(stdout) ?? [];
+  try {
+    expect(await toolOutput('redis-cli', ['-p', port, 'incr', 'visits'])).to.equal('1\n');
+    expect(readFileSync(logfile, 'utf8')).to.include('a new cluster');
+  } finally {
+    process.kill(Number(readFileSync(pidfile, 'utf8')), 'SIGTERM');
+    await until('stopped', () => !existsSync(pidfile));
+  }
+}
 
 interface Listed {
   readonly version?: string;
@@ -71,7 +107,7 @@ describe('a package that is installed', function () {
   for (const [way, origin] of [
     ['npm-pack', packed],
     ['git', () => Promise.resolve(`git+file://${process.cwd()}`)],
-  ] as const)
+  ] as const) {
     it(`has the versions that were tested, and works: ${way}`, async () => {
       const home = join(dir, way);
       mkdirSync(home);
@@ -106,4 +142,10 @@ describe('a package that is installed', function () {
         process.kill(-(server.pid ?? 0), 'SIGTERM');
       }
     });
+
+    // In the folder of the test before.
+    (hasDebianRedis() ? it : it.skip)(`starts with the redis.conf of Debian: ${way}`, () =>
+      expectStartWithDebianConf(join(dir, way)),
+    );
+  }
 });

@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { expect } from 'chai';
 
 import { readCommandLine } from '../../../src/common/config/io/command-line.ts';
+import { readServerCommandLine } from '../../../src/server/config/io/command-line.ts';
 import { programFile } from '../../support/program.ts';
 import { hasTool, runTool } from '../../support/tools.ts';
 import { type UnitFile, unitFiles, valuesOf } from '../../support/unit-files.ts';
@@ -21,8 +22,19 @@ const REST_OF_STOP_S = 8;
 const DOCKER = '/usr/bin/docker';
 const CLIENT = '/usr/local/bin/piazza-client';
 
-const serverOf = (program: string): 'slave-server' | 'coordination-server' =>
-  program.endsWith('slave-server') ? 'slave-server' : 'coordination-server';
+const serverOf = (program: string) =>
+  (['piazza-server', 'slave-server'] as const).find((name) => program.endsWith(name)) ??
+  'coordination-server';
+
+/** Throws if the program would not start with these words. The file of Redis need not be there. */
+function configOf({ program, args }: ServiceFile): object {
+  const server = serverOf(program);
+  const outcome =
+    server === 'piazza-server' ? readServerCommandLine(args.slice(1), {}) : readCommandLine(server, args, {});
+  if (outcome.kind === 'setup') return outcome.setup.config;
+  if (outcome.kind !== 'config') throw new Error(JSON.stringify(outcome));
+  return outcome.config;
+}
 
 const presentFor = (program: string): string => {
   if (program === DOCKER) return process.execPath;
@@ -38,25 +50,33 @@ const files = unitFiles.map((file): ServiceFile => {
 const servers = files.filter(({ program }) => program.endsWith('-server'));
 
 describe('service files in docs/operating.md', () => {
-  it('are there for both servers, for a container, and for a backup each night', () => {
+  it('are there for all servers, for a container, and for a backup each night', () => {
     const programs = files.map(({ program }) => program.replace('/usr/local/bin/', ''));
-    expect(programs).to.deep.equal(['coordination-server', 'slave-server', DOCKER, 'piazza-client', '']);
+    expect(programs).to.deep.equal([
+      'piazza-server',
+      'coordination-server',
+      'slave-server',
+      DOCKER,
+      'piazza-client',
+      '',
+    ]);
+  });
+
+  it('give a new cluster a password, without which it would turn away the clients of other machines', () => {
+    const [coordination] = servers.filter(({ program }) => serverOf(program) === 'coordination-server');
+    expect(coordination?.args).to.include('--password-file');
   });
 
   for (const file of servers) {
-    const { name, program, args } = file;
-    const server = serverOf(program);
+    const { name } = file;
 
     it(`give options that there are: ${name}`, () => {
-      const outcome = readCommandLine(server, args, {});
-      expect(outcome, JSON.stringify(outcome)).to.have.property('config');
+      expect(configOf(file)).to.have.property('dir');
     });
 
     it(`give time enough for a stop: ${name}`, () => {
-      const outcome = readCommandLine(server, args, {});
-      if (outcome.kind !== 'config') throw new Error(JSON.stringify(outcome));
-      const { config } = outcome;
-      const drainMs = 'drainTimeoutMs' in config ? config.drainTimeoutMs : 0;
+      const config = configOf(file);
+      const drainMs = 'drainTimeoutMs' in config ? Number(config.drainTimeoutMs) : 0;
       expect(Number(valuesOf(file, 'TimeoutStopSec')[0])).to.be.at.least(drainMs / 1_000 + REST_OF_STOP_S);
     });
   }
