@@ -42,6 +42,10 @@ const LIBRARIES: readonly (readonly [what: string, remark: string])[] = [
     'Celery 5.2, `django-redis` 5.2, the cache, locks and queues of Laravel 8',
     'with `--partitions 1`, and a database in the URL',
   ],
+  [
+    'Aedes, arq, bee-queue, Bottleneck, ccache, channels_redis, django-cacheops, Docker registry, Flask-Caching, HAProxy, huey, iredis, limits, node-resque, RSMQ, rspamd, SeaweedFS, Socket.IO, Symfony, tooz, Traefik, twemproxy, Valkey GLIDE, webdis',
+    'at `piazza-server`, also with three machines',
+  ],
   ['`prometheus-redis-exporter`', 'at the gateway and at each slave'],
 ];
 
@@ -113,6 +117,7 @@ const REDIS_TESTS = `Redis 7.0's own tests pass at \`piazza-server\`, and with \
 | coroutines or \`string.dump\` in Lua | its Lua is its own, and scripts of packages do without them |
 | the commands of a script in \`MONITOR\` | they run at a slave, as parts of one write |
 | a client that waits to have its element before the next command of who brought it, or from the first of several keys that are filled at once | its server asks for it a moment later, key by key |
+| that no key expires during \`CLIENT PAUSE\` | it holds only clients |
 | the event \`new\` | a plain \`SET\` would have to read the key first |
 | a message about a changed key exactly once, behind the \`OK\`, or not at all with \`NOLOOP\` | [caches](#caches-at-clients) are told early, and rather too often |
 | the insides of Redis: buffers in \`CLIENT LIST\`, \`REFCOUNT\`, \`IDLETIME\`, hidden settings, the number of scripts in \`INFO\`, the order of a large hash | Piazza is built differently |

@@ -15,7 +15,7 @@ export const scripting: readonly Row[] = [
   write('eval', run, 'Run a script', {
     ...writing,
     remark:
-      'an error that ends the script undoes it; all its keys must be in one partition, declared or not; it is undone after 5 s of processor time (`--script-time-limit`), and other clients wait for it instead of hearing `BUSY`; it can call commands on keys, those about all keys that `MULTI` takes, and `TIME`, `PUBLISH`, `SPUBLISH`, `PUBSUB`, `INFO`, `COMMAND`, `SLOWLOG`, `SELECT`, `PING`, `ECHO`',
+      'an error that ends the script undoes it; all its keys must be in one partition, declared or not; it is undone after 5 s of processor time (`--script-time-limit`), and other clients wait for it instead of hearing `BUSY`; it can call commands on keys, those about all keys that `MULTI` takes, and `TIME`, `PUBLISH`, `SPUBLISH`, `PUBSUB`, `INFO`, `COMMAND`, `SLOWLOG`, `SELECT`, `PING`, `ECHO`. As in Valkey, `redis` is also called `server`',
   }),
   write('evalsha', run, 'Run a script that the server knows', writing),
   read('eval_ro', look, 'Run a script that only reads', { shaped: true }),
