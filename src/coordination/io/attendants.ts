@@ -87,6 +87,10 @@ export class Attendants {
     return this.#known.get(link)?.place;
   }
 
+  get stores(): readonly StoreId[] {
+    return [...this.#known.values()].map(({ place }) => place.store);
+  }
+
   /** Where clients find the others. */
   get fronts(): readonly ServerFront[] {
     return [...this.#known.values()].map(({ front }) => front);

@@ -9,7 +9,7 @@
 import { randomBytes } from 'node:crypto';
 
 import { type Address, formatAddress } from '../../common/address.ts';
-import type { SlaveId } from '../../common/ids.ts';
+import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { now } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Log } from '../../common/io/log.ts';
@@ -19,9 +19,11 @@ import { proverOf } from '../../common/io/store-key.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import type { OwnDirectory } from '../../common/journal/io/own-directory.ts';
 import type { Keeper } from '../../common/journal/keeper.ts';
+import { areMajority } from '../../common/journal/votes.ts';
 import { attendanceClaim } from '../../common/message/claims.ts';
 import type { Attendance, FromServer, ServerPorts } from '../../common/message/servers.ts';
 import { PROTOCOL } from '../../common/wire/protocol.ts';
+import { MEMBERS_MAX } from '../../common/wire/sound.ts';
 import { meshNameOfGateway } from '../../gateway/io/mesh-links.ts';
 import type { Company, Leadership } from '../leading/leadership.ts';
 import { TOO_OLD } from '../membership/versions.ts';
@@ -71,6 +73,8 @@ export class Colleagues {
   readonly #others: OtherServers;
   /** Why servers that have come here were refused. */
   readonly #strangers = new Set<string>();
+  /** The slaves that run in the process of another server, and its directory. */
+  readonly #besides = new Map<SlaveId, StoreId>();
   #isLed = false;
   /** The version of the users by which this server goes. */
   #users = 0;
@@ -123,9 +127,19 @@ export class Colleagues {
     return this.#others.company;
   }
 
-  /** The addresses of those that cannot be reached. */
-  get absent(): readonly string[] {
-    return this.#others.absent;
+  /** The addresses of those that cannot be reached, and by these the slaves in the same processes. */
+  get absent(): { readonly addresses: readonly string[]; readonly beside: ReadonlyMap<string, SlaveId> } {
+    const { absent } = this.#others;
+    const beside = new Map<string, SlaveId>();
+    for (const [slave, own] of this.#besides)
+      for (const [address, store] of absent) if (store === own) beside.set(address, slave);
+    return { addresses: [...absent.keys()], beside };
+  }
+
+  /** Whether the others that are here have a majority of the votes. After a restart, one of the two links comes later. */
+  get areMajority(): boolean {
+    const here = new Set([...this.attendants.stores, ...this.#others.stores]);
+    return areMajority(this.#options.keeper.mark.lists, (keeper) => here.has(keeper));
   }
 
   get listed(): readonly ListedServer[] {
@@ -181,6 +195,8 @@ export class Colleagues {
       { attendance: message, machine, name: serverName(formatAddress(place)) },
       now(),
     );
+    if (message.beside !== undefined && this.#besides.size < MEMBERS_MAX)
+      this.#besides.set(message.beside, place.store);
     this.#others.meet(place.store, place);
   }
 

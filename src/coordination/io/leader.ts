@@ -310,6 +310,11 @@ export class Leader {
       this.#options.links().send(link, { kind: 'refused', why, isFinal: false, leader: server });
   }
 
+  /** Whether the other servers could lead the cluster without this one. */
+  get isDispensable(): boolean {
+    return this.#colleagues.areMajority;
+  }
+
   /** What changes of the cluster wait for. */
   get trouble(): string | undefined {
     return this.elsewhere === undefined ? this.#leadership.trouble : undefined;
@@ -355,7 +360,7 @@ export class Leader {
   }
 
   #noteAbsent(): void {
-    this.#runner?.feed({ kind: 'absent-servers', addresses: this.#colleagues.absent });
+    this.#runner?.feed({ kind: 'absent-servers', ...this.#colleagues.absent });
   }
 
   closed(link: LinkId): void {

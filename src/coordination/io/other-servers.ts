@@ -105,8 +105,13 @@ export class OtherServers {
   }
 
   /** The addresses of servers whose link has ended, and of those in the list that have never answered. */
-  get absent(): readonly string[] {
-    return [...this.#absent.keys()];
+  get absent(): ReadonlyMap<string, StoreId | undefined> {
+    return this.#absent;
+  }
+
+  /** The directories of those to which there is a link. */
+  get stores(): readonly StoreId[] {
+    return [...this.#others.values()].flatMap(({ link, store }) => (link && store) ?? []);
   }
 
   get listed(): readonly ListedServer[] {

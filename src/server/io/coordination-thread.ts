@@ -71,6 +71,10 @@ export class CoordinationThread implements Coordination {
     return this.#call({ kind: 'dump', change });
   }
 
+  async isDispensable(): Promise<boolean> {
+    return (await this.#call({ kind: 'is-dispensable' })) === 'yes';
+  }
+
   async stop(why: string): Promise<void> {
     await this.#call({ kind: 'stop', why });
   }

@@ -43,6 +43,8 @@ async function answerOf(server: CoordinationServer, call: Call): Promise<string 
       return front.changeLibraries(call.change, call.by);
     case 'dump':
       return front.changeDump(call.change);
+    case 'is-dispensable':
+      return server.isDispensable ? 'yes' : 'no';
     case 'stop':
       await server.stop(call.why);
       return undefined;

@@ -77,7 +77,7 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
       slave.announceStop();
       stopping.abort();
       service.stopping();
-      return stopMachine(coordination, slave, why);
+      return stopMachine({ coordination, slave, boundMs: config.drainTimeoutMs, log }, why);
     },
   };
 }

@@ -1,12 +1,46 @@
-/** Stops the two parts of a machine. */
-import type { Running } from '../../common/io/process.ts';
+/**
+ * Stops the two parts of a machine, in the order that costs the cluster least (protocol F8).
+ *
+ *     the others can go on    the slave steps down ─► clients are closed ─► the slave ─► the coordination server
+ *     they cannot                                     clients are closed ─► the coordination server ─► the slave
+ *
+ * In the second case nobody may be left to take this slave out of its partitions. Otherwise the newest data would be on one
+ * machine only, and the other two could not go on when they are the first to come back.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { now } from '../../common/io/clock.ts';
+import type { Log } from '../../common/io/log.ts';
+import type { RunningSlave } from '../../slave/io/slave-process.ts';
 import type { CoordinationThread } from './coordination-thread.ts';
 
-export async function stopMachine(
-  coordination: CoordinationThread,
-  slave: Running,
-  why: string,
-): Promise<void> {
+const LOOK_MS = 10;
+
+export interface Stopped {
+  readonly coordination: Pick<CoordinationThread, 'isDispensable' | 'stop'>;
+  readonly slave: Pick<RunningSlave, 'stepDown' | 'hasSteppedDown' | 'dismissClients' | 'close'>;
+  /** The longest wait for the slave to step down; 0: it does not try. */
+  readonly boundMs: number;
+  readonly log: Pick<Log, 'warn'>;
+}
+
+export async function stopMachine(machine: Stopped, why: string): Promise<void> {
+  const { coordination, slave } = machine;
+  await stepDown(machine);
+  await slave.dismissClients();
+  const { hasSteppedDown } = slave;
+  if (hasSteppedDown) await slave.close();
   await coordination.stop(why);
-  await slave.stop(why);
+  if (!hasSteppedDown) await slave.close();
+}
+
+/** Other machines may be stopping, too. So the majority is checked until the end. */
+async function stepDown({ coordination, slave, boundMs, log }: Stopped): Promise<void> {
+  if (boundMs === 0 || !(await coordination.isDispensable())) return;
+  slave.stepDown();
+  for (const end = now() + boundMs; now() < end; await pause(LOOK_MS))
+    if (slave.hasSteppedDown || !(await coordination.isDispensable())) return;
+  log.warn(
+    `stopping without a hand-over, which took longer than ${boundMs} ms: the others fail over instead`,
+  );
 }

@@ -19,6 +19,8 @@ export type Call =
   | { readonly kind: 'users'; readonly request: UsersRequest; readonly by: string }
   | { readonly kind: 'libraries'; readonly change: LibrariesChange; readonly by: string }
   | { readonly kind: 'dump'; readonly change: DumpLoad }
+  /** The answer is `yes` if the other servers could lead the cluster without this one. */
+  | { readonly kind: 'is-dispensable' }
   | { readonly kind: 'stop'; readonly why: string };
 
 export interface ToThread {
