@@ -12,6 +12,7 @@
  *   1. A client's open commands are all direct, or all forwarded. It is held back until it can change its way.
  *   2. After a refusal nothing more of the client is handed to the slave, until the refused commands are forwarded.
  *   3. A refused command is not forwarded if the slave has done a later one. Its client hears the refusal.
+ *   4. A read behind a refusal counts as refused, whatever it has found: it may lack what the refused command will do.
  */
 import { fault, refusalIn } from '../common/fault.ts';
 import { invariant } from '../common/invariant.ts';
@@ -22,7 +23,7 @@ import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import type { Protocol } from '../redis/protocol/writer.ts';
 import type { DeskConnection, Finish } from '../redis/session/front-desk.ts';
 import type { Answering, LocalClient, LocalSlave } from '../redis/session/local-slave.ts';
-import type { OwnerStep, Queued, Transaction } from '../redis/session/transaction.ts';
+import type { OwnerStep, Queued } from '../redis/session/transaction.ts';
 import type { User } from '../redis/users/rights.ts';
 import { after, completed } from './tickets.ts';
 
@@ -34,10 +35,15 @@ export type Asker = Pick<
 
 export type Work = Queued | { readonly step: OwnerStep; readonly finish: Finish | undefined };
 
+/** Who can answer a command. `member`: at the port for reads, a copy can. */
+export type Need = 'gateway' | 'owner' | 'member';
+
 export interface DirectHost {
   readonly slave: LocalSlave;
-  /** Forwards what the slave has refused. */
-  forward(asker: Asker, work: Work): void;
+  /** Forwards what the slave has refused. Returns false if it must wait for what was forwarded before. */
+  forward(asker: Asker, work: Work): boolean;
+  /** Whether the client caches what it reads. The owner reports a change before a copy has it, so it must read there. */
+  isCaching(connection: DeskConnection): boolean;
 }
 
 /** A command that the slave has, with what its connection was set to when it came. */
@@ -45,11 +51,14 @@ interface Attempt extends Pick<Asker, 'database' | 'protocol' | 'user'> {
   readonly number: number;
   readonly work: Work;
   readonly ticket: Ticket;
+  /** As long as that of the connection is this, the client has sent nothing behind it. */
+  readonly nextAnswer: number;
 }
 
 interface Refused {
   readonly attempt: Attempt;
-  readonly refusal: Failure;
+  /** What the client hears if it is not forwarded. */
+  readonly reply: Reply;
 }
 
 const TRYAGAIN = fault('TRYAGAIN');
@@ -57,15 +66,17 @@ const TRYAGAIN = fault('TRYAGAIN');
 const isRefusal = (reply: Reply): reply is Failure =>
   reply instanceof Failure && refusalIn(reply.text) !== undefined;
 
+const isMoved = (reply: Reply): boolean => reply instanceof Failure && refusalIn(reply.text) === 'MOVED';
+
+const isRead = (work: Work): boolean =>
+  'step' in work ? work.step.kind === 'watch' : work.spec.kind === 'read';
+
 /** One client. To the slave it is the client's connection. */
 export class Direct implements Answering {
   readonly #connection: DeskConnection;
-  readonly #transaction: Transaction;
   readonly #host: DirectHost;
   readonly #local: LocalClient;
   #isDirect = false;
-  /** A slave remembers watched keys for the way on which they were watched. */
-  #isWatchDirect = false;
   /** How many of its commands are not answered, on either way. */
   #open = 0;
   #isHeldBack = false;
@@ -77,16 +88,15 @@ export class Direct implements Answering {
   #work: Work | undefined;
   #ticket: Ticket | undefined;
 
-  constructor(connection: DeskConnection, transaction: Transaction, host: DirectHost) {
+  constructor(connection: DeskConnection, host: DirectHost) {
     this.#connection = connection;
-    this.#transaction = transaction;
     this.#host = host;
     this.#local = host.slave.clientOf(this);
   }
 
   /** At the main port, READONLY changes nothing. */
   get readOnly(): boolean {
-    return this.#connection.isForReads;
+    return this.#connection.isForReads && !this.#host.isCaching(this.#connection);
   }
 
   get database(): number {
@@ -105,18 +115,12 @@ export class Direct implements Answering {
     return this.#connection.nextAnswer;
   }
 
-  /**
-   * Chooses the way for the next command. Returns true if the client is held back for that. `isForwarded`: only the gateway
-   * knows how to do it.
-   */
-  mustWait(isForwarded: boolean): boolean {
-    this.#isHeldBack = !this.#turn(!isForwarded && this.#isDirectWanted());
+  /** Chooses the way for the next command. Returns true if the client is held back for that. */
+  mustWait(need: Need): boolean {
+    const isDirect = need !== 'gateway' && this.#host.slave.serves(need === 'member' && this.readOnly);
+    this.#isHeldBack = !this.#turn(isDirect);
     if (this.#isHeldBack) this.#connection.holdBack();
     return this.#isHeldBack;
-  }
-
-  #isDirectWanted(): boolean {
-    return this.#transaction.isWatching ? this.#isWatchDirect : this.#host.slave.serves(this.readOnly);
   }
 
   /** Returns whether the next command can take that way. */
@@ -135,7 +139,6 @@ export class Direct implements Answering {
   }
 
   transaction(step: OwnerStep, finish: Finish | undefined): boolean {
-    if (step.kind === 'watch') this.#isWatchDirect = this.#isDirect;
     if (!this.#isDirect) return false;
     this.#work = { step, finish };
     this.#local.transaction(step);
@@ -144,8 +147,8 @@ export class Direct implements Answering {
 
   /** For a client that is blocked, and cannot be held back any more. */
   ask(work: Queued, ticket: Ticket): boolean {
-    this.#turn(this.#isDirectWanted());
-    if (!this.#isDirect) return false;
+    this.#turn(this.#host.slave.serves(false));
+    if (!this.#isDirect && this.#refused.length === 0) return false;
     this.#work = work;
     this.#ticket = ticket;
     if (this.#refused.length > 0) this.reply(TRYAGAIN);
@@ -160,7 +163,7 @@ export class Direct implements Answering {
     announce: (args: readonly Buffer[], size: number) => void,
   ): boolean {
     return this.#local.takeInPlace(input, (args, size) => {
-      if (this.readOnly || !this.#isDirectWanted() || !this.#turn(true)) return false;
+      if (this.#connection.isForReads || !this.#host.slave.serves(false) || !this.#turn(true)) return false;
       this.#work = { spec, args };
       announce(args, size);
       return true;
@@ -179,7 +182,8 @@ export class Direct implements Answering {
   }
 
   reply(reply: Reply): void {
-    const isPlain = this.#ticket === undefined && this.#work !== undefined && 'spec' in this.#work;
+    const isAlone = this.#open === 0 && this.#ticket === undefined;
+    const isPlain = isAlone && this.#work !== undefined && 'spec' in this.#work;
     if (!isPlain || isRefusal(reply)) return this.defer().answer(reply);
     this.#work = undefined;
     this.#connection.reply(reply);
@@ -188,22 +192,27 @@ export class Direct implements Answering {
   defer(): Ticket {
     const work = this.#work;
     invariant(work !== undefined, 'the slave answers a command once');
-    const { database, protocol, user } = this.#connection;
     const ticket = this.#ticket ?? this.#connection.defer();
-    const attempt = { number: (this.#attempts += 1), work, ticket, database, protocol, user };
+    const { database, protocol, user, nextAnswer } = this.#connection;
+    const attempt = { number: (this.#attempts += 1), work, ticket, database, protocol, user, nextAnswer };
     this.#work = this.#ticket = undefined;
     this.#open += 1;
     return {
       answer: (reply) => {
-        if (isRefusal(reply)) this.#refused.push({ attempt, refusal: reply });
+        if (isRefusal(reply) || this.#isReadBehindRefusal(attempt)) this.#refused.push({ attempt, reply });
         else this.#done(attempt).answer(reply);
         this.#close();
       },
       answerRaw: (raw) => {
-        this.#done(attempt).answerRaw(raw);
+        if (this.#isReadBehindRefusal(attempt)) this.#refused.push({ attempt, reply: TRYAGAIN });
+        else this.#done(attempt).answerRaw(raw);
         this.#close();
       },
     };
+  }
+
+  #isReadBehindRefusal({ number, work }: Attempt): boolean {
+    return isRead(work) && this.#refused.some(({ attempt }) => attempt.number < number);
   }
 
   #done(attempt: Attempt): Ticket {
@@ -219,25 +228,28 @@ export class Direct implements Answering {
     else this.#letGo();
   }
 
+  /** What has to wait is forwarded when the others are answered. */
   #forwardRefused(): void {
+    if (this.#refused.length === 0 || this.#open > 0) return;
     const refused = this.#refused.sort((a, b) => a.attempt.number - b.attempt.number);
-    if (refused.length === 0) return;
-    this.#refused = [];
-    this.#isDirect = this.#isWatchDirect = false;
-    // An answer may make a blocked client ask again at once. That must come behind all of these.
     const givenUp = refused.filter(({ attempt }) => this.#hasLeft || attempt.number < this.#lastDone);
-    for (const { attempt } of refused.slice(givenUp.length))
-      this.#host.forward(this.#askerOf(attempt), attempt.work);
-    for (const { attempt, refusal } of givenUp)
-      finishing(attempt).answer(refusalIn(refusal.text) === 'MOVED' ? TRYAGAIN : refusal);
-    this.#letGo();
+    this.#isDirect = false;
+    const left = refused.slice(givenUp.length);
+    const waiting = left.findIndex(({ attempt }) => !this.#host.forward(this.#askerOf(attempt), attempt.work));
+    this.#refused = this.#refused.slice(givenUp.length + (waiting === -1 ? left.length : waiting));
+    // An answer may make a blocked client ask again at once. That must come behind all of these.
+    for (const { attempt, reply } of givenUp) finishing(attempt).answer(isMoved(reply) ? TRYAGAIN : reply);
+    if (this.#refused.length === 0) this.#letGo();
   }
 
-  #askerOf({ database, protocol, user, ticket }: Attempt): Asker {
+  #askerOf({ database, protocol, user, ticket, nextAnswer }: Attempt): Asker {
+    const connection = this.#connection;
     return {
-      ...{ id: this.#connection.id, database, protocol, user },
-      // Equal to nothing: the client may have sent more since.
-      nextAnswer: NaN,
+      ...{ id: connection.id, database, protocol, user },
+      // Equal to nothing once the client has sent more.
+      get nextAnswer() {
+        return connection.nextAnswer === nextAnswer ? nextAnswer : NaN;
+      },
       reply: (reply) => ticket.answer(reply),
       defer: () => ticket,
     };

@@ -70,7 +70,7 @@ import { allByName, byName, type Known, placeOf } from './scripts.ts';
 import { machinesIn, NO_MACHINES } from './standalone.ts';
 import type { Forward } from './state.ts';
 import { after, completed, holding, numbered, onlyAnswer, withNulls } from './tickets.ts';
-import { Way } from './way.ts';
+import { Way, type WayHost } from './way.ts';
 
 interface GatewayClient extends Client {
   readonly connection: Connection;
@@ -128,11 +128,18 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   #routed: Routed[] = [];
   #isStopping = false;
   readonly #ways = new Map<number, Way>();
+  readonly #wayHost: WayHost | undefined;
 
   constructor(host: GatewayHost, options: GatewayCommandsOptions) {
     this.#host = host;
     this.#options = options;
     this.desk = new FrontDesk(this, options);
+    const direct: WayHost['direct'] = options.local && {
+      slave: options.local,
+      forward: (asker, work) => this.#again(asker, work),
+      isCaching: (connection) => this.desk.tracking.marksOf(connection) !== '',
+    };
+    this.#wayHost = options.isStandalone === true ? { kept: { open: 0 }, direct } : undefined;
   }
 
   readonly #errands: ErrandHost = {
@@ -175,9 +182,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
       () => this.#options.partitions,
       () => (this.#isBelowLevel4 ? EARLIER_TRANSACTION_LIMITS : TRANSACTION_LIMITS),
     );
-    const { isStandalone, local } = this.#options;
-    const host = local && { slave: local, forward: (asker: Asker, work: Work) => this.#again(asker, work) };
-    const way = isStandalone === true ? new Way(connection, transaction, host) : undefined;
+    const way = this.#wayHost && new Way(connection, transaction, this.#wayHost);
     if (way !== undefined) this.#ways.set(connection.id, way);
     return { connection, transaction, isServer: false, way };
   }
@@ -205,8 +210,8 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   }
 
   batchTaken({ connection }: GatewayClient): void {
-    this.#options.local?.listen(this.desk.audience.wantsChanges);
     this.#handOver(connection.id);
+    this.#options.local?.listen(this.desk.audience.wantsChanges);
   }
 
   #handOver(client: number): void {
@@ -232,7 +237,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
 
   /** A client that asks for changes must wait until the slaves report them. */
   mustWait({ connection, way }: GatewayClient, spec: CommandSpec, args: readonly Buffer[]): boolean {
-    if (way?.mustWait(spec) === true) return true;
+    if (way?.mustWait(spec, args) === true) return true;
     const { relay } = this.#host;
     if (relay.isListening || !asksForChanges(spec, args)) return false;
     if (relay.listen(() => connection.letGo())) return false;
@@ -241,7 +246,10 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   }
 
   onKeys({ connection, way }: GatewayClient, spec: CommandSpec, request: Request): void {
-    if (way?.direct?.command(spec, request.args) === true) return;
+    if (way?.direct?.command(spec, request.args) !== true) this.#onForwarded(connection, way, spec, request);
+  }
+
+  #onForwarded(connection: Asker, way: Way | undefined, spec: CommandSpec, request: Request): void {
     const step = way?.transactionFor({ spec, args: request.args, database: connection.database });
     if (step === undefined) return this.#onKeys(connection, spec, request);
     this.#onStep(connection, step, (ticket) =>
@@ -250,10 +258,13 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   }
 
   /** Forwards what the slave in this process has refused. */
-  #again(asker: Asker, work: Work): void {
+  #again(asker: Asker, work: Work): boolean {
+    const way = this.#ways.get(asker.id);
+    if (way?.mayForward(work) === false) return false;
     if ('step' in work) this.#onTransaction(asker, work.step, work.finish);
-    else this.#onKeys(asker, work.spec, requestOf(work.args));
+    else this.#onForwarded(asker, way, work.spec, requestOf(work.args));
     this.#handOver(asker.id);
+    return true;
   }
 
   #onKeys(connection: Asker, spec: CommandSpec, request: Request): void {
@@ -291,7 +302,8 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   }
 
   onTransaction({ connection, way }: GatewayClient, step: OwnerStep, finish: Finish | undefined): void {
-    if (way?.direct?.transaction(step, finish) !== true) this.#onTransaction(connection, step, finish);
+    const whole = way?.finishOf(step, finish) ?? finish;
+    if (way?.direct?.transaction(step, whole) !== true) this.#onTransaction(connection, step, whole);
   }
 
   #onTransaction(connection: Asker, step: OwnerStep, finish: Finish | undefined): void {
@@ -497,6 +509,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     { spec, args }: Queued,
     { split, around }: PassingOn,
   ): void {
+    if (connection.isForReads && spec.kind === 'write') return connection.reply(readOnlyReplica);
     if (isScript(spec)) {
       const head = words.slice(0, words.length - args.length);
       return this.#onScript(connection, head, { spec, args }, { split, around });

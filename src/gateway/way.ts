@@ -1,63 +1,89 @@
 /** The way of one client's commands at a gateway that stands for one Redis: direct (`direct.ts`) or forwarded (`open-reads.ts`). */
+import { causeOf } from '../common/fault.ts';
 import { slot } from '../common/ids.ts';
-import { OK } from '../common/reply.ts';
+import { Failure, OK } from '../common/reply.ts';
 import { isFlush } from '../redis/commands/data/flush.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
-import type { DeskConnection } from '../redis/session/front-desk.ts';
+import type { DeskConnection, Finish } from '../redis/session/front-desk.ts';
 import type { OwnerStep, Queued, Transaction } from '../redis/session/transaction.ts';
-import { Direct, type DirectHost } from './direct.ts';
-import { OpenReads } from './open-reads.ts';
-import { isUncertain } from './refusal.ts';
+import { Direct, type DirectHost, type Need, type Work } from './direct.ts';
+import { type KeptCount, OpenReads } from './open-reads.ts';
 import type { Routed } from './route.ts';
 
-export class Way {
+export interface WayHost {
+  readonly kept: KeptCount;
   /** Undefined if there is no slave in this process. */
+  readonly direct: DirectHost | undefined;
+}
+
+export class Way {
   readonly direct: Direct | undefined;
   readonly #reads: OpenReads;
   readonly #transaction: Transaction;
+  /** Of the command in hand: its spec if it reads a few values, and whether its answer is just OK. */
+  #read: CommandSpec | undefined;
+  #isPlainSet = false;
 
-  constructor(connection: DeskConnection, transaction: Transaction, host: DirectHost | undefined) {
-    this.direct = host && new Direct(connection, transaction, host);
-    this.#reads = new OpenReads(connection);
+  constructor(connection: DeskConnection, transaction: Transaction, { kept, direct }: WayHost) {
+    this.direct = direct && new Direct(connection, direct);
+    this.#reads = new OpenReads(connection, kept);
     this.#transaction = transaction;
   }
 
   /** Holds the client back, and returns true, if this command must wait for earlier ones. */
-  mustWait(spec: CommandSpec): boolean {
+  mustWait(spec: CommandSpec, args: readonly Buffer[]): boolean {
     const { kind, name } = spec;
-    if (this.#transaction.isOpen) return name === 'exec' && this.#waits(false, true);
-    if (kind === 'ring') return this.#waits(true, isFlush(spec));
-    if (kind === 'read') return this.#waits(false, false);
-    return (kind === 'write' || name === 'watch') && this.#waits(false, true);
+    this.#take(spec, args);
+    if (this.#transaction.isOpen) return name === 'exec' && this.#waits('owner', true);
+    if (kind === 'ring') return this.#waits('gateway', isFlush(spec));
+    if (kind === 'read') return this.#waits('member', false);
+    return (kind === 'write' || name === 'watch') && this.#waits('owner', true);
   }
 
   /** The same for `PIAZZA …`, which may carry any command. */
   mustWaitToForward(): boolean {
-    return this.#waits(true, true);
+    this.#take();
+    return this.#waits('gateway', true);
   }
 
-  #waits(isForwarded: boolean, isWrite: boolean): boolean {
-    return this.direct?.mustWait(isForwarded) === true || (isWrite && this.#reads.holdsWrite());
+  /** Whether what the slave in this process has refused may be forwarded now. */
+  mayForward(work: Work): boolean {
+    if ('step' in work) this.#take();
+    else this.#take(work.spec, work.args);
+    return ('spec' in work && work.spec.kind === 'read') || this.#reads.mayWrite;
+  }
+
+  #take(spec?: CommandSpec, args?: readonly Buffer[]): void {
+    this.#read = spec?.kind === 'read' && !spec.lists ? spec : undefined;
+    this.#isPlainSet = spec?.name === 'set' && args?.length === 3;
+  }
+
+  #waits(need: Need, isWrite: boolean): boolean {
+    return this.direct?.mustWait(need) === true || (isWrite && this.#reads.holdsWrite());
   }
 
   /** The transaction in which a read is forwarded; undefined if it goes as it is. */
   transactionFor(read: Queued): OwnerStep | undefined {
-    const { kind, lists } = read.spec;
-    if (kind !== 'read' || lists || !this.#reads.isWriting) return undefined;
+    if (!this.#reads.isNumbered(read.spec)) return undefined;
     return { kind: 'execute', slot: slot(0), commands: [read], watches: [] };
   }
 
-  /** Notes a command that is forwarded. */
+  /** A WATCH that is lost with its owner is like one that came just before the failover: its EXEC will do nothing. */
+  finishOf({ kind }: OwnerStep, finish: Finish | undefined): Finish | undefined {
+    if (kind !== 'watch' || finish === undefined) return finish;
+    return (theirs) => {
+      if (!(theirs instanceof Failure) || causeOf(theirs.text) === undefined) return finish(theirs);
+      this.#transaction.loseWatches();
+      return OK;
+    };
+  }
+
+  /** Notes that the command in hand is forwarded. */
   forwarded(routed: Routed, ticket: Ticket): Ticket {
-    const isWatch = routed.kind === 'single' && routed.isWatch === true;
-    const told = isWatch ? surelyWatching(ticket) : ticket;
-    return this.#reads.forwarded('write' in routed && routed.write, this.direct?.forwarded(told) ?? told);
+    const counted = this.direct?.forwarded(ticket) ?? ticket;
+    const isWrite = 'write' in routed && routed.write;
+    const noted = isWrite ? this.#reads.write(counted, !this.#isPlainSet) : this.#reads.read(counted);
+    return this.#read === undefined ? noted : this.#reads.measuring(this.#read, noted);
   }
 }
-
-/** A WATCH that is lost with its owner is like one that came just before the failover: its EXEC will do nothing. */
-const surelyWatching = (ticket: Ticket): Ticket => ({
-  answer: (reply) => ticket.answer(reply),
-  answerRaw: (raw) => (isUncertain(raw) ? ticket.answer(OK) : ticket.answerRaw(raw)),
-});

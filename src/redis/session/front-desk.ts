@@ -449,7 +449,10 @@ export class FrontDesk<C extends Client> implements Surroundings {
       return true;
     }
     const all = step.kind === 'watch' ? undefined : step.all;
-    const finish = all && this.audience.finishOf(connection, all, (each) => this.#replyTo(client, each));
+    const finish =
+      step.kind === 'watch'
+        ? (theirs: Reply) => transaction.onWatched(step.watch, theirs)
+        : all && this.audience.finishOf(connection, all, (each) => this.#replyTo(client, each));
     if (step.kind === 'alone') connection.reply(finish?.([]));
     else if (finish !== undefined && all?.some(isSelect) === true) this.#finishFirst(client, step, finish);
     else this.#role.onTransaction(client, step, finish);

@@ -12,7 +12,7 @@ import { fault } from '../../common/fault.ts';
 import { type Key, key, keysIn, type Slot, SLOTS } from '../../common/ids.ts';
 import { KeyMap } from '../../common/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { Failure, isList, OK, type Reply, Simple } from '../../common/reply.ts';
+import { Failure, isList, NO_LIST, OK, type Reply, Simple } from '../../common/reply.ts';
 import { keysOf, slotOfKeys } from '../commands/check.ts';
 import { crossSlot } from '../commands/errors.ts';
 import { helpOf } from '../commands/help.ts';
@@ -54,6 +54,13 @@ export type Step =
     }
   /** None of these commands needs an owner. */
   | { readonly kind: 'alone'; readonly all: readonly Queued[] };
+
+interface Watch {
+  readonly number: number;
+  isRefused: boolean;
+  /** A later WATCH of its keys was answered OK. So it stays their WATCH, also if it is refused. */
+  isReliedOn: boolean;
+}
 
 /** The steps that the owner of the slot carries out. */
 export type OwnerStep = Step & { readonly kind: 'watch' | 'execute' };
@@ -133,10 +140,10 @@ export class Transaction {
   #selected: number | undefined;
   /** The slot of the first key, watched ones included. */
   #slot: Slot | undefined;
-  #watches: number[] = [];
-  /** Each watched key, with the number of the first WATCH that named it. */
-  #watched = new KeyMap<number>();
+  /** Each watched key, with the first WATCH that named it and was not refused. */
+  #watched = new KeyMap<Watch>();
   #watchedWeight = 0;
+  #isWatchLost = false;
 
   /** `partitions`: how many the cluster has, as far as that is known. */
   constructor(partitions: () => number = () => SLOTS, limits = (): TransactionLimits => TRANSACTION_LIMITS) {
@@ -147,10 +154,6 @@ export class Transaction {
   /** Whether the client has sent MULTI, and its commands are queued. */
   get isOpen(): boolean {
     return this.#commands !== undefined;
-  }
-
-  get isWatching(): boolean {
-    return this.#watches.length > 0;
   }
 
   get queued(): readonly Queued[] {
@@ -189,6 +192,18 @@ export class Transaction {
   /** A command was refused. If a transaction is open, its EXEC will fail. */
   spoil(): void {
     this.#isBroken = this.#isOpen;
+  }
+
+  /** The owner's reply to a WATCH. After an error, its keys may be watched again. */
+  onWatched(number: number, theirs: Reply): Reply {
+    if (theirs instanceof Failure)
+      for (const watch of this.#watched.values()) watch.isRefused ||= watch.number === number && !watch.isReliedOn;
+    return theirs;
+  }
+
+  /** The client takes keys for watched that may not be, so its EXEC must do nothing. */
+  loseWatches(): void {
+    this.#isWatchLost = this.#watched.size > 0;
   }
 
   /** Whether commands are being queued: after MULTI and before its end. */
@@ -244,7 +259,7 @@ export class Transaction {
     this.#isBroken = false;
     this.#selected = undefined;
     this.#slot = undefined;
-    this.#watches = [];
+    this.#isWatchLost = false;
     this.#watched = new KeyMap();
     this.#watchedWeight = 0;
   }
@@ -273,19 +288,26 @@ export class Transaction {
     const weight = fresh.reduce((sum, key) => sum + watchWeightOf(key), this.#watchedWeight);
     if (weight > WATCHED_MAX) return reply(tooManyWatched);
     this.#watchedWeight = weight;
-    for (const key of fresh) this.#watched.set(key, number);
-    if (fresh.length > 0) this.#watches.push(number);
-    // If all keys are watched already, the first number is used again. The WATCH is only repeated in case the first one
-    // was refused.
-    const watch = fresh.length > 0 ? number : (this.#watched.get(keys[0] ?? ('' as Key)) ?? number);
-    return { kind: 'watch', watch, slot: this.#slot, database, keys: args.slice(1) };
+    // A key that is watched already keeps its first WATCH. Another owner would take what it holds now for what it held then.
+    const unwatched = keys.filter((key) => this.#watched.get(key)?.isRefused !== false);
+    const watch = { number, isRefused: false, isReliedOn: false };
+    for (const key of unwatched) this.#watched.set(key, watch);
+    if (unwatched.length === 0) return this.#watchAgain(keys);
+    return { kind: 'watch', watch: number, slot: this.#slot, database, keys: args.slice(1) };
+  }
+
+  #watchAgain(keys: readonly Key[]): Step {
+    for (const watch of keys.map((key) => this.#watched.get(key))) if (watch) watch.isReliedOn = true;
+    return reply(OK);
   }
 
   #execute(): Step {
-    const [commands, slot, watches, isBroken] = [this.#commands, this.#slot, this.#watches, this.#isBroken];
+    const [commands, slot, isBroken, isLost] = [this.#commands, this.#slot, this.#isBroken, this.#isWatchLost];
+    const watches = [...new Set(this.#watched.values())].map(({ number }) => number);
     this.#clear();
     if (commands === undefined) return reply(execAlone);
     if (isBroken) return reply(aborted);
+    if (isLost) return reply(NO_LIST);
     const onKeys = commands.filter(isOnKeys);
     if (onKeys.length === 0 && slot === undefined) return { kind: 'alone', all: commands };
     const all = onKeys.length === commands.length ? {} : { all: commands };

@@ -30,6 +30,7 @@
  */
 import { UNTIL_MS_MAX } from '../../redis/commands/once.ts';
 import { uncertain } from '../../common/fault.ts';
+import { ANSWER_BYTES_MAX, ANSWERS_MIN } from '../../common/kept-answers.ts';
 import { NO_LIST, OK, type Reply, Simple } from '../../common/reply.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import { encodeReply, weightOf } from '../../redis/protocol/writer.ts';
@@ -76,15 +77,6 @@ interface Account extends Lines {
   bytes: number;
   longBytes: number;
 }
-
-/**
- * An account keeps at least so many answers, and at most twice as many. A gateway seldom has more writes to one partition
- * on their way.
- */
-const ANSWERS_MIN = 512;
-
-/** Longer answers are kept only if they have taken something away. */
-const ANSWER_BYTES_MAX = 1_024;
 
 /**
  * Answers of up to 64 KiB that have taken something away may cost so much for each gateway, and for all clients together. As much of the

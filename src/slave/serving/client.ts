@@ -28,7 +28,8 @@ export class Client<Connection extends Answering = Answering> {
   /** What is run when it has none. */
   afterwards: (() => void)[] = [];
   readonly transaction: Transaction;
-  readonly watches = new Watches();
+  /** The gateway in this process has one for all its links and clients. */
+  watches = new Watches();
   readonly scripts = new LinkScripts();
 
   /** `partitions`: how many the cluster has, for transactions. */

@@ -8,6 +8,7 @@ import { Client } from './client.ts';
 import type { DataCommands, DataHost } from './data-commands.ts';
 import { PlainReads } from './plain-reads.ts';
 import { PlainWrites } from './plain-writes.ts';
+import { Watches } from './transaction.ts';
 import type { Transactions } from './transactions.ts';
 
 const ONLY = partition(0);
@@ -23,6 +24,8 @@ interface Parts {
 
 export class LocalClients implements LocalSlave {
   wantsChanges = false;
+  /** Also those of the gateway's links to this slave, since WATCH may come on one way and EXEC on the other. */
+  readonly watches = new Watches();
   readonly #parts: Parts;
   readonly #writes: PlainWrites;
 
@@ -44,6 +47,7 @@ export class LocalClients implements LocalSlave {
     const { data, transactions, allowFlush } = this.#parts;
     const client = new Client(connection);
     client.mayFlush = allowFlush;
+    client.watches = this.watches;
     return {
       command: (spec, args) => data.take(client, spec, args),
       transaction: (step) => transactions.take(client, step),

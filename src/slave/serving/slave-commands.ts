@@ -28,7 +28,7 @@ import { tellsOwners, viewCommand } from '../../redis/commands/cluster-commands.
 import { databasesOf, hasEarlier } from '../../redis/commands/database.ts';
 import { flushRefusal, isFlush } from '../../redis/commands/data/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../../redis/commands/errand.ts';
-import { noView, wrongArity } from '../../redis/commands/errors.ts';
+import { noView, textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { partitionIn } from '../../redis/commands/place-words.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import { numberedWriteIn } from '../../redis/commands/once.ts';
@@ -466,6 +466,8 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     client.mayFlush = rest.some((one) => isWord(one, 'flush'));
     client.connection.user = SERVER;
     if (client.connection.open !== undefined) client.connection.open.isForMany = true;
+    if (sender !== undefined && this.#state.config.self.store.startsWith(textOf(rest[0])))
+      client.watches = this.local.watches;
     if (sender !== undefined) client.order ??= new LinkOrder(sender);
     else if (greeting === 'reader') client.connection.readOnly = true;
     else this.#relays.add(client.connection);

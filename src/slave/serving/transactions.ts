@@ -57,7 +57,7 @@ export class Transactions {
   }
 
   take(client: Client, step: OwnerStep, finish?: Finish): void {
-    if (step.kind === 'watch') this.#watch(client, step);
+    if (step.kind === 'watch') this.#watch(client, step, finish);
     else this.#execute(client, step, finish);
   }
 
@@ -88,7 +88,7 @@ export class Transactions {
     return { partition: partitionOf(slot, this.#state.view?.settings.partitions ?? 1), slot };
   }
 
-  #watch(client: Client, { watch, slot, database = 0, keys: args }: Watch): void {
+  #watch(client: Client, { watch, slot, database = 0, keys: args }: Watch, finish?: Finish): void {
     const keys = args.map((name) => keyIn(database, key(name)));
     const read: Read = (_, held): Reply => {
       client.watches.keep(
@@ -97,7 +97,7 @@ export class Transactions {
       );
       return OK;
     };
-    this.#data.ask(client, { keys, args, run: { kind: 'read', read }, grows: false, ...this.#placeOf(slot) });
+    this.#data.ask(client, { keys, args, run: { kind: 'read', read }, grows: false, ...this.#placeOf(slot) }, finish);
   }
 
   #execute(client: Client, { slot, commands: queued, watches }: Execute, finish?: Finish): void {

@@ -104,7 +104,7 @@ describe('WATCH', () => {
     expect(textOf(said(transaction, 'WATCH {t}other'))).to.match(
       /^LIMIT a connection can watch at most 10000 keys/,
     );
-    expect(said(transaction, 'WATCH {t}0')?.kind, 'it is watched already').to.equal('watch');
+    expect(textOf(said(transaction, 'WATCH {t}0')), 'it is watched already').to.equal('OK');
     const step = said(transaction, 'MULTI', 'SET {t}a 1', 'EXEC');
     expect(step?.kind === 'execute' && step.watches.length).to.equal(WATCHED_MAX);
     expect(said(transaction, 'WATCH {t}other')?.kind).to.equal('watch');
@@ -117,8 +117,29 @@ describe('WATCH', () => {
   });
 
   it('counts from the first time on that a key is named', () => {
-    const step = said(new Transaction(), 'GET x', 'WATCH {t}a', 'WATCH {t}b', 'WATCH {t}b {t}a');
-    expect(step).to.include({ kind: 'watch', watch: 2 });
+    const transaction = new Transaction();
+    expect(textOf(said(transaction, 'GET x', 'WATCH {t}a', 'WATCH {t}b', 'WATCH {t}b {t}a'))).to.equal('OK');
+    expect(said(transaction, 'MULTI', 'EXEC')).to.deep.include({ watches: [1, 2] });
+  });
+
+  it('that was refused counts until all its keys are watched again', () => {
+    const watchesAfter = (...lines: readonly string[]): unknown => {
+      const transaction = new Transaction();
+      said(transaction, 'WATCH {t}a {t}b');
+      transaction.onWatched(0, new Failure('TRYAGAIN'));
+      const step = said(transaction, 'GET x', ...lines, 'MULTI', 'EXEC');
+      return step?.kind === 'execute' && step.watches;
+    };
+    expect(watchesAfter()).to.deep.equal([0]);
+    expect(watchesAfter('WATCH {t}a')).to.have.members([0, 1]);
+    expect(watchesAfter('WATCH {t}a {t}b')).to.deep.equal([1]);
+  });
+
+  it('that was refused is not replaced if a repetition was answered OK meanwhile', () => {
+    const transaction = new Transaction();
+    said(transaction, 'WATCH a', 'WATCH a');
+    transaction.onWatched(0, new Failure('TRYAGAIN'));
+    expect(said(transaction, 'GET x', 'WATCH a', 'MULTI', 'EXEC')).to.deep.include({ watches: [0] });
   });
 
   it('matters also where nothing else is done', () => {

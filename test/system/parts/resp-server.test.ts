@@ -328,6 +328,18 @@ for (const kind of SOCKETS)
         expect(await second.hear(7)).to.equal('$1\r\na\r\n');
       });
 
+      it('unanswered of clients does not stop the link of a gateway, which may bring the same commands', async () => {
+        await serve({ processRequestBytesMax: 10_000 });
+        const link = await join();
+        link.send(['ECHO', 'a']);
+        await link.hear(7);
+        for (const { open } of server.connections.values()) open.isForMany = true;
+        (await join()).send(['LATER', 'x'.repeat(10_000)]);
+        await handed(2);
+        link.send(['ECHO', 'b']);
+        expect(await link.hear(14)).to.equal('$1\r\na\r\n$1\r\nb\r\n');
+      });
+
       it('unanswered of one that leaves makes room for the others', async () => {
         await serve({ processRequestBytesMax: 10_000 });
         const [first, second] = [await join(), await join()];

@@ -528,8 +528,10 @@ export class RespConnection implements Holder {
 
   /** Whether servers have answered enough for another command. Once they had not, half of it must be free again. */
   #hasServers(): boolean {
-    if (this.#isHeldBack || (this.#around.budget.exhausted && !this.#isLink)) return false;
     const { length, requestBytes } = this.#answers;
+    // The budget may be taken by clients whose commands the gateway in this process forwards on this very link.
+    const isAwaited = this.#isLink || (this.open.isForMany && length === 0);
+    if (this.#isHeldBack || (this.#around.budget.exhausted && !isAwaited)) return false;
     if (length === 0) return true;
     const share = this.#stalled ? 0.5 : 1;
     return length < this.#commandsMax() * share && requestBytes < this.open.bytesMax * share;
