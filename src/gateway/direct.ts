@@ -235,7 +235,9 @@ export class Direct implements Answering {
     const givenUp = refused.filter(({ attempt }) => this.#hasLeft || attempt.number < this.#lastDone);
     this.#isDirect = false;
     const left = refused.slice(givenUp.length);
-    const waiting = left.findIndex(({ attempt }) => !this.#host.forward(this.#askerOf(attempt), attempt.work));
+    const waiting = left.findIndex(
+      ({ attempt }) => !this.#host.forward(this.#askerOf(attempt), attempt.work),
+    );
     this.#refused = this.#refused.slice(givenUp.length + (waiting === -1 ? left.length : waiting));
     // An answer may make a blocked client ask again at once. That must come behind all of these.
     for (const { attempt, reply } of givenUp) finishing(attempt).answer(isMoved(reply) ? TRYAGAIN : reply);

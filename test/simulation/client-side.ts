@@ -12,6 +12,7 @@ import type { Connection } from './connection.ts';
 import { slotOfName, wordsFor } from './databases.ts';
 import type { GatewayDesk } from './gateway-desk.ts';
 import type { SlaveProcess } from './slave.ts';
+import { Transacted } from './transacted.ts';
 import type { Outcome } from './workload.ts';
 
 export type Server = SlaveProcess | GatewayDesk;
@@ -64,6 +65,19 @@ export function ownerInSomeView(
 const placeOf = (command: readonly string[], partitions: number): number =>
   partitionOf(slotOfName(keysOf(command)[0] ?? ''), partitions);
 
+const isStandalone = (server: Server): boolean => !isSlave(server) && server.isStandalone;
+
+const transacted = new WeakMap<Connection, Transacted>();
+
+/** `heard` hears one reply for each command that `send` is given. */
+export function connect({ world }: Cluster, server: Server, heard: (reply: Reply) => void): Connection {
+  if (!isStandalone(server) || world.chance(50)) return server.accept(heard);
+  const transactions = new Transacted(world.between(0, 9));
+  const connection = server.accept((reply) => transactions.hear(reply, heard));
+  transacted.set(connection, transactions);
+  return connection;
+}
+
 /** A command on its way, and what its server was in when it was sent. */
 export interface Sent {
   readonly at: number;
@@ -80,16 +94,20 @@ export function send(
   connection: Connection,
   { command, words = command }: { readonly command: readonly string[]; readonly words?: readonly string[] },
 ): Sent {
-  const args = wordsFor(words).map((word) => Buffer.from(word));
+  const commands = transacted.get(connection)?.commandsFor(wordsFor(words)) ?? [wordsFor(words)];
   const { process } = server;
   connection.carry(() => {
-    process.to(() => {
-      if (connection.isOpen) server.take(connection, args);
-    });
+    for (const args of commands.map((each) => each.map((word) => Buffer.from(word))))
+      process.to(() => {
+        if (connection.isOpen) server.take(connection, args);
+      });
   });
   return {
     ...{ at: cluster.world.now, pauses: process.pauses, isToPaused: process.isPaused },
-    answered: (reply) => (isSlave(server) ? undefined : copyBehind(cluster, connection, { command, reply })),
+    answered: (reply) =>
+      isSlave(server) || server.isStandalone
+        ? undefined
+        : copyBehind(cluster, connection, { command, reply }),
   };
 }
 

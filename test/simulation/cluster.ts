@@ -24,6 +24,7 @@ import { Losses } from './losses.ts';
 import { PeerNetwork } from './peer-network.ts';
 import { ServerNetwork } from './server-network.ts';
 import { SlaveProcess } from './slave.ts';
+import { gatewayIn } from './slave-gateway.ts';
 import type { Onlooker } from './onlooker.ts';
 import { Stranger } from './stranger.ts';
 import { Traps } from './traps.ts';
@@ -36,6 +37,8 @@ import { isLevel } from '../../src/slave/replication/replica.ts';
 
 /** How long an operator takes to put a new directory under a slave. */
 const OPERATOR_MS = { least: 300, most: 3_000 };
+
+const IN_SLAVES_PERCENT = 90;
 
 /** What a cluster may have beside its settings. */
 export interface Arrangement {
@@ -184,10 +187,16 @@ export class Cluster {
     return this.servers.length === 1 || (coordination.isLeading && coordination === latestOf(this.servers));
   }
 
-  /** A client's: any that is there. */
+  /** A client's: any that is there. Where slaves have one, it is mostly theirs. */
   get gateway(): GatewayDesk {
+    const inSlaves = this.#gatewaysInSlaves.filter(({ isUp }) => isUp);
+    if (inSlaves.length > 0 && this.world.chance(IN_SLAVES_PERCENT)) return this.world.pick(inSlaves);
     const up = this.servers.filter(({ isUp }) => isUp);
     return up.length > 1 ? this.world.pick(up).gateway : (up[0] ?? this.coordination).gateway;
+  }
+
+  get #gatewaysInSlaves(): readonly GatewayDesk[] {
+    return [...this.slaves.values()].flatMap(({ gateway }) => gateway ?? []);
   }
 
   get health(): string {
@@ -252,6 +261,7 @@ export class Cluster {
         this.#onFailed(slave, why);
       },
     });
+    if (this.settings.partitions === 1) slave.gateway = gatewayIn(slave, this);
     this.slaves.set(id, slave);
     this.startSlave(slave);
     return slave;
@@ -409,7 +419,9 @@ export class Cluster {
     this.control.break(slave, true);
     this.peers.leave(slave);
     this.world.in(this.world.chance(80) ? this.world.between(1, 20) : this.world.between(100, 2_000), () =>
-      this.servers.forEach(({ gateway }) => gateway.breakLinks(slave)),
+      [...this.servers.map(({ gateway }) => gateway), ...this.#gatewaysInSlaves].forEach((gateway) =>
+        gateway.breakLinks(slave),
+      ),
     );
   }
 

@@ -9,13 +9,19 @@
 import type { Reply } from '../../src/common/reply.ts';
 import type { Ticket } from '../../src/redis/protocol/answer-queue.ts';
 import { decodeReply } from '../../src/redis/protocol/scanner.ts';
+import { encodeReply } from '../../src/redis/protocol/writer.ts';
 import type { DeskConnection } from '../../src/redis/session/front-desk.ts';
 import type { World } from './world.ts';
 
 interface Owed {
   isKnown: boolean;
   reply: Reply;
+  raw?: Buffer | undefined;
+  readonly protocol: 2 | 3;
 }
+
+/** `protocol`: in which version of RESP the reply was asked for. */
+export type Hearing = (reply: Reply, protocol: 2 | 3) => void;
 
 const nothing = (): void => undefined;
 
@@ -38,27 +44,30 @@ export class Connection implements DeskConnection {
   readonly lastActiveAtMs = 0;
   readonly inputBytes = 0;
   readonly outputBytes = 0;
-  readonly isForReads = false;
+  isForReads = false;
   readonly isClosing = false;
   user: DeskConnection['user'];
   readonly isFromServer = true;
   /** How many commands were answered, or will be. */
   nextAnswer = 0;
-  // In this world no client subscribes, quits or pauses others. Clients that wait send nothing more.
-  readonly pushFirst = nothing;
+  // In this world no client subscribes, quits or pauses others.
   readonly replyRaw = nothing;
-  readonly holdBack = nothing;
   keptBytes = 0;
   readonly closeAfterReplies = nothing;
   readonly closeAfterThis = nothing;
   /** What was taken out of the bytes is in hand already. */
   readonly accept = nothing;
-  /** Hands over the command once more that its server has held back, if there is one. */
-  again: (() => void) | undefined;
+  isHeldBack = false;
+  /** Commands that have come and were not taken yet. At a slave's own port, clients that wait send nothing more. */
+  readonly waiting: (readonly Buffer[])[] = [];
+  /** Its server goes on with them. */
+  goOn: () => void = nothing;
   /** The command that its server has in hand, and who is shown the answer to it. */
   inHand: readonly Buffer[] = [];
   answered: (args: readonly Buffer[], reply: Reply, cameAt: number, isRaw?: boolean) => void = () =>
     undefined;
+  /** Is shown each answer as bytes, in their order. */
+  written: ((bytes: Buffer) => void) | undefined;
   /** Its server has closed it, and the other end hears so. */
   ended: () => void = () => undefined;
   /** A server that stands still for a moment gives its answers when that is over. */
@@ -66,13 +75,13 @@ export class Connection implements DeskConnection {
   /** Whether what is sent now gets there; what once did not holds up everything behind it. */
   reaches: (isAnswer: boolean) => boolean = () => true;
   readonly #world: World;
-  readonly #heard: (reply: Reply) => void;
+  readonly #heard: Hearing;
   readonly #owed: Owed[] = [];
   readonly #arrivals: [number, number] = [0, 0];
   readonly #stuck: [boolean, boolean] = [false, false];
 
   /** `id`: its server gives it to no other connection. */
-  constructor(id: number, world: World, heard: (reply: Reply) => void) {
+  constructor(id: number, world: World, heard: Hearing) {
     this.id = id;
     this.#world = world;
     this.#heard = heard;
@@ -87,37 +96,46 @@ export class Connection implements DeskConnection {
     return this.#owed.length === 0;
   }
 
+  holdBack(): void {
+    this.isHeldBack = true;
+  }
+
   letGo(): void {
-    const { again } = this;
-    this.again = undefined;
-    if (this.isOpen) again?.();
+    if (!this.isHeldBack) return;
+    this.isHeldBack = false;
+    this.goOn();
   }
 
   /** What nobody has asked for is on its way at once. */
   push(bytes: Buffer): void {
-    this.#later(1, () => this.#heard(decodeReply(bytes)));
+    this.#later(1, () => this.#heard(decodeReply(bytes), this.protocol));
+  }
+
+  pushFirst(bytes: Buffer): void {
+    this.push(bytes);
   }
 
   reply(reply: Reply): void {
     this.nextAnswer += 1;
     this.answered(this.inHand, reply, this.#world.now);
-    this.#owed.push({ isKnown: true, reply });
+    this.#owed.push({ isKnown: true, reply, protocol: this.protocol });
     this.#flush();
   }
 
   defer(): Ticket {
-    const owed: Owed = { isKnown: false, reply: undefined };
+    const owed: Owed = { isKnown: false, reply: undefined, protocol: this.protocol };
     const { inHand } = this;
     const cameAt = this.#world.now;
     this.nextAnswer += 1;
     this.#owed.push(owed);
-    const answer = (reply: Reply, isRaw = false): void => {
-      this.answered(inHand, reply, cameAt, isRaw);
+    const answer = (reply: Reply, raw?: Buffer): void => {
+      this.answered(inHand, reply, cameAt, raw !== undefined);
       owed.isKnown = true;
       owed.reply = reply;
+      owed.raw = raw;
       this.#flush();
     };
-    return { answer, answerRaw: (raw) => answer(decodeReply(raw), true) };
+    return { answer, answerRaw: (raw) => answer(decodeReply(raw), raw) };
   }
 
   /** Brings something to the slave, behind what was brought before. */
@@ -126,11 +144,11 @@ export class Connection implements DeskConnection {
   }
 
   #flush(): void {
-    while (this.#owed[0]?.isKnown === true) {
-      const { reply } = this.#owed.shift() ?? { reply: undefined };
-      this.#later(1, () => {
-        this.#heard(reply);
-      });
+    for (let [first] = this.#owed; first?.isKnown === true; [first] = this.#owed) {
+      const { reply, raw, protocol } = first;
+      this.#owed.shift();
+      this.written?.(raw ?? encodeReply(reply, protocol));
+      this.#later(1, () => this.#heard(reply, protocol));
     }
   }
 

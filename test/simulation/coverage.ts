@@ -62,6 +62,10 @@ export interface Coverage {
   repeatedControl: number;
   /** Wall clocks that were wrong for a while. */
   wallSlips: number;
+  /** At a slave's gateway: commands that were handed to the slave, those of them that it refused, and numbered reads. */
+  commandsDirect: number;
+  refusedAndForwarded: number;
+  readsAsTransactions: number;
 }
 
 export const newCoverage = (): Coverage => ({
@@ -109,6 +113,9 @@ export const newCoverage = (): Coverage => ({
   strangersAtThePorts: 0,
   repeatedControl: 0,
   wallSlips: 0,
+  commandsDirect: 0,
+  refusedAndForwarded: 0,
+  readsAsTransactions: 0,
 });
 
 export function addCoverage(sum: Coverage, one: Coverage): void {
@@ -117,13 +124,15 @@ export function addCoverage(sum: Coverage, one: Coverage): void {
 
 const FENCES: readonly (keyof Coverage)[] = ['fencesAnswered', 'fencesThatWaited', 'restartsInMidPlan'];
 const VERSIONS: readonly (keyof Coverage)[] = ['versionsTold'];
+const DIRECT: readonly (keyof Coverage)[] = ['commandsDirect', 'refusedAndForwarded'];
+const ONE_PARTITION: readonly (keyof Coverage)[] = [...DIRECT, 'readsAsTransactions'];
 
 /** What cannot happen with each replication; undefined: with all of them. */
 function impossibleWith(replication: Replication | undefined): readonly (keyof Coverage)[] {
   if (replication === undefined) return [];
   return [
     ...(traits[replication].isReadAnywhere ? [] : VERSIONS),
-    ...(traits[replication].isSelfGoverned ? FENCES : []),
+    ...(traits[replication].isSelfGoverned ? [...FENCES, ...DIRECT] : []),
   ];
 }
 
@@ -131,8 +140,9 @@ function impossibleWith(replication: Replication | undefined): readonly (keyof C
 export function neverHappened(
   coverage: Coverage,
   replication: Replication | undefined,
+  partitions = 1,
 ): readonly (keyof Coverage)[] {
-  const impossible = impossibleWith(replication);
+  const impossible = [...impossibleWith(replication), ...(partitions > 1 ? ONE_PARTITION : [])];
   return (Object.keys(coverage) as (keyof Coverage)[]) // Its own names.
     .filter((name) => coverage[name] === 0 && !impossible.includes(name));
 }

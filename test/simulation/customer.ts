@@ -13,6 +13,7 @@ import type { Reply } from '../../src/common/reply.ts';
 import { isRead } from '../judge/command-facts.ts';
 import {
   asReadAt,
+  connect,
   isSlave,
   movedTo,
   nameOf,
@@ -113,7 +114,7 @@ export class Customer {
     const server = this.#server;
     if (server?.isUp !== true) {
       // Another gateway may be there.
-      if (this.#cluster.servers.length > 1) this.#leave();
+      if (this.#cluster.servers.length > 1 || this.#cluster.settings.partitions === 1) this.#leave();
       return this.#again(wish);
     }
     const connection = (this.#connection ??= this.#connect(server));
@@ -175,7 +176,7 @@ export class Customer {
   }
 
   #connect(server: Server): Connection {
-    const connection: Connection = server.accept((reply) => {
+    const connection: Connection = connect(this.#cluster, server, (reply) => {
       this.#hear(connection, reply);
     });
     this.#name = `${this.#manner}${this.#workload.nextConnection()}`;

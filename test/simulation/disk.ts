@@ -157,7 +157,8 @@ export const timed = (disk: MemoryStore, later: (then: () => void) => void): Ord
 
 export function nextName(names: StoreNames): StoreId {
   names.given += 1;
-  return storeId(names.given.toString(16).padStart(32, '0'));
+  // Slaves tell gateways apart by the first digits.
+  return storeId(names.given.toString(16).padStart(16, '0').repeat(2));
 }
 
 function copyInto(target: MemoryStore, source: MemoryStore): void {

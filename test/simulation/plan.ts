@@ -146,6 +146,10 @@ const SERVERS_SEED = 0x5eed_0000;
 const BUSY_SEED = 0x6eed_0000;
 const STOPS_SEED = 0x8eed_0000;
 
+/** One partition is the shape of `piazza-server`, whose gateways have most to do for clients that send ahead. */
+const ONE_PARTITION_EVERY = 6;
+const SENDING_AHEAD: readonly Manner[] = ['gateway-ahead', 'gateway-ahead'];
+
 const ZONES = [0, 0, 2, 3];
 
 const GRACES: readonly Policy[] = [
@@ -192,9 +196,11 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
     faults.push(faultOf(at, { kinds, aims }, between));
   }
   // Few, so that much happens to each; now and then more than can be healed at once.
-  const partitions = choice.partitions ?? (between(0, 7) === 0 ? 64 : 8);
+  const drawn = choice.partitions ?? (between(0, 7) === 0 ? 64 : 8);
+  const partitions = choice.partitions === undefined && seed % ONE_PARTITION_EVERY === 0 ? 1 : drawn;
   const readFrom: Plan['readFrom'] = between(0, 3) === 0 ? 'any' : 'owner';
-  const clients = clientsOf(choice, between, readFrom);
+  const ahead = partitions === 1 && choice.clients === undefined ? SENDING_AHEAD : [];
+  const clients = [...clientsOf(choice, between, readFrom), ...ahead];
   const [zones, graces] = [oneOf(ZONES, between), oneOf(GRACES, between)];
   const replication = chosenOr(choice.replication, REPLICATIONS, between);
   const span = { from: quietMs, to: QUIET_MS + troubledMs, aims };

@@ -122,7 +122,7 @@ function main(): void {
     console.log(`${String(count).padStart(9)} ${name}`);
   // Chosen faults do not bring everything about.
   const isWhole = choice.kinds === undefined && sum.runs >= SEEDS_FOR_COVERAGE;
-  const missing = isWhole ? neverHappened(sum.coverage, choice.replication) : [];
+  const missing = isWhole ? neverHappened(sum.coverage, choice.replication, choice.partitions) : [];
   if (missing.length > 0) console.log(`never happened: ${missing.join(', ')}`);
   const simulated = sum.simulatedMs / 1_000;
   console.log(

@@ -9,6 +9,7 @@
 import type { Reply } from '../../src/common/reply.ts';
 import {
   asReadAt,
+  connect,
   nameOf,
   outcomeOf,
   ownerInSomeView,
@@ -125,7 +126,7 @@ export class SenderAhead {
     const line: Line = {
       ...{ server, flights: [], isLeft: false, isWatched: false },
       name: `${this.#isAtGateway ? 'gateway' : 'direct'}-ahead${this.#workload.nextConnection()}`,
-      connection: server.accept((reply) => {
+      connection: connect(this.#cluster, server, (reply) => {
         this.#hear(line, reply);
       }),
     };

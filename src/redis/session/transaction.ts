@@ -197,7 +197,8 @@ export class Transaction {
   /** The owner's reply to a WATCH. After an error, its keys may be watched again. */
   onWatched(number: number, theirs: Reply): Reply {
     if (theirs instanceof Failure)
-      for (const watch of this.#watched.values()) watch.isRefused ||= watch.number === number && !watch.isReliedOn;
+      for (const watch of this.#watched.values())
+        watch.isRefused ||= watch.number === number && !watch.isReliedOn;
     return theirs;
   }
 
@@ -302,7 +303,12 @@ export class Transaction {
   }
 
   #execute(): Step {
-    const [commands, slot, isBroken, isLost] = [this.#commands, this.#slot, this.#isBroken, this.#isWatchLost];
+    const [commands, slot, isBroken, isLost] = [
+      this.#commands,
+      this.#slot,
+      this.#isBroken,
+      this.#isWatchLost,
+    ];
     const watches = [...new Set(this.#watched.values())].map(({ number }) => number);
     this.#clear();
     if (commands === undefined) return reply(execAlone);

@@ -97,7 +97,11 @@ export class Transactions {
       );
       return OK;
     };
-    this.#data.ask(client, { keys, args, run: { kind: 'read', read }, grows: false, ...this.#placeOf(slot) }, finish);
+    this.#data.ask(
+      client,
+      { keys, args, run: { kind: 'read', read }, grows: false, ...this.#placeOf(slot) },
+      finish,
+    );
   }
 
   #execute(client: Client, { slot, commands: queued, watches }: Execute, finish?: Finish): void {

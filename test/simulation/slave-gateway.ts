@@ -1,0 +1,86 @@
+/**
+ * The gateway in a slave's process, as in `piazza-server`: worlds with one partition have one in each slave. It stands for one
+ * Redis, and hands commands to its slave without a connection while that is the owner.
+ */
+import type { SlaveId } from '../../src/common/ids.ts';
+import type { Instant } from '../../src/common/time.ts';
+import type { ClusterSettings } from '../../src/common/view.ts';
+import type { Routed } from '../../src/gateway/route.ts';
+import { commandOf } from '../../src/redis/commands/registry.ts';
+import type { LocalSlave } from '../../src/redis/session/local-slave.ts';
+import type { Connection } from './connection.ts';
+import type { Coverage } from './coverage.ts';
+import { commandIn } from './databases.ts';
+import { GatewayDesk, type Within } from './gateway-desk.ts';
+import type { SlaveProcess } from './slave.ts';
+import type { Cuts } from './weather.ts';
+
+interface Around {
+  readonly slaves: ReadonlyMap<SlaveId, SlaveProcess>;
+  readonly cuts: Cuts;
+  readonly settings: ClusterSettings;
+  readonly coverage: Coverage;
+}
+
+export function gatewayIn(slave: SlaveProcess, { slaves, cuts, settings, coverage }: Around): GatewayDesk {
+  const within = new WithinSlave(slave, coverage);
+  const options = { name: slave.id, id: () => slave.directory.store, cuts, settings, within };
+  return new GatewayDesk(slave.process, slaves, { readFrom: 'owner', ...options });
+}
+
+/** Also counts which way commands take. */
+class WithinSlave implements Within {
+  readonly #slave: SlaveProcess;
+  readonly #coverage: Coverage;
+  /** What the gateway is doing: it takes a read, or forwards what the slave has refused. */
+  #doing: 'read' | 'refused' | undefined;
+
+  constructor(slave: SlaveProcess, coverage: Coverage) {
+    this.#slave = slave;
+    this.#coverage = coverage;
+  }
+
+  get slave(): SlaveId {
+    return this.#slave.id;
+  }
+
+  get busyAt(): Instant {
+    return this.#slave.busyAt;
+  }
+
+  local(): LocalSlave {
+    const { local } = this.#slave;
+    return {
+      serves: (isCopyEnough) => local.serves(isCopyEnough),
+      clientOf: (connection) => {
+        const client = local.clientOf(connection);
+        const command: typeof client.command = (spec, args) => {
+          this.#coverage.commandsDirect += 1;
+          client.command(spec, args);
+        };
+        return { ...client, command };
+      },
+      readsFor: (figures) => local.readsFor(figures),
+      listen: (isWanted) => local.listen(isWanted),
+      atTurnEnd: (then) => local.atTurnEnd(() => this.#do('refused', then)),
+    };
+  }
+
+  serve(connection: Connection, args: readonly Buffer[], handle: () => void): void {
+    const [name] = commandIn(args);
+    const isRead = name !== undefined && commandOf(name)?.kind === 'read';
+    this.#slave.serve(connection, () => this.#do(isRead ? 'read' : undefined, handle));
+  }
+
+  forwards(commands: readonly Routed[]): void {
+    if (this.#doing === 'refused') this.#coverage.refusedAndForwarded += commands.length;
+    if (this.#doing === 'read' && commands.some((routed) => 'write' in routed && routed.write))
+      this.#coverage.readsAsTransactions += 1;
+  }
+
+  #do(doing: 'read' | 'refused' | undefined, happen: () => void): void {
+    this.#doing = doing;
+    happen();
+    this.#doing = undefined;
+  }
+}
