@@ -138,7 +138,9 @@ function haproxy({ servers, password, dir }: Site, tally: Tally): void {
 const PYTHON = '/usr/bin/python3';
 const ruby = { probe: ['ruby', '-e', 'require "redis"'], start: program('ruby', 'client.rb') };
 
+/** They start one after the other. The first is compiled then, which takes long while the others keep the processors busy. */
 export const libraries: readonly Library[] = [
+  { name: 'Jedis', probe: ['javap', 'redis.clients.jedis.Jedis'], start: program('java', 'client.java') },
   { name: 'ioredis', start: ioredisAs('master') },
   { name: 'node-redis', start: nodeRedis },
   { name: 'redis-py', probe: [PYTHON, '-c', 'import redis'], start: program(PYTHON, 'client.py') },
@@ -148,7 +150,6 @@ export const libraries: readonly Library[] = [
     probe: ['php', '-r', 'require "Predis/Autoloader.php";'],
     start: program('php', 'client.php'),
   },
-  { name: 'Jedis', probe: ['javap', 'redis.clients.jedis.Jedis'], start: program('java', 'client.java') },
   { name: 'HAProxy', probe: ['haproxy', '-v'], start: haproxy },
   { name: 'ioredis-replica', isReader: true, start: ioredisAs('slave') },
   { name: 'redis-rb-replica', isReader: true, ...ruby },

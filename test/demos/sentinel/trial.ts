@@ -80,21 +80,21 @@ class Trial {
   async start(only: Plan['only']): Promise<void> {
     const site = this.#site;
     const isWanted = (name: string): boolean => only?.includes(name) ?? true;
-    await Promise.all(site.servers.map((server) => server.start()));
-    await this.#untilSafe();
-    for (const server of site.servers)
-      this.#plain.set(server, plainClientOf(server, PASSWORD, `plain-${this.#idOf(server)}`));
     const wanted = libraries.filter(({ name }) => isWanted(name));
     const missing = wanted.filter((library) => !isInstalled(library)).map(({ name }) => name);
+    await Promise.all(site.servers.map((server) => server.start()));
+    await this.#untilSafe();
     for (const library of wanted.filter(({ name }) => !missing.includes(name))) {
       const tally = new Tally(library.name, library.isReader);
       library.start(site, tally);
       this.#libraries.push(tally);
+      await untilGoneOn([tally]);
     }
+    for (const server of site.servers)
+      this.#plain.set(server, plainClientOf(server, PASSWORD, `plain-${this.#idOf(server)}`));
     if (isWanted('Socket.IO')) this.#socketIo = await SocketIo.start(site);
     if (isWanted('Socket.IO') && this.#socketIo === undefined) missing.push('Socket.IO');
     if (missing.length > 0) tell(`not installed, so left out: ${missing.join(', ')}`);
-    tell(`started, first answers after ms: ${textOf(await untilGoneOn(this.#tallies))}`);
     await this.#untilWhole();
   }
 
