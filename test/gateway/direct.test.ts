@@ -303,4 +303,39 @@ describe('commands at a gateway in a slave', () => {
       expect(redis.cluster.coverage.readsAsTransactions).to.be.above(0);
     });
   });
+
+  describe('on all keys, and those that take long', () => {
+    const FIELDS = Array.from({ length: 2_000 }, (_, at) => `f${at} ${at}`);
+
+    const CASES: Readonly<Record<string, (answer: Answer) => void>> = {
+      DBSIZE: (answer) => expect(answer).to.equal(2),
+      'KEYS *': (answer) => expect(answer).to.have.members(['h', 'k']),
+      'SCAN 0 MATCH k COUNT 100': (answer) => expect(answer).to.deep.equal(['0', ['k']]),
+      'HGETALL h': (answer) => expect(answer).to.have.length(2 * FIELDS.length),
+      'BLPOP none 0.5': (answer) => expect(answer).to.equal(null),
+      FLUSHALL: (answer) => expect(answer).to.equal('OK'),
+    };
+
+    for (const [line, check] of Object.entries(CASES))
+      it(`hear no error if the owner dies meanwhile: ${line}`, () => {
+        for (const ms of [0, 1.5, 3, 6]) {
+          begin();
+          const clients = [redis.clientAt(heir), redis.clientAt(other)];
+          clients[0].say('SET k v', `HSET h ${(line.includes(' h') ? FIELDS : ['f v']).join(' ')}`);
+          for (const client of clients) client.send(line);
+          redis.wait(ms);
+          failOver();
+          for (const client of clients) check(client.say()[0]);
+        }
+      });
+
+    it('wake a blocked client after a failover', () => {
+      const clients = [redis.clientAt(heir), redis.clientAt(other)];
+      for (const client of clients) client.send('BLPOP q 0');
+      redis.wait(100);
+      failOver();
+      redis.clientAt(other).say('RPUSH q job job');
+      for (const client of clients) expect(client.say()).to.deep.equal([['q', 'job']]);
+    });
+  });
 });

@@ -2,6 +2,7 @@
 import type { Bug } from './bug.ts';
 import { chain } from './bugs/chain.ts';
 import { busy } from './bugs/busy.ts';
+import { direct } from './bugs/direct.ts';
 import { fences } from './bugs/fences.ts';
 import { flushes } from './bugs/flushes.ts';
 import { grow } from './bugs/grow.ts';
@@ -19,6 +20,7 @@ import { writes } from './bugs/writes.ts';
 export const bugs: readonly Bug[] = [
   ...writes,
   ...once,
+  ...direct,
   ...work,
   ...pages,
   ...busy,
