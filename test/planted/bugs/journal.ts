@@ -161,7 +161,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: 'if (this.#isHeard(now) || (whom !== undefined && whom !== server))',
+        find: 'if (this.isHeard(now) || (whom !== undefined && whom !== server))',
         replace: 'if (term < 0)',
       },
     ],
