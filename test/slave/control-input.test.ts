@@ -345,6 +345,26 @@ describe('a slave that is to leave', () => {
     expect(isLeaving(bench)).to.equal(true);
   });
 
+  for (const [kind, request] of [['leave', 'hand-over'], ['step-down', 'step-down']] as const)
+    it(`asks for its ${request} again at the next leader, and when its registration was already on its way`, () => {
+      const bench = new SlaveBench('a');
+      bench.feed({ kind });
+      for (const times of [1, 2]) {
+        bench.register(NEVER);
+        expect(bench.toldOf(request)).to.have.length(times);
+        bench.feed({ kind: 'control-closed' });
+      }
+    });
+
+  it('has stepped down only if it has asked to', () => {
+    const bench = registered();
+    bench.control({ kind: 'stepped-down' });
+    expect(bench.effects).to.deep.equal([]);
+    bench.feed({ kind: 'step-down' });
+    bench.control({ kind: 'stepped-down' });
+    expect([bench.effects.at(-1), isLeaving(bench)]).to.deep.equal([{ kind: 'stepped-down' }, false]);
+  });
+
   it('because an operator wants it says so from then on whenever it registers', () => {
     const bench = registered();
     bench.control({ kind: 'drain' });

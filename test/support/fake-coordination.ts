@@ -36,7 +36,7 @@ export class FakeCoordination {
   readonly #links = new Map<SlaveId, Link>();
   readonly #registrations = new Map<SlaveId, Registration>();
   readonly #waiting = new Set<() => void>();
-  readonly #clusterId = randomBytes(8).toString('hex');
+  clusterId = randomBytes(8).toString('hex');
   #configurations: readonly Configuration[] = Array.from({ length: PARTITIONS }, () => ({
     epoch: epoch(0),
     members: [],
@@ -91,7 +91,7 @@ export class FakeCoordination {
       onHeartbeat: (heartbeat, from) => {
         if (this.isSilent) return;
         listener.answer(from, heartbeat, {
-          clusterId: this.#clusterId,
+          clusterId: this.clusterId,
           sequence: heartbeat.sequence,
           verdict: 'heard',
         });
@@ -175,7 +175,7 @@ export class FakeCoordination {
       slaves: [...this.#registrations.values()].map(recordOf),
       configurations: this.#configurations,
     };
-    link.send(encodeControl({ kind: 'registered', clusterId: this.#clusterId, view, heartbeatKey }));
+    link.send(encodeControl({ kind: 'registered', clusterId: this.clusterId, view, heartbeatKey }));
     this.#announce({ epoch: epoch(this.#epoch), slaves: [recordOf(message)], gone: [], configurations: [] });
   }
 

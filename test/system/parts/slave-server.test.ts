@@ -348,6 +348,19 @@ describe('a slave server', function () {
     await back.close();
   });
 
+  it('goes on handing over at the next coordination server, and gives up when none is left', async () => {
+    const next = await new FakeCoordination().open();
+    next.clusterId = coordination.clusterId;
+    const { slave } = await lonely('--coordination', `${host}:${next.port}`, '--drain-timeout', '60000');
+    slave.kill('SIGTERM');
+    await coordination.message('s1', 'hand-over');
+    await coordination.close();
+    await next.message('s1', 'hand-over');
+    await next.close();
+    expect(await slave.ended).to.deep.equal({ status: 0, signal: undefined });
+    expect(slave.errors.join()).to.contain('the coordination server cannot be reached');
+  });
+
   it('leaves in good order: answers, says so, and ends with 0', async () => {
     const { slave, port } = await lonely();
     await wire(port).ask('SET a 1');
