@@ -15,7 +15,7 @@ import type { Configs, CoordinationConfig, ServerConfig, SlaveConfig } from '../
 import { invariant } from '../common/invariant.ts';
 import type { Additions } from './config/setup.ts';
 
-const DISTANCES = { coordination: 10_000, peers: 10_001, reads: 10_002 };
+export const DISTANCES = { coordination: 10_000, peers: 10_001, reads: 10_002 };
 
 /** More copies cost time, and three outlive the loss of any machine with one to spare. */
 const COPIES = 3;

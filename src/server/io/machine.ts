@@ -20,6 +20,7 @@ import { CoordinationThread } from './coordination-thread.ts';
 import { openEntrances } from './entrances.ts';
 import { untilLoaded } from './first-data.ts';
 import { settle } from './home.ts';
+import { refuseSecondCluster } from './lone-machine.ts';
 import { ownEntryOf } from './own-entry.ts';
 import { redisFilesOf } from './redis-files.ts';
 import { Service } from './service.ts';
@@ -41,6 +42,7 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
   const { complaints, warnings } = findingsOf(config, parts);
   if (complaints.length > 0) throw new Error(complaints.join('; '));
   for (const warning of warnings) log.warn(warning);
+  await refuseSecondCluster(config, { entry: machine.entry, journalDir: parts.coordination.dir });
 
   const { home } = machine;
   const files = redisFilesOf(setup, home);
