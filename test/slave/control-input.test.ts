@@ -345,7 +345,10 @@ describe('a slave that is to leave', () => {
     expect(isLeaving(bench)).to.equal(true);
   });
 
-  for (const [kind, request] of [['leave', 'hand-over'], ['step-down', 'step-down']] as const)
+  for (const [kind, request] of [
+    ['leave', 'hand-over'],
+    ['step-down', 'step-down'],
+  ] as const)
     it(`asks for its ${request} again at the next leader, and when its registration was already on its way`, () => {
       const bench = new SlaveBench('a');
       bench.feed({ kind });

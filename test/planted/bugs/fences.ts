@@ -303,4 +303,18 @@ export const fences: readonly Bug[] = [
       },
     ],
   },
+  {
+    name: 'all-but-one-step-down',
+    rule: 'F8',
+    leavesOut:
+      'Slaves that stop together leave the newest data with one of them, and the others cannot go on without it.',
+    test: 'test/coordination/membership/stepping-down.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/membership/stepping-down.ts',
+        find: 'membersMin(state) - staying.length',
+        replace: 'Math.min(1, membersMin(state)) - staying.length',
+      },
+    ],
+  },
 ];
