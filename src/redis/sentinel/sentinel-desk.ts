@@ -8,7 +8,7 @@
  */
 import { Failure, OK, Pairs, type Reply } from '../../common/reply.ts';
 import { checkCommand } from '../commands/check.ts';
-import { textOf, unknownCommand, unknownSubcommand } from '../commands/errors.ts';
+import { textOf, unknownCommand } from '../commands/errors.ts';
 import { commands, type CommandSpec, nameOf } from '../commands/registry.ts';
 import type { Request } from '../protocol/request.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
@@ -41,6 +41,10 @@ const COMMANDS = commands.filter(({ name }) => NAMES.has(name));
 
 /** These need no topology. */
 const ABOUT_ITSELF: ReadonlySet<string> = new Set(['sentinel|help', 'sentinel|myid', 'sentinel|ckquorum']);
+
+const onlyOwnClient = new Failure(
+  'ERR unknown subcommand: this Sentinel has CLIENT ID, GETNAME, SETNAME and SETINFO',
+);
 
 const tooMany = new Failure(`LIMIT a Sentinel takes at most ${SUBSCRIPTIONS_MAX} subscriptions of a client`);
 
@@ -191,10 +195,7 @@ export class SentinelDesk {
       case 'hello':
         return handshake(args, connection, this) ?? greetingOf(connection);
       case 'client':
-        return (ownClient[connection.lastCommand.slice('client|'.length)] ?? unknownSubcommand)(
-          args,
-          connection,
-        );
+        return clientReply(args, connection);
       case 'command':
         return listCommands(args, COMMANDS);
       case 'info':
@@ -220,6 +221,11 @@ export class SentinelDesk {
 }
 
 const isSubscribe = ({ name }: CommandSpec): boolean => name === 'subscribe' || name === 'psubscribe';
+
+function clientReply(args: readonly Buffer[], session: Session): Reply {
+  const answer = ownClient[textOf(args[1]).toLowerCase()];
+  return answer === undefined ? onlyOwnClient : answer(args, session);
+}
 
 const greetingOf = ({ protocol, id }: Session): Reply =>
   new Pairs([
