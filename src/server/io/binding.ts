@@ -36,15 +36,18 @@ export async function hostsOf({ config }: Setup): Promise<readonly string[]> {
 async function presentOf(word: string): Promise<readonly string[]> {
   const name = word.replace(/^-/, '');
   const host = HOSTS[name] ?? name;
-  if (name === word) return [host];
   const server = createServer((socket) => socket.destroy());
   try {
     await listen(server, { host, port: 0 });
     server.close();
     return [host];
   } catch (error) {
-    if (MISSING.includes(codeOf(error) ?? '')) return [];
-    throw error;
+    if (!MISSING.includes(codeOf(error) ?? '')) throw error;
+    if (name !== word) return [];
+    throw new Error(
+      `bind ${name}: this machine has no such address. Name another, or write -${name} if it may be missing`,
+      { cause: error },
+    );
   }
 }
 

@@ -63,7 +63,10 @@ class Load {
     if (stage === undefined && (await this.#client.hasData())) return false;
     if (!(await this.#enter(stage ?? 'claimed'))) return false;
     const dump = await this.#dumpToLoad(stage === 'loading');
-    if (dump !== undefined) await this.#restore(dump);
+    if (dump !== undefined) {
+      if (!(await this.#enter('loading'))) return false;
+      await this.#restore(dump);
+    }
     await this.#enter('over');
     return dump !== undefined;
   }
@@ -85,7 +88,6 @@ class Load {
 
   async #restore(dump: string): Promise<void> {
     const { log, signal } = this.#loading;
-    await this.#enter('loading');
     log.info(`loading ${dump}: clients get LOADING meanwhile`);
     const { isDone, said } = await this.#client.restore(dump);
     signal.throwIfAborted();

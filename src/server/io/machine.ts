@@ -18,7 +18,7 @@ import { findingsOf, partsOf } from '../parts.ts';
 import { hostsOf } from './binding.ts';
 import { CoordinationThread } from './coordination-thread.ts';
 import { openEntrances } from './entrances.ts';
-import { untilLoaded } from './first-data.ts';
+import { keepClientsOut, untilLoaded } from './dump-wiring.ts';
 import { settle } from './home.ts';
 import { refuseSecondCluster } from './lone-machine.ts';
 import { ownEntryOf } from './own-entry.ts';
@@ -56,17 +56,17 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
   });
   const stopping = new AbortController();
   const { signal } = stopping;
-  const loaded = untilLoaded({ config: parts.slave, slave, coordination, home, files, signal, log }).catch(
-    (error: unknown) => {
-      if (signal.aborted) return;
-      if (error instanceof Bug) throw error;
-      ending.fail(messageOf(error));
-    },
-  );
+  const started = { config: parts.slave, slave, coordination, home, files, signal, log };
+  keepClientsOut(started);
   const { host } = parts.slave;
   applySettings(setup, { ...slave.clients, host, log });
   await openEntrances(slave.clients.server, [host, ...otherHosts], setup);
   service.started();
+  const loaded = untilLoaded(started).catch((error: unknown) => {
+    if (signal.aborted) return;
+    if (error instanceof Bug) throw error;
+    ending.fail(messageOf(error));
+  });
   // With several machines, commands wait for the others.
   const served = config.servers.length > 1 && !files.arePending ? Promise.resolve() : loaded;
   void served.then(() => {

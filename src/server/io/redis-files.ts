@@ -2,7 +2,8 @@
  * The files that a Redis has left in the directory. They count only for a machine that is new, and they are never changed.
  *
  * A machine stays new for as long as it has the mark. That is written before anything else of the machine, and removed when the
- * cluster has decided (`dump-loading.ts`), so a start that fails or is killed does not make it forget them.
+ * cluster has decided (`dump-loading.ts`), so a start that fails or is killed changes nothing. A first start often
+ * fails because Redis still has the port, and Redis writes its dump when it stops.
  */
 import {
   closeSync,
@@ -36,8 +37,7 @@ export function redisFilesOf({ config, redis, workDir }: Setup, home: string): R
   const dump = find(existsSync, redis.dbfilename);
   const appendOnly = find(hasContent, redis.appenddirname, redis.appendfilename);
   const mark = join(home, 'dump-pending');
-  const hasAny = (dump ?? appendOnly) !== undefined;
-  if (hasAny && !existsSync(join(home, 'coordination'))) {
+  if (!existsSync(join(home, 'coordination'))) {
     writeFileSync(mark, '');
     flush(home);
   }
@@ -46,7 +46,7 @@ export function redisFilesOf({ config, redis, workDir }: Setup, home: string): R
     rmSync(mark);
     flush(home);
   };
-  return { dump, appendOnly, arePending: hasAny && existsSync(mark), settle };
+  return { dump, appendOnly, arePending: (dump ?? appendOnly) !== undefined && existsSync(mark), settle };
 }
 
 function hasContent(path: string): boolean {

@@ -156,13 +156,16 @@ function resolve(wanted: Address): void {
     if (resolving !== wanted) return; // The target has changed in the meantime.
     resolving = undefined;
     if (error) return; // The next beat asks again.
-    route = { socket: openSocket(family), address, port: wanted.port };
+    route = { socket: openSocket(address, family), address, port: wanted.port };
     beat();
   });
 }
 
-function openSocket(family: number): Socket {
+function openSocket(target: string, family: number): Socket {
   const socket = openUdp(family);
+  // Otherwise a server that listens only on loopback would have one port that other machines can reach.
+  if (target === '::1' || target.startsWith('127.'))
+    socket.bind({ address: family === 6 ? target : '127.0.0.1' });
   socket.on('message', (bytes) => {
     const answer = isSignedWith(key, bytes) ? decodeHeartbeatAnswer(contentOf(bytes)) : undefined;
     // It answers a heartbeat that was never sent, or comes from another cluster's server.

@@ -1,5 +1,6 @@
 /** A `dump.rdb` in the directory of `piazza-server`. */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -35,6 +36,11 @@ describe('the files of a Redis in the directory', () => {
   it('stop the start while they are append-only or damaged; then the dump is loaded once, and left as it is', async () => {
     servers = piazzaServers(1);
     const [server] = servers as [PiazzaServer];
+    // Redis is still running, and has not written its dump yet.
+    const redis = createServer().listen(server.port, server.host).unref();
+    expect(await failureOf(server)).to.include('already in use');
+    redis.close();
+
     const dump = dumpOf(100, 'v');
     writeFileSync(dumpAt(server), dump.subarray(0, -20));
     mkdirSync(join(server.dir, 'appendonlydir'));

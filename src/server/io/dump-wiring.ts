@@ -13,15 +13,17 @@ interface Started extends Pick<Loading, 'home' | 'files' | 'signal' | 'log'> {
   readonly coordination: CoordinationThread;
 }
 
-/**
- * To be called before the first command of a client is read. Resolves when the cluster answers, and this machine has nothing to
- * load. Rejects with a message for the user.
- */
-export async function untilLoaded({ config, slave, coordination, ...rest }: Started): Promise<void> {
-  const { files, signal, log } = rest;
+/** To be called before the first command of a client is read. */
+export function keepClientsOut({ slave, coordination, files }: Started): void {
   const { accounts } = slave.clients;
   accounts.dump ??= coordination.dump;
   accounts.isDumpPending = files.arePending;
+}
+
+/** Resolves when the cluster answers, and this machine has nothing to load. Rejects with a message for the user. */
+export async function untilLoaded({ config, slave, coordination, ...rest }: Started): Promise<void> {
+  const { signal, log } = rest;
+  const { accounts } = slave.clients;
   await slave.served;
   const address = { host: dialHost(config.host), port: slave.port };
   await loadDump({
