@@ -5,6 +5,7 @@ import { toolOutput } from '../support/tools.ts';
 const RUN_MS_MAX = 180_000;
 
 export interface Run {
+  readonly host?: string;
   readonly port: number;
   readonly connections: number;
   readonly pipeline: number;
@@ -28,8 +29,8 @@ export interface Told {
 const AND_TIMES = '"$0" "$@" && times';
 
 export async function redisBenchmark(run: Run): Promise<Told> {
-  const { port, connections, pipeline, requests, keys, rest } = run;
-  const where = ['-h', HOST, '-p', `${port}`];
+  const { host = HOST, port, connections, pipeline, requests, keys, rest } = run;
+  const where = ['-h', host, '-p', `${port}`];
   const load = ['-c', `${connections}`, '-r', `${keys}`, '-n', `${requests}`, '-P', `${pipeline}`, '--csv'];
   const command = ['redis-benchmark', ...where, ...load, ...rest];
   const out = await toolOutput('bash', ['-c', AND_TIMES, ...command], { withinMs: RUN_MS_MAX });

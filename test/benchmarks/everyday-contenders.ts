@@ -1,0 +1,73 @@
+/** The servers that `everyday.ts` compares. All keep two copies, and flush every write to the disk. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+
+import { HOST } from '../support/cluster-processes.ts';
+import { removeAll, startPiazzaServers } from '../support/piazza-servers.ts';
+import { Program, until } from '../support/program.ts';
+import { startServer, valkey9 } from '../support/real-redis.ts';
+import { toolOutput } from '../support/tools.ts';
+
+export interface Contender {
+  readonly host: string;
+  readonly port: number;
+  /** Of all its processes. */
+  readonly pids: readonly number[];
+  stop(): Promise<void>;
+}
+
+/** Builds a commit of this repository with the present packages. Returns the place of its programs. */
+export function buildOf(commit: string): string {
+  const dir = mkdtempSync(join(tmpdir(), 'piazza-commit-'));
+  process.once('exit', () => rmSync(dir, { recursive: true, force: true }));
+  execFileSync('tar', ['-x', '-C', dir], { input: execFileSync('git', ['archive', commit], { maxBuffer: 1 << 28 }) });
+  symlinkSync(resolve('node_modules'), join(dir, 'node_modules'));
+  execFileSync(process.execPath, ['--import', 'tsx', 'build/bundles.ts'], { cwd: dir });
+  return join(dir, 'dist');
+}
+
+/** The gateway of `npm start`. */
+export async function startGateway(dist: string, partitions: number): Promise<Contender> {
+  const dir = mkdtempSync(join(tmpdir(), 'piazza-everyday-'));
+  const options = ['--port', '0', '--with-slaves', '3', '--partitions', `${partitions}`];
+  process.env['TEST_DIST'] = dist;
+  const program = new Program('coordination-server', [...options, '--dir', join(dir, 'coordination')]);
+  delete process.env['TEST_DIST'];
+  const port = Number(/ port=(\d+)/.exec(await program.line('ready '))?.[1]);
+  await until('healthy', () => program.errors.some((line) => line.includes('is healthy')));
+  const slaves = program.lines.flatMap((line) => /^started \S+ pid=(\d+)/.exec(line)?.[1] ?? []).map(Number);
+  const stop = async (): Promise<void> => {
+    program.signal('SIGTERM');
+    await program.ended;
+    rmSync(dir, { recursive: true, force: true });
+  };
+  return { host: HOST, port, pids: [program.pid, ...slaves], stop };
+}
+
+/** The master of three machines. */
+export async function startMaster(): Promise<Contender> {
+  const servers = await startPiazzaServers(3, ['--replicas', '2']);
+  const sentinel = ['-h', servers[0].host, '-p', `${servers[0].sentinelPort}`];
+  const named = await toolOutput('redis-cli', [...sentinel, 'sentinel', 'get-master-addr-by-name', 'mymaster']);
+  const [host, port] = named.split('\n');
+  const pids = servers.map(({ program }) => program.pid);
+  return { host, port: Number(port), pids, stop: () => removeAll(servers) };
+}
+
+/** With a replica, for which no write waits. */
+export async function startValkey(): Promise<Contender> {
+  const { program } = valkey9();
+  if (program === undefined) throw new Error('this needs Valkey 9, on the PATH or in VALKEY_9_SERVER');
+  const durable = ['--appendonly', 'yes', '--appendfsync', 'always', '--repl-diskless-sync-delay', '0'];
+  const master = await startServer(program, ...durable);
+  const replica = await startServer(program, ...durable, '--replicaof', HOST, `${master.port}`);
+  const info = (): Promise<string> => toolOutput('redis-cli', ['-p', `${master.port}`, 'info', 'replication']);
+  await until('replicating', async () => (await info()).includes('state=online'));
+  const stop = (): Promise<void> => {
+    for (const server of [replica, master]) server.stop();
+    return Promise.resolve();
+  };
+  return { host: HOST, port: master.port, pids: [master.pid ?? 0, replica.pid ?? 0], stop };
+}
