@@ -22,7 +22,9 @@ export interface Contender {
 export function buildOf(commit: string): string {
   const dir = mkdtempSync(join(tmpdir(), 'piazza-commit-'));
   process.once('exit', () => rmSync(dir, { recursive: true, force: true }));
-  execFileSync('tar', ['-x', '-C', dir], { input: execFileSync('git', ['archive', commit], { maxBuffer: 1 << 28 }) });
+  execFileSync('tar', ['-x', '-C', dir], {
+    input: execFileSync('git', ['archive', commit], { maxBuffer: 1 << 28 }),
+  });
   symlinkSync(resolve('node_modules'), join(dir, 'node_modules'));
   execFileSync(process.execPath, ['--import', 'tsx', 'build/bundles.ts'], { cwd: dir });
   return join(dir, 'dist');
@@ -50,7 +52,12 @@ export async function startGateway(dist: string, partitions: number): Promise<Co
 export async function startMaster(): Promise<Contender> {
   const servers = await startPiazzaServers(3, ['--replicas', '2']);
   const sentinel = ['-h', servers[0].host, '-p', `${servers[0].sentinelPort}`];
-  const named = await toolOutput('redis-cli', [...sentinel, 'sentinel', 'get-master-addr-by-name', 'mymaster']);
+  const named = await toolOutput('redis-cli', [
+    ...sentinel,
+    'sentinel',
+    'get-master-addr-by-name',
+    'mymaster',
+  ]);
   const [host, port] = named.split('\n');
   const pids = servers.map(({ program }) => program.pid);
   return { host, port: Number(port), pids, stop: () => removeAll(servers) };
@@ -63,7 +70,8 @@ export async function startValkey(): Promise<Contender> {
   const durable = ['--appendonly', 'yes', '--appendfsync', 'always', '--repl-diskless-sync-delay', '0'];
   const master = await startServer(program, ...durable);
   const replica = await startServer(program, ...durable, '--replicaof', HOST, `${master.port}`);
-  const info = (): Promise<string> => toolOutput('redis-cli', ['-p', `${master.port}`, 'info', 'replication']);
+  const info = (): Promise<string> =>
+    toolOutput('redis-cli', ['-p', `${master.port}`, 'info', 'replication']);
   await until('replicating', async () => (await info()).includes('state=online'));
   const stop = (): Promise<void> => {
     for (const server of [replica, master]) server.stop();

@@ -80,7 +80,10 @@ const AMOUNTS: readonly (readonly [string, (round: Round) => number])[] = [
 function tableOf(all: readonly Round[][]): string {
   const median = (rounds: readonly Round[], of: (round: Round) => number): number =>
     spreadOf(rounds.slice(WARMING_ROUNDS).map(of)).median;
-  const ratios = all.map((rounds) => [...RATIOS.map(([, of]) => median(rounds, of)), RATIOS[0][1](rounds[0])]);
+  const ratios = all.map((rounds) => [
+    ...RATIOS.map(([, of]) => median(rounds, of)),
+    RATIOS[0][1](rounds[0]),
+  ]);
   const counted = ratios.filter((_, at) => works[at].isQueue !== true);
   const mean = (column: number): number =>
     Math.exp(counted.reduce((sum, row) => sum + Math.log(row[column]), 0) / counted.length);

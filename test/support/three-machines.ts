@@ -1,4 +1,4 @@
-/** Three machines with a coordination server and a slave each, as the README has them, and a fourth one with clients. */
+/** Three machines with a coordination server and a slave each, as the manual has them, and a fourth one with clients. */
 import { resolve } from 'node:path';
 
 import { decodeStatus, type Status } from '../../src/common/message/admin.ts';

@@ -72,7 +72,7 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
       { now: story, withinMs: 60_000 },
     );
 
-  it('started as the README says, none is needed: clients count on while each is killed in turn', async () => {
+  it('started as the manual says, none is needed: clients count on while each is killed in turn', async () => {
     const cluster = await ThreeMachines.open(README);
     try {
       for (const machine of MACHINES) cluster.start(machine);
@@ -105,6 +105,20 @@ const whyNot = noMachinesReason() ?? (hasTool('redis-cli') ? undefined : 'redis-
     await machines?.close();
     await Promise.all(started.map(({ ended }) => ended));
     [machines, started] = [undefined, []];
+  });
+
+  it("the README's one command makes one Redis of them", async () => {
+    machines = await Machines.open(ADDRESSES);
+    await makeSecret();
+    // All machines of a room have the same disk.
+    for (const machine of MACHINES) type(machine, README.machine.replace(/--dir \S+/, `$&/${machine}`));
+    const client = (host: string, words: string): Promise<{ out: string }> =>
+      at().run('three', `piazza-client -h ${host} -p 6379 --password-file ${PASSWORD} ${words}`);
+    await until('healthy', async () => (await client(ADDRESSES.one, 'status')).out.startsWith('healthy'), {
+      now: story,
+    });
+    await client(ADDRESSES.one, 'mset a 1 b 2');
+    expect((await client(ADDRESSES.two, 'get b')).out).to.equal('2');
   });
 
   it('a cluster with one coordination server is reached from each of them', async () => {
