@@ -75,7 +75,8 @@ export class MeshLinks {
     this.#name = name;
     this.#gatewaysExpected = gateways;
     this.pubsub = new PubSub({
-      ...{ name, book, settings, log, after: idleClock.after },
+      ...{ name, book, settings, log },
+      after: (ms, then) => idleClock.after(ms, then),
       soon: (then) => void setImmediate(then),
       isBusy: (peer) => !peer.startsWith(GATEWAY) && now() < after(busyAt(), SLAVE_SLACK_MS),
     });
@@ -150,7 +151,7 @@ export class MeshLinks {
       return this.#dial();
     }
     const link: Link = {
-      send: (frame) => this.#connections.send(peer, [encodeCommand(wordsOfFrame(frame))], 1),
+      send: (frame) => this.#connections.sendNow(peer, encodeCommand(wordsOfFrame(frame))),
       close: () => this.#connections.drop(peer, 'it is dropped from the mesh'),
     };
     this.#links.set(peer, link);

@@ -81,6 +81,11 @@ export class SlaveConnections<Name = SlaveId> {
     this.#connections.get(slave)?.send(parts, commands);
   }
 
+  /** For connections on which nothing is collected: the system has the bytes when this returns, if it takes them. */
+  sendNow(slave: Name, bytes: Buffer): void {
+    this.#connections.get(slave)?.sendNow(bytes);
+  }
+
   /** Closes a connection that has become useless. It is dialled again. */
   drop(slave: Name, why: string): void {
     this.#connections.get(slave)?.drop(why);
@@ -131,6 +136,12 @@ class SlaveConnection<Name> {
     }
     for (const part of parts) this.#pieces.push(part);
     this.#unsent += commands;
+  }
+
+  sendNow(bytes: Buffer): void {
+    if (!this.#isOpen) return;
+    this.#connection?.send(bytes);
+    this.#connection?.flush();
   }
 
   drop(why: string): void {

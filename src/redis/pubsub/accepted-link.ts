@@ -34,7 +34,7 @@ export interface LinkConnection {
   becomeLink(): void;
   reply(reply: Reply): void;
   replyRaw(bytes: Buffer): void;
-  push(bytes: Buffer): void;
+  pushFirst(bytes: Buffer, behind: number): void;
   destroy(): void;
 }
 
@@ -64,7 +64,7 @@ export class AcceptedLink implements Link {
   }
 
   send(frame: Frame): void {
-    this.#connection.push(encodeCommand(wordsOfFrame(frame)));
+    this.#connection.pushFirst(encodeCommand(wordsOfFrame(frame)), -1);
   }
 
   close(): void {

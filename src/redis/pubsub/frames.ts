@@ -9,6 +9,8 @@
  * | `publish`, `spublish` | a channel | the message |
  * | `channel`, `pattern`, `shard` | a name | how many subscribers it has at the sender now |
  * | `missed` | a channel with messages that the receiver was not sent | `channel`, `shard`, or `all` for any channel |
+ * | `pending` | a channel on which a script publishes if it is committed | `channel` or `shard` |
+ * | `settled` | | the number of such an item: the messages are sent, or void |
  * | `table` | | `again` if the sender has forgotten the receiver's; all subscriptions of the sender follow |
  * | `complete` | | that was all of them |
  *

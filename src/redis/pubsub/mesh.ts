@@ -1,6 +1,6 @@
 /**
  * The mesh: every server with clients knows the subscriptions of all others, and sends each message straight to those that have
- * a subscriber for it (protocol, M1 to M3). There is one in each process.
+ * a subscriber for it (protocol, M1 to M5). There is one in each process.
  *
  *     listed, or a link opens ─► we send: missed, table … complete ─► changes and messages, each until it is acknowledged
  *                 ▲                                                              │ silent, dead, or too far behind
@@ -17,6 +17,7 @@
  *      message.
  *   3. A peer that was dropped hears which channels it has missed before it gets another message.
  *   4. A subscription that a dropped peer has not acknowledged ends when that peer is back.
+ *   5. A message that a peer has announced is settled by it, or its subscribers here are cut off.
  */
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -46,13 +47,19 @@ const BEHIND_BYTES_MAX = 384 << 20;
 const PEERS_MAX = 1_024;
 
 export interface Link {
+  /** Hands the frame to the system at once, if that takes it. */
   send(frame: Frame): void;
   close(): void;
 }
 
+interface ChannelGap {
+  readonly kind: 'channel' | 'shard';
+  readonly name: string;
+}
+
 /** Subscribers that may have missed a message. */
 export type Gap =
-  | { readonly kind: 'channel' | 'shard'; readonly name: string }
+  | ChannelGap
   /** Those whose last subscription has a higher number. */
   | { readonly kind: 'after'; readonly number: number };
 
@@ -93,6 +100,8 @@ interface Peer {
   /** The last of the items that tell it so. */
   toldUpTo: number;
   silentMs: number;
+  /** The messages that it has announced and not settled, by the numbers of these items. */
+  readonly pending: Map<number, Gap>;
 }
 
 export class Mesh {
@@ -203,12 +212,37 @@ export class Mesh {
     }
   }
 
-  /** Cuts off the subscribers of this message, here and at all peers. */
-  missed({ isShard, channel }: Message): void {
-    const item = itemOf('missed', channel.toString('latin1'), isShard ? 'shard' : 'channel');
-    this.share(item);
-    this.#recent.note(isShard, channel.toString('latin1'), this.#number);
-    this.#events.cutOff(gapIn(item));
+  /**
+   * These may become due. Peers cut off their subscribers if they drop us before the returned function is called, which is done
+   * when they are published or void.
+   */
+  announce(messages: readonly Message[]): () => void {
+    const told: (readonly [Peer, number])[] = [];
+    for (const gap of channelsOf(messages)) {
+      const item = this.#numbered(itemOf('pending', gap.name, gap.kind));
+      for (const peer of this.#present) {
+        if (peer.isComplete && peer.table?.receiversOf(gap.kind === 'shard', gap.name) === 0) continue;
+        this.#add(peer, item);
+        told.push([peer, item.number]);
+      }
+    }
+    return () => {
+      for (const [peer, number] of told) this.#add(peer, this.#numbered(itemOf('settled', '', `${number}`)));
+    };
+  }
+
+  /** These may be due, and will never be published. Their subscribers are cut off, here and at all peers. */
+  missed(messages: readonly Message[]): void {
+    for (const gap of channelsOf(messages)) {
+      this.share(itemOf('missed', gap.name, gap.kind));
+      this.#recent.note(gap.kind === 'shard', gap.name, this.#number);
+      this.#events.cutOff(gap);
+    }
+  }
+
+  /** Sends now what would be sent at the end of this turn. */
+  flush(): void {
+    for (const peer of [...this.#present]) this.#flush(peer);
   }
 
   /** It is done when all peers have what they were told so far. */
@@ -222,7 +256,7 @@ export class Mesh {
     const peer: Peer = {
       ...{ name, links: [], stream: undefined, table: undefined, isComplete: false },
       ...{ received: 0, isAckDue: false, acknowledged: this.#number },
-      ...{ missedAfter: 0, toldUpTo: 0, silentMs: 0 },
+      ...{ missedAfter: 0, toldUpTo: 0, silentMs: 0, pending: new Map() },
     };
     this.#peers.set(name, peer);
     for (const old of this.#peers.values()) {
@@ -269,17 +303,17 @@ export class Mesh {
     this.#flushSoon();
   }
 
-  #apply(peer: Peer, item: Item): void {
+  #apply(peer: Peer, item: NumberedItem): void {
     noteProgress();
     const { kind, name, value } = item;
     switch (kind) {
       case 'publish':
       case 'spublish':
         return this.#events.deliver({ isShard: kind === 'spublish', channel: name, payload: value });
-      case 'channel':
-      case 'pattern':
-      case 'shard':
-        return peer.table?.set(kind, name.toString('latin1'), numberIn(value) ?? 0);
+      case 'pending':
+        return void peer.pending.set(item.number, gapIn(item));
+      case 'settled':
+        return void peer.pending.delete(numberIn(value) ?? 0);
       case 'missed':
         return this.#events.cutOff(gapIn(item));
       case 'table':
@@ -288,14 +322,28 @@ export class Mesh {
         peer.isComplete = peer.table !== undefined;
         return this.#events.met();
       default:
-        return this.#events.shared(item);
+        return this.#applyOther(peer, item);
     }
+  }
+
+  #applyOther({ table }: Peer, item: Item): void {
+    const kind = KINDS.find((one) => one === item.kind);
+    if (kind === undefined) this.#events.shared(item);
+    else table?.set(kind, item.name.toString('latin1'), numberIn(item.value) ?? 0);
+  }
+
+  /** We will not hear what has become of its announcements. */
+  #abandonPending({ pending }: Peer): void {
+    for (const gap of pending.values()) this.#events.cutOff(gap);
+    pending.clear();
   }
 
   #onTable(peer: Peer, isAgain: boolean): void {
     peer.table = new Subscriptions();
     peer.isComplete = false;
-    if (isAgain) this.#sendTable(peer, '');
+    if (!isAgain) return;
+    this.#sendTable(peer, '');
+    this.#abandonPending(peer);
   }
 
   #onAck(peer: Peer, ack: number): void {
@@ -311,18 +359,19 @@ export class Mesh {
     this.#isFlushDue = true;
     this.#events.soon(() => {
       this.#isFlushDue = false;
-      for (const peer of [...this.#present]) this.#flush(peer);
+      this.flush();
       this.#tickLater();
     });
   }
 
   #flush(peer: Peer): void {
     const { stream } = peer;
-    const link = peer.links.at(-1);
     if (stream === undefined) return;
     if (stream.bytes > BEHIND_BYTES_MAX) return this.#drop(peer, 'it is too far behind');
-    if (link === undefined) return;
-    for (let items = stream.take(); items.length > 0 || peer.isAckDue; items = stream.take()) {
+    // A link may close while it is written to.
+    for (let link = peer.links.at(-1); link !== undefined; link = peer.links.at(-1)) {
+      const items = stream.take();
+      if (items.length === 0 && !peer.isAckDue) return;
       peer.isAckDue = false;
       link.send({ ack: peer.received, items });
     }
@@ -356,6 +405,7 @@ export class Mesh {
     this.#present.delete(peer);
     for (const link of links) link.close();
     this.#events.dropped(peer.name, why);
+    this.#abandonPending(peer);
     stream.abandon();
     this.#events.met();
   }
@@ -364,6 +414,16 @@ export class Mesh {
 /** Whether it owes us something: a link, its table, or an acknowledgement. */
 const isAwaited = ({ links, isComplete, stream }: Peer): boolean =>
   links.length === 0 || !isComplete || (stream?.bytes ?? 0) > 0;
+
+/** Each once. */
+function channelsOf(messages: readonly Message[]): readonly ChannelGap[] {
+  const found = new Map<string, ChannelGap>();
+  for (const { isShard, channel } of messages) {
+    const gap = { kind: isShard ? 'shard' : 'channel', name: channel.toString('latin1') } as const;
+    found.set(`${gap.kind} ${gap.name}`, gap);
+  }
+  return [...found.values()];
+}
 
 function gapIn({ name, value }: Item): Gap {
   const kind = value.toString('latin1');

@@ -127,11 +127,6 @@ export class PubSub {
     return receipt;
   }
 
-  /** These will never be sent, so their subscribers are cut off at all servers. */
-  missed(messages: readonly Message[]): void {
-    for (const message of messages) this.mesh.missed(message);
-  }
-
   /** Sends a message to the subscribers at this server, and returns to how many. */
   deliver(message: Message): number {
     let count = 0;

@@ -124,9 +124,16 @@ export class Calls {
     return failure.text.startsWith('ERR wrong number') ? wrongCount : failure;
   }
 
+  #publish(spec: CommandSpec, args: readonly Buffer[]): Reply {
+    if (this.#options.isReadOnly) return onlyReads;
+    const [, channel = EMPTY, payload = EMPTY] = args;
+    this.#draft.publish({ isShard: spec.name === 'spublish', channel, payload });
+    return this.#options.server(spec, args) ?? 0;
+  }
+
   /** A command that needs no key. */
   #beside(spec: CommandSpec, args: readonly Buffer[]): Reply {
-    const [, word = EMPTY, payload = EMPTY] = args;
+    const [, word = EMPTY] = args;
     switch (spec.name) {
       case 'time':
         return timeIn(this.#draft);
@@ -142,9 +149,7 @@ export class Calls {
       }
       case 'publish':
       case 'spublish':
-        if (this.#options.isReadOnly) return onlyReads;
-        this.#draft.publish({ isShard: spec.name === 'spublish', channel: word, payload });
-        return this.#options.server(spec, args) ?? 0;
+        return this.#publish(spec, args);
       default:
         return (
           this.#options.server(spec, args) ??

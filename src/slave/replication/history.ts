@@ -95,19 +95,13 @@ const mayAnswer = ({ isLogged, at }: Waiting, replica: Replica, { now }: Host): 
 const replyOf = ({ read, reply }: Waiting, host: Host): Waiting['reply'] =>
   read === undefined ? reply : read(host);
 
-/** A logged write may still be committed, and then nobody publishes its messages (M5). */
-export function giveUp({ ticket, isLogged, messages }: Waiting, failure: Failure, { out }: Host): void {
-  if (isLogged && messages !== undefined) out.published.push({ ticket, messages, isCommitted: false });
-  out.answer(ticket, failure);
-}
-
 /** Answers the requests that wait for entries after `seq`, which are cut off. */
 export function giveUpBeyond(replica: Replica, seq: number, host: Host): void {
   const { waiting } = replica;
   const kept: Waiting[] = [];
   for (let first = waiting.shift(); first !== undefined; first = waiting.shift()) {
     if (first.seq <= seq) kept.push(first);
-    else giveUp(first, first.isLogged ? CHANGED_HANDS : TRYAGAIN, host);
+    else host.out.answer(first.ticket, first.isLogged ? CHANGED_HANDS : TRYAGAIN);
   }
   for (const item of kept) waiting.push(item);
 }
@@ -143,7 +137,7 @@ export function giveUpLate(replica: Replica, host: Host): void {
     now >= busy.deadlineOf(at, factor * requestTimeoutMs);
   for (let first = waiting.at(0); first && isLate(first, slow ? SLOW_FACTOR : 1); first = waiting.at(0)) {
     waiting.shift();
-    giveUp(first, first.isLogged ? unconfirmed(replica, first.seq, slow) : CLUSTERDOWN, host);
+    host.out.answer(first.ticket, first.isLogged ? unconfirmed(replica, first.seq, slow) : CLUSTERDOWN);
     answerCommitted(replica, host);
   }
   const reads = replica.reads.waiting;

@@ -16,7 +16,7 @@ import { seal, unseal } from '../../common/store/sealed.ts';
 import { type Epoch, epoch, type SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { KeyMap } from '../../common/key-map.ts';
-import { cutAfter, CHANGED_HANDS, giveUp, TRYAGAIN } from './history.ts';
+import { cutAfter, CHANGED_HANDS, TRYAGAIN } from './history.ts';
 import { after, NEVER } from '../../common/time.ts';
 import type { Configuration, Member } from '../../common/view.ts';
 import type { FenceAnswer } from '../../common/message/control.ts';
@@ -235,7 +235,7 @@ const NO_GROW = epoch(0);
 
 function giveUpAll(replica: Replica, host: Host): void {
   for (let first = replica.waiting.shift(); first !== undefined; first = replica.waiting.shift()) {
-    giveUp(first, first.isLogged ? CHANGED_HANDS : TRYAGAIN, host);
+    host.out.answer(first.ticket, first.isLogged ? CHANGED_HANDS : TRYAGAIN);
   }
 }
 

@@ -31,7 +31,7 @@ import type {
 export interface Published {
   readonly ticket: Answer['ticket'];
   readonly messages: readonly Message[];
-  /** False: that will never be known here. */
+  /** False: it is only evaluated, and its entry is about to leave (M5). */
   readonly isCommitted: boolean;
 }
 

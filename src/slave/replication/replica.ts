@@ -21,7 +21,6 @@ import type { AnswerCache } from '../storage/answer-cache.ts';
 import type { Prng } from '../../common/prng.ts';
 import type { RangeLimit, TableStore } from '../../common/store/ordered-store.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { Message } from '../../redis/session/channels.ts';
 import { type Instant, NEVER, type Stamp, stamp } from '../../common/time.ts';
 import type { Configuration, Member } from '../../common/view.ts';
 import type { StoredValue } from '../storage/record.ts';
@@ -117,8 +116,6 @@ export interface Waiting {
   readonly read: ((host: Host) => Reply) | undefined;
   /** Whether anything was logged for it. If not, its refusal is definite (W2). */
   readonly isLogged: boolean;
-  /** What its scripts publish. */
-  readonly messages?: readonly Message[];
   /** When it came. */
   readonly at: Instant;
 }

@@ -43,6 +43,7 @@ import type { Answer, Published } from '../replication/outbox.ts';
 import { hasLapsed, isFenced, isLevelCopy } from '../replication/replica.ts';
 import type { Own, Place, Request, Wanted } from './request.ts';
 import { readCommitted, readingOf } from './committed-reads.ts';
+import type { ScriptMessages } from './script-messages.ts';
 import type { State } from '../state.ts';
 import { reporting } from './traces.ts';
 
@@ -80,10 +81,8 @@ const inForm = (once: Once, { protocol }: Answering): Once => (protocol === 3 ? 
 export class DataCommands {
   /** Hears of each client, other than a gateway, that is told that the outcome of a write is not known. */
   onUncertain: (what: Uncertainty) => void = () => undefined;
-  /** Sends what a script has published to all subscribers. */
-  publish: (messages: readonly Message[]) => Receipt = () => new Receipt();
-  /** Hears of messages that are not sent, though their script may have taken effect. */
-  onMissed: (messages: readonly Message[]) => void = () => undefined;
+  /** Undefined where scripts have no subscribers. */
+  messages: ScriptMessages | undefined;
   readonly #host: DataHost;
   readonly #state: State;
   readonly #handed = new Numbered<Handed>();
@@ -179,21 +178,18 @@ export class DataCommands {
     // With one partition it takes its place among them, and so later ones cannot overtake it either.
     if (client.pending.total > 0 && this.#state.view?.settings.partitions === 1) return [ANYWHERE];
     const ticket = client.connection.defer();
-    whenIdle(client, () => afterReceipt(this.publish(messages), ticket).answer(reply));
+    whenIdle(client, () =>
+      afterReceipt(this.messages?.pubsub.publish(messages) ?? new Receipt(), ticket).answer(reply),
+    );
     return undefined;
   }
 
-  /** Sends the messages of scripts that are committed. Their answers wait until these have arrived. */
+  /** The answers to scripts wait until their messages have arrived. */
   published(all: readonly Published[]): void {
-    for (const { ticket, messages, isCommitted } of all) {
-      if (!isCommitted) {
-        this.onMissed(messages);
-        continue;
-      }
-      const receipt = this.publish(messages);
+    this.messages?.take(all, (ticket, receipt) => {
       const handed = this.#handed.get(ticket);
       if (handed !== undefined) handed.response = afterReceipt(receipt, handed.response);
-    }
+    });
   }
 
   /** Answers a read, or a look at a partition, at once or behind the unfinished commands of its own connection. */
@@ -355,6 +351,7 @@ export class DataCommands {
 
   /** Takes the machine's answers of one step. */
   answer(answers: readonly Answer[]): void {
+    this.messages?.answered(answers);
     const at = this.#host.now();
     const isAwake = this.#host.isAwake();
     const lanes = new Set<LinkLane<Handed>>();

@@ -157,6 +157,8 @@ function evaluateNew(state: State, turn: Turn, replica: Replica, request: Reques
   if (own !== undefined) doneWrites.note(own.once, reply, now, isKept);
   const waiting = waitingOf(request, turn.seqOf(growing), reply, isLogged);
   const { messages } = draft;
+  if (messages.length > 0 && waiting.seq > replica.committed)
+    state.host.out.published.push({ ticket: request.ticket, messages, isCommitted: false });
   wait(state, replica, messages.length === 0 ? waiting : publishing(waiting, messages));
   if (isKept) turn.count(growing, weightOf(reply));
   turn.endIfLarge(growing);
@@ -176,7 +178,6 @@ const waitingOf = ({ ticket, from, at }: Request, seq: number, reply: Reply, isL
 /** What a script publishes is sent when its effects are committed. Its answer waits until that has arrived. */
 const publishing = (waiting: Waiting, messages: readonly Message[]): Waiting => ({
   ...waiting,
-  messages,
   read({ out }) {
     out.published.push({ ticket: waiting.ticket, messages, isCommitted: true });
     return waiting.reply;

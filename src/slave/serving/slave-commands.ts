@@ -74,6 +74,7 @@ import { LocalClients } from './local-clients.ts';
 import { forgetUnread } from './long-answers.ts';
 import { PlainReads } from './plain-reads.ts';
 import { PlainWrites } from './plain-writes.ts';
+import { ScriptMessages } from './script-messages.ts';
 import { countInSlot, countOwned } from './scan.ts';
 import type { Fingerprint } from './transaction.ts';
 import { Snapshots } from './snapshots.ts';
@@ -167,8 +168,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     this.#options = options;
     this.desk = new FrontDesk(this, options);
     this.data = new DataCommands(host);
-    this.data.publish = (messages) => this.desk.pubsub.publish(messages);
-    this.data.onMissed = (messages) => this.desk.pubsub.missed(messages);
+    this.data.messages = new ScriptMessages(this.desk.pubsub);
     this.#plainReads = new PlainReads(host, this.desk.figures);
     this.#plainWrites = new PlainWrites(host.state);
     this.snapshots = new Snapshots({

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { below, type Prng, prng } from '../../../src/common/prng.ts';
-import { Client, type Server, World } from './mesh-world.ts';
+import { Client, type Server, surely, World } from './mesh-world.ts';
 
 const STEPS = 400;
 const CHANNELS = ['a', 'b', 'c'];
@@ -62,7 +62,7 @@ class Run {
   ] as const;
 
   get #server(): Server {
-    return this.#any(this.world.living)!;
+    return surely(this.#any(this.world.living));
   }
 
   #any<T>(all: readonly T[]): T | undefined {
@@ -70,7 +70,7 @@ class Run {
   }
 
   #publish(): void {
-    const [channel, text] = [this.#any(CHANNELS)!, `${this.published.length}`];
+    const [channel, text] = [surely(this.#any(CHANNELS)), `${this.published.length}`];
     const message = { channel, text, client: new Client(this.#server) };
     this.published.push(message);
     for (const subscriber of this.subscribers) {
@@ -81,7 +81,7 @@ class Run {
   }
 
   #subscribe(): void {
-    const name = this.#any([...CHANNELS, '*'])!;
+    const name = surely(this.#any([...CHANNELS, '*']));
     const client = new Client(this.#server).say(name === '*' ? 'PSUBSCRIBE' : 'SUBSCRIBE', name);
     this.subscribers.push({ client, name, owed: [], hasLeft: false });
   }
@@ -120,7 +120,7 @@ const stays = ({ client, hasLeft }: Subscriber): boolean =>
 
 /** From each server a subscriber gets what it is owed in order, once and without a gap; all of it if both stay. */
 function checkSubscriber({ world, published }: Run, subscriber: Subscriber): void {
-  const heard = subscriber.client.messages.map((text) => published[Number(text)]!);
+  const heard = subscriber.client.messages.map((text) => surely(published[Number(text)]));
   for (const server of world.servers) {
     const from = (all: readonly Published[]): number[] =>
       all.filter(({ client }) => client.server === server).map(({ text }) => Number(text));

@@ -10,6 +10,11 @@ import { Audience, type Spectator } from '../../../src/redis/session/audience.ts
 import { Settings } from '../../../src/redis/session/settings.ts';
 import { fakeSession } from '../commands/fake-session.ts';
 
+export function surely<T>(value: T | undefined): T {
+  if (value === undefined) throw new Error('it should be there');
+  return value;
+}
+
 export class Server {
   readonly name: string;
   readonly book = new ScriptBook();
@@ -60,7 +65,7 @@ export class End implements Link {
   }
 
   send(frame: Frame): void {
-    this.frames.push(frameIn(wordsOfFrame(frame).map((word) => Buffer.from(word)))!);
+    this.frames.push(surely(frameIn(wordsOfFrame(frame).map((word) => Buffer.from(word)))));
   }
 
   open(): void {
@@ -92,7 +97,7 @@ export class End implements Link {
 /** A connection that says one command at a time. */
 export class Client {
   readonly server: Server;
-  /** The payloads, and the numbers that PUBLISH and PUBSUB NUMPAT were answered. */
+  /** Their payloads. */
   readonly messages: string[] = [];
   readonly answers: Reply[] = [];
   readonly #session: Spectator;

@@ -1,7 +1,14 @@
 /** What servers of a mesh tell each other, and what it costs a client when one of them is slow or gone. */
 import { expect } from 'chai';
 
+import type { Message } from '../../../src/redis/session/channels.ts';
 import { Client, type Server, World } from './mesh-world.ts';
+
+const on = (channel: string): Message => ({
+  isShard: false,
+  channel: Buffer.from(channel),
+  payload: Buffer.from('x'),
+});
 
 describe('the mesh', () => {
   let world: World;
@@ -105,9 +112,20 @@ describe('the mesh', () => {
       subscriber(a, 'PSUBSCRIBE', 'n*'),
       ...['news', 'sport'].map((name) => subscriber(b, 'SUBSCRIBE', name)),
     ];
-    a.pubsub.missed([{ isShard: false, channel: Buffer.from('news'), payload: Buffer.from('x') }]);
+    a.pubsub.mesh.missed([on('news')]);
     world.settle();
     expect(listeners.map(({ isCutOff }) => isCutOff)).to.deep.equal([true, true, false]);
+  });
+
+  it('cuts off the subscribers of what a server has announced and not settled when it dies', () => {
+    const listeners = ['news', 'sport'].map((name) => subscriber(b, 'SUBSCRIBE', name));
+    a.pubsub.mesh.announce([on('sport')])();
+    a.pubsub.mesh.announce([on('news')]);
+    a.pubsub.mesh.flush();
+    a.isAlive = false;
+    world.settle();
+    world.inform(b, 10_000);
+    expect(listeners.map(({ isCutOff }) => isCutOff)).to.deep.equal([true, false]);
   });
 
   it('shares scripts, also with a server that starts later, and forgets them everywhere', () => {

@@ -267,15 +267,6 @@ describe('giving up', () => {
     });
   }
 
-  it('says which messages are never sent when a script is given up as uncertain', () => {
-    const desk = new Desk('3');
-    const messages = [{ isShard: false, channel: Buffer.from('news'), payload: Buffer.from('x') }];
-    const ticket = desk.wait(1, { messages });
-    desk.wait(1, { messages, isLogged: false });
-    giveUpBeyond(desk.replica, 0, desk.host);
-    expect(desk.host.out.published).to.deep.equal([{ ticket, messages, isCommitted: false }]);
-  });
-
   it('keeps those in order who wait for what is left', () => {
     const desk = new Desk('3 3 3');
     for (const seq of [1, 3, 2, 3]) desk.wait(seq);

@@ -287,15 +287,19 @@ describe('a slave that does not answer for a slot', () => {
 });
 
 describe('what a script publishes', () => {
-  it('is sent when all copies have what it wrote, and before its answer', () => {
+  it('is announced before its entry leaves, and sent when all copies have that, before its answer', () => {
     const [a, b] = pair();
     const told = (): readonly string[] =>
-      a.effects.map(({ kind }) => kind).filter((kind) => kind === 'publish' || kind === 'answer');
+      a.effects
+        .map((one) =>
+          one.kind === 'publish' && one.messages[0]?.isCommitted === false ? 'announce' : one.kind,
+        )
+        .filter((kind) => ['announce', 'send', 'publish', 'answer'].includes(kind));
     a.effects = [];
     a.ask(`EVAL redis.call('set',KEYS[1],1)redis.call('publish','news','x') 1 ${K1}`);
     a.persist();
-    expect(told()).to.deep.equal([]);
+    expect(told()).to.deep.equal(['announce', 'send']);
     exchange([a, b]);
-    expect(told()).to.deep.equal(['publish', 'answer']);
+    expect(told().filter((kind) => kind !== 'send')).to.deep.equal(['announce', 'publish', 'answer']);
   });
 });

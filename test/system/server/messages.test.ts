@@ -128,7 +128,7 @@ describe('messages and scripts at three machines', function () {
   });
 
   it('send the events about keys that one was told to', async () => {
-    const client = connect(servers[0]!);
+    const [client] = servers.map(connect) as [Redis];
     await client.config('SET', 'notify-keyspace-events', 'Kl');
     const all = await subscribeAtAll('__keyspace@0__:events');
     await client.pipeline().set('events', 1).del('events').rpush('events', 1).exec();

@@ -122,12 +122,16 @@ export class ClientConnection {
     if (!this.#isCorked) {
       this.#isCorked = true;
       this.#socket.cork();
-      process.nextTick(() => {
-        this.#isCorked = false;
-        this.#socket.uncork();
-      });
+      process.nextTick(() => this.flush());
     }
     this.#socket.write(bytes, then);
+  }
+
+  /** Writes at once what was sent in this turn. */
+  flush(): void {
+    if (!this.#isCorked) return;
+    this.#isCorked = false;
+    this.#socket.uncork();
   }
 
   close(why: string): void {

@@ -1,0 +1,57 @@
+/**
+ * The messages of scripts at their owner, from the evaluation to the answer (M5).
+ *
+ *     evaluated ─► announced ─┬─ committed ─► sent; the answer waits until they have arrived
+ *                             ├─ refused ───► taken back
+ *                             └─ uncertain, or this slave dies ─► their subscribers are cut off
+ *
+ * The log does not have them, so the next owner cannot send them.
+ */
+import { isUncertain } from '../../common/fault.ts';
+import { Failure } from '../../common/reply.ts';
+import type { PubSub } from '../../redis/pubsub/pubsub.ts';
+import type { Receipt } from '../../redis/pubsub/receipt.ts';
+import type { Message } from '../../redis/session/channels.ts';
+import type { Answer, Published } from '../replication/outbox.ts';
+
+interface Announced {
+  readonly messages: readonly Message[];
+  readonly settle: () => void;
+}
+
+export class ScriptMessages {
+  readonly pubsub: PubSub;
+  /** By the tickets of their commands. */
+  readonly #announced = new Map<number, Announced>();
+
+  constructor(pubsub: PubSub) {
+    this.pubsub = pubsub;
+  }
+
+  /** Takes those of one step. `sent` hears of each command whose messages are on their way. */
+  take(all: readonly Published[], sent: (ticket: number, receipt: Receipt) => void): void {
+    const { mesh } = this.pubsub;
+    for (const { ticket, messages, isCommitted } of all) {
+      if (isCommitted) {
+        sent(ticket, this.pubsub.publish(messages));
+        this.#settle(ticket);
+      } else this.#announced.set(ticket, { messages, settle: mesh.announce(messages) });
+    }
+    // The entries of this step leave next. Whatever they commit must be with the system by then.
+    mesh.flush();
+  }
+
+  answered(answers: readonly Answer[]): void {
+    if (this.#announced.size === 0) return;
+    for (const { ticket, reply } of answers) {
+      const isOpen = reply instanceof Failure && isUncertain(reply);
+      if (isOpen) this.pubsub.mesh.missed(this.#announced.get(ticket)?.messages ?? []);
+      this.#settle(ticket);
+    }
+  }
+
+  #settle(ticket: number): void {
+    this.#announced.get(ticket)?.settle();
+    this.#announced.delete(ticket);
+  }
+}
