@@ -12,6 +12,7 @@ import { LEVEL } from '../../src/common/level.ts';
 import { PROTOCOL } from '../../src/common/wire/protocol.ts';
 import { dialLink, type Link, type LinkListener, listenLinks } from '../../src/common/io/link.ts';
 import { signed } from '../../src/common/io/signed-datagram.ts';
+import { isOfKeeping } from '../../src/common/journal/keeping-codec.ts';
 import { decodeToSlave, encodeControl } from '../../src/common/message/control-codec.ts';
 import type { FenceAnswer, FromSlave, Registration, ToSlave } from '../../src/common/message/control.ts';
 import { changeView, type Configuration, type View, viewOf } from '../../src/common/view.ts';
@@ -72,7 +73,10 @@ export class LinkSlave {
       port: peerPort,
       timeoutMs: 1_000,
       handler: () => ({
-        frames: (_link, frames) => frames.forEach((frame) => this.#hear(decodeToSlave(frame))),
+        // It keeps no journal, so it need not answer what keepers are asked.
+        frames: (_link, frames) => {
+          for (const frame of frames) if (!isOfKeeping(frame)) this.#hear(decodeToSlave(frame));
+        },
         closed: () => undefined,
       }),
     });

@@ -17,6 +17,9 @@ import { isAlive, partitionsText, settingsOf, type State, traitsOf } from '../st
 import { type Contact, type Contacts, type Machine, machinesOf } from './machines.ts';
 import { healthOf, newsOf, wantedCopies } from './status.ts';
 
+/** Others that are down are only counted. */
+const DOWN_SHOWN_MAX = 4;
+
 /** `asker`: the directory of the coordination server that was probed. */
 export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): string | undefined {
   const beside = contacts.servers.find(({ keeper }) => keeper === asker)?.beside;
@@ -40,7 +43,7 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): s
     whyInDoubt(state, contacts) ??
     firstOf(own?.slaves ?? [], (slave) => whyIncomplete(state, slave)) ??
     whyUnsettled(state) ??
-    firstOf(machines, (machine) => whyNeeded(state, contacts, machine));
+    whyNeeded(state, contacts, machines);
   return why && `${why}${downText(state, contacts)}`;
 }
 
@@ -116,22 +119,42 @@ function whyUnsettled(state: State): string | undefined {
   return undefined;
 }
 
-/** What the cluster would lack without this machine. */
-function whyNeeded(state: State, contacts: Contacts, machine: Machine): string | undefined {
-  const lack = lackOfData(state, new Set(machine.slaves)) ?? lackOfLeader(contacts, machine);
-  return lack && `without machine ${machine.address}, ${lack}`;
+/** What the cluster would lack without one of these machines. */
+function whyNeeded(state: State, contacts: Contacts, machines: readonly Machine[]): string | undefined {
+  const losses = lossesOf(state, machines);
+  return firstOf(machines, (machine) => {
+    const lost = losses.get(machine);
+    const lack =
+      lost === undefined
+        ? (lackOfSlaves(state, machine) ?? lackOfLeader(contacts, machine))
+        : `${partitionsText(lost)} would be lost`;
+    return lack && `without machine ${machine.address}, ${lack}`;
+  });
 }
 
-function lackOfData(state: State, lost: ReadonlySet<SlaveId>): string | undefined {
-  if (lost.size === 0) return undefined;
-  const { configurations, slaves } = state.view;
-  const { isMajorityEnough } = traitsOf(state);
-  const gone = configurations.filter((configuration, index) => {
-    const left = holdersOf(state, configuration, index).filter((slave) => !lost.has(slave)).length;
-    return left <= (isMajorityEnough ? configuration.members.length / 2 : 0);
+/** How many partitions would be lost with each machine. One pass, because each status asks for it. */
+function lossesOf(state: State, machines: readonly Machine[]): ReadonlyMap<Machine | undefined, number> {
+  const machineOf = new Map(
+    machines.flatMap((machine) => machine.slaves.map((slave) => [slave, machine] as const)),
+  );
+  const losses = new Map<Machine | undefined, number>();
+  state.view.configurations.forEach((configuration, index) => {
+    const places = holdersOf(state, configuration, index).map((slave) => machineOf.get(slave));
+    const tooFew = traitsOf(state).isMajorityEnough ? configuration.members.length / 2 : 0;
+    const distinct = new Set(places);
+    // Each holder has a machine of its own, so the loss of any one leaves all others.
+    if (distinct.size === places.length && places.length - 1 > tooFew) return;
+    for (const lost of distinct)
+      if (places.filter((place) => place !== lost).length <= tooFew)
+        losses.set(lost, (losses.get(lost) ?? 0) + 1);
   });
-  if (gone.length > 0) return `${partitionsText(gone.length)} would be lost`;
-  const left = [...slaves.keys()].filter((slave) => isAlive(state, slave) && !lost.has(slave));
+  return losses;
+}
+
+function lackOfSlaves(state: State, { slaves }: Machine): string | undefined {
+  const left = [...state.view.slaves.keys()].filter(
+    (slave) => isAlive(state, slave) && !slaves.includes(slave),
+  );
   return left.length < settingsOf(state).minCopies
     ? 'too few slaves would be left for --min-copies'
     : undefined;
@@ -159,8 +182,6 @@ function downText({ view }: State, { servers }: Contacts): string {
   const more = down.length - DOWN_SHOWN_MAX;
   return ` (down: ${down.slice(0, DOWN_SHOWN_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''})`;
 }
-
-const DOWN_SHOWN_MAX = 4;
 
 /** The live members that have all data of the partition at this index of the configurations. */
 function holdersOf(state: State, { members }: Configuration, index: number): readonly SlaveId[] {
