@@ -27,6 +27,9 @@ export const dumpLoad = record<DumpLoad>({ by: text(NAME_MAX), stage: oneOf(...L
 
 export const isLoading = (load: DumpLoad | undefined): boolean => load !== undefined && load.stage !== 'over';
 
+export const isLoadingAt = (load: DumpLoad | undefined, slave: string): boolean =>
+  isLoading(load) && load?.by === slave;
+
 /** A step may be repeated, since its answer may get lost. */
 export const mayFollow = (load: DumpLoad | undefined, next: DumpLoad): boolean =>
   load === undefined

@@ -30,6 +30,12 @@ const librariesChange = union<LibrariesChange>({
   flush: {},
   restore: { texts: words, policy: oneOf('append', 'replace', 'flush') },
 });
+const sharedOrder = union<SharedOrder>({
+  users: { change: usersChange },
+  functions: { change: librariesChange },
+  dump: { change: dumpLoad },
+});
+const ORDER_KINDS: readonly SharedOrder['kind'][] = ['users', 'functions', 'dump'];
 
 export const errandOf = ({ kind, change }: SharedOrder): readonly Buffer[] => [
   Buffer.from(kind.toUpperCase()),
@@ -43,20 +49,11 @@ export const crossSlotErrandOf = ({ command, client }: CrossSlot): readonly Buff
 
 /** Undefined: it is another errand, or invalid. */
 export function orderErrandIn([kind, json]: readonly Buffer[]): SharedOrder | undefined {
-  const name = kind?.toString();
-  if (json === undefined || (name !== 'USERS' && name !== 'FUNCTIONS' && name !== 'DUMP')) return undefined;
+  const name = ORDER_KINDS.find((one) => one.toUpperCase() === kind?.toString());
+  if (json === undefined || name === undefined) return undefined;
   try {
-    const value: unknown = JSON.parse(json.toString());
-    if (name === 'USERS') {
-      const change = usersChange(value);
-      return change === REFUSED ? undefined : { kind: 'users', change };
-    }
-    if (name === 'DUMP') {
-      const change = dumpLoad(value);
-      return change === REFUSED ? undefined : { kind: 'dump', change };
-    }
-    const change = librariesChange(value);
-    return change === REFUSED ? undefined : { kind: 'functions', change };
+    const order = sharedOrder({ kind: name, change: JSON.parse(json.toString()) as unknown });
+    return order === REFUSED ? undefined : order;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;

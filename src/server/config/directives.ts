@@ -55,28 +55,33 @@ export interface CommandWords {
 /** Redis takes these without a value. After any other flag, the next word is its value even if it begins with dashes. */
 const WITHOUT_VALUE = ['save', 'sentinel', 'help', 'version'];
 
-const SHORT_FLAGS: Readonly<Record<string, string>> = { '-h': '--help', '-v': '--version' };
+const SHORT_FLAGS: ReadonlyMap<string, string> = new Map(
+  Object.entries({ '-h': '--help', '-v': '--version' }),
+);
+
+/** One whose words may still come. */
+type Flag = Directive & { readonly args: Buffer[] };
 
 export function commandWordsOf(argv: readonly string[]): CommandWords {
   const file = argv[0]?.startsWith('-') === false ? argv[0] : undefined;
-  const flags: ((Directive & { readonly args: Buffer[] }) | Complaint)[] = [];
-  let readsInput = false;
-  for (const [at, typed] of argv.entries()) {
-    const last = flags.at(-1);
-    const open = typeof last === 'object' ? last : undefined;
-    const isValue = open?.args.length === 0 && !WITHOUT_VALUE.includes(open.name);
-    const word = isValue ? typed : (SHORT_FLAGS[typed] ?? typed);
-    if (at === 0 && file !== undefined) continue;
-    if (word === '-' && (at === 0 || at === argv.length - 1)) readsInput = true;
-    else if (word.startsWith('--') && !isValue) flags.push(flagOf(word, at));
-    else if (open !== undefined) open.args.push(Buffer.from(word));
-    else if (last === undefined)
-      flags.push(`argument ${at + 1} is no option: the file comes first, and options begin with --`);
-  }
-  return { file, readsInput, flags };
+  const isInput = (at: number): boolean => argv[at] === '-' && (at === 0 || at === argv.length - 1);
+  const flags: (Flag | Complaint)[] = [];
+  for (const [at, word] of argv.entries())
+    if (!isInput(at) && (at > 0 || file === undefined)) addWord(flags, word, at);
+  return { file, readsInput: isInput(0) || isInput(argv.length - 1), flags };
 }
 
-function flagOf(word: string, at: number): (Directive & { readonly args: Buffer[] }) | Complaint {
+function addWord(flags: (Flag | Complaint)[], typed: string, at: number): void {
+  const last = flags.at(-1);
+  const word = SHORT_FLAGS.get(typed) ?? typed;
+  const isValue = typeof last === 'object' && last.args.length === 0 && !WITHOUT_VALUE.includes(last.name);
+  if (word.startsWith('--') && !isValue) flags.push(flagOf(word, at));
+  else if (typeof last === 'object') last.args.push(Buffer.from(typed));
+  else if (last === undefined)
+    flags.push(`argument ${at + 1} is no option: the file comes first, and options begin with --`);
+}
+
+function flagOf(word: string, at: number): Flag | Complaint {
   const [, name = '', mark = '', rest = ''] = /^--([^\s=]*)([\s=]?)(.*)$/s.exec(word) ?? [];
   const split = mark === '=' ? undefined : splitInline(Buffer.from(`- ${rest}`));
   if (split?.kind === 'broken') return `argument ${at + 1}: ${UNBALANCED}`;

@@ -60,19 +60,14 @@ export function setupOf(
   const moved = isPlainOff ? resolveWith({ port: redis['tls-port'] }) : given;
   if (moved.kind === 'complaints') return moved;
 
-  const password = redis.aclfile === '' ? sorted.redis.get('requirepass')?.value : undefined;
-  const users = usersChangeOf(password, sorted.users, around.hash);
-  const complaints = [
-    ...sorted.complaints,
-    ...usersComplaints(sorted, redis, given.config),
-    ...tlsComplaints(sorted, redis, port),
-  ];
-  if (typeof users === 'string' || complaints.length > 0)
-    return { complaints: typeof users === 'string' ? [...complaints, users] : complaints };
+  const users = usersOf(sorted, given.config, around.hash);
+  const complaints = [...sorted.complaints, ...tlsComplaints(sorted, redis, port)];
+  if (typeof users === 'string') return { complaints: [...complaints, users] };
+  if (complaints.length > 0) return { complaints };
   const config = {
     ...moved.config,
     ...tlsOf(redis, isPlainOff),
-    usersFile: given.config.usersFile ?? (redis.aclfile || undefined),
+    usersFile: redis.aclfile || given.config.usersFile,
     usersChange: users,
     logFile: redis.logfile || undefined,
   };
@@ -120,15 +115,24 @@ function tlsComplaints(sorted: Sorted, redis: RedisSettings, port: number): read
   ].flatMap((why) => (why === false ? [] : [complaintAbout(from, why)]));
 }
 
-function usersComplaints(sorted: Sorted, redis: RedisSettings, config: ServerConfig): readonly Complaint[] {
+function usersOf(sorted: Sorted, config: ServerConfig, hash: Hash): UsersChange | Complaint | undefined {
+  const lineOf = (name: RedisName): Directive | undefined => {
+    const found = sorted.redis.get(name);
+    return found?.value === '' ? undefined : found?.from;
+  };
   const [user] = sorted.users;
-  if (user !== undefined && redis.aclfile !== '')
-    return [complaintAbout(user, 'users are defined either here or in an aclfile, not in both')];
-  const from = user ?? sorted.redis.get(redis.aclfile === '' ? 'requirepass' : 'aclfile')?.from;
-  const hasOwn = (config.password ?? config.passwordFile ?? config.usersFile) !== undefined;
-  return from !== undefined && hasOwn
-    ? [complaintAbout(from, 'cannot be combined with --password, --password-file or --users-file')]
-    : [];
+  const aclfile = lineOf('aclfile');
+  if (user && aclfile)
+    return complaintAbout(user, 'users are defined either here or in an aclfile, not in both');
+  const from = user ?? aclfile ?? lineOf('requirepass');
+  const hasOwn = [config.password, config.passwordFile, config.usersFile].some(
+    (given) => given !== undefined,
+  );
+  if (from && hasOwn)
+    return complaintAbout(from, 'cannot be combined with --password, --password-file or --users-file');
+  return aclfile || hasOwn
+    ? undefined
+    : usersChangeOf(sorted.redis.get('requirepass')?.value, sorted.users, hash);
 }
 
 const warningsOf = ({ maxmemory, aclfile, requirepass }: RedisSettings): readonly string[] => [

@@ -7,7 +7,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { type DumpLoad, mayFollow } from '../../common/dump-load.ts';
+import { type DumpLoad, isLoadingAt, mayFollow } from '../../common/dump-load.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { OwnClient } from './own-client.ts';
 import type { RedisFiles } from './redis-files.ts';
@@ -31,22 +31,25 @@ export interface Loading {
 
 /** To be called when the slave has registered. Rejects with a message for the user if clients must not be served. */
 export async function loadDump(loading: Loading): Promise<void> {
-  const { id, files, known, log } = loading;
+  const { id, files, known } = loading;
   const before = known();
-  const isOurs = before?.by === id && before.stage !== 'over';
-  const isDecided = !isOurs && (before !== undefined || !files.arePending);
-  const isLoaded = !isDecided && (await new Load(loading).run(isOurs ? before.stage : undefined));
-  const left = files.appendOnly ?? files.dump;
-  if (!isLoaded && files.arePending && left !== undefined) log.warn(whyNot(left, known(), id));
-  else if (!isLoaded && left !== undefined)
-    log.info(`${left} is not read, since this machine has been started before`);
+  const isDue = before === undefined ? files.arePending : isLoadingAt(before, id);
+  const isLoaded = isDue && (await new Load(loading).run(before?.stage));
+  if (!isLoaded) sayWhyNot(loading);
   files.settle();
 }
 
-const whyNot = (file: string, load: DumpLoad | undefined, id: string): string =>
-  load === undefined || load.by === id
-    ? `${file} is not loaded, since the cluster has data already. "piazza-client restore --merge keep" adds the keys of a dump`
-    : `${file} is not loaded, since the cluster takes the dump of ${load.by}`;
+function sayWhyNot({ id, files, known, log }: Loading): void {
+  const file = files.appendOnly ?? files.dump;
+  if (file === undefined) return;
+  if (!files.arePending) return log.info(`${file} is not read, since this machine has been started before`);
+  const by = known()?.by ?? id;
+  log.warn(
+    by === id
+      ? `${file} is not loaded, since the cluster has data already. "piazza-client restore --merge keep" adds the keys of a dump`
+      : `${file} is not loaded, since the cluster takes the dump of ${by}`,
+  );
+}
 
 class Load {
   readonly #loading: Loading;

@@ -6,6 +6,7 @@
  *                                             └─ PIAZZA …, users, functions ─► the coordination thread
  */
 import { dialHost } from '../../common/address.ts';
+import { isLoadingAt } from '../../common/dump-load.ts';
 import { slaveId } from '../../common/ids.ts';
 import { Bug } from '../../common/invariant.ts';
 import type { Log } from '../../common/io/log.ts';
@@ -67,8 +68,9 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
     if (error instanceof Bug) throw error;
     ending.fail(messageOf(error));
   });
+  const mayLoad = files.arePending || isLoadingAt(coordination.dump, machine.id);
   // With several machines, commands wait for the others.
-  const served = config.servers.length > 1 && !files.arePending ? Promise.resolve() : loaded;
+  const served = config.servers.length > 1 && !mayLoad ? Promise.resolve() : loaded;
   void served.then(() => {
     if (signal.aborted) return;
     say(`ready port=${slave.port} sentinel-port=${sentinelPort} http-port=${httpPort}`);

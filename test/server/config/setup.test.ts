@@ -214,6 +214,11 @@ describe('the setup of piazza-server', () => {
       expect(warnings.join()).to.include('requirepass is ignored');
     });
 
+    it('lets an empty requirepass make way for a password file', () => {
+      const { config } = setup('requirepass p', ['--requirepass', '', '--password-file', '/p']);
+      expect(config).to.include({ passwordFile: '/p', usersChange: undefined });
+    });
+
     it('refuses what contradicts itself', () => {
       expect(complaints('aclfile /u\nuser a')).to.match(/:2: user: .*not in both/);
       expect(complaints('user a\nuser a')).to.match(/:2: user: .*twice/);
