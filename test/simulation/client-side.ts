@@ -149,8 +149,9 @@ export function watch(cluster: Cluster, { server, connection, first, giveUp }: W
     const sent = first();
     if (sent === undefined) return;
     const isBroken = !connection.isOpen || process.life !== life;
-    // No request times out while a slave is busy (B2).
-    const since = Math.max(sent.at, ...Array.from(cluster.slaves.values(), ({ saidBusyAt }) => saidBusyAt));
+    // No request times out while a slave is busy (B2), or while it is held back behind earlier ones (E12).
+    const takenAt = isStandalone(server) ? Math.max(sent.at, connection.letGoAt) : sent.at;
+    const since = Math.max(takenAt, ...Array.from(cluster.slaves.values(), ({ saidBusyAt }) => saidBusyAt));
     if (!isBroken && world.now - since < PATIENCE_MS) return world.in(LOOK_MS, look);
     giveUp(!isBroken && !sent.isToPaused && process.pauses === sent.pauses && !connection.isStuck);
   };

@@ -58,6 +58,8 @@ export class Connection implements DeskConnection {
   /** What was taken out of the bytes is in hand already. */
   readonly accept = nothing;
   isHeldBack = false;
+  /** When it was last let go, by the world's clock. */
+  letGoAt = 0;
   /** Commands that have come and were not taken yet. At a slave's own port, clients that wait send nothing more. */
   readonly waiting: (readonly Buffer[])[] = [];
   /** Its server goes on with them. */
@@ -103,6 +105,7 @@ export class Connection implements DeskConnection {
   letGo(): void {
     if (!this.isHeldBack) return;
     this.isHeldBack = false;
+    this.letGoAt = this.#world.now;
     this.goOn();
   }
 
