@@ -69,7 +69,7 @@ import { lookForLaggards } from './membership/upgrade.ts';
 import { answerThose, noteRefusedLogin, onUsersHeard } from './membership/users.ts';
 import { giveUpVetoes, onVetoing } from './membership/veto.ts';
 
-export { init } from './state.ts';
+export { init } from './first-state.ts';
 export type { Effect, Input, State } from './state.ts';
 
 /** How often to look at leases that run out and at partitions that wait. */
@@ -110,7 +110,13 @@ function nextTickOf(state: State, isTick: boolean): Instant {
   return isWaiting(state) ? sooner(next, after(state.now, TICK_MS)) : next;
 }
 
+const isOfGateway = (
+  input: Input,
+): input is Extract<Input, { kind: 'order' | 'login-refused' | 'cross-slot' }> =>
+  input.kind === 'order' || input.kind === 'login-refused' || input.kind === 'cross-slot';
+
 function dispatch(state: State, input: Input): void {
+  if (isOfGateway(input)) return onGateway(state, input);
   switch (input.kind) {
     case 'message':
       return onMessage(state, input.link, input.message);
@@ -126,10 +132,6 @@ function dispatch(state: State, input: Input): void {
       return onDialled(state, input);
     case 'durable':
       return onDurable(state);
-    case 'order':
-    case 'login-refused':
-    case 'cross-slot':
-      return onGateway(state, input);
     case 'earlier-servers':
       state.upgrade.servers = input.names;
       return;

@@ -1,15 +1,15 @@
 /**
  * The state of the coordination server: the view, planned steps, connected slaves, heartbeats.
  *
- * This file has only the state and its initial value. The view in it is what the journal holds: a change enters it when
+ * This file has only the state; its initial value is in `first-state.ts`. The view in it is what the journal holds: a change enters it when
  * it is durable, never before, because no epoch may be announced earlier.
  */
-import { type Libraries, librariesFrom } from '../redis/scripting/libraries.ts';
-import { linesOf, openUsers, type Users, usersFrom } from '../redis/users/users.ts';
+import type { Libraries } from '../redis/scripting/libraries.ts';
+import type { Users } from '../redis/users/users.ts';
 import type { Address } from '../common/address.ts';
 import { epoch, type Epoch, type Partition, type SlaveId, type StoreId } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
-import { Deque } from '../common/deque.ts';
+import type { Deque } from '../common/deque.ts';
 import type { ClusterEvent, ClusterState, EventKind } from '../common/message/admin.ts';
 import type {
   FenceAnswer,
@@ -23,36 +23,23 @@ import type {
 import type { CrossSlot } from '../common/message/cross-slot.ts';
 import type { Change } from '../common/store/ordered-store.ts';
 import { type Traits, traits } from '../common/replication.ts';
-import { type Instant, LONG_AGO, type Stamp } from '../common/time.ts';
+import type { Instant, Stamp } from '../common/time.ts';
 import type { Heartbeat, HeartbeatAnswer } from '../common/wire/datagram.ts';
-import { MEMBERS_MAX } from '../common/wire/sound.ts';
-import {
-  isFounded,
-  type ClusterSettings,
-  type Configuration,
-  type SlaveRecord,
-  type Stage,
-  type View,
-} from '../common/view.ts';
-import { add, type Chronicle, chronicleOf } from './reporting/event-log.ts';
-import { newSum, type ReportedSum } from './reporting/reported-sum.ts';
-import { CALM_POLICY, type Grace, newGrace, noteStop, type Policy } from './membership/grace.ts';
+import type { ClusterSettings, Configuration, SlaveRecord, View } from '../common/view.ts';
+import { add, type Chronicle } from './reporting/event-log.ts';
+import type { ReportedSum } from './reporting/reported-sum.ts';
+import type { Grace } from './membership/grace.ts';
 import { slackOf } from './liveness/lateness.ts';
-import {
-  type Identity,
-  init as initTally,
-  step as stepTally,
-  type State as Tally,
-} from './liveness/heartbeat-tally.ts';
+import { type Identity, step as stepTally, type State as Tally } from './liveness/heartbeat-tally.ts';
 import { holdersOf } from './reconfiguration/holders.ts';
-import { type Journal, slaveGone, type UsersRecord } from './journal.ts';
+import type { UsersRecord } from './journal.ts';
 import { next, type StageChange } from './membership/stages.ts';
-import { type Newcomers, noNewcomers } from './membership/newcomers.ts';
+import type { Newcomers } from './membership/newcomers.ts';
 import type { Order, Refusal, Shared, UsersOrder, Veto } from './membership/order.ts';
 import type { Placement } from './placement/placement.ts';
 import type { Intention } from './reconfiguration/situation.ts';
-import { emptyRing, type Ring } from './placement/ring.ts';
-import { noSums, type Sums } from './reporting/sums.ts';
+import type { Ring } from './placement/ring.ts';
+import type { Sums } from './reporting/sums.ts';
 
 /** Identifies an accepted control link. Never reused. */
 export type LinkId = number;
@@ -313,125 +300,6 @@ export interface State {
   /** What this step changed in the view. It is announced to everyone who keeps a copy. */
   readonly changedSlaves: Set<SlaveId>;
   readonly changedPartitions: Set<Partition>;
-}
-
-/** Stages from the journal that stay as they are until the slave registers again. */
-const KEPT_STAGES: ReadonlySet<Stage> = new Set(['dead', 'draining']);
-
-export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CALM_POLICY): State {
-  const { clusterId, settings, configurations, level, lastNumber } = journal;
-  invariant(
-    configurations.length === settings.partitions,
-    'the journal has a configuration for each partition',
-  );
-  // Slaves in the journal may be alive. They have one full window to send a heartbeat.
-  const { slaves, changes } = listed(journal);
-  const records = slaves.map(
-    (record) =>
-      [record.id, { ...record, stage: KEPT_STAGES.has(record.stage) ? record.stage : 'suspect' }] as const,
-  );
-  const view = { clusterId, epoch: lastNumber, settings, level, slaves: new Map(records), configurations };
-  const state: State = {
-    now,
-    wall,
-    ...{ view, announced: view, lastNumber, durableNumber: lastNumber },
-    intentions: new Map(journal.intentions),
-    ...{ start: journal.start, level, upgrade: { servers: [], since: isFounded(view) ? now : undefined } },
-    absentServers: [],
-    failedStores: new Set(journal.failedStores),
-    sessions: new Map(),
-    links: new Map(),
-    newcomers: noNewcomers(),
-    tally: initTally(settings, now),
-    fences: new Map(),
-    grows: new Map(),
-    wishes: new Map(),
-    serving: new Map(),
-    closed: new Map(neverGivenOut(configurations, now)),
-    concluding: new Map(),
-    unfit: new Map(),
-    resting: new Map(),
-    lost: new Map(),
-    target: [],
-    placement: [],
-    placed: slaves.filter(({ stage }) => stage === 'dead').map(({ id }) => id),
-    grace: newGrace(policy),
-    graceEnd: now,
-    parting: new Set(),
-    stopping: new Map(),
-    busy: { at: LONG_AGO, slaves: new Map(), told: new Set(), toldAt: LONG_AGO, suspects: new Map() },
-    vetoes: new Map(),
-    users: usersOf(journal),
-    unused: new Set(),
-    departedLookAt: now,
-    startedAt: now,
-    seating: { ring: emptyRing, zones: new Map() },
-    planFrom: (now + settings.windowMs) as Instant,
-    gatherBy: now,
-    mustPlan: true,
-    planAgainFrom: now,
-    health: 'unavailable',
-    chronicle: chronicleOf(journal.events),
-    sums: noSums(),
-    copied: newSum(),
-    answered: newSum(),
-    nextTick: now,
-    changes,
-    continuations: [],
-    underWay: new Deque(),
-    effects: [],
-    changedSlaves: new Set(),
-    changedPartitions: new Set(),
-  };
-  add(state.chronicle, { at: wall, level: 'info', kind: 'started', text: startText(journal) });
-  for (const { id: slave, store, boot, stage } of state.view.slaves.values()) {
-    // Only one that has stepped down is journaled as dead. Its rejoin grace begins again.
-    if (stage === 'dead') {
-      noteStop(state.grace, slave, now);
-      continue;
-    }
-    // Its heartbeats count even before its link is back, since it may still be waiting to dial again.
-    stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce: boot.nonce, now });
-    stepTally(state.tally, { kind: 'link-closed', slave });
-    if (slave === journal.silent) stepTally(state.tally, { kind: 'silent-before', slave });
-  }
-  return state;
-}
-
-function startText({ server, lastNumber }: Journal): string {
-  const who = server === undefined ? 'the coordination server has started' : `${server} leads`;
-  return `${who}; its journal ends at epoch ${lastNumber}`;
-}
-
-function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {
-  const { version, lines, libraries, dump } = users;
-  return {
-    ...{ all: usersFrom(lines), libraries: librariesFrom(libraries), dump },
-    ...{ version, durable: users, orders: new Map() },
-  };
-}
-
-const neverGivenOut = (
-  configurations: readonly Configuration[],
-  since: Instant,
-): readonly (readonly [Partition, Closing])[] =>
-  configurations.flatMap(
-    ({ epoch: number }, index) =>
-      number === 0 ? [[index as Partition, { since, reader: undefined }] as const] : [], // An index of configurations.
-  );
-
-/**
- * The slaves in the journal. An old journal, written before their number was limited, may list more than a view can
- * hold. Then those that hold nothing are removed; any of them that is alive registers again.
- */
-function listed({ slaves, configurations, intentions }: Journal): {
-  readonly slaves: readonly SlaveRecord[];
-  readonly changes: Change[];
-} {
-  if (slaves.length <= MEMBERS_MAX) return { slaves, changes: [] };
-  const holders = holdersOf(configurations, new Map(intentions));
-  const gone = slaves.filter(({ id }) => !holders.has(id));
-  return { slaves: slaves.filter(({ id }) => holders.has(id)), changes: gone.map(({ id }) => slaveGone(id)) };
 }
 
 /** The slaves that hold something, or may by what is on its way to the journal. */

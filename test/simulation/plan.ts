@@ -195,12 +195,9 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
   for (let at = quietMs; at < QUIET_MS + troubledMs; at += between(1, 2 * everyMs)) {
     faults.push(faultOf(at, { kinds, aims }, between));
   }
-  // Few, so that much happens to each; now and then more than can be healed at once.
-  const drawn = choice.partitions ?? (between(0, 7) === 0 ? 64 : 8);
-  const partitions = choice.partitions === undefined && seed % ONE_PARTITION_EVERY === 0 ? 1 : drawn;
+  const partitions = choice.partitions ?? partitionsOf(seed, between);
   const readFrom: Plan['readFrom'] = between(0, 3) === 0 ? 'any' : 'owner';
-  const ahead = partitions === 1 && choice.clients === undefined ? SENDING_AHEAD : [];
-  const clients = [...clientsOf(choice, between, readFrom), ...ahead];
+  const clients = [...clientsOf(choice, between, readFrom), ...aheadOf(choice, partitions)];
   const [zones, graces] = [oneOf(ZONES, between), oneOf(GRACES, between)];
   const replication = chosenOr(choice.replication, REPLICATIONS, between);
   const span = { from: quietMs, to: QUIET_MS + troubledMs, aims };
@@ -222,6 +219,15 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
     faults: [...faults, ...more, ...ofServers, ...busy, ...stops].sort((one, other) => one.at - other.at),
   };
 }
+
+/** Few, so that much happens to each; now and then more than can be healed at once. */
+function partitionsOf(seed: number, between: Between): number {
+  const drawn = between(0, 7) === 0 ? 64 : 8;
+  return seed % ONE_PARTITION_EVERY === 0 ? 1 : drawn;
+}
+
+const aheadOf = ({ clients }: Choice, partitions: number): readonly Manner[] =>
+  partitions === 1 && clients === undefined ? SENDING_AHEAD : [];
 
 /** Where a majority must be able to go on, there are three copies or five. */
 const copiesWith = (replication: Replication, slaves: number, replicas: number): number =>

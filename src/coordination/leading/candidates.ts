@@ -37,9 +37,7 @@ function seatOf(
   if (keeper === undefined || keeper.mark.term > term) return undefined;
   const seat = { keeper: keeper.store, machine, zone: registration?.zone, isServer: false };
   if (registration === undefined)
-    return clusterId === undefined || clusterId === ours
-      ? { ...seat, isServer: true, isLeaving: false }
-      : undefined;
+    return [undefined, ours].includes(clusterId) ? { ...seat, isServer: true, isLeaving: false } : undefined;
   const record = slaves.get(registration.slave);
   // It has left the cluster already.
   if (record === undefined && keepersOf(lists).has(keeper.store)) return { ...seat, isLeaving: true };

@@ -452,13 +452,3 @@ describe('the heartbeat tally', () => {
     );
   });
 });
-
-it('a slave that was silent before it was enrolled is dead after one window, unless it is heard', () => {
-  const scene = new Scene();
-  for (const slave of [s1, s2, s3]) scene.enrol(slave, 0);
-  for (const slave of [s1, s2]) scene.feed({ kind: 'silent-before', slave });
-  scene.beat(s2, 500);
-  expect(scene.look(599)).to.deep.equal([]);
-  const deaths = scene.look(600).filter(({ kind }) => kind === 'dead');
-  expect(deaths).to.deep.equal([{ kind: 'dead', slave: s1, why: 'window' }]);
-});

@@ -1,0 +1,145 @@
+/** The state with which the coordinator begins: what the journal holds, and no slave heard yet. */
+import { librariesFrom } from '../redis/scripting/libraries.ts';
+import { linesOf, openUsers, usersFrom } from '../redis/users/users.ts';
+import type { Partition, SlaveId } from '../common/ids.ts';
+import { invariant } from '../common/invariant.ts';
+import { Deque } from '../common/deque.ts';
+import type { Change } from '../common/store/ordered-store.ts';
+import { type Instant, LONG_AGO } from '../common/time.ts';
+import { MEMBERS_MAX } from '../common/wire/sound.ts';
+import { isFounded, type Configuration, type SlaveRecord, type Stage } from '../common/view.ts';
+import { add, chronicleOf } from './reporting/event-log.ts';
+import { newSum } from './reporting/reported-sum.ts';
+import { CALM_POLICY, newGrace, noteStop, type Policy } from './membership/grace.ts';
+import { init as initTally, step as stepTally } from './liveness/heartbeat-tally.ts';
+import { holdersOf } from './reconfiguration/holders.ts';
+import { type Journal, slaveGone } from './journal.ts';
+import { noNewcomers } from './membership/newcomers.ts';
+import { emptyRing } from './placement/ring.ts';
+import { noSums } from './reporting/sums.ts';
+import type { Closing, State, Timed } from './state.ts';
+
+/** Stages from the journal that stay as they are until the slave registers again. */
+const KEPT_STAGES: ReadonlySet<Stage> = new Set(['dead', 'draining']);
+
+export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CALM_POLICY): State {
+  const { clusterId, settings, configurations, level, lastNumber } = journal;
+  invariant(
+    configurations.length === settings.partitions,
+    'the journal has a configuration for each partition',
+  );
+  // Slaves in the journal may be alive. They have one full window to send a heartbeat.
+  const { slaves, changes } = listed(journal);
+  const view = { clusterId, epoch: lastNumber, settings, level, slaves: unheard(slaves), configurations };
+  const state: State = {
+    now,
+    wall,
+    ...{ view, announced: view, lastNumber, durableNumber: lastNumber },
+    intentions: new Map(journal.intentions),
+    ...{ start: journal.start, level, upgrade: { servers: [], since: isFounded(view) ? now : undefined } },
+    absentServers: [],
+    failedStores: new Set(journal.failedStores),
+    sessions: new Map(),
+    links: new Map(),
+    newcomers: noNewcomers(),
+    tally: initTally(settings, now),
+    fences: new Map(),
+    grows: new Map(),
+    wishes: new Map(),
+    serving: new Map(),
+    closed: new Map(neverGivenOut(configurations, now)),
+    concluding: new Map(),
+    unfit: new Map(),
+    resting: new Map(),
+    lost: new Map(),
+    target: [],
+    placement: [],
+    placed: slaves.filter(({ stage }) => stage === 'dead').map(({ id }) => id),
+    grace: newGrace(policy),
+    graceEnd: now,
+    parting: new Set(),
+    stopping: new Map(),
+    busy: { at: LONG_AGO, slaves: new Map(), told: new Set(), toldAt: LONG_AGO, suspects: new Map() },
+    vetoes: new Map(),
+    users: usersOf(journal),
+    unused: new Set(),
+    departedLookAt: now,
+    startedAt: now,
+    seating: { ring: emptyRing, zones: new Map() },
+    planFrom: (now + settings.windowMs) as Instant,
+    gatherBy: now,
+    mustPlan: true,
+    planAgainFrom: now,
+    health: 'unavailable',
+    chronicle: chronicleOf(journal.events),
+    sums: noSums(),
+    copied: newSum(),
+    answered: newSum(),
+    nextTick: now,
+    changes,
+    continuations: [],
+    underWay: new Deque(),
+    effects: [],
+    changedSlaves: new Set(),
+    changedPartitions: new Set(),
+  };
+  add(state.chronicle, { at: wall, level: 'info', kind: 'started', text: startText(journal) });
+  awaitSlaves(state, journal);
+  return state;
+}
+
+const unheard = (slaves: readonly SlaveRecord[]): ReadonlyMap<SlaveId, SlaveRecord> =>
+  new Map(
+    slaves.map((one) => [one.id, { ...one, stage: KEPT_STAGES.has(one.stage) ? one.stage : 'suspect' }]),
+  );
+
+function awaitSlaves(state: State, { silent }: Journal): void {
+  const { now } = state;
+  for (const { id: slave, store, boot, stage } of state.view.slaves.values()) {
+    // Only one that has stepped down is journaled as dead. Its rejoin grace begins again.
+    if (stage === 'dead') {
+      noteStop(state.grace, slave, now);
+      continue;
+    }
+    // Its heartbeats count even before its link is back, since it may still be waiting to dial again.
+    stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce: boot.nonce, now });
+    stepTally(state.tally, { kind: 'link-closed', slave });
+    if (slave === silent) stepTally(state.tally, { kind: 'silent-before', slave });
+  }
+}
+
+function startText({ server, lastNumber }: Journal): string {
+  const who = server === undefined ? 'the coordination server has started' : `${server} leads`;
+  return `${who}; its journal ends at epoch ${lastNumber}`;
+}
+
+function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {
+  const { version, lines, libraries, dump } = users;
+  return {
+    ...{ all: usersFrom(lines), libraries: librariesFrom(libraries), dump },
+    ...{ version, durable: users, orders: new Map() },
+  };
+}
+
+const neverGivenOut = (
+  configurations: readonly Configuration[],
+  since: Instant,
+): readonly (readonly [Partition, Closing])[] =>
+  configurations.flatMap(
+    ({ epoch: number }, index) =>
+      number === 0 ? [[index as Partition, { since, reader: undefined }] as const] : [], // An index of configurations.
+  );
+
+/**
+ * The slaves in the journal. An old journal, written before their number was limited, may list more than a view can
+ * hold. Then those that hold nothing are removed; any of them that is alive registers again.
+ */
+function listed({ slaves, configurations, intentions }: Journal): {
+  readonly slaves: readonly SlaveRecord[];
+  readonly changes: Change[];
+} {
+  if (slaves.length <= MEMBERS_MAX) return { slaves, changes: [] };
+  const holders = holdersOf(configurations, new Map(intentions));
+  const gone = slaves.filter(({ id }) => !holders.has(id));
+  return { slaves: slaves.filter(({ id }) => holders.has(id)), changes: gone.map(({ id }) => slaveGone(id)) };
+}

@@ -1,0 +1,22 @@
+import { expect } from 'chai';
+
+import { slaveId } from '../../src/common/ids.ts';
+import { after } from '../../src/common/time.ts';
+import { init } from '../../src/coordination/first-state.ts';
+import { step } from '../../src/coordination/liveness/heartbeat-tally.ts';
+import { running } from '../support/coordinator-bench.ts';
+
+describe('a coordinator that takes over from a silent leader', () => {
+  it('gives the slave in that process one window, and the others two', () => {
+    const { journal, state, settings } = running('ab');
+    const { tally } = init({ ...journal, silent: slaveId('a') }, state);
+    const deadAfter = (windows: number): readonly string[] => {
+      const now = after(state.now, windows * settings.windowMs);
+      step(tally, { kind: 'tick', now });
+      return step(tally, { kind: 'socket-read', now }).flatMap((one) =>
+        one.kind === 'dead' ? [one.slave] : [],
+      );
+    };
+    expect([deadAfter(0.9), deadAfter(1), deadAfter(2)]).to.deep.equal([[], ['a'], ['b']]);
+  });
+});
