@@ -51,6 +51,7 @@ const healingMsOf = ({ promiseMs }: Pace): number =>
 const SETTLING_MS = 6_000;
 /** The end of a link may be noticed so late. */
 const NOTICING_MS = 2_000;
+const AT_REST: readonly string[] = ['healthy', 'degraded'];
 const READING_MS = 12_000;
 
 /** `onlooker` watches what happens. */
@@ -171,10 +172,15 @@ export class Trial {
     cluster.say(`── machine ${second + 1} dies`);
     crashMachine(cluster, second);
     yield { until: world.now + world.between(20, 3_000) };
-    yield* this.#goOn(`machine ${first + 1} is back`, () => startMachine(cluster, first));
-    // Where members elect their owner, one that has missed more than the log holds helps no majority (R16).
-    if (!traits[this.#plan.replication].isSelfGoverned) yield* this.#expectAnswers();
-    yield* this.#goOn(`machine ${second + 1} is back`, () => startMachine(cluster, second), 'healthy');
+    // Where members elect their owner, one that has missed more than the log holds helps no majority.
+    const mayWait = traits[this.#plan.replication].isSelfGoverned;
+    yield* this.#goOn(
+      `machine ${first + 1} is back`,
+      () => startMachine(cluster, first),
+      mayWait ? [...AT_REST, 'healing'] : AT_REST,
+    );
+    if (!mayWait) yield* this.#expectAnswers();
+    yield* this.#goOn(`machine ${second + 1} is back`, () => startMachine(cluster, second), ['healthy']);
   }
 
   *#expectAnswers(): Generator<Leg, void> {
@@ -187,14 +193,14 @@ export class Trial {
     );
   }
 
-  /** After this has happened, and everybody has noticed, the cluster must come to rest with all its data. */
-  *#goOn(what: string, happen: () => void, worst = 'degraded'): Generator<Leg, void> {
+  /** After this has happened, and everybody has noticed, the cluster must come to one of these states. */
+  *#goOn(what: string, happen: () => void, healths = AT_REST): Generator<Leg, void> {
     const { cluster } = this;
     const { pace } = this.#plan;
     cluster.say(`── ${what}`);
     happen();
     yield { until: cluster.world.now + NOTICING_MS + 3 * pace.windowMs };
-    const isAtRest = (): boolean => cluster.health === 'healthy' || cluster.health === worst;
+    const isAtRest = (): boolean => healths.includes(cluster.health);
     yield { until: cluster.world.now + healingMsOf(pace), isOver: isAtRest };
     invariant(isAtRest(), () => `${what}, and long after that the cluster is ${cluster.health}`);
   }

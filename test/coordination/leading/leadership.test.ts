@@ -7,6 +7,7 @@ import type { Registration } from '../../../src/common/message/control.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
 import { instant } from '../../../src/common/time.ts';
 import type { SlaveRecord, View } from '../../../src/common/view.ts';
+import { OtherServers } from '../../../src/coordination/io/other-servers.ts';
 import { ALONE, Leadership, type LeadershipOptions } from '../../../src/coordination/leading/leadership.ts';
 import type { Source } from '../../../src/coordination/leading/leading.ts';
 
@@ -154,6 +155,25 @@ describe('a coordination server without a journal', () => {
     bench.register('x', {}, 61_000);
     bench.look(61_000, 120_800);
     expect(bench.sources).to.deep.equal(['nobody']);
+  });
+
+  it('founds none while it hears a leader that does not attend it yet', () => {
+    const bench = new Bench(undefined, { isWanted: () => true });
+    for (let now = 0; now < 5_000; now += 400) {
+      bench.leadership.asked('R', { kind: 'sure', term: 1, number: 0 }, () => undefined, instant(now));
+      bench.look(now, now);
+    }
+    expect(bench.sources).to.deep.equal([]);
+  });
+
+  it('counts only the servers in the list while it has not found itself there', () => {
+    const servers = ['p', 'q', 'r'].map((host) => ({ host, port: 17_000 }));
+    // The rest of the options is for dialling.
+    const others = new OtherServers({ servers, place: -1 } as unknown as ConstructorParameters<
+      typeof OtherServers
+    >[0]);
+    const bench = new Bench(undefined, { company: () => others.company });
+    expect(bench.leadership.trouble).to.include('most of the 3 are there');
   });
 
   it('goes on with the journal of its slaves when a majority of the keepers is here', () => {
