@@ -4,7 +4,7 @@
  * `npm run docs` writes the page; config-docs.test.ts compares it.
  */
 import { programs } from '../../src/common/config/schema.ts';
-import { groups, optionOf, type Setting, variableOf } from '../../src/common/config/setting.ts';
+import { groups, optionOf, type Setting } from '../../src/common/config/setting.ts';
 import { described, presetText } from '../../src/common/config/setting-text.ts';
 import { PORT_MAX } from '../../src/common/address.ts';
 
@@ -15,7 +15,7 @@ Every option of the programs. \`npm run docs\` prints this page from \`src/commo
 A setting can come from four places. The first of them that has it wins:
 
 1. the command line: \`--peer-port 17000\` or \`--peer-port=17000\`
-2. the environment: \`PIAZZA_PEER_PORT=17000\`
+2. the environment, with the option's name in capitals behind \`PIAZZA_\`: \`PIAZZA_PEER_PORT=17000\`
 3. a JSON file that \`--config FILE\` or \`PIAZZA_CONFIG\` names: \`{ "peer-port": 17000 }\`
 4. the default
 
@@ -76,13 +76,9 @@ export const configPage = (): string =>
 
 function section(title: string, settings: readonly Setting[]): string {
   const rows = groups.flatMap((group) => settings.filter((setting) => setting.group === group)).map(row);
-  return [
-    `## ${title}\n`,
-    '| option | variable | default | what it does |',
-    '| --- | --- | --- | --- |',
-    ...rows,
-    '',
-  ].join('\n');
+  return [`## ${title}\n`, '| option | default | what it does |', '| --- | --- | --- |', ...rows, ''].join(
+    '\n',
+  );
 }
 
 /** Markdown for a sentence of the schema, which `--help` shows as it is. */
@@ -95,7 +91,7 @@ const written = (text: string): string =>
 function row(setting: Setting): string {
   const preset = setting.preset === undefined ? '' : `\`${presetText(setting)}\``;
   const what = `${written(described(setting))}.${limitsOf(setting)}<br>${written(setting.why)}`;
-  return `| \`${optionOf(setting)}\` | \`${variableOf(setting)}\` | ${preset} | ${what} |`;
+  return `| \`${optionOf(setting)}\` | ${preset} | ${what} |`;
 }
 
 /** The limits of a number. Every port has the same. */

@@ -68,7 +68,7 @@ export const coordinationSettings = {
     choices: REPLICATIONS,
     preset: 'successor',
     what: 'how writes reach the copies (fixed when the cluster is created)',
-    why: 'successor: the owner sends each write to all copies at once, and it alone answers linearizable reads. chain: each copy passes the write on to the next, and every copy answers linearizable reads. two-phase: all copies must agree to a write first, every copy answers linearizable reads, and clients can send any command to any slave. raft: a majority of the copies is enough for a write, and the copies replace a dead owner without the coordination server; clients can send any command to any slave, too. docs/replication.md compares them.',
+    why: 'docs/replication.md compares them.',
   },
   replicas: {
     kind: 'integer-or-all',
