@@ -45,6 +45,9 @@ export const silent = (ticket: Ticket): Ticket => ({
   answerRaw: () => ticket.answerRaw(EMPTY),
 });
 
+/** For commands after the one that ended the connection. */
+export const unheard: Ticket = { answer: () => undefined, answerRaw: () => undefined };
+
 type Settling<Command> = (command: Command, reply: Reply, raw: Buffer | undefined) => void;
 
 export class AnswerQueue<Command extends Sized = Sized> {

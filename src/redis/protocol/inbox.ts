@@ -3,11 +3,16 @@
  *
  *     handed over and held back ─► what is no command ─► bytes
  */
+import { faults } from '../../common/fault.ts';
+import { Failure } from '../../common/reply.ts';
 import { lengthened } from '../../common/short-list.ts';
 import { type Parsed, type RequestLimits, RequestParser, type WireRequest } from './request.ts';
 
 /** It is answered with an error, and may be the last that can be understood. */
 export type Offence = Exclude<Parsed, { kind: 'request' }>;
+
+export const failureOf = ({ kind, why }: Offence): Failure =>
+  new Failure(kind === 'oversized' ? `LIMIT ${why} is ${faults.LIMIT.text}` : `ERR ${why}`);
 
 /** The most that is wanted at a time. There is always at least one command, if it has arrived. */
 export interface Helping {

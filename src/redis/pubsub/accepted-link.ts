@@ -30,8 +30,7 @@ export const isMeshGreeting = ([, first = EMPTY, second = EMPTY]: readonly Buffe
 export interface LinkConnection {
   /** Whether a server of the cluster is at the other end, as far as that can be known. */
   readonly isFromServer: boolean;
-  /** From now on it carries acknowledgements, so it is read however much other clients have unanswered. */
-  becomeLink(): void;
+  readonly open: { isForMany: boolean; isAwaited: boolean };
   reply(reply: Reply): void;
   replyRaw(bytes: Buffer): void;
   pushFirst(bytes: Buffer, behind: number): void;
@@ -59,7 +58,8 @@ export class AcceptedLink implements Link {
     this.#pubsub = pubsub;
     this.#peer = peer;
     this.#connection = connection;
-    connection.becomeLink();
+    connection.open.isForMany = true;
+    connection.open.isAwaited = true;
     pubsub.mesh.opened(peer, this);
   }
 

@@ -23,24 +23,21 @@ import { helpOf } from '../commands/help.ts';
 import { type CommandSpec, nameOf } from '../commands/registry.ts';
 import { isWord } from '../commands/word.ts';
 import { ScanBook } from '../commands/scan-book.ts';
-import { DATABASES_MAX, type Key, type Slot } from '../../common/ids.ts';
+import { DATABASES_MAX, type Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
-import type { Ticket } from '../protocol/answer-queue.ts';
 import { type Request, requestOf } from '../protocol/request.ts';
-import type { Clock } from '../../common/runner.ts';
 import { Draft, nowhere } from '../commands/data/draft.ts';
-import { AcceptedLink, isMeshGreeting, type LinkConnection } from '../pubsub/accepted-link.ts';
+import { AcceptedLink, isMeshGreeting } from '../pubsub/accepted-link.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
 import { isShared, type PubSub } from '../pubsub/pubsub.ts';
 import { withMessagesInOrder } from '../pubsub/transactions.ts';
 import { isScript } from '../scripting/script-words.ts';
-import type { Interpreter } from '../scripting/interpreter.ts';
 import type { Libraries } from '../scripting/libraries.ts';
 import type { ScriptBook } from '../scripting/script-book.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
-import { Audience, type Spectator } from './audience.ts';
-import { block, type BlockingClient } from './blocking.ts';
+import { Audience } from './audience.ts';
+import { block } from './blocking.ts';
 import type { Message } from './channels.ts';
 import { ClientPause } from './client-pause.ts';
 import { isUsersChange } from './acl-command.ts';
@@ -51,100 +48,16 @@ import { isLibrariesChange } from './functions.ts';
 import { replyInScript } from './in-scripts.ts';
 import type { InfoSection } from './info.ts';
 import { RestingClients } from './resting-clients.ts';
+import type { Client, DeskConnection, DeskOptions, Finish, RoleCommands } from './role.ts';
 import type { Session, Standing, Surroundings } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './settings.ts';
-import { shutdown, type Stoppable, type StoppingClient } from './shutdown.ts';
+import { shutdown } from './shutdown.ts';
 import { SlowLog } from './slow-log.ts';
 import type { Standalone } from './standalone.ts';
-import { type OwnerStep, type Queued, type Transaction } from './transaction.ts';
+import { type OwnerStep, type Queued } from './transaction.ts';
 
-export interface DeskConnection extends Spectator, BlockingClient, LinkConnection, StoppingClient {
-  /** Whether the next command may be handled now: the connection has not ended and is not held back. */
-  readonly isOpen: boolean;
-  /** So many bytes are kept here for the client until further notice. Clients for which too much is kept are cut off. */
-  keptBytes: number;
-  /** Where its commands are counted when they are answered. */
-  figures?: CommandFigures | undefined;
-  /** Called for a command that is refused before it gets here, because it is too large. */
-  onOversized?: (() => void) | undefined;
-}
-
-export interface Client {
-  readonly connection: DeskConnection;
-  readonly transaction: Transaction;
-  /** Whether the client is another server of the cluster. Such a client is never paused, listed or killed. */
-  isServer: boolean;
-  /** Set if it is a link of the mesh, which brings no commands. */
-  link?: AcceptedLink | undefined;
-}
-
-/**
- * Merges the owner's reply to a transaction with the replies to the commands that need no owner. It is called once, also if
- * the transaction is refused.
- */
-export type Finish = (theirs: Reply) => Reply;
-
-/**
- * What the slave and the gateway do differently. Methods that return nothing must reply, defer or hold back themselves.
- */
-export interface RoleCommands<C extends Client> {
-  clientOf(connection: C['connection']): C;
-  /** How many databases there are (`commands/database.ts`); undefined if that is not known yet. */
-  databases(): number | undefined;
-  /** Undefined, or left out, where it is a node of a cluster. */
-  standalone?(): Standalone | undefined;
-  /** Called after each batch of commands. */
-  batchTaken(client: C): void;
-  closed(client: C): void;
-
-  /** Holds the client back and returns true if something else must happen before this command. */
-  mustWait?(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean;
-  /** An error if this client may not send this command here. */
-  refusalOf?(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined;
-  /** An error if commands on this slot cannot be queued for a transaction here. */
-  refusalToQueue?(slot: Slot): Failure | undefined;
-
-  /** Commands on keys. */
-  onKeys(client: C, spec: CommandSpec, request: Request): void;
-  /** The same behind everything that the client has sent before. The answer goes to this ticket. */
-  ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
-  /** Refuses those of the client's commands that have not left for an owner yet. Left out where none wait for that. */
-  withdraw?(client: C): void;
-  /** Commands on all keys, such as SCAN and FLUSHALL. */
-  onAllKeys(client: C, spec: CommandSpec, args: readonly Buffer[]): void;
-  onTransaction(client: C, step: OwnerStep, finish: Finish | undefined): void;
-  /** `PIAZZA word …` */
-  onPiazza(client: C, word: Buffer, args: readonly Buffer[]): void;
-  clusterReply(client: C, spec: CommandSpec, args: readonly Buffer[]): Reply;
-  /** `ACL SETUSER`, `DELUSER`, `LOAD` or `SAVE` */
-  onUsersChange(client: C, args: readonly Buffer[]): void;
-  /** `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE`. Left out where libraries cannot be changed. */
-  onLibrariesChange?(client: C, args: readonly Buffer[]): void;
-}
-
-export interface DeskOptions extends Pick<Stoppable, 'shutDown'> {
-  /** The version of Piazza. */
-  readonly version: string;
-  /** Shared by all front desks of the process. */
-  readonly configuration: Settings;
-  readonly clock: Clock;
-  /** Shared by all front desks of the process. */
-  readonly accounts: Accounts;
-  /** Shared by all front desks of the process. */
-  readonly scripts: Interpreter;
-  /** Shared by all front desks of the process. Left out: there are no other servers. */
-  readonly pubsub?: PubSub | undefined;
-  /** Left out where SENTINEL is not answered. */
-  readonly sentinel?: Sentinel | undefined;
-  /** Returns a random number, 0 ≤ x < 1. */
-  readonly random: () => number;
-  /**
-   * The sections for INFO. `commands` is the number of commands since the start, and `own` the sections of the front
-   * desk.
-   */
-  info(commands: number, own: readonly InfoSection[]): readonly InfoSection[];
-}
+export type { Client, DeskConnection, DeskOptions, Finish, RoleCommands } from './role.ts';
 
 export class FrontDesk<C extends Client> implements Surroundings {
   readonly version: string;
@@ -414,6 +327,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     if (client.link === undefined) return;
     client.isServer = true;
     client.connection.user = SERVER;
+    client.connection.figures = undefined;
   }
 
   /** `PIAZZA IN database command …`: this one command runs in that database. */

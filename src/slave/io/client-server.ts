@@ -95,8 +95,8 @@ export class ClientServer {
       busyAt: () => runner.busyAt,
     });
     this.#mesh.pubsub.relaying = {
-      isNeeded: () => this.#mesh.hasEarlier || this.commands.hasEarlierGateway,
-      send: (message) => this.commands.relay(message),
+      isNeeded: () => this.#mesh.hasEarlier || this.commands.relays.hasEarlier,
+      send: (message) => this.commands.relays.send(message),
     };
     this.commands = new SlaveCommands(runner, {
       ...options,

@@ -40,3 +40,12 @@ export function senderIn([id, start, word]: readonly Buffer[]): Sender | undefin
   const writer = Buffer.from(text, 'hex').toString('latin1') as WriterId; // Eight bytes.
   return { writer, start: number, hears: word !== undefined && isWord(word, 'heard') };
 }
+
+/** What only servers say, besides their greetings. */
+const FOR_SERVERS: ReadonlySet<string> = new Set([
+  ...['again', 'as', 'changes', 'databases', 'deliver', 'heard', 'keyspart', 'resume'],
+  ...['part', 'scanpart', 'script', 'snapshot', 'three', 'transact', 'watch'],
+]);
+
+export const isForServers = (word: Buffer): boolean =>
+  greetingOf(word) !== undefined || FOR_SERVERS.has(word.toString('latin1').toLowerCase());

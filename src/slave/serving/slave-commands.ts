@@ -28,7 +28,7 @@ import { tellsOwners, viewCommand } from '../../redis/commands/cluster-commands.
 import { databasesOf, hasEarlier } from '../../redis/commands/database.ts';
 import { flushRefusal, isFlush } from '../../redis/commands/data/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../../redis/commands/errand.ts';
-import { noView, textOf, wrongArity } from '../../redis/commands/errors.ts';
+import { noView, textOf } from '../../redis/commands/errors.ts';
 import { partitionIn } from '../../redis/commands/place-words.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import { numberedWriteIn } from '../../redis/commands/once.ts';
@@ -45,10 +45,6 @@ import type { Input, Output } from '../../common/wire/in-place.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import type { Request } from '../../redis/protocol/request.ts';
 import { encodeReply } from '../../redis/protocol/writer.ts';
-import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
-import { clientNameOf } from '../../redis/session/client-line.ts';
-import { librariesOrderIn } from '../../redis/session/functions.ts';
-import type { Message } from '../../redis/session/channels.ts';
 import {
   type DeskConnection,
   type DeskOptions,
@@ -57,23 +53,32 @@ import {
   type RoleCommands,
 } from '../../redis/session/front-desk.ts';
 import type { Answering } from '../../redis/session/local-slave.ts';
-import { messageOf, weightOf, wordsOf, wordsOfChanges } from '../../redis/session/relayed.ts';
+import { wordsOfChanges } from '../../redis/session/relayed.ts';
 import type { OwnerStep } from '../../redis/session/transaction.ts';
 import { slotsOf } from '../../common/slot.ts';
 import type { Instant } from '../../common/time.ts';
 import { readableOf } from '../control/registration.ts';
 import { onceOfClient } from '../log/done-writes.ts';
-import type { Published } from '../replication/outbox.ts';
 import type { SnapshotWish, State } from '../state.ts';
 import { Client, nobody } from './client.ts';
 import { DataCommands, type DataHost } from './data-commands.ts';
 import { flushOwned, KEYS_MAX, runAlone } from './errands.ts';
-import { badGreeting, badNumber, type Greeting, greetingOf, numberIn, senderIn } from './greeting.ts';
+import {
+  badGreeting,
+  badNumber,
+  type Greeting,
+  greetingOf,
+  isForServers,
+  numberIn,
+  senderIn,
+} from './greeting.ts';
+import { type ChangeLibraries, passOnLibrariesChange } from './libraries-change.ts';
 import { LinkOrder } from './link-order.ts';
 import { LocalClients } from './local-clients.ts';
 import { forgetUnread } from './long-answers.ts';
 import { PlainReads } from './plain-reads.ts';
 import { PlainWrites } from './plain-writes.ts';
+import { deliverRelayed, Relays } from './relays.ts';
 import { ScriptMessages } from './script-messages.ts';
 import { countInSlot, countOwned } from './scan.ts';
 import type { Fingerprint } from './transaction.ts';
@@ -96,8 +101,7 @@ export interface SlaveOptions extends DeskOptions {
   /** Whether this slave hears nobody of its cluster. Others may own everything by now. */
   isAlone(): boolean;
   readonly printOf: Fingerprint;
-  /** Has the coordination server do it. `then` is called with the reason if it is refused. */
-  changeLibraries(change: LibrariesChange, by: string, then: (refusal: string | undefined) => void): void;
+  readonly changeLibraries: ChangeLibraries;
 }
 
 const cutOff = fault('CLUSTERDOWN', 'this slave is cut off from the cluster: ask another one');
@@ -129,6 +133,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   readonly desk: FrontDesk<SlaveClient>;
   readonly data: DataCommands;
   readonly snapshots: Snapshots;
+  readonly relays = new Relays();
   readonly local: LocalClients;
   readonly #host: Host;
   readonly #state: State;
@@ -136,9 +141,6 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   readonly #transactions: Transactions;
   readonly #plainReads: PlainReads;
   readonly #plainWrites: PlainWrites;
-  /** Gateways' links, on which messages are relayed while a server knows no mesh; and the links of such servers. */
-  readonly #relays = new Set<Connection>();
-  readonly #earlierRelays = new Set<Connection>();
   /** Links on which changed keys are reported. */
   readonly #listeners = new Set<Connection>();
   #isListening = false;
@@ -149,7 +151,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     ['again', (client, rest) => client.connection.reply(this.#repeat(client, rest))],
     ['as', (client, rest) => this.#as(client, rest)],
     ['changes', ({ connection }, rest) => connection.reply(this.#tellChanges(connection, rest))],
-    ['deliver', ({ connection }, rest) => connection.reply(this.#deliver(rest))],
+    ['deliver', ({ connection }, rest) => connection.reply(deliverRelayed(rest, this.desk.pubsub))],
     ['heard', (client, rest) => client.connection.reply(this.#hear(client, rest))],
     ['once', (client, rest) => this.#once(client, rest)],
     ['part', ({ connection }, rest) => connection.reply(this.data.partFor(rest))],
@@ -226,8 +228,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   }
 
   closed({ connection }: SlaveClient): void {
-    this.#relays.delete(connection);
-    this.#earlierRelays.delete(connection);
+    this.relays.closed(connection);
     this.#listeners.delete(connection);
     this.snapshots.closed(connection);
     this.#listen();
@@ -337,16 +338,8 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     connection.reply(notHere);
   }
 
-  /** The client's later commands wait until the change is in force at every server. */
   onLibrariesChange({ connection }: SlaveClient, args: readonly Buffer[]): void {
-    const order = librariesOrderIn(args);
-    if (order instanceof Failure) return connection.reply(order);
-    const ticket = connection.defer();
-    connection.holdBack();
-    this.#options.changeLibraries(order.change, clientNameOf(connection), (refusal) => {
-      ticket.answer(refusal === undefined ? order.reply : new Failure(`ERR ${refusal}`));
-      connection.letGo();
-    });
+    passOnLibrariesChange(connection, args, this.#options.changeLibraries);
   }
 
   onTransaction(client: SlaveClient, step: OwnerStep, finish: Finish | undefined): void {
@@ -370,22 +363,6 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
       answerer: { kind: 'slave', id: config.self.slave, isForReads },
       countKeysInSlot: (slot) => countInSlot(this.#state, slot, database),
     });
-  }
-
-  /** What scripts have published here. */
-  published(all: readonly Published[]): void {
-    this.data.published(all);
-  }
-
-  /** Whether a gateway is connected that knows no mesh. */
-  get hasEarlierGateway(): boolean {
-    return this.#earlierRelays.size > 0;
-  }
-
-  /** Passes the message to the gateways of coordination servers. The one that leads tells the other slaves. */
-  relay(message: Message): void {
-    const bytes = encodeReply(wordsOf(message), 2);
-    for (const relay of this.#relays) relay.push(bytes);
   }
 
   onPiazza(client: SlaveClient, word: Buffer, [, , ...rest]: readonly Buffer[]): void {
@@ -470,8 +447,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
       client.watches = this.local.watches;
     if (sender !== undefined) client.order ??= new LinkOrder(sender);
     else if (greeting === 'reader') client.connection.readOnly = true;
-    else this.#relays.add(client.connection);
-    if (greeting === 'relay' && rest.length === 0) this.#earlierRelays.add(client.connection);
+    else this.relays.opened(client.connection, rest);
     client.connection.reply(OK);
   }
 
@@ -480,14 +456,6 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     if (isWanted) this.#listeners.add(connection);
     else this.#listeners.delete(connection);
     return new Simple(isWanted ? 'ON' : 'OFF');
-  }
-
-  /** Answers how much was delivered, so that the gateway knows how much is still on its way. */
-  #deliver(words: readonly Buffer[]): Reply {
-    const message = messageOf(words);
-    if (message === undefined) return wrongArity('piazza|deliver');
-    this.desk.pubsub.deliver(message);
-    return weightOf(message);
   }
 
   /** `PIAZZA RESUME partition number`: the gateway's next write there has a higher number than this. */
@@ -530,12 +498,3 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
 }
 
 const nobodyKnown = new Failure('NOPERM there is no such user any more');
-
-/** What only servers say, besides their greetings. */
-const FOR_SERVERS: ReadonlySet<string> = new Set([
-  ...['again', 'as', 'changes', 'databases', 'deliver', 'heard', 'keyspart', 'resume'],
-  ...['part', 'scanpart', 'script', 'snapshot', 'three', 'transact', 'watch'],
-]);
-
-const isForServers = (word: Buffer): boolean =>
-  greetingOf(word) !== undefined || FOR_SERVERS.has(word.toString('latin1').toLowerCase());

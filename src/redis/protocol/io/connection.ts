@@ -23,41 +23,24 @@
  */
 import type { User } from '../../users/rights.ts';
 import { EMPTY } from '../../../common/empty.ts';
-import { faults } from '../../../common/fault.ts';
-import type { Latencies } from '../../../common/latencies.ts';
 import { invariant } from '../../../common/invariant.ts';
-import { Failure, type Reply } from '../../../common/reply.ts';
+import type { Reply } from '../../../common/reply.ts';
 import type { CommandFigures } from '../../session/command-figures.ts';
-import { AnswerQueue, silent, type Ticket } from '../answer-queue.ts';
-import type { Holder, Holdings } from '../holdings.ts';
+import { AnswerQueue, silent, type Ticket, unheard } from '../answer-queue.ts';
+import type { Holder } from '../holdings.ts';
 import { Intake } from '../../../common/wire/intake.ts';
 import type { ClientSocket } from '../../../common/io/sockets/socket.ts';
 import type { Input } from '../../../common/wire/in-place.ts';
 import { copyOfPart } from '../../../common/short-copy.ts';
 import { firstRequestIn, WireRequest } from '../request.ts';
-import { Inbox, type Offence } from '../inbox.ts';
-import { RespWriter, type SegmentPool } from '../writer.ts';
+import { failureOf, Inbox, type Offence } from '../inbox.ts';
+import { RespWriter } from '../writer.ts';
 import type { Dismiss, Handler } from './handler.ts';
 import { Outlet } from './outlet.ts';
-import type { Arrival, Budget, ConnectionLimits, Traffic, Turn, Work } from './shared.ts';
-import { MICROS, micros, Open } from './shared.ts';
+import { type Arrival, MICROS, micros, Open, type Work } from './shared.ts';
+import type { Surroundings } from './surroundings.ts';
 
 export type RespHandler = Handler<RespConnection>;
-
-export interface Surroundings {
-  readonly limits: ConnectionLimits;
-  readonly handler: RespHandler;
-  readonly pool: SegmentPool;
-  readonly turn: Turn;
-  readonly budget: Budget;
-  /** Notes how long commands took that were not answered at once. */
-  readonly latencies: Latencies | undefined;
-  readonly traffic: Traffic;
-  readonly holdings: Holdings<RespConnection>;
-  /** Closes a connection because of its client. `why` is a phrase for people. */
-  readonly cut: (connection: RespConnection, why: string) => void;
-  readonly closed: (connection: RespConnection) => void;
-}
 
 /**
  * The most output that late answers to a batch should produce. Their size is not known beforehand, so it is estimated from
@@ -73,9 +56,6 @@ const LONG_MS = 1_000;
 
 const NO_COMMANDS: WireRequest[] = [];
 const NO_WORDS: readonly Buffer[] = [];
-
-/** For commands after the one that ended the connection. */
-const unheard: Ticket = { answer: () => undefined, answerRaw: () => undefined };
 
 export class RespConnection implements Holder {
   readonly id: number;
@@ -111,7 +91,7 @@ export class RespConnection implements Holder {
   muted = 0;
 
   readonly #socket: ClientSocket;
-  readonly #around: Surroundings;
+  readonly #around: Surroundings<RespConnection>;
   readonly #inbox: Inbox;
   readonly #writer: RespWriter;
   readonly #outlet: Outlet;
@@ -139,9 +119,8 @@ export class RespConnection implements Holder {
   #stalled = false;
   /** Whether the client has ended its side of the connection. */
   #inputOver = false;
-  #isLink = false;
 
-  constructor({ id, isForReads }: Arrival, socket: ClientSocket, around: Surroundings) {
+  constructor({ id, isForReads }: Arrival, socket: ClientSocket, around: Surroundings<RespConnection>) {
     this.id = id;
     this.isForReads = this.readOnly = isForReads;
     this.#socket = socket;
@@ -246,13 +225,6 @@ export class RespConnection implements Holder {
     const ticket = this.#answers.defer(this.protocol, new WireRequest(NO_WORDS, bytes));
     this.open.note(this.#answers);
     return () => ticket.answerRaw(EMPTY);
-  }
-
-  /** It is another server's, and brings what unanswered commands wait for. So it is read however many of those there are. */
-  becomeLink(): void {
-    this.#isLink = true;
-    this.open.isForMany = true;
-    this.figures = undefined;
   }
 
   /** The handler has taken this command from the input itself. It is the next one to be answered or deferred. */
@@ -513,13 +485,9 @@ export class RespConnection implements Holder {
 
   /** Answers input that is not a valid command, or is too large. */
   #refuse(parsed: Offence): void {
-    if (parsed.kind === 'oversized') {
-      this.onOversized?.();
-      this.#answers.reply(new Failure(`LIMIT ${parsed.why} is ${faults.LIMIT.text}`), this.protocol);
-      return;
-    }
-    this.#answers.reply(new Failure(`ERR ${parsed.why}`), this.protocol);
-    this.closeAfterReplies();
+    if (parsed.kind === 'oversized') this.onOversized?.();
+    this.#answers.reply(failureOf(parsed), this.protocol);
+    if (parsed.kind !== 'oversized') this.closeAfterReplies();
   }
 
   #hasRoom(): boolean {
@@ -529,9 +497,7 @@ export class RespConnection implements Holder {
   /** Whether servers have answered enough for another command. Once they had not, half of it must be free again. */
   #hasServers(): boolean {
     const { length, requestBytes } = this.#answers;
-    // The budget may be taken by clients whose commands the gateway in this process forwards on this very link.
-    const isAwaited = this.#isLink || (this.open.isForMany && length === 0);
-    if (this.#isHeldBack || (this.#around.budget.exhausted && !isAwaited)) return false;
+    if (this.#isHeldBack || this.open.isOverBudget(length)) return false;
     if (length === 0) return true;
     const share = this.#stalled ? 0.5 : 1;
     return length < this.#commandsMax() * share && requestBytes < this.open.bytesMax * share;

@@ -33,8 +33,9 @@ import { IdleClients } from '../idle-clients.ts';
 import { hasPlace, type Places } from '../places.ts';
 import { type Request, requestLimits } from '../request.ts';
 import { encodeReply, SegmentPool } from '../writer.ts';
-import { RespConnection, type RespHandler, type Surroundings } from './connection.ts';
+import { RespConnection, type RespHandler } from './connection.ts';
 import { Budget, type ConnectionLimits, type Traffic, Turn } from './shared.ts';
+import type { Surroundings } from './surroundings.ts';
 
 export type { Ticket } from '../answer-queue.ts';
 export type { Request } from '../request.ts';
@@ -215,7 +216,7 @@ class Clients {
   #idleLook: NodeJS.Timeout | undefined;
   /** Whether servers have to prove that they are. */
   readonly #hasSecret: boolean;
-  readonly #around: Surroundings;
+  readonly #around: Surroundings<RespConnection>;
   readonly #cuts: SeldomLine | undefined;
   readonly #refusals: SeldomLine | undefined;
   /** The last clients that were turned away. */

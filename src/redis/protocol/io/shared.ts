@@ -117,6 +117,8 @@ export class Budget {
 export class Open {
   /** The connection is another server's, which has shared out what it sends. */
   isForMany = false;
+  /** It brings the acknowledgements that unanswered commands wait for, so it is read however many of those there are. */
+  isAwaited = false;
   readonly #budget: Budget;
   readonly #commands: Share;
   readonly #bytes: Share;
@@ -133,6 +135,12 @@ export class Open {
 
   get bytesMax(): number {
     return this.isForMany ? this.#budget.bytes.max : this.#bytes.most;
+  }
+
+  /** Whether it must wait because of all connections together. `answers`: how many of its own are not written yet. */
+  isOverBudget(answers: number): boolean {
+    // The budget may be taken by clients whose commands the gateway in this process forwards on this very link.
+    return this.#budget.exhausted && !this.isAwaited && !(this.isForMany && answers === 0);
   }
 
   /** To be called whenever a command is added or answered. */

@@ -1,0 +1,21 @@
+/** What a connection (`connection.ts`) gets from its server. */
+import type { Latencies } from '../../../common/latencies.ts';
+import type { Holder, Holdings } from '../holdings.ts';
+import type { SegmentPool } from '../writer.ts';
+import type { Handler } from './handler.ts';
+import type { Budget, ConnectionLimits, Traffic, Turn } from './shared.ts';
+
+export interface Surroundings<Connection extends Holder> {
+  readonly limits: ConnectionLimits;
+  readonly handler: Handler<Connection>;
+  readonly pool: SegmentPool;
+  readonly turn: Turn;
+  readonly budget: Budget;
+  /** Notes how long commands took that were not answered at once. */
+  readonly latencies: Latencies | undefined;
+  readonly traffic: Traffic;
+  readonly holdings: Holdings<Connection>;
+  /** Closes a connection because of its client. `why` is a phrase for people. */
+  readonly cut: (connection: Connection, why: string) => void;
+  readonly closed: (connection: Connection) => void;
+}

@@ -1,0 +1,107 @@
+/** What a front desk (`front-desk.ts`) needs of its clients, of its process, and of the slave or the gateway that it works for. */
+import type { Slot } from '../../common/ids.ts';
+import type { Failure, Reply } from '../../common/reply.ts';
+import type { Clock } from '../../common/runner.ts';
+import type { CommandSpec } from '../commands/registry.ts';
+import type { Ticket } from '../protocol/answer-queue.ts';
+import type { Request } from '../protocol/request.ts';
+import type { AcceptedLink, LinkConnection } from '../pubsub/accepted-link.ts';
+import type { PubSub } from '../pubsub/pubsub.ts';
+import type { Interpreter } from '../scripting/interpreter.ts';
+import type { Sentinel } from '../sentinel/sentinel.ts';
+import type { Accounts } from '../users/accounts.ts';
+import type { Spectator } from './audience.ts';
+import type { BlockingClient } from './blocking.ts';
+import type { CommandFigures } from './command-figures.ts';
+import type { InfoSection } from './info.ts';
+import type { Settings } from './settings.ts';
+import type { Stoppable, StoppingClient } from './shutdown.ts';
+import type { Standalone } from './standalone.ts';
+import type { OwnerStep, Transaction } from './transaction.ts';
+
+export interface DeskConnection extends Spectator, BlockingClient, LinkConnection, StoppingClient {
+  /** Whether the next command may be handled now: the connection has not ended and is not held back. */
+  readonly isOpen: boolean;
+  /** So many bytes are kept here for the client until further notice. Clients for which too much is kept are cut off. */
+  keptBytes: number;
+  /** Where its commands are counted when they are answered. */
+  figures?: CommandFigures | undefined;
+  /** Called for a command that is refused before it gets here, because it is too large. */
+  onOversized?: (() => void) | undefined;
+}
+
+export interface Client {
+  readonly connection: DeskConnection;
+  readonly transaction: Transaction;
+  /** Whether the client is another server of the cluster. Such a client is never paused, listed or killed. */
+  isServer: boolean;
+  /** Set if it is a link of the mesh, which brings no commands. */
+  link?: AcceptedLink | undefined;
+}
+
+/**
+ * Merges the owner's reply to a transaction with the replies to the commands that need no owner. It is called once, also if
+ * the transaction is refused.
+ */
+export type Finish = (theirs: Reply) => Reply;
+
+/**
+ * What the slave and the gateway do differently. Methods that return nothing must reply, defer or hold back themselves.
+ */
+export interface RoleCommands<C extends Client> {
+  clientOf(connection: C['connection']): C;
+  /** How many databases there are (`commands/database.ts`); undefined if that is not known yet. */
+  databases(): number | undefined;
+  /** Undefined, or left out, where it is a node of a cluster. */
+  standalone?(): Standalone | undefined;
+  /** Called after each batch of commands. */
+  batchTaken(client: C): void;
+  closed(client: C): void;
+
+  /** Holds the client back and returns true if something else must happen before this command. */
+  mustWait?(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean;
+  /** An error if this client may not send this command here. */
+  refusalOf?(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined;
+  /** An error if commands on this slot cannot be queued for a transaction here. */
+  refusalToQueue?(slot: Slot): Failure | undefined;
+
+  /** Commands on keys. */
+  onKeys(client: C, spec: CommandSpec, request: Request): void;
+  /** The same behind everything that the client has sent before. The answer goes to this ticket. */
+  ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
+  /** Refuses those of the client's commands that have not left for an owner yet. Left out where none wait for that. */
+  withdraw?(client: C): void;
+  /** Commands on all keys, such as SCAN and FLUSHALL. */
+  onAllKeys(client: C, spec: CommandSpec, args: readonly Buffer[]): void;
+  onTransaction(client: C, step: OwnerStep, finish: Finish | undefined): void;
+  /** `PIAZZA word …` */
+  onPiazza(client: C, word: Buffer, args: readonly Buffer[]): void;
+  clusterReply(client: C, spec: CommandSpec, args: readonly Buffer[]): Reply;
+  /** `ACL SETUSER`, `DELUSER`, `LOAD` or `SAVE` */
+  onUsersChange(client: C, args: readonly Buffer[]): void;
+  /** `FUNCTION LOAD`, `DELETE`, `FLUSH` or `RESTORE`. Left out where libraries cannot be changed. */
+  onLibrariesChange?(client: C, args: readonly Buffer[]): void;
+}
+
+export interface DeskOptions extends Pick<Stoppable, 'shutDown'> {
+  /** The version of Piazza. */
+  readonly version: string;
+  /** Shared by all front desks of the process. */
+  readonly configuration: Settings;
+  readonly clock: Clock;
+  /** Shared by all front desks of the process. */
+  readonly accounts: Accounts;
+  /** Shared by all front desks of the process. */
+  readonly scripts: Interpreter;
+  /** Shared by all front desks of the process. Left out: there are no other servers. */
+  readonly pubsub?: PubSub | undefined;
+  /** Left out where SENTINEL is not answered. */
+  readonly sentinel?: Sentinel | undefined;
+  /** Returns a random number, 0 ≤ x < 1. */
+  readonly random: () => number;
+  /**
+   * The sections for INFO. `commands` is the number of commands since the start, and `own` the sections of the front
+   * desk.
+   */
+  info(commands: number, own: readonly InfoSection[]): readonly InfoSection[];
+}
