@@ -18,28 +18,26 @@ export type Target = Pick<Settings, 'addresses' | 'user' | 'password' | 'tls' | 
 export async function* repliesOf(words: Words, target: Target, world: World): AsyncGenerator<Reply, void> {
   const { addresses, user, password, tls } = target;
   const login = password === undefined ? undefined : { user, password };
-  const timeoutMs = target.timeoutMs / addresses.length;
+  const entry = { login, tls, timeoutMs: target.timeoutMs / addresses.length, signal: world.signal };
   for (const [index, text] of addresses.entries()) {
     const address = parseRedisAddress(text);
     invariant(address, 'the settings have been checked');
     let hasAnswered = false;
     try {
-      for await (const reply of world.repliesTo(words, {
-        ...address,
-        login,
-        tls,
-        timeoutMs,
-        signal: world.signal,
-      })) {
+      for await (const reply of world.repliesTo(words, { ...address, ...entry })) {
         hasAnswered = true;
-        if (reply instanceof Failure) throw errorOf({ kind: 'refused', text: reply.text });
-        yield reply;
+        yield unlessRefused(reply);
       }
       return;
     } catch (error) {
       if (hasAnswered || index === addresses.length - 1 || !(error instanceof UnreachableError)) throw error;
     }
   }
+}
+
+function unlessRefused(reply: Reply): Reply {
+  if (reply instanceof Failure) throw errorOf({ kind: 'refused', text: reply.text });
+  return reply;
 }
 
 /** The same for a command with one reply. */

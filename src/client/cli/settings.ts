@@ -93,12 +93,16 @@ function serverOf({ connect = [], url = [], host, port }: Global, otherwise: unk
       throw new UsageError('-h and -p cannot be given together with --connect or -u');
     return serverAt(textOf(host ?? OWN_HOST), port === undefined ? undefined : textOf(port));
   }
-  if (typedTexts.length === 0 && otherwise === undefined) return serverAt(OWN_HOST, undefined);
-  const texts = typedTexts.length > 0 ? typedTexts : [otherwise].flat().map(String);
-  // A complaint about a plain address names the place where it was found.
-  if (typedTexts.length === 0 && !texts.some((text) => text.includes('://'))) return { options: {} };
-  const { connect: addresses, options } = withoutUrls(texts);
-  return { options: { ...options, connect: addresses } };
+  if (typedTexts.length > 0) return serverAmong(typedTexts);
+  if (otherwise === undefined) return serverAt(OWN_HOST, undefined);
+  const texts = [otherwise].flat().map(String);
+  // Plain addresses stay where they are, so that a complaint can name that place.
+  return texts.some((text) => text.includes('://')) ? serverAmong(texts) : { options: {} };
+}
+
+function serverAmong(texts: readonly string[]): Server {
+  const { connect, options } = withoutUrls(texts);
+  return { options: { ...options, connect } };
 }
 
 function serverAt(host: string | readonly string[], port: string | readonly string[] | undefined): Server {
