@@ -92,8 +92,8 @@ export async function runCommand(
 }
 
 function forParser(argv: readonly string[]): readonly string[] {
-  // Without a host, this asks for help, as with the servers.
-  if (argv.at(-1) === '-h' && !argv.includes('--')) return shielded([...argv.slice(0, -1), '--help']);
+  // Alone, this asks for help, as with the servers.
+  if (argv.length === 1 && argv[0] === '-h') return ['--help'];
   const at = argv.findIndex((word, index) => !word.startsWith('-') && !VALUED.has(argv[index - 1] ?? ''));
   const name = argv[at] ?? '';
   if (commandNames.includes(name) || !isRedisWord(name) || argv.slice(0, at).includes('--'))

@@ -67,7 +67,8 @@ describe('a Redis command as the words of piazza-client', () => {
     expect(await sent('-n 5 import f')).to.include({ status: 2, call: undefined });
   });
 
-  it('leaves -h without a host to the help', async () => {
+  it('leaves -h alone to the help', async () => {
+    expect((await sent('set k -h')).status).to.equal(2);
     const { status, out } = await sent('-h');
     expect([status, out.includes('any Redis command'), out.includes('bench')]).to.deep.equal([
       0,
