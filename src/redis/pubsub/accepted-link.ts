@@ -30,7 +30,7 @@ export const isMeshGreeting = ([, first = EMPTY, second = EMPTY]: readonly Buffe
 export interface LinkConnection {
   /** Whether a server of the cluster is at the other end, as far as that can be known. */
   readonly isFromServer: boolean;
-  readonly open: { isForMany: boolean; isAwaited: boolean };
+  readonly open?: { isForMany: boolean; isAwaited: boolean };
   reply(reply: Reply): void;
   replyRaw(bytes: Buffer): void;
   pushFirst(bytes: Buffer, behind: number): void;
@@ -58,8 +58,7 @@ export class AcceptedLink implements Link {
     this.#pubsub = pubsub;
     this.#peer = peer;
     this.#connection = connection;
-    connection.open.isForMany = true;
-    connection.open.isAwaited = true;
+    if (connection.open !== undefined) connection.open.isForMany = connection.open.isAwaited = true;
     pubsub.mesh.opened(peer, this);
   }
 
