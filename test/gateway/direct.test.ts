@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { usersFrom } from '../../src/redis/users/users.ts';
+import { LIMITS } from '../../src/slave/limits.ts';
 import type { Answer } from '../judge/history.ts';
 import { OneRedis, type Talker } from '../simulation/one-redis.ts';
 import type { SlaveProcess } from '../simulation/slave.ts';
@@ -290,6 +291,8 @@ describe('commands at a gateway in a slave', () => {
 
     it('are all answered after a failover, however many there are', () => {
       const client = redis.clientAt(other);
+      // Some simulated slaves take only a few commands at a time.
+      for (const { state } of redis.members) Object.assign(state.host, { limits: LIMITS });
       const counts = Array.from({ length: 1_100 }, (_, at) => at + 1);
       loseAnswers(() => client.send(...counts.map(() => 'INCR n')));
       expect(client.say()).to.deep.equal(counts);

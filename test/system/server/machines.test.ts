@@ -1,3 +1,5 @@
+import { connect as dial } from 'node:net';
+
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
@@ -8,6 +10,7 @@ import {
   untilHealthy,
 } from '../../support/piazza-servers.ts';
 import { until } from '../../support/program.ts';
+import { commandBytes } from '../../support/wire.ts';
 
 const connect = (host: string, port: number): Redis =>
   new Redis({ host, port, retryStrategy: () => undefined });
@@ -70,6 +73,19 @@ describe('three machines of piazza-server', () => {
       const popped = client.blpop('queue', 0);
       await clients[(at + 1) % 3].rpush('queue', at);
       expect(await popped).to.deep.equal(['queue', `${at}`]);
+    }
+  });
+
+  it('keep the order of commands whose replies are turned off', async () => {
+    const silent = commandBytes('SET', 'quiet', '1').toString();
+    for (const { host, port } of servers) {
+      const socket = dial(port, host).setEncoding('latin1');
+      let heard = '';
+      socket.on('data', (text: string) => (heard += text));
+      socket.write('CLIENT REPLY OFF\r\n');
+      socket.write(`${silent}GET quiet\r\nINCR quiet\r\nCLIENT REPLY ON\r\nGET quiet\r\nQUIT\r\n`);
+      await new Promise((resolve) => socket.once('close', resolve));
+      expect(heard, host).to.equal('+OK\r\n$1\r\n2\r\n+OK\r\n');
     }
   });
 
