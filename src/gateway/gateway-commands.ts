@@ -9,7 +9,6 @@
  *
  * Which slave answers, and when, is not known here.
  */
-import { notHere, usersRequestIn } from '../redis/users/change.ts';
 import { keysOf } from '../redis/commands/check.ts';
 import { databasesOf, hasEarlier, isAtLevel } from '../redis/commands/database.ts';
 import { isFlush } from '../redis/commands/data/flush.ts';
@@ -17,14 +16,11 @@ import { flushedBy, refusalToQueueFlush } from '../redis/commands/errand.ts';
 import { viewCommand } from '../redis/commands/cluster-commands.ts';
 import { crossSlot, noView, textOf, wrongArity } from '../redis/commands/errors.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
-import { notNumbered, numberedWriteIn } from '../redis/commands/once.ts';
-import { tracedSpecOf } from '../redis/commands/traced.ts';
 import { isWord } from '../redis/commands/word.ts';
 import { causeOf, fault, type UncertainReason } from '../common/fault.ts';
 import { levelOf } from '../common/level.ts';
-import { encodeSpans, rounded, tracedIn } from '../common/message/trace.ts';
 import { Numbered } from '../common/numbered.ts';
-import { Failure, NO_LIST, OK, type Reply } from '../common/reply.ts';
+import { Failure, NO_LIST, type Reply } from '../common/reply.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import { type Request, requestOf } from '../redis/protocol/request.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
@@ -38,7 +34,6 @@ import {
   FrontDesk,
   type RoleCommands,
 } from '../redis/session/front-desk.ts';
-import { answerElsewhere, librariesOrderIn } from '../redis/session/functions.ts';
 import type { LocalSlave } from '../redis/session/local-slave.ts';
 import { noCluster, readOnlyReplica, type Standalone } from '../redis/session/standalone.ts';
 import {
@@ -49,6 +44,8 @@ import {
   TRANSACTION_LIMITS,
 } from '../redis/session/transaction.ts';
 import type { View } from '../common/view.ts';
+import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from './carried.ts';
+import { askForLibraries, askForUsers } from './cluster-changes.ts';
 import type { Asker, Work } from './direct.ts';
 import { type ErrandHost, runErrand } from './errand-runner.ts';
 import { flushOf, KEYS_MAX } from './errands.ts';
@@ -69,7 +66,7 @@ import { LongAnswers } from './long-answers.ts';
 import { allByName, byName, type Known, placeOf } from './scripts.ts';
 import { machinesIn, NO_MACHINES } from './standalone.ts';
 import type { Forward } from './state.ts';
-import { after, completed, holding, numbered, onlyAnswer, withNulls } from './tickets.ts';
+import { after, type Around, completed, holding, onlyAnswer, withNulls } from './tickets.ts';
 import { Way, type WayHost } from './way.ts';
 
 interface GatewayClient extends Client {
@@ -99,15 +96,6 @@ const NULL_BYTES = '$-1\r\n'.length;
 const OF_CLUSTERS: ReadonlySet<string> = new Set(['cluster', 'asking']);
 
 const NOTHING: readonly Queued[] = [];
-
-type Around = (ticket: Ticket) => Ticket;
-
-interface PassingOn {
-  /** The answer if several slaves would have to do it. */
-  readonly split: Failure;
-  /** Changes the slave's answer. */
-  readonly around: Around;
-}
 
 const AS_IT_IS: PassingOn = { split: crossSlot, around: (ticket) => ticket };
 
@@ -448,83 +436,36 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   }
 
   onUsersChange({ connection }: GatewayClient, args: readonly Buffer[]): void {
-    const { changeUsers } = this.#host;
-    if (changeUsers === undefined) return connection.reply(notHere);
-    const { accounts } = this.#options;
-    const request = usersRequestIn(args, accounts);
-    if (request instanceof Failure) return connection.reply(request);
-    const known = (name: string): boolean => accounts.users.has(name);
-    const reply = request.kind === 'delete' ? [...new Set(request.names)].filter(known).length : OK;
-    this.#change(connection, reply, (then) => changeUsers(connection, request, then));
+    askForUsers(this.#host, { connection, args }, this.#options.accounts);
   }
 
   onLibrariesChange({ connection }: GatewayClient, args: readonly Buffer[]): void {
-    const { changeLibraries } = this.#host;
-    if (changeLibraries === undefined) return connection.reply(answerElsewhere(args, this.desk.libraries));
-    const order = librariesOrderIn(args);
-    if (order instanceof Failure) return connection.reply(order);
-    this.#change(connection, order.reply, (then) => changeLibraries(connection, order.change, then));
-  }
-
-  /** The client's later commands wait until the change is in force at every server. */
-  #change(
-    connection: Connection,
-    reply: Reply,
-    begin: (then: (refusal: string | undefined) => void) => void,
-  ): void {
-    const ticket = holding(connection, connection.defer());
-    begin((refusal) => ticket.answer(refusal === undefined ? reply : new Failure(`ERR ${refusal}`)));
-  }
-
-  #trace(connection: Connection, words: readonly Buffer[]): void {
-    const args = words.slice(2);
-    const spec = tracedSpecOf(args);
-    if (spec instanceof Failure) return connection.reply(spec);
-    const { clock } = this.#options;
-    const since = clock.now();
-    const finish = (reply: Reply): Reply => withOurs(reply, rounded(clock.now() - since));
-    this.#passOn(
-      connection,
-      words,
-      { spec, args },
-      {
-        split: crossSlot,
-        around: (ticket) => completed(finish, ticket),
-      },
-    );
-  }
-
-  /** `PIAZZA ONCE writer number until command …`, or without arguments: the time by which `until` counts. */
-  #once(connection: Connection, words: readonly Buffer[]): void {
-    if (words.length === 2) return connection.reply(this.#options.clock.wall());
-    const write = numberedWriteIn(words.slice(2));
-    if (write instanceof Failure) return connection.reply(write);
-    this.#passOn(connection, words, write, { split: notNumbered, around: numbered });
+    askForLibraries(this.#host, { connection, args }, this.desk.libraries);
   }
 
   /** The slave gets the words as they came, in their place among the other commands. */
-  #passOn(
-    connection: Connection,
-    words: readonly Buffer[],
-    { spec, args }: Queued,
-    { split, around }: PassingOn,
-  ): void {
+  #passOn(connection: Connection, words: readonly Buffer[], carried: Carried | Failure): void {
+    if (carried instanceof Failure) return connection.reply(carried);
+    const { command, split, around } = carried;
+    const { spec, args } = command;
     if (connection.isForReads && spec.kind === 'write') return connection.reply(readOnlyReplica);
     if (isScript(spec)) {
       const head = words.slice(0, words.length - args.length);
-      return this.#onScript(connection, head, { spec, args }, { split, around });
+      return this.#onScript(connection, head, command, carried);
     }
     const raw = spec.shaped ? this.#shaped(connection, words) : encodeCommand(words);
     const routed = route(this.#tickets.next, spec, { args, raw }, this.#options.partitions);
     const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
-    this.#forward(connection, isSplit ? split : routed, [{ spec, args }], around);
+    this.#forward(connection, isSplit ? split : routed, [command], around);
   }
 
   onPiazza({ connection, way }: GatewayClient, word: Buffer, args: readonly Buffer[]): void {
     if (way?.mustWaitToForward() === true) return;
-    if (isWord(word, 'trace')) return this.#trace(connection, args);
-    if (isWord(word, 'once')) return this.#once(connection, args);
-    const { partitions } = this.#options;
+    const { partitions, clock } = this.#options;
+    if (isWord(word, 'trace')) return this.#passOn(connection, args, tracedCommandIn(args.slice(2), clock));
+    // Without arguments: the time by which its `until` counts.
+    if (isWord(word, 'once') && args.length === 2) return connection.reply(clock.wall());
+    if (isWord(word, 'once')) return this.#passOn(connection, args, numberedCommandIn(args.slice(2)));
     if (isWord(word, 'snapshot'))
       return this.#forward(connection, routeSnapshot(this.#tickets.next, args, partitions));
     if (!isWord(word, 'scan')) return this.#host.admin(connection, word, args);
@@ -532,14 +473,6 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     const texts = [textOf(args[2]), textOf(args[3])] as const;
     this.#forward(connection, routeScan(this.#tickets.next, texts, partitions));
   }
-}
-
-/** Puts the gateway's own time around what the slave has told. */
-function withOurs(reply: Reply, tookMs: number): Reply {
-  const traced = tracedIn(reply);
-  if (traced === undefined) return reply;
-  const [theirs, spans] = traced;
-  return [theirs, encodeSpans([{ by: 'gateway', tookMs, marks: [] }, ...spans])];
 }
 
 /** In either version. */

@@ -6,6 +6,8 @@ import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import { decodeReply } from '../redis/protocol/scanner.ts';
 import { forNumbering } from './refusal.ts';
 
+export type Around = (ticket: Ticket) => Ticket;
+
 /** Runs `first` before the answer is given, with the reply unless that comes as bytes. */
 export const after = (first: (reply?: Reply) => void, ticket: Ticket): Ticket => ({
   answer: (reply) => {

@@ -10,7 +10,8 @@ import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import type { Effect } from '../../src/slave/state.ts';
 import type { Coverage } from './coverage.ts';
 import type { Given } from './lease-truths.ts';
-import type { Happening, SlaveProcess } from './slave.ts';
+import type { Happening } from './slave-steps.ts';
+import type { SlaveProcess } from './slave.ts';
 
 export class Witness {
   readonly #coverage: Coverage;

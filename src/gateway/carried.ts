@@ -1,0 +1,44 @@
+/** `PIAZZA TRACE` and `PIAZZA ONCE` carry a command. The slave gets the words as they came, and the gateway sees to the answer. */
+import { encodeSpans, rounded, tracedIn } from '../common/message/trace.ts';
+import { Failure, type Reply } from '../common/reply.ts';
+import type { Clock } from '../common/runner.ts';
+import { crossSlot } from '../redis/commands/errors.ts';
+import { notNumbered, numberedWriteIn } from '../redis/commands/once.ts';
+import { tracedSpecOf } from '../redis/commands/traced.ts';
+import type { Queued } from '../redis/session/transaction.ts';
+import { type Around, completed, numbered } from './tickets.ts';
+
+export interface PassingOn {
+  /** The answer if several slaves would have to do it. */
+  readonly split: Failure;
+  /** Changes the slave's answer. */
+  readonly around: Around;
+}
+
+export interface Carried extends PassingOn {
+  readonly command: Queued;
+}
+
+/** `PIAZZA TRACE command …`, without the first two words. */
+export function tracedCommandIn(args: readonly Buffer[], clock: Clock): Carried | Failure {
+  const spec = tracedSpecOf(args);
+  if (spec instanceof Failure) return spec;
+  const since = clock.now();
+  const finish = (reply: Reply): Reply => withOurs(reply, rounded(clock.now() - since));
+  return { command: { spec, args }, split: crossSlot, around: (ticket) => completed(finish, ticket) };
+}
+
+/** `PIAZZA ONCE writer number until command …`, without the first two words. */
+export function numberedCommandIn(args: readonly Buffer[]): Carried | Failure {
+  const write = numberedWriteIn(args);
+  if (write instanceof Failure) return write;
+  return { command: { spec: write.spec, args: write.args }, split: notNumbered, around: numbered };
+}
+
+/** Puts the gateway's own time around what the slave has told. */
+function withOurs(reply: Reply, tookMs: number): Reply {
+  const traced = tracedIn(reply);
+  if (traced === undefined) return reply;
+  const [theirs, spans] = traced;
+  return [theirs, encodeSpans([{ by: 'gateway', tookMs, marks: [] }, ...spans])];
+}

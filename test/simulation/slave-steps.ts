@@ -1,0 +1,45 @@
+/** What the world sees of a slave's machine: each of its steps, and what it wants done. */
+import type { SlaveId } from '../../src/common/ids.ts';
+import type { FromSlave } from '../../src/common/message/control.ts';
+import type { Happening as Untimed } from '../../src/common/runner.ts';
+import type { View } from '../../src/common/view.ts';
+import type { PeerMessage } from '../../src/slave/peers/messages.ts';
+import { checkInvariants, step } from '../../src/slave/slave.ts';
+import type { Effect, Input, State } from '../../src/slave/state.ts';
+import type { Given } from './lease-truths.ts';
+
+export type Happening = Untimed<Input>;
+
+/** Comes behind the effects of each step. */
+export interface Stepped {
+  readonly kind: 'stepped';
+  readonly input: Input;
+  readonly effects: readonly Effect[];
+}
+
+export function observedStep(state: State, input: Input): readonly (Effect | Stepped)[] {
+  const effects = step(state, input);
+  checkInvariants(state);
+  return [...effects, { kind: 'stepped', input, effects }];
+}
+
+/** What a slave's shell does with what the machine wants. */
+export interface Surroundings {
+  send(to: SlaveId, message: PeerMessage): void;
+  tell(message: FromSlave): void;
+  viewChanged(view: View): void;
+  /** A heartbeat is sent at once. */
+  beats(): void;
+  buried(): void;
+  refused(why: string, isFinal: boolean): void;
+  /** It has handed everything over, and its process ends. */
+  drained(): void;
+  /** No partition waits for it, and its process ends. */
+  steppedDown(): void;
+  /** A client is given an answer. */
+  answered(given: Given): void;
+  /** One step of its machine is over. */
+  stepped(happening: Happening, effects: readonly Effect[]): void;
+  /** Its disk failed, or what lies there is broken: the process has ended. */
+  failed(why: string, isBroken: boolean): void;
+}
