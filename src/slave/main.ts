@@ -7,7 +7,7 @@ import { createLog, writeAll } from '../common/io/log.ts';
 import { runProgram } from '../common/io/process.ts';
 import { downgrade } from './io/downgrade.ts';
 import { unreachableComplaint } from './io/own-address.ts';
-import { startSlave } from './io/slave-process.ts';
+import { startSlave } from './io/slave-start.ts';
 
 const argv = process.argv.slice(2);
 const config = loadConfig('slave-server', argv, process.env);

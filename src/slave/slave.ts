@@ -46,6 +46,7 @@ export function step(state: State, input: Input): readonly Effect[] {
     state.nextTick = nextTickOf(state);
   } else if (input.kind === 'turn') for (const arrival of input.inputs) onArrival(state, arrival);
   else if (input.kind === 'snapshot') onSnapshotWish(state, input.wish);
+  else if (input.kind === 'step-down') askToStop(state, input.kind);
   else dispatch(state, input);
   endCalm(state);
   tendPauses(state);
@@ -69,7 +70,10 @@ function lookAfterRest(state: State): void {
 
 export const wakeAt = (state: State): Instant => state.nextTick;
 
-function dispatch(state: State, input: Exclude<Input, { kind: 'tick' | 'turn' | 'snapshot' }>): void {
+function dispatch(
+  state: State,
+  input: Exclude<Input, { kind: 'tick' | 'turn' | 'snapshot' | 'step-down' }>,
+): void {
   switch (input.kind) {
     case 'requests':
     case 'peer':
@@ -82,8 +86,6 @@ function dispatch(state: State, input: Exclude<Input, { kind: 'tick' | 'turn' | 
       return onDurable(state, input.store);
     case 'leave':
       return onLeave(state);
-    case 'step-down':
-      return askToStop(state, 'step-down');
     case 'slept':
     case 'peer-closed':
     case 'control-closed':

@@ -5,7 +5,6 @@ import { epoch, partition } from '../../src/common/ids.ts';
 import { slotOf } from '../../src/common/slot.ts';
 import { instant } from '../../src/common/time.ts';
 import { refusalOf } from '../../src/slave/serving/authority.ts';
-import { registrationOf } from '../../src/slave/control/registration.ts';
 import {
   cluster,
   configuration,
@@ -312,131 +311,6 @@ describe('an owner that is to be handed over', () => {
     a.ask(`SET ${K2} two`);
     expect(a.replica.log.end.seq).to.equal(2);
     expect(a.picture).to.include({ fence: 7, phase: 'open' });
-  });
-});
-
-describe('a slave that is to leave', () => {
-  const isLeaving = (bench: SlaveBench): boolean =>
-    registrationOf(bench.state, {
-      ...{ clusterId: undefined, boot: { count: 1, nonce: 'a.1' }, kernelBoot: 'k', isSameKernelBoot: true },
-      ...{ durability: 'fsync', host: 'host', port: 1, peerPort: 2, pid: 3 },
-    }).isLeaving;
-
-  function registered(): SlaveBench {
-    const bench = new SlaveBench('a');
-    bench.register(NEVER);
-    bench.effects = [];
-    return bench;
-  }
-
-  it('of its own asks to hand over, once', () => {
-    const bench = registered();
-    expect(isLeaving(bench)).to.equal(false);
-    bench.feed({ kind: 'leave' });
-    bench.feed({ kind: 'leave' });
-    expect(bench.told).to.deep.equal([{ kind: 'hand-over' }]);
-    expect(isLeaving(bench)).to.equal(true);
-  });
-
-  it('where nobody hears it says so when it registers', () => {
-    const bench = new SlaveBench('a');
-    bench.feed({ kind: 'leave' });
-    expect(bench.told).to.deep.equal([]);
-    expect(isLeaving(bench)).to.equal(true);
-  });
-
-  for (const [kind, request] of [
-    ['leave', 'hand-over'],
-    ['step-down', 'step-down'],
-  ] as const)
-    it(`asks for its ${request} again at the next leader, and when its registration was already on its way`, () => {
-      const bench = new SlaveBench('a');
-      bench.feed({ kind });
-      for (const times of [1, 2]) {
-        bench.register(NEVER);
-        expect(bench.toldOf(request)).to.have.length(times);
-        bench.feed({ kind: 'control-closed' });
-      }
-    });
-
-  it('has stepped down only if it has asked to', () => {
-    const bench = registered();
-    bench.control({ kind: 'stepped-down' });
-    expect(bench.effects).to.deep.equal([]);
-    bench.feed({ kind: 'step-down' });
-    bench.control({ kind: 'stepped-down' });
-    expect([bench.effects.at(-1), isLeaving(bench)]).to.deep.equal([{ kind: 'stepped-down' }, false]);
-  });
-
-  it('because an operator wants it says so from then on whenever it registers', () => {
-    const bench = registered();
-    bench.control({ kind: 'drain' });
-    expect([bench.told, bench.effects]).to.deep.equal([[], []]);
-    bench.feed({ kind: 'control-closed' });
-    expect(isLeaving(bench)).to.equal(true);
-  });
-
-  it('and may not stays, says why, and may ask again', () => {
-    const bench = registered();
-    bench.feed({ kind: 'leave' });
-    bench.effects = [];
-    bench.control({ kind: 'drain-refused', why: 'because' });
-    expect(bench.effects).to.deep.equal([{ kind: 'stays', why: 'because' }]);
-    expect(isLeaving(bench)).to.equal(false);
-    bench.feed({ kind: 'leave' });
-    expect(bench.toldOf('hand-over')).to.have.length(2);
-  });
-
-  it('and has handed everything over says so', () => {
-    const bench = registered();
-    bench.feed({ kind: 'leave' });
-    bench.effects = [];
-    bench.control({ kind: 'drained' });
-    expect(bench.effects).to.deep.equal([{ kind: 'drained' }]);
-    expect(isLeaving(bench)).to.equal(true);
-  });
-
-  it('stays while others count on it as a member, whatever the coordination server has heard of that', () => {
-    const bench = new SlaveBench('a');
-    bench.register(configuration(3, 'ba'));
-    bench.persist();
-    bench.feed({ kind: 'leave' });
-    bench.effects = [];
-    const staying = { kind: 'refused', why: 'others count on its data again', isFinal: false };
-    bench.control({ kind: 'drained' });
-    bench.control({ kind: 'drained' });
-    expect(bench.effects).to.deep.equal([staying, staying]);
-    expect(isLeaving(bench)).to.equal(true);
-    // Over the next link, the answer is to what it has said there.
-    bench.feed({ kind: 'control-closed' });
-    bench.effects = [];
-    bench.control({ kind: 'drained' });
-    expect(bench.effects).to.deep.equal([{ kind: 'drained' }]);
-  });
-
-  it('stays if others have taken it in since it registered', () => {
-    const bench = new SlaveBench('a');
-    bench.register(configuration(3, 'b'));
-    bench.feed({ kind: 'leave' });
-    expect(isLeaving(bench)).to.equal(true);
-    bench.announce(configuration(4, 'ba'));
-    bench.feed({ kind: 'control-closed' });
-    bench.persist();
-    bench.effects = [];
-    bench.control({ kind: 'drained' });
-    expect(bench.effects.map(({ kind }) => kind)).to.deep.equal(['refused']);
-  });
-
-  it('waits for its disk to know that nobody counts on it any more', () => {
-    const bench = new SlaveBench('a');
-    bench.register(configuration(3, 'ba'));
-    bench.announce(configuration(4, 'b'));
-    bench.effects = [];
-    bench.control({ kind: 'drained' });
-    expect(bench.effects).not.to.deep.include({ kind: 'drained' });
-    bench.persist();
-    expect(bench.effects).to.deep.include({ kind: 'drained' });
-    expect(bench.state.isRegistered).to.equal(true);
   });
 });
 

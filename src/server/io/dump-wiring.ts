@@ -2,7 +2,7 @@
 import { dialHost } from '../../common/address.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { secretIn } from '../../common/io/cluster-secret.ts';
-import type { RunningSlave } from '../../slave/io/slave-process.ts';
+import type { RunningSlave } from '../../slave/io/running-slave.ts';
 import type { CoordinationThread } from './coordination-thread.ts';
 import { loadDump, type Loading } from './dump-loading.ts';
 import { OwnClient } from './own-client.ts';

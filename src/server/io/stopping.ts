@@ -11,7 +11,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import { now } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
-import type { RunningSlave } from '../../slave/io/slave-process.ts';
+import type { RunningSlave } from '../../slave/io/running-slave.ts';
 import type { CoordinationThread } from './coordination-thread.ts';
 
 const LOOK_MS = 10;

@@ -1,7 +1,6 @@
 /** Slaves as processes, with real clients before them and a coordination server that does as it is told behind them. */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -14,55 +13,12 @@ import { IDENTITY_KEY } from '../../../src/slave/log/store-layout.ts';
 import { openDiskStore } from '../../../src/common/store/io/disk-store.ts';
 import { dialLink } from '../../../src/common/io/link.ts';
 import { slotOf } from '../../../src/common/slot.ts';
-import { ReplyScanner } from '../../../src/redis/protocol/scanner.ts';
-import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
 import { FakeCoordination, PARTITIONS } from '../../support/fake-coordination.ts';
+import { ReplyWire } from '../../support/reply-wire.ts';
 import { Spawned } from '../../support/spawned.ts';
 import { canTrace } from '../../support/tools.ts';
 
 const host = '127.0.0.1';
-
-/** A client that sees replies as they are on the wire, each as text. */
-class Wire {
-  readonly #socket: Socket;
-  readonly #replies: string[] = [];
-  #wake: (() => void) | undefined;
-  #isOver = false;
-
-  constructor(port: number) {
-    const scanner = new ReplyScanner();
-    this.#socket = connect(port, host);
-    this.#socket.on('data', (chunk) => {
-      scanner.push(chunk);
-      for (let next = scanner.next(); next?.kind === 'reply'; next = scanner.next()) {
-        this.#replies.push(next.raw.toString('latin1'));
-      }
-      this.#wake?.();
-    });
-    this.#socket.on('error', () => undefined);
-    this.#socket.on('close', () => {
-      this.#isOver = true;
-      this.#wake?.();
-    });
-  }
-
-  /** Sends all in one write and waits for as many answers. */
-  async ask(...commands: readonly string[]): Promise<readonly string[]> {
-    this.#socket.write(Buffer.concat(commands.map((command) => encodeCommand(command.split(' ')))));
-    while (this.#replies.length < commands.length && !this.#isOver) {
-      await new Promise<void>((resolve) => (this.#wake = resolve));
-    }
-    return this.#replies.splice(0);
-  }
-
-  async over(): Promise<void> {
-    while (!this.#isOver) await new Promise<void>((resolve) => (this.#wake = resolve));
-  }
-
-  close(): void {
-    this.#socket.destroy();
-  }
-}
 
 /** Asks again until it is so, or the test's time is over. */
 async function eventually<Value>(ask: () => Promise<Value>, isSo: (value: Value) => boolean): Promise<void> {
@@ -79,7 +35,7 @@ describe('a slave server', function () {
   let folder = '';
   let coordination: FakeCoordination;
   const spawned: Spawned[] = [];
-  const wires: Wire[] = [];
+  const wires: ReplyWire[] = [];
 
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'piazza-slave-'));
@@ -111,8 +67,8 @@ describe('a slave server', function () {
     return { port: Number(port), peerPort: Number(peerPort) };
   };
 
-  const wire = (port: number): Wire => {
-    const opened = new Wire(port);
+  const wire = (port: number): ReplyWire => {
+    const opened = new ReplyWire(port);
     wires.push(opened);
     return opened;
   };

@@ -1,0 +1,35 @@
+/** A slave as the program that runs it sees it. */
+import type { SlaveConfig } from '../../common/config/schema.ts';
+import type { Log } from '../../common/io/log.ts';
+import type { Ending, Running } from '../../common/io/process.ts';
+import type { Coordination } from '../../gateway/io/port.ts';
+import type { RespServer } from '../../redis/protocol/io/server.ts';
+import type { FrontDesk } from '../../redis/session/front-desk.ts';
+
+export interface SlaveOptions {
+  readonly config: SlaveConfig;
+  /** The version of Piazza. */
+  readonly version: string;
+  readonly log: Log;
+  readonly ending: Ending;
+  /** The coordination server in the same process, in `piazza-server`. */
+  readonly coordination?: Coordination;
+}
+
+export interface RunningSlave extends Running {
+  /** Its port for clients. */
+  readonly port: number;
+  /** Resolves when it knows who owns the partitions. */
+  readonly served: Promise<void>;
+  /** For what only `piazza-server` offers them. */
+  readonly clients: Pick<FrontDesk<never>, 'settings' | 'accounts'> & { readonly server: RespServer };
+  /** Tells the leader at once that no probe may count on this slave any more. */
+  announceStop(): void;
+  /** Asks that its partitions go on without it. It keeps its data, and serves clients meanwhile. */
+  stepDown(): void;
+  readonly hasSteppedDown: boolean;
+  /** Takes no more commands of clients. Resolves when those that it has taken are answered. */
+  dismissClients(): Promise<void>;
+  /** Stops like `stop`, but hands nothing over. The cluster is told only if it has stepped down. */
+  close(): Promise<void>;
+}

@@ -1,0 +1,43 @@
+/** Starts a slave: opens its directory, recovers what is there, and gives that to its process (`slave-process.ts`). */
+import { randomBytes } from 'node:crypto';
+
+import { secretIn } from '../../common/io/cluster-secret.ts';
+import { JournalCopy } from './journal-copy.ts';
+import { readStore } from './read-store.ts';
+import type { RunningSlave, SlaveOptions } from './running-slave.ts';
+import { SlaveProcess } from './slave-process.ts';
+import { failureLine, openStore } from './store-identity.ts';
+
+const NONCE_BYTES = 12;
+
+/**
+ * Resolves when the slave listens and has begun to look for a coordination server. Rejects with a message for a person.
+ */
+export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
+  const { config, log, ending } = options;
+  const secret = secretIn(config.secretFile, log);
+  const started: { slave?: SlaveProcess } = {};
+  const store = openStore(config, {
+    onFailure: (error) => {
+      if (started.slave === undefined) ending.fail(failureLine(config, error));
+      else started.slave.fail(error);
+    },
+    onFull: (isFull) =>
+      log.warn(
+        isFull
+          ? `the disk of ${config.dir} is full: writes wait until there is space`
+          : `the disk of ${config.dir} has space again`,
+      ),
+    isBehind: () => started.slave?.isBehind === true,
+  });
+  const nonce = randomBytes(NONCE_BYTES).toString('hex');
+  const { taken, state } = await readStore(store, options, nonce);
+  const journal =
+    config.storage === 'memory'
+      ? undefined
+      : await JournalCopy.open(config.dir, (error) => started.slave?.fail(error));
+  const slave = new SlaveProcess(options, { store, taken, state, secret, journal });
+  started.slave = slave;
+  await slave.start();
+  return slave;
+}
