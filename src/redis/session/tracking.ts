@@ -139,12 +139,14 @@ export class Tracking {
       for (const follower of this.#broadcast)
         if (follower.prefixes.some((prefix) => key.startsWith(prefix))) addTo(told, follower, key);
     }
-    for (const [follower, names] of told)
-      for (const message of messagesOf(follower, names))
-        this.#tell(
-          follower,
-          Array.from(new Set(message), (key) => Buffer.from(key, 'latin1')),
-        );
+    for (const [follower, names] of told) this.#tellOf(follower, names);
+  }
+
+  #tellOf(follower: Follower, keys: readonly Key[]): void {
+    for (const message of messagesOf(follower, keys)) {
+      const names = Array.from(new Set(message), (key) => Buffer.from(key, 'latin1'));
+      this.#tell(follower, names);
+    }
   }
 
   #drop(key: Key, readers: ReadonlySet<number>): void {
