@@ -14,8 +14,11 @@ import { settingsOf, type State } from '../state.ts';
 
 type Fence = Step & { readonly kind: 'fence' };
 
-/** One in this many partitions is handed over at a time. A leaving slave has little time, so its batches are larger. */
-export const ONE_IN = { leaving: 16, balance: 64 };
+/**
+ * One in this many partitions is handed over at a time. A leaving slave has little time, so its batches are larger. One that
+ * steps down may be a member of all partitions, and those that are left when its time is over fail over together.
+ */
+export const ONE_IN = { stopping: 4, leaving: 16, balance: 64 };
 
 /**
  * A partition that is closed for longer than this is waiting for something else, and does not hold up the next batch.
@@ -27,7 +30,8 @@ export function nextBatch(state: State, due: readonly Fence[]): readonly Fence[]
   if (due.length === 0 || isAnyUnderWay(state)) return [];
   const quick = due.filter(({ ask }) => ask.every(({ slave }) => !hasForgotten(state, slave)));
   const leaving = quick.filter(({ ask }) => isAnyLeaving(state, ask));
-  const [batch, oneIn] = leaving.length > 0 ? [leaving, ONE_IN.leaving] : [quick, ONE_IN.balance];
+  const hurried = state.stopping.size > 0 ? ONE_IN.stopping : ONE_IN.leaving;
+  const [batch, oneIn] = leaving.length > 0 ? [leaving, hurried] : [quick, ONE_IN.balance];
   return batch.slice(0, Math.max(1, Math.floor(settingsOf(state).partitions / oneIn)));
 }
 
