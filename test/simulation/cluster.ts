@@ -72,6 +72,7 @@ export class Cluster {
   isAtPeace = false;
   /** Until then clients ask without a thought. */
   rushesUntil = 0;
+  inSlavesPercent = IN_SLAVES_PERCENT;
   /** Slaves that step down, and what ends the process of each. */
   readonly stopping = new Map<SlaveProcess, () => void>();
   readonly truths = new Truths(this.slaves);
@@ -190,7 +191,7 @@ export class Cluster {
   /** A client's: any that is there. Where slaves have one, it is mostly theirs. */
   get gateway(): GatewayDesk {
     const inSlaves = this.#gatewaysInSlaves.filter(({ isUp }) => isUp);
-    if (inSlaves.length > 0 && this.world.chance(IN_SLAVES_PERCENT)) return this.world.pick(inSlaves);
+    if (inSlaves.length > 0 && this.world.chance(this.inSlavesPercent)) return this.world.pick(inSlaves);
     const up = this.servers.filter(({ isUp }) => isUp);
     return up.length > 1 ? this.world.pick(up).gateway : (up[0] ?? this.coordination).gateway;
   }

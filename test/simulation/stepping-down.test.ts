@@ -19,6 +19,8 @@ describe('three slaves that step down in turn while clients are busy', () => {
     it(`leave no outcome unknown, with ${replication}`, () => {
       const world = new World(1);
       const cluster = new Cluster(world, { ...SETTINGS, replication });
+      // Clients of a gateway inside a slave lose their connections with it.
+      cluster.inSlavesPercent = 0;
       for (const name of ['s1', 's2', 's3']) cluster.addSlave(name);
       const workload = new Workload(cluster);
       world.runUntil(FOUNDED_MS);
