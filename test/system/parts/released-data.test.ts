@@ -1,5 +1,5 @@
 /**
- * Data directories of released versions open whole. Each archive in `test/fixtures` has those of a cluster of two slaves
+ * Data directories of released versions open whole. Each archive in `test/fixtures` has those of a cluster
  * that was killed in the middle of its work. Whoever changes a format adds one, and never changes those that are there.
  *
  *     format-1    commit 52036a0
@@ -8,6 +8,7 @@
  *     format-4    commit d78da3d: other databases, collections in one record each, and functions
  *     format-5    commit 1528019: collections on pages, also on too many, and answers that are kept
  *     format-6    commit 9cc481a: long keys, and long answers that are kept
+ *     format-7    commit 20deb18: one `piazza-server`, beside a dump that it has loaded, of which a key was deleted since
  */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -145,6 +146,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-4.tar.gz': [checkDatabase],
   'format-5.tar.gz': [checkLarge, checkDamaged, checkDatabase],
   'format-6.tar.gz': [checkLarge, checkLong, checkDatabase],
+  'format-7.tar.gz': [checkDatabase],
 };
 
 /** Answers are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */
@@ -154,6 +156,14 @@ function environmentFor(dir: string): NodeJS.ProcessEnv {
   const agoMs = Date.now() - Number(readFileSync(file, 'utf8'));
   const clock = encodeURIComponent(`const { now } = Date; Date.now = () => now() - ${agoMs};`);
   return { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${clock}` };
+}
+
+/** The rings have two slaves. */
+function serverFor(dir: string): Program {
+  const ring = ['--with-slaves', '2', '--dir', join(dir, 'coordination'), '--port', '0'];
+  return existsSync(join(dir, 'piazza-server'))
+    ? new Program('piazza-server', ['--dir', dir, '--port', '0'], environmentFor(dir))
+    : new Program('coordination-server', ring, environmentFor(dir));
 }
 
 describe('data of a released version', function () {
@@ -175,8 +185,7 @@ describe('data of a released version', function () {
   for (const archive of readdirSync(FIXTURES)) {
     it(`is whole: ${archive}`, async () => {
       await toolOutput('tar', ['-xzf', join(FIXTURES, archive), '-C', dir]);
-      const args = ['--with-slaves', '2', '--dir', join(dir, 'coordination'), '--port', '0'];
-      const program = new Program('coordination-server', args, environmentFor(dir));
+      const program = serverFor(dir);
       programs.push(program);
       const [, port = ''] = /^ready port=(\d+) /.exec(await program.line('ready ')) ?? [];
       const redis = new Redis({ port: Number(port), maxRetriesPerRequest: null });
