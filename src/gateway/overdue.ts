@@ -12,7 +12,7 @@ import type { Deque } from '../common/deque.ts';
 import { after, type Instant, later } from '../common/time.ts';
 import { expire, giveUp, isOver, overdueAt } from './lane.ts';
 import { expireReadLinks } from './readers.ts';
-import { earlier, type Forward, type Link, type State } from './state.ts';
+import { earlier, type Forward, type Link, PAUSE_MIN_MS, type State } from './state.ts';
 
 /** The least time between two searches, so that a burst of deadlines costs one search instead of a thousand. */
 export const DEADLINE_GRAIN_MS = 10;
@@ -21,8 +21,9 @@ export function expireOverdue(state: State, now: Instant): void {
   // First, because reads at a silent copy are passed on to the lanes.
   let next = expireReadLinks(state, now);
   for (const lane of state.troubled) {
-    // Its commands wait behind those in flight, for which only silence counts.
-    if (lane.sent > 0 && !lane.refused && lane.link !== undefined)
+    // Its commands wait behind those in flight, for which only silence counts. Refusals bring them no closer.
+    const isRefused = lane.refused || lane.pauseMs > PAUSE_MIN_MS;
+    if (lane.sent > 0 && !isRefused && lane.link !== undefined)
       lane.drainingAt = later(lane.drainingAt, lane.link.heardAt);
     for (const queue of [lane.returned, lane.waiting]) next = expireQueue(state, queue, next, now);
   }

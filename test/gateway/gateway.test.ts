@@ -247,6 +247,19 @@ describe('gateway', () => {
       expect(world.answers.get(11)).to.match(/^-CLUSTERDOWN .*partition 0/);
     });
 
+    it('answers in time behind a command that is refused slowly, again and again', () => {
+      const world = calmWorld();
+      const large = set(11, 0, 'x'.repeat(2_000));
+      world.open('s1 large');
+      world.commands(1, set(10, 0), large);
+      for (let tries = 0; tries < 4; tries += 1) {
+        world.pass(1_600);
+        const sent = world.sentTo('s1');
+        world.replies('s1', ...sent.map((text) => (text === 'set10' ? '-CLUSTERDOWN no promise' : '+OK')));
+      }
+      expect(world.answers.get(10)).to.match(/^-CLUSTERDOWN no promise/);
+    });
+
     it('does not send a client away: MOVED becomes TRYAGAIN', () => {
       const world = calmWorld();
       world.commands(1, get(10, 0));
