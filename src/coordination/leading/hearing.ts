@@ -15,6 +15,14 @@ const LEAST_MS = 30;
 
 const CANDIDATE_MS = 500;
 
+/** Makes another chance of the same one for each term. Otherwise two that have split the votes would do so for ever. */
+const SCATTER = 89;
+
+export interface LastCandidacy {
+  readonly term: number;
+  readonly until: Instant;
+}
+
 interface Places {
   /** Of this server among all. */
   readonly place: number;
@@ -27,12 +35,12 @@ export class Hearing {
   #freeSince: Instant;
   /** The server that was heard last. If it has the first turn, nobody waits for that. */
   #gone: string | undefined;
-  readonly #chanceMs: number;
+  readonly #chance: number;
 
   /** `chance`: below 1. Two servers may have the same place. */
   constructor(startedAt: Instant, chance: number) {
     this.#freeSince = startedAt;
-    this.#chanceMs = chance * TURN_MS;
+    this.#chance = chance;
   }
 
   /** A server shows that it leads. */
@@ -71,10 +79,12 @@ export class Hearing {
     return this.#heard?.isLeader === true ? server : undefined;
   }
 
-  /** When this server may stand, if it hears nobody until then. */
-  standsAt(now: Instant, { place, first }: Places): Instant {
+  /** When this server may stand, if it hears nobody until then. `last`: its own candidacy that has not succeeded. */
+  standsAt(now: Instant, { place, first }: Places, last?: LastCandidacy): Instant {
     if (this.whom(now) !== undefined) return FOREVER;
+    if (last !== undefined && last.until > this.#freeSince)
+      return after(last.until, (place + ((this.#chance * last.term * SCATTER) % 1)) * TURN_MS);
     const turn = place > 0 && first !== undefined && first === this.#gone ? place - 1 : place;
-    return after(this.#freeSince, LEAST_MS + turn * TURN_MS + this.#chanceMs);
+    return after(this.#freeSince, LEAST_MS + (turn + this.#chance) * TURN_MS);
   }
 }

@@ -182,7 +182,8 @@ export class Leadership {
 
   /** There are no others: nobody else can lead, so there is nobody to wait for. */
   #standsAt(now: Instant): Instant {
-    return this.#hasOthers ? this.#hearing.standsAt(now, this.#options.company()) : now;
+    if (!this.#hasOthers) return now;
+    return this.#hearing.standsAt(now, this.#options.company(), this.#leading.lastCandidacy);
   }
 
   #defers(now: Instant): boolean {

@@ -13,6 +13,7 @@ import type { Answer, JournalPart, Keeper } from '../../common/journal/keeper.ts
 import { compare, knownOf, type List, type Mark, newestOf, newestWhere } from '../../common/journal/votes.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../common/time.ts';
+import type { LastCandidacy } from './hearing.ts';
 import { Reseating, type Seating } from './reseating.ts';
 import { type Ask, Writer } from './writer.ts';
 
@@ -37,7 +38,8 @@ interface Contact {
 
 interface Candidacy {
   readonly term: number;
-  readonly since: Instant;
+  /** When it is given up. */
+  readonly until: Instant;
   readonly asked: ReadonlySet<StoreId>;
   readonly marks: Map<StoreId, Mark>;
   /** The others are gone for good: whoever is here is enough (J13). */
@@ -75,6 +77,10 @@ export class Leading {
 
   get isLeading(): boolean {
     return this.#writer !== undefined;
+  }
+
+  get lastCandidacy(): LastCandidacy | undefined {
+    return this.#candidacy;
   }
 
   /** Whether it leads, and everything that it wrote is durable. */
@@ -116,7 +122,7 @@ export class Leading {
   /** Looks whether the journal can be found, or goes on with a change of keepers. */
   tick(now: Instant): void {
     if (this.#writer !== undefined) return this.#reseating.go(this.#writer, now);
-    if (this.#candidacy !== undefined && now < after(this.#candidacy.since, PATIENCE_MS)) return;
+    if (this.#candidacy !== undefined && now < this.#candidacy.until) return;
     this.#candidacy = undefined;
     const free = new Map([...this.#marks()].filter(([keeper]) => this.#hands.isLed?.(keeper) !== true));
     if (newestOf(free) !== undefined) this.#stand(now, false);
@@ -142,7 +148,7 @@ export class Leading {
     const term = this.#nextTerm(marks);
     const asked = new Set(marks.keys());
     const candidacy: Candidacy = {
-      ...{ term, since: now, asked, marks: new Map(), isRescue, from: undefined },
+      ...{ term, until: after(now, PATIENCE_MS), asked, marks: new Map(), isRescue, from: undefined },
     };
     this.#candidacy = candidacy;
     // Our own disk first. So no other keeper ever knows of a term of ours that we have forgotten.

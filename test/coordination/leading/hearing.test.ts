@@ -32,6 +32,7 @@ interface Company {
   readonly windowMs?: number;
   /** Their directories are empty. Otherwise each has a vote, and they have had a leader before. */
   readonly areNew?: boolean;
+  readonly chances?: Readonly<Record<string, number>>;
 }
 
 /** Servers with a link to each other. */
@@ -49,10 +50,10 @@ class Bench {
   readonly #clusterId: string | undefined;
   #now = 0;
 
-  constructor(names: string, { windowMs = 600, areNew = false }: Company = {}) {
+  constructor(names: string, { windowMs = 600, areNew = false, chances = {} }: Company = {}) {
     this.#names = [...names];
     this.#clusterId = areNew ? undefined : CLUSTER;
-    for (const name of this.#names) this.#servers.set(name, this.#server(name, windowMs));
+    for (const name of this.#names) this.#servers.set(name, this.#server(name, windowMs, chances[name]));
     for (const name of this.#names) for (const other of this.#others(name)) this.#attend(name, other);
     for (const name of this.#names) this.#look(name);
   }
@@ -76,7 +77,7 @@ class Bench {
     return server;
   }
 
-  #server(name: string, windowMs: number): Leadership {
+  #server(name: string, windowMs: number, chance = 0): Leadership {
     const lists = [this.#names.map(store)];
     const disk = timed(createMemoryStore(), (then) => this.#later(then));
     const clusterId = this.#clusterId;
@@ -84,7 +85,7 @@ class Bench {
     const own = new Keeper(store(name), disk, clusterId === undefined ? {} : before);
     this.#keepers.set(name, own);
     const leadership: Leadership = new Leadership({
-      ...{ own, clusterId, leader: name, most: 5, chance: 0 },
+      ...{ own, clusterId, leader: name, most: 5, chance },
       startedAt: this.#instant,
       company: () => ({ place: this.#linkOf(name), servers: this.#names.length }),
       isWanted: () => false,
@@ -194,6 +195,15 @@ describe('several coordination servers', () => {
     bench.cuts.clear();
     bench.run(10_000);
     expect(bench.story).to.deep.equal(['P leads', 'Q leads', 'P steps aside']);
+  });
+
+  it('do not split their votes twice in the same way', () => {
+    // The turns of Q and R come at the same moment.
+    const bench = new Bench('PQR', { chances: { Q: 0.998, R: 0.001 } });
+    bench.run(1_000);
+    for (const cut of ['PQ', 'PR', 'QP', 'RP']) bench.cuts.add(cut);
+    bench.run(5_000);
+    expect(bench.story.filter((line) => /[QR] leads/.test(line))).to.have.length(1);
   });
 });
 
