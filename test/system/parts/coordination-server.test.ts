@@ -141,7 +141,9 @@ describe('the coordination server', function () {
   });
 
   it('is the same cluster, with the same epochs, after a kill -9', async () => {
-    const first = await started();
+    // The slaves come back only after the test has looked around, and no window is to end meanwhile.
+    const window = 10_000;
+    const first = await started({ window });
     const [s1, s2] = [slave('s1'), slave('s2')];
     await Promise.all([s1.join(first.peerPort), s2.join(first.peerPort)]);
     await until(isHealthy(first.status));
@@ -150,7 +152,7 @@ describe('the coordination server', function () {
     first.server.kill('SIGKILL');
     await first.server.ended;
 
-    const second = await started({ partitions: 32 });
+    const second = await started({ window, partitions: 32 });
     expect(second.server.errors.join('\n')).to.match(
       /created with --partitions 16, which cannot be changed: 32 is ignored/,
     );
