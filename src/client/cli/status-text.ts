@@ -73,19 +73,23 @@ export function statusText(status: Status, paint: Paint, progress?: string): str
   return `${lines.join('\n')}\n${slaveTable(status, paint)}${machineTable(status, paint)}`;
 }
 
+/** Within its rejoin grace, a dead slave is waited for. */
+function copiesText({ healing, slaves }: Status): string {
+  const isWaiting = slaves.some(({ state }) => state === 'dead') && (healing.copiedBytes ?? 0) === 0;
+  const copies = `copies of ${counted(healing.partitions, 'partition', 'partitions')}`;
+  return isWaiting ? `${copies} are missing` : `${copies} are being made or moved`;
+}
+
 /** What the state means for users of the cluster right now. */
 export function meaningOf(status: Status): string {
-  const { state, healing, waiting, partitions, lost, slaves } = status;
+  const { state, waiting, partitions, lost, slaves } = status;
   switch (state) {
     case 'healthy':
       return slaves.length === 0
         ? 'no slave has joined yet, so there is nothing to serve'
         : 'every key has all its copies';
     case 'healing':
-      return (
-        waitingText(waiting, partitions) ??
-        `all data is available; copies of ${counted(healing.partitions, 'partition', 'partitions')} are being made or moved`
-      );
+      return waitingText(waiting, partitions) ?? `all data is available; ${copiesText(status)}`;
     case 'degraded':
       return 'all data is available, but there are too few slaves to make all copies: start another slave';
     case 'unavailable':

@@ -210,6 +210,11 @@ export class ControlLink {
     this.#events.closed();
   }
 
+  /** The coordination server may stop together with this slave, which is no reason for a warning. */
+  expectEnd(): void {
+    this.#isWaitTold = true;
+  }
+
   /** Sends what was told, and then closes the link. */
   close(): void {
     this.#isClosed = true;
