@@ -166,6 +166,11 @@ export class Trial {
   *#loseTwoInTurn(): Generator<Leg, void> {
     const { cluster } = this;
     const { world } = cluster;
+    // A healthy cluster may have a member that is behind. Then `/safez` says that no machine may be stopped.
+    const isInSync = (): boolean =>
+      [...cluster.coordination.state.sessions.values()].every(({ report }) => report && !report.outOfSync);
+    yield { until: world.now + healingMsOf(this.#plan.pace), isOver: isInSync };
+    invariant(isInSync(), 'a slave of a healthy cluster stays out of sync');
     const first = world.pick(MACHINES);
     const second = world.pick(MACHINES.filter((place) => place !== first));
     yield* this.#goOn(`machine ${first + 1} dies`, () => crashMachine(cluster, first));
