@@ -168,6 +168,7 @@ export class Trial {
     const { world } = cluster;
     // A healthy cluster may have a member that is behind. Then `/safez` says that no machine may be stopped.
     const isInSync = (): boolean =>
+      cluster.health === 'healthy' &&
       [...cluster.coordination.state.sessions.values()].every(({ report }) => report && !report.outOfSync);
     yield { until: world.now + healingMsOf(this.#plan.pace), isOver: isInSync };
     invariant(isInSync(), 'a slave of a healthy cluster stays out of sync');

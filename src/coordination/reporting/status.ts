@@ -86,13 +86,14 @@ export function wantedCopies(state: State): number {
 
 /** The number of partitions that are changing owner, waiting for a copy, or not open yet. */
 function healingPartitions(state: State): number {
-  const { view, target, intentions, serving, closed } = state;
+  const { view, target, intentions, serving, closed, unfit } = state;
   let count = 0;
   view.configurations.forEach((configuration, index) => {
     const partition = index as Partition; // An index of configurations is a partition.
     const isSettled =
       isAsWanted(present(state, configuration), target[index] ?? []) && !intentions.has(partition);
-    if (!isSettled || !serving.has(partition) || closed.has(partition)) count += 1;
+    const isBehind = traitsOf(state).isMajorityEnough && unfit.has(partition);
+    if (!isSettled || isBehind || !serving.has(partition) || closed.has(partition)) count += 1;
   });
   return count;
 }
