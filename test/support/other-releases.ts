@@ -22,7 +22,8 @@ const LONGER = 'return Buffer.concat([writer.take(), Buffer.of(7)]);';
 const additions = (ahead: number): readonly (readonly [file: string, after: string, added: string])[] => [
   ['common/wire/protocol.ts', 'export const PROTOCOL = ', `${ahead} + `],
   ['common/wire/hello.ts', 'writer.proof(proof);', LONGER],
-  ['common/wire/datagram.ts', 'for (const peer of unheard) writer.text(peer);', LONGER],
+  ['common/wire/datagram.ts', 'const isLate = ', 'true || '],
+  ['common/wire/datagram.ts', 'writer.u32(suspect);', LONGER],
   ['common/wire/datagram.ts', 'writer.u48(sequence);', LONGER],
   [
     'common/message/control-codec.ts',
