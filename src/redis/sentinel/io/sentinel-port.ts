@@ -62,7 +62,7 @@ export async function serveSentinel(options: SentinelPortOptions): Promise<Senti
     ...{ host, port, sockets, encryption, log },
     ...{ handler: desk, limits: LIMITS },
   });
-  return { port: server.port, close: () => server.close(), refresh: () => void desk.refresh() };
+  return { port: server.port, close: () => server.close(), refresh: () => desk.refresh() };
 }
 
 function usersWith(password: string): Users {
