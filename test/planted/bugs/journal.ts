@@ -143,7 +143,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: 'return this.#hasOthers ? this.#hearing.standsAt(now, this.#options.company()) : now;',
+        find: 'if (!this.#hasOthers) return now;',
         replace: 'return now;',
       },
       {
