@@ -33,10 +33,10 @@ const WORST: readonly FromSlave[] = [
   { kind: 'vetoing', isOn: true },
 ];
 
-/** Begins as no slave's store does. */
 /** Nobody has a newer journal. */
 const LATEST = U48_MAX;
 
+/** Begins as no slave's store does. */
 const OWN_STORES = 'e'.repeat(24);
 
 export const isStrangers = (store: string): boolean => store.startsWith(OWN_STORES);
@@ -100,7 +100,13 @@ export class Stranger {
     }));
     const boot = { count: world.between(1, 100), nonce: `stranger.${this.#stores}` };
     const itself = { slave, store, boot, host: 'nowhere', epoch: number, adopted };
-    return this.#signed(this.withKeeper({ ...claimed.registration(), ...itself }), store);
+    const registration = { ...claimed.registration(), ...itself };
+    // A server with an empty directory has to believe whoever claims a journal. Only the secret protects it.
+    const isWary = coordination.keeper.mark.lists.length > 0;
+    return this.#signed(
+      isWary ? this.withKeeper(registration) : { ...registration, keeper: undefined },
+      store,
+    );
   }
 
   /** It says that it has the newest journal, and that nobody else has a vote. */
