@@ -1,6 +1,6 @@
 /** Errands at the gateway: turns their questions into commands for slaves, and adds FLUSHALL. */
 import { carrying } from '../redis/commands/elsewhere.ts';
-import { flushRefusal } from '../redis/commands/data/flush.ts';
+import { flushRefusal } from '../redis/types/generic/flush.ts';
 import { type Errand, flush, type Question } from '../redis/commands/errand.ts';
 import { keyBytes } from '../common/ids.ts';
 import type { Failure } from '../common/reply.ts';

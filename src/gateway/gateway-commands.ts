@@ -11,7 +11,7 @@
  */
 import { keysOf } from '../redis/commands/check.ts';
 import { databasesOf, hasEarlier, isAtLevel } from '../redis/commands/database.ts';
-import { isFlush } from '../redis/commands/data/flush.ts';
+import { isFlush } from '../redis/types/generic/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../redis/commands/errand.ts';
 import { viewCommand } from '../redis/commands/cluster-commands.ts';
 import { crossSlot, noView, textOf, wrongArity } from '../redis/commands/errors.ts';

@@ -8,7 +8,7 @@ import { type Key, keysIn } from '../common/ids.ts';
 import { Failure, type Reply } from '../common/reply.ts';
 import type { Stamp } from '../common/time.ts';
 import { keysOf } from '../redis/commands/check.ts';
-import { Draft, nowhere } from '../redis/commands/data/draft.ts';
+import { Draft, nowhere } from '../redis/keyspace/draft.ts';
 import type { Part } from '../redis/commands/part.ts';
 import type { Interpreter } from '../redis/scripting/interpreter.ts';
 import type { NamedText, ScriptBook } from '../redis/scripting/script-book.ts';

@@ -2,7 +2,7 @@
 import { causeOf } from '../common/fault.ts';
 import { slot } from '../common/ids.ts';
 import { Failure, OK } from '../common/reply.ts';
-import { isFlush } from '../redis/commands/data/flush.ts';
+import { isFlush } from '../redis/types/generic/flush.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import type { DeskConnection, Finish } from '../redis/session/front-desk.ts';

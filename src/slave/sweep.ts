@@ -6,7 +6,7 @@
  */
 import { isHidden } from '../common/ids.ts';
 import { noteProgress } from '../common/progress.ts';
-import { Draft } from '../redis/commands/data/draft.ts';
+import { Draft } from '../redis/keyspace/draft.ts';
 import { isHeldBack } from './migration/sender.ts';
 import { isAuthority, isOpen, type Replica, stampNow } from './replication/replica.ts';
 import { isPaused } from './serving/pause.ts';

@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util';
 
 import { Redis } from 'ioredis';
 
-import { Draft, type Entry, nowhere } from '../../src/redis/commands/data/draft.ts';
+import { Draft, type Entry, nowhere } from '../../src/redis/keyspace/draft.ts';
 import { tuneCollector } from '../../src/common/io/garbage.ts';
 import { stamp } from '../../src/common/time.ts';
 import { EMPTY } from '../../src/common/empty.ts';

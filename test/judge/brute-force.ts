@@ -3,7 +3,7 @@
  * operations without a time to live.
  */
 import type { Answer, Operation } from './history.ts';
-import { Model } from '../redis/commands/data/model.ts';
+import { Model } from '../redis/types/model.ts';
 import { interpreter } from '../support/desk-options.ts';
 import { keysOf } from './command-facts.ts';
 import { perform } from './random-history.ts';

@@ -6,7 +6,7 @@
  */
 import { below, prng, type Prng } from '../../src/common/prng.ts';
 import { stamp } from '../../src/common/time.ts';
-import { Model } from '../redis/commands/data/model.ts';
+import { Model } from '../redis/types/model.ts';
 import { answerOf } from './answer.ts';
 import type { Answer, Operation } from './history.ts';
 

@@ -6,9 +6,9 @@
  */
 import { isHidden, type Key, nameOf, type Partition } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
-import { pageKey } from '../../src/redis/commands/data/pages/draft-pages.ts';
-import { rootsAt } from '../../src/redis/commands/data/pages/large.ts';
-import { idsBelow, type PageId } from '../../src/redis/commands/data/pages/page.ts';
+import { pageKey } from '../../src/redis/keyspace/pages/draft-pages.ts';
+import { rootsAt } from '../../src/redis/keyspace/pages/large.ts';
+import { idsBelow, type PageId } from '../../src/redis/keyspace/pages/page.ts';
 import type { StoredValue } from '../../src/slave/storage/record.ts';
 
 export function checkPages(partition: Partition, records: ReadonlyMap<Key, StoredValue>): void {

@@ -3,7 +3,7 @@ import type { Key } from '../../src/common/ids.ts';
 import { epoch } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
 import { stamp } from '../../src/common/time.ts';
-import type { Effect } from '../../src/redis/commands/data/draft.ts';
+import type { Effect } from '../../src/redis/keyspace/draft.ts';
 import { encodeDrafts, type Entry } from '../../src/slave/log/entry.ts';
 import { P, WALL_AT_START } from './slave-bench.ts';
 

@@ -7,7 +7,7 @@ import { stamp } from '../../src/common/time.ts';
 import type { WriterId } from '../../src/slave/log/account-lines.ts';
 import { DoneWrites } from '../../src/slave/log/done-writes.ts';
 import { type AppendItem, COPY_MODES, type PeerMessage } from '../../src/slave/peers/messages.ts';
-import type { Effect } from '../../src/redis/commands/data/draft.ts';
+import type { Effect } from '../../src/redis/keyspace/draft.ts';
 import { encodePeer } from '../../src/slave/peers/codec.ts';
 import { type Draft, encodeDrafts, type Entry, entryBytes } from '../../src/slave/log/entry.ts';
 import { configurations, counts, epochs, finite, partitions, stamps } from './wire-values.ts';

@@ -15,7 +15,7 @@ import { isNoKey, type KeySearch } from './facts.ts';
 import { integerOf } from './integer.ts';
 import { KEY_BYTES_MAX, PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { commandOf, type CommandSpec, specIn, subcommandOf } from './registry.ts';
-import { destinationIn } from './sort-options.ts';
+import { destinationIn } from '../types/generic/sort-options.ts';
 import { isWord } from './word.ts';
 
 export interface Checked {

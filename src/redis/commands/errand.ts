@@ -16,7 +16,7 @@ import { type Key, key, type Partition, type Slot, SLOTS } from '../../common/id
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
 import type { View } from '../../common/view.ts';
-import { flushNotAllowed } from './data/flush.ts';
+import { flushNotAllowed } from '../types/generic/flush.ts';
 import { isAtLevel } from './database.ts';
 import { noView } from './errors.ts';
 import type { CommandSpec } from './registry.ts';

@@ -1,8 +1,8 @@
 /** Commands of a transaction or a script: each runs on top of what those before it did. */
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
-import type { Draft } from './data/draft.ts';
-import { Refusal } from './data/refusal.ts';
+import type { Draft } from '../keyspace/draft.ts';
+import { Refusal } from '../keyspace/refusal.ts';
 import { changesOf } from './events.ts';
 import { type CommandSpec, runOf } from './registry.ts';
 import { runOn } from './run.ts';

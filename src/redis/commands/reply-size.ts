@@ -4,7 +4,7 @@ import { noteProgress } from '../../common/progress.ts';
 import type { Reply } from '../../common/reply.ts';
 import { REPLY_BYTES_MAX } from '../protocol/scanner.ts';
 import { weightOf } from '../protocol/writer.ts';
-import { Refusal } from './data/refusal.ts';
+import { Refusal } from '../keyspace/refusal.ts';
 
 export const replyTooLarge = fault('LIMIT', 'a reply has at most 512 MiB');
 const TOO_LARGE = new Refusal(replyTooLarge);

@@ -8,7 +8,7 @@
  * in `table.ts`.
  */
 import type { Key } from '../../common/ids.ts';
-import type { Read, Write } from './data/draft.ts';
+import type { Read, Write } from '../keyspace/draft.ts';
 
 /**
  * `read` and `write` work on a partition's data. `connection` needs only the client's connection, `cluster` the view,
@@ -30,7 +30,7 @@ interface Reading extends Remarks {
    * How the gateway joins the replies if the keys are in several partitions: values in the order of the keys, or a sum.
    */
   readonly splits?: 'mget' | 'sum';
-  /** Its answer lists elements, and comes in parts if they are many (`data/answer-part.ts`). */
+  /** Its answer lists elements, and comes in parts if they are many (`types/answer-part.ts`). */
   readonly lists?: boolean;
   /** Its answer looks different in RESP3, and not only if it is null: it has a map, a set, a double, or a null among others. */
   readonly shaped?: boolean;

@@ -1,8 +1,8 @@
 /** Runs a command on a draft. Whoever evaluates commands on data does it through this file. */
 import { Failure, type Reply } from '../../common/reply.ts';
 import { stamp } from '../../common/time.ts';
-import { Draft, nowhere } from './data/draft.ts';
-import { Refusal } from './data/refusal.ts';
+import { Draft, nowhere } from '../keyspace/draft.ts';
+import { Refusal } from '../keyspace/refusal.ts';
 import { type CommandSpec, runOf } from './registry.ts';
 import type { Run } from './row.ts';
 

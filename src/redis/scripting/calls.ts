@@ -10,7 +10,7 @@ import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
 import { nonLocalKey } from '../commands/errors.ts';
 import { checkCommand, keysOf } from '../commands/check.ts';
 import { databaseFrom } from '../commands/database.ts';
-import type { Draft } from '../commands/data/draft.ts';
+import type { Draft } from '../keyspace/draft.ts';
 import { type CommandSpec, commandOf, nameOf, runOf } from '../commands/registry.ts';
 import { runPart } from '../commands/part.ts';
 import { KNOWN_MAX } from '../lua/words.ts';

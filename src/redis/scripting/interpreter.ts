@@ -15,7 +15,7 @@ import type { Key } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { keysOf } from '../commands/check.ts';
 import type { Part } from '../commands/part.ts';
-import type { Draft, Scripts } from '../commands/data/draft.ts';
+import type { Draft, Scripts } from '../keyspace/draft.ts';
 import { Budget, Exhausted } from '../lua/budget.ts';
 import type { LibraryFunction } from '../lua/library.ts';
 import type { Script } from '../lua/script.ts';

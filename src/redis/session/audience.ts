@@ -32,7 +32,7 @@ import { pubsubReply } from './pubsub-command.ts';
 import type { Session, Standing } from './session.ts';
 import { Tracking } from './tracking.ts';
 import { answerOfAll, type Queued, type Transaction } from './transaction.ts';
-import { Waits } from './waits.ts';
+import { Waits } from '../blocking/blocked-clients.ts';
 
 /** A client's connection, to which messages can be sent. */
 export interface Spectator extends Session, Publisher {

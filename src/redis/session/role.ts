@@ -11,7 +11,7 @@ import type { Interpreter } from '../scripting/interpreter.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
 import type { Accounts } from '../users/accounts.ts';
 import type { Spectator } from './audience.ts';
-import type { BlockingClient } from './blocking.ts';
+import type { BlockingClient } from '../blocking/blocking-command.ts';
 import type { CommandFigures } from './command-figures.ts';
 import type { InfoSection } from './info.ts';
 import type { Settings } from './settings.ts';

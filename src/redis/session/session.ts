@@ -17,7 +17,7 @@ import type { Settings } from './settings.ts';
 import type { SlowLog } from './slow-log.ts';
 import type { Standalone } from './standalone.ts';
 import type { Tracking } from './tracking.ts';
-import type { Waits } from './waits.ts';
+import type { Waits } from '../blocking/blocked-clients.ts';
 
 /** The connection of a client, as far as commands can see and change it. */
 export interface Session extends Listener, Guest {

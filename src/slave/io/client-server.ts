@@ -7,7 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 
-import { typeOf } from '../../redis/commands/data/entry.ts';
+import { typeOf } from '../../redis/keyspace/entry.ts';
 import { usersFrom } from '../../redis/users/users.ts';
 import { gatewayWithin } from '../../gateway/io/gateway-server.ts';
 import { MeshLinks, meshNameOfSlave } from '../../gateway/io/mesh-links.ts';

@@ -31,7 +31,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { putBytes, putText } from '../../common/short-copy.ts';
 import { type Stamp, stamp } from '../../common/time.ts';
 import { readU48, writeU48 } from '../../common/u48.ts';
-import type { Effect } from '../../redis/commands/data/draft.ts';
+import type { Effect } from '../../redis/keyspace/draft.ts';
 import { isLongKey, KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { type AccountChanges, areAccounts } from './account-lines.ts';
 

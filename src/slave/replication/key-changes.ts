@@ -9,7 +9,7 @@
 import { addAll } from '../../common/add-to.ts';
 import { isHidden, type Partition } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
-import type { Effect } from '../../redis/commands/data/draft.ts';
+import type { Effect } from '../../redis/keyspace/draft.ts';
 import { type Position, samePosition } from '../log/position.ts';
 
 interface Drafted {

@@ -6,7 +6,7 @@
  *
  * An evaluation changes nothing but its own draft. So nothing is left of one that has thrown.
  */
-import type { Draft } from '../../redis/commands/data/draft.ts';
+import type { Draft } from '../../redis/keyspace/draft.ts';
 import { textOf } from '../../redis/commands/errors.ts';
 import type { Run } from '../../redis/commands/row.ts';
 import { runOn } from '../../redis/commands/run.ts';

@@ -4,8 +4,8 @@
  *     draft of a command ─► [uncommitted writes] ─► answer cache ─► committed, in memory ─► store
  */
 import { databasesOf, hasEarlier, isAtLevel } from '../../redis/commands/database.ts';
-import type { Changed, Committed } from '../../redis/commands/data/entry.ts';
-import type { Ground, Scripts, Time } from '../../redis/commands/data/draft.ts';
+import type { Changed, Committed } from '../../redis/keyspace/entry.ts';
+import type { Ground, Scripts, Time } from '../../redis/keyspace/draft.ts';
 import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
 import { isHidden, type Key } from '../../common/ids.ts';

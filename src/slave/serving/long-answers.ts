@@ -14,8 +14,8 @@
  * noted, and the store keeps a snapshot. So when the word PARTS may be told, the whole answer may be, whoever owns the
  * partition while it is read.
  */
-import { Draft } from '../../redis/commands/data/draft.ts';
-import { partFrom } from '../../redis/commands/data/answer-part.ts';
+import { Draft } from '../../redis/keyspace/draft.ts';
+import { partFrom } from '../../redis/types/answer-part.ts';
 import { sendable } from '../../redis/commands/reply-size.ts';
 import { fault } from '../../common/fault.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';

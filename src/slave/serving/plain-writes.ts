@@ -8,7 +8,7 @@
  * caller makes sure that nothing else matters for this connection (`SlaveCommands.takeInPlace`).
  */
 import { KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
-import { set } from '../../redis/commands/data/values.ts';
+import { set } from '../../redis/types/string/values.ts';
 import { key } from '../../common/ids.ts';
 import { copyOfPart } from '../../common/short-copy.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';

@@ -8,7 +8,7 @@
  * does, until everything on top of which it was evaluated is committed: its answer reveals state (W1). A read that
  * meets an expired key removes the key first, so that it can never reappear (W4).
  */
-import { Draft } from '../../redis/commands/data/draft.ts';
+import { Draft } from '../../redis/keyspace/draft.ts';
 import type { Message } from '../../redis/session/channels.ts';
 import { fault, refusalIn } from '../../common/fault.ts';
 import { invariant } from '../../common/invariant.ts';

@@ -39,10 +39,10 @@ import {
 } from '../log/store-layout.ts';
 import { decodeRecord, keyOfRecord, type StoredValue } from '../storage/record.ts';
 import { countKeys, lookup, snapshotPart, storedRange, type Table } from '../storage/tables.ts';
-import { toldInstant } from '../../redis/commands/data/expiry-time.ts';
-import { isPast, type Time } from '../../redis/commands/data/draft.ts';
-import { type Committed, typeOf } from '../../redis/commands/data/entry.ts';
-import { type EntryPart, partOfEntry } from '../../redis/commands/data/pages/planting.ts';
+import { toldInstant } from '../../redis/types/generic/expiry-time.ts';
+import { isPast, type Time } from '../../redis/keyspace/draft.ts';
+import { type Committed, typeOf } from '../../redis/keyspace/entry.ts';
+import { type EntryPart, partOfEntry } from '../../redis/keyspace/pages/planting.ts';
 
 /** The most keys in one page. More would hold up all other clients. */
 export const PAGE_KEYS_MAX = 10_000;

@@ -26,7 +26,7 @@
 import { checkCommand } from '../../redis/commands/check.ts';
 import { tellsOwners, viewCommand } from '../../redis/commands/cluster-commands.ts';
 import { databasesOf, hasEarlier } from '../../redis/commands/database.ts';
-import { flushRefusal, isFlush } from '../../redis/commands/data/flush.ts';
+import { flushRefusal, isFlush } from '../../redis/types/generic/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../../redis/commands/errand.ts';
 import { noView, textOf } from '../../redis/commands/errors.ts';
 import { partitionIn } from '../../redis/commands/place-words.ts';

@@ -26,9 +26,9 @@
  *
  * A snapshot keeps the store from reusing space, so there are few of them, and each ends when its reader is silent or the disk is nearly full.
  */
-import { countOf } from '../../redis/commands/data/count.ts';
+import { countOf } from '../../redis/types/count.ts';
 import { textOf, wrongArity } from '../../redis/commands/errors.ts';
-import { type Time, timeOf } from '../../redis/commands/data/draft.ts';
+import { type Time, timeOf } from '../../redis/keyspace/draft.ts';
 import { KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { partitionIn, slotIn } from '../../redis/commands/place-words.ts';
 import { isWord } from '../../redis/commands/word.ts';

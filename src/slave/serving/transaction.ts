@@ -9,8 +9,8 @@ import type { Queued } from '../../redis/session/transaction.ts';
 import type { Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
-import type { Draft, Entry, Write } from '../../redis/commands/data/draft.ts';
-import { Refusal, TOO_SLOW } from '../../redis/commands/data/refusal.ts';
+import type { Draft, Entry, Write } from '../../redis/keyspace/draft.ts';
+import { Refusal, TOO_SLOW } from '../../redis/keyspace/refusal.ts';
 import { runPart } from '../../redis/commands/part.ts';
 import { repliesTo } from '../../redis/commands/reply-size.ts';
 

@@ -5,7 +5,7 @@
  * Invariant: `mayHave` is true for every committed key that has pages.
  */
 import type { Key } from '../../common/ids.ts';
-import { isLarge } from '../../redis/commands/data/pages/large.ts';
+import { isLarge } from '../../redis/keyspace/pages/large.ts';
 import { isLongKey } from '../../redis/commands/limits.ts';
 import type { Written } from '../log/entry.ts';
 

@@ -33,8 +33,8 @@ import {
   type StoredRecord,
 } from '../../common/store/ordered-store.ts';
 import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
-import type { Effect } from '../../redis/commands/data/draft.ts';
-import { isLargeEntry } from '../../redis/commands/data/pages/large.ts';
+import type { Effect } from '../../redis/keyspace/draft.ts';
+import { isLargeEntry } from '../../redis/keyspace/pages/large.ts';
 import { Held, Overlay } from './overlay.ts';
 import { PagedKeys } from './paged-keys.ts';
 import { decodeRecord, digestOf, encodeRecord, expiryOf, keyOfRecord, type StoredValue } from './record.ts';

@@ -1,7 +1,7 @@
 /** Scripts, and clients that wait for elements, without one of their rules. */
 import type { Bug } from '../bug.ts';
 
-const DRAFT = 'src/redis/commands/data/draft.ts';
+const DRAFT = 'src/redis/keyspace/draft.ts';
 
 export const work: readonly Bug[] = [
   {
@@ -38,7 +38,7 @@ export const work: readonly Bug[] = [
       'Who has waited long enough is told so, though the owner is just being asked: the element that it gives is lost.',
     edits: [
       {
-        file: 'src/redis/session/waits.ts',
+        file: 'src/redis/blocking/blocked-clients.ts',
         find: "    if (!isUndecided(waiter)) this.#end(waiter, waiter.ending ?? 'timeout');\n",
         replace: "    this.#leave(waiter, 'timeout');\n",
       },

@@ -3,8 +3,8 @@ import fc from 'fast-check';
 
 import { prng } from '../../../src/common/prng.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { Model } from './data/model.ts';
-import { randomCommands } from './data/random-commands.ts';
+import { Model } from '../types/model.ts';
+import { randomCommands } from '../types/random-commands.ts';
 
 describe('the commands on data', () => {
   it('keep their promises at any time: the model checks each outcome', () => {

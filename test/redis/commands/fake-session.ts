@@ -13,7 +13,7 @@ import { CommandFigures } from '../../../src/redis/session/command-figures.ts';
 import { Settings } from '../../../src/redis/session/settings.ts';
 import { SlowLog } from '../../../src/redis/session/slow-log.ts';
 import { Tracking } from '../../../src/redis/session/tracking.ts';
-import { Waits } from '../../../src/redis/session/waits.ts';
+import { Waits } from '../../../src/redis/blocking/blocked-clients.ts';
 import { noLibraries } from '../../../src/redis/scripting/libraries.ts';
 import { ScriptBook } from '../../../src/redis/scripting/script-book.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';

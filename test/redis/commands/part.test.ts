@@ -4,8 +4,8 @@ import fc from 'fast-check';
 
 import { databaseOf, nameOf } from '../../../src/common/ids.ts';
 import { below, prng } from '../../../src/common/prng.ts';
-import { Model, textOf } from './data/model.ts';
-import { randomCommands } from './data/random-commands.ts';
+import { Model, textOf } from '../types/model.ts';
+import { randomCommands } from '../types/random-commands.ts';
 
 const DATABASES = [0, 1, 255];
 

@@ -6,7 +6,7 @@ import { Budget, type Limits } from '../../../src/redis/lua/budget.ts';
 import { compile } from '../../../src/redis/lua/script.ts';
 import type { Ending, Task } from '../../../src/redis/lua/task.ts';
 import { encodeReply } from '../../../src/redis/protocol/writer.ts';
-import { Model } from '../commands/data/model.ts';
+import { Model } from '../types/model.ts';
 
 export const KEYS = ['k'];
 export const ARGS = ['7', 'abc'];

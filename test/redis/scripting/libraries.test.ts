@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { Draft, nowhere } from '../../../src/redis/commands/data/draft.ts';
+import { Draft, nowhere } from '../../../src/redis/keyspace/draft.ts';
 import { encodeReply } from '../../../src/redis/protocol/writer.ts';
 import {
   changedLibraries,

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { checksum } from '../../../src/common/checksum.ts';
 import { epoch, key, keyIn, partition, SLOTS } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
-import type { Effect } from '../../../src/redis/commands/data/draft.ts';
+import type { Effect } from '../../../src/redis/keyspace/draft.ts';
 import {
   decodeItems,
   type Draft,

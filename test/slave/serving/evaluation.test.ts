@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { slaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
-import type { Write } from '../../../src/redis/commands/data/draft.ts';
+import type { Write } from '../../../src/redis/keyspace/draft.ts';
 import { fingerprintOf } from '../../../src/slave/serving/evaluation.ts';
 import { cluster, configuration, K1, K2, type SlaveBench } from '../../support/slave-bench.ts';
 

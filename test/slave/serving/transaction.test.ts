@@ -7,9 +7,9 @@ import { key } from '../../../src/common/ids.ts';
 import { Failure, NO_LIST } from '../../../src/common/reply.ts';
 import { replyTooLarge } from '../../../src/redis/commands/reply-size.ts';
 import { runOn } from '../../../src/redis/commands/run.ts';
-import { Draft, type Entry, type Write } from '../../../src/redis/commands/data/draft.ts';
+import { Draft, type Entry, type Write } from '../../../src/redis/keyspace/draft.ts';
 import { transactionOf, type Watched, Watches } from '../../../src/slave/serving/transaction.ts';
-import { argsOf, expectTalk, textOf } from '../../redis/commands/data/model.ts';
+import { argsOf, expectTalk, textOf } from '../../redis/types/model.ts';
 
 const queued = (line: string): Queued => {
   const args = argsOf(line);

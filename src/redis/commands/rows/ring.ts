@@ -1,7 +1,7 @@
 /** The commands that look at all keys. */
-import { dbsize, keys, randomkey, scan } from '../data/all-keys.ts';
-import type { Read, Write } from '../data/draft.ts';
-import { flushall, flushdb } from '../data/flush.ts';
+import { dbsize, keys, randomkey, scan } from '../../types/generic/all-keys.ts';
+import type { Read, Write } from '../../keyspace/draft.ts';
+import { flushall, flushdb } from '../../types/generic/flush.ts';
 import { read, type Row, write } from '../row.ts';
 
 /** Its function is for transactions and scripts. */

@@ -1,5 +1,5 @@
 /** The commands about scripts and functions. Scripts are run by the server that has the data (`scripting/interpreter.ts`). */
-import type { Read, Write } from '../data/draft.ts';
+import type { Read, Write } from '../../keyspace/draft.ts';
 import { command, read, type Row, write } from '../row.ts';
 
 const run: Write = (args, draft) => draft.script(args);

@@ -1,0 +1,514 @@
+/**
+ * What a command reads and changes.
+ *
+ *     a command's draft ─► that of its transaction or script ─► uncommitted writes ─► committed ones ─► the store
+ *
+ * A command is a function of its arguments (its name first) and a draft. It reads through the draft, changes the draft, and
+ * returns its answer. Nobody else sees the changes until whoever runs it takes the effects. Only these are logged and sent to
+ * copies. So copies never evaluate a command, and relative times have already been turned into instants.
+ *
+ *     draft.get(name)          a string                              draft.set(name, value, expiresAt)
+ *     draft.open(name, Hash)   a hash, or an empty one               is changed itself, and written when the command ends
+ *     draft.entry(name)        whatever is there, to look at it      draft.put(name, entry), draft.delete(name)
+ *
+ * The commands of a transaction or a script change its open collections themselves (`opened.ts`), not copies of them.
+ *
+ * What is of another type than the command needs refuses the command (`refusal.ts`). A command is run by `../commands/run.ts` alone.
+ *
+ * Invariants
+ *   1. A command that fails has changed nothing: it checks first.
+ *   2. No effect puts a value that has already expired. It deletes the key instead, or there is no effect.
+ *   3. No effect puts an empty collection.
+ */
+import { addAll } from '../../common/add-to.ts';
+import { type Collection, encodeCollection, typeOfCollection } from '../../common/collection.ts';
+import { EMPTY } from '../../common/empty.ts';
+import { type Key, keyIn } from '../../common/ids.ts';
+import type { KeyChange } from '../../common/key-change.ts';
+import { KeyMap } from '../../common/key-map.ts';
+import { type Prng, prng } from '../../common/prng.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
+import type { Stamp } from '../../common/time.ts';
+import type { Message } from '../session/channels.ts';
+import { maySee, type User } from '../users/rights.ts';
+import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../commands/limits.ts';
+import type { AnswerPart } from '../types/answer-part.ts';
+import type { Elements, Kind } from './elements.ts';
+import type { AllKeys, Changed, Committed, Effect, Entry } from './entry.ts';
+import { Held } from './held.ts';
+import { type Borrowed, borrowed, type Open, Opened } from './opened.ts';
+import { removePage, type Under } from './pages/draft-pages.ts';
+import { isLarge, isLargeEntry, largeIn, rootsOf } from './pages/large.ts';
+import type { Pages } from './pages/open-pages.ts';
+import type { PageId } from './pages/page.ts';
+import { copyOf, wholeOf } from './pages/planting.ts';
+import {
+  ELSEWHERE,
+  ONLY_SHORT_KEYS,
+  ONLY_STRINGS,
+  SPREAD,
+  TOO_LONG,
+  TOO_MUCH,
+  WRONG_TYPE,
+} from './refusal.ts';
+
+export type { Effect, Entry } from './entry.ts';
+
+/** The time at which a command is evaluated. */
+export interface Time {
+  /** The clock of the partition, by which entries expire. */
+  readonly now: Stamp;
+  /**
+   * How far it is ahead of the wall clock, by which clients name instants. It never goes back, so if a clock was wrong once,
+   * it can be ahead for long.
+   */
+  readonly aheadMs: number;
+}
+
+/** Runs the scripts of EVAL and its relatives. `args` begins with the command's name. */
+export interface Scripts {
+  run(args: readonly Buffer[], draft: Draft): Reply;
+}
+
+/** What a draft lies on. */
+export interface Ground extends Time {
+  /** For commands whose answer is left to chance. */
+  readonly random: Prng;
+  readonly scripts?: Scripts | undefined;
+  /** How many databases there are. */
+  readonly databases?: number | undefined;
+  /** Whether servers of an earlier version, which know strings only, may hold the data. */
+  readonly hasEarlier?: boolean | undefined;
+  /** A collection with more bytes is kept on pages, so that a change costs the same however large it is. */
+  readonly recordBytes?: number | undefined;
+  /** Whether servers may hold the data that know no key above `SHORT_KEY_BYTES_MAX`. */
+  readonly hasShortKeysOnly?: boolean | undefined;
+  /** The most that is written at once. */
+  readonly writtenBytesMax?: number | undefined;
+  /** Also finds what has expired. */
+  find(key: Key): Entry | undefined;
+  /** Whether the key is in the partition of this data. Left out: every key is. */
+  holds?(key: Key): boolean;
+  /** A script or a pattern asks for a key that its command does not name. */
+  stray?(): void;
+  /** For a command that comes upon many keys: from now on it says whether they take too long. */
+  timer?(): () => boolean;
+  /** Adds what it has changed, unless that has changed again above it. Undefined, or left out: it has only some of all keys. */
+  below?(changed: Changed): Committed | undefined;
+}
+
+/** What a command that only reads needs. */
+export interface Data extends Time, Pick<Ground, 'random'> {
+  /**
+   * The string there.
+   * @throws Refusal if it is something else.
+   */
+  get(name: Key): Entry | undefined;
+  /**
+   * The collection there; an empty one if there is nothing.
+   * @throws Refusal if it is something else.
+   */
+  open<T extends Elements>(name: Key, kind: Kind<T>): T;
+  /** Whatever is there, to look at it or to move it. */
+  entry(name: Key): Entry | undefined;
+  /**
+   * The same with all elements of a collection, in one record.
+   * @throws Refusal if no answer could hold them.
+   */
+  whole(name: Key): Entry | undefined;
+  /**
+   * Whatever is at a key that the command does not name, but comes upon.
+   * @throws Refusal if the key is in another partition, or if such keys have taken too long.
+   */
+  beside(name: Key): Entry | undefined;
+  /** @throws Refusal if they are in several partitions. */
+  allKeys(): AllKeys;
+  /** Which part of a long answer is wanted. Undefined: all of it. */
+  readonly answerPart?: AnswerPart | undefined;
+  /** Those to which an entry leads. */
+  readonly pages: Pages;
+  /** Whether a script has called the command. */
+  readonly isInScript: boolean;
+  /** Runs a script that `args` call. */
+  script(args: readonly Buffer[]): Reply;
+}
+
+export type Read = (args: readonly Buffer[], data: Data) => Reply;
+export type Write = (args: readonly Buffer[], draft: Draft) => Reply;
+
+export const NEVER = 0;
+
+/** Smaller differences are taken for none, so that clients read the instants that they have written. */
+const AHEAD_MS_MIN = 100;
+
+export function timeOf(now: Stamp, wall: Stamp): Time {
+  const aheadMs = Math.round(now - wall);
+  return { now, aheadMs: aheadMs < AHEAD_MS_MIN ? 0 : aheadMs };
+}
+
+/** Whether this instant has come. An entry that expires right now has expired. */
+export const isPast = (expiresAt: number, now: Stamp): boolean => expiresAt !== NEVER && expiresAt <= now;
+
+/** An argument that must exist, because the command's arity has been checked. */
+export const argument = (args: readonly Buffer[], index: number): Buffer => args[index] ?? EMPTY;
+
+/** Where there are no keys: for what may need none. */
+export const nowhere = (now: Stamp): Ground => ({
+  random: prng(0),
+  find: () => undefined,
+  ...{ now, aheadMs: 0 },
+});
+
+const NOTHING: readonly never[] = [];
+
+const never = (): boolean => false;
+
+/** What an effect takes in the log besides its key and its value, roughly. */
+const EFFECT_BYTES = 16;
+
+const bytesOf = (effect: Effect): number =>
+  EFFECT_BYTES + effect.key.length + (effect.kind === 'put' ? effect.value.length : 0);
+
+const noScripts = new Failure('ERR there are no scripts here');
+
+/** Names are those of the draft's database, unless they say otherwise (`keyElsewhere`). */
+export class Draft implements Data, Ground {
+  readonly database: number;
+  /** Whose scripts may do only what the user may. Undefined: they may do everything. */
+  readonly user: User | undefined;
+  /** Only for the command itself, not for those that it calls. */
+  answerPart: AnswerPart | undefined = undefined;
+  isInScript = false;
+  readonly #ground: Ground;
+  /** The last effect on each key. */
+  #effects: KeyMap<Effect> | undefined;
+  #opened: Opened | undefined;
+  /** The transaction or script whose collections it uses, and those that it has used. */
+  #lender: Draft | undefined;
+  #borrowed: KeyMap<Borrowed> | undefined;
+  #expired: KeyMap<Key> | undefined;
+  #changes: KeyChange[] | undefined;
+  #messages: Message[] | undefined;
+  /** Of its effects. */
+  #bytes = 0;
+  #isLate: (() => boolean) | undefined;
+
+  constructor(ground: Ground, database = 0, user?: User) {
+    this.#ground = ground;
+    this.database = database;
+    this.user = user;
+  }
+
+  get now(): Stamp {
+    return this.#ground.now;
+  }
+
+  get aheadMs(): number {
+    return this.#ground.aheadMs;
+  }
+
+  get random(): Prng {
+    return this.#ground.random;
+  }
+
+  get databases(): number | undefined {
+    return this.#ground.databases;
+  }
+
+  get hasEarlier(): boolean | undefined {
+    return this.#ground.hasEarlier;
+  }
+
+  get hasShortKeysOnly(): boolean | undefined {
+    return this.#ground.hasShortKeysOnly;
+  }
+
+  get recordBytes(): number {
+    return this.#ground.recordBytes ?? RECORD_BYTES_MAX;
+  }
+
+  get writtenBytesMax(): number {
+    return this.#ground.writtenBytesMax ?? WRITTEN_BYTES_MAX;
+  }
+
+  get scripts(): Scripts | undefined {
+    return this.#ground.scripts;
+  }
+
+  get effects(): readonly Effect[] {
+    return this.#effects === undefined ? NOTHING : [...this.#effects.values()];
+  }
+
+  /** The keys that it found expired. A client that is told that they are gone must not see them again (protocol, W4). */
+  get expired(): readonly Key[] {
+    return this.#expired === undefined ? NOTHING : [...this.#expired.values()];
+  }
+
+  /** What its parts did, in order. Undefined if it had none: then the command's name tells. */
+  get changes(): readonly KeyChange[] | undefined {
+    return this.#changes;
+  }
+
+  /** What scripts publish. It is sent when their effects are committed. */
+  get messages(): readonly Message[] {
+    return this.#messages ?? NOTHING;
+  }
+
+  /** Where the collections begin that it has moved to pages. Not all of them need be there in the end. */
+  get planted(): readonly PageId[] {
+    return this.#opened?.planted ?? NOTHING;
+  }
+
+  get(name: Key): Entry | undefined {
+    const found = this.entry(name);
+    if (found?.isCollection === true) throw WRONG_TYPE;
+    return found;
+  }
+
+  entry(name: Key): Entry | undefined {
+    return this.find(keyIn(this.database, name));
+  }
+
+  open<T extends Elements>(name: Key, kind: Kind<T>): T {
+    const key = keyIn(this.database, name);
+    return new kind((this.#borrow(key, kind) ?? this.#collections.open(key, kind)).held);
+  }
+
+  /** Undefined where writing it could be refused, which the command itself must hear. */
+  #borrow(key: Key, kind: Kind<Elements>): Open | undefined {
+    const lender = this.#lender;
+    if (lender === undefined || this.#effects?.has(key) === true) return undefined;
+    if (this.recordBytes === Infinity || this.hasEarlier === true) return undefined;
+    if (isLongKey(key) && this.hasShortKeysOnly === true) return undefined;
+    const open = lender.#collections.open(key, kind);
+    const known = (this.#borrowed ??= new KeyMap<Borrowed>());
+    if (known.get(key)?.open !== open) known.set(key, borrowed(open));
+    return open;
+  }
+
+  /** Whether it has changed a collection of its transaction or script. That cannot be undone for it alone. */
+  get hasChangedBorrowed(): boolean {
+    return [...(this.#borrowed?.values() ?? NOTHING)].some(
+      ({ open, changes }) => open.held.changes > changes,
+    );
+  }
+
+  whole(name: Key): Entry | undefined {
+    const found = this.entry(name);
+    if (found === undefined || !isLargeEntry(found)) return found;
+    return { ...found, value: encodeCollection(wholeOf(largeIn(found.value, this.pages))) };
+  }
+
+  /** What a second key can hold beside this one. */
+  copyOf(entry: Entry): Entry {
+    if (!isLargeEntry(entry)) return entry;
+    const value = copyOf(largeIn(entry.value, this.pages), this.pages, this.writtenBytesMax);
+    this.#collections.notePlanted(rootsOf(value));
+    return { ...entry, value };
+  }
+
+  beside(name: Key): Entry | undefined {
+    // No key is so long, and no store could look for it.
+    if (name.length > KEY_BYTES_MAX) return undefined;
+    const key = keyIn(this.database, name);
+    if (!this.holds(key)) throw ELSEWHERE;
+    if (this.timer()()) throw TOO_LONG;
+    this.stray();
+    return this.find(key);
+  }
+
+  allKeys(): AllKeys {
+    const changed: Changed = new KeyMap();
+    const committed = this.below(changed);
+    if (committed === undefined) throw SPREAD;
+    this.stray();
+    const { database, user } = this;
+    const isVisible = (name: Key): boolean => user === undefined || maySee(user, name);
+    return { committed, changed, database, isVisible, isLate: this.timer() };
+  }
+
+  below(changed: Changed): Committed | undefined {
+    this.#opened?.writeAll();
+    for (const [key, effect] of this.#effects ?? NOTHING)
+      if (!changed.has(key)) changed.set(key, effect.kind === 'put' ? effect : undefined);
+    return this.#ground.below?.(changed);
+  }
+
+  /** Removes pages to which nothing leads any more (`abandonment`). Returns how many records that changes. */
+  removePage(note: Key): number {
+    return removePage(note, this.#under);
+  }
+
+  get #under(): Under {
+    return { random: this.random, find: (key) => this.find(key), add: (effect) => this.#add(effect) };
+  }
+
+  get pages(): Pages {
+    return this.#collections.pages;
+  }
+
+  get #collections(): Opened {
+    return (this.#opened ??= new Opened(this.#under, this.recordBytes));
+  }
+
+  /** What has expired is absent. */
+  find(key: Key): Entry | undefined {
+    noteProgress();
+    this.#opened?.write(key);
+    const effect = this.#effects?.get(key);
+    if (effect !== undefined) return effect.kind === 'put' ? effect : undefined;
+    const found = this.#ground.find(key);
+    if (found === undefined || !isPast(found.expiresAt, this.now)) return found;
+    (this.#expired ??= new KeyMap<Key>()).set(key, key);
+    return undefined;
+  }
+
+  /** Puts a string. */
+  set(name: Key, value: Buffer, expiresAt: number = NEVER): void {
+    this.put(name, { value, isCollection: false, expiresAt });
+  }
+
+  put(name: Key, { value, isCollection, expiresAt }: Entry): void {
+    if (isPast(expiresAt, this.now)) return void this.delete(name);
+    const key = keyIn(this.database, name);
+    this.#opened?.forget(key);
+    this.#add({
+      kind: 'put',
+      key,
+      value: isCollection ? this.#stored(value) : value,
+      isCollection,
+      expiresAt,
+    });
+  }
+
+  /** Replaces whatever is there. */
+  store(name: Key, collection: Collection): void {
+    this.delete(name);
+    if (collection.texts.length === 0) return;
+    this.put(name, { value: encodeCollection(collection), isCollection: true, expiresAt: NEVER });
+  }
+
+  /** Returns whether the key was there. */
+  delete(name: Key): boolean {
+    const key = keyIn(this.database, name);
+    const isThere = this.find(key) !== undefined;
+    this.#opened?.forget(key);
+    if (isThere) this.#add({ kind: 'delete', key });
+    return isThere;
+  }
+
+  holds(key: Key): boolean {
+    return this.#ground.holds?.(key) ?? true;
+  }
+
+  stray(): void {
+    this.#ground.stray?.();
+  }
+
+  /** Its parts have no more time together. */
+  timer(): () => boolean {
+    return (this.#isLate ??= this.#ground.timer?.() ?? never);
+  }
+
+  /** This says from now on whether its parts have searched for too long. */
+  limitTo(isLate: () => boolean): void {
+    this.#isLate = isLate;
+  }
+
+  publish(message: Message): void {
+    (this.#messages ??= []).push(message);
+  }
+
+  script(args: readonly Buffer[]): Reply {
+    return this.scripts === undefined ? noScripts : this.scripts.run(args, this);
+  }
+
+  /** A draft for a script that this one runs. It can be dropped, whatever it has done. */
+  begin(): Draft {
+    const part = new Draft(this, this.database, this.user);
+    part.isInScript = true;
+    return part;
+  }
+
+  /** A draft for a command of this transaction or script. It must be adopted. */
+  beginCommand(database: number): Draft {
+    const part = new Draft(this, database, this.user);
+    part.isInScript = this.isInScript;
+    part.#lender = this;
+    return part;
+  }
+
+  /**
+   * The command has ended: what it changed in collections becomes effects.
+   * @throws Refusal if these are more than can be written at once.
+   */
+  end(): void {
+    this.#opened?.writeAll();
+    this.#checkBytes();
+  }
+
+  /** The command was refused. What it found expired remains so. */
+  undo(): void {
+    this.#effects = this.#opened = this.#changes = this.#messages = undefined;
+    this.#bytes = 0;
+  }
+
+  /**
+   * Takes over what such a part did. `changesIn` says what its effects were for clients who want to know, if it had no parts of
+   * its own.
+   * @throws Refusal if all parts together write too much.
+   */
+  adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
+    part.end();
+    const changes = part.#changes ?? changesIn([...part.effects, ...this.#takeBack(part)]);
+    if (part.planted.length > 0) this.#collections.notePlanted(part.planted);
+    if (part.#effects !== undefined) for (const effect of part.#effects.values()) this.#take(effect);
+    addAll((this.#changes ??= []), changes);
+    if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
+    this.#opened?.closeIfFull();
+    this.#checkBytes();
+  }
+
+  /** What a command has done to the collections that it has borrowed. */
+  #takeBack(part: Draft): readonly Effect[] {
+    const effects: Effect[] = [];
+    for (const used of part.#borrowed?.values() ?? NOTHING) {
+      const effect = this.#collections.takeBack(used);
+      if (effect !== undefined) effects.push(effect);
+    }
+    return effects;
+  }
+
+  #take(effect: Effect): void {
+    this.#opened?.forget(effect.key);
+    this.#add(effect);
+  }
+
+  #checkBytes(bytes = this.#bytes): void {
+    if (bytes > this.writtenBytesMax) throw TOO_MUCH;
+  }
+
+  /** What the key of a collection is to hold. */
+  #stored(record: Buffer): Buffer {
+    const type = typeOfCollection(record);
+    // A short record is what it would become again.
+    const isShort = record.length <= Math.min(this.recordBytes, RECORD_BYTES_MAX);
+    if (type === undefined || isShort || isLarge(record)) return record;
+    this.#checkBytes(record.length);
+    return new Held(type, record, this.#collections).save();
+  }
+
+  #add(effect: Effect): void {
+    noteProgress();
+    if (effect.kind === 'put' && effect.isCollection && this.hasEarlier === true) throw ONLY_STRINGS;
+    if (isLongKey(effect.key) && this.hasShortKeysOnly === true) throw ONLY_SHORT_KEYS;
+    const effects = (this.#effects ??= new KeyMap<Effect>());
+    const replaced = effects.get(effect.key);
+    if (replaced !== undefined) this.#bytes -= bytesOf(replaced);
+    const isMadeHere = effect.kind === 'delete' && replaced !== undefined;
+    if (isMadeHere && this.#ground.find(effect.key) === undefined) return void effects.delete(effect.key);
+    this.#bytes += bytesOf(effect);
+    effects.set(effect.key, effect);
+  }
+}

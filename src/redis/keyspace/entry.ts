@@ -1,0 +1,42 @@
+/** What a key holds, and what is done to it. */
+import { typeOfCollection } from '../../common/collection.ts';
+import type { Key } from '../../common/ids.ts';
+import type { KeyMap } from '../../common/key-map.ts';
+
+export interface Entry {
+  readonly value: Buffer;
+  /** Whether the value is the record of a collection (`common/collection.ts`), and no string. */
+  readonly isCollection: boolean;
+  /** The stamp at which the entry expires; 0: never. */
+  readonly expiresAt: number;
+}
+
+/** What is done to a key. */
+export type Effect =
+  | ({ readonly kind: 'put'; readonly key: Key } & Entry)
+  /** `isEmptied`: the last element of a collection was taken. */
+  | { readonly kind: 'delete'; readonly key: Key; readonly isEmptied?: true };
+
+/** What is committed, also if it has expired. */
+export interface Committed {
+  countIn(database: number): number;
+  has(key: Key): boolean;
+  /** From the beginning of this slot on, in the order of the slots. */
+  entriesIn(database: number, slot: number): Iterable<readonly [Key, Entry]>;
+}
+
+/** What has happened on top of that. Undefined: the key is deleted. */
+export type Changed = KeyMap<Entry | undefined>;
+
+export interface AllKeys {
+  readonly committed: Committed;
+  readonly changed: Changed;
+  readonly database: number;
+  /** Whether the command's user may know of this name. */
+  readonly isVisible: (name: Key) => boolean;
+  readonly isLate: () => boolean;
+}
+
+/** As TYPE says it. */
+export const typeOf = ({ isCollection, value }: Pick<Entry, 'isCollection' | 'value'>): string =>
+  isCollection ? (typeOfCollection(value) ?? 'unknown') : 'string';

@@ -1,0 +1,152 @@
+/**
+ * How an open collection is stored: as one record (`common/collection.ts`), or on pages.
+ *
+ *     record ── grows too long ──► pages
+ *
+ * It never goes back, unless the cluster has no pages yet: then they exist only in memory, while a command works on them.
+ */
+import {
+  type CollectionType,
+  HEAD_BYTES,
+  encodeCollection,
+  isKnown,
+  isOutgrown,
+  putHead,
+  SCORE_BYTES,
+} from '../../common/collection.ts';
+import { EMPTY } from '../../common/empty.ts';
+import { invariant } from '../../common/invariant.ts';
+import { roomFor } from '../../common/short-copy.ts';
+import { tooLarge, tooMany } from '../commands/errors.ts';
+import { ELEMENTS_MAX, RECORD_BYTES_MAX, VALUE_BYTES_MAX } from '../commands/limits.ts';
+import { type Layout, Packed } from './packed.ts';
+import { isLarge, type Large, largeIn, rootsOf, save } from './pages/large.ts';
+import type { Pages } from './pages/open-pages.ts';
+import type { PageId } from './pages/page.ts';
+import { planted, wholeOf } from './pages/planting.ts';
+import { DAMAGED, Refusal } from './refusal.ts';
+
+/** Where collections are kept. */
+export interface Keeping {
+  /** A collection with more bytes is kept on pages. */
+  readonly recordBytes: number;
+  readonly pages: Pages;
+  /** A collection was moved to pages that begin here. */
+  notePlanted(roots: readonly PageId[]): void;
+}
+
+const LAYOUTS: Readonly<Record<CollectionType, Layout>> = {
+  hash: { headBytes: HEAD_BYTES, fixedBytes: 0, width: 2 },
+  list: { headBytes: HEAD_BYTES, fixedBytes: 0, width: 1 },
+  set: { headBytes: HEAD_BYTES, fixedBytes: 0, width: 1 },
+  zset: { headBytes: HEAD_BYTES, fixedBytes: SCORE_BYTES, width: 1 },
+};
+
+/** More are kept on pages, however short they are. */
+const RECORD_ELEMENTS_MAX = 1_024;
+
+/** Each search or change goes through all of a record. After so many, a long one is moved to pages at once. */
+const USES_MAX = 16;
+
+/** About what a change takes in memory until it is saved, without its texts. */
+const CHANGE_BYTES = 128;
+
+const TOO_LARGE = new Refusal(tooLarge);
+const TOO_MANY = new Refusal(tooMany);
+
+export class Held {
+  readonly type: CollectionType;
+  /** Grows with each change, by about its bytes. */
+  changes = 0;
+  readonly #keeping: Keeping;
+  #form: Packed | Large;
+  /** Whether its pages are stored, and not only in memory. */
+  #hasPages = false;
+  #uses = 0;
+
+  /**
+   * Without a record it is empty.
+   * @throws Refusal if it is damaged.
+   */
+  constructor(type: CollectionType, record: Buffer | undefined, keeping: Keeping) {
+    this.type = type;
+    this.#keeping = keeping;
+    this.#hasPages = record !== undefined && isLarge(record);
+    this.#form = record && this.#hasPages ? largeIn(record, keeping.pages) : packedIn(type, record);
+  }
+
+  /** To read it by places. */
+  get form(): Packed | Large {
+    return this.#form;
+  }
+
+  get size(): number {
+    return (this.#form instanceof Packed ? this.#form : this.#form.elements).size;
+  }
+
+  /** To search it, or to change it. */
+  use(): Packed | Large {
+    this.#uses += 1;
+    if (this.#uses > USES_MAX) this.#plantAbove(RECORD_BYTES_MAX);
+    return this.#form;
+  }
+
+  /** To be called after each change. `bytes`: of the texts that it has added. */
+  noteChange(bytes = 0): void {
+    this.changes += CHANGE_BYTES + bytes;
+  }
+
+  /** Redis would not keep it as a listpack or an intset. */
+  outgrow(): void {
+    const form = this.#form;
+    if (!(form instanceof Packed)) form.isOutgrown = true;
+    else if (!isOutgrown(form.bytes)) putHead(form.writable(), this.type, true);
+  }
+
+  /**
+   * Writes its pages, and returns what its key is to hold if it has elements. Stored pages are also written if it has none:
+   * whoever removes them later reads them.
+   * @throws Refusal if it must be one record, and is too large for that.
+   */
+  save(): Buffer {
+    if (this.size === 0 && !this.#hasPages) return EMPTY;
+    const { recordBytes } = this.#keeping;
+    if (recordBytes < Infinity) this.#plantAbove(recordBytes);
+    const form = this.#form;
+    if (form instanceof Packed) return this.#checked(form.encoded());
+    if (this.#hasPages) return save(form);
+    if (recordBytes === Infinity) return this.#checked(encodeCollection(wholeOf(form)));
+    const record = save(form);
+    this.#hasPages = true;
+    this.#keeping.notePlanted(rootsOf(record));
+    return record;
+  }
+
+  /** The lengths of short texts do not count. */
+  #plantAbove(bytesMax: number): void {
+    const form = this.#form;
+    if (!(form instanceof Packed)) return;
+    const bytes = form.length - HEAD_BYTES - form.size * LAYOUTS[this.type].width;
+    if (bytes > bytesMax || form.size > RECORD_ELEMENTS_MAX)
+      this.#form = planted(this.type, form, this.#keeping.pages);
+  }
+
+  #checked(record: Buffer): Buffer {
+    if (this.size * LAYOUTS[this.type].width > ELEMENTS_MAX) throw TOO_MANY;
+    if (record.length > VALUE_BYTES_MAX) throw TOO_LARGE;
+    return record;
+  }
+}
+
+/** @throws Refusal if the record is damaged. */
+export function packedIn(type: CollectionType, record: Buffer | undefined): Packed {
+  if (record === undefined) {
+    const head = roomFor(HEAD_BYTES);
+    putHead(head, type, false);
+    return Packed.empty(head, LAYOUTS[type]);
+  }
+  invariant(isKnown(record), 'only known collections are stored');
+  const packed = Packed.of(record, LAYOUTS[type]);
+  if (packed === undefined) throw DAMAGED;
+  return packed;
+}

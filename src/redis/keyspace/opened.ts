@@ -1,0 +1,122 @@
+/**
+ * The collections that a draft has open. Each is read once, however many of its commands name the key, and written when somebody
+ * looks at the key itself, or at the end.
+ */
+import { addAll } from '../../common/add-to.ts';
+import { EMPTY } from '../../common/empty.ts';
+import type { Key } from '../../common/ids.ts';
+import { KeyMap } from '../../common/key-map.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { type Elements, type Kind, recordIn } from './elements.ts';
+import type { Effect } from './entry.ts';
+import { Held, type Keeping } from './held.ts';
+import { pagesOf, type Under } from './pages/draft-pages.ts';
+import type { Pages } from './pages/open-pages.ts';
+import type { PageId } from './pages/page.ts';
+
+export interface Open {
+  readonly key: Key;
+  readonly held: Held;
+  readonly expiresAt: number;
+  /** Whether there is something below to delete. */
+  isThere: boolean;
+  /** Its `changes` when it was last written. */
+  written: number;
+}
+
+/** A collection of a transaction or a script, as one of its commands has found it. */
+export interface Borrowed {
+  readonly open: Open;
+  readonly changes: number;
+  readonly wasThere: boolean;
+}
+
+export const borrowed = (open: Open): Borrowed => ({
+  open,
+  changes: open.held.changes,
+  wasThere: open.held.size > 0,
+});
+
+/** Beyond these, everything is written and closed between two commands. Open collections take several times their bytes. */
+const OPEN_MAX = 1_024;
+const UNWRITTEN_BYTES_MAX = 32 << 20;
+
+export class Opened implements Keeping {
+  readonly recordBytes: number;
+  /** Where the collections begin that were moved to pages. */
+  readonly planted: PageId[] = [];
+  readonly #under: Under;
+  #open = new KeyMap<Open>();
+  #pages: Pages | undefined;
+  #unwrittenBytes = 0;
+
+  constructor(under: Under, recordBytes: number) {
+    this.#under = under;
+    this.recordBytes = recordBytes;
+  }
+
+  get pages(): Pages {
+    return (this.#pages ??= pagesOf(this.#under));
+  }
+
+  notePlanted(roots: readonly PageId[]): void {
+    addAll(this.planted, roots);
+  }
+
+  /** @throws Refusal if there is something of another type. */
+  open(key: Key, { type }: Kind<Elements>): Open {
+    const known = this.#open.get(key);
+    if (known?.held.type === type) return known;
+    const found = this.#under.find(key);
+    const held = new Held(type, recordIn(found, type), this);
+    const open = { key, held, expiresAt: found?.expiresAt ?? 0, isThere: found !== undefined, written: 0 };
+    this.#open.set(key, open);
+    return open;
+  }
+
+  /** What has changed in it becomes effects. */
+  write(key: Key): void {
+    const open = this.#open.get(key);
+    if (open !== undefined) this.#write(open);
+  }
+
+  #write(open: Open): void {
+    noteProgress();
+    const { key, held, expiresAt, isThere } = open;
+    if (open.written === held.changes) return;
+    open.written = held.changes;
+    open.isThere = held.size > 0;
+    const value = held.save();
+    if (open.isThere) this.#under.add({ kind: 'put', key, value, isCollection: true, expiresAt });
+    else if (isThere) this.#under.add({ kind: 'delete', key, isEmptied: true });
+  }
+
+  writeAll(): void {
+    for (const open of this.#open.values()) this.#write(open);
+  }
+
+  /** Its key gets something else. What was not written is lost. */
+  forget(key: Key): void {
+    this.#open.delete(key);
+  }
+
+  /** A command has ended. Returns what it has done to this collection, without the value, which does not exist yet. */
+  takeBack({ open, changes, wasThere }: Borrowed): Effect | undefined {
+    const { key, held, expiresAt } = open;
+    if (held.changes === changes) return undefined;
+    this.#unwrittenBytes += held.changes - changes;
+    if (held.size > 0) return { kind: 'put', key, value: EMPTY, isCollection: true, expiresAt };
+    // The next collection at this key is a new one: it does not expire, and has no pages.
+    this.write(key);
+    this.forget(key);
+    return wasThere ? { kind: 'delete', key, isEmptied: true } : undefined;
+  }
+
+  /** To be called between commands. */
+  closeIfFull(): void {
+    if (this.#open.size <= OPEN_MAX && this.#unwrittenBytes <= UNWRITTEN_BYTES_MAX) return;
+    this.writeAll();
+    this.#open = new KeyMap();
+    this.#unwrittenBytes = 0;
+  }
+}

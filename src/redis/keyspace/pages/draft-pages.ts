@@ -1,0 +1,82 @@
+/** Pages as a draft sees them: those that it has changed, and those below. They are keys that no client can name. */
+import { EMPTY } from '../../../common/empty.ts';
+import { ABANDONED, type Key, keyElsewhere, nameOf, PAGES } from '../../../common/ids.ts';
+import { invariant } from '../../../common/invariant.ts';
+import { below, type Prng } from '../../../common/prng.ts';
+import type { Effect, Entry } from '../entry.ts';
+import { HEIGHT_MAX, heightOf, idsBelow, idsIn, PAGE_ID_BYTES, type PageId } from './page.ts';
+import type { Pages } from './open-pages.ts';
+
+export const pageKey = (id: PageId): Key => keyElsewhere(PAGES, id as Key); // It has one character for each byte.
+
+const abandonedKey = (id: PageId): Key => keyElsewhere(ABANDONED, id as Key);
+
+/** Before any time that there is. */
+const LONG_AGO = 1;
+
+/** Notes that a page and all below it are to be removed. It has expired: so its owner soon comes upon it, and calls `removePage`. */
+export const abandonment = (id: PageId): Effect => ({
+  kind: 'put',
+  key: abandonedKey(id),
+  ...{ value: EMPTY, isCollection: false, expiresAt: LONG_AGO },
+});
+
+/**
+ * Removes an abandoned page. Those below it are removed with it if they are the lowest, and otherwise abandoned. Returns how many
+ * records that changes.
+ */
+export function removePage(note: Key, under: Pick<Under, 'find' | 'add'>): number {
+  const id = nameOf(note);
+  const page = under.find(pageKey(id))?.value;
+  under.add({ kind: 'delete', key: note });
+  if (page === undefined) return 1;
+  under.add({ kind: 'delete', key: pageKey(id) });
+  const below = heightOf(page) > 0 ? idsBelow(page) : idsBelowOverflow(page, under.find);
+  const isLowest =
+    heightOf(page) === 1 && !below.slice(0, 1).some((first) => hasOverflowed(first, under.find));
+  for (const lower of below)
+    under.add(isLowest ? { kind: 'delete', key: pageKey(lower) } : abandonment(lower));
+  return 2 + below.length;
+}
+
+/** A page whose height has overflowed its byte seems to have elements, but leads to pages (`open-pages.ts`). */
+function idsBelowOverflow(page: Buffer, find: Under['find']): readonly PageId[] {
+  const ids = idsIn(page);
+  const isHighest = (id: PageId): boolean => heightOf(find(pageKey(id))?.value ?? EMPTY) === HEIGHT_MAX;
+  return ids.every(isHighest) ? ids : [];
+}
+
+const hasOverflowed = (id: PageId, find: Under['find']): boolean =>
+  idsBelowOverflow(find(pageKey(id))?.value ?? EMPTY, find).length > 0;
+
+export interface Under {
+  readonly random: Prng;
+  readonly find: (key: Key) => Entry | undefined;
+  readonly add: (effect: Effect) => void;
+}
+
+export const pagesOf = ({ random, find, add }: Under, given = new Set<PageId>()): Pages => ({
+  // An id that was given may not be written yet (D3).
+  fresh() {
+    for (;;) {
+      const id = String.fromCharCode(...Array.from({ length: PAGE_ID_BYTES }, () => below(random, 256)));
+      if (given.has(id) || find(pageKey(id)) !== undefined) continue;
+      given.add(id);
+      return id;
+    }
+  },
+  read(id) {
+    const found = find(pageKey(id));
+    invariant(found !== undefined, 'a collection has all its pages');
+    return found.value;
+  },
+  write(id, value) {
+    add({ kind: 'put', key: pageKey(id), value, isCollection: false, expiresAt: 0 });
+  },
+  delete(id) {
+    add({ kind: 'delete', key: pageKey(id) });
+  },
+  abandon(id) {
+    add(abandonment(id));
+  },
+});

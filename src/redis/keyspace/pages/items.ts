@@ -1,0 +1,123 @@
+/** The elements of a collection in their order, also if most of them are on pages that nobody has read. An array is such items. */
+import { noteProgress } from '../../../common/progress.ts';
+import { ANSWER_BYTES_MAX, Gathering, TOO_LONG_AN_ANSWER } from '../../types/gathering.ts';
+import type { Packed } from '../packed.ts';
+import type { Span, Tree, Visit } from './tree.ts';
+
+export interface Items<Item> {
+  readonly length: number;
+  /** Below 0: counted from the end. */
+  at(index: number): Item | undefined;
+  /**
+   * Ends below 0 are counted from the end; without any it is everything.
+   * @throws Refusal if no answer could hold them.
+   */
+  slice(from?: number, to?: number): readonly Item[];
+  /** Shows one after the other, and keeps none, until `goesOn` returns false. They must not change meanwhile. */
+  every(goesOn: (item: Item) => boolean): boolean;
+}
+
+/** A part of a collection, as its elements are scanned. */
+export interface Part<Item> {
+  /** Where to go on; 0: that was the last part. */
+  readonly next: number;
+  readonly items: readonly Item[];
+}
+
+/** A tree, or a record as if it were one page. */
+export type Visited = Pick<Tree, 'size' | 'visit'>;
+
+export const asOnePage = (record: Packed): Visited => ({
+  size: record.size,
+  visit({ from, to }: Span, visit: Visit): void {
+    if (from < to) visit(record, from, Math.min(to, record.size), 0);
+  },
+});
+
+export type ItemAt<Item> = (elements: Packed, place: number) => Item;
+
+/** The places that these ends mean, as `Array.slice` takes them. */
+export function boundsOf(length: number, from = 0, to = length): readonly [from: number, to: number] {
+  const place = (end: number): number => Math.min(length, end < 0 ? Math.max(0, length + end) : end);
+  return [place(from), place(to)];
+}
+
+export class ItemsOn<Item> implements Items<Item> {
+  readonly length: number;
+  readonly #elements: Visited;
+  readonly #itemAt: ItemAt<Item>;
+
+  constructor(elements: Visited, itemAt: ItemAt<Item>) {
+    this.length = elements.size;
+    this.#elements = elements;
+    this.#itemAt = itemAt;
+  }
+
+  at(index: number): Item | undefined {
+    const place = index < 0 ? this.length + index : index;
+    return place < 0 ? undefined : this.slice(place, place + 1)[0];
+  }
+
+  slice(first?: number, last?: number): readonly Item[] {
+    const [from, to] = boundsOf(this.length, first, last);
+    const found: Item[] = [];
+    const gathering = new Gathering(Math.max(0, to - from));
+    let isWeighed = false;
+    this.#elements.visit({ from, to }, (elements, start, end) => {
+      gathering.add(elements.startOf(end) - elements.startOf(start));
+      for (let place = start; place < end; place += 1) found.push(this.#itemAt(elements, place));
+      if (isWeighed || gathering.bytes < UNWEIGHED_BYTES_MAX) return true;
+      isWeighed = true;
+      if (isHeavier(this.#elements, { from, to }, ANSWER_BYTES_MAX)) throw TOO_LONG_AN_ANSWER;
+      return true;
+    });
+    return found;
+  }
+
+  every(goesOn: (item: Item) => boolean): boolean {
+    let isGoingOn = true;
+    this.#elements.visit({ from: 0, to: this.length }, (elements, start, end) => {
+      for (let place = start; place < end && isGoingOn; place += 1) {
+        noteProgress();
+        isGoingOn = goesOn(this.#itemAt(elements, place));
+      }
+      return isGoingOn;
+    });
+    return isGoingOn;
+  }
+}
+
+/** Whoever has gathered so much weighs the rest first: what is refused must not have filled the memory. */
+const UNWEIGHED_BYTES_MAX = 16 << 20;
+
+/** So many bytes are a sample. */
+const SAMPLE_BYTES = 1 << 20;
+
+/** Whether these elements have more bytes. It keeps none of them, and says no if a sample is far from that. */
+export function isHeavier(elements: Visited, span: Span, bytesMax: number): boolean {
+  let [bytes, count] = [0, 0];
+  elements.visit(span, (page, from, to) => {
+    bytes += page.startOf(to) - page.startOf(from);
+    count += to - from;
+    const isFar = bytes > SAMPLE_BYTES && (bytes / count) * (span.to - span.from) < bytesMax / 2;
+    return bytes <= bytesMax && !isFar;
+  });
+  return bytes > bytesMax;
+}
+
+export interface Scan {
+  /** A checksum. */
+  readonly from: number;
+  /** How many are wanted. There can be more, because those with the same checksum come together. */
+  readonly count: number;
+}
+
+export function partOn<Item>(tree: Tree, { from, count }: Scan, itemAt: ItemAt<Item>): Part<Item> {
+  const first = Buffer.alloc(4);
+  first.writeUInt32BE(from);
+  const start = tree.placeOf(first);
+  let end = start + count;
+  const checksumAt = (place: number): number => tree.at(place)?.[0]?.readUInt32BE() ?? 0;
+  while (end < tree.size && checksumAt(end) === checksumAt(end - 1)) end += 1;
+  return { next: end < tree.size ? checksumAt(end) : 0, items: new ItemsOn(tree, itemAt).slice(start, end) };
+}

@@ -1,0 +1,115 @@
+/**
+ * The pages of one tree that were read or changed. Nothing is written before `save`, so a tree that is dropped has changed nothing.
+ *
+ * A page is checked against what the one above it says. An earlier version has let the height of some sorted sets overflow its
+ * byte, and their branches would be taken for elements.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import { DAMAGED } from '../refusal.ts';
+import { countAt, countIn, emptyPage, idAt, leadsTo, type Page, type PageId, pageIn } from './page.ts';
+
+/** Where pages are kept. */
+export interface Pages {
+  /** The id of a page that does not exist. */
+  fresh(): PageId;
+  read(id: PageId): Buffer;
+  write(id: PageId, bytes: Buffer): void;
+  delete(id: PageId): void;
+  /** Deletes this page and all below it, by and by. */
+  abandon(id: PageId): void;
+}
+
+/** Beyond so many bytes, pages with elements are kept only if they change. Whoever goes through a whole tree keeps fewer. */
+const KEPT_BYTES_MAX = 32 << 20;
+const PASSED_BYTES_MAX = 4 << 20;
+
+export class OpenPages {
+  readonly #pages: Pages;
+  readonly #width: number;
+  readonly #known = new Map<PageId, Page>();
+  #keptBytes = 0;
+  /** Undefined: it is deleted. */
+  #changed: Map<PageId, Page | undefined> | undefined;
+  #abandoned: PageId[] | undefined;
+
+  /** `width`: how many texts an element has. */
+  constructor(pages: Pages, width: number) {
+    this.#pages = pages;
+    this.#width = width;
+  }
+
+  /** @throws Refusal if it has not so many elements below it. */
+  root(id: PageId, count: number): Page {
+    return this.#known.get(id) ?? this.#keep(this.#read(id, count), Infinity);
+  }
+
+  /** @throws Refusal if it is not what its branch says. */
+  below(above: Page, place: number, keptBytesMax = KEPT_BYTES_MAX): Page {
+    const { height, items } = above;
+    const last = above.open?.[place];
+    if (last !== undefined && leadsTo(items, place, last.id)) return last;
+    const id = idAt(items, place);
+    const known = this.#known.get(id);
+    if (known !== undefined) return ((above.open ??= new Array<Page | undefined>(items.size))[place] = known);
+    const page = this.#read(id, countAt(items, place));
+    if (page.height !== height - 1) throw DAMAGED;
+    return this.#keep(page, keptBytesMax);
+  }
+
+  /** The same for a page that is one of many. */
+  passed(above: Page, place: number): Page {
+    return this.below(above, place, PASSED_BYTES_MAX);
+  }
+
+  add(height: number, id = this.#pages.fresh()): Page {
+    const page = emptyPage(id, height, this.#width);
+    this.change(page);
+    return page;
+  }
+
+  /** To be called before the page is asked for again. */
+  change(page: Page): void {
+    if (page.isChanged) return;
+    page.isChanged = true;
+    (this.#changed ??= new Map<PageId, Page | undefined>()).set(page.id, page);
+    this.#known.set(page.id, page);
+  }
+
+  delete(id: PageId): void {
+    this.#known.delete(id);
+    (this.#changed ??= new Map<PageId, Page | undefined>()).set(id, undefined);
+  }
+
+  /** What has changed below it is still written, so that all of it is found later. */
+  abandon(id: PageId): void {
+    (this.#abandoned ??= []).push(id);
+  }
+
+  save(): void {
+    for (const [id, page] of this.#changed ?? []) {
+      noteProgress();
+      if (page === undefined) this.#pages.delete(id);
+      else this.#write(page);
+    }
+    for (const id of this.#abandoned ?? []) this.#pages.abandon(id);
+    this.#changed = this.#abandoned = undefined;
+  }
+
+  #write(page: Page): void {
+    page.isChanged = false;
+    this.#pages.write(page.id, page.items.encoded());
+  }
+
+  #keep(page: Page, keptBytesMax: number): Page {
+    if (page.height === 0 && this.#keptBytes >= keptBytesMax) return page;
+    this.#keptBytes += page.items.length;
+    this.#known.set(page.id, page);
+    return page;
+  }
+
+  #read(id: PageId, count: number): Page {
+    const page = pageIn(id, this.#pages.read(id), this.#width);
+    if (page === undefined || countIn(page) !== count) throw DAMAGED;
+    return page;
+  }
+}

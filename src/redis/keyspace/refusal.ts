@@ -1,0 +1,54 @@
+/**
+ * Why a draft refuses a command that is under way.
+ *
+ * As in Redis, a command learns only in its midst that a key holds something else than it needs. So a refusal is thrown, and no
+ * command can forget to ask. Whoever runs commands (`../commands/run.ts`) catches it, and nobody else.
+ */
+import { fault } from '../../common/fault.ts';
+import { Failure } from '../../common/reply.ts';
+import { onlyStrings, wrongType } from '../commands/errors.ts';
+
+export class Refusal extends Error {
+  override readonly name = 'Refusal';
+  readonly failure: Failure;
+
+  constructor(failure: Failure) {
+    super(failure.text);
+    this.failure = failure;
+  }
+}
+
+export const WRONG_TYPE = new Refusal(wrongType);
+export const DAMAGED = new Refusal(
+  new Failure('ERR this key is damaged and cannot be read: it can be deleted or replaced'),
+);
+export const ONLY_STRINGS = new Refusal(onlyStrings);
+export const ONLY_SHORT_KEYS = new Refusal(
+  fault('LIMIT', 'a key has at most 1 KiB until all servers of the cluster run the new version'),
+);
+export const ELSEWHERE = new Refusal(
+  new Failure(
+    'ERR BY or GET of SORT found a key in another partition than the sorted one: with the same {tag} in all keys, they are together',
+  ),
+);
+export const SPREAD = new Refusal(
+  new Failure('ERR a script can look at all keys only if they are together, as with --partitions 1'),
+);
+export const TOO_MANY_KEYS = new Refusal(
+  fault(
+    'LIMIT',
+    'there are too many keys to look at all of them within --script-time-limit: use SCAN outside of scripts and transactions',
+  ),
+);
+export const TOO_MUCH = new Refusal(
+  fault(
+    'LIMIT',
+    'a command, a transaction or a script writes at most 256 MiB (64 MiB until an upgrade is finished)',
+  ),
+);
+export const TOO_SLOW = new Refusal(
+  fault('LIMIT', 'the transaction takes more processor time than --script-time-limit allows'),
+);
+export const TOO_LONG = new Refusal(
+  fault('LIMIT', 'BY or GET of SORT takes more processor time than --script-time-limit allows'),
+);

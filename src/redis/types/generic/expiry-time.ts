@@ -1,0 +1,64 @@
+/**
+ * Turns the time argument of a command, such as "in ten seconds", into a stamp, and a stamp into what clients are told.
+ *
+ * Clients name instants by the wall clock, and entries expire by the clock of their partition, which may be ahead of it.
+ * Without the difference, a write with an instant that has not come yet would delete its key.
+ *
+ * Redis counts milliseconds in 64 bits and refuses what does not fit. A stamp is a double, which is exact up to the
+ * year 287,396. Later instants are stored as that last exact one; nobody will live to see the difference.
+ */
+import { type Failure } from '../../../common/reply.ts';
+import { invalidExpire, notAnInteger } from '../../commands/errors.ts';
+import { type Integer, INTEGER_MAX, INTEGER_MIN, integerOf } from '../../commands/integer.ts';
+import { NEVER, type Time } from '../../keyspace/draft.ts';
+
+export interface TimeForm {
+  readonly unitMs: 1 | 1000;
+  /** True: counted from now. False: counted from 1970. */
+  readonly relative: boolean;
+}
+
+export const FORMS = {
+  ex: { unitMs: 1000, relative: true },
+  px: { unitMs: 1, relative: true },
+  exat: { unitMs: 1000, relative: false },
+  pxat: { unitMs: 1, relative: false },
+} as const satisfies Record<string, TimeForm>;
+
+export type FormName = keyof typeof FORMS;
+
+export interface TimeContext {
+  readonly form: TimeForm;
+  readonly time: Time;
+  /** For the error message. */
+  readonly command: string;
+}
+
+/** For SET, SETEX and GETEX, which need a number above zero. */
+export function positiveInstantOf(bytes: Buffer, context: TimeContext): number | Failure {
+  const count = integerOf(bytes);
+  if (count === undefined) return notAnInteger;
+  return count <= 0 ? invalidExpire(context.command) : instantOf(count, context);
+}
+
+/** For EXPIRE and its relatives, which take any number, as long as the instant fits into 64 bits. */
+export function anyInstantOf(bytes: Buffer, context: TimeContext): number | Failure {
+  const count = integerOf(bytes);
+  return count === undefined ? notAnInteger : instantOf(count, context);
+}
+
+function instantOf(count: Integer, { form, time, command }: TimeContext): number | Failure {
+  const base = form.relative ? Math.floor(time.now) : 0;
+  const plain = Number(count) * form.unitMs + base;
+  const stamp = form.relative ? plain : plain + time.aheadMs;
+  if (typeof count === 'number' && Number.isSafeInteger(stamp)) return stamp;
+  const ms = BigInt(count) * BigInt(form.unitMs);
+  const fits = ms >= INTEGER_MIN && ms <= INTEGER_MAX - BigInt(base);
+  return fits ? clamped(ms) : invalidExpire(command);
+}
+
+const clamped = (ms: bigint): number => (ms < 0n ? -Number.MAX_SAFE_INTEGER : Number.MAX_SAFE_INTEGER);
+
+/** When an entry expires, by the wall clock. */
+export const toldInstant = (expiresAt: number, { aheadMs }: Pick<Time, 'aheadMs'>): number =>
+  expiresAt === NEVER ? NEVER : Math.floor(expiresAt) - aheadMs;

@@ -1,0 +1,120 @@
+/**
+ * The commands for a key's time to live: EXPIRE and its relatives, TTL and its relatives, PERSIST.
+ *
+ * An instant that has already passed deletes the key at once, as in Redis.
+ */
+import { key } from '../../../common/ids.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { echoing, textOf } from '../../commands/errors.ts';
+import { read, type Row, write } from '../../commands/row.ts';
+import { isWord } from '../../commands/word.ts';
+import { anyInstantOf, FORMS, type TimeForm, toldInstant } from './expiry-time.ts';
+import { argument, type Data, type Draft, type Entry, NEVER, type Read, type Write } from '../../keyspace/draft.ts';
+
+type Condition = 'nx' | 'xx' | 'gt' | 'lt';
+
+const CONDITIONS: readonly Condition[] = ['nx', 'xx', 'gt', 'lt'];
+
+const NO_CONDITIONS: ReadonlySet<Condition> = new Set();
+
+const nxWithOthers = new Failure('ERR NX and XX, GT or LT options at the same time are not compatible');
+
+const gtWithLt = new Failure('ERR GT and LT options at the same time are not compatible');
+
+const expiringCommand =
+  (command: string, form: TimeForm): Write =>
+  (args, draft) => {
+    const conditions = conditionsOf(args);
+    if (conditions instanceof Failure) return conditions;
+    const instant = anyInstantOf(argument(args, 2), { form, time: draft, command });
+    return instant instanceof Failure ? instant : expireAt(args, draft, { instant, conditions });
+  };
+
+const expire = expiringCommand('expire', FORMS.ex);
+const pexpire = expiringCommand('pexpire', FORMS.px);
+const expireat = expiringCommand('expireat', FORMS.exat);
+const pexpireat = expiringCommand('pexpireat', FORMS.pxat);
+
+function conditionsOf(args: readonly Buffer[]): ReadonlySet<Condition> | Failure {
+  if (args.length === 3) return NO_CONDITIONS;
+  const conditions = new Set<Condition>();
+  for (const word of args.slice(3)) {
+    const condition = CONDITIONS.find((name) => isWord(word, name));
+    if (condition === undefined) return echoing(`ERR Unsupported option ${textOf(word)}`);
+    conditions.add(condition);
+  }
+  if (conditions.has('nx') && conditions.size > 1) return nxWithOthers;
+  return conditions.has('gt') && conditions.has('lt') ? gtWithLt : conditions;
+}
+
+interface Deadline {
+  readonly instant: number;
+  readonly conditions: ReadonlySet<Condition>;
+}
+
+function expireAt(args: readonly Buffer[], draft: Draft, { instant, conditions }: Deadline): Reply {
+  const name = key(argument(args, 1));
+  const existing = draft.entry(name);
+  if (existing === undefined) return 0;
+  for (const condition of conditions) if (!holds(condition, existing, instant)) return 0;
+  // An instant of 0 is in 1970 here, but means "never" in an entry.
+  if (instant <= draft.now) draft.delete(name);
+  else if (instant !== existing.expiresAt) draft.put(name, { ...existing, expiresAt: instant });
+  return 1;
+}
+
+/** For GT and LT, a key without an expiry time lives for ever. */
+function holds(condition: Condition, { expiresAt }: Entry, instant: number): boolean {
+  const current = expiresAt === NEVER ? Infinity : expiresAt;
+  switch (condition) {
+    case 'nx':
+      return expiresAt === NEVER;
+    case 'xx':
+      return expiresAt !== NEVER;
+    case 'gt':
+      return instant > current;
+    default:
+      return instant < current;
+  }
+}
+
+const ABSENT = -2;
+const FOR_EVER = -1;
+
+/** Rounded to the nearest second, as in Redis. */
+const seconds = (ms: number): number => Math.floor((ms + 500) / 1000);
+
+const expiryRead =
+  (answer: (expiresAt: number, data: Data) => number): Read =>
+  (args, data) => {
+    const existing = data.entry(key(argument(args, 1)));
+    if (existing === undefined) return ABSENT;
+    return existing.expiresAt === NEVER ? FOR_EVER : answer(existing.expiresAt, data);
+  };
+
+const left = (expiresAt: number, { now }: Data): number => expiresAt - Math.floor(now);
+
+const ttl = expiryRead((expiresAt, data) => seconds(left(expiresAt, data)));
+const pttl = expiryRead(left);
+const expiretime = expiryRead((expiresAt, data) => seconds(toldInstant(expiresAt, data)));
+const pexpiretime = expiryRead(toldInstant);
+
+const persist: Write = (args, draft) => {
+  const name = key(argument(args, 1));
+  const existing = draft.entry(name);
+  if (existing === undefined || existing.expiresAt === NEVER) return 0;
+  draft.put(name, { ...existing, expiresAt: NEVER });
+  return 1;
+};
+
+export const expiry: readonly Row[] = [
+  write('expire', expire, 'Let a key expire after so many seconds', { event: 'expire' }),
+  write('pexpire', pexpire, 'Let a key expire after so many milliseconds', { event: 'expire' }),
+  write('expireat', expireat, 'Let a key expire at a time in seconds', { event: 'expire' }),
+  write('pexpireat', pexpireat, 'Let a key expire at a time in milliseconds', { event: 'expire' }),
+  read('ttl', ttl, 'In how many seconds a key expires'),
+  read('pttl', pttl, 'In how many milliseconds a key expires'),
+  read('expiretime', expiretime, 'When a key expires, in seconds'),
+  read('pexpiretime', pexpiretime, 'When a key expires, in milliseconds'),
+  write('persist', persist, 'Let a key stay for ever', { event: 'persist' }),
+];

@@ -1,0 +1,106 @@
+/**
+ * RENAME, RENAMENX, COPY and MOVE: a value gets another key in the same slot, or the same one in another database, and keeps
+ * its time to live.
+ */
+import { key, type Key, keyElsewhere } from '../../../common/ids.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { databaseFrom, DATABASES_PRESET } from '../../commands/database.ts';
+import { syntaxError } from '../../commands/errors.ts';
+import { type Row, write } from '../../commands/row.ts';
+import { isWord } from '../../commands/word.ts';
+import { argument, type Draft, type Write } from '../../keyspace/draft.ts';
+
+const noSuchKey = new Failure('ERR no such key');
+const sameKey = new Failure('ERR source and destination objects are the same');
+
+const rename: Write = (args, draft) => renamed(args, draft, { isNew: false, done: OK });
+
+const renamenx: Write = (args, draft) => renamed(args, draft, { isNew: true, done: 1 });
+
+function renamed(
+  args: readonly Buffer[],
+  draft: Draft,
+  { isNew, done }: { readonly isNew: boolean; readonly done: Reply },
+): Reply {
+  const [from, to] = [key(argument(args, 1)), key(argument(args, 2))];
+  const existing = draft.entry(from);
+  if (existing === undefined) return noSuchKey;
+  if (from === to) return isNew ? 0 : done;
+  if (isNew && draft.entry(to) !== undefined) return 0;
+  draft.delete(from);
+  draft.put(to, existing);
+  return done;
+}
+
+const copy: Write = (args, draft) => {
+  const options = copyOptionsOf(args.slice(3), draft);
+  if (options instanceof Failure) return options;
+  const { replaces, database } = options;
+  const from = key(argument(args, 1));
+  const to = keyFor(database, key(argument(args, 2)), draft);
+  if (from === to) return sameKey;
+  const existing = draft.entry(from);
+  if (existing === undefined || (!replaces && draft.entry(to) !== undefined)) return 0;
+  draft.put(to, draft.copyOf(existing));
+  return 1;
+};
+
+const move: Write = (args, draft) => {
+  const database = databaseFrom(argument(args, 2), draft.databases ?? DATABASES_PRESET);
+  if (database instanceof Failure) return database;
+  const from = key(argument(args, 1));
+  const to = keyFor(database, from, draft);
+  if (from === to) return sameKey;
+  const existing = draft.entry(from);
+  if (existing === undefined || draft.entry(to) !== undefined) return 0;
+  draft.delete(from);
+  draft.put(to, existing);
+  return 1;
+};
+
+/** The key of this name in another database, or in that of the command. */
+const keyFor = (database: number, name: Key, draft: Draft): Key =>
+  database === draft.database ? name : keyElsewhere(database, name);
+
+interface CopyOptions {
+  readonly replaces: boolean;
+  readonly database: number;
+}
+
+/** `[DB database] [REPLACE]`, in any order. */
+function copyOptionsOf(options: readonly Buffer[], draft: Draft): CopyOptions | Failure {
+  let replaces = false;
+  let { database } = draft;
+  for (let index = 0; index < options.length; index += 1) {
+    const option = argument(options, index);
+    if (isWord(option, 'replace')) replaces = true;
+    else if (isWord(option, 'db') && index + 1 < options.length) {
+      index += 1;
+      const named = databaseFrom(argument(options, index), draft.databases ?? DATABASES_PRESET);
+      if (named instanceof Failure) return named;
+      database = named;
+    } else return syntaxError;
+  }
+  return { replaces, database };
+}
+
+export const moving: readonly Row[] = [
+  write('rename', rename, 'Give a value another key', {
+    event: 'rename_to',
+    deletion: 'rename_from',
+    remark: 'both keys in one partition',
+  }),
+  write('renamenx', renamenx, 'Give a value another key, unless that one exists', {
+    event: 'rename_to',
+    deletion: 'rename_from',
+    remark: 'both keys in one partition',
+  }),
+  write('copy', copy, 'Copy a value to another key', {
+    event: 'copy_to',
+    remark: 'both keys in one partition',
+  }),
+  write('move', move, 'Take a key to another database, unless it is there', {
+    event: 'move_to',
+    deletion: 'move_from',
+  }),
+];

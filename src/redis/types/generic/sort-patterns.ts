@@ -1,0 +1,57 @@
+/**
+ * What the patterns of SORT find for an element, which takes the place of their first star:
+ *
+ *     weight_*        the string at that key
+ *     user_*->name    the field `name` of the hash at that key
+ *     #               the element itself
+ *
+ * Without a star they find nothing, and so they do where something of another type is.
+ */
+import { valueOfField } from '../../../common/collection.ts';
+import type { Key } from '../../../common/ids.ts';
+import type { Data } from '../../keyspace/draft.ts';
+import { nameOf } from '../../keyspace/elements.ts';
+import { typeOf } from '../../keyspace/entry.ts';
+import { Hash } from '../hash/hash.ts';
+import { isLarge } from '../../keyspace/pages/large.ts';
+
+/** @throws Refusal if the key is in another partition. */
+export type Search = (element: Buffer) => Buffer | undefined;
+
+const ARROW = '->';
+
+export function searchFor(pattern: Buffer, data: Data): Search {
+  if (pattern.equals(ITSELF)) return itself;
+  const star = pattern.indexOf('*');
+  if (star === -1) return () => undefined;
+  const arrow = pattern.indexOf(ARROW, star);
+  const fieldStart = arrow + ARROW.length;
+  // An arrow before nothing is a part of the key.
+  const hasField = arrow !== -1 && fieldStart < pattern.length;
+  const before = nameOf(pattern.subarray(0, star));
+  const behind = nameOf(pattern.subarray(star + 1, hasField ? arrow : undefined));
+  const valueOf = hasField ? fieldAt(pattern.subarray(fieldStart), data) : stringAt(data);
+  // Like a key, it has one character for each byte.
+  return (element) => valueOf(`${before}${nameOf(element)}${behind}` as Key);
+}
+
+const ITSELF = Buffer.from('#');
+
+export const itself: Search = (element) => element;
+
+type Look = (name: Key) => Buffer | undefined;
+
+const stringAt =
+  (data: Data): Look =>
+  (name) => {
+    const found = data.beside(name);
+    return found?.isCollection === false ? found.value : undefined;
+  };
+
+const fieldAt =
+  (field: Buffer, data: Data): Look =>
+  (name) => {
+    const found = data.beside(name);
+    if (found === undefined || typeOf(found) !== Hash.type) return undefined;
+    return isLarge(found.value) ? data.open(name, Hash).get(field) : valueOfField(found.value, field);
+  };

@@ -1,0 +1,159 @@
+/**
+ * SORT: the elements of a list, a set or a sorted set in another order, or what patterns find for them.
+ *
+ *     elements ─► with what they are sorted by (BY) ─► sorted ─► LIMIT ─► what GET finds for each ─► an answer, or a list (STORE)
+ */
+import { EMPTY } from '../../../common/empty.ts';
+import { key, type Key } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { Failure } from '../../../common/reply.ts';
+import { weightOf } from '../../commands/double.ts';
+import { integerOf } from '../../commands/integer.ts';
+import { read, type Row, write } from '../../commands/row.ts';
+import { type SortOptions, sortOptionsOf } from './sort-options.ts';
+import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
+import { nameOf } from '../../keyspace/elements.ts';
+import { typeOf } from '../../keyspace/entry.ts';
+import { Gathering } from '../gathering.ts';
+import { List } from '../list/list.ts';
+import type { Items } from '../../keyspace/pages/items.ts';
+import { itself, type Search, searchFor } from './sort-patterns.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import { MemberSet } from '../set/member-set.ts';
+import { SortedSet } from '../zset/sorted-set.ts';
+
+const NO_NUMBER = new Refusal(new Failure("ERR One or more scores can't be converted into double"));
+
+/** So many members cost little to sort, and whoever looks at a small set sees them in order. */
+const ALWAYS_SORTED_MAX = 128;
+
+interface Sortable extends Pick<Items<Buffer>, 'length' | 'slice'> {
+  readonly hasOrder: boolean;
+}
+
+/** @throws Refusal if there is something that has no elements to sort. */
+function elementsAt(name: Key, data: Data): Sortable {
+  const found = data.entry(name);
+  const type = found && typeOf(found);
+  if (type === SortedSet.type) {
+    const { members } = data.open(name, SortedSet);
+    const slice: Sortable['slice'] = (...ends) => members.slice(...ends).map(({ member }) => member);
+    return { hasOrder: true, length: members.length, slice };
+  }
+  const hasOrder = type !== MemberSet.type;
+  const items = hasOrder ? data.open(name, List).texts : data.open(name, MemberSet).members;
+  return { hasOrder, length: items.length, slice: (...ends) => items.slice(...ends) };
+}
+
+function sorted(elements: Sortable, options: SortOptions, data: Data): readonly Buffer[] {
+  const { offset, count, isDescending = false, keepsOrder = false } = options;
+  const { length, hasOrder } = elements;
+  const from = Math.min(Math.max(0, offset), length);
+  const to = count < 0 ? length : Math.min(length, from + count);
+  if (!keepsOrder) return inOrder(elements.slice(), options, data).slice(from, to);
+  // The order of a set is left to chance. Redis sorts it where that matters: in scripts, and if it is stored.
+  const isSorted = data.isInScript || options.destination !== undefined || length <= ALWAYS_SORTED_MAX;
+  if (!hasOrder && isSorted)
+    return inOrder(elements.slice(), { isDescending, isByText: true }, data).slice(from, to);
+  return isDescending ? elements.slice(length - to, length - from).toReversed() : elements.slice(from, to);
+}
+
+type Ordering = Pick<SortOptions, 'by' | 'isByText' | 'isDescending'>;
+
+function inOrder(elements: readonly Buffer[], ordering: Ordering, data: Data): readonly Buffer[] {
+  const { by, isByText = false, isDescending = false } = ordering;
+  const search = by === undefined ? itself : bounded(new Gathering(), searchFor(by, data));
+  const weigh = isByText ? weighedByText : weighedByNumber;
+  const weighed = elements.map((element) => {
+    noteProgress();
+    return weigh(element, search(element));
+  });
+  weighed.sort(isDescending ? (one, other) => -compare(one, other) : compare);
+  return weighed.map(({ element }) => element);
+}
+
+/** An element, and by what it is sorted: first by the number, then by the text. */
+interface Weighed {
+  readonly element: Buffer;
+  readonly number: number;
+  /** With one character for each byte: it is quicker to compare than bytes. */
+  readonly text: string;
+}
+
+type Weigh = (element: Buffer, weight: Buffer | undefined) => Weighed;
+
+/** Elements without a weight come first. Those with the same one keep their order. */
+const weighedByText: Weigh = (element, weight) =>
+  weight === undefined ? { element, number: -1, text: '' } : { element, number: 0, text: nameOf(weight) };
+
+/** @throws Refusal if the weight is no number. */
+const weighedByNumber: Weigh = (element, weight = EMPTY) => {
+  const number = integerOf(weight) ?? weightOf(weight);
+  if (number === undefined) throw NO_NUMBER;
+  return { element, number: Number(number), text: nameOf(element) };
+};
+
+function compare(one: Weighed, other: Weighed): number {
+  noteProgress();
+  if (one.number !== other.number) return one.number < other.number ? -1 : 1;
+  if (one.text === other.text) return 0;
+  return one.text < other.text ? -1 : 1;
+}
+
+/** What GET finds, or the elements themselves. */
+function found(
+  elements: readonly Buffer[],
+  { gets }: SortOptions,
+  data: Data,
+): readonly (Buffer | undefined)[] {
+  if (gets.length === 0) return elements;
+  const gathering = new Gathering(elements.length * gets.length);
+  const searches = gets.map((pattern) => bounded(gathering, searchFor(pattern, data)));
+  return elements.flatMap((element) => searches.map((search) => search(element)));
+}
+
+/** One large value may be found for each element. */
+const bounded =
+  (gathering: Gathering, search: Search): Search =>
+  (element) => {
+    const text = search(element);
+    gathering.add(text?.length ?? 0);
+    return text;
+  };
+
+function answerTo(
+  args: readonly Buffer[],
+  options: SortOptions,
+  data: Data,
+): readonly (Buffer | undefined)[] {
+  const elements = elementsAt(key(argument(args, 1)), data);
+  return found(sorted(elements, options, data), options, data);
+}
+
+const sortReading: Read = (args, data) => {
+  const options = sortOptionsOf(args);
+  return options instanceof Failure ? options : answerTo(args, options, data);
+};
+
+const sort: Write = (args, draft) => {
+  const options = sortOptionsOf(args);
+  if (options instanceof Failure) return options;
+  const texts = answerTo(args, options, draft);
+  if (options.destination === undefined) return texts;
+  const stored = texts.map((text) => text ?? EMPTY);
+  draft.store(key(options.destination), { type: List.type, isOutgrown: false, texts: stored, scores: [] });
+  return texts.length;
+};
+
+const remark =
+  'all keys in one partition, also those that `BY` and `GET` find; this may take three fifths of `--promise`';
+
+export const sorting: readonly Row[] = [
+  write('sort', sort, 'Sort the elements of a list, a set or a sorted set, to read or to store them', {
+    ...{ remark, event: 'sortstore', shaped: true },
+  }),
+  read('sort_ro', sortReading, 'Sort the elements of a list, a set or a sorted set', {
+    remark,
+    shaped: true,
+  }),
+];

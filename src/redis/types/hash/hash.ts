@@ -1,0 +1,69 @@
+/** A hash as commands see it. In a record its fields are in the order in which they came, as in a small hash of Redis. */
+import { type Elements, LISTPACK_BYTES_MAX } from '../../keyspace/elements.ts';
+import type { Held } from '../../keyspace/held.ts';
+import { Packed } from '../../keyspace/packed.ts';
+import { asOnePage, type ItemAt, type Items, ItemsOn, type Part, partOn, type Scan } from '../../keyspace/pages/items.ts';
+import { nameIn, namedKey } from '../../keyspace/pages/large.ts';
+
+export type Field = readonly [field: Buffer, value: Buffer];
+
+/** Above this, or with a longer text, Redis would keep it as a hash table. */
+const LISTPACK_FIELDS_MAX = 512;
+
+const inRecord: ItemAt<Field> = (record, place) => [record.textAt(place), record.valueAt(place)];
+const onPage: ItemAt<Field> = (page, place) => [nameIn(page.textAt(place)), page.valueAt(place)];
+
+export class Hash implements Elements {
+  static readonly type = 'hash';
+  readonly #held: Held;
+
+  constructor(held: Held) {
+    this.#held = held;
+  }
+
+  get size(): number {
+    return this.#held.size;
+  }
+
+  get fields(): Items<Field> {
+    const { form } = this.#held;
+    return form instanceof Packed
+      ? new ItemsOn(asOnePage(form), inRecord)
+      : new ItemsOn(form.elements, onPage);
+  }
+
+  /** Some fields with their values, by and by all of them. */
+  part(scan: Scan): Part<Field> {
+    const { form } = this.#held;
+    return form instanceof Packed
+      ? { next: 0, items: this.fields.slice() }
+      : partOn(form.elements, scan, onPage);
+  }
+
+  get(field: Buffer): Buffer | undefined {
+    const form = this.#held.use();
+    if (!(form instanceof Packed)) return form.elements.get(namedKey(field));
+    const place = form.placeOf(field);
+    return place < 0 ? undefined : form.valueAt(place);
+  }
+
+  set(field: Buffer, value: Buffer): void {
+    const form = this.#held.use();
+    if (form instanceof Packed) {
+      const place = form.placeOf(field);
+      if (place < 0) form.put(form.size, form.size, [field, value]);
+      else form.put(place, place + 1, [field, value]);
+    } else form.elements.put([namedKey(field), value]);
+    const isLong = Math.max(field.length, value.length) > LISTPACK_BYTES_MAX;
+    if (isLong || this.size > LISTPACK_FIELDS_MAX) this.#held.outgrow();
+    this.#held.noteChange(field.length + value.length);
+  }
+
+  /** Returns whether the field was there. */
+  delete(field: Buffer): boolean {
+    const form = this.#held.use();
+    const wasThere = form instanceof Packed ? form.delete(field) : form.elements.delete(namedKey(field));
+    if (wasThere) this.#held.noteChange();
+    return wasThere;
+  }
+}

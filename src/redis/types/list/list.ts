@@ -1,0 +1,87 @@
+/** A list as commands see it. Places are counted from the left. */
+import type { Elements } from '../../keyspace/elements.ts';
+import type { Held } from '../../keyspace/held.ts';
+import { Packed } from '../../keyspace/packed.ts';
+import { asOnePage, boundsOf, type ItemAt, type Items, ItemsOn, type Visited } from '../../keyspace/pages/items.ts';
+
+export type End = 'left' | 'right';
+
+const textAt: ItemAt<Buffer> = (elements, place) => elements.textAt(place);
+
+export class List implements Elements {
+  static readonly type = 'list';
+  readonly #held: Held;
+
+  constructor(held: Held) {
+    this.#held = held;
+  }
+
+  get size(): number {
+    return this.#held.size;
+  }
+
+  /** To search their bytes. */
+  get pages(): Visited {
+    const { form } = this.#held;
+    return form instanceof Packed ? asOnePage(form) : form.elements;
+  }
+
+  /** From left to right. */
+  get texts(): Items<Buffer> {
+    return new ItemsOn(this.pages, textAt);
+  }
+
+  /** One after the other, so that the last one is at the end. */
+  push(end: End, texts: readonly Buffer[]): void {
+    for (const text of texts) this.insert(end === 'left' ? 0 : this.size, text);
+  }
+
+  /** Takes up to so many away, the one at the end first. */
+  pop(end: End, count: number): readonly Buffer[] {
+    const { size } = this;
+    const [from, to] = end === 'left' ? [0, Math.min(count, size)] : [Math.max(0, size - count), size];
+    const taken = this.texts.slice(from, to);
+    this.#cut(from, to);
+    return end === 'left' ? taken : taken.toReversed();
+  }
+
+  replace(place: number, text: Buffer): void {
+    const form = this.#held.use();
+    if (form instanceof Packed) form.put(place, place + 1, [text]);
+    else form.elements.replace(place, [text]);
+    this.#held.noteChange(text.length);
+  }
+
+  /** Before what is at this place now. */
+  insert(place: number, text: Buffer): void {
+    const form = this.#held.use();
+    if (form instanceof Packed) form.put(place, place, [text]);
+    else form.elements.insert(place, [text]);
+    this.#held.noteChange(text.length);
+  }
+
+  /** `places`: in falling order. Neighbours go together. */
+  remove(places: readonly number[]): void {
+    let count = 0;
+    for (const [index, place] of places.entries()) {
+      count += 1;
+      if (places[index + 1] === place - 1) continue;
+      this.#cut(place, place + count);
+      count = 0;
+    }
+  }
+
+  /** Removes what `slice` would not give. */
+  keep(first?: number, last?: number): void {
+    const { size } = this;
+    const [from, to] = boundsOf(size, first, last);
+    this.#cut(Math.max(from, to), size);
+    this.#cut(0, Math.min(from, this.size));
+  }
+
+  #cut(from: number, to: number): void {
+    const form = this.#held.use();
+    (form instanceof Packed ? form : form.elements).cut(from, to);
+    this.#held.noteChange();
+  }
+}

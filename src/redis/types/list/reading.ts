@@ -1,0 +1,89 @@
+/** The commands that read lists. */
+import { key } from '../../../common/ids.ts';
+import { Failure } from '../../../common/reply.ts';
+import { notAnInteger, syntaxError } from '../../commands/errors.ts';
+import { integerOf } from '../../commands/integer.ts';
+import { read, type Row } from '../../commands/row.ts';
+import { isWord } from '../../commands/word.ts';
+import { countOf } from '../count.ts';
+import { argument, type Data, type Read } from '../../keyspace/draft.ts';
+import { boundsOf } from '../../keyspace/pages/items.ts';
+import { listed } from '../answer-part.ts';
+import { List } from './list.ts';
+import { placesOf, type Search } from './search.ts';
+
+const noRank = new Failure(
+  "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... " +
+    'or use negative to start from the end of the list',
+);
+const negativeCount = new Failure("ERR COUNT can't be negative");
+const negativeLength = new Failure("ERR MAXLEN can't be negative");
+
+const listOf = (args: readonly Buffer[], data: Data): List => data.open(key(argument(args, 1)), List);
+
+const llen: Read = (args, data) => listOf(args, data).size;
+
+const lindex: Read = (args, data) => {
+  const { texts } = listOf(args, data);
+  const index = integerOf(argument(args, 2));
+  // Redis looks at the number only if there is a list.
+  if (index === undefined) return texts.length === 0 ? undefined : notAnInteger;
+  return texts.at(Number(index));
+};
+
+/** What LRANGE answers and LTRIM keeps, as the ends of a slice: `name key first last`. */
+export function endsOf(args: readonly Buffer[]): readonly [from: number, to: number | undefined] | Failure {
+  const [first, last] = [integerOf(argument(args, 2)), integerOf(argument(args, 3))];
+  if (first === undefined || last === undefined) return notAnInteger;
+  // The last one is included. Behind -1 is the end, which has no number.
+  return [Number(first), Number(last) + 1 || undefined];
+}
+
+const lrange: Read = (args, data) => {
+  const ends = endsOf(args);
+  if (ends instanceof Failure) return ends;
+  const { texts } = listOf(args, data);
+  const [from, to] = boundsOf(texts.length, ...ends);
+  return listed(texts, data.answerPart, { from, to });
+};
+
+/** `LPOS key element [RANK rank] [COUNT count] [MAXLEN length]` */
+const lpos: Read = (args, data) => {
+  const options = searchOf(args.slice(3));
+  if (options instanceof Failure) return options;
+  const { count = 1 } = options;
+  const places = placesOf(argument(args, 2), listOf(args, data).pages, { ...options, count });
+  return options.count === undefined ? places[0] : places;
+};
+
+type PositionOptions = Omit<Search, 'count'> & Partial<Pick<Search, 'count'>>;
+
+function searchOf(words: readonly Buffer[]): PositionOptions | Failure {
+  let options: PositionOptions = { rank: 1 };
+  for (let index = 0; index < words.length; index += 2) {
+    const option = optionOf(argument(words, index), words[index + 1]);
+    if (option instanceof Failure) return option;
+    options = { ...options, ...option };
+  }
+  return options;
+}
+
+function optionOf(word: Buffer, value: Buffer | undefined): Partial<Search> | Failure {
+  if (value === undefined) return syntaxError;
+  if (isWord(word, 'rank')) {
+    const rank = integerOf(value);
+    if (rank === undefined) return notAnInteger;
+    return rank === 0 ? noRank : { rank: Number(rank) };
+  }
+  const number = countOf(value, 0);
+  if (isWord(word, 'count')) return number === undefined ? negativeCount : { count: number };
+  if (!isWord(word, 'maxlen')) return syntaxError;
+  return number === undefined ? negativeLength : { lengthMax: number };
+}
+
+export const listReading: readonly Row[] = [
+  read('llen', llen, 'How many elements a list has'),
+  read('lindex', lindex, 'Read the element at a place of a list'),
+  read('lrange', lrange, 'Read a part of a list', { lists: true }),
+  read('lpos', lpos, 'The places of an element in a list'),
+];

@@ -1,0 +1,36 @@
+/** Finds the places of an element in a list. */
+import type { Visited } from '../../keyspace/pages/items.ts';
+
+export interface Search {
+  /** 1: from the first one that is found on; 2: from the second one on. Below 0: counted from the right end, and leftwards. */
+  readonly rank: number;
+  /** How many places are wanted; 0: all. */
+  readonly count: number;
+  /** How many elements to look at; 0: all. */
+  readonly lengthMax?: number;
+}
+
+/** In the order in which they are found. It compares the bytes where they are. */
+export function placesOf(
+  element: Buffer,
+  list: Visited,
+  { rank, count, lengthMax = 0 }: Search,
+): readonly number[] {
+  const { size } = list;
+  const isReversed = rank < 0;
+  const length = lengthMax === 0 ? size : Math.min(lengthMax, size);
+  const wanted = count === 0 ? Infinity : count;
+  let skipped = Math.abs(rank) - 1;
+  const found: number[] = [];
+  const span = isReversed ? { from: size - length, to: size, isReversed } : { from: 0, to: length };
+  list.visit(span, (page, from, to, before) => {
+    const [first, end, step] = isReversed ? [to - 1, from - 1, -1] : [from, to, 1];
+    let place = page.placeOf(element, first, end);
+    for (; place >= 0 && found.length < wanted; place = page.placeOf(element, place + step, end)) {
+      if (skipped > 0) skipped -= 1;
+      else found.push(before + place);
+    }
+    return found.length < wanted;
+  });
+  return found;
+}

@@ -1,0 +1,116 @@
+/** The commands that take elements out of lists, and those that move them to another one. */
+import { key } from '../../../common/ids.ts';
+import { Failure, NO_LIST } from '../../../common/reply.ts';
+import { syntaxError, wrongArity } from '../../commands/errors.ts';
+import { type EventNamer, type Row, write } from '../../commands/row.ts';
+import { isWord } from '../../commands/word.ts';
+import { countOf, noKeys, notPositive } from '../count.ts';
+import { argument, type Write } from '../../keyspace/draft.ts';
+import { type End, List } from './list.ts';
+
+const noCount = new Failure('ERR count should be greater than 0');
+
+const popped = { left: 'lpop', right: 'rpop' } as const;
+const pushed = { left: 'lpush', right: 'rpush' } as const;
+
+function endOf(word: Buffer | undefined): End | undefined {
+  if (word === undefined) return undefined;
+  if (isWord(word, 'left')) return 'left';
+  return isWord(word, 'right') ? 'right' : undefined;
+}
+
+/** `LPOP key [count]` */
+const popFrom =
+  (end: End): Write =>
+  (args, draft) => {
+    const [, , word, ...more] = args;
+    if (more.length > 0) return wrongArity(popped[end]);
+    const count = word === undefined ? 1 : countOf(word, 0);
+    if (count === undefined) return notPositive;
+    const list = draft.open(key(argument(args, 1)), List);
+    if (word === undefined) return list.pop(end, 1)[0];
+    if (list.size === 0) return NO_LIST;
+    return count === 0 ? [] : list.pop(end, count);
+  };
+
+interface Popping {
+  readonly names: readonly Buffer[];
+  readonly end: End;
+  readonly count: number;
+}
+
+/** `LMPOP number key … LEFT|RIGHT [COUNT count]` */
+function poppingOf(args: readonly Buffer[]): Popping | Failure {
+  const keys = countOf(argument(args, 1), 1);
+  if (keys === undefined) return noKeys;
+  const [where, word, number, ...more] = args.slice(2 + keys);
+  const end = endOf(where);
+  if (end === undefined) return syntaxError;
+  const names = args.slice(2, 2 + keys);
+  if (word === undefined) return { names, end, count: 1 };
+  if (number === undefined || !isWord(word, 'count')) return syntaxError;
+  const count = countOf(number, 1);
+  if (count === undefined) return noCount;
+  return more.length > 0 ? syntaxError : { names, end, count };
+}
+
+/** Only from the first list that is there. */
+export const lmpop: Write = (args, draft) => {
+  const popping = poppingOf(args);
+  if (popping instanceof Failure) return popping;
+  const { names, end, count } = popping;
+  for (const name of names) {
+    const list = draft.open(key(name), List);
+    if (list.size > 0) return [name, list.pop(end, count)];
+  }
+  return NO_LIST;
+};
+
+export const lmpopEvent: EventNamer = (args) => {
+  const end = endOf(args[2 + (countOf(argument(args, 1), 1) ?? 0)]);
+  return popped[end ?? 'left'];
+};
+
+/** `LMOVE source destination LEFT|RIGHT LEFT|RIGHT`, or `RPOPLPUSH source destination` */
+export const lmove: Write = (args, draft) => {
+  const [from, to] = endsOf(args);
+  if (from === undefined || to === undefined) return syntaxError;
+  const name = key(argument(args, 1));
+  if (draft.entry(name) === undefined) return undefined;
+  // In this order, so that the events come as in Redis.
+  const destination = draft.open(key(argument(args, 2)), List);
+  const source = draft.open(name, List);
+  const taken = source.pop(from, 1);
+  destination.push(to, taken);
+  return taken[0];
+};
+
+const endsOf = ([, , , ...words]: readonly Buffer[]): readonly (End | undefined)[] =>
+  words.length === 0 ? ['right', 'left'] : words.map(endOf);
+
+/** Both if an element goes from one end of a list to the other. */
+export const lmoveEvent: EventNamer = (args, name) => {
+  const [from = 'right', to = 'left'] = endsOf(args);
+  const [source, destination] = [key(argument(args, 1)), key(argument(args, 2))];
+  return [...(name === destination ? [pushed[to]] : []), ...(name === source ? [popped[from]] : [])];
+};
+
+export const listTaking: readonly Row[] = [
+  write('lpop', popFrom('left'), 'Take elements from the left end of a list', { event: 'lpop', takes: true }),
+  write('rpop', popFrom('right'), 'Take elements from the right end of a list', {
+    event: 'rpop',
+    takes: true,
+  }),
+  write('lmpop', lmpop, 'Take elements from the first of several lists that exists', {
+    event: lmpopEvent,
+    takes: true,
+  }),
+  write('lmove', lmove, 'Move an element from an end of a list to one of another', {
+    event: lmoveEvent,
+    takes: true,
+  }),
+  write('rpoplpush', lmove, 'Move an element from the right end of a list to the left one of another', {
+    event: lmoveEvent,
+    takes: true,
+  }),
+];

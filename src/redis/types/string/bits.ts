@@ -1,0 +1,192 @@
+/**
+ * The commands on single bits of a string. Bit 0 is the highest bit of the first byte, as in Redis.
+ *
+ * All bits after the end of a value are zero, and so are all bits of a key that does not exist.
+ */
+import { EMPTY } from '../../../common/empty.ts';
+import { key } from '../../../common/ids.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { notAnInteger, syntaxError } from '../../commands/errors.ts';
+import { type Integer, integerOf } from '../../commands/integer.ts';
+import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { read, type Row, write } from '../../commands/row.ts';
+import { isWord } from '../../commands/word.ts';
+import { argument, type Read, type Write } from '../../keyspace/draft.ts';
+
+const badOffset = new Failure('ERR bit offset is not an integer or out of range');
+const badBit = new Failure('ERR bit is not an integer or out of range');
+const notABit = new Failure('ERR The bit argument must be 1 or 0.');
+const notOneSource = new Failure('ERR BITOP NOT must be called with a single source key.');
+
+const BITS = 8;
+
+/** The position of a bit; undefined if no value can be that long. */
+function offsetOf(bytes: Buffer): number | undefined {
+  const offset = integerOf(bytes);
+  return typeof offset === 'number' && offset >= 0 && offset < VALUE_BYTES_MAX * BITS ? offset : undefined;
+}
+
+const bitAt = (bytes: Buffer, offset: number): number =>
+  ((bytes[Math.floor(offset / BITS)] ?? 0) >> (BITS - 1 - (offset % BITS))) & 1;
+
+const getbit: Read = (args, data) => {
+  const offset = offsetOf(argument(args, 2));
+  if (offset === undefined) return badOffset;
+  return bitAt(data.get(key(argument(args, 1)))?.value ?? EMPTY, offset);
+};
+
+const setbit: Write = (args, draft) => {
+  const offset = offsetOf(argument(args, 2));
+  if (offset === undefined) return badOffset;
+  const bit = integerOf(argument(args, 3));
+  if (bit !== 0 && bit !== 1) return badBit;
+  const name = key(argument(args, 1));
+  const existing = draft.get(name);
+  const before = existing?.value ?? EMPTY;
+  const was = bitAt(before, offset);
+  if (was === bit && offset < before.length * BITS) return was;
+  draft.set(name, withBit(before, offset, bit), existing?.expiresAt);
+  return was;
+};
+
+function withBit(before: Buffer, offset: number, bit: 0 | 1): Buffer {
+  const place = Math.floor(offset / BITS);
+  const mask = 1 << (BITS - 1 - (offset % BITS));
+  const value = Buffer.alloc(Math.max(before.length, place + 1));
+  before.copy(value);
+  value[place] = bit === 1 ? (value[place] ?? 0) | mask : (value[place] ?? 0) & ~mask;
+  return value;
+}
+
+/** A range of bits, both ends included. It is empty if `first` is greater than `last`. */
+interface Span {
+  readonly first: number;
+  readonly last: number;
+}
+
+const NO_SPAN: Span = { first: 0, last: -1 };
+
+/** From the ends that a client gives, in bytes or bits. Negative ones count from the end of the value. */
+function spanOf(length: number, { start, end }: { start: Integer; end: Integer }, isInBits: boolean): Span {
+  const unit = isInBits ? 1 : BITS;
+  const total = (length * BITS) / unit;
+  const fromStart = (place: Integer): number =>
+    Math.max(0, place < 0 ? total + Number(place) : Number(place));
+  return { first: fromStart(start) * unit, last: (Math.min(fromStart(end), total - 1) + 1) * unit - 1 };
+}
+
+/** `BYTE` (the default) or `BIT`; undefined for anything else. */
+function unitOf(word: Buffer | undefined): 'byte' | 'bit' | undefined {
+  if (word === undefined || isWord(word, 'byte')) return 'byte';
+  return isWord(word, 'bit') ? 'bit' : undefined;
+}
+
+const bitcount: Read = (args, data) => {
+  const value = data.get(key(argument(args, 1)))?.value;
+  if (value === undefined) return 0;
+  return args.length === 2
+    ? countIn(value, { first: 0, last: value.length * BITS - 1 })
+    : countBetween(args, value);
+};
+
+function countBetween(args: readonly Buffer[], value: Buffer): Reply {
+  if (args.length === 3 || args.length > 5) return syntaxError;
+  const [start, end] = [integerOf(argument(args, 2)), integerOf(argument(args, 3))];
+  if (start === undefined || end === undefined) return notAnInteger;
+  if (start < 0 && end < 0 && start > end) return 0;
+  const unit = unitOf(args[4]);
+  return unit === undefined
+    ? syntaxError
+    : countIn(value, spanOf(value.length, { start, end }, unit === 'bit'));
+}
+
+const ONES = Uint8Array.from({ length: 256 }, (_, byte) => byte.toString(2).replaceAll('0', '').length);
+
+function countIn(value: Buffer, { first, last }: Span): number {
+  if (first > last) return 0;
+  const [from, to] = [Math.floor(first / BITS), Math.floor(last / BITS)];
+  let count = 0;
+  for (let place = from; place <= to; place += 1) count += ONES[value[place] ?? 0] ?? 0;
+  // Subtract the bits of the first and the last byte that are outside the span.
+  for (let offset = from * BITS; offset < first; offset += 1) count -= bitAt(value, offset);
+  for (let offset = last + 1; offset < (to + 1) * BITS; offset += 1) count -= bitAt(value, offset);
+  return count;
+}
+
+const bitpos: Read = (args, data) => {
+  const bit = integerOf(argument(args, 2));
+  if (bit === undefined) return notAnInteger;
+  if (bit !== 0 && bit !== 1) return notABit;
+  const value = data.get(key(argument(args, 1)))?.value;
+  if (value === undefined) return bit === 1 ? -1 : 0;
+  const span = searchedOf(args, value);
+  if (span instanceof Failure) return span;
+  const found = firstOf(bit, value, span);
+  // If no end was given, the search goes on into the zeros after the value.
+  const isOpen = args.length < 5 && span.first <= span.last;
+  return found === -1 && bit === 0 && isOpen ? value.length * BITS : found;
+};
+
+function searchedOf(args: readonly Buffer[], value: Buffer): Span | Failure {
+  if (args.length === 3) return spanOf(value.length, { start: 0, end: -1 }, false);
+  if (args.length > 6) return syntaxError;
+  const start = integerOf(argument(args, 3));
+  if (start === undefined) return notAnInteger;
+  const unit = unitOf(args[5]);
+  if (unit === undefined) return syntaxError;
+  const end = args.length > 4 ? integerOf(argument(args, 4)) : -1;
+  if (end === undefined) return notAnInteger;
+  return value.length === 0 ? NO_SPAN : spanOf(value.length, { start, end }, unit === 'bit');
+}
+
+function firstOf(bit: 0 | 1, value: Buffer, { first, last }: Span): number {
+  const dull = bit === 1 ? 0x00 : 0xff;
+  for (let offset = first; offset <= last; offset += 1) {
+    // Skip whole bytes that do not contain such a bit.
+    while (offset % BITS === 0 && offset + BITS <= last + 1 && value[offset / BITS] === dull) offset += BITS;
+    if (offset <= last && bitAt(value, offset) === bit) return offset;
+  }
+  return -1;
+}
+
+type Combine = (a: number, b: number) => number;
+
+const OPERATIONS: Readonly<Record<string, Combine>> = {
+  and: (a, b) => a & b,
+  or: (a, b) => a | b,
+  xor: (a, b) => a ^ b,
+  not: (a) => ~a & 0xff,
+};
+
+const bitop: Write = (args, draft) => {
+  const word = argument(args, 1).toString('latin1').toLowerCase();
+  const combine = Object.hasOwn(OPERATIONS, word) ? OPERATIONS[word] : undefined;
+  if (combine === undefined) return syntaxError;
+  if (word === 'not' && args.length !== 4) return notOneSource;
+  const target = key(argument(args, 2));
+  const sources = args.slice(3).map((name) => draft.get(key(name))?.value ?? EMPTY);
+  const bytes = sources.reduce((most, { length }) => Math.max(most, length), 0);
+  if (bytes === 0) draft.delete(target);
+  if (bytes === 0) return 0;
+  const value = Buffer.alloc(bytes);
+  for (let place = 0; place < bytes; place += 1) value[place] = combined(sources, place, combine);
+  draft.set(target, value);
+  return bytes;
+};
+
+function combined([first = EMPTY, ...others]: readonly Buffer[], place: number, combine: Combine): number {
+  let byte = first[place] ?? 0;
+  if (others.length === 0) return combine === OPERATIONS['not'] ? combine(byte, 0) : byte;
+  for (const other of others) byte = combine(byte, other[place] ?? 0);
+  return byte;
+}
+
+export const bits: readonly Row[] = [
+  read('getbit', getbit, 'One bit of a value'),
+  write('setbit', setbit, 'Change one bit of a value', {
+    event: 'setbit',
+  }),
+  read('bitcount', bitcount, 'How many bits of a value are set'),
+  read('bitpos', bitpos, 'Where the first set or clear bit of a value is'),
+  write('bitop', bitop, 'Combine the bits of several values, and store the result'),
+];

@@ -1,0 +1,65 @@
+/**
+ * INCR and its relatives, on 64-bit integers, and INCRBYFLOAT.
+ *
+ * A number is stored as its digits, as in Redis. Counting does not change the time to live.
+ */
+import { key } from '../../../common/ids.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { notAFloat, notAnInteger, sumNotFinite, sumOverflows } from '../../commands/errors.ts';
+import { add, type Integer, integerOf, negate } from '../../commands/integer.ts';
+import { type Row, write } from '../../commands/row.ts';
+import { addLongDoubles, formatLongDouble, longDoubleOf, ZERO } from './long-double.ts';
+import { argument, type Draft, type Write } from '../../keyspace/draft.ts';
+
+const decrementOverflow = new Failure('ERR decrement would overflow');
+
+const incr: Write = (args, draft) => countBy(args, draft, 1);
+
+const decr: Write = (args, draft) => countBy(args, draft, -1);
+
+const incrby: Write = (args, draft) => {
+  const step = integerOf(argument(args, 2));
+  return step === undefined ? notAnInteger : countBy(args, draft, step);
+};
+
+const decrby: Write = (args, draft) => {
+  const step = integerOf(argument(args, 2));
+  if (step === undefined) return notAnInteger;
+  const opposite = negate(step);
+  return opposite === undefined ? decrementOverflow : countBy(args, draft, opposite);
+};
+
+function countBy(args: readonly Buffer[], draft: Draft, step: Integer): Reply {
+  const name = key(argument(args, 1));
+  const existing = draft.get(name);
+  const count = existing === undefined ? 0 : integerOf(existing.value);
+  if (count === undefined) return notAnInteger;
+  const sum = add(count, step);
+  if (sum === undefined) return sumOverflows;
+  const value = Buffer.from(sum.toString(), 'latin1');
+  draft.set(name, value, existing?.expiresAt);
+  return sum;
+}
+
+const incrbyfloat: Write = (args, draft) => {
+  const name = key(argument(args, 1));
+  const existing = draft.get(name);
+  const count = existing === undefined ? ZERO : longDoubleOf(existing.value);
+  const step = longDoubleOf(argument(args, 2));
+  if (count === undefined || step === undefined) return notAFloat;
+  const sum = addLongDoubles(count, step);
+  if (sum === undefined) return sumNotFinite;
+  const value = Buffer.from(formatLongDouble(sum), 'latin1');
+  draft.set(name, value, existing?.expiresAt);
+  return value;
+};
+
+export const counters: readonly Row[] = [
+  write('incr', incr, 'Add 1 to a number', { event: 'incrby' }),
+  write('decr', decr, 'Subtract 1 from a number', { event: 'incrby' }),
+  write('incrby', incrby, 'Add to a number', { event: 'incrby' }),
+  write('decrby', decrby, 'Subtract from a number', { event: 'incrby' }),
+  write('incrbyfloat', incrbyfloat, 'Add to a number with decimals', {
+    event: 'incrbyfloat',
+  }),
+];

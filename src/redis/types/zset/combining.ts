@@ -1,0 +1,120 @@
+/**
+ * The commands that combine several sorted sets. Ordinary sets may be among them: each of their members has the score 1.
+ */
+import { key, type Key } from '../../../common/ids.ts';
+import { Failure } from '../../../common/reply.ts';
+import { notAnInteger, syntaxError } from '../../commands/errors.ts';
+import { integerOf } from '../../commands/integer.ts';
+import { read, type Row, write } from '../../commands/row.ts';
+import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
+import { typeOf } from '../../keyspace/entry.ts';
+import { MemberSet } from '../set/member-set.ts';
+import { answerOf } from './answers.ts';
+import {
+  type Combine,
+  difference,
+  eachInAll,
+  intersection,
+  type Operand,
+  type Source,
+  union,
+} from './combination.ts';
+import { type CombinationOptions, combinationOptionsOf, type OptionName } from './combination-options.ts';
+import { SortedSet } from './sorted-set.ts';
+import { store } from './storing.ts';
+
+interface Form {
+  /** Of the command. */
+  readonly name: string;
+  readonly combine: Combine;
+  readonly accepted: readonly OptionName[];
+}
+
+interface Asked extends CombinationOptions {
+  readonly sources: readonly Source[];
+}
+
+/** `number key … [option …]` */
+function askedIn(
+  words: readonly Buffer[],
+  data: Data,
+  { name, accepted }: Omit<Form, 'combine'>,
+): Asked | Failure {
+  const number = integerOf(argument(words, 0));
+  if (number === undefined) return notAnInteger;
+  if (number < 1) return new Failure(`ERR at least 1 input key is needed for '${name}' command`);
+  if (number >= words.length) return syntaxError;
+  const behind = 1 + Number(number);
+  // Redis looks at the keys before it reads the options.
+  const sets = words.slice(1, behind).map((word) => operandAt(key(word), data));
+  const options = combinationOptionsOf(words.slice(behind), accepted, sets.length);
+  if (options instanceof Failure) return options;
+  const sources = sets.map((set, index) => ({ set, weight: options.weights[index] ?? 1 }));
+  return { sources, ...options };
+}
+
+/** @throws Refusal if there is something that is no set. */
+function operandAt(name: Key, data: Data): Operand {
+  const found = data.entry(name);
+  if (found === undefined || typeOf(found) !== 'set') return data.open(name, SortedSet);
+  const set = data.open(name, MemberSet);
+  return {
+    size: set.size,
+    members: { every: (goesOn) => set.members.every((member) => goesOn({ member, score: 1 })) },
+    scoreOf: (member) => (set.has(member) ? 1 : undefined),
+  };
+}
+
+const reader =
+  (form: Form): Read =>
+  (args, data) => {
+    const asked = askedIn(args.slice(1), data, form);
+    if (asked instanceof Failure) return asked;
+    return answerOf(form.combine(asked.sources, asked.aggregate), asked.hasScores);
+  };
+
+const storer =
+  (form: Form): Write =>
+  (args, draft) => {
+    const asked = askedIn(args.slice(2), draft, form);
+    if (asked instanceof Failure) return asked;
+    return store(key(argument(args, 1)), form.combine(asked.sources, asked.aggregate), draft);
+  };
+
+const zintercard: Read = (args, data) => {
+  const asked = askedIn(args.slice(1), data, { name: 'zintercard', accepted: ['limit'] });
+  if (asked instanceof Failure) return asked;
+  let count = 0;
+  eachInAll(asked.sources, asked.aggregate, () => (count += 1) !== asked.limit);
+  return count;
+};
+
+const WEIGHED = ['weights', 'aggregate'] as const;
+
+/** A command that answers with the members, and the one that stores them. */
+function pair(name: string, form: Omit<Form, 'name'>, summary: string): readonly Row[] {
+  const remark = 'all keys in one partition';
+  const stored = `${name}store`;
+  const reading: Form = { ...form, name, accepted: [...form.accepted, 'withscores'] };
+  return [
+    read(name, reader(reading), summary, { remark, shaped: true }),
+    write(stored, storer({ name: stored, ...form }), `${summary}, stored`, { remark, event: stored }),
+  ];
+}
+
+export const sortedSetCombining: readonly Row[] = [
+  ...pair('zunion', { combine: union, accepted: WEIGHED }, 'The members of several sorted sets'),
+  ...pair(
+    'zinter',
+    { combine: intersection, accepted: WEIGHED },
+    'The members that several sorted sets share',
+  ),
+  ...pair(
+    'zdiff',
+    { combine: difference, accepted: [] },
+    'The members of a sorted set that others do not have',
+  ),
+  read('zintercard', zintercard, 'How many members several sorted sets share', {
+    remark: 'all keys in one partition',
+  }),
+];

@@ -1,0 +1,83 @@
+/**
+ * Parts of a sorted set, between two ends: ranks, scores (`5`, `(5`) or members (`[a`, `(a`, `-`, `+`).
+ *
+ * An end lies between two members. Of which side an equal one is, `(` says.
+ */
+import { Failure } from '../../../common/reply.ts';
+import { endOf } from '../../commands/double.ts';
+import { notAnInteger } from '../../commands/errors.ts';
+import { integerOf } from '../../commands/integer.ts';
+import { type Items, boundsOf } from '../../keyspace/pages/items.ts';
+import { countOf, type Scored, type SortedSet } from './sorted-set.ts';
+
+export type By = 'rank' | 'score' | 'member';
+
+/** A part that is not read yet: so it can be cut, counted, or read bit by bit. It holds until the sorted set changes. */
+export interface Stretch {
+  readonly items: Items<Scored>;
+  /** The highest member comes first, and places count from it. */
+  readonly isReversed: boolean;
+  readonly from: number;
+  /** Behind the last member, and not below `from`. */
+  readonly to: number;
+}
+
+export type Range = (set: SortedSet) => Stretch;
+
+/** The two places of a stretch. If there is nothing between the ends, the second may be the smaller one. */
+type Places = (set: SortedSet) => readonly [from: number, to: number];
+
+const notAFloat = new Failure('ERR min or max is not a float');
+const notAMember = new Failure('ERR min or max not valid string range item');
+
+const [OPEN, CLOSED, MINUS, PLUS] = [0x28, 0x5b, 0x2d, 0x2b];
+
+/** `isReversed`: the higher end comes first, and ranks count from it. */
+export function rangeOf(by: By, first: Buffer, last: Buffer, isReversed = false): Range | Failure {
+  const places = by === 'rank' ? ranksOf(first, last) : endsOf(by, first, last, isReversed);
+  if (places instanceof Failure) return places;
+  return (set) => {
+    const [from, to] = places(set);
+    return { items: set.members, isReversed, from, to: Math.max(from, to) };
+  };
+}
+
+/** Below 0 they count from the other end. */
+function ranksOf(first: Buffer, last: Buffer): Places | Failure {
+  const [from, to] = [integerOf(first), integerOf(last)];
+  if (from === undefined || to === undefined) return notAnInteger;
+  // The last one is included. Behind -1 is the end, which has no number.
+  return ({ size }) => boundsOf(size, Number(from), Number(to) + 1 || undefined);
+}
+
+function endsOf(by: 'score' | 'member', first: Buffer, last: Buffer, isReversed: boolean): Places | Failure {
+  const [low, high] = isReversed ? [last, first] : [first, last];
+  const endIn = by === 'score' ? scoreEnd : memberEnd;
+  const [lower, upper] = [endIn(low, true), endIn(high, false)];
+  if (lower === undefined || upper === undefined) return by === 'score' ? notAFloat : notAMember;
+  return (set) => {
+    const [from, to] = [lower(set), upper(set)];
+    return isReversed ? [set.size - to, set.size - from] : [from, to];
+  };
+}
+
+/** How many members are below it. */
+type End = (set: SortedSet) => number;
+
+function scoreEnd(end: Buffer, isFirst: boolean): End | undefined {
+  const isOpen = end[0] === OPEN;
+  const bound = endOf(isOpen ? end.subarray(1) : end);
+  if (bound === undefined) return undefined;
+  return (set) => set.countBelow(bound, isOpen === isFirst);
+}
+
+function memberEnd(end: Buffer, isFirst: boolean): End | undefined {
+  const [sign, ...more] = end.subarray(0, 2);
+  if (sign === MINUS || sign === PLUS)
+    return (more[0] ?? 0) === 0 ? ({ size }) => (sign === PLUS ? size : 0) : undefined;
+  if (sign !== OPEN && sign !== CLOSED) return undefined;
+  const bound = end.subarray(1);
+  const isIncluded = (sign === OPEN) === isFirst;
+  const isBelow = (order: number): boolean => order < 0 || (isIncluded && order === 0);
+  return ({ members }) => countOf(members, ({ member }) => isBelow(Buffer.compare(member, bound)));
+}

@@ -1,0 +1,73 @@
+/** The commands that look at members of a sorted set, or count them. */
+import { Failure } from '../../../common/reply.ts';
+import { doubleText } from '../../lua/numbers.ts';
+import { syntaxError } from '../../commands/errors.ts';
+import { read, type Row } from '../../commands/row.ts';
+import { isWord } from '../../commands/word.ts';
+import { argument, type Read } from '../../keyspace/draft.ts';
+import { scanOf } from '../element-scan.ts';
+import { chosenFrom, fitsTwice, oneOf, outOfRange, wantedOf } from '../random-choice.ts';
+import { answerOf, scoreAnswer, setOf } from './answers.ts';
+import { type By, rangeOf } from './ranges.ts';
+
+const zcard: Read = (args, data) => setOf(args, data).size;
+
+const zscore: Read = (args, data) => scoreAnswer(setOf(args, data).scoreOf(argument(args, 2)));
+
+const zmscore: Read = (args, data) => {
+  const set = setOf(args, data);
+  return args.slice(2).map((member) => scoreAnswer(set.scoreOf(member)));
+};
+
+const zrank: Read = (args, data) => setOf(args, data).rankOf(argument(args, 2));
+
+const zrevrank: Read = (args, data) => {
+  const set = setOf(args, data);
+  const rank = set.rankOf(argument(args, 2));
+  return rank === undefined ? undefined : set.size - 1 - rank;
+};
+
+const counter =
+  (by: By): Read =>
+  (args, data) => {
+    const range = rangeOf(by, argument(args, 2), argument(args, 3));
+    if (range instanceof Failure) return range;
+    const { from, to } = range(setOf(args, data));
+    return to - from;
+  };
+
+/** `ZRANDMEMBER key [count [WITHSCORES]]` */
+const zrandmember: Read = (args, data) => {
+  const [, , count, word, ...more] = args;
+  if (count === undefined) {
+    const { members } = setOf(args, data);
+    return members.length === 0 ? undefined : oneOf(members, data.random).member;
+  }
+  const wanted = wantedOf(count);
+  if (wanted instanceof Failure) return wanted;
+  if (more.length > 0 || (word !== undefined && !isWord(word, 'withscores'))) return syntaxError;
+  if (word !== undefined && !fitsTwice(wanted)) return outOfRange;
+  return answerOf(chosenFrom(setOf(args, data).members, wanted, data.random), word !== undefined);
+};
+
+/** Its scores are texts, also in RESP3. */
+const zscan: Read = (args, data) =>
+  scanOf(
+    args,
+    () => setOf(args, data),
+    ({ member, score }) => [member, Buffer.from(doubleText(score))],
+  );
+
+const shaped = { shaped: true };
+
+export const sortedSetReading: readonly Row[] = [
+  read('zcard', zcard, 'How many members a sorted set has'),
+  read('zscore', zscore, 'The score of a member', shaped),
+  read('zmscore', zmscore, 'The scores of several members', shaped),
+  read('zrank', zrank, 'How many members are before this one'),
+  read('zrevrank', zrevrank, 'How many members are behind this one'),
+  read('zcount', counter('score'), 'How many members have a score in a range'),
+  read('zlexcount', counter('member'), 'How many members have a name in a range'),
+  read('zrandmember', zrandmember, 'Random members of a sorted set', shaped),
+  read('zscan', zscan, 'The members of a sorted set that match'),
+];

@@ -1,0 +1,97 @@
+/** The commands that take members out of sorted sets. */
+import { key } from '../../../common/ids.ts';
+import { Failure, NO_LIST } from '../../../common/reply.ts';
+import { syntaxError } from '../../commands/errors.ts';
+import { type EventNamer, type Row, write } from '../../commands/row.ts';
+import { isWord } from '../../commands/word.ts';
+import { countOf, noKeys, notPositive } from '../count.ts';
+import { argument, type Write } from '../../keyspace/draft.ts';
+import { answerOf, rowOf, setOf } from './answers.ts';
+import { type By, rangeOf } from './ranges.ts';
+import { type Scored, SortedSet } from './sorted-set.ts';
+
+const noCount = new Failure('ERR count should be greater than 0');
+
+const zrem: Write = (args, draft) => {
+  const set = setOf(args, draft);
+  return args.slice(2).filter((member) => set.delete(member)).length;
+};
+
+const rangeRemover =
+  (by: By): Write =>
+  (args, draft) => {
+    const range = rangeOf(by, argument(args, 2), argument(args, 3));
+    if (range instanceof Failure) return range;
+    const set = setOf(args, draft);
+    const { from, to } = range(set);
+    set.remove(from, to);
+    return to - from;
+  };
+
+/** The highest come in falling order. */
+function popped(set: SortedSet, count: number, isMax: boolean): readonly Scored[] {
+  const { size } = set;
+  return isMax ? set.take(Math.max(0, size - count), size).toReversed() : set.take(0, Math.min(count, size));
+}
+
+/** `ZPOPMIN key [count]` */
+const popper =
+  (isMax: boolean): Write =>
+  (args, draft) => {
+    const [, , count, ...more] = args;
+    if (more.length > 0) return syntaxError;
+    const wanted = count === undefined ? 1 : countOf(count, 0);
+    if (wanted === undefined) return notPositive;
+    const members = popped(setOf(args, draft), wanted, isMax);
+    // Without a count, the member and its score are in one list, also in RESP3.
+    return count === undefined ? members.flatMap(rowOf) : answerOf(members, true);
+  };
+
+/** `ZMPOP number key … MIN | MAX [COUNT count]`: from the first of these keys that has any. */
+export const zmpop: Write = (args, draft) => {
+  const keys = countOf(argument(args, 1), 1);
+  if (keys === undefined) return noKeys;
+  const [end, ...options] = args.slice(2 + keys);
+  if (end === undefined || !(isWord(end, 'min') || isWord(end, 'max'))) return syntaxError;
+  const wanted = countIn(options);
+  if (wanted instanceof Failure) return wanted;
+  for (const name of args.slice(2, 2 + keys)) {
+    const set = draft.open(key(name), SortedSet);
+    if (set.size > 0) return [name, popped(set, wanted, isWord(end, 'max')).map(rowOf)];
+  }
+  return NO_LIST;
+};
+
+function countIn([word, count, ...more]: readonly Buffer[]): number | Failure {
+  if (word === undefined) return 1;
+  if (count === undefined || !isWord(word, 'count')) return syntaxError;
+  const wanted = countOf(count, 1);
+  if (wanted === undefined) return noCount;
+  return more.length > 0 ? syntaxError : wanted;
+}
+
+export const zmpopEvent: EventNamer = (args) =>
+  isWord(argument(args, 2 + Number(args[1])), 'max') ? 'zpopmax' : 'zpopmin';
+
+export const sortedSetRemoving: readonly Row[] = [
+  write('zrem', zrem, 'Remove members of a sorted set', { event: 'zrem' }),
+  write('zremrangebyrank', rangeRemover('rank'), 'Remove members whose ranks are in a range', {
+    event: 'zremrangebyrank',
+  }),
+  write('zremrangebyscore', rangeRemover('score'), 'Remove members whose scores are in a range', {
+    event: 'zremrangebyscore',
+  }),
+  write('zremrangebylex', rangeRemover('member'), 'Remove members whose names are in a range', {
+    event: 'zremrangebylex',
+  }),
+  write('zpopmin', popper(false), 'Take the members with the lowest scores', {
+    ...{ event: 'zpopmin', takes: true, shaped: true },
+  }),
+  write('zpopmax', popper(true), 'Take the members with the highest scores', {
+    ...{ event: 'zpopmax', takes: true, shaped: true },
+  }),
+  write('zmpop', zmpop, 'Take members of the first of several sorted sets that has any', {
+    event: zmpopEvent,
+    ...{ takes: true, shaped: true, remark: 'all keys in one partition' },
+  }),
+];

@@ -1,0 +1,119 @@
+/** ZRANGE and its relatives, which read members in their order, and ZRANGESTORE. */
+import { key } from '../../../common/ids.ts';
+import { Failure } from '../../../common/reply.ts';
+import { notAnInteger, syntaxError } from '../../commands/errors.ts';
+import { type Integer, integerOf } from '../../commands/integer.ts';
+import { read, type Row, write } from '../../commands/row.ts';
+import { isWord } from '../../commands/word.ts';
+import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
+import { answerOf } from './answers.ts';
+import { listed } from '../answer-part.ts';
+import { type By, rangeOf, type Stretch } from './ranges.ts';
+import { SortedSet } from './sorted-set.ts';
+import { store } from './storing.ts';
+
+const limitOfRanks = new Failure(
+  'ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX',
+);
+const scoresOfMembers = new Failure('ERR syntax error, WITHSCORES not supported in combination with BYLEX');
+
+/** What is undefined here is for the options to say. */
+interface Form {
+  readonly by?: By;
+  readonly isReversed?: boolean;
+  readonly isStored?: boolean;
+}
+
+interface Options {
+  by: By | undefined;
+  isReversed: boolean | undefined;
+  hasScores: boolean;
+  offset: Integer;
+  /** -1: all. */
+  count: Integer;
+}
+
+interface Selection extends Stretch {
+  readonly hasScores: boolean;
+}
+
+/** `key first last [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES]` */
+function select(words: readonly Buffer[], data: Data, form: Form): Selection | Failure {
+  const options = optionsOf(words.slice(3), form);
+  if (options instanceof Failure) return options;
+  const { by = 'rank', isReversed, hasScores } = options;
+  if (options.count !== -1 && by === 'rank') return limitOfRanks;
+  if (hasScores && by === 'member') return scoresOfMembers;
+  const range = rangeOf(by, argument(words, 1), argument(words, 2), isReversed);
+  if (range instanceof Failure) return range;
+  const found = range(data.open(key(argument(words, 0)), SortedSet));
+  return { hasScores, ...(by === 'rank' ? found : limited(found, options)) };
+}
+
+function optionsOf(words: readonly Buffer[], { by, isReversed, isStored }: Form): Options | Failure {
+  const options: Options = { by, isReversed, hasScores: false, offset: 0, count: -1 };
+  for (let index = 0; index < words.length; index += 1) {
+    const word = argument(words, index);
+    if (isStored !== true && isWord(word, 'withscores')) options.hasScores = true;
+    else if (isWord(word, 'limit') && index + 2 < words.length) {
+      const [offset, count] = [integerOf(argument(words, index + 1)), integerOf(argument(words, index + 2))];
+      if (offset === undefined || count === undefined) return notAnInteger;
+      Object.assign(options, { offset, count });
+      index += 2;
+    } else if (!isKind(word, options)) return syntaxError;
+  }
+  return options;
+}
+
+/** Takes a word that says what kind of range it is, unless the command or another word has said so. */
+function isKind(word: Buffer, options: Options): boolean {
+  if (options.isReversed === undefined && isWord(word, 'rev')) options.isReversed = true;
+  else if (options.by === undefined && isWord(word, 'bylex')) options.by = 'member';
+  else if (options.by === undefined && isWord(word, 'byscore')) options.by = 'score';
+  else return false;
+  return true;
+}
+
+/** An offset below 0 leaves nothing, and a count below 0 everything. */
+function limited(found: Stretch, { offset, count }: Options): Stretch {
+  const from = offset < 0 ? found.to : Math.min(found.to, found.from + Number(offset));
+  return { ...found, from, to: count < 0 ? found.to : Math.min(found.to, from + Number(count)) };
+}
+
+const reader =
+  (form: Form): Read =>
+  (args, data) => {
+    const found = select(args.slice(1), data, form);
+    return found instanceof Failure
+      ? found
+      : answerOf(listed(found.items, data.answerPart, found), found.hasScores);
+  };
+
+const zrangestore: Write = (args, draft) => {
+  const found = select(args.slice(2), draft, { isStored: true });
+  if (found instanceof Failure) return found;
+  const members = listed(found.items, undefined, found);
+  return store(key(argument(args, 1)), found.isReversed ? members.toReversed() : members, draft);
+};
+
+const [forwards, backwards] = [{ isReversed: false }, { isReversed: true }];
+const lists = { lists: true };
+const shaped = { shaped: true, ...lists };
+
+export const sortedSetSelecting: readonly Row[] = [
+  read('zrange', reader({}), 'A part of a sorted set, by ranks, scores or names', shaped),
+  read('zrevrange', reader({ ...backwards, by: 'rank' }), 'A part of a sorted set, from its end', shaped),
+  read('zrangebyscore', reader({ ...forwards, by: 'score' }), 'Members whose scores are in a range', shaped),
+  read(
+    'zrevrangebyscore',
+    reader({ ...backwards, by: 'score' }),
+    'The same, the highest score first',
+    shaped,
+  ),
+  read('zrangebylex', reader({ ...forwards, by: 'member' }), 'Members whose names are in a range', lists),
+  read('zrevrangebylex', reader({ ...backwards, by: 'member' }), 'The same, the last name first', lists),
+  write('zrangestore', zrangestore, 'Copy a part of a sorted set to another key', {
+    event: 'zrangestore',
+    remark: 'both keys in one partition',
+  }),
+];

@@ -1,0 +1,181 @@
+/** A sorted set as commands see it: its members by score, and those with the same score by their bytes. */
+import type { Collection } from '../../../common/collection.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { type Elements, LISTPACK_BYTES_MAX } from '../../keyspace/elements.ts';
+import type { Held } from '../../keyspace/held.ts';
+import { countWhile, Packed } from '../../keyspace/packed.ts';
+import { asOnePage, type ItemAt, type Items, ItemsOn, type Part, partOn, type Scan } from '../../keyspace/pages/items.ts';
+import { nameIn, namedKey, ranksOf } from '../../keyspace/pages/large.ts';
+import { memberIn, rankOf, rankWith, scoreAt, scoreIn } from '../../keyspace/pages/ranks.ts';
+import { removeRanks } from './trimming.ts';
+
+export interface Scored {
+  readonly member: Buffer;
+  /** Not NaN. */
+  readonly score: number;
+}
+
+/** Above this, or with a longer text, Redis would keep it as a skip list. */
+const LISTPACK_MEMBERS_MAX = 128;
+
+const outgrows = (size: number, member: Buffer): boolean =>
+  size > LISTPACK_MEMBERS_MAX || member.length > LISTPACK_BYTES_MAX;
+
+/** A new sorted set. The members must be in their order. */
+export function collectionOfScored(members: readonly Scored[]): Collection {
+  const texts: Buffer[] = [];
+  const scores: number[] = [];
+  for (const { member, score } of members) {
+    noteProgress();
+    texts.push(member);
+    // A zero has no sign: this takes it away.
+    scores.push(score + 0);
+  }
+  const isOutgrown = texts.some((member) => outgrows(texts.length, member));
+  return { type: SortedSet.type, isOutgrown, texts, scores };
+}
+
+const inRecord: ItemAt<Scored> = (record, place) => ({
+  member: record.textAt(place),
+  score: scoreAt(record, place),
+});
+
+const byRank: ItemAt<Scored> = (page, place) => {
+  const rank = page.textAt(place);
+  return { member: memberIn(rank), score: scoreIn(rank) };
+};
+
+const byName: ItemAt<Scored> = (page, place) => ({
+  member: nameIn(page.textAt(place)),
+  score: scoreIn(page.valueAt(place)),
+});
+
+export class SortedSet implements Elements {
+  static readonly type = 'zset';
+  readonly #held: Held;
+
+  constructor(held: Held) {
+    this.#held = held;
+  }
+
+  get size(): number {
+    return this.#held.size;
+  }
+
+  get members(): Items<Scored> {
+    const { form } = this.#held;
+    return form instanceof Packed
+      ? new ItemsOn(asOnePage(form), inRecord)
+      : new ItemsOn(ranksOf(form), byRank);
+  }
+
+  /** Some members, by and by all of them. */
+  part(scan: Scan): Part<Scored> {
+    const { form } = this.#held;
+    return form instanceof Packed
+      ? { next: 0, items: this.members.slice() }
+      : partOn(form.elements, scan, byName);
+  }
+
+  scoreOf(member: Buffer): number | undefined {
+    const form = this.#held.use();
+    if (form instanceof Packed) {
+      const place = form.placeOf(member);
+      return place < 0 ? undefined : scoreAt(form, place);
+    }
+    const score = form.elements.get(namedKey(member));
+    return score && scoreIn(score);
+  }
+
+  /** How many members are before this one; undefined if it is not there. */
+  rankOf(member: Buffer): number | undefined {
+    const form = this.#held.use();
+    if (form instanceof Packed) {
+      const place = form.placeOf(member);
+      return place < 0 ? undefined : place;
+    }
+    const score = form.elements.get(namedKey(member));
+    return score && ranksOf(form).placeOf(rankWith(score, member));
+  }
+
+  /** How many members have a lower score than this one, or with `isIncluded` also the same. */
+  countBelow(score: number, isIncluded: boolean): number {
+    const { form } = this.#held;
+    if (form instanceof Packed)
+      return countWhile(form.size, (at) =>
+        isIncluded ? scoreAt(form, at) <= score : scoreAt(form, at) < score,
+      );
+    const rank = rankOf(score);
+    // That of the next higher score: none lies between the two.
+    if (isIncluded) rank.writeBigUInt64BE(rank.readBigUInt64BE() + 1n);
+    return ranksOf(form).placeOf(rank);
+  }
+
+  /** Returns whether this changes anything. */
+  set(member: Buffer, score: number): boolean {
+    const form = this.#held.use();
+    if (form instanceof Packed) {
+      if (!setInRecord(form, member, score)) return false;
+    } else {
+      const bytes = rankOf(score);
+      const known = form.elements.swap(namedKey(member), bytes);
+      if (known?.equals(bytes) === true) return false;
+      if (known !== undefined) ranksOf(form).delete(rankWith(known, member));
+      ranksOf(form).put([rankWith(bytes, member)]);
+    }
+    if (outgrows(this.size, member)) this.#held.outgrow();
+    this.#held.noteChange(2 * member.length);
+    return true;
+  }
+
+  /** Returns whether the member was there. */
+  delete(member: Buffer): boolean {
+    const form = this.#held.use();
+    if (form instanceof Packed) {
+      if (!form.delete(member)) return false;
+    } else {
+      const name = namedKey(member);
+      const known = form.elements.get(name);
+      if (known === undefined) return false;
+      ranksOf(form).delete(rankWith(known, member));
+      form.elements.delete(name);
+    }
+    this.#held.noteChange();
+    return true;
+  }
+
+  /** Removes the members between these places. */
+  remove(from: number, to: number): void {
+    if (from >= to) return;
+    const form = this.#held.use();
+    if (form instanceof Packed) form.cut(from, to);
+    else removeRanks(form, from, to);
+    this.#held.noteChange();
+  }
+
+  /** The same, and returns them. */
+  take(from: number, to: number): readonly Scored[] {
+    const taken = this.members.slice(from, to);
+    this.remove(from, to);
+    return taken;
+  }
+}
+
+/** Returns whether this changes anything. */
+function setInRecord(record: Packed, member: Buffer, score: number): boolean {
+  const known = record.placeOf(member);
+  if (known >= 0 && scoreAt(record, known) === score) return false;
+  if (known >= 0) record.cut(known, known + 1);
+  const place = countWhile(record.size, (at) => {
+    const other = scoreAt(record, at);
+    return other === score ? record.compareAt(at, member) < 0 : other < score;
+  });
+  record.put(place, place, [member]);
+  // A zero has no sign: this takes it away.
+  record.writable().writeDoubleBE(score + 0, record.startOf(place));
+  return true;
+}
+
+/** How many members this is true for: first come all of them, and then those for which it is not. */
+export const countOf = (members: Items<Scored>, isBelow: (element: Scored) => boolean): number =>
+  countWhile(members.length, (place) => isBelow(members.at(place) as Scored)); // In bounds.

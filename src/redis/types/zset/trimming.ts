@@ -1,0 +1,43 @@
+/**
+ * Removes a range of a sorted set on pages. In the tree of ranks that is one cut, but in the tree of names these members are
+ * everywhere. So either each is deleted there, or that tree is made anew of those that stay: the fewer of the two decide the cost.
+ */
+import { encodeCollection } from '../../../common/collection.ts';
+import { packedIn } from '../../keyspace/held.ts';
+import { type Large, namedKey, ranksOf } from '../../keyspace/pages/large.ts';
+import { byName, wholeOf } from '../../keyspace/pages/planting.ts';
+import { memberIn } from '../../keyspace/pages/ranks.ts';
+import type { Tree } from '../../keyspace/pages/tree.ts';
+
+/** Those that stay are gathered in memory, and written again. Long ones have pages of their own, which would not change. */
+const KEPT_MAX = 1 << 22;
+const KEPT_BYTES_MAX = 128 << 20;
+const MEMBER_BYTES_MAX = 512;
+
+export function removeRanks(large: Large, from: number, to: number): void {
+  const { elements } = large;
+  const ranks = ranksOf(large);
+  if (areFewKept(ranks, from, to)) {
+    ranks.cut(from, to);
+    const kept = packedIn('zset', encodeCollection(wholeOf(large, 0, ranks.size)));
+    elements.cut(0, elements.size);
+    return elements.append(byName('zset', kept));
+  }
+  ranks.visit({ from, to }, (page, first, last) => {
+    for (let place = first; place < last; place += 1) elements.delete(namedKey(memberIn(page.textAt(place))));
+    return true;
+  });
+  ranks.cut(from, to);
+}
+
+function areFewKept(ranks: Tree, from: number, to: number): boolean {
+  const kept = ranks.size - (to - from);
+  if (kept >= to - from || kept > KEPT_MAX) return false;
+  let bytesLeft = Math.min(KEPT_BYTES_MAX, kept * MEMBER_BYTES_MAX + (1 << 20));
+  for (const span of [
+    { from: 0, to: from },
+    { from: to, to: ranks.size },
+  ])
+    ranks.visit(span, (page, first, last) => (bytesLeft -= page.startOf(last) - page.startOf(first)) >= 0);
+  return bytesLeft >= 0;
+}
