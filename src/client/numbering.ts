@@ -8,7 +8,7 @@
  * Redis knows nothing of this, and Piazza numbers no command that concerns several slots. Such commands are sent as they
  * are, and after silence their outcome is not known. This file knows neither connections nor clocks.
  */
-import { notNumbered } from '../redis/commands/once.ts';
+import { notNumbered } from '../redis/commands/piazza/once.ts';
 import type { Reply } from '../common/reply.ts';
 import type { Words } from './words.ts';
 

@@ -3,9 +3,9 @@ import { encodeSpans, rounded, tracedIn } from '../common/message/trace.ts';
 import { Failure, type Reply } from '../common/reply.ts';
 import type { Clock } from '../common/runner.ts';
 import { crossSlot } from '../redis/commands/errors.ts';
-import { notNumbered, numberedWriteIn } from '../redis/commands/once.ts';
-import { tracedSpecOf } from '../redis/commands/traced.ts';
-import type { Queued } from '../redis/session/transaction.ts';
+import { notNumbered, numberedWriteIn } from '../redis/commands/piazza/once.ts';
+import { tracedSpecOf } from '../redis/commands/piazza/traced.ts';
+import type { Queued } from '../redis/session/transactions/transaction.ts';
 import { type Around, completed, numbered } from './tickets.ts';
 
 export interface PassingOn {

@@ -7,8 +7,8 @@ import { type CrossSlot, withoutPorts } from '../common/message/cross-slot.ts';
 import { quoted } from '../common/quoted.ts';
 import { after, type Instant, NEVER } from '../common/time.ts';
 import { crossSlot, nonLocalKey, textOf } from '../redis/commands/errors.ts';
-import { commandIn } from '../redis/commands/carried.ts';
-import type { Caller } from '../redis/session/command-figures.ts';
+import { commandIn } from '../redis/commands/piazza/carried.ts';
+import type { Caller } from '../redis/session/info/command-figures.ts';
 
 const PERIOD_MS = 60_000;
 const TOLD_MAX = 10;

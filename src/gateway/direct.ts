@@ -23,7 +23,7 @@ import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import type { Protocol } from '../redis/protocol/writer.ts';
 import type { DeskConnection, Finish } from '../redis/session/front-desk.ts';
 import type { Answering, LocalClient, LocalSlave } from '../redis/session/local-slave.ts';
-import type { OwnerStep, Queued } from '../redis/session/transaction.ts';
+import type { OwnerStep, Queued } from '../redis/session/transactions/transaction.ts';
 import type { User } from '../redis/users/rights.ts';
 import { after, completed } from './tickets.ts';
 

@@ -1,5 +1,5 @@
 /** Errands at the gateway: turns their questions into commands for slaves, and adds FLUSHALL. */
-import { carrying } from '../redis/commands/elsewhere.ts';
+import { carrying } from '../redis/commands/piazza/elsewhere.ts';
 import { flushRefusal } from '../redis/types/generic/flush.ts';
 import { type Errand, flush, type Question } from '../redis/commands/errand.ts';
 import { keyBytes } from '../common/ids.ts';

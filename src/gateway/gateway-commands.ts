@@ -13,10 +13,10 @@ import { keysOf } from '../redis/commands/check.ts';
 import { databasesOf, hasEarlier, isAtLevel } from '../redis/commands/database.ts';
 import { isFlush } from '../redis/types/generic/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../redis/commands/errand.ts';
-import { viewCommand } from '../redis/commands/cluster-commands.ts';
+import { viewCommand } from '../redis/commands/cluster/cluster-commands.ts';
 import { crossSlot, noView, textOf, wrongArity } from '../redis/commands/errors.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
-import { isWord } from '../redis/commands/word.ts';
+import { isWord } from '../redis/commands/parse/word.ts';
 import { causeOf, fault, type UncertainReason } from '../common/fault.ts';
 import { levelOf } from '../common/level.ts';
 import { Numbered } from '../common/numbered.ts';
@@ -25,7 +25,7 @@ import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import { type Request, requestOf } from '../redis/protocol/request.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
 import { isScript } from '../redis/scripting/script-words.ts';
-import { asksForChanges } from '../redis/session/audience.ts';
+import { asksForChanges } from '../redis/pubsub/audience.ts';
 import {
   type Client,
   type DeskConnection as Connection,
@@ -42,7 +42,7 @@ import {
   type Queued,
   Transaction,
   TRANSACTION_LIMITS,
-} from '../redis/session/transaction.ts';
+} from '../redis/session/transactions/transaction.ts';
 import type { View } from '../common/view.ts';
 import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from './carried.ts';
 import { askForLibraries, askForUsers } from './cluster-changes.ts';

@@ -2,7 +2,7 @@
 import type { Uncertainty } from '../common/fault.ts';
 import type { Reply } from '../common/reply.ts';
 import type { Happening } from '../common/runner.ts';
-import type { Answerer } from '../redis/commands/cluster-commands.ts';
+import type { Answerer } from '../redis/commands/cluster/cluster-commands.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
 import type { LibrariesChange } from '../redis/scripting/libraries.ts';
 import type { DeskConnection as Connection } from '../redis/session/front-desk.ts';

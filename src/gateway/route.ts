@@ -8,18 +8,18 @@
  * A slave of the version before accepts only keys of one slot in a command, so a command is split by slot, not by partition.
  * Owners and lanes are not known here.
  */
-import { carrying } from '../redis/commands/elsewhere.ts';
+import { carrying } from '../redis/commands/piazza/elsewhere.ts';
 import { crossSlot } from '../redis/commands/errors.ts';
 import { keysOf } from '../redis/commands/check.ts';
-import { partitionIn } from '../redis/commands/place-words.ts';
+import { partitionIn } from '../redis/commands/parse/place-words.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
 import { refusalWithoutKeys } from '../redis/commands/run.ts';
 import { fault } from '../common/fault.ts';
 import { type Key, key, type Partition, partition, type SlaveId } from '../common/ids.ts';
 import { Failure } from '../common/reply.ts';
 import type { NamedText } from '../redis/scripting/script-book.ts';
-import { transactWords } from '../redis/session/transact-words.ts';
-import type { OwnerStep } from '../redis/session/transaction.ts';
+import { transactWords } from '../redis/session/transactions/transact-words.ts';
+import type { OwnerStep } from '../redis/session/transactions/transaction.ts';
 import { areTogether, partitionOf, slotOf } from '../common/slot.ts';
 import type { Request } from '../redis/protocol/request.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';

@@ -20,7 +20,7 @@ import {
   shaIn,
   withText,
 } from '../redis/scripting/script-words.ts';
-import type { Message } from '../redis/session/channels.ts';
+import type { Message } from '../redis/pubsub/channels.ts';
 import type { User } from '../redis/users/rights.ts';
 
 const [EVALSHA, EVALSHA_RO] = [Buffer.from('EVALSHA'), Buffer.from('EVALSHA_RO')];

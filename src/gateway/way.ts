@@ -6,7 +6,7 @@ import { isFlush } from '../redis/types/generic/flush.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
 import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import type { DeskConnection, Finish } from '../redis/session/front-desk.ts';
-import type { OwnerStep, Queued, Transaction } from '../redis/session/transaction.ts';
+import type { OwnerStep, Queued, Transaction } from '../redis/session/transactions/transaction.ts';
 import { Direct, type DirectHost, type Need, type Work } from './direct.ts';
 import { type KeptCount, OpenReads } from './open-reads.ts';
 import type { Routed } from './route.ts';

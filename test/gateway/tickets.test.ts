@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { checkCommand } from '../../src/redis/commands/check.ts';
-import { answerOfAll, type Queued } from '../../src/redis/session/transaction.ts';
+import { answerOfAll, type Queued } from '../../src/redis/session/transactions/transaction.ts';
 import { invariant } from '../../src/common/invariant.ts';
 import { Failure, NO_LIST, OK, type Reply } from '../../src/common/reply.ts';
 import type { Ticket } from '../../src/redis/protocol/answer-queue.ts';

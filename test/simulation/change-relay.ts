@@ -9,7 +9,7 @@ import { type Reply, Simple } from '../../src/common/reply.ts';
 import type { ChangeRelay } from '../../src/gateway/gateway-host.ts';
 import { Listening } from '../../src/gateway/listening.ts';
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
-import { changesFrom } from '../../src/redis/session/relayed.ts';
+import { changesFrom } from '../../src/redis/pubsub/relayed.ts';
 
 /** For so long a client waits for slaves that do not agree, as in production. */
 const AGREEING_MS = 1_000;

@@ -4,7 +4,7 @@ import { openUsers } from '../../src/redis/users/users.ts';
 import type { Clock } from '../../src/common/runner.ts';
 import type { DeskOptions } from '../../src/redis/session/front-desk.ts';
 import { Interpreter } from '../../src/redis/scripting/interpreter.ts';
-import { Settings } from '../../src/redis/session/settings.ts';
+import { Settings } from '../../src/redis/session/config/settings.ts';
 
 /** There is only the user `default`, and no password. */
 export function openAccounts(): Accounts {

@@ -6,7 +6,7 @@ import { openUsers, type Users } from '../../src/redis/users/users.ts';
 import { invariant } from '../../src/common/invariant.ts';
 import { Failure, OK, type Reply } from '../../src/common/reply.ts';
 import { type Client, FrontDesk } from '../../src/redis/session/front-desk.ts';
-import { Transaction } from '../../src/redis/session/transaction.ts';
+import { Transaction } from '../../src/redis/session/transactions/transaction.ts';
 import { DeskClient } from './desk-client.ts';
 import { accountsOf } from './accounts.ts';
 import { deskOptionsOf } from './desk-options.ts';

@@ -22,7 +22,7 @@ import { isUtf8 } from '../../common/io/plain-text.ts';
 import { contradictionIn, elementsIn, type Field, fieldsIn } from '../../common/json-fields.ts';
 import type { KeyRecord } from '../../common/key-record.ts';
 import { messageOf } from '../../common/thrown.ts';
-import { doubleOf } from '../../redis/commands/double.ts';
+import { doubleOf } from '../../redis/commands/parse/double.ts';
 import { ELEMENTS_MAX, VALUE_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { doubleText } from '../../redis/lua/numbers.ts';
 import type { FoundKey } from '../scan-page.ts';

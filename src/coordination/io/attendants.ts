@@ -19,7 +19,7 @@ import {
   type ToServer,
 } from '../../common/message/servers.ts';
 import { changeBetween, type View, wireOf } from '../../common/view.ts';
-import type { InfoSection } from '../../redis/session/info.ts';
+import type { InfoSection } from '../../redis/session/info/info.ts';
 import { encodeReply } from '../../redis/protocol/writer.ts';
 import type { UsersRecord } from '../journal.ts';
 import { type SharedOrder, unconfirmedText } from '../membership/order.ts';

@@ -24,11 +24,11 @@ import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io
 import { serveGateway } from '../../gateway/io/gateway-server.ts';
 import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
 import { clientsMax } from '../../redis/protocol/io/open-files.ts';
-import { messageOf as publishedIn } from '../../redis/session/relayed.ts';
-import type { InfoSection } from '../../redis/session/info.ts';
+import { messageOf as publishedIn } from '../../redis/pubsub/relayed.ts';
+import type { InfoSection } from '../../redis/session/info/info.ts';
 import type { Interpreter } from '../../redis/scripting/interpreter.ts';
 import { type LibrariesChange, repeatable } from '../../redis/scripting/libraries.ts';
-import { Settings } from '../../redis/session/settings.ts';
+import { Settings } from '../../redis/session/config/settings.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
 import { linesOf } from '../../redis/users/users.ts';

@@ -30,7 +30,7 @@ import {
   type ServerPorts,
   SIGN_EVERY_MS,
 } from '../../common/message/servers.ts';
-import type { InfoSection } from '../../redis/session/info.ts';
+import type { InfoSection } from '../../redis/session/info/info.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.ts';

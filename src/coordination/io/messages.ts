@@ -13,7 +13,7 @@ import { MeshLinks } from '../../gateway/io/mesh-links.ts';
 import { Relay } from '../../gateway/io/relay.ts';
 import { pubsubAlone } from '../../redis/pubsub/alone.ts';
 import type { PubSub, PubSubOptions } from '../../redis/pubsub/pubsub.ts';
-import { wordsOf } from '../../redis/session/relayed.ts';
+import { wordsOf } from '../../redis/pubsub/relayed.ts';
 import type { Leader } from './leader.ts';
 
 interface MessagesOptions extends Pick<PubSubOptions, 'book' | 'settings'> {

@@ -5,8 +5,8 @@
  * because dashboards and tests ask many times a second. It changes nothing itself; operators' orders are passed on.
  */
 import { textOf, wrongArity } from '../../redis/commands/errors.ts';
-import { type InfoSection, keyspaceSection } from '../../redis/session/info.ts';
-import { keyRangesOf } from '../../redis/commands/key-ranges.ts';
+import { type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
+import { keyRangesOf } from '../../redis/commands/cluster/key-ranges.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
 import { admin, type Keeping, type SlaveStatus, type Status } from '../../common/message/admin.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';

@@ -11,7 +11,7 @@ import { Failure, type Reply } from '../../common/reply.ts';
 import { LONG_AGO } from '../../common/time.ts';
 import { changeView, type View, viewOf } from '../../common/view.ts';
 import type { UsersRecord } from '../journal.ts';
-import type { InfoSection } from '../../redis/session/info.ts';
+import type { InfoSection } from '../../redis/session/info/info.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 
 /** Clients wait for their answers, so there are no more than these. */

@@ -10,7 +10,7 @@ import type { KeyChange } from '../../common/key-change.ts';
 import { isList, Simple } from '../../common/reply.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
-import { changesFrom } from '../../redis/session/relayed.ts';
+import { changesFrom } from '../../redis/pubsub/relayed.ts';
 import type { Place } from '../dial-list.ts';
 import type { ChangeRelay } from '../gateway-host.ts';
 import { CHANGES_GREETING, Listening } from '../listening.ts';

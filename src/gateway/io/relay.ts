@@ -8,8 +8,8 @@
  * There is a separate connection to each slave for this, so that no command waits behind a message. Each message is
  * sent once. A slave that is not connected, or too slow, misses some, as a Redis client does that is away.
  */
-import type { Message } from '../../redis/session/channels.ts';
-import { messageOf, weightOf, wordsOf } from '../../redis/session/relayed.ts';
+import type { Message } from '../../redis/pubsub/channels.ts';
+import { messageOf, weightOf, wordsOf } from '../../redis/pubsub/relayed.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Reply } from '../../common/reply.ts';

@@ -14,7 +14,7 @@ import { timeoutIn } from './timeout.ts';
 import { stamp } from '../../common/time.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import { decodeReply } from '../protocol/scanner.ts';
-import type { Patient } from '../session/client-pause.ts';
+import type { Patient } from '../session/client/client-pause.ts';
 import type { Ending, Finding, Waits, Wish } from './blocked-clients.ts';
 
 export interface BlockingClient extends Patient {

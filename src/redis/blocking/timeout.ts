@@ -2,7 +2,7 @@
 import { Failure } from '../../common/reply.ts';
 import { longDoubleOf } from '../types/string/long-double.ts';
 import { EMPTY } from '../../common/empty.ts';
-import { isWord } from '../commands/word.ts';
+import { isWord } from '../commands/parse/word.ts';
 
 const badTimeout = new Failure('ERR timeout is not a float or out of range');
 const negative = new Failure('ERR timeout is negative');

@@ -12,11 +12,11 @@ import type { Failure } from '../../common/reply.ts';
 import { areTogether, slotOf } from '../../common/slot.ts';
 import { crossSlot, tooLarge, unknownCommand, unknownSubcommand, wrongArity } from './errors.ts';
 import { isNoKey, type KeySearch } from './facts.ts';
-import { integerOf } from './integer.ts';
+import { integerOf } from './parse/integer.ts';
 import { KEY_BYTES_MAX, PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { commandOf, type CommandSpec, specIn, subcommandOf } from './registry.ts';
 import { destinationIn } from '../types/generic/sort-options.ts';
-import { isWord } from './word.ts';
+import { isWord } from './parse/word.ts';
 
 export interface Checked {
   readonly spec: CommandSpec;

@@ -3,7 +3,7 @@ import { levelOf } from '../../common/level.ts';
 import { Failure } from '../../common/reply.ts';
 import { isFounded, type View } from '../../common/view.ts';
 import { notAnInteger, noView } from './errors.ts';
-import { integerOf } from './integer.ts';
+import { integerOf } from './parse/integer.ts';
 
 /** As many as Redis has by default. */
 export const DATABASES_PRESET = 16;

@@ -21,7 +21,7 @@ import { isAtLevel } from './database.ts';
 import { noView } from './errors.ts';
 import type { CommandSpec } from './registry.ts';
 import type { Place, ScanBook } from './scan-book.ts';
-import { type ScanOptions, scanOptionsOf } from './scan-options.ts';
+import { type ScanOptions, scanOptionsOf } from './parse/scan-options.ts';
 
 /**
  * `keys`: a page of a partition's keys, from a certain place on. `delete`: delete these keys, which are all in one

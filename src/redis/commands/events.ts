@@ -4,7 +4,7 @@ import type { KeyChange } from '../../common/key-change.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { type Effect, NEVER } from '../keyspace/draft.ts';
 import { commandOf, type CommandSpec } from './registry.ts';
-import { isWord } from './word.ts';
+import { isWord } from './parse/word.ts';
 
 const EXPIRED: readonly string[] = ['expired'];
 

@@ -1,7 +1,7 @@
 /** The HELP subcommands of OBJECT and MEMORY. They name no key, so any node can answer them. */
 import { type Reply, Simple } from '../../common/reply.ts';
 import type { CommandSpec } from './registry.ts';
-import { isWord } from './word.ts';
+import { isWord } from './parse/word.ts';
 
 const helps: ReadonlyMap<string, Reply> = new Map(
   Object.entries({

@@ -15,7 +15,7 @@ import { invariant } from '../../common/invariant.ts';
 import { type Facts, facts } from './facts.ts';
 import type { CommandKind, EventName, Row, Run } from './row.ts';
 import { table } from './table.ts';
-import { isWord } from './word.ts';
+import { isWord } from './parse/word.ts';
 
 export type { Run } from './row.ts';
 

@@ -28,7 +28,7 @@ import type { Row } from './row.ts';
 import { cluster } from './rows/cluster.ts';
 import { connection } from './rows/connection.ts';
 import { pubsub } from './rows/pubsub.ts';
-import { ring } from './rows/ring.ts';
+import { ring } from './rows/keyspace.ts';
 import { discovery, server } from './rows/server.ts';
 import { scripting } from './rows/scripting.ts';
 import { transactions } from './rows/transactions.ts';

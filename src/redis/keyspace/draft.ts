@@ -30,7 +30,7 @@ import { type Prng, prng } from '../../common/prng.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
-import type { Message } from '../session/channels.ts';
+import type { Message } from '../pubsub/channels.ts';
 import { maySee, type User } from '../users/rights.ts';
 import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '../commands/limits.ts';
 import type { AnswerPart } from '../types/answer-part.ts';

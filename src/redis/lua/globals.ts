@@ -3,21 +3,21 @@
  * two, belong to the run. A library that is loaded has only `redis`, and that is another one.
  * `server` is Valkey's name for `redis`.
  */
-import { functionAt, textAt, wrong } from './arguments.ts';
-import { basics, stringMeta } from './basics.ts';
-import { bits } from './bits.ts';
-import type { Globals } from './expression-compiler.ts';
-import { json } from './json.ts';
-import { mathematics } from './mathematics.ts';
-import { messagepack } from './messagepack.ts';
+import { functionAt, textAt, wrong } from './libraries/arguments.ts';
+import { basics, stringMeta } from './libraries/basics.ts';
+import { bits } from './libraries/bits.ts';
+import type { Globals } from './compiler/expression-compiler.ts';
+import { json } from './libraries/json.ts';
+import { mathematics } from './libraries/mathematics.ts';
+import { messagepack } from './libraries/messagepack.ts';
 import { index, invoke, textOf } from './operators.ts';
-import { programOf, withinStack } from './program.ts';
-import { redisLibrary } from './redis-library.ts';
-import { registrar } from './registrar.ts';
-import { strings } from './strings.ts';
-import { struct } from './struct.ts';
-import { tables } from './tables.ts';
-import { SyntaxFaultError } from './tokens.ts';
+import { programOf, withinStack } from './compiler/program.ts';
+import { redisLibrary } from './libraries/redis-library.ts';
+import { registrar } from './libraries/registrar.ts';
+import { strings } from './libraries/strings.ts';
+import { struct } from './libraries/struct.ts';
+import { tables } from './libraries/tables.ts';
+import { SyntaxFaultError } from './syntax/tokens.ts';
 import {
   type Chunk,
   fail,

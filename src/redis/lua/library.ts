@@ -10,10 +10,10 @@ import { Failure } from '../../common/reply.ts';
 import { Budget, Exhausted } from './budget.ts';
 import { libraryGlobals } from './globals.ts';
 import { invoke } from './operators.ts';
-import { programOf } from './program.ts';
+import { programOf } from './compiler/program.ts';
 import { failureOf } from './replies.ts';
 import { type Ending, endingOf, listOfTexts, messageOf, runOf, type Task } from './task.ts';
-import { SyntaxFaultError } from './tokens.ts';
+import { SyntaxFaultError } from './syntax/tokens.ts';
 import { type Chunk, type Host, LuaError, type Registered } from './values.ts';
 
 const CHUNK: Chunk = { name: 'user_function', source: '@user_function' };

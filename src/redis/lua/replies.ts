@@ -19,7 +19,7 @@ import {
   Rows,
   Simple,
 } from '../../common/reply.ts';
-import { wholeOf } from './arguments.ts';
+import { wholeOf } from './libraries/arguments.ts';
 import { doubleText } from './numbers.ts';
 import { newTable, type Run, Table, tableOf, type Value } from './values.ts';
 

@@ -14,12 +14,12 @@
  */
 import { Failure } from '../../common/reply.ts';
 import { globals } from './globals.ts';
-import { type Program, programOf } from './program.ts';
-import { FLAGS } from './registrar.ts';
+import { type Program, programOf } from './compiler/program.ts';
+import { FLAGS } from './libraries/registrar.ts';
 import { failureOf } from './replies.ts';
 import { sha1 } from './sha1.ts';
 import { type Ending, endingOf, listOfTexts, runOf, type Task } from './task.ts';
-import { SyntaxFaultError } from './tokens.ts';
+import { SyntaxFaultError } from './syntax/tokens.ts';
 import type { Chunk } from './values.ts';
 
 /** The compiler takes some 60 ms for such a text, and its server does nothing else meanwhile. */

@@ -3,7 +3,7 @@ import type { Reply } from '../../common/reply.ts';
 import { type Budget, Exhausted } from './budget.ts';
 import { textOf } from './operators.ts';
 import { failureOf, replyOf } from './replies.ts';
-import { strings } from './strings.ts';
+import { strings } from './libraries/strings.ts';
 import {
   type Chunk,
   first,

@@ -9,7 +9,7 @@
 import { EMPTY } from '../../common/empty.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import { textOf } from '../commands/errors.ts';
-import { isWord } from '../commands/word.ts';
+import { isWord } from '../commands/parse/word.ts';
 import type { Request } from '../protocol/request.ts';
 import { encodeCommand } from '../protocol/writer.ts';
 import { type Frame, frameIn, wordsOfFrame } from './frames.ts';

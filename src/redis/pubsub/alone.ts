@@ -1,7 +1,7 @@
 /** For a front desk that has no other server to tell anything. */
 import type { Clock } from '../../common/runner.ts';
 import { ScriptBook } from '../scripting/script-book.ts';
-import { Settings } from '../session/settings.ts';
+import { Settings } from '../session/config/settings.ts';
 import { PubSub } from './pubsub.ts';
 
 export const pubsubAlone = (clock: Pick<Clock, 'after'>): PubSub =>

@@ -22,7 +22,7 @@
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';
-import { KINDS, type Listening, type Message } from '../session/channels.ts';
+import { KINDS, type Listening, type Message } from './channels.ts';
 import { type Frame, type Item, itemOf, type NumberedItem, numberIn } from './frames.ts';
 import { Receipt } from './receipt.ts';
 import { RecentChannels } from './recent-channels.ts';

@@ -9,8 +9,8 @@
 import { Deque } from '../../common/deque.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
-import type { Message } from '../session/channels.ts';
-import type { Patient } from '../session/client-pause.ts';
+import type { Message } from './channels.ts';
+import type { Patient } from '../session/client/client-pause.ts';
 import type { PubSub } from './pubsub.ts';
 
 export interface Publisher extends Patient {

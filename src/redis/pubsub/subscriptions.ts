@@ -1,6 +1,6 @@
 /** How many subscribers each channel and pattern has at one server. Names have one character for each byte. */
 import { matchesExactly } from '../commands/glob.ts';
-import type { Listening } from '../session/channels.ts';
+import type { Listening } from './channels.ts';
 
 export class Subscriptions {
   readonly #counts: Record<Listening, Map<string, number>> = {

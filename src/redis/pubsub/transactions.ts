@@ -6,8 +6,8 @@ import { EMPTY } from '../../common/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 import { type CommandSpec, commandOf } from '../commands/registry.ts';
 import { isScript } from '../scripting/script-words.ts';
-import type { Message } from '../session/channels.ts';
-import { isOnKeys, type Queued, type Step } from '../session/transaction.ts';
+import type { Message } from './channels.ts';
+import { isOnKeys, type Queued, type Step } from '../session/transactions/transaction.ts';
 
 const EVAL = Buffer.from('EVAL');
 

@@ -9,7 +9,7 @@
 import { Failure } from '../../common/reply.ts';
 import { echoing } from '../commands/errors.ts';
 import { functionsIn, type LibraryFunction } from '../lua/library.ts';
-import { BAD_NAME, isName } from '../lua/registrar.ts';
+import { BAD_NAME, isName } from '../lua/libraries/registrar.ts';
 import { splitInline } from '../protocol/inline.ts';
 
 export interface Library {

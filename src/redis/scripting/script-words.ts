@@ -6,8 +6,8 @@ import { EMPTY } from '../../common/empty.ts';
 import { Failure } from '../../common/reply.ts';
 import { notAnInteger, textOf } from '../commands/errors.ts';
 import type { CommandSpec } from '../commands/registry.ts';
-import { integerOf } from '../commands/integer.ts';
-import { isWord } from '../commands/word.ts';
+import { integerOf } from '../commands/parse/integer.ts';
+import { isWord } from '../commands/parse/word.ts';
 
 export interface ScriptWords {
   readonly keys: readonly Buffer[];

@@ -4,7 +4,7 @@
  */
 import { type Address, formatAddress } from '../../common/address.ts';
 import { Pairs, type Reply } from '../../common/reply.ts';
-import { nodeIdOfGateway } from '../commands/node-id.ts';
+import { nodeIdOfGateway } from '../commands/cluster/node-id.ts';
 import type { Instance, Topology } from './topology.ts';
 
 /** Also numbers are strings here, in both versions of the protocol. */

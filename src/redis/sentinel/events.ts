@@ -5,7 +5,7 @@
  * follows those about replicas. node-redis does not hear `+switch-master` at all, so one about a replica always comes after it.
  */
 import { type Address, formatAddress } from '../../common/address.ts';
-import { nodeIdOfGateway } from '../commands/node-id.ts';
+import { nodeIdOfGateway } from '../commands/cluster/node-id.ts';
 import type { Instance, Topology } from './topology.ts';
 
 export type Event = readonly [channel: string, text: string];

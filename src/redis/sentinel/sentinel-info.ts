@@ -1,6 +1,6 @@
 /** INFO at the Sentinel port: the sections that a Sentinel of Redis has. */
 import { formatAddress } from '../../common/address.ts';
-import type { InfoField, InfoSection } from '../session/info.ts';
+import type { InfoField, InfoSection } from '../session/info/info.ts';
 import type { Topology } from './topology.ts';
 
 /** Libraries take a server for a master if it has a section `Replication`. */

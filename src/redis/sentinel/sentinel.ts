@@ -14,7 +14,7 @@ import { type Address, hostIn, plainHost } from '../../common/address.ts';
 import { EMPTY } from '../../common/empty.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
-import { nodeIdOfGateway } from '../commands/node-id.ts';
+import { nodeIdOfGateway } from '../commands/cluster/node-id.ts';
 import type { Guest } from '../users/accounts.ts';
 import { bulk, describeMaster, describeReplica, describeSentinel } from './descriptions.ts';
 import { type Event, eventsBetween } from './events.ts';

@@ -10,7 +10,7 @@ import { patternText } from '../users/user.ts';
 import { linesOf } from '../users/users.ts';
 import { checkCommand } from '../commands/check.ts';
 import { echoing, notAnInteger, textOf } from '../commands/errors.ts';
-import { integerOf } from '../commands/integer.ts';
+import { integerOf } from '../commands/parse/integer.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { EMPTY } from '../../common/empty.ts';
 import { Failure, OK, Pairs, type Reply, Simple } from '../../common/reply.ts';

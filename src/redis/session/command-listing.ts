@@ -12,7 +12,7 @@ import { type Facts, isNoKey, type KeySearch } from '../commands/facts.ts';
 import { matchesGlob } from '../commands/glob.ts';
 import { keyBytes } from '../../common/ids.ts';
 import { commandOf, commands, type CommandSpec, specIn, subcommandOf } from '../commands/registry.ts';
-import { isWord } from '../commands/word.ts';
+import { isWord } from '../commands/parse/word.ts';
 import type { SessionCommand } from './session.ts';
 
 const unknown = new Failure('ERR Invalid command specified');

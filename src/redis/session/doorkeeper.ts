@@ -7,16 +7,16 @@ import type { User } from '../users/rights.ts';
 import { SERVER } from '../users/user.ts';
 import { type Denial, denialOfAbsent, denialOfOurs } from '../users/permission.ts';
 import { hostIn } from '../../common/address.ts';
-import { carriedBy } from '../commands/carried.ts';
+import { carriedBy } from '../commands/piazza/carried.ts';
 import { checkCommand } from '../commands/check.ts';
 import { type CommandSpec, specIn } from '../commands/registry.ts';
-import { isWord } from '../commands/word.ts';
+import { isWord } from '../commands/parse/word.ts';
 import { Failure } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
-import { describe } from './client-line.ts';
-import type { Patient } from './client-pause.ts';
+import { describe } from './client/client-line.ts';
+import type { Patient } from './client/client-pause.ts';
 import type { Session, Standing } from './session.ts';
-import type { Transaction } from './transaction.ts';
+import type { Transaction } from './transactions/transaction.ts';
 
 interface Guest {
   readonly connection: Session & Patient;

@@ -7,7 +7,7 @@ import { Failure, Members, OK, Pairs, type Reply, Simple } from '../../common/re
 import { echoing, textOf } from '../commands/errors.ts';
 import { matchesGlob } from '../commands/glob.ts';
 import type { CommandSpec } from '../commands/registry.ts';
-import { isWord } from '../commands/word.ts';
+import { isWord } from '../commands/parse/word.ts';
 import type { LibraryFunction } from '../lua/library.ts';
 import {
   type Libraries,

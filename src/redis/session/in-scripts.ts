@@ -4,7 +4,7 @@ import { commands, type CommandSpec } from '../commands/registry.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import { isPublish, messageIn } from '../pubsub/transactions.ts';
 import { listCommands } from './command-listing.ts';
-import { pubsubReply } from './pubsub-command.ts';
+import { pubsubReply } from '../pubsub/pubsub-command.ts';
 import type { Surroundings } from './session.ts';
 import { info } from './session-commands.ts';
 

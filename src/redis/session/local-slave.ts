@@ -5,8 +5,8 @@ import type { CommandSpec } from '../commands/registry.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import type { Protocol } from '../protocol/writer.ts';
 import type { User } from '../users/rights.ts';
-import type { CommandFigures } from './command-figures.ts';
-import type { OwnerStep } from './transaction.ts';
+import type { CommandFigures } from './info/command-figures.ts';
+import type { OwnerStep } from './transactions/transaction.ts';
 
 /** What a connection must be able to do. Its answers are sent in the order of the commands. */
 export interface Answering {

@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../common/runner.ts';
 import { type Rest, takeInTurn } from '../scripting/rest.ts';
-import type { Patient } from './client-pause.ts';
+import type { Patient } from './client/client-pause.ts';
 
 export class RestingClients {
   readonly #rest: Rest;

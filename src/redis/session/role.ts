@@ -10,14 +10,14 @@ import type { PubSub } from '../pubsub/pubsub.ts';
 import type { Interpreter } from '../scripting/interpreter.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
 import type { Accounts } from '../users/accounts.ts';
-import type { Spectator } from './audience.ts';
+import type { Spectator } from '../pubsub/audience.ts';
 import type { BlockingClient } from '../blocking/blocking-command.ts';
-import type { CommandFigures } from './command-figures.ts';
-import type { InfoSection } from './info.ts';
-import type { Settings } from './settings.ts';
+import type { CommandFigures } from './info/command-figures.ts';
+import type { InfoSection } from './info/info.ts';
+import type { Settings } from './config/settings.ts';
 import type { Stoppable, StoppingClient } from './shutdown.ts';
 import type { Standalone } from './standalone.ts';
-import type { OwnerStep, Transaction } from './transaction.ts';
+import type { OwnerStep, Transaction } from './transactions/transaction.ts';
 
 export interface DeskConnection extends Spectator, BlockingClient, LinkConnection, StoppingClient {
   /** Whether the next command may be handled now: the connection has not ended and is not held back. */

@@ -2,7 +2,7 @@
 import { EMPTY } from '../../common/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
 import { textOf } from '../commands/errors.ts';
-import { isWord } from '../commands/word.ts';
+import { isWord } from '../commands/parse/word.ts';
 import type { SessionCommand } from './session.ts';
 
 export const script: SessionCommand = ([, word = EMPTY, ...more], _, { scripts }) => {

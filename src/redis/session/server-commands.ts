@@ -1,7 +1,7 @@
 /** TIME, ROLE and LATENCY. */
 import { EMPTY } from '../../common/empty.ts';
 import { type Reply, Simple } from '../../common/reply.ts';
-import { isWord } from '../commands/word.ts';
+import { isWord } from '../commands/parse/word.ts';
 import type { SessionCommand } from './session.ts';
 import { roleOf } from './standalone.ts';
 

@@ -9,14 +9,14 @@ import type { Reply } from '../../common/reply.ts';
 import type { Libraries } from '../scripting/libraries.ts';
 import type { ScriptBook } from '../scripting/script-book.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
-import type { Listener } from './channels.ts';
-import type { ClientPause } from './client-pause.ts';
-import type { CommandFigures } from './command-figures.ts';
-import type { InfoSection } from './info.ts';
-import type { Settings } from './settings.ts';
-import type { SlowLog } from './slow-log.ts';
+import type { Listener } from '../pubsub/channels.ts';
+import type { ClientPause } from './client/client-pause.ts';
+import type { CommandFigures } from './info/command-figures.ts';
+import type { InfoSection } from './info/info.ts';
+import type { Settings } from './config/settings.ts';
+import type { SlowLog } from './info/slow-log.ts';
 import type { Standalone } from './standalone.ts';
-import type { Tracking } from './tracking.ts';
+import type { Tracking } from './tracking/tracking.ts';
 import type { Waits } from '../blocking/blocked-clients.ts';
 
 /** The connection of a client, as far as commands can see and change it. */

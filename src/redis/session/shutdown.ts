@@ -7,7 +7,7 @@
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import { syntaxError, textOf } from '../commands/errors.ts';
-import type { Patient } from './client-pause.ts';
+import type { Patient } from './client/client-pause.ts';
 import type { Session } from './session.ts';
 
 export interface StoppingClient extends Patient, Pick<Session, 'user' | 'remoteAddress'> {

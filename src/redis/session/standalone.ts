@@ -5,7 +5,7 @@
  */
 import type { Address } from '../../common/address.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
-import type { InfoField, InfoSection } from './info.ts';
+import type { InfoField, InfoSection } from './info/info.ts';
 
 export interface Standalone {
   /** The port for clients at the owner's machine. Undefined if that is not known. */

@@ -9,7 +9,7 @@ import { EMPTY } from '../../common/empty.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { matchesExactly } from '../commands/glob.ts';
-import { elementScanOptionsOf } from '../commands/scan-options.ts';
+import { elementScanOptionsOf } from '../commands/parse/scan-options.ts';
 import type { Elements } from '../keyspace/elements.ts';
 import type { Part, Scan } from '../keyspace/pages/items.ts';
 

@@ -4,7 +4,7 @@ import { below, type Prng } from '../../common/prng.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure } from '../../common/reply.ts';
 import { notAnInteger } from '../commands/errors.ts';
-import { INTEGER_MAX, INTEGER_MIN, integerOf } from '../commands/integer.ts';
+import { INTEGER_MAX, INTEGER_MIN, integerOf } from '../commands/parse/integer.ts';
 import { bytesOfItem, type Listable } from './answer-part.ts';
 import { Gathering } from './gathering.ts';
 import type { Items } from '../keyspace/pages/items.ts';

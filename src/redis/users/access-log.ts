@@ -1,7 +1,7 @@
 /** What users were refused, for `ACL LOG`. The same refusal within a minute is counted and not repeated. */
 import { notAnInteger } from '../commands/errors.ts';
-import { integerOf } from '../commands/integer.ts';
-import { isWord } from '../commands/word.ts';
+import { integerOf } from '../commands/parse/integer.ts';
+import { isWord } from '../commands/parse/word.ts';
 import { Double, OK, Pairs, type Reply } from '../../common/reply.ts';
 
 export interface Refused {

@@ -4,7 +4,7 @@ import type { KeySearch } from '../commands/facts.ts';
 import { matchesExactly } from '../commands/glob.ts';
 import { type CommandSpec, nameOf, specIn } from '../commands/registry.ts';
 import { sortOptionsOf } from '../types/generic/sort-options.ts';
-import { isWord } from '../commands/word.ts';
+import { isWord } from '../commands/parse/word.ts';
 import { key } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { isAbsent } from './powers.ts';

@@ -11,7 +11,7 @@ import {
   type Reader,
   size,
   yesOrNo,
-} from '../../redis/session/setting-values.ts';
+} from '../../redis/session/config/setting-values.ts';
 import { isText } from './directives.ts';
 
 const text: Reader = (bytes) =>

@@ -4,8 +4,8 @@ import { resolve } from 'node:path';
 import type { Log } from '../../common/io/log.ts';
 import { clientsMaxOf, filesMax } from '../../redis/protocol/io/open-files.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
-import type { Settings } from '../../redis/session/settings.ts';
-import { idle } from '../../redis/session/settings-table.ts';
+import type { Settings } from '../../redis/session/config/settings.ts';
+import { idle } from '../../redis/session/config/settings-table.ts';
 import { redisNames, secretNames } from '../config/redis-settings.ts';
 import type { Setup } from '../config/setup.ts';
 

@@ -32,7 +32,7 @@ import {
 import { Sentinel } from '../../redis/sentinel/sentinel.ts';
 import { slaveTopologyOf } from '../../redis/sentinel/topology.ts';
 import type { UncertainCount } from '../../common/message/uncertain-count.ts';
-import { type InfoSection, infoSections } from '../../redis/session/info.ts';
+import { type InfoSection, infoSections } from '../../redis/session/info/info.ts';
 import { type ClusterSettings, isFounded, type View } from '../../common/view.ts';
 import { askTheGateway, SlaveCommands, type SlaveOptions } from '../serving/slave-commands.ts';
 import type { Fingerprint } from '../serving/transaction.ts';

@@ -1,5 +1,5 @@
 /** What INFO says about a slave, besides what it says about every process. */
-import { type InfoSection, keyspaceSection } from '../../redis/session/info.ts';
+import { type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
 import { now } from '../../common/io/clock.ts';
 import type { Keyspace } from '../../common/database-counts.ts';
 import { ownedKeys } from '../serving/scan.ts';

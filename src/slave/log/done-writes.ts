@@ -28,7 +28,7 @@
  *   3. An answer leaves the shelf only when the gateway never asks for it again: it has it, has begun anew, or has been
  *      silent for far longer than a client waits.
  */
-import { UNTIL_MS_MAX } from '../../redis/commands/once.ts';
+import { UNTIL_MS_MAX } from '../../redis/commands/piazza/once.ts';
 import { uncertain } from '../../common/fault.ts';
 import { ANSWER_BYTES_MAX, ANSWERS_MIN } from '../../common/kept-answers.ts';
 import { NO_LIST, OK, type Reply, Simple } from '../../common/reply.ts';

@@ -12,7 +12,7 @@ import type { SlaveId } from '../../common/ids.ts';
 import type { AdoptedConfiguration, FromSlave } from '../../common/message/control.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { Message } from '../../redis/session/channels.ts';
+import type { Message } from '../../redis/pubsub/channels.ts';
 import type {
   AckItem,
   AppendItem,

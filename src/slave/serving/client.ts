@@ -4,7 +4,7 @@ import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import type { Protocol } from '../../redis/protocol/writer.ts';
 import type { Finish } from '../../redis/session/front-desk.ts';
 import type { Answering } from '../../redis/session/local-slave.ts';
-import { Transaction } from '../../redis/session/transaction.ts';
+import { Transaction } from '../../redis/session/transactions/transaction.ts';
 import type { User } from '../../redis/users/rights.ts';
 import { SERVER } from '../../redis/users/user.ts';
 import type { LinkLane, LinkOrder, Ordered } from './link-order.ts';

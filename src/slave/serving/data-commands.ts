@@ -19,7 +19,7 @@ import { textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { refusalWithoutKeys } from '../../redis/commands/run.ts';
 import { afterReceipt, Receipt } from '../../redis/pubsub/receipt.ts';
 import { ANYWHERE } from '../../redis/scripting/calls.ts';
-import type { Message } from '../../redis/session/channels.ts';
+import type { Message } from '../../redis/pubsub/channels.ts';
 import type { Beginning } from '../../redis/scripting/interpreter.ts';
 import type { Answering } from '../../redis/session/local-slave.ts';
 import type { Finish } from '../../redis/session/front-desk.ts';

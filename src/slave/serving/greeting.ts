@@ -1,7 +1,7 @@
 /** What a server of the cluster says first on a connection, so that the slave knows what the connection is for. */
 import { Failure } from '../../common/reply.ts';
 import { textOf } from '../../redis/commands/errors.ts';
-import { isWord } from '../../redis/commands/word.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
 import type { WriterId } from '../log/account-lines.ts';
 import type { Sender } from './link-order.ts';
 

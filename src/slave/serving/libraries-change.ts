@@ -1,7 +1,7 @@
 /** FUNCTION LOAD, DELETE, FLUSH and RESTORE at a slave: the coordination server does them (L9). */
 import { Failure } from '../../common/reply.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
-import { clientNameOf } from '../../redis/session/client-line.ts';
+import { clientNameOf } from '../../redis/session/client/client-line.ts';
 import type { DeskConnection } from '../../redis/session/front-desk.ts';
 import { librariesOrderIn } from '../../redis/session/functions.ts';
 

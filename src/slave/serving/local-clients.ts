@@ -1,6 +1,6 @@
 /** Clients of the gateway in this process, whose commands come without a connection. They are treated like the slave's own. */
 import { partition } from '../../common/ids.ts';
-import type { CommandFigures } from '../../redis/session/command-figures.ts';
+import type { CommandFigures } from '../../redis/session/info/command-figures.ts';
 import type { Answering, LocalClient, LocalReads, LocalSlave } from '../../redis/session/local-slave.ts';
 import { isAuthority } from '../replication/replica.ts';
 import { mayReadHere } from './authority.ts';

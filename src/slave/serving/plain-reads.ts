@@ -15,7 +15,7 @@ import { commands } from '../../redis/commands/registry.ts';
 import { EMPTY } from '../../common/empty.ts';
 import type { Key, Slot } from '../../common/ids.ts';
 import type { Input, Output } from '../../common/wire/in-place.ts';
-import { type CommandFigures, placeOf } from '../../redis/session/command-figures.ts';
+import { type CommandFigures, placeOf } from '../../redis/session/info/command-figures.ts';
 import { putBytes } from '../../common/short-copy.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
 import { FOREVER, type Instant, instant } from '../../common/time.ts';

@@ -3,8 +3,8 @@ import type { Reply } from '../../common/reply.ts';
 import { wrongArity } from '../../redis/commands/errors.ts';
 import { encodeReply } from '../../redis/protocol/writer.ts';
 import type { PubSub } from '../../redis/pubsub/pubsub.ts';
-import type { Listener, Message } from '../../redis/session/channels.ts';
-import { messageOf, weightOf, wordsOf } from '../../redis/session/relayed.ts';
+import type { Listener, Message } from '../../redis/pubsub/channels.ts';
+import { messageOf, weightOf, wordsOf } from '../../redis/pubsub/relayed.ts';
 
 export class Relays {
   /** With whether the gateway is of the release before. */

@@ -9,7 +9,7 @@
  * meets an expired key removes the key first, so that it can never reappear (W4).
  */
 import { Draft } from '../../redis/keyspace/draft.ts';
-import type { Message } from '../../redis/session/channels.ts';
+import type { Message } from '../../redis/pubsub/channels.ts';
 import { fault, refusalIn } from '../../common/fault.ts';
 import { invariant } from '../../common/invariant.ts';
 import { type Failure, OK, type Reply } from '../../common/reply.ts';

@@ -24,16 +24,16 @@
  * It does not know who may answer for a partition.
  */
 import { checkCommand } from '../../redis/commands/check.ts';
-import { tellsOwners, viewCommand } from '../../redis/commands/cluster-commands.ts';
+import { tellsOwners, viewCommand } from '../../redis/commands/cluster/cluster-commands.ts';
 import { databasesOf, hasEarlier } from '../../redis/commands/database.ts';
 import { flushRefusal, isFlush } from '../../redis/types/generic/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../../redis/commands/errand.ts';
 import { noView, textOf } from '../../redis/commands/errors.ts';
-import { partitionIn } from '../../redis/commands/place-words.ts';
+import { partitionIn } from '../../redis/commands/parse/place-words.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
-import { numberedWriteIn } from '../../redis/commands/once.ts';
-import { tracedSpecOf } from '../../redis/commands/traced.ts';
-import { isWord } from '../../redis/commands/word.ts';
+import { numberedWriteIn } from '../../redis/commands/piazza/once.ts';
+import { tracedSpecOf } from '../../redis/commands/piazza/traced.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
 import { EMPTY } from '../../common/empty.ts';
 import { fault } from '../../common/fault.ts';
 import { SERVER } from '../../redis/users/user.ts';
@@ -53,8 +53,8 @@ import {
   type RoleCommands,
 } from '../../redis/session/front-desk.ts';
 import type { Answering } from '../../redis/session/local-slave.ts';
-import { wordsOfChanges } from '../../redis/session/relayed.ts';
-import type { OwnerStep } from '../../redis/session/transaction.ts';
+import { wordsOfChanges } from '../../redis/pubsub/relayed.ts';
+import type { OwnerStep } from '../../redis/session/transactions/transaction.ts';
 import { slotsOf } from '../../common/slot.ts';
 import type { Instant } from '../../common/time.ts';
 import { readableOf } from '../control/registration.ts';

@@ -5,7 +5,7 @@
  * A watched key is unchanged if it still holds the same value. (In Redis it is also changed if somebody writes the same
  * value again.)
  */
-import type { Queued } from '../../redis/session/transaction.ts';
+import type { Queued } from '../../redis/session/transactions/transaction.ts';
 import type { Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';

@@ -6,10 +6,10 @@
  */
 import { runOf } from '../../redis/commands/registry.ts';
 import { isScript } from '../../redis/scripting/script-words.ts';
-import { piecesOf } from '../../redis/session/packed-commands.ts';
-import { executeOf } from '../../redis/session/transact-words.ts';
+import { piecesOf } from '../../redis/session/transactions/packed-commands.ts';
+import { executeOf } from '../../redis/session/transactions/transact-words.ts';
 import type { Finish } from '../../redis/session/front-desk.ts';
-import type { OwnerStep, Queued } from '../../redis/session/transaction.ts';
+import type { OwnerStep, Queued } from '../../redis/session/transactions/transaction.ts';
 import { key, keyIn, type Slot } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';

@@ -1,8 +1,8 @@
 /** What gateways ask of whole partitions: `PIAZZA SCANPART`, `KEYSPART` and `DATABASES` (`slave-commands.ts`). */
 import { textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
-import { partitionIn, slotIn } from '../../redis/commands/place-words.ts';
-import { isWord } from '../../redis/commands/word.ts';
+import { partitionIn, slotIn } from '../../redis/commands/parse/place-words.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
 import { EMPTY } from '../../common/empty.ts';
 import { key, type Partition } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';

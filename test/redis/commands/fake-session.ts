@@ -3,16 +3,16 @@ import { openUsers } from '../../../src/redis/users/users.ts';
 import { interpreter, openAccounts } from '../../support/desk-options.ts';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import type { Standing } from '../../../src/redis/session/session.ts';
-import { ClientPause } from '../../../src/redis/session/client-pause.ts';
+import { ClientPause } from '../../../src/redis/session/client/client-pause.ts';
 import {
   type Session,
   sessionCommandOf,
   type Surroundings,
 } from '../../../src/redis/session/session-commands.ts';
-import { CommandFigures } from '../../../src/redis/session/command-figures.ts';
-import { Settings } from '../../../src/redis/session/settings.ts';
-import { SlowLog } from '../../../src/redis/session/slow-log.ts';
-import { Tracking } from '../../../src/redis/session/tracking.ts';
+import { CommandFigures } from '../../../src/redis/session/info/command-figures.ts';
+import { Settings } from '../../../src/redis/session/config/settings.ts';
+import { SlowLog } from '../../../src/redis/session/info/slow-log.ts';
+import { Tracking } from '../../../src/redis/session/tracking/tracking.ts';
 import { Waits } from '../../../src/redis/blocking/blocked-clients.ts';
 import { noLibraries } from '../../../src/redis/scripting/libraries.ts';
 import { ScriptBook } from '../../../src/redis/scripting/script-book.ts';

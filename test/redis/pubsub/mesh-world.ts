@@ -6,8 +6,8 @@ import { type Frame, frameIn, wordsOfFrame } from '../../../src/redis/pubsub/fra
 import { type Link, TICK_MS } from '../../../src/redis/pubsub/mesh.ts';
 import { PubSub } from '../../../src/redis/pubsub/pubsub.ts';
 import { ScriptBook } from '../../../src/redis/scripting/script-book.ts';
-import { Audience, type Spectator } from '../../../src/redis/session/audience.ts';
-import { Settings } from '../../../src/redis/session/settings.ts';
+import { Audience, type Spectator } from '../../../src/redis/pubsub/audience.ts';
+import { Settings } from '../../../src/redis/session/config/settings.ts';
 import { fakeSession } from '../commands/fake-session.ts';
 
 export function surely<T>(value: T | undefined): T {

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
 import { FrontDesk } from '../../../src/redis/session/front-desk.ts';
-import { Transaction } from '../../../src/redis/session/transaction.ts';
+import { Transaction } from '../../../src/redis/session/transactions/transaction.ts';
 import { DeskClient } from '../../support/desk-client.ts';
 import { deskOptionsOf } from '../../support/desk-options.ts';
 import { HandClock } from '../../support/hand-clock.ts';

@@ -13,7 +13,7 @@ import {
 } from '../../../src/redis/session/front-desk.ts';
 import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
 import { librariesFrom } from '../../../src/redis/scripting/libraries.ts';
-import { type OwnerStep, Transaction } from '../../../src/redis/session/transaction.ts';
+import { type OwnerStep, Transaction } from '../../../src/redis/session/transactions/transaction.ts';
 import { DeskClient } from '../../support/desk-client.ts';
 import { deskOptionsOf, interpreter } from '../../support/desk-options.ts';
 import { HandClock } from '../../support/hand-clock.ts';

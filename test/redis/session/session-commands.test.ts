@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { commands } from '../../../src/redis/commands/registry.ts';
 import { sessionCommandOf } from '../../../src/redis/session/session-commands.ts';
-import { CommandFigures } from '../../../src/redis/session/command-figures.ts';
+import { CommandFigures } from '../../../src/redis/session/info/command-figures.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { fakeSession, surroundingsOf, wireOf } from '../commands/fake-session.ts';
 

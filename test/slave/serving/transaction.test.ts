@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { checkCommand } from '../../../src/redis/commands/check.ts';
-import type { Queued } from '../../../src/redis/session/transaction.ts';
+import type { Queued } from '../../../src/redis/session/transactions/transaction.ts';
 import { key } from '../../../src/common/ids.ts';
 import { Failure, NO_LIST } from '../../../src/common/reply.ts';
 import { replyTooLarge } from '../../../src/redis/commands/reply-size.ts';

@@ -6,7 +6,7 @@ import { createClient } from 'redis';
 
 import { epoch, type Partition, partition, type SlaveId, slaveId, storeId } from '../../../src/common/ids.ts';
 import { type RespServer, serveResp } from '../../../src/redis/protocol/io/server.ts';
-import { Settings } from '../../../src/redis/session/settings.ts';
+import { Settings } from '../../../src/redis/session/config/settings.ts';
 import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import type { SlaveRecord, View } from '../../../src/common/view.ts';

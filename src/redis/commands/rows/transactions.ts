@@ -1,5 +1,5 @@
 /**
- * MULTI, EXEC, WATCH and their relatives. They are run by `session/transaction.ts` and by the server that has the data.
+ * MULTI, EXEC, WATCH and their relatives. They are run by `session/transactions/transaction.ts` and by the server that has the data.
  */
 import { command, type Row } from '../row.ts';
 

@@ -25,7 +25,7 @@ import type { User } from '../../users/rights.ts';
 import { EMPTY } from '../../../common/empty.ts';
 import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
-import type { CommandFigures } from '../../session/command-figures.ts';
+import type { CommandFigures } from '../../session/info/command-figures.ts';
 import { AnswerQueue, silent, type Ticket, unheard } from '../answer-queue.ts';
 import type { Holder } from '../holdings.ts';
 import { Intake } from '../../../common/wire/intake.ts';

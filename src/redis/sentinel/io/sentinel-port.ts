@@ -10,7 +10,7 @@ import {
   type RespServerOptions,
   serveResp,
 } from '../../protocol/io/server.ts';
-import { infoSections } from '../../session/info.ts';
+import { infoSections } from '../../session/info/info.ts';
 import { ProcessInfo } from '../../session/io/process-info.ts';
 import { Accounts } from '../../users/accounts.ts';
 import { passwords } from '../../users/io/passwords.ts';

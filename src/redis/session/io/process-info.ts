@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { arch, release, totalmem, type } from 'node:os';
 
-import type { ProcessFacts, Traffic } from '../info.ts';
+import type { ProcessFacts, Traffic } from '../info/info.ts';
 import { now, wallNow } from '../../../common/io/clock.ts';
 import type { RespServer } from '../../protocol/io/server.ts';
 

@@ -10,7 +10,7 @@ import { below } from '../../../common/prng.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotOf } from '../../../common/slot.ts';
 import { matchesExactly } from '../../commands/glob.ts';
-import { scanOptionsOf } from '../../commands/scan-options.ts';
+import { scanOptionsOf } from '../../commands/parse/scan-options.ts';
 import { argument, type Data, isPast, type Read } from '../../keyspace/draft.ts';
 import { type AllKeys, type Entry, typeOf } from '../../keyspace/entry.ts';
 import { TOO_MANY_KEYS } from '../../keyspace/refusal.ts';

@@ -8,10 +8,10 @@ import { isLacking } from '../../../common/dump/values/types.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError, tooLarge } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/integer.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Entry, NEVER, type Read, type Write } from '../../keyspace/draft.ts';
 import { anyInstantOf, FORMS } from './expiry-time.ts';
 

@@ -9,7 +9,7 @@
  */
 import { type Failure } from '../../../common/reply.ts';
 import { invalidExpire, notAnInteger } from '../../commands/errors.ts';
-import { type Integer, INTEGER_MAX, INTEGER_MIN, integerOf } from '../../commands/integer.ts';
+import { type Integer, INTEGER_MAX, INTEGER_MIN, integerOf } from '../../commands/parse/integer.ts';
 import { NEVER, type Time } from '../../keyspace/draft.ts';
 
 export interface TimeForm {

@@ -7,7 +7,7 @@ import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { WRITTEN_BYTES_MAX } from '../../commands/limits.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import type { Draft, Write } from '../../keyspace/draft.ts';
 import type { AllKeys } from '../../keyspace/entry.ts';
 import { TOO_MANY_KEYS, TOO_MUCH } from '../../keyspace/refusal.ts';

@@ -7,7 +7,7 @@ import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { databaseFrom, DATABASES_PRESET } from '../../commands/database.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Draft, type Write } from '../../keyspace/draft.ts';
 
 const noSuchKey = new Failure('ERR no such key');

@@ -7,8 +7,8 @@
 import { EMPTY } from '../../../common/empty.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/integer.ts';
-import { isWord } from '../../commands/word.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
+import { isWord } from '../../commands/parse/word.ts';
 
 export interface SortOptions {
   /** The pattern of `BY`. Undefined: elements are sorted by themselves. */

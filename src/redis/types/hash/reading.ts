@@ -4,7 +4,7 @@ import { Failure, Pairs, Rows } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { repliesTo } from '../../commands/reply-size.ts';
 import { read, type Row } from '../../commands/row.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Data, type Read } from '../../keyspace/draft.ts';
 import { listed } from '../answer-part.ts';
 import { scanOf } from '../element-scan.ts';

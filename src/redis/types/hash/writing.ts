@@ -2,7 +2,7 @@
 import { key } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { notAFloat, notAnInteger, sumNotFinite, sumOverflows, wrongArity } from '../../commands/errors.ts';
-import { add, integerOf } from '../../commands/integer.ts';
+import { add, integerOf } from '../../commands/parse/integer.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument, type Draft, type Write } from '../../keyspace/draft.ts';
 import { addLongDoubles, formatLongDouble, longDoubleOf, ZERO } from '../string/long-double.ts';

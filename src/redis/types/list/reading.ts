@@ -2,9 +2,9 @@
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/integer.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row } from '../../commands/row.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { countOf } from '../count.ts';
 import { argument, type Data, type Read } from '../../keyspace/draft.ts';
 import { boundsOf } from '../../keyspace/pages/items.ts';

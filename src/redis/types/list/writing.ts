@@ -2,9 +2,9 @@
 import { key } from '../../../common/ids.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/integer.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
 import { type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Draft, type Write } from '../../keyspace/draft.ts';
 import { type End, List } from './list.ts';
 import { endsOf } from './reading.ts';

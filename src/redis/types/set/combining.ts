@@ -3,7 +3,7 @@ import { key } from '../../../common/ids.ts';
 import { Failure, Members } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { countOf, noKeys } from '../count.ts';
 import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
 import { Distinct } from '../distinct.ts';

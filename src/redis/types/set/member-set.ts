@@ -1,6 +1,6 @@
 /** A set as commands see it. In a record its members are in the order in which they came. */
 import type { Collection } from '../../../common/collection.ts';
-import { integerOf } from '../../commands/integer.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';

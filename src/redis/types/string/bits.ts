@@ -7,10 +7,10 @@ import { EMPTY } from '../../../common/empty.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
-import { type Integer, integerOf } from '../../commands/integer.ts';
+import { type Integer, integerOf } from '../../commands/parse/integer.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Read, type Write } from '../../keyspace/draft.ts';
 
 const badOffset = new Failure('ERR bit offset is not an integer or out of range');

@@ -11,10 +11,10 @@ import { EMPTY } from '../../../common/empty.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, Pairs, type Reply } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/integer.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row } from '../../commands/row.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Read } from '../../keyspace/draft.ts';
 
 /**

@@ -6,7 +6,7 @@
 import { key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { notAFloat, notAnInteger, sumNotFinite, sumOverflows } from '../../commands/errors.ts';
-import { add, type Integer, integerOf, negate } from '../../commands/integer.ts';
+import { add, type Integer, integerOf, negate } from '../../commands/parse/integer.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { addLongDoubles, formatLongDouble, longDoubleOf, ZERO } from './long-double.ts';
 import { argument, type Draft, type Write } from '../../keyspace/draft.ts';

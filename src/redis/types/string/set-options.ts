@@ -6,7 +6,7 @@
  */
 import { type Failure } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { type FormName, FORMS, type TimeForm } from '../generic/expiry-time.ts';
 
 export interface Options {

@@ -8,7 +8,7 @@ import { EMPTY } from '../../../common/empty.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, tooLarge } from '../../commands/errors.ts';
-import { type Integer, integerOf } from '../../commands/integer.ts';
+import { type Integer, integerOf } from '../../commands/parse/integer.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Read, type Write } from '../../keyspace/draft.ts';

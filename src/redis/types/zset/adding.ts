@@ -1,10 +1,10 @@
 /** ZADD and ZINCRBY. */
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import { doubleOf } from '../../commands/double.ts';
+import { doubleOf } from '../../commands/parse/double.ts';
 import { notAFloat, syntaxError } from '../../commands/errors.ts';
 import { type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Draft, type Write } from '../../keyspace/draft.ts';
 import { scoreAnswer, setOf } from './answers.ts';
 import type { Scored } from './sorted-set.ts';

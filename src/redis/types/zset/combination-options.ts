@@ -1,10 +1,10 @@
 /** The options of ZUNION and its relatives: `[WEIGHTS weight …] [AGGREGATE SUM | MIN | MAX] [WITHSCORES] [LIMIT limit]`. */
 import { EMPTY } from '../../../common/empty.ts';
 import { Failure } from '../../../common/reply.ts';
-import { doubleOf } from '../../commands/double.ts';
+import { doubleOf } from '../../commands/parse/double.ts';
 import { syntaxError } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/integer.ts';
-import { isWord } from '../../commands/word.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { type Aggregate, greatest, least, sum } from './combination.ts';
 
 const notAWeight = new Failure('ERR weight value is not a float');

@@ -4,7 +4,7 @@
 import { key, type Key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/integer.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
 import { typeOf } from '../../keyspace/entry.ts';

@@ -4,9 +4,9 @@
  * An end lies between two members. Of which side an equal one is, `(` says.
  */
 import { Failure } from '../../../common/reply.ts';
-import { endOf } from '../../commands/double.ts';
+import { endOf } from '../../commands/parse/double.ts';
 import { notAnInteger } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/integer.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
 import { type Items, boundsOf } from '../../keyspace/pages/items.ts';
 import { countOf, type Scored, type SortedSet } from './sorted-set.ts';
 

@@ -3,7 +3,7 @@ import { Failure } from '../../../common/reply.ts';
 import { doubleText } from '../../lua/numbers.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { read, type Row } from '../../commands/row.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Read } from '../../keyspace/draft.ts';
 import { scanOf } from '../element-scan.ts';
 import { chosenFrom, fitsTwice, oneOf, outOfRange, wantedOf } from '../random-choice.ts';

@@ -2,9 +2,9 @@
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
-import { type Integer, integerOf } from '../../commands/integer.ts';
+import { type Integer, integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/word.ts';
+import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
 import { answerOf } from './answers.ts';
 import { listed } from '../answer-part.ts';

@@ -1,0 +1,295 @@
+/**
+ * CLUSTER: the view in the form that Redis Cluster gives it, so that cluster-aware clients work.
+ *
+ * Client libraries assume that an address belongs either to an owner or to a copy, never to both. So each slave appears
+ * as two nodes, one at `port` and one at `readPort`:
+ *
+ *     SLOTS, SHARDS   0–8191: s1 owns it, s2 copies it     ─► s1:port │ s2:readPort, s1:readPort
+ *     NODES           s1 owns 0–8191                       ─► master s1:port 0-8191 │ slave s1:readPort, of s1:port
+ *
+ * The owner's second port is listed for reads, too, and takes the place of a copy that is missing. With the owner among the
+ * nodes that libraries know, one of them can always answer, and all ranges have the same number of nodes:
+ *
+ *     ioredis     asks a copy that answers MOVED again, up to 16 times, until its table of slots is new
+ *     phpredis    takes the copies of an owner's first range for those of all its ranges
+ *     redis-py    has one counter for all ranges of an owner, and raises an error where a list is shorter
+ *
+ * In NODES, a replica has a single master, and clients read all of the master's slots from it. So the second port of a
+ * slave is listed as a replica of its first port: only its own slots can all be read there for certain. A slave of an
+ * earlier version has no second port, so its copies are read at the first.
+ *
+ * A gateway appears only in its own reply to NODES. It owns no slot, so no client is ever redirected to it.
+ */
+import { addTo } from '../../../common/add-to.ts';
+import { EMPTY } from '../../../common/empty.ts';
+import { key, type SlaveId, type Slot, SLOTS } from '../../../common/ids.ts';
+import { Failure, Pairs, type Reply, Simple } from '../../../common/reply.ts';
+import { copiesWith } from '../../../common/replication.ts';
+import { slotOf } from '../../../common/slot.ts';
+import type { SlaveRecord, View } from '../../../common/view.ts';
+import { ownedSpansOf, type Range, rangesOf, slotCountsOf, type SlotSpan } from './cluster-ranges.ts';
+import { notAnInteger } from '../errors.ts';
+import { integerOf } from '../parse/integer.ts';
+import { keyRangeCommand } from './key-ranges.ts';
+import { nodeIdOfGateway, nodeIdOfReads, nodeIdOfSlave } from './node-id.ts';
+import type { CommandSpec } from '../registry.ts';
+
+/** The node that answers the command. NODES marks it with `myself`. */
+export type Answerer =
+  /** `isForReads`: the command came in at the port for reads, which clients take for a node of its own. */
+  | { readonly kind: 'slave'; readonly id: SlaveId; readonly isForReads?: boolean }
+  | { readonly kind: 'gateway'; readonly host: string; readonly port: number; readonly peerPort: number };
+
+export interface ClusterFacts {
+  readonly view: View;
+  readonly answerer: Answerer;
+  /** The reply to COUNTKEYSINSLOT: the number of keys that the answering node holds, as in Redis. */
+  countKeysInSlot(slot: Slot): Reply;
+}
+
+const badSlot = new Failure('ERR Invalid slot');
+
+/** Answers a command of kind `cluster` that has passed `checkCommand`. */
+export const viewCommand = (spec: CommandSpec, args: readonly Buffer[], facts: ClusterFacts): Reply =>
+  answers[spec.name]?.(args, facts) ?? keyRangeCommand(spec, facts.view);
+
+const OWNERS_TOLD: ReadonlySet<string> = new Set(['slots', 'shards', 'nodes', 'info']);
+
+/**
+ * Whether the reply names owners, or says that the cluster is well. A node that is cut off from the others must not
+ * give it.
+ */
+export const tellsOwners = ({ name }: CommandSpec, [, subcommand = EMPTY]: readonly Buffer[]): boolean =>
+  name === 'cluster'
+    ? OWNERS_TOLD.has(subcommand.toString('latin1').toLowerCase())
+    : name === 'keyrange' || name === 'keyrange_read';
+
+/**
+ * The reply to WAIT, at once: the copies that surely have each acknowledged write, whatever its partition. More may have
+ * it where a majority is enough, but only the owner could know that.
+ */
+function copiesOf([, wanted = EMPTY, patience = EMPTY]: readonly Buffer[], { view }: ClusterFacts): Reply {
+  const [copies, timeout] = [integerOf(wanted), integerOf(patience)];
+  if (copies === undefined || timeout === undefined) return notAnInteger;
+  if (timeout < 0) return badTimeout;
+  const members = view.configurations.flatMap(({ epoch, members: all }) => (epoch > 0 ? [all.length] : []));
+  return members.length === 0 ? 0 : copiesWith(view.settings.replication, Math.min(...members));
+}
+
+const answers: Readonly<Record<string, typeof copiesOf>> = { cluster: clusterCommand, wait: copiesOf };
+
+const badTimeout = new Failure('ERR timeout is negative');
+
+/** Answers a CLUSTER command that has passed `checkCommand`. */
+export function clusterCommand(args: readonly Buffer[], facts: ClusterFacts): Reply {
+  const [, subcommand = EMPTY, argument = EMPTY] = args;
+  switch (subcommand.toString('latin1').toLowerCase()) {
+    case 'slots':
+      return slots(facts.view);
+    case 'shards':
+      return shards(facts.view);
+    case 'nodes':
+      return Buffer.from(nodes(facts));
+    case 'info':
+      return Buffer.from(info(facts));
+    case 'keyslot':
+      return slotOf(key(argument));
+    case 'myid':
+      return Buffer.from(myId(facts.answerer));
+    case 'countkeysinslot':
+      return countKeysInSlot(argument, facts);
+    default:
+      return help;
+  }
+}
+
+function myId(answerer: Answerer): string {
+  if (answerer.kind === 'gateway') return nodeIdOfGateway(answerer.host, answerer.port);
+  return answerer.isForReads === true ? nodeIdOfReads(answerer.id) : nodeIdOfSlave(answerer.id);
+}
+
+function countKeysInSlot(argument: Buffer, facts: ClusterFacts): Reply {
+  const slot = integerOf(argument);
+  if (slot === undefined) return notAnInteger;
+  // Whole numbers in this range are slots.
+  return slot >= 0 && slot < SLOTS ? facts.countKeysInSlot(slot as Slot) : badSlot;
+}
+
+/**
+ * All lists of nodes must have the same length. redis-py goes through the nodes of an owner with a single counter for
+ * all of its ranges, and would run past the end of a shorter list. So the last node is repeated where copies are
+ * missing.
+ */
+function slots(view: View): Reply {
+  const ranges = rangesOf(view);
+  const lists = ranges.map((range) => livingNodesOf(view, range));
+  const longest = lists.reduce((most, { length }) => Math.max(most, length), 0);
+  return ranges.map(({ first, last }, index) => {
+    const nodes = lists[index] ?? [];
+    const missing = nodes
+      .slice(-1)
+      .flatMap((node) => Array.from({ length: longest - nodes.length }, () => node));
+    return [first, last, ...[...nodes, ...missing].map(slotNode)];
+  });
+}
+
+/** As in Redis, a dead owner is listed until there is a new one; a dead copy is not. */
+const livingNodesOf = (view: View, range: Range): readonly ClientNode[] =>
+  nodesOf(view, range).filter(({ role, record }) => role === 'master' || record.stage !== 'dead');
+
+/** A slave at one of its two ports, which is a node to clients. */
+interface ClientNode {
+  readonly record: SlaveRecord;
+  readonly role: 'master' | 'replica';
+  readonly id: string;
+  readonly port: number;
+}
+
+const masterOf = (record: SlaveRecord): ClientNode => ({
+  ...{ record, role: 'master', id: nodeIdOfSlave(record.id), port: record.port },
+});
+
+/** Undefined if the slave has no port for reads. */
+const readNodeOf = (record: SlaveRecord): ClientNode | undefined =>
+  record.readPort === undefined
+    ? undefined
+    : { record, role: 'replica', id: nodeIdOfReads(record.id), port: record.readPort };
+
+/** The node for reads from a copy that has no port for reads. */
+const firstPortOf = (record: SlaveRecord): ClientNode => ({ ...masterOf(record), role: 'replica' });
+
+/**
+ * The owner, then the nodes for reads: the copies and, last, the owner. Slaves that are not in the view are left out,
+ * since their addresses are unknown.
+ */
+function nodesOf(view: View, { slaves }: Range): readonly ClientNode[] {
+  const [owner, ...copies] = slaves.map((id) => view.slaves.get(id));
+  const readers = copies.map((copy) => copy && (readNodeOf(copy) ?? firstPortOf(copy)));
+  const nodes = [owner && masterOf(owner), ...readers, owner && readNodeOf(owner)];
+  return nodes.filter((node) => node !== undefined);
+}
+
+/** The last element is the list of metadata that Redis 7 added; it is empty. */
+const slotNode = ({ record, id, port }: ClientNode): Reply => [
+  Buffer.from(record.host),
+  port,
+  Buffer.from(id),
+  [],
+];
+
+/** A shard consists of all ranges that have the same members in the same order. */
+function shards(view: View): Reply {
+  const found = new Map<string, Range[]>();
+  for (const range of rangesOf(view)) {
+    const members = range.slaves.join(' ');
+    addTo(found, members, range);
+  }
+  return Array.from(found.values(), (ranges) => shard(view, ranges));
+}
+
+function shard(view: View, ranges: readonly Range[]): Reply {
+  const [first] = ranges;
+  return new Pairs([
+    ['slots', ranges.flatMap((range) => [range.first, range.last])],
+    ['nodes', first ? nodesOf(view, first).map(shardNode) : []],
+  ]);
+}
+
+const shardNode = ({ record, role, id, port }: ClientNode): Reply =>
+  new Pairs([
+    ['id', Buffer.from(id)],
+    ['port', port],
+    ['ip', Buffer.from(record.host)],
+    ['endpoint', Buffer.from(record.host)],
+    ['role', Buffer.from(role)],
+    ['replication-offset', 0],
+    ['health', Buffer.from(healthOf(record))],
+  ]);
+
+function healthOf({ stage }: SlaveRecord): string {
+  if (stage === 'dead') return 'fail';
+  return stage === 'joining' ? 'loading' : 'online';
+}
+
+function nodes({ view, answerer }: ClusterFacts): string {
+  const owned = ownedSpansOf(view);
+  const lines = clientNodesOf(view).map((node) => {
+    const spans = node.role === 'master' ? (owned.get(node.record.id) ?? []).map(spanText) : [];
+    return [nodeLine(view, node, myId(answerer)), ...spans].join(' ');
+  });
+  return [...gatewayLine(view, answerer), ...lines].map((line) => `${line}\n`).join('');
+}
+
+const clientNodesOf = (view: View): readonly ClientNode[] =>
+  [...view.slaves.values()]
+    .flatMap((record) => [masterOf(record), readNodeOf(record)])
+    .filter((node) => node !== undefined);
+
+function nodeLine(view: View, { record, role, id, port }: ClientNode, mine: string): string {
+  const myself = id === mine ? 'myself,' : '';
+  const flags = `${myself}${role === 'master' ? 'master' : 'slave'}${troubleOf(record)}`;
+  const master = role === 'master' ? '-' : nodeIdOfSlave(record.id);
+  const link = record.stage === 'dead' ? 'disconnected' : 'connected';
+  const address = `${record.host}:${port}@${record.peerPort}`;
+  return [id, address, flags, master, 0, 0, epochOf(view, record.id), link].join(' ');
+}
+
+function gatewayLine(view: View, answerer: Answerer): readonly string[] {
+  if (answerer.kind !== 'gateway') return [];
+  const { host, port, peerPort } = answerer;
+  return [`${myId(answerer)} ${host}:${port}@${peerPort} myself,master - 0 0 ${view.epoch} connected`];
+}
+
+/** `fail?` and `fail` are the words of Redis for "perhaps dead" and "dead". */
+function troubleOf({ stage }: SlaveRecord): string {
+  if (stage === 'dead') return ',fail';
+  return stage === 'suspect' ? ',fail?' : '';
+}
+
+const spanText = ({ first, last }: SlotSpan): string => (first === last ? `${first}` : `${first}-${last}`);
+
+/** The epoch of the newest configuration in which this slave is the owner; 0 if it owns nothing. */
+const epochOf = (view: View, id: SlaveId): number =>
+  view.configurations.reduce(
+    (newest, { epoch, members }) => (members[0]?.slave === id ? Math.max(newest, epoch) : newest),
+    0,
+  );
+
+function info({ view, answerer }: ClusterFacts): string {
+  const counts = slotCountsOf(view);
+  const gateways = answerer.kind === 'gateway' ? 1 : 0;
+  const fields: readonly (readonly [string, string | number])[] = [
+    ['cluster_state', counts.ok + counts.suspect === SLOTS ? 'ok' : 'fail'],
+    ['cluster_slots_assigned', counts.assigned],
+    ['cluster_slots_ok', counts.ok],
+    ['cluster_slots_pfail', counts.suspect],
+    ['cluster_slots_fail', counts.dead],
+    ['cluster_known_nodes', clientNodesOf(view).length + gateways],
+    ['cluster_size', ownedSpansOf(view).size],
+    ['cluster_current_epoch', view.epoch],
+    ['cluster_my_epoch', answerer.kind === 'slave' ? epochOf(view, answerer.id) : view.epoch],
+  ];
+  return fields.map(([name, value]) => `${name}:${value}\r\n`).join('');
+}
+
+const help: Reply = [
+  'CLUSTER <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+  'COUNTKEYSINSLOT <slot>',
+  '    Return the number of keys in <slot>.',
+  'INFO',
+  '    Return information about the cluster.',
+  'KEYSLOT <key>',
+  '    Return the hash slot for <key>.',
+  'MYID',
+  '    Return the node id.',
+  'NODES',
+  '    Return cluster configuration seen by node. Output format:',
+  '    <id> <ip:port> <flags> <master> <pings> <pongs> <epoch> <link> <slot> ...',
+  'SHARDS',
+  '    Return information about slot range mappings and the nodes associated with them.',
+  'SLOTS',
+  '    Return information about slots range mappings. Each range is made of:',
+  '    start, end, master and replicas IP addresses, ports and ids',
+  'HELP',
+  '    Prints this help.',
+].map((line) => new Simple(line));

@@ -1,0 +1,21 @@
+/**
+ * Node ids as in Redis: 40 hex digits, derived from a name, the same on every machine.
+ *
+ * Clients use them only as names. They are not secret, and two names with the same 160 bits are not to be expected.
+ */
+import { hash32 } from '../../../common/hash.ts';
+import type { SlaveId } from '../../../common/ids.ts';
+
+/** A node id consists of this many 32-bit hashes, one after the other. */
+const LANES = [0, 1, 2, 3, 4];
+
+export const nodeIdOfSlave = (id: SlaveId): string => nodeId(`slave ${id}`);
+
+/** The id of a slave at its port for reads, which clients take for a node of its own, a replica. */
+export const nodeIdOfReads = (id: SlaveId): string => nodeId(`reads ${id}`);
+
+/** A gateway has no id, so its address is used. */
+export const nodeIdOfGateway = (host: string, port: number): string => nodeId(`gateway ${host}:${port}`);
+
+const nodeId = (name: string): string =>
+  LANES.map((lane) => hash32(`${name} ${lane}`).toString(16).padStart(8, '0')).join('');

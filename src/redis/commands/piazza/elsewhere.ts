@@ -1,0 +1,68 @@
+/**
+ * `PIAZZA IN database command …`: a command on keys in this database, whichever one its client has selected. So clients of
+ * different databases can share a connection, as those of a gateway do. The command may be `PIAZZA ONCE …`, too, and the like.
+ */
+import { invariant } from '../../../common/invariant.ts';
+import { Failure } from '../../../common/reply.ts';
+import type { Request } from '../../protocol/request.ts';
+import { encodeCommand } from '../../protocol/writer.ts';
+import { databaseFrom } from '../database.ts';
+import { wrongArity } from '../errors.ts';
+import { commandOf, type CommandSpec } from '../registry.ts';
+import { isWord } from '../parse/word.ts';
+
+export interface Carried extends Request {
+  readonly database: number;
+}
+
+export const notInside = new Failure("ERR 'piazza|in' cannot be part of a transaction: use SELECT");
+const notOnKeys = new Failure('ERR PIAZZA IN takes only commands on keys');
+
+/** The command, or why it is refused. `databases`: how many there are. */
+export function carriedIn(
+  [, , number, ...args]: readonly Buffer[],
+  databases: number | undefined,
+): Carried | Failure {
+  if (number === undefined || args.length === 0) return wrongArity('piazza|in');
+  const database = databaseFrom(number, databases);
+  if (database instanceof Failure) return database;
+  if (!isOnKeys(args)) return notOnKeys;
+  return {
+    database,
+    args,
+    get raw(): Buffer {
+      return encodeCommand(args);
+    },
+  };
+}
+
+const SELECT = Buffer.from('select');
+const select = commandOf(SELECT);
+
+/** The SELECT that would do the same for the command's database. */
+export function selectionOf({ database }: Carried): {
+  readonly spec: CommandSpec;
+  readonly args: readonly Buffer[];
+} {
+  invariant(select !== undefined, 'databases can be selected');
+  return { spec: select, args: [SELECT, Buffer.from(`${database}`)] };
+}
+
+const LF = 0x0a;
+
+/** The same command, as a RESP array, for this database. */
+export function carrying(database: number, command: Buffer): Buffer {
+  if (database === 0) return command;
+  const start = command.indexOf(LF) + 1;
+  const words = Number(command.toString('latin1', 1, start - 2)) + 3;
+  const number = `${database}`;
+  const head = `*${words}\r\n$6\r\nPIAZZA\r\n$2\r\nIN\r\n$${number.length}\r\n${number}\r\n`;
+  return Buffer.concat([Buffer.from(head), command.subarray(start)]);
+}
+
+/** Of an unknown command, somebody else says so. */
+function isOnKeys([name, word]: readonly Buffer[]): boolean {
+  const spec = name && commandOf(name);
+  if (spec !== undefined) return spec.kind === 'read' || spec.kind === 'write' || spec.kind === 'ring';
+  return word === undefined || !isWord(word, 'in');
+}

@@ -1,0 +1,51 @@
+/**
+ * `PIAZZA ONCE writer number until command …`: a write that its client may send again, and that takes effect once
+ * (protocol, O1 to O3).
+ *
+ *     writer   16 hex digits, chosen at random by a client. A writer has one write on its way at a time.
+ *     number   rises with each of its writes, and stays the same when one is sent again
+ *     until    after this time, in milliseconds since 1970, the write is not done any more
+ */
+import { fault } from '../../../common/fault.ts';
+import { Failure } from '../../../common/reply.ts';
+import { type Stamp, stamp } from '../../../common/time.ts';
+import { checkCommand } from '../check.ts';
+import { textOf, wrongArity } from '../errors.ts';
+import type { CommandSpec } from '../registry.ts';
+
+export interface NumberedWrite {
+  /** Eight bytes, one character each. */
+  readonly writer: string;
+  readonly number: number;
+  readonly until: Stamp;
+  readonly spec: CommandSpec;
+  readonly args: readonly Buffer[];
+}
+
+/** How far ahead `until` may be. A partition remembers a writer for as long after its last write (O2). */
+export const UNTIL_MS_MAX = 120_000;
+
+const badNumbers = new Failure(
+  'ERR use PIAZZA ONCE writer number until command: the writer has 16 hex digits, the others are whole numbers',
+);
+
+export const notNumbered = fault('NOTONCE', 'only writes to keys in one slot can be numbered');
+
+/** What follows `PIAZZA ONCE`, or why it is refused. */
+export function numberedWriteIn([writer, number, until, ...args]: readonly Buffer[]):
+  NumberedWrite | Failure {
+  if (args.length === 0) return wrongArity('piazza|once');
+  const id = textOf(writer);
+  const numbers = [number, until].map(textOf);
+  if (!/^[0-9a-f]{16}$/i.test(id) || !numbers.every((text) => /^\d{1,13}$/.test(text))) return badNumbers;
+  const checked = checkCommand(args);
+  if (checked instanceof Failure) return checked;
+  if (checked.spec.kind !== 'write') return notNumbered;
+  return {
+    writer: Buffer.from(id, 'hex').toString('latin1'),
+    number: Number(numbers[0]),
+    until: stamp(Number(numbers[1])),
+    spec: checked.spec,
+    args,
+  };
+}

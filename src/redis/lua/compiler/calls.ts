@@ -1,0 +1,168 @@
+/** Code that calls functions, and that makes them. */
+import {
+  type Body,
+  type Box,
+  BREAK,
+  CALL,
+  type Callee,
+  type Closure,
+  type Code,
+  type Frame,
+  frameOf,
+  type ListCode,
+  type ManyCode,
+  NIL,
+  type Step,
+  takeCall,
+} from './code.ts';
+import { callDeeply } from './deep-calls.ts';
+import { applied, callableOf, index, metaOf } from '../operators.ts';
+import type { Capture } from '../syntax/tree.ts';
+import { type LuaFunction, NONE, NOWHERE, type Result, type Run, type Site, type Value } from '../values.ts';
+
+export interface Calling {
+  readonly site: Site;
+  readonly what: string | undefined;
+}
+
+function begun(run: Run, callee: Value, { site, what }: Calling): LuaFunction {
+  run.budget.spend(1);
+  if (typeof callee === 'function') return callee;
+  run.site = site;
+  return callableOf(run, callee, what);
+}
+
+/** For the most frequent numbers of arguments, which then need no list. */
+export function callCode(callee: Code, args: readonly Code[], calling: Calling): ManyCode | undefined {
+  const { site } = calling;
+  const [a, b] = args;
+  if (a === undefined) {
+    return (frame) => {
+      const called = begun(frame.run, callee(frame), calling);
+      frame.run.site = site;
+      return called(frame.run);
+    };
+  }
+  if (b === undefined) {
+    return (frame) => {
+      const called = begun(frame.run, callee(frame), calling);
+      const x = a(frame);
+      frame.run.site = site;
+      return called(frame.run, x);
+    };
+  }
+  if (args.length > 2) return undefined;
+  return (frame) => {
+    const called = begun(frame.run, callee(frame), calling);
+    const x = a(frame);
+    const y = b(frame);
+    frame.run.site = site;
+    return called(frame.run, x, y);
+  };
+}
+
+export function longCallCode(callee: Code, args: ListCode, calling: Calling): ManyCode {
+  const { site } = calling;
+  return (frame) => {
+    const called = begun(frame.run, callee(frame), calling);
+    const given = args(frame);
+    frame.run.site = site;
+    return applied(frame.run, called, given);
+  };
+}
+
+/** `object:name(…)`; `what` names the object. */
+export function methodCode(object: Code, name: string, args: ListCode, { site, what }: Calling): ManyCode {
+  const calling = { site, what: `method '${name}'` };
+  return (frame) => {
+    const self = object(frame);
+    frame.run.site = site;
+    const called = begun(frame.run, index(frame.run, self, name, what), calling);
+    const given = args(frame);
+    frame.run.site = site;
+    return applied(frame.run, called, [self, ...given]);
+  };
+}
+
+/** A function of ours is called at once. For one of the script it returns `CALL`, so that the caller leaves the stack first. */
+function handOver(run: Run, callee: Value, given: readonly Value[], calling: Calling): ReturnType<Step> {
+  const handler = metaOf(callee, '__call');
+  if (typeof handler === 'function') return handOver(run, handler, [callee, ...given], calling);
+  const called: Callee = begun(run, callee, calling);
+  run.site = calling.site;
+  if (called.closure === undefined) return applied(run, called, given) ?? NIL;
+  run.callee = called;
+  run.given = given;
+  return CALL;
+}
+
+export const handOverCode =
+  (callee: Code, args: ListCode, calling: Calling): Step =>
+  (frame) =>
+    handOver(frame.run, callee(frame), args(frame), calling);
+
+/** The same for `object:name(…)`. `found`: the function, if it has been looked up. */
+export function handOverMethodCode(object: Code, found: Code | undefined, args: ListCode, of: Calling): Step {
+  const { site, what } = of;
+  const calling = { site, what: `method '${site.name}'` };
+  return (frame) => {
+    const self = object(frame);
+    frame.run.site = site;
+    const callee = found === undefined ? index(frame.run, self, site.name, what) : found(frame);
+    return handOver(frame.run, callee, [self, ...args(frame)], calling);
+  };
+}
+
+/** What a function of a script takes in memory. */
+const FUNCTION_BYTES = 140;
+
+/** Deeper calls leave the rest of the stack to functions of ours. This is after about a hundred. */
+const DIRECT_LEVELS_MAX = 1_000;
+
+/** Only instructions save anything. */
+const NOTHING_SAVED: Result[] = [];
+
+export function functionCode(body: Body, captures: readonly Capture[]): Code {
+  return (frame) => {
+    frame.run.budget.take(FUNCTION_BYTES);
+    return functionOf({ body, outer: captures.map((capture) => boxOf(frame, capture)) });
+  };
+}
+
+function functionOf(closure: Closure): Callee {
+  const called: Callee = (run: Run, ...args: Value[]) => {
+    if (run.levels > DIRECT_LEVELS_MAX) return callDeeply(run, closure, args);
+    const { caller } = run;
+    run.caller = run.site;
+    let end = endOf(run, closure, args);
+    while (end === CALL) {
+      run.caller = NOWHERE;
+      end = endOf(run, ...takeCall(run));
+    }
+    run.caller = caller;
+    return end === undefined || end === BREAK ? NONE : end;
+  };
+  called.closure = closure;
+  return called;
+}
+
+function endOf(run: Run, closure: Closure, args: Value[]): ReturnType<Step> {
+  const { body } = closure;
+  run.descend(body.levels);
+  run.budget.spend(body.steps);
+  const end = body.run(frameOf(run, closure, args, NOTHING_SAVED));
+  run.levels -= body.levels;
+  return end;
+}
+
+/** A box is there as soon as its variable is declared, and that is before any function that uses it. */
+const boxOf = (frame: Frame, { from, slot }: Capture): Box =>
+  (from === 'local' ? frame.boxes[slot] : frame.outer[slot]) ?? { value: undefined };
+
+/** What a function returns if its last expression may give several values. */
+export const ending =
+  (code: ManyCode): Step =>
+  (frame) => {
+    const result = code(frame);
+    return result === undefined ? NIL : result;
+  };

@@ -1,0 +1,402 @@
+/**
+ * Expressions to code. A function among them has statements, which `compiler.ts` compiles: it passes itself in.
+ *
+ * The code keeps nothing of the tree, because scripts stay in memory for long. It knows the global variables, which never
+ * change, and finds those of the run (`KEYS`, `ARGV`, `_G`) there.
+ */
+import { unreachable } from '../../../common/invariant.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import {
+  callCode,
+  type Calling,
+  functionCode,
+  handOverCode,
+  handOverMethodCode,
+  longCallCode,
+  methodCode,
+} from './calls.ts';
+import type { Body, Code, Frame, ListCode, ManyCode, Step } from './code.ts';
+import { announcedSizeOf, grownSizeOf, isIndex } from '../layout.ts';
+import type { Turn } from './loops.ts';
+import { binaryCode, unaryCode } from './operations.ts';
+import { index, isTrue } from '../operators.ts';
+import { SyntaxFaultError } from '../syntax/tokens.ts';
+import {
+  type Call,
+  type Constant,
+  type Expression,
+  type FunctionNode,
+  isCall,
+  isPlace,
+  type MethodCall,
+  type Place,
+  type Statement,
+  type TableNode,
+} from '../syntax/tree.ts';
+import {
+  type Chunk,
+  fail,
+  listOf,
+  newTable,
+  NONE,
+  type Run,
+  type Site,
+  Table,
+  type Value,
+} from '../values.ts';
+
+export interface Globals {
+  readonly shared: Table;
+  /** A global variable that is not the same in every run, or no such function. */
+  ofRun(name: string): ((run: Run) => Value) | undefined;
+}
+
+/** Deeper trees would use up the stack. Only a sum of hundreds of operands, or the like, can get there. */
+const LEVELS_MAX = 1_000;
+
+/** The code of a table, and of a statement with others in it, takes more of the stack than that of an operator. */
+export const LARGE = 3;
+
+/** So many nodes take as long as a step. */
+export const NODES_A_STEP = 4;
+
+/** A function that calls itself can return ever more values. */
+const VALUES_MAX = 1 << 20;
+
+const isMany = (node: Expression): boolean =>
+  isCall(node) || node.kind === 'varargs' || (node.kind === 'saved' && isCall(node.of));
+
+/** What is left of an expression when its parentheses are gone, and each `and` and `or` that is settled before the run. */
+function bareOf(node: Expression): Expression {
+  if (node.kind === 'single') return bareOf(node.inner);
+  if (node.kind === 'saved') return bareOf(node.of);
+  if (node.kind !== 'binary' || (node.operator !== 'and' && node.operator !== 'or')) return node;
+  const isSettled = node.left.kind === 'constant' && isTrue(node.left.value) === (node.operator === 'and');
+  return isSettled ? bareOf(node.right) : node;
+}
+
+/** How errors name a value: by the variable or the field that it came from. */
+export function whatOf(given: Expression): string | undefined {
+  const node = bareOf(given);
+  if (node.kind === 'local') return `local '${node.variable.name}'`;
+  if (node.kind === 'outer') return `upvalue '${node.name}'`;
+  if (node.kind === 'global') return `global '${node.name}'`;
+  return node.kind === 'index' ? `field '${nameOf(node)}'` : undefined;
+}
+
+function nameOf(given: Expression): string {
+  const node = bareOf(given);
+  if (node.kind === 'local') return node.variable.name;
+  if (node.kind === 'outer' || node.kind === 'global') return node.name;
+  const key = node.kind === 'index' ? bareOf(node.key) : undefined;
+  // C ends a text at a zero byte.
+  return key?.kind === 'constant' && typeof key.value === 'string' ? key.value.replace(/\0[^]*/, '') : '?';
+}
+
+export class ExpressionCompiler {
+  readonly #chunk: Chunk;
+  readonly #globals: Globals;
+  readonly #block: (nodes: readonly Statement[]) => Step;
+  readonly #flatBodyOf: Body['flatBodyOf'];
+  // Scripts stay in memory for long, so what is the same in many places is there once.
+  readonly #sites = new Map<string, Site>();
+  readonly #constants = new Map<Constant, Code>();
+  readonly #locals: Code[] = [];
+  #level = 0;
+  /** The deepest level so far, in the present function. */
+  deepest = 0;
+  /** The number of nodes so far. */
+  nodes = 0;
+
+  constructor(
+    chunk: Chunk,
+    globals: Globals,
+    block: (nodes: readonly Statement[]) => Step,
+    flatBodyOf: Body['flatBodyOf'],
+  ) {
+    this.#flatBodyOf = flatBodyOf;
+    this.#chunk = chunk;
+    this.#globals = globals;
+    this.#block = block;
+  }
+
+  /** One for all that has this name and is on this line. */
+  site(line: number, name = '?'): Site {
+    const last = this.#sites.get(name);
+    if (last?.line === line) return last;
+    const site = { chunk: this.#chunk, line, name };
+    this.#sites.set(name, site);
+    return site;
+  }
+
+  #constant(value: Constant): Code {
+    const known = this.#constants.get(value);
+    if (known !== undefined) return known;
+    const code = (): Value => value;
+    this.#constants.set(value, code);
+    return code;
+  }
+
+  #local(slot: number): Code {
+    return (this.#locals[slot] ??= (frame) => frame.locals[slot]);
+  }
+
+  deeper<T>(line: number, levels: number, compile: () => T): T {
+    noteProgress();
+    this.nodes += 1;
+    this.#level += levels;
+    this.deepest = Math.max(this.deepest, this.#level);
+    if (this.#level > LEVELS_MAX) {
+      throw new SyntaxFaultError(`${this.#chunk.name}:${line}: chunk has too many syntax levels`);
+    }
+    const code = compile();
+    this.#level -= levels;
+    return code;
+  }
+
+  function(node: FunctionNode): Code {
+    const [level, deepest] = [this.#level, this.deepest];
+    this.deepest = level;
+    const { run, steps } = this.turn(node.body);
+    const { parameters, isVararg, index: number, captures } = node;
+    const body: Body = {
+      run,
+      steps,
+      levels: this.deepest - level + 3,
+      varargsAt: isVararg ? parameters.length : undefined,
+      sharedSlots: parameters.filter(({ isShared }) => isShared).map(({ slot }) => slot),
+      index: number,
+      flatBodyOf: this.#flatBodyOf,
+    };
+    this.deepest = deepest;
+    return functionCode(body, captures);
+  }
+
+  /** Code that runs again and again. It costs as many steps as were compiled since `before`. */
+  turn(nodes: readonly Statement[], before = this.nodes): Turn {
+    const run = this.#block(nodes);
+    return { run, steps: 1 + Math.floor((this.nodes - before) / NODES_A_STEP) };
+  }
+
+  expression(node: Expression): Code {
+    return this.deeper('line' in node ? node.line : 0, node.kind === 'table' ? LARGE : 1, () =>
+      this.#value(node),
+    );
+  }
+
+  #value(node: Expression): Code {
+    if (isPlace(node)) return this.#place(node);
+    if (isCall(node)) return single(this.call(node));
+    switch (node.kind) {
+      case 'constant':
+        return this.#constant(node.value);
+      case 'single':
+        return this.expression(node.inner);
+      case 'varargs':
+        return (frame) => frame.varargs[0];
+      case 'saved':
+        return single(savedCode(node.slot));
+      case 'arg':
+        return argCode;
+      case 'function':
+        return this.function(node);
+      case 'table':
+        return this.#table(node);
+      case 'unary':
+        return unaryCode(
+          node.operator,
+          this.expression(node.operand),
+          whatOf(node.operand),
+          this.site(node.line),
+        );
+      case 'binary': {
+        const { operator, left, right, line } = node;
+        const whats = [whatOf(left), whatOf(right)];
+        const site = this.site(line);
+        return binaryCode(operator, {
+          left: this.expression(left),
+          right: this.expression(right),
+          whats,
+          site,
+        });
+      }
+      default:
+        return unreachable(node);
+    }
+  }
+
+  #place(node: Place): Code {
+    switch (node.kind) {
+      case 'local': {
+        const { slot, isShared } = node.variable;
+        return isShared ? (frame) => frame.boxes[slot]?.value : this.#local(slot);
+      }
+      case 'outer': {
+        const { slot } = node;
+        return (frame) => frame.outer[slot]?.value;
+      }
+      case 'global':
+        return this.#global(node.name, this.site(node.line));
+      case 'index':
+        return this.#index(this.expression(node.object), node.key, whatOf(node.object), this.site(node.line));
+      default:
+        return unreachable(node);
+    }
+  }
+
+  #global(name: string, site: Site): Code {
+    const ofRun = this.#globals.ofRun(name);
+    if (ofRun !== undefined)
+      return ({ run }) => {
+        run.site = site;
+        return ofRun(run);
+      };
+    const { shared } = this.#globals;
+    const value = shared.get(name);
+    if (value !== undefined) return () => value;
+    return ({ run }) => {
+      run.site = site;
+      return index(run, shared, name);
+    };
+  }
+
+  #index(object: Code, key: Expression, what: string | undefined, site: Site): Code {
+    if (key.kind === 'constant') {
+      const { value: name } = key;
+      return (frame) => {
+        const table = object(frame);
+        if (table instanceof Table && table.meta === undefined) return table.get(name);
+        frame.run.site = site;
+        return index(frame.run, table, name, what);
+      };
+    }
+    const at = this.expression(key);
+    return (frame) => {
+      const table = object(frame);
+      const name = at(frame);
+      frame.run.site = site;
+      return index(frame.run, table, name, what);
+    };
+  }
+
+  /** All values of a list of expressions: the last one may give several. */
+  list(nodes: readonly Expression[]): ListCode {
+    const last = nodes.at(-1);
+    if (last === undefined) return () => NONE;
+    if (!isMany(last)) {
+      const each = nodes.map((node) => this.expression(node));
+      return (frame) => computed(each, frame);
+    }
+    const before = nodes.slice(0, -1).map((node) => this.expression(node));
+    const rest = this.many(last);
+    if (before.length === 0) return (frame) => listOf(rest(frame));
+    return (frame) => {
+      const values = computed(before, frame).concat(listOf(rest(frame)));
+      frame.run.budget.read(8 * values.length);
+      return values.length > VALUES_MAX ? fail(frame.run, 'stack overflow') : values;
+    };
+  }
+
+  many(node: Expression): ManyCode {
+    if (node.kind === 'varargs') return (frame) => frame.varargs;
+    if (node.kind === 'saved') return savedCode(node.slot);
+    return isCall(node) ? this.call(node) : this.expression(node);
+  }
+
+  /** A call that is made when its caller has left the stack: a tail call, or an instruction. */
+  handOver(node: Call | MethodCall): Step {
+    return this.deeper(node.line, 2, () => {
+      const calling = this.#callingOf(node);
+      if (node.kind === 'call')
+        return handOverCode(this.expression(node.callee), this.list(node.args), calling);
+      const found = node.callee && this.expression(node.callee);
+      return handOverMethodCode(this.expression(node.object), found, this.list(node.args), calling);
+    });
+  }
+
+  #callingOf(node: Call | MethodCall): Calling {
+    if (node.kind === 'call')
+      return { site: this.site(node.line, nameOf(node.callee)), what: whatOf(node.callee) };
+    return { site: { ...this.site(node.line, node.name), isMethod: true }, what: whatOf(node.object) };
+  }
+
+  call(node: Call | MethodCall): ManyCode {
+    return this.deeper(node.line, 1, () => {
+      const { args } = node;
+      const calling = this.#callingOf(node);
+      if (node.kind === 'method')
+        return methodCode(this.expression(node.object), node.name, this.list(args), calling);
+      const callee = this.expression(node.callee);
+      const last = args.at(-1);
+      const isShort = args.length <= 2 && (last === undefined || !isMany(last));
+      const short = isShort
+        ? callCode(
+            callee,
+            args.map((arg) => this.expression(arg)),
+            calling,
+          )
+        : undefined;
+      return short ?? longCallCode(callee, this.list(args), calling);
+    });
+  }
+
+  #table({ entries, line }: TableNode): Code {
+    const site = this.site(line);
+    const last = entries.at(-1);
+    const isOpen = last !== undefined && last.key === undefined && isMany(last.value);
+    const itemCount = entries.filter(({ key }) => key === undefined).length;
+    const arraySize = announcedSizeOf(isOpen ? itemCount - 1 : itemCount);
+    const hashSize = grownSizeOf(announcedSizeOf(entries.length - itemCount));
+    const made = (run: Run, items: Value[]): Table =>
+      newTable(run, items, Math.max(arraySize, items.length), hashSize);
+    if (hashSize === 0) {
+      const all = this.list(entries.map(({ value }) => value));
+      return (frame) => made(frame.run, [...all(frame)]);
+    }
+    const closed = (isOpen ? entries.slice(0, -1) : entries).map(({ key, value }) => ({
+      key: key && this.expression(key),
+      value: this.expression(value),
+    }));
+    const rest = this.list(isOpen ? [last.value] : []);
+    return (frame) => {
+      const { run } = frame;
+      const items: Value[] = [];
+      const fields: Value[] = [];
+      for (const { key, value } of closed) {
+        if (key === undefined) items.push(value(frame));
+        else fields.push(key(frame), value(frame));
+      }
+      const table = made(run, isOpen ? items.concat(rest(frame)) : items);
+      const { length } = table.items;
+      run.site = site;
+      // An item wins over a field with its number.
+      for (let at = 0; at < fields.length; at += 2)
+        if (!isIndex(fields[at], length)) table.set(run, fields[at], fields[at + 1]);
+      return table;
+    };
+  }
+}
+
+const savedCode =
+  (slot: number): ManyCode =>
+  (frame) =>
+    frame.saved[slot];
+
+const argCode: Code = ({ run, varargs }) => {
+  const table = newTable(run, [...varargs], varargs.length, 1);
+  table.set(run, 'n', varargs.length);
+  return table;
+};
+
+function computed(codes: readonly Code[], frame: Frame): Value[] {
+  const values: Value[] = [];
+  for (const code of codes) values.push(code(frame));
+  return values;
+}
+
+const single =
+  (code: ManyCode): Code =>
+  (frame) => {
+    const result = code(frame);
+    return Array.isArray(result) ? (result as readonly Value[])[0] : (result as Value);
+  };

@@ -1,0 +1,124 @@
+/** Code of the loops. Each turn costs steps, also when nothing is called in it. */
+import { BREAK, type Code, type Frame, type ListCode, type Step } from './code.ts';
+import { callableOf, isTrue, numberOf } from '../operators.ts';
+import { fail, first, listOf, type LuaFunction, type Run, type Site, type Value } from '../values.ts';
+
+/** Gives a declared variable its value. */
+export type Put = (frame: Frame, value: Value) => void;
+
+export interface Turn {
+  readonly run: Step;
+  readonly steps: number;
+}
+
+export function whileCode(test: Code, { run, steps }: Turn): Step {
+  return (frame) => {
+    while (isTrue(test(frame))) {
+      frame.run.budget.spend(steps);
+      const end = run(frame);
+      if (end === BREAK) return undefined;
+      if (end !== undefined) return end;
+    }
+    return undefined;
+  };
+}
+
+export function repeatCode(test: Code, { run, steps }: Turn): Step {
+  return (frame) => {
+    do {
+      frame.run.budget.spend(steps);
+      const end = run(frame);
+      if (end === BREAK) return undefined;
+      if (end !== undefined) return end;
+    } while (!isTrue(test(frame)));
+    return undefined;
+  };
+}
+
+const bound = (run: Run, value: Value, what: string): number =>
+  numberOf(value) ?? fail(run, `'for' ${what} must be a number`);
+
+function rangeOf(
+  frame: Frame,
+  [from, to, by]: readonly Code[],
+  site: Site,
+): readonly [number, number, number] {
+  const values = [from?.(frame), to?.(frame), by === undefined ? 1 : by(frame)];
+  const { run } = frame;
+  run.site = site;
+  return [
+    bound(run, values[0], 'initial value'),
+    bound(run, values[1], 'limit'),
+    bound(run, values[2], 'step'),
+  ];
+}
+
+/** `for i = from, to, by do` */
+export function countCode(range: readonly Code[], put: Put, { run, steps }: Turn, site: Site): Step {
+  return (frame) => {
+    const [start, limit, step] = rangeOf(frame, range, site);
+    for (let at = start; step > 0 ? at <= limit : at >= limit; at += step) {
+      frame.run.budget.spend(steps);
+      put(frame, at);
+      const end = run(frame);
+      if (end === BREAK) return undefined;
+      if (end !== undefined) return end;
+    }
+    return undefined;
+  };
+}
+
+/** `for a, b in next, state, start do` */
+export function eachCode(puts: readonly Put[], values: ListCode, { run, steps }: Turn, site: Site): Step {
+  return (frame) => {
+    const [next, state, start] = values(frame);
+    frame.run.site = site;
+    const called = callableOf(frame.run, next);
+    for (let control = start; ;) {
+      frame.run.budget.spend(steps);
+      frame.run.site = site;
+      const given = called(frame.run, state, control);
+      control = first(given);
+      const all = listOf(given);
+      if (control === undefined) return undefined;
+      for (const [place, put] of puts.entries()) {
+        put(frame, place === 0 ? control : all[place]);
+      }
+      const end = run(frame);
+      if (end === BREAK) return undefined;
+      if (end !== undefined) return end;
+    }
+  };
+}
+
+/** For instructions: begins a loop, and gives a function that begins its next turn and says whether there is one. */
+export type Turns = (frame: Frame) => LuaFunction;
+
+export const countTurns =
+  (range: readonly Code[], put: Put, site: Site): Turns =>
+  (frame) => {
+    const [start, limit, step] = rangeOf(frame, range, site);
+    let at = start;
+    return () => {
+      if (!(step > 0 ? at <= limit : at >= limit)) return false;
+      put(frame, at);
+      at += step;
+      return true;
+    };
+  };
+
+export const eachTurns =
+  (puts: readonly Put[], values: ListCode, site: Site): Turns =>
+  (frame) => {
+    const [next, state, start] = values(frame);
+    frame.run.site = site;
+    const called = callableOf(frame.run, next);
+    let control = start;
+    return (run) => {
+      run.site = site;
+      const all = listOf(called(run, state, control));
+      [control] = all;
+      for (const [place, put] of puts.entries()) put(frame, all[place]);
+      return control !== undefined;
+    };
+  };

@@ -1,0 +1,43 @@
+/**
+ * A text to code. Few scripts nest their calls so deeply that they need instructions (`flattener.ts`), and the syntax tree
+ * would take much memory. So the text is kept, and read again for them.
+ */
+import { invariant } from '../../../common/invariant.ts';
+import type { Body, FlatBody } from './code.ts';
+import { Compiler } from './compiler.ts';
+import type { Globals } from './expression-compiler.ts';
+import { flatten } from './flattener.ts';
+import { parse } from '../syntax/parser.ts';
+import type { FunctionNode } from '../syntax/tree.ts';
+import { type Chunk, fail, NONE, type Run, type Value } from '../values.ts';
+
+/** Makes the function that the text is the body of. */
+export type Program = (run: Run) => Value;
+
+/** Throws a `SyntaxFaultError` if the text is no program. */
+export function programOf(text: string, chunk: Chunk, globals: Globals): Program {
+  const known = new Map<number, FlatBody>();
+  let functions: readonly FunctionNode[] | undefined;
+  const flattened = (index: number): FlatBody => {
+    functions ??= parse(text, chunk.name).functions;
+    const node = functions[index];
+    invariant(node !== undefined, 'a text has the same functions each time');
+    const body = flatten(node, new Compiler(chunk, globals, flatBodyOf));
+    known.set(index, body);
+    return body;
+  };
+  const flatBodyOf: Body['flatBodyOf'] = (run, index) =>
+    known.get(index) ?? withinStack(run, () => flattened(index));
+  const code = new Compiler(chunk, globals, flatBodyOf).expressions.function(parse(text, chunk.name).main);
+  return (run) => code({ run, locals: [], boxes: [], outer: [], varargs: NONE, saved: [] });
+}
+
+/** For compiling while a script runs, which may have left too little of the stack. The compiler leaves nothing half done. */
+export function withinStack<T>(run: Run, compile: () => T): T {
+  try {
+    return compile();
+  } catch (error) {
+    if (error instanceof RangeError) fail(run, 'stack overflow');
+    throw error;
+  }
+}

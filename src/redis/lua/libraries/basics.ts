@@ -1,0 +1,212 @@
+/** The functions that Lua has without a library, as far as Redis lets scripts have them. */
+import { anyAt, STACK_MAX, tableAt, textAt, wholeAt, wholeOr, wrong } from './arguments.ts';
+import { index, invoke, isTrue, metaOf, numberOf, textOf } from '../operators.ts';
+import {
+  chargeSearch,
+  fail,
+  failInside,
+  first,
+  listOf,
+  LuaError,
+  type LuaFunction,
+  NONE,
+  placed,
+  READ_ONLY,
+  type Result,
+  type Run,
+  shared,
+  Table,
+  tableOf,
+  typeOf,
+  type Value,
+} from '../values.ts';
+
+export function tostring(run: Run, value: Value): Value {
+  const handler = metaOf(value, '__tostring');
+  if (handler !== undefined) return first(invoke(run, handler, value));
+  const text = textOf(value);
+  if (text !== undefined) return text;
+  if (value === undefined) return 'nil';
+  return typeof value === 'boolean' ? String(value) : addressOf(run, value);
+}
+
+/** No address of this process: it would help attackers, and differ in each run. */
+function addressOf(run: Run, value: Value): string {
+  const addresses = (run.addresses ??= new Map<Value, string>());
+  const known = addresses.get(value);
+  if (known !== undefined) return known;
+  run.budget.take(100);
+  const address = (addresses.size + 1) * 16;
+  const text = `${typeOf(value)}: 0x${address.toString(16).padStart(12, '0')}`;
+  addresses.set(value, text);
+  return text;
+}
+
+const next: LuaFunction = (run, ...args) => {
+  const table = tableAt(run, args, 1);
+  chargeSearch(run, table, args[1]);
+  const from = table.placeAfter(args[1]);
+  if (from === -1) failInside(run, "invalid key to 'next'");
+  return table.entryFrom(run, from);
+};
+
+const nextItem: LuaFunction = (_run, table, at) => {
+  const place = (numberOf(at) ?? 0) + 1;
+  const value = table instanceof Table ? table.get(place) : undefined;
+  return value === undefined ? undefined : [place, value];
+};
+
+/** An error takes much longer than a call: V8 notes where it came from. */
+const CATCH_STEPS = 200;
+
+/** Runs something whose errors the script catches. That the budget is used up is no such error. */
+function guarded(run: Run, action: () => Result, onError: (value: Value) => readonly Value[]): Result {
+  const { levels, caller, site } = run;
+  try {
+    return [true, ...listOf(action())];
+  } catch (error) {
+    if (!(error instanceof LuaError)) throw error;
+    run.budget.spend(CATCH_STEPS);
+    Object.assign(run, { levels, caller, site });
+    return [false, ...onError(error.value)];
+  }
+}
+
+/** Of an error that a command gave `pcall` shows the text. Other tables have the nil behind them that was found there. */
+function caught(run: Run, value: Value): readonly Value[] {
+  if (!(value instanceof Table)) return [value];
+  const found = index(run, value, 'err');
+  const text = textOf(found);
+  return text === undefined ? [value, found] : [text];
+}
+
+const pcall: LuaFunction = (run, ...args) => {
+  // Without arguments, Redis finds the place of its own result there.
+  const callee = args.length === 0 ? true : args[0];
+  return guarded(
+    run,
+    () => invoke(run, callee, ...args.slice(1)),
+    (value) => caught(run, value),
+  );
+};
+
+const xpcall: LuaFunction = (run, ...args) => {
+  const handler = args[1];
+  if (args.length < 2) wrong(run, 2, 'value expected');
+  return guarded(
+    run,
+    () => invoke(run, args[0]),
+    (value) => listOf(invoke(run, handler, value)).slice(0, 1),
+  );
+};
+
+const error: LuaFunction = (run, ...args) => {
+  const [value, level] = [args[0], wholeOr(run, args, 2, 1)];
+  const text = textOf(value);
+  if (text === undefined || level < 1) throw new LuaError(value);
+  // Only the two nearest places are kept.
+  if (level > 2) throw new LuaError(text);
+  throw new LuaError(placed(level === 1 ? run.site : run.caller, text));
+};
+
+const assert: LuaFunction = (run, ...args) => {
+  if (isTrue(anyAt(run, args, 1))) return args;
+  return fail(run, args[1] === undefined ? 'assertion failed!' : textAt(run, args, 2).replace(/\0[^]*/, ''));
+};
+
+const setmetatable: LuaFunction = (run, ...args) => {
+  const table = tableAt(run, args, 1);
+  const meta = args[1];
+  if (args.length < 2 || !(meta === undefined || meta instanceof Table))
+    wrong(run, 2, 'nil or table expected');
+  if (table.meta?.get('__metatable') !== undefined) fail(run, 'cannot change a protected metatable');
+  if (table.isReadOnly) failInside(run, READ_ONLY);
+  table.meta = meta;
+  return table;
+};
+
+const rawset: LuaFunction = (run, ...args) => {
+  const table = tableAt(run, args, 1);
+  if (args.length < 3) anyAt(run, args, args.length + 1);
+  const { site } = run;
+  run.site = { ...site, isInside: true };
+  table.set(run, args[1], args[2]);
+  run.site = site;
+  return table;
+};
+
+const select: LuaFunction = (run, ...args) => {
+  if (args[0] === '#') return args.length - 1;
+  const at = wholeAt(run, args, 1);
+  if (at === 0 || -at > args.length - 1) wrong(run, 1, 'index out of range');
+  return args.slice(at);
+};
+
+const isIn = (digits: string, radix: number): boolean =>
+  digits.split('').every((digit) => Number.parseInt(digit, 36) < radix);
+
+const tonumber: LuaFunction = (run, ...args) => {
+  const radix = wholeOr(run, args, 2, 10);
+  if (radix === 10) return numberOf(anyAt(run, args, 1));
+  const text = textAt(run, args, 1);
+  if (radix < 2 || radix > 36) wrong(run, 2, 'base out of range');
+  const [, sign, digits = ''] =
+    /^[ \t-\r]*([-+]?)([0-9a-zA-Z]+)[ \t-\r]*(?:\0|$)/.exec(text.slice(0, 1_100)) ?? [];
+  const bare = radix === 16 ? digits.replace(/^0[xX](?=.)/, '') : digits;
+  if (bare === '' || !isIn(bare, radix)) return undefined;
+  // As in C: what does not fit becomes the highest number.
+  const size = Math.min(Number.parseInt(bare, radix), 2 ** 64);
+  return sign === '-' ? 2 ** 64 - size : size;
+};
+
+const unpack: LuaFunction = (run, ...args) => {
+  const table = tableAt(run, args, 1);
+  const from = wholeOr(run, args, 2, 1);
+  const to = args[2] === undefined ? table.length : wholeAt(run, args, 3);
+  if (from > to) return NONE;
+  if (to - from + 1 + args.length > STACK_MAX) fail(run, 'too many results to unpack');
+  run.budget.read(16 * (to - from));
+  return Array.from({ length: to - from + 1 }, (_, at) => table.get(from + at));
+};
+
+/** What `getmetatable("")` shows. */
+export const stringMeta = (strings: Table): Table => shared(tableOf({ __index: strings }));
+
+const collectgarbage: LuaFunction = (run, ...args) => {
+  const option = args[0] === undefined ? 'collect' : textAt(run, args, 1);
+  const known = ['stop', 'restart', 'collect', 'count', 'step', 'setpause', 'setstepmul'];
+  if (!known.includes(option)) wrong(run, 1, `invalid option '${option}'`);
+  return option === 'step' ? true : 0;
+};
+
+const ipairs: LuaFunction = (run, ...args) => [nextItem, tableAt(run, args, 1), 0];
+const pairs: LuaFunction = (run, ...args) => [next, tableAt(run, args, 1), undefined];
+
+export const basics: Readonly<Record<string, Value>> = {
+  assert,
+  collectgarbage,
+  error,
+  gcinfo: () => 0,
+  ipairs,
+  next,
+  pairs,
+  pcall,
+  rawequal: (run, ...args) => {
+    const [a, b] = [anyAt(run, args, 1), anyAt(run, args, 2)];
+    if (typeof a === 'string') run.budget.read(a.length);
+    return a === b;
+  },
+  rawget: (run, ...args) => {
+    const [table, key] = [tableAt(run, args, 1), anyAt(run, args, 2)];
+    chargeSearch(run, table, key);
+    return table.get(key);
+  },
+  rawset,
+  select,
+  setmetatable,
+  tonumber,
+  tostring: (run, ...args) => tostring(run, anyAt(run, args, 1)),
+  type: (run, ...args) => typeOf(anyAt(run, args, 1)),
+  unpack,
+  xpcall,
+};

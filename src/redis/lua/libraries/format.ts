@@ -1,0 +1,122 @@
+/** `string.format`, which has the conversions of C. */
+import { numberAt, textAt, wrong } from './arguments.ts';
+import { exponential, fixed, general, infinite } from '../numbers.ts';
+import { replaced } from './replacing.ts';
+import { fail, type Run, type Value } from '../values.ts';
+
+interface Conversion {
+  readonly flags: string;
+  readonly width: number;
+  readonly precision: number | undefined;
+  readonly letter: string;
+}
+
+const PIECE = /%([-+ #0]*)(\d{0,2})(?:\.(\d{0,2}))?([^])?/g;
+
+export function format(run: Run, ...args: readonly Value[]): string {
+  const form = textAt(run, args, 1);
+  const parts: string[] = [];
+  let [at, place] = [0, 1];
+  for (const found of form.matchAll(PIECE)) {
+    const [piece, flags = '', width = '', precision, letter = ''] = found;
+    parts.push(form.slice(at, found.index));
+    at = found.index + piece.length;
+    run.budget.take(piece.length + Number(width) + 64);
+    if (piece === '%%') parts.push('%');
+    else {
+      if (flags.length > 5) fail(run, 'invalid format (repeated flags)');
+      place += 1;
+      const digits = precision === undefined ? undefined : Number(precision);
+      parts.push(converted(run, { flags, width: Number(width), precision: digits, letter }, args, place));
+    }
+  }
+  parts.push(form.slice(at));
+  run.budget.takeString(parts.reduce((sum, part) => sum + part.length, 0));
+  return parts.join('');
+}
+
+const ESCAPED: Readonly<Record<string, string>> = {
+  '"': '\\"',
+  '\\': '\\\\',
+  '\n': '\\\n',
+  '\r': '\\r',
+  '\0': '\\000',
+};
+
+function converted(run: Run, conversion: Conversion, args: readonly Value[], place: number): string {
+  const { letter, precision } = conversion;
+  if (place > args.length) wrong(run, place, 'no value');
+  if (/\d/.test(letter)) fail(run, 'invalid format (width or precision too long)');
+  if (!'cdiouxXeEfgGqs'.includes(letter) || letter === '')
+    fail(run, `invalid option '%${letter}' to 'format'`);
+  if (letter === 's' || letter === 'q') {
+    const text = textAt(run, args, place);
+    run.budget.takeString(text.length);
+    if (letter === 'q') return `"${replaced(text, /["\\\n\r\0]/g, (char) => ESCAPED[char] ?? char)}"`;
+    const isWhole = precision === undefined && text.length >= WHOLE_BYTES_MIN;
+    return padded(isWhole ? text : upToZero(text).slice(0, precision), conversion, false);
+  }
+  const value = numberAt(run, args, place);
+  // A zero byte ends what C writes.
+  if (letter === 'c') return upToZero(padded(charOf(value), conversion, false));
+  if ('diouxX'.includes(letter)) return whole(value, conversion);
+  return padded(signed(real(value, conversion), conversion), conversion, Number.isFinite(value));
+}
+
+/** A zero byte ends a text of C. Longer texts are not given to C, unless they are to be cut. */
+const upToZero = (text: string): string => text.replace(/\0[^]*/, '');
+const WHOLE_BYTES_MIN = 100;
+
+const charOf = (value: number): string => String.fromCharCode(Number(BigInt.asUintN(8, wholeOf(value))));
+
+/** As C does: what does not fit into 64 bits becomes the lowest number. */
+const wholeOf = (value: number): bigint =>
+  Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : -(2n ** 63n);
+
+/** Without a sign, what is too large becomes 0. */
+function unsignedOf(value: number): bigint {
+  if (value >= 2 ** 64) return 0n;
+  return value >= 2 ** 63 ? BigInt(value) : BigInt.asUintN(64, wholeOf(value));
+}
+
+const RADIX: Readonly<Record<string, number>> = { o: 8, x: 16, X: 16 };
+const PREFIX: Readonly<Record<string, string>> = { o: '0', x: '0x', X: '0X' };
+
+function digitsOf(number: bigint, { letter, precision = 1 }: Conversion): string {
+  if (number === 0n && precision === 0) return '';
+  const digits = (number < 0n ? -number : number).toString(RADIX[letter] ?? 10).padStart(precision, '0');
+  return letter === 'X' ? digits.toUpperCase() : digits;
+}
+
+function whole(value: number, conversion: Conversion): string {
+  const { flags, precision, letter } = conversion;
+  const isSigned = letter === 'd' || letter === 'i';
+  const number = isSigned ? wholeOf(value) : unsignedOf(value);
+  const prefix = flags.includes('#') && number !== 0n ? PREFIX[letter] : undefined;
+  const text = `${number < 0n ? '-' : (prefix ?? '')}${digitsOf(number, conversion)}`;
+  return padded(isSigned ? signed(text, conversion) : text, conversion, precision === undefined);
+}
+
+function real(value: number, { flags, precision = 6, letter }: Conversion): string {
+  const isCapital = letter < 'a';
+  const write = (): string => {
+    if (!Number.isFinite(value)) return infinite(value);
+    if (letter === 'f') return fixed(value, precision);
+    if (letter === 'e' || letter === 'E') return exponential(value, precision);
+    return general(value, Math.max(1, precision), flags.includes('#'));
+  };
+  return isCapital ? write().toUpperCase() : write();
+}
+
+function signed(text: string, { flags }: Conversion): string {
+  if (text.startsWith('-')) return text;
+  if (flags.includes('+')) return `+${text}`;
+  return flags.includes(' ') ? ` ${text}` : text;
+}
+
+function padded(text: string, { flags, width }: Conversion, mayHaveZeros: boolean): string {
+  if (flags.includes('-')) return text.padEnd(width);
+  if (!mayHaveZeros || !flags.includes('0')) return text.padStart(width);
+  const [, sign = '', rest = ''] = /^([-+ ]?(?:0[xX])?)([^]*)$/.exec(text) ?? [];
+  return sign + rest.padStart(width - sign.length, '0');
+}

@@ -1,0 +1,132 @@
+/** The library `redis`, as far as it needs no commands. `redis.call` asks whoever runs the script. */
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { wholeAt } from './arguments.ts';
+import { doubleText } from '../numbers.ts';
+import { numberOf, textOf } from '../operators.ts';
+import { errorTable, statusTable, valueOf } from '../replies.ts';
+import { sha1 } from '../sha1.ts';
+import { LuaError, type LuaFunction, NONE, type Run, tableOf, type Value } from '../values.ts';
+
+/** These errors are tables, and name no place. */
+export function refuse(text: string): never {
+  throw new LuaError(errorTable(`ERR ${text}`));
+}
+
+const NOTHING_CALLED = 'Please specify at least one argument for this redis lib call';
+const NO_ARGUMENT = 'Lua redis lib command arguments must be strings or integers';
+
+/** What a command costs at least, in steps. */
+const CALL_STEPS = 20;
+
+/** The words of a command, or why there are none. */
+function wordsOf(run: Run, args: readonly Value[]): readonly Buffer[] | string {
+  if (args.length === 0) return NOTHING_CALLED;
+  const words: Buffer[] = [];
+  run.budget.spend(CALL_STEPS);
+  for (const arg of args) {
+    const text = typeof arg === 'number' ? doubleText(arg) : arg;
+    if (typeof text !== 'string') return NO_ARGUMENT;
+    run.budget.take(text.length);
+    words.push(run.words.of(text));
+  }
+  return words;
+}
+
+function called(run: Run, args: readonly Value[]): Reply {
+  const words = wordsOf(run, args);
+  return typeof words === 'string' ? new Failure(`ERR ${words}`) : run.host.call(words);
+}
+
+const call: LuaFunction = (run, ...args) => {
+  const reply = called(run, args);
+  if (reply instanceof Failure) throw new LuaError(valueOf(run, reply));
+  return valueOf(run, reply);
+};
+
+/** With an error code before it, as every error of Redis has one. */
+function coded(text: string): string {
+  const bare = text.replace(/^-/, '');
+  return bare.includes(' ') ? bare : `ERR ${bare}`;
+}
+
+const replying =
+  (make: (text: string) => Value): LuaFunction =>
+  (_run, ...args) => {
+    const [text] = args;
+    return args.length === 1 && typeof text === 'string'
+      ? make(text)
+      : errorTable('ERR wrong number or type of arguments');
+  };
+
+const sha1hex: LuaFunction = (run, ...args) => {
+  if (args.length !== 1) refuse('wrong number of arguments');
+  const text = textOf(args[0]) ?? '';
+  run.budget.take(text.length);
+  run.budget.spend(text.length / 4);
+  return sha1(Buffer.from(text, 'latin1'));
+};
+
+const LEVELS = { LOG_DEBUG: 0, LOG_VERBOSE: 1, LOG_NOTICE: 2, LOG_WARNING: 3 };
+
+const log: LuaFunction = (run, ...args) => {
+  if (args.length < 2) refuse('redis.log() requires two arguments or more.');
+  if (numberOf(args[0]) === undefined) refuse('First argument must be a number (log level).');
+  const level = wholeAt(run, args, 1);
+  if (level < LEVELS.LOG_DEBUG || level > LEVELS.LOG_WARNING) refuse('Invalid debug level.');
+  const words = args.slice(1).flatMap((value) => textOf(value) ?? []);
+  run.budget.takeString(words.reduce((sum, word) => sum + word.length + 1, 0));
+  run.host.log(level, words.join(' '));
+  return NONE;
+};
+
+const setresp: LuaFunction = (run, ...args) => {
+  if (args.length !== 1) refuse('redis.setresp() requires one argument.');
+  const protocol = numberOf(args[0]);
+  if (protocol !== 2 && protocol !== 3) return refuse('RESP version must be 2 or 3.');
+  run.protocol = protocol;
+  return NONE;
+};
+
+const REPLICATION = { REPL_ALL: 3, REPL_AOF: 1, REPL_NONE: 0, REPL_REPLICA: 2, REPL_SLAVE: 2 };
+
+/** Changes nothing: every write is on every copy. */
+const setRepl: LuaFunction = (_run, ...args) => {
+  if (args.length !== 1) refuse('redis.set_repl() requires two arguments.');
+  const flags = numberOf(args[0]) ?? 0;
+  if (flags < 0 || flags > REPLICATION.REPL_ALL) {
+    refuse('Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.');
+  }
+  return NONE;
+};
+
+const mayCall: LuaFunction = (run, ...args) => {
+  const words = wordsOf(run, args);
+  if (typeof words === 'string') return refuse(words);
+  return run.host.mayCall(words) ?? refuse('Invalid command passed to redis.acl_check_cmd()');
+};
+
+/** What libraries have, too, while they are loaded. */
+export const always: Readonly<Record<string, Value>> = {
+  ...LEVELS,
+  REDIS_VERSION: '7.0.15',
+  REDIS_VERSION_NUM: 0x0007000f,
+  log,
+};
+
+const fields: Readonly<Record<string, Value>> = {
+  ...always,
+  ...REPLICATION,
+  acl_check_cmd: mayCall,
+  breakpoint: () => false,
+  call,
+  debug: () => NONE,
+  error_reply: replying((text) => errorTable(coded(text))),
+  pcall: (run, ...args) => valueOf(run, called(run, args)),
+  replicate_commands: () => true,
+  set_repl: setRepl,
+  setresp,
+  sha1hex,
+  status_reply: replying(statusTable),
+};
+
+export const redisLibrary = tableOf(fields);

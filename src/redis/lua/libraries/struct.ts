@@ -1,0 +1,156 @@
+/** The library `struct`: numbers and texts in fixed places of a string, as C programs write them. */
+import { numberAt, RESULTS_MAX, textAt, wholeOf, wholeOr, wrong } from './arguments.ts';
+import { fail, type LuaFunction, type Run, tableOf, type Value } from '../values.ts';
+
+interface Item {
+  readonly letter: string;
+  /** 0: what the value or the number before it says. */
+  readonly size: number;
+  readonly isLittle: boolean;
+  /** Where a value of this size may begin: at a multiple of this. */
+  readonly align: number;
+}
+
+const SIZES: Readonly<Record<string, number>> = {
+  b: 1,
+  B: 1,
+  h: 2,
+  H: 2,
+  l: 8,
+  L: 8,
+  T: 8,
+  f: 4,
+  d: 8,
+  s: 0,
+  x: 1,
+};
+const INTEGER_MAX = 32;
+const ALIGN = 8;
+
+/** `struct.size` overlooks letters and digits that it does not know. */
+const isOverlooked = (letter: string): boolean =>
+  /[0-9a-zA-Z]/.test(letter) && !'icI'.includes(letter) && SIZES[letter] === undefined;
+
+/** The items of a format, up to a zero byte. */
+function* itemsOf(run: Run, form: string, isSize = false): Generator<Item> {
+  let [isLittle, align] = [true, 1];
+  for (const [piece] of form.replace(/\0[^]*/, '').matchAll(/[icI!]\d*|[^]/g)) {
+    run.budget.spend(4);
+    const [letter, digits] = [piece.charAt(0), piece.slice(1)];
+    if (letter === '<' || letter === '>') isLittle = letter === '<';
+    else if (letter === '!') align = alignment(run, digits === '' ? ALIGN : Number(digits));
+    else if (letter !== ' ' && !(isSize && isOverlooked(letter))) {
+      const size = sizeOf(run, letter, digits);
+      yield { letter, size, isLittle, align: letter === 'c' ? 0 : Math.min(size, align) };
+    }
+  }
+}
+
+function alignment(run: Run, align: number): number {
+  return Number.isInteger(Math.log2(align)) ? align : fail(run, `alignment ${align} is not a power of 2`);
+}
+
+function sizeOf(run: Run, letter: string, digits: string): number {
+  if (letter === 'c') return digits === '' ? 1 : Number(digits);
+  if (letter !== 'i' && letter !== 'I') {
+    return SIZES[letter] ?? wrong(run, 1, `invalid format option '${letter}'`);
+  }
+  const size = digits === '' ? 4 : Number(digits);
+  if (size > INTEGER_MAX) fail(run, `integral size ${size} is larger than limit of ${INTEGER_MAX}`);
+  return size;
+}
+
+/** As Redis computes it, which for a size like 3 is no multiple of it. */
+const gap = (at: number, { align }: Item): number =>
+  align === 0 ? 0 : (align - (at & (align - 1))) & (align - 1);
+
+const ordered = (bytes: Buffer, { isLittle }: Item): Buffer => (isLittle ? bytes : bytes.reverse());
+
+const pack: LuaFunction = (run, ...given) => {
+  // The nil is what Redis has behind the arguments, and names in errors.
+  const args = [...given, undefined];
+  const parts: Buffer[] = [];
+  let [at, place] = [0, 1];
+  for (const item of itemsOf(run, textAt(run, given, 1))) {
+    const blank = Buffer.alloc(gap(at, item));
+    if (item.letter !== 'x') place += 1;
+    const bytes = item.letter === 'x' ? Buffer.alloc(1) : packed(run, item, args, place);
+    parts.push(blank, bytes);
+    at += blank.length + bytes.length;
+    run.budget.takeString(at);
+  }
+  return Buffer.concat(parts).toString('latin1');
+};
+
+function packed(run: Run, item: Item, args: readonly Value[], place: number): Buffer {
+  const { letter, size } = item;
+  if (letter === 'c' || letter === 's') {
+    const text = textAt(run, args, place);
+    run.budget.takeString(text.length);
+    if (text.length < size) wrong(run, place + 1, 'string too short');
+    return Buffer.from(letter === 's' ? `${text}\0` : text.slice(0, size || undefined), 'latin1');
+  }
+  const value = numberAt(run, args, place);
+  const bytes = Buffer.alloc(Math.max(size, ALIGN));
+  if (letter === 'f') bytes.writeFloatLE(value);
+  else if (letter === 'd') bytes.writeDoubleLE(value);
+  else bytes.writeBigUInt64LE(BigInt.asUintN(64, BigInt(wholeOf(value))));
+  return ordered(bytes.subarray(0, size), item);
+}
+
+const unpack: LuaFunction = (run, ...args) => {
+  const form = textAt(run, args, 1);
+  const text = textAt(run, args, 2);
+  let at = wholeOr(run, args, 3, 1) - 1;
+  if (at === -1) wrong(run, 3, 'offset must be 1 or greater');
+  if (at < 0 || (at > text.length && form !== '')) wrong(run, 2, 'data string too short');
+  const values: Value[] = [];
+  for (const item of itemsOf(run, form)) {
+    at += gap(at, item);
+    const size = sizeIn(run, item, text, { at, values });
+    if (at + size > text.length) wrong(run, 2, 'data string too short');
+    if (values.length >= RESULTS_MAX) fail(run, 'stack overflow (too many results)');
+    if (item.letter !== 'x') values.push(unpacked(item, text.slice(at, at + size)));
+    at += size;
+  }
+  return [...values, at + 1];
+};
+
+/** The size of an item in a text. `c0` takes the number before it for its length, and puts itself there. */
+function sizeIn(run: Run, { letter, size }: Item, text: string, so: { at: number; values: Value[] }): number {
+  if (letter === 's') {
+    const end = text.indexOf('\0', so.at);
+    run.budget.read((end === -1 ? text.length : end) - so.at);
+    if (so.at > text.length) wrong(run, 2, 'data string too short');
+    return end === -1 ? fail(run, 'unfinished string in data') : end - so.at + 1;
+  }
+  if (letter !== 'c' || size > 0) return size;
+  const length = so.values.pop();
+  if (typeof length !== 'number') return fail(run, "format 'c0' needs a previous size");
+  return length < 0 ? wrong(run, 2, 'data string too short') : Math.trunc(length);
+}
+
+function unpacked(item: Item, text: string): Value {
+  const { letter, size } = item;
+  if (letter === 'c') return text;
+  if (letter === 's') return text.slice(0, -1);
+  const bytes = ordered(Buffer.from(text, 'latin1'), item);
+  if (letter === 'f') return bytes.readFloatLE();
+  if (letter === 'd') return bytes.readDoubleLE();
+  const whole = bytes.subarray(0, ALIGN).reduceRight((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
+  return Number(letter === letter.toLowerCase() ? BigInt.asIntN(Math.min(size, ALIGN) * 8, whole) : whole);
+}
+
+const size: LuaFunction = (run, ...args) => {
+  let at = 0;
+  for (const item of itemsOf(run, textAt(run, args, 1), true)) {
+    if (item.size === 0) {
+      const name = item.letter === 's' ? 's' : 'c0';
+      wrong(run, 1, `option '${name}' has no fixed size`);
+    }
+    at += gap(at, item) + item.size;
+  }
+  return at;
+};
+
+export const struct = tableOf({ pack, size, unpack });

@@ -1,0 +1,339 @@
+/**
+ * Everything that clients receive without asking: messages of channels, changes of keys and, after MONITOR, the
+ * commands of other clients.
+ *
+ *     every command ─► notice ─► clients that monitor               SUBSCRIBE, PUBLISH, PUBSUB, MONITOR … ─► take
+ *     every change  ─► changed ─► keyspace notifications, and clients that cache what they read (`tracking.ts`)
+ *
+ * Each front desk has one. Subscriptions and messages concern all servers, so they go through `pubsub/pubsub.ts`. Changes need
+ * only be reported while `wantsChanges` is true.
+ */
+import { mayHear } from '../users/permission.ts';
+import type { User } from '../users/rights.ts';
+import { EMPTY } from '../../common/empty.ts';
+import { databaseOf, keyBytes, nameOf } from '../../common/ids.ts';
+import type { KeyChange } from '../../common/key-change.ts';
+import { type Failure, isList, OK, Push, type Reply, Simple } from '../../common/reply.ts';
+import { encodeReply } from '../protocol/writer.ts';
+import { Channels, isAboutKeys, keyeventOf, keyspaceOf, type Listening, type Message } from './channels.ts';
+import { echoing } from '../commands/errors.ts';
+import { isWanted } from './event-classes.ts';
+import type { InfoSection } from '../session/info/info.ts';
+import { monitorLine } from '../session/info/monitor-line.ts';
+import type { CommandSpec } from '../commands/registry.ts';
+import { isWord } from '../commands/parse/word.ts';
+import type { Gap } from './mesh.ts';
+import { type Publisher, Publishers } from './publishers.ts';
+import type { PubSub, Subscribers } from './pubsub.ts';
+import { isPublish, messageIn } from './transactions.ts';
+import type { Clock } from '../../common/runner.ts';
+import { isScript } from '../scripting/script-words.ts';
+import { pubsubReply } from './pubsub-command.ts';
+import type { Session, Standing } from '../session/session.ts';
+import { Tracking } from '../session/tracking/tracking.ts';
+import { answerOfAll, type Queued, type Transaction } from '../session/transactions/transaction.ts';
+import { Waits } from '../blocking/blocked-clients.ts';
+
+/** A client's connection, to which messages can be sent. */
+export interface Spectator extends Session, Publisher {
+  /** Answers with messages. They are sent even if the client has turned off replies (CLIENT REPLY). */
+  replyRaw(bytes: Buffer): void;
+}
+
+const JOINING: Readonly<Record<string, Listening>> = {
+  subscribe: 'channel',
+  psubscribe: 'pattern',
+  ssubscribe: 'shard',
+};
+
+const LEAVING: Readonly<Record<string, Listening>> = {
+  unsubscribe: 'channel',
+  punsubscribe: 'pattern',
+  sunsubscribe: 'shard',
+};
+
+/** In RESP2, clients cannot tell a reply from a message. So these are the only commands that a subscriber may send. */
+const SAID_BY_LISTENERS: ReadonlySet<string> = new Set([
+  ...Object.keys(JOINING),
+  ...Object.keys(LEAVING),
+  ...['ping', 'quit', 'reset'],
+]);
+
+/** The largest number of subscriptions of one connection. */
+const SUBSCRIPTIONS_MAX = 65_536;
+
+interface Around {
+  /** Milliseconds since 1970. */
+  readonly nowMs: () => number;
+  readonly pubsub: PubSub;
+  /** The setting `notify-keyspace-events` of this process. */
+  readonly wantedEvents: () => string;
+  readonly after: Clock['after'];
+}
+
+export class Audience implements Subscribers {
+  readonly #channels = new Channels<Session>((kind, name, change) =>
+    this.#around.pubsub.mesh.count(kind, name, change),
+  );
+  readonly tracking = new Tracking((client, channel) =>
+    this.#channels.namesOf(client, 'channel').has(channel),
+  );
+  readonly publishers: Publishers;
+  readonly waits: Waits;
+  readonly #monitors = new Set<Session>();
+  readonly #around: Around;
+
+  constructor(around: Around) {
+    this.#around = around;
+    this.waits = new Waits(around);
+    this.publishers = new Publishers(around.pubsub);
+    around.pubsub.desks.add(this);
+  }
+
+  /** Whether any client of this process wants to know about changes of keys. */
+  get wantsChanges(): boolean {
+    return this.tracking.isFollowed || this.#channels.keyEvents > 0 || this.waits.size > 0;
+  }
+
+  /** Whether any client of this process wants to know of reads: it monitors them, or tracks what it has read. */
+  get noticesReads(): boolean {
+    return this.#monitors.size > 0 || this.tracking.isFollowed;
+  }
+
+  /** Called for every command before it runs. Returns an error if this client may not send the command now. */
+  notice(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+    // A client that resets itself is not shown its own RESET any more.
+    if (spec.name === 'reset') this.forget(client);
+    if (this.#monitors.size > 0) this.#show(client, spec, args);
+    if (client.subscriptions > 0 && client.protocol === 2 && !SAID_BY_LISTENERS.has(spec.name))
+      return echoing(
+        `ERR Can't execute '${spec.name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
+      );
+    if (this.tracking.isFollowed) this.tracking.notice(client, spec, args);
+    return undefined;
+  }
+
+  /** Runs and answers a command of the kind `pubsub`. */
+  take(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): void {
+    const [joining, leaving] = [JOINING[spec.name], LEAVING[spec.name]];
+    if (joining !== undefined) this.#join(client, joining, args);
+    else if (leaving !== undefined) this.#leave(client, leaving, args);
+    else if (isPublish(spec)) this.publishers.publish(client, messageIn(spec, args));
+    else client.reply(this.answer(client, spec.name, args));
+  }
+
+  /** Holds the client back if this command must wait for other servers, or for the client's own messages. */
+  holds(
+    {
+      connection: client,
+      transaction,
+    }: { readonly connection: Spectator; readonly transaction: Transaction },
+    spec: CommandSpec,
+  ): boolean {
+    const { publishers } = this;
+    if (publishers.isIdle) return false;
+    if (spec.name === 'exec')
+      return publishers.holds(
+        client,
+        transaction.queued.some((queued) => isScript(queued.spec)),
+      );
+    if (transaction.isOpen || (spec.kind !== 'pubsub' && spec.group !== 'scripting')) return false;
+    return publishers.holds(client, !isPublish(spec));
+  }
+
+  /**
+   * Completes the owner's reply to a transaction. `answer` runs the other commands without keys. To be called before EXEC is
+   * answered or deferred.
+   */
+  finishOf(
+    client: Spectator,
+    all: readonly Queued[],
+    answer: (command: Queued) => Reply,
+  ): (theirs: Reply) => Reply {
+    const own = all.filter(({ spec }) => isPublish(spec)).map(({ spec, args }) => messageIn(spec, args));
+    if (own.length === 0) return (theirs) => answerOfAll(all, theirs, answer);
+    const publish = this.publishers.reserve(client, own);
+    const { pubsub } = this.#around;
+    return (theirs) => {
+      const reply = answerOfAll(all, theirs, (one) =>
+        isPublish(one.spec) ? pubsub.receiversOf(messageIn(one.spec, one.args)) : answer(one),
+      );
+      publish(isList(theirs));
+      return reply;
+    };
+  }
+
+  /** The client's next answer waits until all servers that can be reached have what they were told so far. */
+  confirm(client: Spectator): void {
+    const receipt = this.#around.pubsub.mesh.confirm();
+    if (!receipt.isDone) receipt.whenDone(client.withhold(0));
+  }
+
+  cutOff(gap: Gap): number {
+    const channels = this.#channels;
+    const clients =
+      gap.kind === 'after' ? channels.listenersAfter(gap.number) : channels.listenersOf(gap.kind, gap.name);
+    for (const client of clients) {
+      channels.forget(client);
+      client.closeAfterReplies();
+    }
+    return clients.length;
+  }
+
+  /** Sends a message to the clients of this front desk, and returns to how many. */
+  deliver(message: Message): number {
+    return this.#channels.deliver(message);
+  }
+
+  /**
+   * Reports changes of keys. `areCopiesRead`: clients of this process may read at copies. Otherwise what a copy reports does not
+   * concern those who have read the key here: the owner has told of it already, and they may have read it again.
+   */
+  changed(changes: readonly KeyChange[], areCopiesRead = true): void {
+    this.waits.changed(changes);
+    if (this.tracking.isFollowed) {
+      const fromCopies = areCopiesRead ? [] : changes.filter(({ events }) => events.length === 0);
+      const others = fromCopies.length === 0 ? changes : changes.filter(({ events }) => events.length > 0);
+      this.tracking.changed(others.map(({ key }) => nameOf(key)));
+      this.tracking.changed(
+        fromCopies.map(({ key }) => nameOf(key)),
+        false,
+      );
+    }
+    if (this.#channels.keyEvents === 0) return;
+    const wanted = this.#around.wantedEvents();
+    for (const { key, events } of changes) {
+      const name = keyBytes(key);
+      const [toKeyspace, toKeyevent] = [keyspaceOf(databaseOf(key)), keyeventOf(databaseOf(key))];
+      for (const event of events.filter((each) => isWanted(wanted, each)).map((word) => Buffer.from(word))) {
+        if (wanted.includes('K'))
+          this.deliver({ isShard: false, channel: Buffer.concat([toKeyspace, name]), payload: event });
+        if (wanted.includes('E'))
+          this.deliver({ isShard: false, channel: Buffer.concat([toKeyevent, event]), payload: name });
+      }
+    }
+  }
+
+  /** Changes may have been missed. */
+  missed(): void {
+    this.tracking.forgetAll();
+    this.waits.wakeAll();
+  }
+
+  /** Whether the user may receive all that this client receives without asking. */
+  isFit(client: Spectator, user: User): boolean {
+    if (user.mayDoAll) return true;
+    const hears = (kind: Listening): boolean =>
+      [...this.#channels.namesOf(client, kind)].every((name) => mayHear(user, name, kind === 'pattern'));
+    const seesAll = this.#monitors.has(client) || this.tracking.isToldOfAll(client);
+    return !seesAll && hears('channel') && hears('pattern') && hears('shard');
+  }
+
+  /** The sections for INFO. */
+  info(): readonly InfoSection[] {
+    const countOf = (kind: Listening): number => this.#channels.sizeOf(kind);
+    const { keys, items, prefixes } = this.tracking.totals;
+    return [
+      ['Clients', [['tracking_clients', this.tracking.followers]]],
+      [
+        'Stats',
+        [
+          ['pubsub_channels', countOf('channel')],
+          ['pubsub_patterns', countOf('pattern')],
+          ['pubsubshard_channels', countOf('shard')],
+          ['tracking_total_keys', keys],
+          ['tracking_total_items', items],
+          ['tracking_total_prefixes', prefixes],
+        ],
+      ],
+    ];
+  }
+
+  standingOf(client: Session): Omit<Standing, 'queued' | 'queuedBytes' | 'keptBytes'> {
+    const countOf = (kind: Listening): number => this.#channels.namesOf(client, kind).size;
+    return {
+      ...{ channels: countOf('channel'), patterns: countOf('pattern'), shardChannels: countOf('shard') },
+      isMonitor: this.#monitors.has(client),
+      isWaiting: this.waits.isWaiting(client),
+      tracking: this.tracking.marksOf(client),
+      redirect: this.tracking.redirectionOf(client),
+    };
+  }
+
+  /** The bytes that the names of a client's channels take. */
+  weightOf(client: Spectator): number {
+    return client.subscriptions === 0 ? 0 : this.#channels.weightOf(client);
+  }
+
+  /** For a connection that has closed or was reset. */
+  forget(client: Spectator): void {
+    this.tracking.forget(client);
+    if (client.subscriptions > 0) this.#channels.forget(client);
+    this.#monitors.delete(client);
+  }
+
+  #join(client: Spectator, kind: Listening, [word = EMPTY, ...names]: readonly Buffer[]): void {
+    if (client.subscriptions + names.length > SUBSCRIPTIONS_MAX) return client.reply(tooMany);
+    const answers = names.map((name) => {
+      this.#channels.join(client, kind, name.toString('latin1'));
+      return this.#confirmation(client, kind, [word, name]);
+    });
+    this.confirm(client);
+    client.replyRaw(Buffer.concat(answers));
+  }
+
+  #leave(client: Spectator, kind: Listening, [word = EMPTY, ...given]: readonly Buffer[]): void {
+    const meant =
+      given.length > 0
+        ? given
+        : Array.from(this.#channels.namesOf(client, kind), (name) => Buffer.from(name, 'latin1'));
+    const names: readonly (Buffer | undefined)[] = meant.length > 0 ? meant : [undefined];
+    const answers = names.map((name) => {
+      if (name !== undefined) this.#channels.leave(client, kind, name.toString('latin1'));
+      return this.#confirmation(client, kind, [word, name]);
+    });
+    this.confirm(client);
+    client.replyRaw(Buffer.concat(answers));
+  }
+
+  /**
+   * The confirmation for one name, with the number of subscriptions that remain. Channels and patterns are counted
+   * together, shard channels separately.
+   */
+  #confirmation(
+    client: Spectator,
+    kind: Listening,
+    [word, name]: readonly [Buffer, Buffer | undefined],
+  ): Buffer {
+    const countOf = (what: Listening): number => this.#channels.namesOf(client, what).size;
+    const count = kind === 'shard' ? countOf('shard') : countOf('channel') + countOf('pattern');
+    const said = Buffer.from(word.toString('latin1').toLowerCase());
+    return encodeReply(new Push([said, name, count]), client.protocol);
+  }
+
+  /** Runs PUBSUB or MONITOR. */
+  answer(client: Spectator, name: string, args: readonly Buffer[]): Reply {
+    if (name === 'pubsub') return pubsubReply(args, this.#around.pubsub);
+    this.#monitors.add(client);
+    return OK;
+  }
+
+  #show(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): void {
+    const line = monitorLine({ spec, args, client, nowMs: this.#around.nowMs() });
+    if (line === undefined) return;
+    const bytes = encodeReply(new Simple(line), 2);
+    for (const monitor of this.#monitors) monitor.push(bytes);
+  }
+}
+
+/** Whether the client will hear of changed keys, or waits for them. These must be on their way before it is answered. */
+export function asksForChanges({ name, waits }: CommandSpec, args: readonly Buffer[]): boolean {
+  if (waits) return true;
+  if (name === 'client') return isWord(args[1] ?? EMPTY, 'tracking') && isWord(args[2] ?? EMPTY, 'on');
+  const kind = name === 'subscribe' || name === 'psubscribe' ? JOINING[name] : undefined;
+  return kind !== undefined && args.slice(1).some((word) => isAboutKeys(kind, word.toString('latin1')));
+}
+
+const tooMany = echoing(
+  `LIMIT a connection can subscribe to at most ${SUBSCRIPTIONS_MAX} channels and patterns`,
+);

@@ -1,0 +1,174 @@
+/**
+ * CLIENT: the name of a connection, and information about the others.
+ *
+ * CLIENT SETINFO is from Redis 7.2. It is supported because every newer library sends it first, and because it makes
+ * the output of CLIENT LIST useful.
+ */
+import { EMPTY } from '../../../common/empty.ts';
+import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
+import { killClients } from './client-kill.ts';
+import { describe } from './client-line.ts';
+import { clientTypeOf } from './client-type.ts';
+import { echoing, notAnInteger, syntaxError, textOf } from '../../commands/errors.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
+import { isWord } from '../../commands/parse/word.ts';
+import type { Session, SessionCommand, Surroundings } from '../session.ts';
+
+const badName = new Failure('ERR Client names cannot contain spaces, newlines or special characters.');
+
+const badReason = new Failure('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
+
+const badId = new Failure('ERR Invalid client ID');
+
+const tooManyWords = ([, word]: readonly Buffer[]): Failure =>
+  echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(word)}'. Try CLIENT HELP.`);
+
+/** Printable and without blanks, because names are between blanks in CLIENT LIST. */
+const isAttribute = (bytes: Buffer): boolean => bytes.every((byte) => byte >= 0x21 && byte <= 0x7e);
+
+/** Names the connection. An empty name removes the old one. */
+export function nameSession(session: Session, name: Buffer): Failure | undefined {
+  const failure = checkName(name);
+  if (failure === undefined) session.name = name.toString('latin1');
+  return failure;
+}
+
+/** An error if this name is not allowed. */
+export const checkName = (name: Buffer): Failure | undefined => (isAttribute(name) ? undefined : badName);
+
+/** The subcommands that need nothing but the connection itself. */
+export const ownClient: Readonly<Record<string, (args: readonly Buffer[], session: Session) => Reply>> = {
+  id: (_, { id }) => id,
+  getname: (_, { name }) => (name === '' ? undefined : Buffer.from(name, 'latin1')),
+  setname: ([, , name = EMPTY], session) => nameSession(session, name) ?? OK,
+  setinfo: setInfo,
+};
+
+const subcommands: Readonly<Record<string, SessionCommand>> = {
+  ...ownClient,
+  list: (args, _, surroundings) => list(args, surroundings),
+  kill: killClients,
+  'no-evict': ([, , word = EMPTY]) => (isWord(word, 'on') || isWord(word, 'off') ? OK : syntaxError),
+  reply: setReplies,
+  pause: (args, _, { pause }) => (args.length > 4 ? tooManyWords(args) : pause.pause(args)),
+  unpause: (_, __, { pause }) => pause.unpause(),
+  unblock,
+  tracking: (args, session, around) => around.tracking.follow(args, session, (id) => around.sessionOf(id)),
+  trackinginfo: (_, session, { tracking }) => tracking.describe(session),
+  getredir: (_, session, { tracking }) => tracking.redirectionOf(session),
+  caching: (args, session, { tracking }) => tracking.choose(args, session),
+  info: (_, session, around) => Buffer.from(lineOf(session, around)),
+  help: () => help,
+};
+
+export const client: SessionCommand = (args, session, surroundings) =>
+  subcommands[(args[1] ?? EMPTY).toString('latin1').toLowerCase()]?.(args, session, surroundings);
+
+function setInfo(args: readonly Buffer[], session: Session): Reply {
+  const [, , option = EMPTY, value = EMPTY] = args;
+  const isName = isWord(option, 'lib-name');
+  if (!isName && !isWord(option, 'lib-ver')) return echoing(`ERR Unrecognized option '${textOf(option)}'`);
+  if (!isAttribute(value)) {
+    return echoing(`ERR ${textOf(option)} cannot contain spaces, newlines or special characters.`);
+  }
+  if (isName) session.libName = value.toString('latin1');
+  else session.libVersion = value.toString('latin1');
+  return OK;
+}
+
+/** `CLIENT REPLY ON | OFF | SKIP`: OFF and SKIP are not answered themselves. */
+function setReplies([, , word = EMPTY]: readonly Buffer[], session: Session): Reply {
+  if (isWord(word, 'on')) session.muted = 0;
+  else if (isWord(word, 'off')) session.muted = Infinity;
+  else if (isWord(word, 'skip')) session.muted = Math.max(session.muted, 2);
+  else return syntaxError;
+  return OK;
+}
+
+/** `CLIENT UNBLOCK id [TIMEOUT | ERROR]` */
+function unblock(args: readonly Buffer[], _: Session, around: Surroundings): Reply {
+  const [, , number = EMPTY, how, more] = args;
+  if (more !== undefined) return tooManyWords(args);
+  const isError = how !== undefined && isWord(how, 'error');
+  if (how !== undefined && !isError && !isWord(how, 'timeout')) return badReason;
+  const id = integerOf(number);
+  if (id === undefined) return notAnInteger;
+  const session = around.sessionOf(Number(id));
+  return session !== undefined && around.waits.unblock(session, isError) ? 1 : 0;
+}
+
+const lineOf = (session: Session, around: Surroundings): string =>
+  `${describe(session, around.standingOf(session), around.nowMs)}\n`;
+
+function list(args: readonly Buffer[], surroundings: Surroundings): Reply {
+  const wanted = filterOf(args);
+  if (wanted instanceof Failure) return wanted;
+  const lines: string[] = [];
+  for (const session of surroundings.sessions()) {
+    if (wanted(session)) lines.push(lineOf(session, surroundings));
+  }
+  return Buffer.from(lines.join(''));
+}
+
+/** The connections that CLIENT LIST should show: all, those of a type, or those with these ids. */
+function filterOf(args: readonly Buffer[]): ((session: Session) => boolean) | Failure {
+  const [, , option, argument] = args;
+  if (option === undefined) return () => true;
+  if (isWord(option, 'type') && argument !== undefined && args.length === 4) return clientTypeOf(argument);
+  if (!isWord(option, 'id') || argument === undefined) return syntaxError;
+  const ids = new Set(args.slice(3).map(integerOf));
+  return ids.has(undefined) ? badId : (session) => ids.has(session.id);
+}
+
+const help: Reply = [
+  'CLIENT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+  'CACHING (YES|NO)',
+  '    Enable/disable tracking of the keys for next command in OPTIN/OPTOUT modes.',
+  'GETREDIR',
+  '    Return the client ID we are redirecting to when tracking is enabled.',
+  'GETNAME',
+  '    Return the name of the current connection.',
+  'ID',
+  '    Return the ID of the current connection.',
+  'INFO',
+  '    Return information about the current client connection.',
+  'KILL <ip:port>',
+  '    Kill connection made from <ip:port>.',
+  'KILL <option> <value> [<option> <value> [...]]',
+  '    Kill connections. Options are:',
+  '    * ADDR (<ip:port>|<unixsocket>:0)',
+  '    * LADDR (<ip:port>|<unixsocket>:0)',
+  '    * ID <client-id>',
+  '    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)',
+  '    * USER <username>',
+  '      Kill connections authenticated with such user.',
+  '    * SKIPME (YES|NO)',
+  '      Skip killing current connection (default: yes).',
+  'LIST [options ...]',
+  '    Return information about client connections. Options:',
+  '    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)',
+  '      Return clients of specified type.',
+  '    * ID <id> [<id> ...]',
+  '      Return clients with these IDs.',
+  'UNPAUSE',
+  '    Stop the current client pause, resuming traffic.',
+  'PAUSE <timeout> [WRITE|ALL]',
+  '    Suspend all, or just write, clients for <timeout> milliseconds.',
+  'NO-EVICT (ON|OFF)',
+  '    Nothing is ever evicted.',
+  'REPLY (ON|OFF|SKIP)',
+  '    Control the replies sent to the current connection.',
+  'SETINFO (LIB-NAME|LIB-VER) <value>',
+  '    Set the name or the version of the client library.',
+  'SETNAME <name>',
+  '    Assign the name <name> to the current connection.',
+  'UNBLOCK <clientid> [TIMEOUT|ERROR]',
+  '    Unblock the specified blocked client.',
+  'TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> [...]]',
+  '         [OPTIN] [OPTOUT] [NOLOOP]',
+  '    Control server assisted client side caching.',
+  'TRACKINGINFO',
+  '    Report tracking status for the current connection.',
+  'HELP',
+  '    Prints this help.',
+].map((line) => new Simple(line));

@@ -1,0 +1,120 @@
+/**
+ * CLIENT PAUSE: for some time, no command runs, or none that writes. A client that sends one has to wait, with
+ * everything that it sends after it.
+ *
+ *     PAUSE 5000 WRITE ─► SET … ─► held back, its client is not read ─► time is over, or UNPAUSE ─► handed over again
+ */
+import { EMPTY } from '../../../common/empty.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
+import type { CommandSpec } from '../../commands/registry.ts';
+import { isWord } from '../../commands/parse/word.ts';
+import { hasNoWrites, type KnownScripts } from '../../scripting/read-only.ts';
+import { isScript } from '../../scripting/script-words.ts';
+
+/** A connection that can be held back. */
+export interface Patient {
+  /**
+   * The current command and all after it are handed over again after `letGo`. `dismiss` is given if the last command waits
+   * for what others bring. It is called when the client hangs up or is closed meanwhile.
+   */
+  holdBack(dismiss?: (hasHungUp: boolean) => void): void;
+  letGo(): void;
+}
+
+interface Around {
+  /** In ms. Never goes back. */
+  readonly now: () => number;
+  /** Calls `then` once, after this many ms. */
+  readonly after: (ms: number, then: () => void) => void;
+}
+
+interface Command {
+  readonly spec: CommandSpec;
+  readonly args: readonly Buffer[];
+}
+
+/** The longest pause, so that a typing error does not block clients for years. */
+const PAUSE_MS_MAX = 24 * 3_600_000;
+
+export class ClientPause {
+  readonly #around: Around;
+  readonly #scripts: KnownScripts;
+  readonly #waiting = new Set<Patient>();
+  #until = 0;
+  #isForAll = false;
+
+  constructor(around: Around, scripts: KnownScripts) {
+    this.#around = around;
+    this.#scripts = scripts;
+  }
+
+  get isOn(): boolean {
+    return this.#until > 0;
+  }
+
+  /** The clients that are held back. */
+  get waiting(): ReadonlySet<object> {
+    return this.#waiting;
+  }
+
+  /** Whether this command has to wait. If so, its client is held back. `queued`: the client's transaction. */
+  holds(client: Patient, spec: CommandSpec, args: readonly Buffer[], queued: readonly Command[]): boolean {
+    if (this.#until === 0) return false;
+    const commands = spec.name === 'exec' ? queued : [{ spec, args }];
+    const mustWait = this.#isForAll ? !isUnpause(spec, args) : commands.some((one) => this.#mayChange(one));
+    if (!mustWait) return false;
+    client.holdBack();
+    this.#waiting.add(client);
+    return true;
+  }
+
+  /** Whether others may see its effect. The words of a queued command are costly, so only those of scripts are looked at. */
+  #mayChange(command: Command): boolean {
+    const { kind, flags, name } = command.spec;
+    if (kind === 'write') return !(isScript(command.spec) && hasNoWrites(command.args, this.#scripts));
+    return flags.includes('write') || name === 'publish' || name === 'spublish';
+  }
+
+  /** `CLIENT PAUSE ms [WRITE | ALL]`. If there are two pauses, the longer time and the stricter mode apply. */
+  pause([, , time = EMPTY, mode]: readonly Buffer[]): Reply {
+    const ms = integerOf(time);
+    if (ms === undefined) return badTime;
+    if (ms < 0) return negativeTime;
+    const isForAll = mode === undefined || isWord(mode, 'all');
+    if (!isForAll && !isWord(mode, 'write')) return badMode;
+    this.#isForAll ||= isForAll;
+    this.#until = Math.max(this.#until, this.#around.now() + Math.min(Number(ms), PAUSE_MS_MAX));
+    this.#endInTime();
+    return OK;
+  }
+
+  /** Checks the time again when the timer fires: it may fire slightly early, and the pause may have been extended. */
+  #endInTime(): void {
+    const leftMs = this.#until - this.#around.now();
+    if (leftMs > 0) this.#around.after(Math.ceil(leftMs), () => this.#endInTime());
+    else if (this.#until > 0) this.unpause();
+  }
+
+  unpause(): Reply {
+    this.#until = 0;
+    this.#isForAll = false;
+    const waiting = [...this.#waiting];
+    this.#waiting.clear();
+    for (const client of waiting) client.letGo();
+    return OK;
+  }
+
+  /** For a client that has closed its connection. */
+  forget(client: Patient): void {
+    this.#waiting.delete(client);
+  }
+}
+
+/** UNPAUSE always runs. In Redis it has to wait like all others, and so cannot end the pause. */
+const isUnpause = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
+  name === 'client' && isWord(word, 'unpause');
+
+const badTime = new Failure('ERR timeout is not an integer or out of range');
+const negativeTime = new Failure('ERR timeout is negative');
+const badMode = new Failure('ERR CLIENT PAUSE mode must be WRITE or ALL');

@@ -1,0 +1,75 @@
+/**
+ * The kinds of values that Redis' settings have. Each reader returns the normal form, in which CONFIG GET shows a value, or
+ * what is wrong with it, in the words of Redis. No normal form is longer than what was read.
+ */
+import { type Integer, INTEGER_MAX, integerOf } from '../../commands/parse/integer.ts';
+import { isWord } from '../../commands/parse/word.ts';
+
+export type Found = { readonly value: string } | { readonly why: string };
+export type Reader = (bytes: Buffer) => Found;
+
+export const INT_MAX = 2 ** 31 - 1;
+
+const within = (value: Integer, min: Integer, max: Integer): Found =>
+  value < min || value > max
+    ? { why: `argument must be between ${min} and ${max} inclusive` }
+    : { value: `${value}` };
+
+export const integer =
+  (min: Integer = 0, max: Integer = INTEGER_MAX): Reader =>
+  (bytes) => {
+    const found = integerOf(bytes);
+    return found === undefined
+      ? { why: "argument couldn't be parsed into an integer" }
+      : within(found, min, max);
+  };
+
+const UNITS: Readonly<Record<string, bigint>> = {
+  ...{ '': 1n, b: 1n, k: 1_000n, kb: 1n << 10n, m: 1_000_000n, mb: 1n << 20n },
+  ...{ g: 1_000_000_000n, gb: 1n << 30n },
+};
+
+/** Bytes, such as `100mb`. As in Redis, no digits are 0. */
+export const size =
+  (min: Integer = 0, max: Integer = INTEGER_MAX): Reader =>
+  (bytes) => {
+    const found = /^(\d{0,20})([kmg]?b?)$/i.exec(bytes.toString('latin1'));
+    if (found === null) return { why: 'argument must be a memory value' };
+    const [, digits = '', unit = ''] = found;
+    return within(BigInt(digits) * (UNITS[unit.toLowerCase()] ?? 1n), min, max);
+  };
+
+const wordIn = (words: readonly string[], bytes: Buffer, why: string): Found => {
+  const value = words.find((word) => isWord(bytes, word));
+  return value === undefined ? { why } : { value };
+};
+
+export const yesOrNo: Reader = (bytes) => wordIn(['yes', 'no'], bytes, "argument must be 'yes' or 'no'");
+
+export const oneOf =
+  (...words: readonly string[]): Reader =>
+  (bytes) =>
+    wordIn(words, bytes, `argument(s) must be one of the following: ${words.join(', ')}`);
+
+/** Only an empty list of them is ever taken, so a longer one need not be read. */
+const SAVE_POINTS_BYTES_MAX = 1_024;
+
+/** When to save: `seconds changes`, any number of times. */
+export const savePoints: Reader = (bytes) => {
+  const value = bytes.toString('latin1', 0, SAVE_POINTS_BYTES_MAX);
+  return /^(0*[1-9]\d* \d+( (?!$)|$))*$/.test(value) ? { value } : { why: 'Invalid save parameters' };
+};
+
+/** What `A` stands for, in the order in which Redis shows it. */
+const ALL_EVENTS = 'g$lshzxetd';
+
+/** Which events clients want to hear of: `KEA` is `AKE`. */
+export const events: Reader = (bytes) => {
+  const letters = new Set(bytes.toString('latin1'));
+  if ([...letters].some((letter) => !`A${ALL_EVENTS}KEmn`.includes(letter)))
+    return { why: "Invalid event class character. Use 'Ag$lshzxeKEtmdn'." };
+  const chosen = (among: string): string =>
+    among.replaceAll(/./g, (letter) => (letters.has(letter) ? letter : ''));
+  const hasAll = letters.has('A') || chosen(ALL_EVENTS) === ALL_EVENTS;
+  return { value: `${hasAll ? 'A' : chosen(`${ALL_EVENTS}n`)}${chosen('KEm')}` };
+};

@@ -1,0 +1,159 @@
+/**
+ * The settings of Redis that CONFIG shows and takes, with the values that they have here: a line for each, and no code.
+ *
+ * A setting that is not here is unknown, unless the server names it itself (`settings.ts`).
+ */
+import { events, INT_MAX, integer, oneOf, type Reader, savePoints, size, yesOrNo } from './setting-values.ts';
+import { ENTRIES_MAX, SLOWER_THAN_MS } from '../info/slow-log.ts';
+import { TRACKED_MAX } from '../tracking/tracking.ts';
+import { CLIENTS_MAX, VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { INTEGER_MAX } from '../../commands/parse/integer.ts';
+
+/** The first value is that of Redis 7.0, or what is so here. */
+type Idle = readonly [name: string, preset: string, read: Reader];
+
+/** `less`: values that are taken, too, because they ask for less than what is so anyway. */
+type Fixed = readonly [
+  name: string,
+  value: string,
+  read: Reader,
+  refusal: string,
+  ...less: readonly string[],
+];
+
+const int = integer(0, INT_MAX);
+const duration = integer(1, INT_MAX);
+
+/** Which events about keys the clients of this server are sent. */
+export const EVENTS = 'notify-keyspace-events';
+
+/** Nothing here depends on these but on the first, so every value that Redis takes is taken, and shown. */
+export const idle: readonly Idle[] = [
+  [EVENTS, 'AKE', events],
+
+  // How Redis keeps types that do not exist here.
+  ['hash-max-listpack-entries', '512', integer()],
+  ['hash-max-listpack-value', '64', size()],
+  ['list-compress-depth', '0', int],
+  ['list-max-listpack-size', '-2', integer(-INT_MAX - 1, INT_MAX)],
+  ['set-max-intset-entries', '512', integer()],
+  ['zset-max-listpack-entries', '128', integer()],
+  ['zset-max-listpack-value', '64', size()],
+  ['stream-node-max-bytes', '4096', size()],
+  ['stream-node-max-entries', '100', integer()],
+  ['hll-sparse-max-bytes', '3000', size()],
+
+  // Its files. A write is on disk before it is acknowledged, whatever these say.
+  ['stop-writes-on-bgsave-error', 'yes', yesOrNo],
+  ['rdbcompression', 'yes', yesOrNo],
+  ['rdb-save-incremental-fsync', 'yes', yesOrNo],
+  ['sanitize-dump-payload', 'no', oneOf('no', 'yes', 'clients')],
+  ['no-appendfsync-on-rewrite', 'no', yesOrNo],
+  ['aof-load-truncated', 'yes', yesOrNo],
+  ['aof-rewrite-incremental-fsync', 'yes', yesOrNo],
+  ['aof-timestamp-enabled', 'no', yesOrNo],
+  ['aof-use-rdb-preamble', 'yes', yesOrNo],
+  ['auto-aof-rewrite-min-size', '67108864', size()],
+  ['auto-aof-rewrite-percentage', '100', int],
+
+  // How it evicts, expires and frees keys.
+  ['maxmemory-eviction-tenacity', '10', integer(0, 100)],
+  ['maxmemory-samples', '5', duration],
+  ['lfu-decay-time', '1', int],
+  ['lfu-log-factor', '10', int],
+  ['active-expire-effort', '1', integer(1, 10)],
+  ['activerehashing', 'yes', yesOrNo],
+  ['activedefrag', 'no', yesOrNo],
+  ['jemalloc-bg-thread', 'yes', yesOrNo],
+  ['lazyfree-lazy-eviction', 'no', yesOrNo],
+  ['lazyfree-lazy-expire', 'no', yesOrNo],
+  ['lazyfree-lazy-server-del', 'no', yesOrNo],
+  ['lazyfree-lazy-user-del', 'no', yesOrNo],
+  ['lazyfree-lazy-user-flush', 'no', yesOrNo],
+
+  // How it copies to its replicas.
+  ['repl-backlog-size', '1048576', size(1)],
+  ['repl-backlog-ttl', '3600', integer()],
+  ['repl-diskless-sync', 'yes', yesOrNo],
+  ['repl-diskless-sync-delay', '5', int],
+  ['repl-ping-replica-period', '10', duration],
+  ['repl-timeout', '60', duration],
+  ['repl-disable-tcp-nodelay', 'no', yesOrNo],
+  ['min-replicas-max-lag', '10', int],
+  ['replica-lazy-flush', 'no', yesOrNo],
+  ['replica-priority', '100', int],
+  ['replica-read-only', 'yes', yesOrNo],
+  ['replica-serve-stale-data', 'yes', yesOrNo],
+
+  // Its timers, its scripts and its log.
+  ['busy-reply-threshold', '5000', integer()],
+  ['dynamic-hz', 'yes', yesOrNo],
+  ['hz', '10', integer(1, 500)],
+  ['loglevel', 'notice', oneOf('debug', 'verbose', 'notice', 'warning')],
+  ['tcp-keepalive', '300', int],
+];
+
+const UINT_MAX = 2 ** 32 - 1;
+const SYNCS = oneOf('everysec', 'always', 'no');
+const POLICIES = [
+  ...['volatile-lru', 'volatile-lfu', 'volatile-random', 'volatile-ttl'],
+  ...['allkeys-lru', 'allkeys-lfu', 'allkeys-random', 'noeviction'],
+];
+
+const NO_EVICTION = 'no key is ever evicted: give keys a time to live instead, with EXPIRE';
+const SLOW = `SLOWLOG always has the last ${ENTRIES_MAX} commands that took ${SLOWER_THAN_MS} ms or more`;
+
+const TRACKED = 'beyond that, clients are told to forget everything';
+
+/** These are always so. Other values are refused, and the reason says what to use instead. */
+export const fixed: readonly Fixed[] = [
+  ['save', '', savePoints, 'there are no snapshots: make backups with piazza-client backup'],
+  ['appendonly', 'yes', yesOrNo, 'start the slaves with --storage lmdb instead', 'no'],
+  ['appendfsync', 'everysec', SYNCS, 'slaves do so unless they have --durability os', 'everysec', 'no'],
+  ['maxmemory', '0', size(0, 2n ** 64n - 1n), NO_EVICTION],
+  ['maxmemory-clients', '0', size(0, 2n ** 64n - 1n), 'it follows from the memory of the server'],
+  ['maxmemory-policy', 'noeviction', oneOf(...POLICIES), NO_EVICTION],
+  ['maxclients', `${CLIENTS_MAX}`, integer(1, UINT_MAX), 'it follows from the limit of open files'],
+  ['timeout', '0', int, 'idle clients are never closed: use CLIENT KILL instead'],
+  ['proto-max-bulk-len', `${VALUE_BYTES_MAX}`, size(1 << 20), 'the largest value is always the same'],
+  ['min-replicas-to-write', '0', int, 'start the coordination server with --min-copies instead'],
+  ['cluster-require-full-coverage', 'no', yesOrNo, 'keys are served whenever their own partition can be'],
+  ['slowlog-log-slower-than', `${SLOWER_THAN_MS * 1_000}`, integer(-1, INTEGER_MAX), SLOW],
+  ['slowlog-max-len', `${ENTRIES_MAX}`, integer(), SLOW],
+  ['latency-monitor-threshold', '0', integer(), 'nothing is monitored: use SLOWLOG instead'],
+  ['tracking-table-max-keys', `${TRACKED_MAX}`, integer(), TRACKED],
+  ['latency-tracking', 'no', yesOrNo, 'there is no latencystats: use INFO commandstats instead'],
+];
+
+/** Redis does not take these either while it runs. */
+export const immutable: readonly (readonly [name: string, value: string])[] = [
+  ['databases', '16'],
+  ['daemonize', 'no'],
+  ['replicaof', ''],
+];
+
+/** These are never shown, and always refused. */
+export const elsewhere: ReadonlyMap<string, string> = new Map([
+  ['requirepass', 'use ACL SETUSER default at the gateway instead'],
+  ['masterauth', 'start all servers with --secret-file instead'],
+  ['client-output-buffer-limit', 'it follows from the memory of the server'],
+]);
+
+/** Second names, as in Redis. */
+export const otherNames: ReadonlyMap<string, string> = new Map([
+  ['hash-max-ziplist-entries', 'hash-max-listpack-entries'],
+  ['hash-max-ziplist-value', 'hash-max-listpack-value'],
+  ['list-max-ziplist-size', 'list-max-listpack-size'],
+  ['zset-max-ziplist-entries', 'zset-max-listpack-entries'],
+  ['zset-max-ziplist-value', 'zset-max-listpack-value'],
+  ['lua-time-limit', 'busy-reply-threshold'],
+  ['min-slaves-to-write', 'min-replicas-to-write'],
+  ['bind', 'host'],
+  ['slaveof', 'replicaof'],
+  ['min-slaves-max-lag', 'min-replicas-max-lag'],
+  ['slave-lazy-flush', 'replica-lazy-flush'],
+  ['slave-priority', 'replica-priority'],
+  ['slave-read-only', 'replica-read-only'],
+  ['slave-serve-stale-data', 'replica-serve-stale-data'],
+  ['repl-ping-slave-period', 'repl-ping-replica-period'],
+]);

@@ -1,0 +1,144 @@
+/**
+ * The settings of one server, as CONFIG shows and takes them.
+ *
+ * What clients set has no effect, except on the events that they are sent and on live settings, because only such values are taken.
+ * It is kept as a Redis keeps it: by this server, until it ends. Only the events are shared with other servers.
+ *
+ * Invariant: at most one value is kept for each line of the table, and none is longer than a number or a few words.
+ */
+import { echoing, syntaxError, textOf } from '../../commands/errors.ts';
+import { matchesGlob } from '../../commands/glob.ts';
+import { EMPTY } from '../../../common/empty.ts';
+import { type Failure, OK, type Reply } from '../../../common/reply.ts';
+import type { Found, Reader } from './setting-values.ts';
+import { elsewhere, EVENTS, fixed, idle, immutable, otherNames } from './settings-table.ts';
+
+type Named = readonly [name: string, value: string];
+
+/** A setting that can be set. Without a refusal, it takes every value. */
+interface Settable {
+  readonly read: Reader;
+  readonly refusal?: string;
+  readonly less?: readonly string[];
+}
+
+const settable: ReadonlyMap<string, Settable> = new Map<string, Settable>([
+  ...idle.map(([name, , read]) => [name, { read }] as const),
+  ...fixed.map(([name, , read, refusal, ...less]) => [name, { read, refusal, less }] as const),
+]);
+
+const presets: readonly Named[] = [...fixed, ...immutable, ...idle].map(([name, value]) => [name, value]);
+
+const failed = (name: string, why: string): Failure =>
+  echoing(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);
+
+/** A setting that takes effect when it is set. Both are given a value in its normal form. */
+interface Live {
+  readonly apply: (value: string) => void;
+  readonly refusalOf?: (value: string) => string | undefined;
+}
+
+/** What `piazza-server` has from the configuration of a Redis. */
+interface TakenOver {
+  readonly facts: readonly Named[];
+  readonly live: Readonly<Record<string, Live>>;
+}
+
+export class Settings {
+  /** Called when a client has set the events, which all servers share. */
+  onEventsSet: () => void = () => undefined;
+  /** What is so here, whatever clients set. */
+  readonly #facts: Map<string, string>;
+  #live: TakenOver['live'] | undefined;
+  readonly #kept = new Map<string, string>();
+
+  /** `own`: what this server knows better than the table, and its own settings. Names are in lower case. */
+  constructor(own: readonly Named[] = []) {
+    this.#facts = new Map([...presets, ...own]);
+  }
+
+  takeOver({ facts, live }: TakenOver): void {
+    for (const [name, value] of facts) this.#facts.set(name, value);
+    this.#live = live;
+  }
+
+  /** Whether `CONFIG SET requirepass` changes the password of the user `default`. */
+  get takesPassword(): boolean {
+    return this.#live !== undefined;
+  }
+
+  /** Which events about keys clients are sent, such as `AKE`. */
+  get wantedEvents(): string {
+    return this.#valueOf(EVENTS);
+  }
+
+  /** All settings whose names match one of these patterns. */
+  matching(patterns: readonly string[]): readonly Named[] {
+    const wanted = patterns.map((pattern) => pattern.toLowerCase());
+    return [...this.#facts.keys(), ...otherNames.keys()]
+      .filter((name) => wanted.some((pattern) => matchesGlob(pattern, name)))
+      .map((name) => [name, this.#valueOf(firstNameOf(name))]);
+  }
+
+  /** Takes `name value …` as a whole, or returns the first error. */
+  set(words: readonly Buffer[]): Reply {
+    if (words.length % 2 !== 0) return syntaxError;
+    const names = words.filter((_, index) => index % 2 === 0).map(textOf);
+    const refusal = this.#refusalOf(names);
+    if (refusal !== undefined) return refusal;
+    const taken = new Map<string, string>();
+    for (const [index, name] of names.map((typed) => typed.toLowerCase()).entries()) {
+      const found = this.#read(firstNameOf(name), words[2 * index + 1] ?? EMPTY);
+      if ('why' in found) return failed(name, found.why);
+      taken.set(firstNameOf(name), found.value);
+    }
+    for (const [name, value] of taken) {
+      this.#kept.set(name, value);
+      this.#live?.[name]?.apply(value);
+    }
+    if (taken.has(EVENTS)) this.onEventsSet();
+    return OK;
+  }
+
+  /** A client of another server has set the events. */
+  learnEvents(wanted: string): void {
+    this.#kept.set(EVENTS, wanted);
+  }
+
+  #valueOf(name: string): string {
+    return this.#kept.get(name) ?? this.#facts.get(name) ?? '';
+  }
+
+  /** The error if one of these cannot be set at all. */
+  #refusalOf(names: readonly string[]): Failure | undefined {
+    const seen = new Set<string>();
+    for (const typed of names) {
+      const name = typed.toLowerCase();
+      const first = firstNameOf(name);
+      const reason = elsewhere.get(first);
+      if (reason !== undefined) return failed(name, reason);
+      if (!this.#facts.has(first))
+        return echoing(`ERR Unknown option or number of arguments for CONFIG SET - '${typed}'`);
+      if (!settable.has(first)) return failed(name, "can't set immutable config");
+      if (seen.has(name)) return failed(name, 'duplicate parameter');
+      seen.add(name);
+    }
+    return undefined;
+  }
+
+  /** The value in its normal form, or why it is not taken. */
+  #read(name: string, bytes: Buffer): Found {
+    const { read, refusal, less = [] } = settable.get(name) as Settable; // #refusalOf has looked.
+    const found = read(bytes);
+    if ('why' in found || refusal === undefined) return found;
+    const live = this.#live?.[name];
+    if (live !== undefined) {
+      const why = live.refusalOf?.(found.value);
+      return why === undefined ? found : { why };
+    }
+    const isSo = found.value === this.#facts.get(name) || less.includes(found.value);
+    return isSo ? found : { why: refusal };
+  }
+}
+
+const firstNameOf = (name: string): string => otherNames.get(name) ?? name;

@@ -1,0 +1,168 @@
+/**
+ * Counts what clients have asked: how often each command came, how long it took and how it ended, and how many keys were
+ * found. INFO shows it.
+ *
+ * Time runs from a command's arrival to its answer, as for SLOWLOG, so it includes waiting for disks and other servers, but
+ * not the time for which a client is blocked. The commands of a transaction are counted as they are queued.
+ *
+ * Everything is in arrays with a place for each command, because this is done for every command. Only a slave's plain reads
+ * (`slave/serving/plain-reads.ts`) add to them directly: they never become commands.
+ */
+import { checkCommand } from '../../commands/check.ts';
+import { commandOf, commands, type CommandSpec, subcommandOf } from '../../commands/registry.ts';
+import { isWord } from '../../commands/parse/word.ts';
+import { faults } from '../../../common/fault.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { finders } from './found-keys.ts';
+import type { InfoField, InfoSection } from './info.ts';
+
+/** A place for each command, then one for each subcommand, and one for `PIAZZA …`. */
+const subcommands: readonly CommandSpec[] = commands.flatMap((spec) => spec.subcommands ?? []);
+const placeOfSubcommand: ReadonlyMap<CommandSpec, number> = new Map(
+  subcommands.map((spec, index) => [spec, commands.length + index]),
+);
+const names: readonly string[] = [...commands, ...subcommands].map(({ name }) => name).concat('piazza');
+const PIAZZA = names.length - 1;
+const UNKNOWN = -1;
+
+/** The place of a command in the arrays. */
+export function placeOf([name, word]: readonly Buffer[]): number {
+  const spec = name && commandOf(name);
+  if (spec === undefined) return name !== undefined && isWord(name, 'piazza') ? PIAZZA : UNKNOWN;
+  if (spec.subcommands === undefined || word === undefined) return spec.index;
+  const subcommand = subcommandOf(spec, word);
+  return subcommand === undefined ? spec.index : (placeOfSubcommand.get(subcommand) ?? spec.index);
+}
+
+/** By place. Subcommands have none. */
+const finderAt = commands.map(({ name }) => finders[name]);
+
+/** After these errors, too, a command has not been run. */
+const NOT_RUN: ReadonlySet<string> = new Set([
+  ...['MOVED', 'CROSSSLOT', 'NOAUTH', 'NOPERM', 'DENIED'],
+  ...Object.entries(faults).flatMap(([code, { definite }]) => (definite ? [code] : [])),
+]);
+
+/** More kinds of errors than there are. */
+const CODES_MAX = 128;
+
+const MINUS = 0x2d;
+
+/** Enough to tell one error from another. */
+const ERROR_BYTES_READ = 80;
+
+/** Whose command it was. */
+export interface Caller {
+  readonly id: number;
+  readonly remoteAddress: string;
+  readonly name: string;
+  readonly user: { readonly name: string } | undefined;
+}
+
+export class CommandFigures {
+  readonly #calls = new Float64Array(names.length);
+  readonly #tookMs = new Float64Array(names.length);
+  readonly #rejected = new Float64Array(names.length);
+  readonly #failed = new Float64Array(names.length);
+  readonly #errors = new Map<string, number>();
+  /** Keys that reads have found, and those that they have not. */
+  hits = 0;
+  misses = 0;
+  /** For a role that draws conclusions from the errors of its clients. */
+  onError: ((client: Caller, args: readonly Buffer[], text: string) => void) | undefined;
+
+  addCall(place: number): void {
+    add(this.#calls, place, 1);
+  }
+
+  addTime(place: number, ms: number): void {
+    add(this.#tookMs, place, ms);
+  }
+
+  /** A command was answered. `raw`: the answer, if it was encoded already. Returns the beginning of its text if it is an error. */
+  note(said: readonly Buffer[], tookMs: number, reply: Reply, raw: Buffer | undefined): string | undefined {
+    const args = commandIn(said);
+    const place = placeOf(args);
+    const error = errorIn(reply, raw);
+    if (error !== undefined && !this.#hasRun(place, args, codeOf(error))) return error;
+    if (place === UNKNOWN) return error;
+    this.addCall(place);
+    this.addTime(place, tookMs);
+    if (error === undefined) this.#countKeys(place, args, reply, raw);
+    return error;
+  }
+
+  #countKeys(place: number, args: readonly Buffer[], reply: Reply, raw: Buffer | undefined): void {
+    const finder = finderAt[place];
+    if (finder === undefined) return;
+    const found = raw === undefined ? finder.inReply(reply) : finder.inBytes(raw);
+    if (found === undefined) return;
+    this.hits += found;
+    this.misses += (finder.areAllKeys ? args.length - 1 : 1) - found;
+  }
+
+  /** Begins again at 0. */
+  reset(): void {
+    for (const figures of [this.#calls, this.#tookMs, this.#rejected, this.#failed]) figures.fill(0);
+    this.#errors.clear();
+    this.hits = 0;
+    this.misses = 0;
+  }
+
+  /** Counts an error. Returns whether the command was run. */
+  #hasRun(place: number, args: readonly Buffer[], code: string): boolean {
+    if (this.#errors.has(code) || this.#errors.size < CODES_MAX)
+      this.#errors.set(code, (this.#errors.get(code) ?? 0) + 1);
+    if (place === UNKNOWN) return false;
+    const hasRun = !NOT_RUN.has(code) && (place === PIAZZA || !(checkCommand(args) instanceof Failure));
+    add(hasRun ? this.#failed : this.#rejected, place, 1);
+    return hasRun;
+  }
+
+  /** The sections for INFO. */
+  info(): readonly InfoSection[] {
+    const errors = [...this.#errors].sort();
+    return [
+      [
+        'Stats',
+        [
+          ['keyspace_hits', this.hits],
+          ['keyspace_misses', this.misses],
+          ['total_error_replies', errors.reduce((sum, [, count]) => sum + count, 0)],
+        ],
+      ],
+      ['Commandstats', names.flatMap((name, place) => this.#fieldOf(name, place))],
+      ['Errorstats', errors.map(([code, count]) => [`errorstat_${code}`, `count=${count}`])],
+    ];
+  }
+
+  #fieldOf(name: string, place: number): readonly InfoField[] {
+    const [calls = 0, tookMs = 0, rejected = 0, failed = 0] = [
+      ...[this.#calls[place], this.#tookMs[place], this.#rejected[place], this.#failed[place]],
+    ];
+    if (calls + rejected === 0) return [];
+    const usec = Math.round(tookMs * 1_000);
+    const each = (usec / Math.max(1, calls)).toFixed(2);
+    const ends = `rejected_calls=${rejected},failed_calls=${failed}`;
+    return [[`cmdstat_${name}`, `calls=${calls},usec=${usec},usec_per_call=${each},${ends}`]];
+  }
+}
+
+/** What `PIAZZA IN database command …` runs is what counts. */
+function commandIn(args: readonly Buffer[]): readonly Buffer[] {
+  const [name, word] = args;
+  const isCarried = name !== undefined && word !== undefined && isWord(name, 'piazza') && isWord(word, 'in');
+  return isCarried && args.length > 3 ? args.slice(3) : args;
+}
+
+function add(figures: Float64Array, place: number, more: number): void {
+  figures[place] = (figures[place] as number) + more; // Every place is within the arrays.
+}
+
+function errorIn(reply: Reply, raw: Buffer | undefined): string | undefined {
+  if (raw !== undefined) return raw[0] === MINUS ? raw.toString('latin1', 1, ERROR_BYTES_READ) : undefined;
+  return reply instanceof Failure ? reply.text : undefined;
+}
+
+/** The first word of an error. */
+const codeOf = (error: string): string => /^[A-Z][A-Z0-9_]*(?= )/.exec(error)?.[0] ?? 'ERR';

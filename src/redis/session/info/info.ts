@@ -1,0 +1,191 @@
+/**
+ * INFO: sections of fields, as text.
+ *
+ * This file has what is common to all processes of Piazza. So clients, exporters and dashboards find the fields that
+ * they need (`redis_version`, `cluster_enabled`, `used_memory`, `used_cpu_sys`) at the gateway and at slaves. Each
+ * program adds what only it knows: fields of a section named here, or its own sections.
+ */
+
+import type { Keyspace } from '../../../common/database-counts.ts';
+
+/** The version of Redis whose replies and errors we use. Clients decide by it which commands they can send. */
+export const REDIS_VERSION = '7.0.15';
+
+/** The name of a section as it is printed (`Server`), and its fields in order. */
+export type InfoSection = readonly [name: string, fields: readonly InfoField[]];
+export type InfoField = readonly [name: string, value: string | number];
+
+export interface Traffic {
+  readonly read: number;
+  readonly written: number;
+}
+
+export interface ProcessFacts {
+  readonly version: string;
+  /** Of the operating system: its name, release and processor. */
+  readonly system: string;
+  /** 40 random hex digits, others at each start. */
+  readonly runId: string;
+  /** Milliseconds since 1970. */
+  readonly wallMs: number;
+  /** Which program this is. */
+  readonly role: 'slave' | 'gateway' | 'sentinel';
+  readonly pid: number;
+  readonly port: number;
+  readonly uptimeMs: number;
+  readonly clientsMax: number;
+  /** Both since the start. Connections are rejected when there are too many. */
+  readonly connectionsReceived: number;
+  readonly connectionsRejected: number;
+  readonly commandsProcessed: number;
+  readonly commandsPerSecond: number;
+  /** Bytes from and to clients since the start, and now in each second. */
+  readonly traffic: Traffic;
+  readonly trafficPerSecond: Traffic;
+  /** How it talks to clients: `epoll`, or `net` for Node's own sockets. */
+  readonly sockets: string;
+  /** In bytes. */
+  readonly memory: {
+    readonly used: number;
+    readonly resident: number;
+    readonly peak: number;
+    readonly ofMachine: number;
+  };
+  /** In seconds, since the start. */
+  readonly processor: { readonly user: number; readonly system: number };
+}
+
+const DAY_SECONDS = 86_400;
+
+/** `db0:…`, in the format that programs expect, for each database with keys. Their mean time to live is not computed. */
+export const keyspaceSection = (keyspace: Keyspace): InfoSection => [
+  'Keyspace',
+  keyspace.map(([database, { keys, expiring }]) => [
+    `db${database}`,
+    `keys=${keys},expires=${Math.max(0, Math.min(keys, expiring))},avg_ttl=0`,
+  ]),
+];
+
+/** The common sections, with the additions of this program. */
+export function infoSections(facts: ProcessFacts, extra: readonly InfoSection[]): readonly InfoSection[] {
+  const found = new Map<string, InfoField[]>();
+  for (const [name, fields] of [...commonSections(facts), ...extra]) {
+    found.set(name, [...(found.get(name) ?? []), ...fields]);
+  }
+  return [...found];
+}
+
+function commonSections(facts: ProcessFacts): readonly InfoSection[] {
+  const uptimeSeconds = Math.floor(facts.uptimeMs / 1000);
+  const server: readonly InfoField[] = [
+    ['redis_version', REDIS_VERSION],
+    ['redis_mode', 'cluster'],
+    ['os', facts.system],
+    ['arch_bits', 64],
+    ['multiplexing_api', facts.sockets],
+    ['piazza_version', facts.version],
+    ['piazza_role', facts.role],
+    ['process_id', facts.pid],
+    ['run_id', facts.runId],
+    ['tcp_port', facts.port],
+    ['server_time_usec', facts.wallMs * 1_000],
+    ['uptime_in_seconds', uptimeSeconds],
+    ['uptime_in_days', Math.floor(uptimeSeconds / DAY_SECONDS)],
+  ];
+  return [
+    ['Server', server],
+    ['Clients', [['maxclients', facts.clientsMax]]],
+    ['Memory', memoryFields(facts.memory)],
+    // Writes are on disk before they are acknowledged, so nothing is ever waiting to be saved.
+    [
+      'Persistence',
+      [
+        ['rdb_changes_since_last_save', 0],
+        ['rdb_bgsave_in_progress', 0],
+        ['rdb_last_bgsave_status', 'ok'],
+        ['aof_last_write_status', 'ok'],
+      ],
+    ],
+    ['Stats', statsFields(facts)],
+    // To Redis clients every node is a master, because a slave has copies of different partitions from different
+    // owners.
+    [
+      'Replication',
+      [
+        ['role', 'master'],
+        ['connected_slaves', 0],
+        ['master_repl_offset', 0],
+      ],
+    ],
+    [
+      'CPU',
+      [
+        ['used_cpu_sys', facts.processor.system.toFixed(6)],
+        ['used_cpu_user', facts.processor.user.toFixed(6)],
+      ],
+    ],
+    ['Modules', []],
+    // What comes from elsewhere has its place in the order of Redis, too.
+    ['Commandstats', []],
+    ['Errorstats', []],
+    ['Cluster', [['cluster_enabled', 1]]],
+  ];
+}
+
+const statsFields = (facts: ProcessFacts): readonly InfoField[] => [
+  ['total_connections_received', facts.connectionsReceived],
+  ['total_commands_processed', facts.commandsProcessed],
+  ['instantaneous_ops_per_sec', facts.commandsPerSecond],
+  ['total_net_input_bytes', facts.traffic.read],
+  ['total_net_output_bytes', facts.traffic.written],
+  ['instantaneous_input_kbps', kibibytes(facts.trafficPerSecond.read)],
+  ['instantaneous_output_kbps', kibibytes(facts.trafficPerSecond.written)],
+  ['rejected_connections', facts.connectionsRejected],
+  ['evicted_keys', 0],
+];
+
+/** As Redis prints them, although it calls them `kbps`. */
+const kibibytes = (bytes: number): string => (bytes / 1024).toFixed(2);
+
+const memoryFields = ({ used, resident, peak, ofMachine }: ProcessFacts['memory']): readonly InfoField[] => [
+  ...withHuman('used_memory', used),
+  ...withHuman('used_memory_rss', resident),
+  ...withHuman('used_memory_peak', peak),
+  ...withHuman('total_system_memory', ofMachine),
+  ...withHuman('maxmemory', 0),
+  ['maxmemory_policy', 'noeviction'],
+  ['mem_fragmentation_ratio', (resident / Math.max(1, used)).toFixed(2)],
+];
+
+const withHuman = (name: string, bytes: number): readonly InfoField[] => [
+  [name, bytes],
+  [`${name}_human`, humanBytes(bytes)],
+];
+
+/** In the format of Redis: `12B`, `1.50K`, `2.00G`. */
+function humanBytes(bytes: number): string {
+  const power = bytes < 1024 ? 0 : Math.min(4, Math.floor(Math.log2(bytes) / 10));
+  return power === 0 ? `${bytes}B` : `${(bytes / 1024 ** power).toFixed(2)}${'BKMGT'.charAt(power)}`;
+}
+
+const ALL_WORDS = new Set(['all', 'everything']);
+
+/** Sections that are only printed if somebody asks for them, or for all. */
+const SPECIAL = new Set(['commandstats']);
+
+/**
+ * The text of INFO. `wanted` are the names of the sections that the client asked for, in upper or lower case. Without
+ * any it is `default`.
+ */
+export function renderInfo(sections: readonly InfoSection[], wanted: readonly string[]): string {
+  const words = new Set(wanted.map((word) => word.toLowerCase()));
+  const isAll = [...words].some((word) => ALL_WORDS.has(word));
+  const isDefault = words.size === 0 || words.has('default');
+  const isWanted = (name: string): boolean => words.has(name) || (isDefault && !SPECIAL.has(name));
+  return sections
+    .filter(([name]) => isAll || isWanted(name.toLowerCase()))
+    .map(
+      ([name, fields]) => `# ${name}\r\n${fields.map(([field, value]) => `${field}:${value}\r\n`).join('')}`,
+    )
+    .join('\r\n');
+}

@@ -1,0 +1,93 @@
+/**
+ * SLOWLOG: the last commands that were slow.
+ *
+ * In Redis, the time of a command is the time for which it kept the server busy. Here a command waits for disks and
+ * other slaves, so its time is counted from its arrival to its answer. For a command that is answered at once, only its
+ * own running time counts, and for one that was blocked, such as BLPOP, only the time since its last question to the owner.
+ */
+import { EMPTY } from '../../../common/empty.ts';
+import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
+import { isSecretive } from './monitor-line.ts';
+import { commandOf } from '../../commands/registry.ts';
+import { isWord } from '../../commands/parse/word.ts';
+
+/** In ms. Far longer than a write normally waits for the disks of its copies, and shorter than a failover. */
+export const SLOWER_THAN_MS = 100;
+
+/** How many entries are kept. This and the next two limits are those of Redis. */
+export const ENTRIES_MAX = 128;
+const SHOWN_ARGUMENTS_MAX = 32;
+const SHOWN_BYTES_MAX = 128;
+
+const PRESET_COUNT = 10;
+
+interface Slow {
+  readonly args: readonly Buffer[];
+  readonly tookMs: number;
+  readonly client: { readonly remoteAddress: string; readonly name: string };
+  /** Milliseconds since 1970. */
+  readonly nowMs: number;
+}
+
+export class SlowLog {
+  /** The newest entry first. */
+  readonly #entries: Reply[] = [];
+  #next = 0;
+
+  note({ args, tookMs, client, nowMs }: Slow): void {
+    const micros = Math.round(tookMs * 1_000);
+    const who = [Buffer.from(client.remoteAddress), Buffer.from(client.name, 'latin1')];
+    this.#entries.unshift([this.#next, Math.floor(nowMs / 1_000), micros, shownOf(args), ...who]);
+    this.#next += 1;
+    if (this.#entries.length > ENTRIES_MAX) this.#entries.pop();
+  }
+
+  /** The reply to `SLOWLOG …`. */
+  answer([, word = EMPTY, count]: readonly Buffer[]): Reply {
+    if (isWord(word, 'get')) return this.#latest(count);
+    if (isWord(word, 'len')) return this.#entries.length;
+    if (!isWord(word, 'reset')) return help;
+    this.#entries.length = 0;
+    return OK;
+  }
+
+  #latest(bytes: Buffer | undefined): Reply {
+    const count = bytes === undefined ? PRESET_COUNT : integerOf(bytes);
+    if (count === undefined || count < -1) return badCount;
+    return count === -1 ? [...this.#entries] : this.#entries.slice(0, Number(count));
+  }
+}
+
+/** The arguments are copied, because they are slices of the input and would keep all of it in memory. */
+function shownOf(args: readonly Buffer[]): readonly Buffer[] {
+  const [name = EMPTY] = args;
+  const spec = commandOf(name);
+  if (spec !== undefined && isSecretive(spec)) return [Buffer.from(name), Buffer.from('(redacted)')];
+  if (args.length <= SHOWN_ARGUMENTS_MAX) return args.map(cutShort);
+  const shown = args.slice(0, SHOWN_ARGUMENTS_MAX - 1).map(cutShort);
+  return [...shown, Buffer.from(`... (${args.length - shown.length} more arguments)`)];
+}
+
+function cutShort(bytes: Buffer): Buffer {
+  const left = bytes.length - SHOWN_BYTES_MAX;
+  if (left <= 0) return Buffer.from(bytes);
+  return Buffer.concat([bytes.subarray(0, SHOWN_BYTES_MAX), Buffer.from(`... (${left} more bytes)`)]);
+}
+
+const badCount = new Failure('ERR count should be greater than or equal to -1');
+
+const help: Reply = [
+  'SLOWLOG <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+  'GET [<count>]',
+  '    Return top <count> entries from the slowlog (default: 10, -1 mean all).',
+  '    Entries are made of:',
+  '    id, timestamp, time in microseconds, arguments array, client IP and port,',
+  '    client name',
+  'LEN',
+  '    Return the length of the slowlog.',
+  'RESET',
+  '    Reset the slowlog.',
+  'HELP',
+  '    Prints this help.',
+].map((line) => new Simple(line));

@@ -1,0 +1,143 @@
+/**
+ * The commands of a transaction as bytes. A word as a `Buffer` takes a hundred bytes besides its own, and a transaction may have
+ * millions. So a command is packed when it is queued, goes to the owner as it is, and has words only while it runs.
+ *
+ *     command   u16 database │ u32 words │ word …
+ *     word      u32 length │ bytes
+ */
+import { EMPTY } from '../../../common/empty.ts';
+import { DATABASES_MAX } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { Failure } from '../../../common/reply.ts';
+import { putBytes } from '../../../common/short-copy.ts';
+import { joined } from '../../../common/slices.ts';
+import { checkCommand } from '../../commands/check.ts';
+import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import type { Part } from '../../commands/part.ts';
+import type { CommandSpec } from '../../commands/registry.ts';
+
+const HEAD_BYTES = 2 + 4;
+const LENGTH_BYTES = 4;
+
+/** Commands share buffers. These begin small, since most transactions are. */
+const ROOM_BYTES_MIN = 256;
+const ROOM_BYTES_MAX = 1 << 20;
+
+/** Where something is in a buffer. */
+interface Place {
+  readonly bytes: Buffer;
+  readonly from: number;
+  readonly to: number;
+}
+
+class Packed implements Part, Place {
+  readonly spec: CommandSpec;
+  readonly bytes: Buffer;
+  readonly from: number;
+  readonly to: number;
+
+  constructor(spec: CommandSpec, { bytes, from, to }: Place) {
+    this.spec = spec;
+    this.bytes = bytes;
+    this.from = from;
+    this.to = to;
+  }
+
+  get database(): number {
+    return this.bytes.readUInt16BE(this.from);
+  }
+
+  /** They are cut out anew each time. */
+  get args(): readonly Buffer[] {
+    return wordsAt(this);
+  }
+}
+
+export const packedBytesOf = (args: readonly Buffer[]): number =>
+  args.reduce((sum, { length }) => sum + LENGTH_BYTES + length, HEAD_BYTES);
+
+export class Packer {
+  #room = EMPTY;
+  #at = 0;
+
+  /** The same command. It does not keep the buffers in memory in which its words were. */
+  pack({ spec, args, database = 0 }: Part): Part & Place {
+    this.#reserve(packedBytesOf(args));
+    const [bytes, from] = [this.#room, this.#at];
+    let to = bytes.writeUInt32BE(args.length, bytes.writeUInt16BE(database, from));
+    for (const word of args) {
+      noteProgress();
+      to = putBytes(bytes, bytes.writeUInt32BE(word.length, to), word);
+    }
+    this.#at = to;
+    return new Packed(spec, { bytes, from, to });
+  }
+
+  #reserve(length: number): void {
+    if (this.#room.length - this.#at >= length) return;
+    const usual = Math.min(ROOM_BYTES_MAX, Math.max(ROOM_BYTES_MIN, 2 * this.#room.length));
+    this.#room = Buffer.alloc(Math.max(usual, length));
+    this.#at = 0;
+  }
+}
+
+/** The bytes of these commands, in pieces that can be arguments. What is packed already is not copied. */
+export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
+  const packer = new Packer();
+  const pieces: Buffer[] = [];
+  const run = { bytes: EMPTY, from: 0, to: 0 };
+  const endRun = (): void => {
+    for (let at = run.from; at < run.to; at += VALUE_BYTES_MAX)
+      pieces.push(run.bytes.subarray(at, Math.min(run.to, at + VALUE_BYTES_MAX)));
+  };
+  for (const command of commands) {
+    noteProgress();
+    const { bytes, from, to } = command instanceof Packed ? command : packer.pack(command);
+    if (bytes !== run.bytes || from !== run.to) {
+      endRun();
+      run.bytes = bytes;
+      run.from = from;
+    }
+    run.to = to;
+  }
+  endRun();
+  return pieces;
+}
+
+/** The commands in such pieces. Undefined if they are invalid. */
+export function commandsIn(pieces: readonly Buffer[]): readonly Part[] | undefined {
+  const bytes = pieces.length > 1 ? joined(pieces) : (pieces[0] ?? EMPTY);
+  const commands: Part[] = [];
+  for (let from = 0; from < bytes.length;) {
+    const to = endOf(bytes, from);
+    if (to > bytes.length || bytes.readUInt16BE(from) >= DATABASES_MAX) return undefined;
+    const place = { bytes, from, to };
+    const checked = checkCommand(wordsAt(place));
+    if (checked instanceof Failure) return undefined;
+    commands.push(new Packed(checked.spec, place));
+    from = to;
+  }
+  return commands;
+}
+
+/** Where the command ends that begins here. Behind the buffer: it is not whole. */
+function endOf(bytes: Buffer, from: number): number {
+  let at = from + HEAD_BYTES;
+  if (at > bytes.length) return at;
+  for (let left = bytes.readUInt32BE(from + 2); left > 0; left -= 1) {
+    if (at + LENGTH_BYTES > bytes.length) return Infinity;
+    at += LENGTH_BYTES + bytes.readUInt32BE(at);
+  }
+  return at;
+}
+
+function wordsAt({ bytes, from, to }: Place): readonly Buffer[] {
+  const words: Buffer[] = [];
+  for (let at = from + HEAD_BYTES; at < to;) {
+    noteProgress();
+    const start = at + LENGTH_BYTES;
+    at = start + bytes.readUInt32BE(at);
+    words.push(bytes.subarray(start, at));
+  }
+  return words;
+}

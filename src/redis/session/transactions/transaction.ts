@@ -1,0 +1,347 @@
+/**
+ * MULTI … EXEC on one connection: the commands queued and the keys watched so far. Used by the gateway and the slaves.
+ *
+ *     WATCH k ─► remembered by the owner     MULTI ─► SET k … ─► GET k … ─► EXEC ─► one write for the owner, or nothing
+ *
+ * All keys must be in one partition. So a transaction is one entry in one log: it takes effect as a whole, and nobody sees
+ * half of it. Commands without keys, such as PING and PUBLISH, are answered by the server with the client's connection,
+ * after the rest has run. This file only queues commands. It does not know who owns the slot, or run anything.
+ */
+import { EMPTY } from '../../../common/empty.ts';
+import { fault } from '../../../common/fault.ts';
+import { type Key, key, keysIn, type Slot, SLOTS } from '../../../common/ids.ts';
+import { KeyMap } from '../../../common/key-map.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { Failure, isList, NO_LIST, OK, type Reply, Simple } from '../../../common/reply.ts';
+import { keysOf, slotOfKeys } from '../../commands/check.ts';
+import { crossSlot } from '../../commands/errors.ts';
+import { helpOf } from '../../commands/help.ts';
+import type { Part } from '../../commands/part.ts';
+import { type CommandSpec, nameOf, runOf } from '../../commands/registry.ts';
+import { areTogether, slotOf } from '../../../common/slot.ts';
+import { packedBytesOf, Packer } from './packed-commands.ts';
+
+export type Queued = Part;
+
+/** A command as it comes. */
+interface Taken extends Queued {
+  /** The database that it selects, if it is a SELECT. */
+  readonly selects?: number | undefined;
+  /** The keys that it needs, if other than those that it names. */
+  readonly keys?: readonly Key[] | undefined;
+}
+
+export type Step =
+  /** Send this reply at once. */
+  | { readonly kind: 'reply'; readonly reply: Reply }
+  /** Remember the values of these keys under this number. */
+  | {
+      readonly kind: 'watch';
+      readonly watch: number;
+      readonly slot: Slot;
+      readonly database?: number;
+      readonly keys: readonly Buffer[];
+    }
+  /** Run these commands as a whole, unless a watched key has changed. */
+  | {
+      readonly kind: 'execute';
+      readonly slot: Slot;
+      /** The commands on keys. */
+      readonly commands: readonly Queued[];
+      readonly watches: readonly number[];
+      /** All commands in order, if some of them are not on keys. */
+      readonly all?: readonly Queued[];
+    }
+  /** None of these commands needs an owner. */
+  | { readonly kind: 'alone'; readonly all: readonly Queued[] };
+
+interface Watch {
+  readonly number: number;
+  isRefused: boolean;
+  /** A later WATCH of its keys was answered OK. So it stays their WATCH, also if it is refused. */
+  isReliedOn: boolean;
+}
+
+/** The steps that the owner of the slot carries out. */
+export type OwnerStep = Step & { readonly kind: 'watch' | 'execute' };
+
+const QUEUED = new Simple('QUEUED');
+const nested = new Failure('ERR MULTI calls can not be nested');
+const execAlone = new Failure('ERR EXEC without MULTI');
+const discardAlone = new Failure('ERR DISCARD without MULTI');
+const watchInside = new Failure('ERR WATCH inside MULTI is not allowed');
+const notInTransaction = new Failure('ERR Command not allowed inside a transaction');
+const aborted = new Failure('EXECABORT Transaction discarded because of previous errors.');
+const tooManyWatched = new Failure(
+  'LIMIT a connection can watch at most 10000 keys, and fewer long ones: release them with EXEC, DISCARD or UNWATCH; nothing was done',
+);
+
+/** Scripts that need no key run anywhere. */
+const ANY_SLOT = slotOf(key(EMPTY));
+
+/** What a queued command takes besides its bytes. */
+const COMMAND_BYTES = 64;
+
+export interface TransactionLimits {
+  readonly commands: number;
+  /** As they are packed. */
+  readonly bytes: number;
+  readonly refusal: Failure;
+}
+
+/** Pipelines of redis-py are transactions, and programs load all their data with one. It goes to the owner as one command. */
+export const TRANSACTION_LIMITS: TransactionLimits = {
+  commands: 1 << 20,
+  bytes: 256 << 20,
+  refusal: fault('LIMIT', 'a transaction has at most 1048576 commands and 256 MiB'),
+};
+
+/** Below level 4 of the cluster, where each word of a transaction is an argument for its owner. */
+export const EARLIER_TRANSACTION_LIMITS: TransactionLimits = {
+  commands: 16_384,
+  bytes: 17 << 20,
+  refusal: fault(
+    'LIMIT',
+    'a transaction has at most 16384 commands and 16 MiB until the upgrade is finished',
+  ),
+};
+
+/**
+ * The largest number of keys that a connection can watch. More are refused: if an older one were forgotten instead, a
+ * transaction could run although that key has changed.
+ */
+export const WATCHED_MAX = 10_000;
+
+/** A long key counts as several: one more for each 2 KiB. */
+export const watchWeightOf = ({ length }: Key): number => 1 + (length >> 11);
+
+/** Commands that cannot be part of a transaction, because they change what the connection receives, or every server. */
+const APART: ReadonlySet<string> = new Set([
+  ...['hello', 'client|kill', 'client|reply', 'client|tracking', 'client|caching', 'monitor'],
+  ...['acl|setuser', 'acl|deluser', 'acl|load', 'acl|save'],
+  ...['function|load', 'function|delete', 'function|flush', 'function|restore'],
+  ...['subscribe', 'psubscribe', 'ssubscribe', 'unsubscribe', 'punsubscribe', 'sunsubscribe'],
+]);
+
+const NOTHING: readonly Queued[] = [];
+
+const reply = (what: Reply): Step => ({ kind: 'reply', reply: what });
+
+export class Transaction {
+  readonly #partitions: () => number;
+  readonly #limits: () => TransactionLimits;
+  #commands: Queued[] | undefined;
+  #packer = new Packer();
+  #bytes = 0;
+  /** Set when it has become too long. Nothing is kept of it then. */
+  #tooLong: Failure | undefined;
+  #isBroken = false;
+  /** The database that a queued command has selected. */
+  #selected: number | undefined;
+  /** The slot of the first key, watched ones included. */
+  #slot: Slot | undefined;
+  /** Each watched key, with the first WATCH that named it and was not refused. */
+  #watched = new KeyMap<Watch>();
+  #watchedWeight = 0;
+  #isWatchLost = false;
+
+  /** `partitions`: how many the cluster has, as far as that is known. */
+  constructor(partitions: () => number = () => SLOTS, limits = (): TransactionLimits => TRANSACTION_LIMITS) {
+    this.#partitions = partitions;
+    this.#limits = limits;
+  }
+
+  /** Whether the client has sent MULTI, and its commands are queued. */
+  get isOpen(): boolean {
+    return this.#commands !== undefined;
+  }
+
+  get queued(): readonly Queued[] {
+    return this.#commands ?? NOTHING;
+  }
+
+  /** The bytes that the queued commands take. */
+  get weight(): number {
+    return this.#bytes + COMMAND_BYTES * this.queued.length;
+  }
+
+  /** Whether this command must be passed to `take`. */
+  concerns({ kind, name }: CommandSpec): boolean {
+    return this.isOpen || kind === 'transaction' || name === 'reset';
+  }
+
+  /**
+   * Handles a command. Undefined if it has nothing to do with a transaction and should run as usual. `number` must be a
+   * new one, for a WATCH. `refusalOf` returns an error if commands on a slot cannot be queued here.
+   */
+  take(
+    taken: Taken,
+    number: number,
+    refusalOf: (slot: Slot) => Failure | undefined = () => undefined,
+  ): Step | undefined {
+    const { spec } = taken;
+    if (spec.kind === 'transaction') return this.#control(taken, number);
+    if (spec.name === 'reset') this.#clear();
+    if (!this.#isOpen || spec.name === 'quit') return undefined;
+    const refusal = this.#refusalOf(taken) ?? (this.#slot === undefined ? undefined : refusalOf(this.#slot));
+    if (refusal === undefined) return reply(this.#queue(taken));
+    this.spoil();
+    return reply(refusal);
+  }
+
+  /** A command was refused. If a transaction is open, its EXEC will fail. */
+  spoil(): void {
+    this.#isBroken = this.#isOpen;
+  }
+
+  /** The owner's reply to a WATCH. After an error, its keys may be watched again. */
+  onWatched(number: number, theirs: Reply): Reply {
+    if (theirs instanceof Failure)
+      for (const watch of this.#watched.values())
+        watch.isRefused ||= watch.number === number && !watch.isReliedOn;
+    return theirs;
+  }
+
+  /** The client takes keys for watched that may not be, so its EXEC must do nothing. */
+  loseWatches(): void {
+    this.#isWatchLost = this.#watched.size > 0;
+  }
+
+  /** Whether commands are being queued: after MULTI and before its end. */
+  get #isOpen(): boolean {
+    return this.#commands !== undefined;
+  }
+
+  #control(taken: Taken, number: number): Step {
+    switch (taken.spec.name) {
+      case 'multi':
+        if (this.#isOpen) return reply(nested);
+        this.#commands = [];
+        return reply(OK);
+      case 'discard':
+        if (!this.#isOpen) return reply(discardAlone);
+        this.#clear();
+        return reply(OK);
+      case 'exec':
+        return this.#execute();
+      case 'watch':
+        return this.#isOpen ? reply(watchInside) : this.#watch(taken, number);
+      default:
+        if (this.#isOpen) return reply(this.#queue(taken));
+        this.#clear();
+        return reply(OK);
+    }
+  }
+
+  #queue({ spec, args, database = 0, selects }: Taken): Reply {
+    this.#bytes += packedBytesOf(args);
+    const { commands, bytes, refusal } = this.#limits();
+    if (this.queued.length >= commands || this.#bytes > bytes) this.#tooLong = refusal;
+    if (this.#tooLong !== undefined) {
+      this.spoil();
+      this.#drop([]);
+      return this.#tooLong;
+    }
+    this.#commands?.push(this.#packer.pack({ spec, args, database: this.#selected ?? database }));
+    this.#selected = selects ?? this.#selected;
+    return QUEUED;
+  }
+
+  #drop(instead: Queued[] | undefined): void {
+    this.#commands = instead;
+    this.#packer = new Packer();
+    this.#bytes = 0;
+  }
+
+  /** Forgets the queued commands and the watched keys. */
+  #clear(): void {
+    this.#drop(undefined);
+    this.#tooLong = undefined;
+    this.#isBroken = false;
+    this.#selected = undefined;
+    this.#slot = undefined;
+    this.#isWatchLost = false;
+    this.#watched = new KeyMap();
+    this.#watchedWeight = 0;
+  }
+
+  #refusalOf({ spec, args, keys }: Taken): Failure | undefined {
+    const name = nameOf(spec, args);
+    const isSpread = spec.kind === 'ring' && (runOf(spec) === undefined || this.#partitions() > 1);
+    if (spec.flags.includes('no_multi')) return notInTransaction;
+    if (isSpread || APART.has(name)) return new Failure(`ERR '${name}' cannot be part of a transaction`);
+    return isOnKeys({ spec, args }) ? this.#claim(keys ?? keysOf(spec, args)) : undefined;
+  }
+
+  #claim(keys: readonly Key[]): Failure | undefined {
+    const partitions = this.#partitions();
+    const slot = slotOfKeys(keys, partitions);
+    if (slot === undefined || slot instanceof Failure) return slot;
+    this.#slot ??= slot;
+    return areTogether(slot, this.#slot, partitions) ? undefined : crossSlot;
+  }
+
+  #watch({ spec, args, database = 0 }: Taken, number: number): Step {
+    const keys = keysIn(database, keysOf(spec, args));
+    const refusal = this.#claim(keys);
+    if (refusal !== undefined || this.#slot === undefined) return reply(refusal ?? crossSlot);
+    const fresh = keys.filter((key) => !this.#watched.has(key));
+    const weight = fresh.reduce((sum, key) => sum + watchWeightOf(key), this.#watchedWeight);
+    if (weight > WATCHED_MAX) return reply(tooManyWatched);
+    this.#watchedWeight = weight;
+    // A key that is watched already keeps its first WATCH. Another owner would take what it holds now for what it held then.
+    const unwatched = keys.filter((key) => this.#watched.get(key)?.isRefused !== false);
+    const watch = { number, isRefused: false, isReliedOn: false };
+    for (const key of unwatched) this.#watched.set(key, watch);
+    if (unwatched.length === 0) return this.#watchAgain(keys);
+    return { kind: 'watch', watch: number, slot: this.#slot, database, keys: args.slice(1) };
+  }
+
+  #watchAgain(keys: readonly Key[]): Step {
+    for (const watch of keys.map((key) => this.#watched.get(key))) if (watch) watch.isReliedOn = true;
+    return reply(OK);
+  }
+
+  #execute(): Step {
+    const [commands, slot, isBroken, isLost] = [
+      this.#commands,
+      this.#slot,
+      this.#isBroken,
+      this.#isWatchLost,
+    ];
+    const watches = [...new Set(this.#watched.values())].map(({ number }) => number);
+    this.#clear();
+    if (commands === undefined) return reply(execAlone);
+    if (isBroken) return reply(aborted);
+    if (isLost) return reply(NO_LIST);
+    const onKeys = commands.filter(isOnKeys);
+    if (onKeys.length === 0 && slot === undefined) return { kind: 'alone', all: commands };
+    const all = onKeys.length === commands.length ? {} : { all: commands };
+    return { kind: 'execute', slot: slot ?? ANY_SLOT, commands: onKeys, watches, ...all };
+  }
+}
+
+/** The words of a queued command are costly, so they are looked at only if they can matter. */
+export function isOnKeys(command: Queued): boolean {
+  noteProgress();
+  const { spec } = command;
+  const isHelp = spec.subcommands !== undefined && helpOf(spec, command.args) !== undefined;
+  return runOf(spec) !== undefined && !isHelp;
+}
+
+/**
+ * The reply to EXEC if not all commands are on keys. The owner has answered those that are (`theirs`). The others run
+ * now, and their replies are put in place. If the owner did not run the transaction, they do not run either.
+ */
+export function answerOfAll(
+  all: readonly Queued[],
+  theirs: Reply,
+  answer: (command: Queued) => Reply,
+): Reply {
+  if (!isList(theirs)) return theirs;
+  const answers = theirs.values();
+  return all.map((command) => {
+    if (isOnKeys(command)) return answers.next().value;
+    return command.spec.name === 'unwatch' ? OK : answer(command);
+  });
+}
