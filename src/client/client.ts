@@ -28,8 +28,8 @@ import {
 import { type Address, parseRedisAddress } from '../common/address.ts';
 import { clientSettings } from '../common/config/client-settings.ts';
 import type { Entry } from '../redis/protocol/io/client-connection.ts';
-import { Numbered } from '../common/numbered.ts';
-import { type Prng, prng } from '../common/prng.ts';
+import { Numbered } from '../common/util/numbered.ts';
+import { type Prng, prng } from '../common/util/prng.ts';
 import { type Reply, Simple } from '../common/reply.ts';
 import { AbortedError, AnswerError, UsageError } from './errors.ts';
 import type { Words } from './words.ts';

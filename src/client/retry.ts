@@ -16,7 +16,7 @@
  * Time and addresses are the business of `session.ts`.
  */
 import { causeOf, type FaultCode, faults, type UncertainReason } from '../common/fault.ts';
-import { below, type Prng } from '../common/prng.ts';
+import { below, type Prng } from '../common/util/prng.ts';
 
 /** Reads can safely be done twice, writes cannot. */
 export type Purpose = 'read' | 'write';

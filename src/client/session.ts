@@ -22,7 +22,7 @@
  */
 import type { UncertainReason } from '../common/fault.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
-import type { Prng } from '../common/prng.ts';
+import type { Prng } from '../common/util/prng.ts';
 import { Failure, type Reply } from '../common/reply.ts';
 import { after, type Instant } from '../common/time.ts';
 import { type Address, formatAddress, parseRedisAddress } from '../common/address.ts';

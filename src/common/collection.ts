@@ -13,7 +13,7 @@
  * one of them set has a record of a later version.
  */
 import { noteProgress } from './progress.ts';
-import { putBytes, roomFor } from './short-copy.ts';
+import { putBytes, roomFor } from './util/short-copy.ts';
 
 export type CollectionType = 'hash' | 'list' | 'set' | 'zset';
 

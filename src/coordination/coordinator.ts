@@ -13,7 +13,7 @@
  *   1. The view holds only what the journal holds. The stages of slaves are the exception: nothing relies on them.
  *   2. Every number is used once, and is in the journal before anybody hears of it.
  */
-import { addAll } from '../common/add-to.ts';
+import { addAll } from '../common/util/add-to.ts';
 import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
 import type { FromSlave, ToSlave } from '../common/message/control.ts';

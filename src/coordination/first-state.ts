@@ -3,7 +3,7 @@ import { librariesFrom } from '../redis/scripting/libraries.ts';
 import { linesOf, openUsers, usersFrom } from '../redis/users/users.ts';
 import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
-import { Deque } from '../common/deque.ts';
+import { Deque } from '../common/util/deque.ts';
 import type { Change } from '../common/store/ordered-store.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';
 import { MEMBERS_MAX } from '../common/wire/sound.ts';

@@ -9,7 +9,7 @@ import type { Users } from '../redis/users/users.ts';
 import type { Address } from '../common/address.ts';
 import { epoch, type Epoch, type Partition, type SlaveId, type StoreId } from '../common/ids.ts';
 import { invariant } from '../common/invariant.ts';
-import type { Deque } from '../common/deque.ts';
+import type { Deque } from '../common/util/deque.ts';
 import type { ClusterEvent, ClusterState, EventKind } from '../common/message/admin.ts';
 import type {
   FenceAnswer,

@@ -7,7 +7,7 @@
  * Any moment is the scene at the beginning of its reel with the changes up to then. A reel is short, so that this takes
  * about a millisecond even with thousands of partitions.
  */
-import { addAll } from '../common/add-to.ts';
+import { addAll } from '../common/util/add-to.ts';
 import type { ClusterEvent } from '../common/message/admin.ts';
 import {
   type Head,

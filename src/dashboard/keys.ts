@@ -4,7 +4,7 @@
  *     Grüße             valid text                    shown as it is
  *     \x89PNG\r\n       anything else                 shown with escapes, as redis-cli does
  */
-import { addAll } from '../common/add-to.ts';
+import { addAll } from '../common/util/add-to.ts';
 import { partitionOf, slotOf } from '../common/slot.ts';
 
 /** Many characters at a time, because a function cannot take millions of arguments. */

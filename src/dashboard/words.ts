@@ -1,5 +1,5 @@
 /** What the dashboard says about a scene, in sentences for people who see it for the first time. */
-import { bytesText, counted, durationText } from '../common/amounts.ts';
+import { bytesText, counted, durationText } from '../common/text/amounts.ts';
 import { SLOTS } from '../common/ids.ts';
 import { type Counts, isOpen, type Scene } from './scene.ts';
 

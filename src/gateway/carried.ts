@@ -6,7 +6,7 @@ import { crossSlot } from '../redis/commands/errors.ts';
 import { notNumbered, numberedWriteIn } from '../redis/commands/piazza/once.ts';
 import { tracedSpecOf } from '../redis/commands/piazza/traced.ts';
 import type { Queued } from '../redis/session/transactions/transaction.ts';
-import { type Around, completed, numbered } from './tickets.ts';
+import { type Around, completed, numbered } from './commands/tickets.ts';
 
 export interface PassingOn {
   /** The answer if several slaves would have to do it. */

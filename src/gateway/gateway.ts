@@ -27,13 +27,13 @@
  *   6. A client's unanswered commands to a partition are all in the lane, or all at one copy. In the latter case all
  *      are reads.
  */
-import type { Deque } from '../common/deque.ts';
-import { EMPTY } from '../common/empty.ts';
+import type { Deque } from '../common/util/deque.ts';
+import { EMPTY } from '../common/util/empty.ts';
 import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
 import { after, instant, type Instant, LONG_AGO } from '../common/time.ts';
 import type { View } from '../common/view.ts';
-import { enterCensus, hasMoves, isCount, loseCounts, onCount } from './census.ts';
+import { enterCensus, hasMoves, isCount, loseCounts, onCount } from './scatter-gather/census.ts';
 import {
   block,
   breakLink,
@@ -46,7 +46,7 @@ import {
   tryOpen,
 } from './lane.ts';
 import { tellAgain } from './heard.ts';
-import { newMerge } from './merge.ts';
+import { newMerge } from './scatter-gather/merge.ts';
 import { expireOverdue } from './overdue.ts';
 import { breakReadLink, enterOrAsk, forgetReaders, onReadLinkOpened, onReadReplies } from './readers.ts';
 import { failure, TOO_MANY } from './refusal.ts';

@@ -24,15 +24,15 @@
  * Commands are made elsewhere. Answers and other effects are collected in the state.
  */
 import { extended } from '../common/busy.ts';
-import type { Deque } from '../common/deque.ts';
-import { EMPTY } from '../common/empty.ts';
+import type { Deque } from '../common/util/deque.ts';
+import { EMPTY } from '../common/util/empty.ts';
 import { type UncertainCause, uncertainCauses } from '../common/fault.ts';
 import { invariant } from '../common/invariant.ts';
 import { after, type Instant, later } from '../common/time.ts';
 import { ownerOf } from '../common/view.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
 import { heardUpTo, noteHeard, takeUntold, tellAgain } from './heard.ts';
-import { mergePart } from './merge.ts';
+import { mergePart } from './scatter-gather/merge.ts';
 import {
   causeIn,
   failure,

@@ -9,7 +9,7 @@ import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import { invalidReply } from '../redis/commands/errand.ts';
 import { decodeReply } from '../redis/protocol/scanner.ts';
 import { type AskPart, Gathering, type ListPart } from '../redis/session/gathering.ts';
-import type { ErrandHost } from './errand-runner.ts';
+import type { ErrandHost } from './commands/errand-runner.ts';
 import type { Routed } from './route.ts';
 
 const PLUS = 0x2b;

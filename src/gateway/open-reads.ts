@@ -17,7 +17,7 @@ import type { Ticket } from '../redis/protocol/answer-queue.ts';
 import { decodeReply } from '../redis/protocol/scanner.ts';
 import { weightOf } from '../redis/protocol/writer.ts';
 import type { Patient } from '../redis/session/client/client-pause.ts';
-import { after } from './tickets.ts';
+import { after } from './commands/tickets.ts';
 
 /** The open commands of all clients of a gateway whose answers the partition must keep. */
 export interface KeptCount {

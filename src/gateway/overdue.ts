@@ -8,7 +8,7 @@
  * `deadlineAt` says when the next one is due. While a slave is busy, and for a timeout after that, none is (B2).
  */
 import { extended } from '../common/busy.ts';
-import type { Deque } from '../common/deque.ts';
+import type { Deque } from '../common/util/deque.ts';
 import { after, type Instant, later } from '../common/time.ts';
 import { expire, giveUp, isOver, overdueAt } from './lane.ts';
 import { expireReadLinks } from './readers.ts';

@@ -24,8 +24,8 @@ import { areTogether, partitionOf, slotOf } from '../common/slot.ts';
 import type { Request } from '../redis/protocol/request.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
 import { headOf } from './resp-head.ts';
-import { decodeCursor } from './scan.ts';
-import { type RoutedPart, slotsOfWords, split } from './split.ts';
+import { decodeCursor } from './scatter-gather/scan.ts';
+import { type RoutedPart, slotsOfWords, split } from './scatter-gather/split.ts';
 import type { Form } from './state.ts';
 
 /** A client's command, ready for the machine. `request` is its number at the front desk. */
@@ -189,7 +189,7 @@ export function routeScan(
   };
 }
 
-/** `PIAZZA SNAPSHOT word partition …`: goes to the partition's owner as it came (`slave/serving/snapshots.ts`). */
+/** `PIAZZA SNAPSHOT word partition …`: goes to the partition's owner as it came (`slave/serving/backup/snapshots.ts`). */
 export function routeSnapshot(
   request: number,
   words: readonly Buffer[],

@@ -2,8 +2,8 @@
  * Scripts on their way to a slave. Commands only name them, and the link sends each text once (`sent-scripts.ts`). The gateway
  * remembers the texts, so its clients never hear `NOSCRIPT` for a script that was loaded or has run there.
  */
-import { addAll } from '../common/add-to.ts';
-import { EMPTY } from '../common/empty.ts';
+import { addAll } from '../common/util/add-to.ts';
+import { EMPTY } from '../common/util/empty.ts';
 import { type Key, keysIn } from '../common/ids.ts';
 import { Failure, type Reply } from '../common/reply.ts';
 import type { Stamp } from '../common/time.ts';

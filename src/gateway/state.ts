@@ -13,7 +13,7 @@
  *
  * This file only defines the state. It is changed by `lane.ts`, `readers.ts`, `merge.ts`, `census.ts` and `gateway.ts`.
  */
-import { Deque } from '../common/deque.ts';
+import { Deque } from '../common/util/deque.ts';
 import { type Brand, type Partition, partition, type SlaveId } from '../common/ids.ts';
 import type { Reply } from '../common/reply.ts';
 import { type Instant, LONG_AGO } from '../common/time.ts';

@@ -3,7 +3,7 @@
  *
  * Each configuration in a view is an announcement (`configurations.ts`). Messages may come twice or late.
  */
-import { addTo } from '../common/add-to.ts';
+import { addTo } from '../common/util/add-to.ts';
 import type { Epoch, Partition } from '../common/ids.ts';
 import type { FenceAnswer, ToSlave, Wish } from '../common/message/control.ts';
 import { after } from '../common/time.ts';

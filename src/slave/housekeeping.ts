@@ -16,7 +16,7 @@ import { remindPeers } from './replication/owner.ts';
 import { renew } from './replication/renewal.ts';
 import { growOf, type Host, isLevelCopy, isOpen, isRetired, type Replica } from './replication/replica.ts';
 import { giveUpParked, remindOthers } from './serving/parked.ts';
-import { pausesEndAt } from './serving/pause.ts';
+import { pausesEndAt } from './serving/backup/pause.ts';
 import { replicasOf, type State, TICK_MS, URGENT_TICK_MS } from './state.ts';
 import { DatabaseCounts } from '../common/database-counts.ts';
 import { countKeys, isDirty } from './storage/tables.ts';

@@ -24,7 +24,7 @@ import { isAboutLeases } from './peers/messages.ts';
 import { dropHeld } from './replication/leases.ts';
 import { checkReplica } from './replication/replica.ts';
 import { askOthers } from './serving/parked.ts';
-import { onSnapshotWish, tendPauses } from './serving/pause.ts';
+import { onSnapshotWish, tendPauses } from './serving/backup/pause.ts';
 import { onRequests, resumeParked } from './serving/requests.ts';
 import {
   type Arrival,

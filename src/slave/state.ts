@@ -4,13 +4,13 @@
  * This file says only what the state consists of, and how it begins. What happens to it is in `slave.ts` and the files
  * that it calls.
  */
-import { checksum } from '../common/checksum.ts';
-import { Deque } from '../common/deque.ts';
+import { checksum } from '../common/util/checksum.ts';
+import { Deque } from '../common/util/deque.ts';
 import { epoch, type Epoch, type Partition, type SlaveId, type StoreId } from '../common/ids.ts';
 import type { AdoptedConfiguration, FromSlave, ToSlave } from '../common/message/control.ts';
 import { NO_WRITES } from '../common/message/trace.ts';
 import type { KeyChange } from '../common/key-change.ts';
-import { prng } from '../common/prng.ts';
+import { prng } from '../common/util/prng.ts';
 import type { Failure, Reply } from '../common/reply.ts';
 import type { Happening } from '../common/runner.ts';
 import type { Change, RangeLimit, TableStore } from '../common/store/ordered-store.ts';
@@ -89,7 +89,7 @@ export type Input = Timed &
 export type SnapshotWish =
   /** What these partitions have committed must be in the tables' store. */
   | { readonly kind: 'fill'; readonly partitions: readonly Partition[] }
-  /** All writes must wait for a moment (`serving/pause.ts`). */
+  /** All writes must wait for a moment (`serving/backup/pause.ts`). */
   | { readonly kind: 'pause'; readonly name: string; readonly partitions: readonly Partition[] }
   | { readonly kind: 'resume'; readonly name: string };
 
@@ -127,7 +127,7 @@ export interface Parked {
   readonly isUnsure: boolean;
 }
 
-/** All writes wait, so that a backup can see several slaves at one instant (`serving/pause.ts`). */
+/** All writes wait, so that a backup can see several slaves at one instant (`serving/backup/pause.ts`). */
 export interface Pause {
   readonly begunAt: Instant;
   readonly until: Instant;

@@ -9,7 +9,7 @@ import { noteProgress } from '../common/progress.ts';
 import { Draft } from '../redis/keyspace/draft.ts';
 import { isHeldBack } from './migration/sender.ts';
 import { isAuthority, isOpen, type Replica, stampNow } from './replication/replica.ts';
-import { isPaused } from './serving/pause.ts';
+import { isPaused } from './serving/backup/pause.ts';
 import { Turn } from './serving/turn.ts';
 import { type State, URGENT_TICK_MS } from './state.ts';
 import { costOfKey, expiredKeys, nextExpiryOf } from './storage/expired.ts';

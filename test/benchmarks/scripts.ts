@@ -16,7 +16,7 @@ import { Redis } from 'ioredis';
 import { Draft, type Entry, nowhere } from '../../src/redis/keyspace/draft.ts';
 import { tuneCollector } from '../../src/common/io/garbage.ts';
 import { stamp } from '../../src/common/time.ts';
-import { EMPTY } from '../../src/common/empty.ts';
+import { EMPTY } from '../../src/common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../src/common/reply.ts';
 import { integerOf } from '../../src/redis/commands/parse/integer.ts';
 import { isWord } from '../../src/redis/commands/parse/word.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { faults, uncertain } from '../../src/common/fault.ts';
-import { prng } from '../../src/common/prng.ts';
+import { prng } from '../../src/common/util/prng.ts';
 import { backOffMs, judge, movedTo } from '../../src/client/retry.ts';
 
 const refused = (text: string) => ({ kind: 'refused' as const, text });

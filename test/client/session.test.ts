@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { uncertain } from '../../src/common/fault.ts';
-import { prng } from '../../src/common/prng.ts';
+import { prng } from '../../src/common/util/prng.ts';
 import { Failure, OK } from '../../src/common/reply.ts';
 import { type Instant, instant } from '../../src/common/time.ts';
 import { formatAddress } from '../../src/common/address.ts';

@@ -1,5 +1,5 @@
 /** Choices that a seed decides. */
-import { below, type Prng, prng } from '../../src/common/prng.ts';
+import { below, type Prng, prng } from '../../src/common/util/prng.ts';
 
 export class Dice {
   readonly #random: Prng;

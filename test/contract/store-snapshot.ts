@@ -4,7 +4,7 @@
  */
 import { expect } from 'chai';
 
-import { prng, below } from '../../src/common/prng.ts';
+import { prng, below } from '../../src/common/util/prng.ts';
 import type { Change, RangeLimit, StoreSnapshot, TableStore } from '../../src/common/store/ordered-store.ts';
 
 export interface SnapshotsUnderTest {

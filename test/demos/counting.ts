@@ -16,7 +16,7 @@ import { parseArgs } from 'node:util';
 
 import { Redis } from 'ioredis';
 
-import { messageOf } from '../../src/common/thrown.ts';
+import { messageOf } from '../../src/common/util/thrown.ts';
 import { freePort } from '../support/free-port.ts';
 import { Program } from '../support/program.ts';
 import { tell } from './tell.ts';

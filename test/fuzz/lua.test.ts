@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { prng } from '../../src/common/prng.ts';
+import { prng } from '../../src/common/util/prng.ts';
 import { Failure } from '../../src/common/reply.ts';
 import { Budget } from '../../src/redis/lua/budget.ts';
 import { compile } from '../../src/redis/lua/script.ts';

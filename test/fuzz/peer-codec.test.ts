@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { checksum } from '../../src/common/checksum.ts';
+import { checksum } from '../../src/common/util/checksum.ts';
 import { decodePeer } from '../../src/slave/peers/codec.ts';
 import { comparable, frameOf, peerMessages } from '../support/peer-messages.ts';
 

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { bulksOf, countOf, headOf } from '../../src/gateway/resp-head.ts';
-import { rewrapPage } from '../../src/gateway/scan.ts';
+import { rewrapPage } from '../../src/gateway/scatter-gather/scan.ts';
 
 describe("readers of slaves' replies", () => {
   it('give undefined for any bytes of another form, and never throw', () => {

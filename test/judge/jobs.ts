@@ -5,7 +5,7 @@
  *     board   a leaderboard              lock    that only its holder releases       purse   two amounts, whose sum stays
  *     crew    a set                      quota   a counter with a limit
  */
-import { below, type Prng } from '../../src/common/prng.ts';
+import { below, type Prng } from '../../src/common/util/prng.ts';
 import { scripts } from './scripts.ts';
 
 type Command = readonly string[];

@@ -4,7 +4,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { below, prng } from '../../src/common/prng.ts';
+import { below, prng } from '../../src/common/util/prng.ts';
 import { isPossible } from './brute-force.ts';
 import type { Answer, Operation } from './history.ts';
 import { judge } from './linearizability.ts';

@@ -4,7 +4,7 @@
  *
  * The effects come from the commands of the slave itself, so the judge's reading of a command is held against theirs.
  */
-import { below, prng, type Prng } from '../../src/common/prng.ts';
+import { below, prng, type Prng } from '../../src/common/util/prng.ts';
 import { stamp } from '../../src/common/time.ts';
 import { Model } from '../redis/types/model.ts';
 import { answerOf } from './answer.ts';

@@ -7,7 +7,7 @@
  *     copy       READONLY connections to slaves: reads that may be older, where copies are not as good as owners
  */
 import { PiazzaClient, PiazzaError } from '../../src/client/index.ts';
-import { below, prng, type Prng } from '../../src/common/prng.ts';
+import { below, prng, type Prng } from '../../src/common/util/prng.ts';
 import { type Replication, traits } from '../../src/common/replication.ts';
 import { slotOf } from '../../src/common/slot.ts';
 import { answerOf } from '../judge/answer.ts';

@@ -1,7 +1,7 @@
 /** What the command line asks of a run. */
 import { parseArgs } from 'node:util';
 
-import { below, prng } from '../../src/common/prng.ts';
+import { below, prng } from '../../src/common/util/prng.ts';
 import type { Durability } from '../../src/common/store/io/lmdb-environment.ts';
 import { type Replication, REPLICATIONS, traits } from '../../src/common/replication.ts';
 

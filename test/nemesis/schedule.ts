@@ -14,7 +14,7 @@
  *   3. `all` and `store` have the time to themselves.
  *   4. Every fault ends, within its own bound and a quiet while before the end.
  */
-import { below, prng, type Prng } from '../../src/common/prng.ts';
+import { below, prng, type Prng } from '../../src/common/util/prng.ts';
 
 export interface Shape {
   readonly name: string;

@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs';
 
-import { prng } from '../../src/common/prng.ts';
+import { prng } from '../../src/common/util/prng.ts';
 import { pause } from '../support/program.ts';
 import { hasTool } from '../support/tools.ts';
 import { attack, type Outcome } from './attack.ts';

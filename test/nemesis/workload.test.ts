@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { prng } from '../../src/common/prng.ts';
+import { prng } from '../../src/common/util/prng.ts';
 import { isRead } from '../judge/command-facts.ts';
 import { Workload } from './workload.ts';
 

@@ -8,7 +8,7 @@
  * A key is worn out after some operations, and sooner when the outcome of writes to it is not known: a long history
  * of one key takes long to judge. The next of its line takes its place, and it is only read from then on.
  */
-import { below, type Prng } from '../../src/common/prng.ts';
+import { below, type Prng } from '../../src/common/util/prng.ts';
 import { keysOf } from '../judge/command-facts.ts';
 import { type Build, failing, type Job, jobs, oneOfShares, type Shares } from '../judge/jobs.ts';
 

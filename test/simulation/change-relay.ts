@@ -6,7 +6,7 @@
 import type { SlaveId } from '../../src/common/ids.ts';
 import type { KeyChange } from '../../src/common/key-change.ts';
 import { type Reply, Simple } from '../../src/common/reply.ts';
-import type { ChangeRelay } from '../../src/gateway/gateway-host.ts';
+import type { ChangeRelay } from '../../src/gateway/commands/gateway-host.ts';
 import { Listening } from '../../src/gateway/listening.ts';
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
 import { changesFrom } from '../../src/redis/pubsub/relayed.ts';

@@ -4,7 +4,7 @@
  * While the machine is suspended the first stands still and the second goes on, as on a laptop whose lid
  * is closed. No two machines' measuring clocks have anything to do with each other.
  */
-import type { Clocks } from '../../src/common/sleep-detector.ts';
+import type { Clocks } from '../../src/common/clocks/sleep-detector.ts';
 import { instant, type Instant, type Stamp, stamp } from '../../src/common/time.ts';
 import type { World } from './world.ts';
 

@@ -3,7 +3,7 @@
  * clients, and each fault with its time. A plan can be written down, shortened, and run again.
  */
 import { invariant } from '../../src/common/invariant.ts';
-import { below, prng } from '../../src/common/prng.ts';
+import { below, prng } from '../../src/common/util/prng.ts';
 import { type Replication, REPLICATIONS, traits } from '../../src/common/replication.ts';
 import type { ClusterSettings } from '../../src/common/view.ts';
 import { CALM_POLICY, type Policy } from '../../src/coordination/membership/grace.ts';

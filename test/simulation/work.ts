@@ -3,7 +3,7 @@
  *
  * A key on which the outcome of many writes is not known takes long to judge. Then others take its place, a few times.
  */
-import { below, type Prng } from '../../src/common/prng.ts';
+import { below, type Prng } from '../../src/common/util/prng.ts';
 import { keysOf } from '../judge/command-facts.ts';
 import { type Job, jobs, oneOfShares } from '../judge/jobs.ts';
 

@@ -5,7 +5,7 @@
  * one instant happen in the order in which they were planned, so a seed tells one story.
  */
 import { invariant } from '../../src/common/invariant.ts';
-import { below, type Prng, prng } from '../../src/common/prng.ts';
+import { below, type Prng, prng } from '../../src/common/util/prng.ts';
 import { instant, type Instant } from '../../src/common/time.ts';
 
 interface Happening {

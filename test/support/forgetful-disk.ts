@@ -12,7 +12,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { basename, join } from 'node:path';
 import timers from 'node:timers/promises';
 
-import { below, type Prng } from '../../src/common/prng.ts';
+import { below, type Prng } from '../../src/common/util/prng.ts';
 
 const PAGE_BYTES = 4_096;
 const ROOT_PAGES: readonly number[] = [0, 1];

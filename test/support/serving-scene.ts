@@ -1,5 +1,5 @@
 /** A slave's commands on a machine without sockets or disks, and one client of them. */
-import { SlaveCommands } from '../../src/slave/serving/slave-commands.ts';
+import { SlaveCommands } from '../../src/slave/serving/commands/slave-commands.ts';
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
 import { after, type Instant, instant, stamp } from '../../src/common/time.ts';
 import { DeskClient } from './desk-client.ts';

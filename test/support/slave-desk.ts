@@ -1,6 +1,6 @@
 /** A slave that owns the first partition alone, with its commands and a client, for conversations that need real tables. */
 import { instant, stamp } from '../../src/common/time.ts';
-import { SlaveCommands } from '../../src/slave/serving/slave-commands.ts';
+import { SlaveCommands } from '../../src/slave/serving/commands/slave-commands.ts';
 import { DeskClient } from './desk-client.ts';
 import { deskOptionsOf } from './desk-options.ts';
 import { HandClock } from './hand-clock.ts';

@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { below, type Prng, prng } from '../../src/common/prng.ts';
+import { below, type Prng, prng } from '../../src/common/util/prng.ts';
 import type { Durability } from '../../src/common/store/io/lmdb-environment.ts';
 import { type DiskStore, openDiskStore } from '../../src/common/store/io/disk-store.ts';
 import type { Change, OrderedStore } from '../../src/common/store/ordered-store.ts';

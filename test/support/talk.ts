@@ -1,5 +1,5 @@
 /** Random commands of a client, and random pieces in which they arrive. */
-import { below, type Prng } from '../../src/common/prng.ts';
+import { below, type Prng } from '../../src/common/util/prng.ts';
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
 
 const COMMANDS = 200;

@@ -8,7 +8,7 @@ import { constants, open, readFile, realpath, rename, stat, unlink, type FileHan
 import { dirname } from 'node:path';
 
 import { isUtf8, NOT_UTF8, plainBytes } from '../../common/io/plain-text.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import { UsageError } from '../errors.ts';
 import type { Sink, Source } from './world.ts';
 

@@ -10,10 +10,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import { PiazzaClient } from '../client.ts';
 import { repliesTo } from '../io/replies.ts';
-import { ReadlineConversation } from './conversation.ts';
-import { PipedConversation } from './piped-conversation.ts';
+import { ReadlineConversation } from './repl/conversation.ts';
+import { PipedConversation } from './repl/piped-conversation.ts';
 import { openSink, openSource, readText } from './files.ts';
-import { keepFile, keepStream } from './kept-source.ts';
+import { keepFile, keepStream } from './backup/kept-source.ts';
 import { run } from './run.ts';
 import { exit, type Sink, type Terminal, type World } from './world.ts';
 import { packageVersion } from '../../common/io/version.ts';

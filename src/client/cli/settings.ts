@@ -10,7 +10,7 @@ import { clientSettings } from '../../common/config/client-settings.ts';
 import { CONFIG_OPTION, type Configs } from '../../common/config/schema.ts';
 import { variableOf } from '../../common/config/setting.ts';
 import { secretLinesIn } from '../../common/io/secret-lines.ts';
-import { trimmed } from '../../common/trimmed.ts';
+import { trimmed } from '../../common/util/trimmed.ts';
 import { UsageError } from '../errors.ts';
 import { OWN_HOST, REDIS_PORT, withoutUrls } from './redis-url.ts';
 import { plainWord } from './shield.ts';

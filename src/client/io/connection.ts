@@ -11,7 +11,7 @@
  * At most EXCHANGES_MAX exchanges may be unanswered, and UNSENT_BYTES_MAX may wait for the system. Beyond that an
  * exchange is broken at once, unsent, and the session tries again soon.
  */
-import { Deque } from '../../common/deque.ts';
+import { Deque } from '../../common/util/deque.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { Reply } from '../../common/reply.ts';
 import { ClientConnection, type Entry } from '../../redis/protocol/io/client-connection.ts';

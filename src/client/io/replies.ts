@@ -3,7 +3,7 @@
  * connection that calls share. There is one attempt.
  */
 import type { Address } from '../../common/address.ts';
-import { Deque } from '../../common/deque.ts';
+import { Deque } from '../../common/util/deque.ts';
 import type { Reply } from '../../common/reply.ts';
 import { ClientConnection, type Entry } from '../../redis/protocol/io/client-connection.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';

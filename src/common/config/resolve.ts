@@ -10,9 +10,9 @@
  * programs use too, it is only a warning.
  */
 import { invariant, unreachable } from '../invariant.ts';
-import { contradictionIn, fieldsIn } from '../json-fields.ts';
+import { contradictionIn, fieldsIn } from '../util/json-fields.ts';
 import { type Address, parseAddress, PORT_MAX } from '../address.ts';
-import { messageOf } from '../thrown.ts';
+import { messageOf } from '../util/thrown.ts';
 import { type Exists, isFromPlatform, meant } from './meant.ts';
 import { nearest } from './nearest.ts';
 import { coordinationFindings, type Findings, slaveFindings } from './relations.ts';

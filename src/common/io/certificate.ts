@@ -2,8 +2,8 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, watchFile } from 'node:fs';
 
-import { expiryNotice } from '../expiry-notice.ts';
-import { codeOf, messageOf } from '../thrown.ts';
+import { expiryNotice } from '../text/expiry-notice.ts';
+import { codeOf, messageOf } from '../util/thrown.ts';
 import type { Log } from './log.ts';
 
 const LOOK_EVERY_MS = 1_000;

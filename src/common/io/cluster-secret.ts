@@ -16,7 +16,7 @@ import { createHmac, hkdfSync } from 'node:crypto';
 import { watchFile } from 'node:fs';
 import type { ConnectionOptions, TLSSocket, TlsOptions } from 'node:tls';
 
-import { messageOf } from '../thrown.ts';
+import { messageOf } from '../util/thrown.ts';
 import type { Log } from './log.ts';
 import { secretLinesOf, withMark } from './secret-lines.ts';
 

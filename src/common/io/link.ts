@@ -18,8 +18,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { connect as connectSecurely, createServer as createSecureServer, TLSSocket } from 'node:tls';
 
 import { formatAddress } from '../address.ts';
-import { roomFor } from '../short-copy.ts';
-import { codeOf } from '../thrown.ts';
+import { roomFor } from '../util/short-copy.ts';
+import { codeOf } from '../util/thrown.ts';
 import type { Input } from '../wire/in-place.ts';
 import type { ClusterSecret } from './cluster-secret.ts';
 import { FrameCutter, frameHeader, gathered } from './link-frames.ts';

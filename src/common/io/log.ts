@@ -9,7 +9,7 @@
  */
 import { writeSync } from 'node:fs';
 
-import { codeOf } from '../thrown.ts';
+import { codeOf } from '../util/thrown.ts';
 
 /** In order of severity. */
 const LEVELS = ['debug', 'info', 'warn', 'error'] as const;

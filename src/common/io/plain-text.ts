@@ -12,7 +12,7 @@
 import { isUtf8 } from 'node:buffer';
 import { StringDecoder } from 'node:string_decoder';
 
-import { EMPTY } from '../empty.ts';
+import { EMPTY } from '../util/empty.ts';
 
 export { isUtf8 };
 

@@ -6,7 +6,7 @@
  * again until both are free.
  */
 import { formatAddress } from '../address.ts';
-import { codeOf } from '../thrown.ts';
+import { codeOf } from '../util/thrown.ts';
 
 /** There are thousands of free ports, so this many failures in a row are no coincidence. */
 const PICKS_MAX = 20;

@@ -20,7 +20,7 @@ import { constants } from 'node:os';
 import { isatty } from 'node:tty';
 
 import { Bug } from '../invariant.ts';
-import { messageOf } from '../thrown.ts';
+import { messageOf } from '../util/thrown.ts';
 import type { Instant } from '../time.ts';
 import { now } from './clock.ts';
 import { tuneCollector } from './garbage.ts';

@@ -4,7 +4,7 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 
-import { trimmed } from '../trimmed.ts';
+import { trimmed } from '../util/trimmed.ts';
 import { linesIn, MARK } from './plain-text.ts';
 
 const READABLE_BY_OTHERS = 0o004;

@@ -21,7 +21,7 @@
  * a partition is lost, the scan fails: an export must not leave out keys silently.
  *
  * A backup reads snapshots of the slaves with `PIAZZA SNAPSHOT`, which is between programs of this version and may change
- * (`slave/serving/snapshots.ts`).
+ * (`slave/serving/backup/snapshots.ts`).
  *
  * Only the gateway takes the commands of operators. `+OK` means that the work has been accepted and goes on in the
  * background, where the status and the events show its progress. `-ERR` gives the reason why nothing was done:
@@ -35,7 +35,7 @@
  * The decoders accept any text, and return undefined if it is not valid. They keep fields that they do not know, so
  * older clients can read the replies of newer servers.
  */
-import type { Waiting } from '../waiting-text.ts';
+import type { Waiting } from '../text/waiting-text.ts';
 import { flag, list, number, oneOf, optional, record, REFUSED, type Shape, text } from '../wire/shape.ts';
 import { decoderOf } from './json.ts';
 import { type WriteTimes, writeTimes } from './trace.ts';

@@ -10,10 +10,10 @@
  * generation (a random number for each time that a file is begun) and by their sequence numbers, which rise by one. Reading
  * ends at the first record that does not continue the one before it, or that is incomplete.
  */
-import { checksum } from '../checksum.ts';
-import { EMPTY } from '../empty.ts';
+import { checksum } from '../util/checksum.ts';
+import { EMPTY } from '../util/empty.ts';
 import { invariant, unreachable } from '../invariant.ts';
-import { roomFor } from '../short-copy.ts';
+import { roomFor } from '../util/short-copy.ts';
 import type { Change } from './ordered-store.ts';
 
 export interface StoredCommit {

@@ -12,7 +12,7 @@
  *   1. Reads see exactly the completed commits.
  *   2. Commits are completed in the order in which they were made.
  */
-import { Deque } from '../deque.ts';
+import { Deque } from '../util/deque.ts';
 import { invariant, unreachable } from '../invariant.ts';
 import { checkBounds, checkChange, takeRecords } from './checks.ts';
 import { MemorySnapshot } from './memory-snapshot.ts';

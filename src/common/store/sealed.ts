@@ -3,7 +3,7 @@
  *
  *     u32 checksum │ JSON
  */
-import { checksum } from '../checksum.ts';
+import { checksum } from '../util/checksum.ts';
 
 /** A record in a store is not what was written. The process stops. */
 export class BrokenStore extends Error {

@@ -21,7 +21,7 @@ import {
   storeId,
 } from '../ids.ts';
 import { invariant } from '../invariant.ts';
-import { roomFor } from '../short-copy.ts';
+import { roomFor } from '../util/short-copy.ts';
 import type { Stamp } from '../time.ts';
 
 /** The largest number of six bytes. Epochs and sequence numbers are limited to this. */

@@ -14,7 +14,7 @@ import { now } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Log } from '../../common/io/log.ts';
 import { LEVEL, levelOf } from '../../common/level.ts';
-import { serverName } from '../../common/keeping-text.ts';
+import { serverName } from '../../common/text/keeping-text.ts';
 import { proverOf } from '../../common/io/store-key.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import type { OwnDirectory } from '../../common/journal/io/own-directory.ts';

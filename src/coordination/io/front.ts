@@ -18,7 +18,7 @@ import { UncertainLog } from '../../common/io/uncertain-log.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import { type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import type { View } from '../../common/view.ts';
 import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
 import { serveGateway } from '../../gateway/io/gateway-server.ts';

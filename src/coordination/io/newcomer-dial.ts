@@ -11,7 +11,7 @@ import { networkInterfaces } from 'node:os';
 import { formatAddress, isLoopback } from '../../common/address.ts';
 import { dialLink } from '../../common/io/link.ts';
 import type { Registration } from '../../common/message/control.ts';
-import { codeOf, messageOf } from '../../common/thrown.ts';
+import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import type { SlaveRecord } from '../../common/view.ts';
 
 /** Long enough to survive the loss of a first packet, and well below the time that a slave waits for its answer. */

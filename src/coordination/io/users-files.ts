@@ -15,7 +15,7 @@ import type { Log } from '../../common/io/log.ts';
 import { passwords } from '../../redis/users/io/passwords.ts';
 import { isUtf8, linesIn, NOT_UTF8, plainBytes } from '../../common/io/plain-text.ts';
 import { secretLinesOf } from '../../common/io/secret-lines.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import type { UsersRecord } from '../journal.ts';
 import type { Refusal } from '../membership/order.ts';
 

@@ -14,7 +14,7 @@ import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { Answer, Keeper, Question } from '../../common/journal/keeper.ts';
 import { keepersOf } from '../../common/journal/votes.ts';
 import { LEVEL, levelOf } from '../../common/level.ts';
-import { serverName } from '../../common/keeping-text.ts';
+import { serverName } from '../../common/text/keeping-text.ts';
 import type { Keeping } from '../../common/message/admin.ts';
 import type { Registration, ToSlave } from '../../common/message/control.ts';
 import type { Attendance } from '../../common/message/servers.ts';

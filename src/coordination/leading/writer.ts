@@ -11,7 +11,7 @@
  * Invariant: `then` of a commit is called when it is durable, after that of all earlier ones, and never if another server
  * leads.
  */
-import { Deque } from '../../common/deque.ts';
+import { Deque } from '../../common/util/deque.ts';
 import type { StoreId } from '../../common/ids.ts';
 import type { Answer, JournalPart, Keeper, Question } from '../../common/journal/keeper.ts';
 import {

@@ -1,5 +1,5 @@
 /** Tells operators of other coordination servers that have died or fallen silent, and of their return. */
-import { serverName } from '../../common/keeping-text.ts';
+import { serverName } from '../../common/text/keeping-text.ts';
 import { isStopped } from '../membership/stepping-down.ts';
 import { type Input, note, type State } from '../state.ts';
 

@@ -29,7 +29,7 @@
  *   4. The members of a partition lie in as many zones as possible: min(members, zones).
  *   5. If no two slaves share a zone, the placement is the same as without zones.
  */
-import { hash32 } from '../../common/hash.ts';
+import { hash32 } from '../../common/util/hash.ts';
 import { SLOTS, type SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { type Circle, circleOf, type Load } from './circle.ts';

@@ -19,7 +19,7 @@
  */
 import createTree from 'functional-red-black-tree';
 
-import { hash32 } from '../../common/hash.ts';
+import { hash32 } from '../../common/util/hash.ts';
 import type { Brand, SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 

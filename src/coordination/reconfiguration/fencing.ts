@@ -8,7 +8,7 @@
  * that no client is left without an outcome. It has a limited time for that. Then all members are asked, as after a
  * death.
  */
-import { addTo } from '../../common/add-to.ts';
+import { addTo } from '../../common/util/add-to.ts';
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
 import type { FenceAnswer } from '../../common/message/control.ts';
 import { after, DRIFT, type Instant } from '../../common/time.ts';

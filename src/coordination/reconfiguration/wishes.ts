@@ -6,7 +6,7 @@
  * The members decide, and the journal only follows them. So nothing is journaled beforehand. A wish may get lost, and is
  * sent again until the view shows its result.
  */
-import { addTo } from '../../common/add-to.ts';
+import { addTo } from '../../common/util/add-to.ts';
 import { epoch, type Partition, type SlaveId } from '../../common/ids.ts';
 import type { AdoptedConfiguration, Wish } from '../../common/message/control.ts';
 import type { Configuration } from '../../common/view.ts';

@@ -6,7 +6,7 @@
  *
  * Only who is heard counts, for copies and for votes. How fresh that knowledge is, is up to the caller (`io/probes.ts`).
  */
-import { counted } from '../../common/amounts.ts';
+import { counted } from '../../common/text/amounts.ts';
 import { isLoading } from '../../common/dump-load.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import { areMajority } from '../../common/journal/votes.ts';

@@ -10,10 +10,10 @@
  * This file only formats a status; it computes nothing.
  */
 import type { LostPartition, Status } from '../../common/message/admin.ts';
-import { keepingText } from '../../common/keeping-text.ts';
-import { machineRows, safetyText } from '../../common/machines-text.ts';
-import { slaveColumns } from '../../common/slave-columns.ts';
-import { upgradeText } from '../../common/upgrade-text.ts';
+import { keepingText } from '../../common/text/keeping-text.ts';
+import { machineRows, safetyText } from '../../common/text/machines-text.ts';
+import { slaveColumns } from '../../common/text/slave-columns.ts';
+import { upgradeText } from '../../common/text/upgrade-text.ts';
 import { meaningOf } from './status.ts';
 
 /** Lost partitions beyond this number are only counted. */

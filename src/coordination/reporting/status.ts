@@ -24,7 +24,7 @@ import {
   type SlaveRecord,
   type View,
 } from '../../common/view.ts';
-import { type Waiting, waitingText } from '../../common/waiting-text.ts';
+import { type Waiting, waitingText } from '../../common/text/waiting-text.ts';
 import { compareNames } from './machines.ts';
 import { isRead } from './outages.ts';
 import { perSecond } from './reported-sum.ts';

@@ -1,8 +1,8 @@
 /** The data browser: keys by prefix or pattern, in folders, and the value of one of them. */
 import { useEffect, useState } from 'preact/hooks';
 
-import { bytesText, counted } from '../../common/amounts.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { bytesText, counted } from '../../common/text/amounts.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import { hueOf, type Theme } from '../hues.ts';
 import { countKeys, type Facts, factsOf, findKeys, type Found, isString } from '../io/keyspace.ts';
 import {

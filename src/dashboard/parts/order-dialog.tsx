@@ -1,7 +1,7 @@
 /** Asks before a slave is drained or forgotten, and says what will happen. */
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import { runOne } from '../io/commands.ts';
 import { heldOf, type Scene } from '../scene.ts';
 import { grouped } from '../words.ts';

@@ -1,6 +1,6 @@
 /** The timeline: how the cluster was, when slaves died, and a handle that goes back in time. */
 import type { ClusterEvent } from '../../common/message/admin.ts';
-import { durationText } from '../../common/amounts.ts';
+import { durationText } from '../../common/text/amounts.ts';
 import type { Film } from '../film.ts';
 import { type Playing, SPANS } from '../io/playing.ts';
 import { seconds } from '../words.ts';

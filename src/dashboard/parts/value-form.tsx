@@ -1,8 +1,8 @@
 /** One key: where it is, its value, and when it expires. Also a new key. */
 import { useEffect, useState } from 'preact/hooks';
 
-import { bytesText } from '../../common/amounts.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { bytesText } from '../../common/text/amounts.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import { hueOf, type Theme } from '../hues.ts';
 import {
   type Change,

@@ -12,7 +12,7 @@ import { decodeReply } from '../../redis/protocol/scanner.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
 import { changesFrom } from '../../redis/pubsub/relayed.ts';
 import type { Place } from '../dial-list.ts';
-import type { ChangeRelay } from '../gateway-host.ts';
+import type { ChangeRelay } from '../commands/gateway-host.ts';
 import { CHANGES_GREETING, Listening } from '../listening.ts';
 import { SlaveConnections } from './slave-connections.ts';
 

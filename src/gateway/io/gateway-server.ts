@@ -28,7 +28,7 @@ import type { Message } from '../../redis/pubsub/channels.ts';
 import { clientNameOf } from '../../redis/session/client/client-line.ts';
 import { infoSections } from '../../redis/session/info/info.ts';
 import type { View } from '../../common/view.ts';
-import { CrossSlots } from '../cross-slots.ts';
+import { CrossSlots } from '../commands/cross-slots.ts';
 import { dialListOf } from '../dial-list.ts';
 import {
   COMMANDS_MAX,
@@ -41,9 +41,9 @@ import {
   waitingOf,
   wakeAt,
 } from '../gateway.ts';
-import { GatewayCommands } from '../gateway-commands.ts';
-import type { GatewayHost } from '../gateway-host.ts';
-import { InPlace } from '../in-place.ts';
+import { GatewayCommands } from '../commands/gateway-commands.ts';
+import type { GatewayHost } from '../commands/gateway-host.ts';
+import { InPlace } from '../direct/in-place.ts';
 import { isLargeLink, LARGE_BYTES } from '../state.ts';
 import { ChangeLinks } from './change-links.ts';
 import { CommandLinks, greetingOf } from './command-links.ts';

@@ -10,7 +10,7 @@
  *
  * If the cluster has a secret, the connections are encrypted, and slaves know by it that they are a gateway's.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import { Redial } from '../../common/io/redial.ts';

@@ -20,7 +20,7 @@
  */
 import type { Key } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
-import { KeyMap } from '../../common/key-map.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';
 

@@ -2,7 +2,7 @@
  * A blocking command, such as BLPOP: what is sent to the owner for it, what the replies mean, and what its client is told in
  * the end. `waits.ts` decides when.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { refusalIn } from '../../common/fault.ts';
 import { type Key, keyBytes, keysIn } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';

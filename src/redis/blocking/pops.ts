@@ -7,7 +7,7 @@
  *
  * The server that has the client's connection does the waiting (`blocking/blocked-clients.ts`). In transactions and scripts nobody waits.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, isList, type Reply } from '../../common/reply.ts';
 import { type EventNamer, type Row, write } from '../commands/row.ts';
 import { timeoutIn } from './timeout.ts';

@@ -1,7 +1,7 @@
 /** How long a command waits for an element, such as BLPOP. */
 import { Failure } from '../../common/reply.ts';
 import { longDoubleOf } from '../types/string/long-double.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { isWord } from '../commands/parse/word.ts';
 
 const badTimeout = new Failure('ERR timeout is not a float or out of range');

@@ -5,7 +5,7 @@
  *
  * The arguments are those that the client sent, beginning with the command's name.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { type Key, key, keyBytes, type Slot } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Failure } from '../../common/reply.ts';

@@ -9,8 +9,8 @@
  *
  * A command that speaks for the whole ring fails as soon as one partition cannot answer (protocol W6).
  */
-import { addAll, addTo } from '../../common/add-to.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { addAll, addTo } from '../../common/util/add-to.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { isUncertain, uncertain } from '../../common/fault.ts';
 import { type Key, key, type Partition, type Slot, SLOTS } from '../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';

@@ -20,13 +20,13 @@
  *   2. No effect puts a value that has already expired. It deletes the key instead, or there is no effect.
  *   3. No effect puts an empty collection.
  */
-import { addAll } from '../../common/add-to.ts';
+import { addAll } from '../../common/util/add-to.ts';
 import { type Collection, encodeCollection, typeOfCollection } from '../../common/collection.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
-import { KeyMap } from '../../common/key-map.ts';
-import { type Prng, prng } from '../../common/prng.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { type Prng, prng } from '../../common/util/prng.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';

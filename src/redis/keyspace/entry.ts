@@ -1,7 +1,7 @@
 /** What a key holds, and what is done to it. */
 import { typeOfCollection } from '../../common/collection.ts';
 import type { Key } from '../../common/ids.ts';
-import type { KeyMap } from '../../common/key-map.ts';
+import type { KeyMap } from '../../common/util/key-map.ts';
 
 export interface Entry {
   readonly value: Buffer;

@@ -14,9 +14,9 @@ import {
   putHead,
   SCORE_BYTES,
 } from '../../common/collection.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
-import { roomFor } from '../../common/short-copy.ts';
+import { roomFor } from '../../common/util/short-copy.ts';
 import { tooLarge, tooMany } from '../commands/errors.ts';
 import { ELEMENTS_MAX, RECORD_BYTES_MAX, VALUE_BYTES_MAX } from '../commands/limits.ts';
 import { type Layout, Packed } from './packed.ts';

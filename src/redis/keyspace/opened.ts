@@ -2,10 +2,10 @@
  * The collections that a draft has open. Each is read once, however many of its commands name the key, and written when somebody
  * looks at the key itself, or at the end.
  */
-import { addAll } from '../../common/add-to.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { addAll } from '../../common/util/add-to.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import type { Key } from '../../common/ids.ts';
-import { KeyMap } from '../../common/key-map.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { type Elements, type Kind, recordIn } from './elements.ts';
 import type { Effect } from './entry.ts';

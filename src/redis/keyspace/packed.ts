@@ -11,7 +11,7 @@
  */
 import { putText, textBytes } from '../../common/collection.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { copyOfPart, roomFor } from '../../common/short-copy.ts';
+import { copyOfPart, roomFor } from '../../common/util/short-copy.ts';
 
 export interface Layout {
   readonly headBytes: number;

@@ -15,7 +15,7 @@
  *      approximate size of the answers in the queue.
  *   3. Whatever is appended gets the next number. Everything with a number below `written` has been written.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { Reply } from '../../common/reply.ts';
 import { type Protocol, type RespWriter, weightOf } from './writer.ts';

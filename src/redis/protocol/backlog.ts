@@ -5,8 +5,8 @@
  *
  * Short pieces lie in memory that many answers share (`writer.ts`). Each would keep all of that, so they are copied.
  */
-import { Deque } from '../../common/deque.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { Deque } from '../../common/util/deque.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 
 /** A longer piece keeps little more than itself. */

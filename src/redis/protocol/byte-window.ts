@@ -14,8 +14,8 @@
  *   1. 0 ≤ start ≤ end ≤ data.length.
  *   2. Bytes before `end` never change, so slices of them stay valid.
  */
-import { EMPTY } from '../../common/empty.ts';
-import { putBytes } from '../../common/short-copy.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { putBytes } from '../../common/util/short-copy.ts';
 
 /** Enough for most commands, and small enough for ten thousand connections that send their commands in tiny pieces. */
 const GATHER_BYTES_MIN = 512;

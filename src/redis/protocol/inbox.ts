@@ -5,7 +5,7 @@
  */
 import { faults } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
-import { lengthened } from '../../common/short-list.ts';
+import { lengthened } from '../../common/util/short-list.ts';
 import { type Parsed, type RequestLimits, RequestParser, type WireRequest } from './request.ts';
 
 /** It is answered with an error, and may be the last that can be understood. */

@@ -13,9 +13,9 @@
  */
 import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { putBytes, putText } from '../../common/short-copy.ts';
-import { lengthened } from '../../common/short-list.ts';
-import { joined } from '../../common/slices.ts';
+import { putBytes, putText } from '../../common/util/short-copy.ts';
+import { lengthened } from '../../common/util/short-list.ts';
+import { joined } from '../../common/util/slices.ts';
 import type { Output } from '../../common/wire/in-place.ts';
 import {
   Double,

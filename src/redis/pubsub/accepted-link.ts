@@ -6,7 +6,7 @@
  * Slaves of the release before take the greeting for that of a gateway's relay, and answer `+OK`. `to` names one start of a server,
  * and only other servers are told a gateway's name. So no client gets past its password in this way.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import { textOf } from '../commands/errors.ts';
 import { isWord } from '../commands/parse/word.ts';

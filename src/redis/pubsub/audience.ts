@@ -10,7 +10,7 @@
  */
 import { mayHear } from '../users/permission.ts';
 import type { User } from '../users/rights.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { databaseOf, keyBytes, nameOf } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import { type Failure, isList, OK, Push, type Reply, Simple } from '../../common/reply.ts';

@@ -16,7 +16,7 @@
  *
  * Other kinds are for the process around the mesh, which ignores those that it does not know.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 
 export interface Item {
   readonly kind: string;

@@ -6,7 +6,7 @@
  *
  * Messages that leave from this server keep their order by themselves, so they do not wait for each other's answers.
  */
-import { Deque } from '../../common/deque.ts';
+import { Deque } from '../../common/util/deque.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
 import type { Message } from './channels.ts';

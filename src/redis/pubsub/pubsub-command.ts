@@ -1,5 +1,5 @@
 /** PUBSUB: who has subscribed to what, at all servers. */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { type Reply, Simple } from '../../common/reply.ts';
 import type { PubSub } from './pubsub.ts';
 

@@ -7,7 +7,7 @@
  *
  * While the cluster has a server of the release before, messages take the way that it knows instead of the mesh (`Relaying`).
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import type { Clock } from '../../common/runner.ts';
 import { matchesExactly } from '../commands/glob.ts';
 import type { CommandSpec } from '../commands/registry.ts';

@@ -7,7 +7,7 @@
  *
  * It knows neither links nor what items mean.
  */
-import { Deque } from '../../common/deque.ts';
+import { Deque } from '../../common/util/deque.ts';
 import { type NumberedItem, weightOf } from './frames.ts';
 import type { Receipt } from './receipt.ts';
 

@@ -2,7 +2,7 @@
  * PUBLISH inside MULTI. It runs at the server with the client's connection, when the owner has done the rest. But a script
  * publishes at the owner, so each PUBLISH in front of a script must go there, too.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 import { type CommandSpec, commandOf } from '../commands/registry.ts';
 import { isScript } from '../scripting/script-words.ts';

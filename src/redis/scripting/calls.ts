@@ -3,9 +3,9 @@
  *
  * Commands on keys can be called, those that look at all keys, and those that ask the server something. Others are refused by name.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { type Key, key, keysIn } from '../../common/ids.ts';
-import { KeyMap } from '../../common/key-map.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
 import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
 import { nonLocalKey } from '../commands/errors.ts';
 import { checkCommand, keysOf } from '../commands/check.ts';

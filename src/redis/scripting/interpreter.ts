@@ -9,7 +9,7 @@
  *   2. No answer of a script reads like a server's refusal (L3).
  *   3. A script ends when its time is over, or it has taken too much memory (L4).
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { isUncertain, refusalIn } from '../../common/fault.ts';
 import type { Key } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';

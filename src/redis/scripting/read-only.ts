@@ -1,5 +1,5 @@
 /** Whether a script or a function has promised to write nothing. */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Failure } from '../../common/reply.ts';
 import { compile } from '../lua/script.ts';
 import type { Interpreter } from './interpreter.ts';

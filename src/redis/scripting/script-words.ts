@@ -2,7 +2,7 @@
  * What a script is called with: `EVAL text count key … arg …`, or `EVALSHA name …`, and a function: `FCALL name count …`. Each
  * has a form with `_RO` for those that only read.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Failure } from '../../common/reply.ts';
 import { notAnInteger, textOf } from '../commands/errors.ts';
 import type { CommandSpec } from '../commands/registry.ts';

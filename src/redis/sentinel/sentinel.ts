@@ -11,7 +11,7 @@
  * theirs, so names that were asked for are remembered.
  */
 import { type Address, hostIn, plainHost } from '../../common/address.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import { nodeIdOfGateway } from '../commands/cluster/node-id.ts';

@@ -12,7 +12,7 @@ import { checkCommand } from '../commands/check.ts';
 import { echoing, notAnInteger, textOf } from '../commands/errors.ts';
 import { integerOf } from '../commands/parse/integer.ts';
 import type { CommandSpec } from '../commands/registry.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, OK, Pairs, type Reply, Simple } from '../../common/reply.ts';
 import type { SessionCommand } from './session.ts';
 

@@ -4,7 +4,7 @@
  * The description of a command has ten elements. Cluster clients read from them, by position, where the command's keys
  * are. So the format must be exactly that of Redis.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, Pairs, type Reply, Simple } from '../../common/reply.ts';
 import { hasArity, keysOf } from '../commands/check.ts';
 import { syntaxError } from '../commands/errors.ts';

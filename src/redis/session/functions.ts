@@ -2,7 +2,7 @@
  * FUNCTION: what there is to look up, and what a client wants to change. The coordination server changes the libraries
  * (`coordination/membership/users.ts`).
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, Members, OK, Pairs, type Reply, Simple } from '../../common/reply.ts';
 import { echoing, textOf } from '../commands/errors.ts';
 import { matchesGlob } from '../commands/glob.ts';

@@ -1,4 +1,4 @@
-/** What a gateway needs from the slave in its own process to hand it commands without a connection (`gateway/direct.ts`). */
+/** What a gateway needs from the slave in its own process to hand it commands without a connection (`gateway/direct/direct.ts`). */
 import type { Reply } from '../../common/reply.ts';
 import type { Input, Output } from '../../common/wire/in-place.ts';
 import type { CommandSpec } from '../commands/registry.ts';

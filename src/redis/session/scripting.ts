@@ -1,5 +1,5 @@
 /** SCRIPT. What it shares with FUNCTION is here, too. */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
 import { textOf } from '../commands/errors.ts';
 import { isWord } from '../commands/parse/word.ts';

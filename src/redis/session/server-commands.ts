@@ -1,5 +1,5 @@
 /** TIME, ROLE and LATENCY. */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { type Reply, Simple } from '../../common/reply.ts';
 import { isWord } from '../commands/parse/word.ts';
 import type { SessionCommand } from './session.ts';

@@ -5,7 +5,7 @@
  * are not here, because the gateway and the slaves run them differently.
  */
 import { DEFAULT_USER } from '../users/user.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, OK, Pairs, type Reply, Simple } from '../../common/reply.ts';
 import { acl } from './acl-command.ts';
 import { checkName, client, nameSession } from './client/client-commands.ts';

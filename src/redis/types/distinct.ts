@@ -1,5 +1,5 @@
 /** Gathers the members of a union, each once. A map of strings would not do: it finds long ones by their lengths alone. */
-import { checksum } from '../../common/checksum.ts';
+import { checksum } from '../../common/util/checksum.ts';
 import type { Elements } from '../keyspace/elements.ts';
 import { checkCount, Gathering } from './gathering.ts';
 

@@ -4,8 +4,8 @@
  * The elements of a small collection come in one answer, whatever the cursor and the count, as those of Redis do. Those of a large
  * one come by the checksums of their names, and the cursor is the next checksum.
  */
-import { addAll } from '../../common/add-to.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { addAll } from '../../common/util/add-to.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { matchesExactly } from '../commands/glob.ts';

@@ -1,6 +1,6 @@
 /** Random elements of a collection, for HRANDFIELD, SRANDMEMBER, SPOP and ZRANDMEMBER. */
 import { fault } from '../../common/fault.ts';
-import { below, type Prng } from '../../common/prng.ts';
+import { below, type Prng } from '../../common/util/prng.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure } from '../../common/reply.ts';
 import { notAnInteger } from '../commands/errors.ts';

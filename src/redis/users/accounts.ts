@@ -10,7 +10,7 @@
 import { hostIn, isLocal } from '../../common/address.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { type DumpLoad, isLoading } from '../../common/dump-load.ts';
-import { quoted } from '../../common/quoted.ts';
+import { quoted } from '../../common/text/quoted.ts';
 import { Failure } from '../../common/reply.ts';
 import { AccessLog, type Refused } from './access-log.ts';
 import { type Denial, denialOf, refusalOfPatterns } from './permission.ts';

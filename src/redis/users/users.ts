@@ -5,7 +5,7 @@
  *     the users file, line by line     ──► usersIn  ──┘
  */
 import { USERS_BYTES_MAX } from '../../common/message/control.ts';
-import { trimmed } from '../../common/trimmed.ts';
+import { trimmed } from '../../common/util/trimmed.ts';
 import { changedBy, type Hash, hasSpace, Mistake } from './rules.ts';
 import type { Rules, User } from './rights.ts';
 import { DEFAULT_USER, NO_RULES, OPEN_RULES, userWith } from './user.ts';

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 
 import { ANY_IPV6_HOST, isAnyHost, isLoopback } from '../../common/address.ts';
 import { listen } from '../../common/io/listen.ts';
-import { codeOf } from '../../common/thrown.ts';
+import { codeOf } from '../../common/util/thrown.ts';
 import type { Setup } from '../config/setup.ts';
 
 /** As in Redis, an address of IPv6 takes no connections by IPv4. */

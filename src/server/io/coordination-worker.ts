@@ -6,7 +6,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 
 import { Bug, invariant, unreachable } from '../../common/invariant.ts';
 import type { Ending } from '../../common/io/process.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import {
   type CoordinationServer,
   startCoordinationServer,

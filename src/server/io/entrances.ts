@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
 import { bindPort } from '../../common/io/ports.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
 import type { Setup } from '../config/setup.ts';
 

@@ -13,7 +13,7 @@ import { join, resolve } from 'node:path';
 import type { Address } from '../../common/address.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import { isName } from '../../common/ids.ts';
-import { codeOf, messageOf } from '../../common/thrown.ts';
+import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import type { Machine } from '../parts.ts';
 
 const HOST_CHARACTERS_MAX = 40;

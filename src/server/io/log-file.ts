@@ -6,7 +6,7 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 import { createLog, type Log, type LogLevel, writeToStandardError } from '../../common/io/log.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 
 export interface LogSettings {
   readonly logFormat: 'text' | 'json';

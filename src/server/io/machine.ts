@@ -12,7 +12,7 @@ import { Bug } from '../../common/invariant.ts';
 import type { Log } from '../../common/io/log.ts';
 import { type Ending, type Running, say } from '../../common/io/process.ts';
 import { packageVersion } from '../../common/io/version.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import { startSlave } from '../../slave/io/slave-start.ts';
 import type { Setup } from '../config/setup.ts';
 import { findingsOf, partsOf } from '../parts.ts';

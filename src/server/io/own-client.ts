@@ -4,7 +4,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import type { Context } from '../../client/cli/commands/command.ts';
-import { keysIn } from '../../client/cli/databases.ts';
+import { keysIn } from '../../client/cli/backup/databases.ts';
 import { realWorld } from '../../client/cli/real-world.ts';
 import { run } from '../../client/cli/run.ts';
 import { exit, type World } from '../../client/cli/world.ts';

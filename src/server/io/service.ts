@@ -4,7 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 
 import type { Log } from '../../common/io/log.ts';
 import { type Call, type Koffi, native } from '../../common/io/native.ts';
-import { codeOf, messageOf } from '../../common/thrown.ts';
+import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import type { RedisSettings } from '../config/redis-settings.ts';
 
 /** That of Redis, for a daemon without `pidfile`. */

@@ -1,6 +1,6 @@
 /**
  * The slave's ports for clients. What clients are answered is decided in `redis/session/front-desk.ts` and
- * `serving/slave-commands.ts`.
+ * `serving/commands/slave-commands.ts`.
  *
  * Where clients may send any command to any slave (`common/replication.ts`), a gateway in this process serves them, as it
  * does at the coordination server.
@@ -34,7 +34,7 @@ import { slaveTopologyOf } from '../../redis/sentinel/topology.ts';
 import type { UncertainCount } from '../../common/message/uncertain-count.ts';
 import { type InfoSection, infoSections } from '../../redis/session/info/info.ts';
 import { type ClusterSettings, isFounded, type View } from '../../common/view.ts';
-import { askTheGateway, SlaveCommands, type SlaveOptions } from '../serving/slave-commands.ts';
+import { askTheGateway, SlaveCommands, type SlaveOptions } from '../serving/commands/slave-commands.ts';
 import type { Fingerprint } from '../serving/transaction.ts';
 import type { MachineRunner } from './machine-runner.ts';
 import { Reception } from './reception.ts';

@@ -21,7 +21,7 @@ import type { Answer, Question } from '../../common/journal/keeper.ts';
 import { decodeQuestion, encodeKeeping, isOfKeeping } from '../../common/journal/keeping-codec.ts';
 import { decodeToSlave, encodeControl, isOfLaterKind } from '../../common/message/control-codec.ts';
 import type { FromSlave, Registration, ToSlave } from '../../common/message/control.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import { after, type Instant, NEVER } from '../../common/time.ts';
 
 /** A server with a secret hangs up on whoever does not speak TLS. */

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { leaveToEarlier, openDiskStore } from '../../common/store/io/disk-store.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import { LOG_LETTER } from '../log/store-layout.ts';
 import { journalDirectory } from './journal-copy.ts';
 import { readIdentity } from './store-identity.ts';

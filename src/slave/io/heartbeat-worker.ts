@@ -12,7 +12,7 @@ import { lookup } from 'node:dns';
 import { parentPort, workerData } from 'node:worker_threads';
 
 import type { Address } from '../../common/address.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { invariant, unreachable } from '../../common/invariant.ts';
 import { processorMs } from '../../common/io/clock.ts';

@@ -35,7 +35,7 @@ import { SeldomLine } from '../../common/io/seldom-line.ts';
 import { isProven, type Prove } from '../../common/io/store-key.ts';
 import { Redial } from '../../common/io/redial.ts';
 import { helloClaim, isHelloProven } from '../../common/message/claims.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import { after, type Instant, LONG_AGO } from '../../common/time.ts';
 import type { Member, SlaveRecord, View } from '../../common/view.ts';
 import { decodeHello, encodeHello, type Hello } from '../../common/wire/hello.ts';

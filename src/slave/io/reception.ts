@@ -9,7 +9,7 @@
  */
 import type { Input, Output } from '../../common/wire/in-place.ts';
 import type { Request, RespConnection, RespHandler } from '../../redis/protocol/io/server.ts';
-import { isGreeting } from '../serving/greeting.ts';
+import { isGreeting } from '../serving/commands/greeting.ts';
 
 /** Who serves a connection. `isNew`: it has sent nothing yet. */
 interface Guest {

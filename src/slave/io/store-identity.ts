@@ -15,7 +15,7 @@ import { type SlaveId, type StoreId, slaveId } from '../../common/ids.ts';
 import { LEVEL } from '../../common/level.ts';
 import { kernelBootId } from '../../common/io/clock.ts';
 import { newStoreKey } from '../../common/io/store-key.ts';
-import { messageOf } from '../../common/thrown.ts';
+import { messageOf } from '../../common/util/thrown.ts';
 import type { DurableStore } from '../../common/store/io/durable-store.ts';
 import { type DiskStoreOptions, openDiskStore } from '../../common/store/io/disk-store.ts';
 import { checkFormat } from '../../common/store/format.ts';

@@ -8,8 +8,8 @@
  *                                                                0: OK
  */
 import type { Brand } from '../../common/ids.ts';
-import { copyOfPart, putBytes, putText } from '../../common/short-copy.ts';
-import { writeU48 } from '../../common/u48.ts';
+import { copyOfPart, putBytes, putText } from '../../common/util/short-copy.ts';
+import { writeU48 } from '../../common/util/u48.ts';
 
 /** Eight bytes, one character each: the first ones of the id of a gateway's directory. */
 export type WriterId = Brand<string, 'WriterId'>;

@@ -35,7 +35,7 @@ import { NO_LIST, OK, type Reply, Simple } from '../../common/reply.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import { encodeReply, weightOf } from '../../redis/protocol/writer.ts';
 import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
-import { readU48 } from '../../common/u48.ts';
+import { readU48 } from '../../common/util/u48.ts';
 import {
   AccountChanges,
   answerAt,

@@ -14,7 +14,7 @@
  * it, so a log can be checked link by link. Decoding is total: hostile bytes give `undefined`, and never throw. This
  * file does not know what effects mean.
  */
-import { checksum } from '../../common/checksum.ts';
+import { checksum } from '../../common/util/checksum.ts';
 import {
   ALL_DATABASES,
   databaseOf,
@@ -28,9 +28,9 @@ import {
   SLOTS,
 } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { putBytes, putText } from '../../common/short-copy.ts';
+import { putBytes, putText } from '../../common/util/short-copy.ts';
 import { type Stamp, stamp } from '../../common/time.ts';
-import { readU48, writeU48 } from '../../common/u48.ts';
+import { readU48, writeU48 } from '../../common/util/u48.ts';
 import type { Effect } from '../../redis/keyspace/draft.ts';
 import { isLongKey, KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { type AccountChanges, areAccounts } from './account-lines.ts';

@@ -12,7 +12,7 @@
  */
 import type { Epoch } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { Deque } from '../../common/deque.ts';
+import { Deque } from '../../common/util/deque.ts';
 import { type Entry, entryIn } from './entry.ts';
 import { type Position, START } from './position.ts';
 

@@ -7,10 +7,10 @@
  * Invariants
  *   1. Records are dropped oldest first, and never one with an entry that is not in its table yet.
  */
-import { addAll } from '../../common/add-to.ts';
+import { addAll } from '../../common/util/add-to.ts';
 import type { Partition } from '../../common/ids.ts';
-import { Deque } from '../../common/deque.ts';
-import { joined } from '../../common/slices.ts';
+import { Deque } from '../../common/util/deque.ts';
+import { joined } from '../../common/util/slices.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { placesOf } from './entry.ts';
 import { logKey } from './store-layout.ts';

@@ -18,7 +18,7 @@
  * A key of more than 1,024 bytes stands there as its first 993 bytes and the SHA-256 of all. That is one byte more than any other key
  * has. The rest of its name is in the record (`storage/record.ts`), and is the value in the index.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import {
   databaseOf,
   type Key,
@@ -29,8 +29,8 @@ import {
   type Slot,
   SLOTS,
 } from '../../common/ids.ts';
-import { sha256, SHA256_BYTES } from '../../common/sha256.ts';
-import { putText, roomFor } from '../../common/short-copy.ts';
+import { sha256, SHA256_BYTES } from '../../common/util/sha256.ts';
+import { putText, roomFor } from '../../common/util/short-copy.ts';
 import { slotOf } from '../../common/slot.ts';
 import type { StoredRecord } from '../../common/store/ordered-store.ts';
 import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';

@@ -7,7 +7,7 @@
  *
  * It counts what one slave sends to all its learners together, and does not know what is in it.
  */
-import { Deque } from '../../common/deque.ts';
+import { Deque } from '../../common/util/deque.ts';
 import type { RangeLimit } from '../../common/store/ordered-store.ts';
 import { after, type Instant, later } from '../../common/time.ts';
 import { type CopyPace, growOf, type Replica } from '../replication/replica.ts';

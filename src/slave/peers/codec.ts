@@ -13,7 +13,7 @@
  */
 import { epoch, type Partition } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { putBytes } from '../../common/short-copy.ts';
+import { putBytes } from '../../common/util/short-copy.ts';
 import type { FieldReader, FieldWriter } from '../../common/wire/fields.ts';
 import { entriesOf, open, seal, startFrame, tailOf } from './envelope.ts';
 import {

@@ -8,7 +8,7 @@
  * the log holds. On arrival they are copied together, once. Otherwise an entry that stays in the log for long would
  * keep everything in memory that the socket read with it.
  */
-import { checksum } from '../../common/checksum.ts';
+import { checksum } from '../../common/util/checksum.ts';
 import { FieldReader, FieldWriter } from '../../common/wire/fields.ts';
 import { decodeItems, type Entry } from '../log/entry.ts';
 

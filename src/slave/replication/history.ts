@@ -6,7 +6,7 @@
  * entry that was committed under any epoch is in every log that may become the authoritative one.
  */
 import { invariant } from '../../common/invariant.ts';
-import { KeyMap } from '../../common/key-map.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
 import type { Failure } from '../../common/reply.ts';
 import { fault, uncertain } from '../../common/fault.ts';
 import { after } from '../../common/time.ts';

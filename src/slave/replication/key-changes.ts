@@ -6,7 +6,7 @@
  * The events are neither in the log nor sent to copies. A copy says only that a key has changed, for the clients that
  * have read it there. What a new owner finds in its predecessor's log it reports as `set` or `del`.
  */
-import { addAll } from '../../common/add-to.ts';
+import { addAll } from '../../common/util/add-to.ts';
 import { isHidden, type Partition } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import type { Effect } from '../../redis/keyspace/draft.ts';

@@ -11,7 +11,7 @@
  *   1. A lease counts only for the epoch under which it was given (P2). A new configuration makes all leases held void.
  *   2. A fenced replica gives no lease and relies on none (F2). Those that it gave before stay on record (F1).
  */
-import { addTo } from '../../common/add-to.ts';
+import { addTo } from '../../common/util/add-to.ts';
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
 import {
   after,

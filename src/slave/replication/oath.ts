@@ -15,7 +15,7 @@
 import { seal, unseal } from '../../common/store/sealed.ts';
 import { type Epoch, epoch, type SlaveId } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { KeyMap } from '../../common/key-map.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
 import { cutAfter, CHANGED_HANDS, TRYAGAIN } from './history.ts';
 import { after, NEVER } from '../../common/time.ts';
 import type { Configuration, Member } from '../../common/view.ts';

@@ -13,12 +13,12 @@
 import type { Limits } from '../limits.ts';
 import { type Epoch, epoch, type Partition, type SlaveId } from '../../common/ids.ts';
 import { type Time, timeOf } from '../../redis/keyspace/draft.ts';
-import { Deque } from '../../common/deque.ts';
+import { Deque } from '../../common/util/deque.ts';
 import { invariant } from '../../common/invariant.ts';
-import { KeyMap } from '../../common/key-map.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
 import type { News } from './key-changes.ts';
 import type { AnswerCache } from '../storage/answer-cache.ts';
-import type { Prng } from '../../common/prng.ts';
+import type { Prng } from '../../common/util/prng.ts';
 import type { RangeLimit, TableStore } from '../../common/store/ordered-store.ts';
 import type { Reply } from '../../common/reply.ts';
 import { type Instant, NEVER, type Stamp, stamp } from '../../common/time.ts';

@@ -25,7 +25,7 @@ import type { Answering } from '../../redis/session/local-slave.ts';
 import type { Finish } from '../../redis/session/front-desk.ts';
 import { causeOf, fault, type Uncertainty, uncertain } from '../../common/fault.ts';
 import { type Key, keysIn, type Partition } from '../../common/ids.ts';
-import { Numbered } from '../../common/numbered.ts';
+import { Numbered } from '../../common/util/numbered.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { invariant } from '../../common/invariant.ts';
 import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
@@ -45,7 +45,7 @@ import type { Own, Place, Request, Wanted } from './request.ts';
 import { readCommitted, readingOf } from './committed-reads.ts';
 import type { ScriptMessages } from './script-messages.ts';
 import type { State } from '../state.ts';
-import { reporting } from './traces.ts';
+import { reporting } from './commands/traces.ts';
 
 /** The most unanswered requests of all connections, including those of connections that have closed. */
 const REQUESTS_MAX = 50_000;

@@ -10,7 +10,7 @@ import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/comman
 import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
 import { isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
-import type { Prng } from '../../common/prng.ts';
+import type { Prng } from '../../common/util/prng.ts';
 import type { Failure } from '../../common/reply.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
 import type { Stamp } from '../../common/time.ts';

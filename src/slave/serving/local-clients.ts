@@ -6,8 +6,8 @@ import { isAuthority } from '../replication/replica.ts';
 import { mayReadHere } from './authority.ts';
 import { Client } from './client.ts';
 import type { DataCommands, DataHost } from './data-commands.ts';
-import { PlainReads } from './plain-reads.ts';
-import { PlainWrites } from './plain-writes.ts';
+import { PlainReads } from './fast-path/plain-reads.ts';
+import { PlainWrites } from './fast-path/plain-writes.ts';
 import { Watches } from './transaction.ts';
 import type { Transactions } from './transactions.ts';
 

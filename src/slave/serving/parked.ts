@@ -7,7 +7,7 @@
  *
  * Nothing has been done for any of them. So when their time is over, they get a definite refusal (W2).
  */
-import { addTo } from '../../common/add-to.ts';
+import { addTo } from '../../common/util/add-to.ts';
 import { after, type Instant } from '../../common/time.ts';
 import { takeInTurn } from '../../redis/scripting/rest.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../replication/history.ts';

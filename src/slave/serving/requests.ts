@@ -27,7 +27,7 @@ import { evaluate } from './evaluation.ts';
 import { judge } from './known-writes.ts';
 import { isLong, promise, runInPart } from './long-answers.ts';
 import { park, parksForRest, takeReleased } from './parked.ts';
-import { isPaused } from './pause.ts';
+import { isPaused } from './backup/pause.ts';
 import type { Look, Request } from './request.ts';
 import { doneWritesOf, Turn } from './turn.ts';
 

@@ -6,7 +6,7 @@
  */
 import { matchesExactly } from '../../redis/commands/glob.ts';
 import type { Place } from '../../redis/commands/scan-book.ts';
-import { addAll } from '../../common/add-to.ts';
+import { addAll } from '../../common/util/add-to.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
 import {
   DATABASES_MAX,

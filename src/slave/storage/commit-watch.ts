@@ -4,7 +4,7 @@
  * Clients wait for every commit of the log. How long one may take depends on everything that the disk has to write,
  * including the tables. Large values take their time, and that is no reason to declare a slave dead.
  */
-import { Deque } from '../../common/deque.ts';
+import { Deque } from '../../common/util/deque.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
 import type { StoreName } from '../state.ts';

@@ -4,7 +4,7 @@
  *
  *     the key of the sum │ writer          u32 checksum │ account (`log/account-lines.ts`)
  */
-import { checksum } from '../../common/checksum.ts';
+import { checksum } from '../../common/util/checksum.ts';
 import type { Partition } from '../../common/ids.ts';
 import type { Change, OrderedStore } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';

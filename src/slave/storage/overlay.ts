@@ -5,7 +5,7 @@
  * a page of a scan costs what it shows.
  */
 import type { Key, Partition } from '../../common/ids.ts';
-import { KeyMap } from '../../common/key-map.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { SortedMap } from '../../common/store/sorted-map.ts';
 import type { Written } from '../log/entry.ts';

@@ -6,10 +6,10 @@
  * The checksum covers the key, too, so that a record under a wrong key is noticed. The pages of the store have no
  * checksums of their own (I5).
  */
-import { checksum } from '../../common/checksum.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { checksum } from '../../common/util/checksum.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import type { Key } from '../../common/ids.ts';
-import { putBytes, roomFor } from '../../common/short-copy.ts';
+import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 import type { StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { isOfLongKey, keyOfData } from '../log/store-layout.ts';

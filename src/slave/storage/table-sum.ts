@@ -6,8 +6,8 @@
  *
  * The accounts of the gateways (`log/done-writes.ts`) are a part of the table's state, so they are stored here, too (E6).
  */
-import { checksum } from '../../common/checksum.ts';
-import { EMPTY } from '../../common/empty.ts';
+import { checksum } from '../../common/util/checksum.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { epoch } from '../../common/ids.ts';
 import { type Stamp, stamp } from '../../common/time.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';

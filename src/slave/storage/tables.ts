@@ -19,10 +19,10 @@
  *   3. Only one fill of a table is under way at a time, because a fill reads what the one before it wrote.
  *   4. While an earlier incarnation may have left something, the store is neither read nor written.
  */
-import { EMPTY } from '../../common/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { databaseOf, isHidden, type Key, type Partition } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { KeyMap } from '../../common/key-map.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import {

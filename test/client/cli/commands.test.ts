@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { dumpOf } from '../../../src/redis/scripting/library-dump.ts';
 import { RefusedError, UnreachableError } from '../../../src/client/errors.ts';
 import { decodeCollection } from '../../../src/common/collection.ts';
-import { valueIn } from '../../../src/common/dump/payload.ts';
+import { valueIn } from '../../../src/common/rdb/payload.ts';
 import { mapCluster, status, stringWorld, told } from './string-world.ts';
 
 describe('status --watch', () => {

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { kernelBootId, machineClocks, now, wallNow } from '../../../src/common/io/clock.ts';
-import { SleepDetector } from '../../../src/common/sleep-detector.ts';
+import { SleepDetector } from '../../../src/common/clocks/sleep-detector.ts';
 
 describe('the clocks', () => {
   it('go forwards, and tell the year', () => {

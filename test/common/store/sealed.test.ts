@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { checksum } from '../../../src/common/checksum.ts';
+import { checksum } from '../../../src/common/util/checksum.ts';
 import { BrokenStore, seal, unseal } from '../../../src/common/store/sealed.ts';
 
 describe('a sealed record', () => {

@@ -9,7 +9,7 @@ import { expect } from 'chai';
 import { storeId } from '../../../src/common/ids.ts';
 import { Keeper } from '../../../src/common/journal/keeper.ts';
 import { areMajority } from '../../../src/common/journal/votes.ts';
-import { below, prng } from '../../../src/common/prng.ts';
+import { below, prng } from '../../../src/common/util/prng.ts';
 import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
 import { instant } from '../../../src/common/time.ts';
 import { Leading } from '../../../src/coordination/leading/leading.ts';

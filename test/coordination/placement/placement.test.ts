@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { type SlaveId, slaveId } from '../../../src/common/ids.ts';
-import { hash32 } from '../../../src/common/hash.ts';
+import { hash32 } from '../../../src/common/util/hash.ts';
 import {
   ownMax,
   type Placement,

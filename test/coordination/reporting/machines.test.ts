@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { slaveId } from '../../../src/common/ids.ts';
-import { machineRows } from '../../../src/common/machines-text.ts';
+import { machineRows } from '../../../src/common/text/machines-text.ts';
 import {
   machinesOf,
   machineStatusOf,

@@ -13,7 +13,7 @@ import { createInterface } from 'node:readline';
 import { Redis, type RedisOptions } from 'ioredis';
 import { createSentinel } from 'redis';
 
-import { messageOf } from '../../../src/common/thrown.ts';
+import { messageOf } from '../../../src/common/util/thrown.ts';
 import type { PiazzaServer } from '../../support/piazza-servers.ts';
 import { pause } from '../../support/program.ts';
 import { Tally } from './tally.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 
 import { Redis } from 'ioredis';
 
-import { messageOf } from '../../../src/common/thrown.ts';
+import { messageOf } from '../../../src/common/util/thrown.ts';
 import { DRIVER, Network } from '../../nemesis/network.ts';
 import { PiazzaServer, removeAll } from '../../support/piazza-servers.ts';
 import { pause, until } from '../../support/program.ts';

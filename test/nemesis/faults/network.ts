@@ -1,5 +1,5 @@
 /** Servers that do not hear each other, hear in one direction only, or hear only some of what is said. */
-import { below, prng } from '../../../src/common/prng.ts';
+import { below, prng } from '../../../src/common/util/prng.ts';
 import { type Fault, type Means, missing, theSlaves, victimOf, type World } from '../fault.ts';
 import { DRIVER, type Network, type Rule } from '../network.ts';
 import { type Shape, shuffled, type Strike } from '../schedule.ts';

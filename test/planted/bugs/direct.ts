@@ -2,12 +2,12 @@
 import type { Choice } from '../../simulation/plan.ts';
 import type { Bug } from '../bug.ts';
 
-const DIRECT = 'src/gateway/direct.ts';
+const DIRECT = 'src/gateway/direct/direct.ts';
 const READS = 'src/gateway/open-reads.ts';
 
 /** A client that hears an error breaks no history, so most of these show only where none is allowed. */
-const IN_A_CLUSTER = 'test/gateway/direct.test.ts';
-const BY_HAND = 'test/gateway/way.test.ts';
+const IN_A_CLUSTER = 'test/gateway/direct/direct.test.ts';
+const BY_HAND = 'test/gateway/direct/way.test.ts';
 
 /** Leases run out and fences come while clients send ahead. */
 const AHEAD: Choice = {

@@ -1,7 +1,7 @@
 /** The commands on data against what every outcome promises. */
 import fc from 'fast-check';
 
-import { prng } from '../../../src/common/prng.ts';
+import { prng } from '../../../src/common/util/prng.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { Model } from '../types/model.ts';
 import { randomCommands } from '../types/random-commands.ts';

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { databaseOf, nameOf } from '../../../src/common/ids.ts';
-import { below, prng } from '../../../src/common/prng.ts';
+import { below, prng } from '../../../src/common/util/prng.ts';
 import { Model, textOf } from '../types/model.ts';
 import { randomCommands } from '../types/random-commands.ts';
 

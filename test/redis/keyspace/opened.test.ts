@@ -4,7 +4,7 @@ import fc from 'fast-check';
 
 import { isHidden, type Key } from '../../../src/common/ids.ts';
 import type { KeyChange } from '../../../src/common/key-change.ts';
-import { below, type Prng, prng } from '../../../src/common/prng.ts';
+import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { Draft } from '../../../src/redis/keyspace/draft.ts';

@@ -3,7 +3,7 @@
  *
  * Each computes a few expressions, most of them nonsense, and returns what came out or which error it was.
  */
-import { below, type Prng } from '../../../src/common/prng.ts';
+import { below, type Prng } from '../../../src/common/util/prng.ts';
 
 const HEAD = `local show
 local function all(...)

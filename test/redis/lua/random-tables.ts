@@ -1,5 +1,5 @@
 /** Random scripts that make a table with gaps, change it, and return its length after each change. */
-import { below, type Prng } from '../../../src/common/prng.ts';
+import { below, type Prng } from '../../../src/common/util/prng.ts';
 
 export function randomTableScript(random: Prng): string {
   const pick = (...choices: readonly (() => string)[]): string =>

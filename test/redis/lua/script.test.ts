@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { prng } from '../../../src/common/prng.ts';
+import { prng } from '../../../src/common/util/prng.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { compile } from '../../../src/redis/lua/script.ts';
 import answers from './answers.json' with { type: 'json' };

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { below, type Prng, prng } from '../../../src/common/prng.ts';
+import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
 import { Client, type Server, surely, World } from './mesh-world.ts';
 
 const STEPS = 400;

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { below, prng } from '../../../src/common/prng.ts';
+import { below, prng } from '../../../src/common/util/prng.ts';
 import { listed, partFrom } from '../../../src/redis/types/answer-part.ts';
 
 const texts = (count: number, bytes = 1): Buffer[] =>

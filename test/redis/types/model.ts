@@ -9,7 +9,7 @@ import { expect } from 'chai';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { isHidden, type Key } from '../../../src/common/ids.ts';
-import { prng } from '../../../src/common/prng.ts';
+import { prng } from '../../../src/common/util/prng.ts';
 import {
   Double,
   Failure,

@@ -1,7 +1,7 @@
 /** Random elements. */
 import { expect } from 'chai';
 
-import { prng } from '../../../src/common/prng.ts';
+import { prng } from '../../../src/common/util/prng.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { Refusal } from '../../../src/redis/keyspace/refusal.ts';
 import { chosenFrom, wantedOf } from '../../../src/redis/types/random-choice.ts';

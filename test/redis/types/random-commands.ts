@@ -7,10 +7,10 @@
  * future. Times that are valid but beyond what a double holds exactly are left out but for the
  * greatest, which both sides know.
  */
-import { payloadOf } from '../../../src/common/dump/payload.ts';
+import { payloadOf } from '../../../src/common/rdb/payload.ts';
 import { foundBy } from '../../../src/redis/commands/check.ts';
 import { commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
-import { below, type Prng } from '../../../src/common/prng.ts';
+import { below, type Prng } from '../../../src/common/util/prng.ts';
 import { listMakers } from './random-lists.ts';
 import { setMakers } from './random-sets.ts';
 import { sortedSetMakers } from './random-sorted-sets.ts';

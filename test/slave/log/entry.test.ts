@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { checksum } from '../../../src/common/checksum.ts';
+import { checksum } from '../../../src/common/util/checksum.ts';
 import { epoch, key, keyIn, partition, SLOTS } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
 import type { Effect } from '../../../src/redis/keyspace/draft.ts';

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { below, prng } from '../../../src/common/prng.ts';
+import { below, prng } from '../../../src/common/util/prng.ts';
 import { CachingClient } from '../../support/caching-client.ts';
 import { type ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
 import { until } from '../../support/program.ts';

@@ -1,7 +1,7 @@
 /** Whatever clients send, and in whatever pieces, they are answered with the same bytes on both kinds of sockets. */
 import { expect } from 'chai';
 
-import { prng } from '../../../src/common/prng.ts';
+import { prng } from '../../../src/common/util/prng.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { RawClient } from '../../support/echo-server.ts';
 import { END, Talk } from '../../support/talk.ts';

@@ -10,7 +10,7 @@ import { existsSync } from 'node:fs';
 
 import { expect } from 'chai';
 
-import { below, type Prng, prng } from '../../../src/common/prng.ts';
+import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { RawClient } from '../../support/echo-server.ts';
 import { pause } from '../../support/program.ts';

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { usersField } from '../../../src/client/cli/dumped-users.ts';
+import { usersField } from '../../../src/client/cli/backup/dumped-users.ts';
 import type { Context } from '../../../src/client/cli/commands/command.ts';
-import { DumpWriter } from '../../../src/common/dump/writer.ts';
+import { DumpWriter } from '../../../src/common/rdb/writer.ts';
 import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';
 import { hasTool, runTool } from '../../support/tools.ts';
 

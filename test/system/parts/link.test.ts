@@ -14,7 +14,7 @@ import {
   probePort,
 } from '../../../src/common/io/link.ts';
 import { socketsOf } from '../../../src/common/io/sockets/sockets.ts';
-import { codeOf } from '../../../src/common/thrown.ts';
+import { codeOf } from '../../../src/common/util/thrown.ts';
 import { freePort } from '../../support/free-port.ts';
 
 const host = '127.0.0.1';

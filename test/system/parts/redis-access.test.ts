@@ -10,7 +10,7 @@ import { expect } from 'chai';
 
 import { CATEGORIES, powersIn } from '../../../src/redis/users/powers.ts';
 import { commandOf, commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
-import { prng } from '../../../src/common/prng.ts';
+import { prng } from '../../../src/common/util/prng.ts';
 import { randomCommands } from '../../redis/types/random-commands.ts';
 import type { DeskClient } from '../../support/desk-client.ts';
 import { GuardedDesk } from '../../support/guarded-desk.ts';

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { below, prng } from '../../../src/common/prng.ts';
-import { recordsIn } from '../../common/dump/dump-bytes.ts';
+import { below, prng } from '../../../src/common/util/prng.ts';
+import { recordsIn } from '../../common/rdb/dump-bytes.ts';
 import { programFile, until } from '../../support/program.ts';
 import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
 import { collections, settings } from '../../support/every-encoding.ts';

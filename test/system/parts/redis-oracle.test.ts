@@ -15,7 +15,7 @@ import { description } from '../../../src/redis/session/command-listing.ts';
 import { facts } from '../../../src/redis/commands/facts.ts';
 import { redisFacts } from '../../../src/redis/commands/redis-facts.ts';
 import { key, keyIn } from '../../../src/common/ids.ts';
-import { prng } from '../../../src/common/prng.ts';
+import { prng } from '../../../src/common/util/prng.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { encodeReply, type Protocol } from '../../../src/redis/protocol/writer.ts';

@@ -5,7 +5,7 @@
  */
 import { expect } from 'chai';
 
-import { prng } from '../../../src/common/prng.ts';
+import { prng } from '../../../src/common/util/prng.ts';
 import answers from '../../redis/lua/answers.json' with { type: 'json' };
 import { RandomScripts } from '../../redis/lua/random-scripts.ts';
 import { randomTableScript } from '../../redis/lua/random-tables.ts';

@@ -5,7 +5,7 @@ import { Redis } from 'ioredis';
 import { PiazzaClient } from '../../../src/client/client.ts';
 import { withServer } from '../../../src/client/cli/default-server.ts';
 import { settingsOf } from '../../../src/client/cli/settings.ts';
-import { statusText } from '../../../src/client/cli/status-text.ts';
+import { statusText } from '../../../src/client/cli/format/status-text.ts';
 import { repliesTo } from '../../../src/client/io/replies.ts';
 import type { Status } from '../../../src/common/message/admin.ts';
 import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';

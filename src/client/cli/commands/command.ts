@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 
 import type { CallOptions } from '../../client.ts';
-import type { Target } from '../own-connection.ts';
+import type { Target } from '../repl/own-connection.ts';
 import { Misuse } from '../run-errors.ts';
 import type { Global } from '../settings.ts';
 import { type Cluster, exit, type ExitStatus, type World } from '../world.ts';

@@ -6,8 +6,8 @@
  * the slave.
  */
 import { PiazzaError } from '../../errors.ts';
-import { DrainText } from '../drain-text.ts';
-import { Progress } from '../progress.ts';
+import { DrainText } from '../format/drain-text.ts';
+import { Progress } from '../format/progress.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type ExitStatus } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';

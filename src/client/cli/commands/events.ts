@@ -6,8 +6,8 @@
  */
 import type { ClusterEvent } from '../../../common/message/admin.ts';
 import { PiazzaError, UsageError } from '../../errors.ts';
-import { eventText } from '../event-text.ts';
-import { painter } from '../paint.ts';
+import { eventText } from '../format/event-text.ts';
+import { painter } from '../format/paint.ts';
 import { exit, type ExitStatus } from '../world.ts';
 import type { Command, Context } from './command.ts';
 

@@ -4,10 +4,10 @@
  * The file appears under its name when it is complete. It is not a snapshot of one instant: each key is as it was at
  * some moment during the export. While a partition is lost, an export fails.
  */
-import { databasesWithKeys } from '../databases.ts';
-import { librariesFor } from '../dumped-libraries.ts';
-import { Progress } from '../progress.ts';
-import { libraryText, recordText } from '../record.ts';
+import { databasesWithKeys } from '../backup/databases.ts';
+import { librariesFor } from '../backup/dumped-libraries.ts';
+import { Progress } from '../format/progress.ts';
+import { libraryText, recordText } from '../backup/record.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type Sink } from '../world.ts';
 import { RefusedError } from '../../errors.ts';

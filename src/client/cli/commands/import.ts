@@ -6,14 +6,14 @@
  */
 import { NOT_UTF8 } from '../../../common/io/plain-text.ts';
 import { PiazzaError, RefusedError } from '../../errors.ts';
-import type { Item } from '../batches.ts';
-import { isPart, takesLarge } from '../large-collection.ts';
-import { TOO_EARLY } from '../misfits.ts';
+import type { Item } from '../backup/batches.ts';
+import { isPart, takesLarge } from '../backup/large-collection.ts';
+import { TOO_EARLY } from '../backup/misfits.ts';
 import { explain } from '../run-errors.ts';
 import { linesOf, LineTooLong } from '../lines.ts';
-import { Loader } from '../loader.ts';
-import { Progress } from '../progress.ts';
-import { isUtf8, isWithoutRecord, parseRecord } from '../record.ts';
+import { Loader } from '../backup/loader.ts';
+import { Progress } from '../format/progress.ts';
+import { isUtf8, isWithoutRecord, parseRecord } from '../backup/record.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type ExitStatus, type Source } from '../world.ts';
 import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';

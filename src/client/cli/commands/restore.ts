@@ -5,22 +5,22 @@
  * stored. Every key gets its value in one write that may be repeated, so a restore that stopped may be run again. With --check, it
  * ends after the first reading, and needs no cluster.
  */
-import { counted } from '../../../common/amounts.ts';
-import { DumpError } from '../../../common/dump/dump-error.ts';
-import type { DumpRecord } from '../../../common/dump/reader.ts';
-import { quoted } from '../../../common/quoted.ts';
+import { counted } from '../../../common/text/amounts.ts';
+import { DumpError } from '../../../common/rdb/dump-error.ts';
+import type { DumpRecord } from '../../../common/rdb/reader.ts';
+import { quoted } from '../../../common/text/quoted.ts';
 import { matchesExactly } from '../../../redis/commands/glob.ts';
 import { SHORT_KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { UsageError } from '../../errors.ts';
-import { nameOf } from '../batches.ts';
-import { dumpComplaint, dumpRecords, newReader, usersIn } from '../dump-file.ts';
-import { DumpedLibraries, librariesText } from '../dumped-libraries.ts';
-import { addUsers } from '../dumped-users.ts';
-import { databasesWithKeys, keysIn } from '../databases.ts';
-import { countsKeys, findsKeys } from '../emptiness.ts';
-import { isPart, takesLarge } from '../large-collection.ts';
-import { hasLevel } from '../level.ts';
-import { Loader } from '../loader.ts';
+import { nameOf } from '../backup/batches.ts';
+import { dumpComplaint, dumpRecords, newReader, usersIn } from '../backup/dump-file.ts';
+import { DumpedLibraries, librariesText } from '../backup/dumped-libraries.ts';
+import { addUsers } from '../backup/dumped-users.ts';
+import { databasesWithKeys, keysIn } from '../backup/databases.ts';
+import { countsKeys, findsKeys } from '../backup/emptiness.ts';
+import { isPart, takesLarge } from '../backup/large-collection.ts';
+import { hasLevel } from '../backup/level.ts';
+import { Loader } from '../backup/loader.ts';
 import {
   BAD_LIBRARY,
   isTooLarge,
@@ -30,7 +30,7 @@ import {
   Misfits,
   MISSING,
   TOO_EARLY,
-} from '../misfits.ts';
+} from '../backup/misfits.ts';
 import { explain } from '../run-errors.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type ExitStatus, type KeptSource } from '../world.ts';

@@ -1,6 +1,6 @@
 /** ring: draws the ring. */
-import { painter } from '../paint.ts';
-import { ringText } from '../ring-text.ts';
+import { painter } from '../format/paint.ts';
+import { ringText } from '../format/ring-text.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';
 

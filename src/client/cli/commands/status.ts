@@ -5,12 +5,12 @@
  * cannot be reached, since that is when it is needed most. When interrupted it ends with status 0.
  */
 import { PiazzaError } from '../../errors.ts';
-import { healingText } from '../healing-text.ts';
-import { Pace } from '../pace.ts';
-import { painter } from '../paint.ts';
-import { statusLine, statusText } from '../status-text.ts';
+import { healingText } from '../format/healing-text.ts';
+import { Pace } from '../format/pace.ts';
+import { painter } from '../format/paint.ts';
+import { statusLine, statusText } from '../format/status-text.ts';
 import { exit, type ExitStatus } from '../world.ts';
-import { Screen } from '../screen.ts';
+import { Screen } from '../format/screen.ts';
 import { type Command, type Context, printJson } from './command.ts';
 
 const WATCH_MS = 500;

@@ -1,9 +1,9 @@
 /** trace COMMAND…: sends a command, and draws where its time went. */
 import { rounded, tracedIn } from '../../../common/message/trace.ts';
 import { AnswerError } from '../../errors.ts';
-import { replyText } from '../reply-text.ts';
+import { replyText } from '../format/reply-text.ts';
 import { plainWord } from '../shield.ts';
-import { traceText } from '../trace-text.ts';
+import { traceText } from '../format/trace-text.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';
 

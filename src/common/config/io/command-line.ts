@@ -8,7 +8,7 @@ import { existsSync, readFileSync } from 'node:fs';
 
 import yargs, { type Options } from 'yargs';
 
-import { addAll } from '../../add-to.ts';
+import { addAll } from '../../util/add-to.ts';
 import { createLog, writeAll } from '../../io/log.ts';
 import { isUtf8, NOT_UTF8, plainBytes } from '../../io/plain-text.ts';
 import { wrongWords } from '../../io/wrong-words.ts';
@@ -17,7 +17,7 @@ import { CONFIG_OPTION, type Configs, type Program, type ProgramName, programs }
 import { groups, type Setting } from '../setting.ts';
 import { described, presetText } from '../setting-text.ts';
 import { packageVersion } from '../../io/version.ts';
-import { messageOf } from '../../thrown.ts';
+import { messageOf } from '../../util/thrown.ts';
 
 /** `piazza-client` is not among them: it has commands, and a command line of its own. */
 type ServerName = Exclude<ProgramName, 'piazza-client'>;

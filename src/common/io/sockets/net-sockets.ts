@@ -2,7 +2,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 
 import { formatAddress } from '../../address.ts';
-import { codeOf } from '../../thrown.ts';
+import { codeOf } from '../../util/thrown.ts';
 import { listen } from '../listen.ts';
 import type { DoorOptions, PlainSocket, SocketEvents, Sockets } from './socket.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { chmodSync, lstatSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 
-import { codeOf } from '../../thrown.ts';
+import { codeOf } from '../../util/thrown.ts';
 import { listen } from '../listen.ts';
 import type { Door, DoorOptions, PlainSocket, Sockets } from './socket.ts';
 

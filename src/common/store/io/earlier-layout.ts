@@ -9,7 +9,7 @@
 import { closeSync, constants, existsSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { checksum } from '../../checksum.ts';
+import { checksum } from '../../util/checksum.ts';
 import { decodeCommits, GENERATION_BYTES, type StoredCommit } from '../commit-record.ts';
 import { checkFormat } from '../format.ts';
 import { keyAbove, StoreFailure } from '../ordered-store.ts';

@@ -10,7 +10,7 @@
  * Large ranges are deleted in steps, so that they do not block the event loop. A commit that deletes a range is
  * therefore written separately, and a crash may leave it half done.
  */
-import { Deque } from '../../deque.ts';
+import { Deque } from '../../util/deque.ts';
 import { invariant } from '../../invariant.ts';
 import { noteProgress } from '../../progress.ts';
 import { checkBounds, checkChange, takeRecords } from '../checks.ts';

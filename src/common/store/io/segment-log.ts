@@ -13,7 +13,7 @@
  */
 import { randomBytes } from 'node:crypto';
 
-import { addAll } from '../../add-to.ts';
+import { addAll } from '../../util/add-to.ts';
 import { encodeCommit, GENERATION_BYTES } from '../commit-record.ts';
 import { invariant } from '../../invariant.ts';
 import type { Change } from '../ordered-store.ts';

@@ -1,5 +1,5 @@
 /** Turns errors of the system and of LMDB into failures of a store, and finds the reason. */
-import { codeOf, messageOf } from '../../thrown.ts';
+import { codeOf, messageOf } from '../../util/thrown.ts';
 import { StoreFailure, withAdvice } from '../ordered-store.ts';
 import { saysFull } from './full-disk.ts';
 

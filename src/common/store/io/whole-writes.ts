@@ -2,7 +2,7 @@
 import { writevSync } from 'node:fs';
 
 import { invariant } from '../../invariant.ts';
-import { SLICE_BYTES, slicesOf } from '../../slices.ts';
+import { SLICE_BYTES, slicesOf } from '../../util/slices.ts';
 
 export const bytesIn = (pieces: readonly Buffer[]): number =>
   pieces.reduce((sum, { length }) => sum + length, 0);

@@ -7,10 +7,10 @@
  */
 import type { IncomingMessage } from 'node:http';
 
-import { addAll } from '../../../common/add-to.ts';
+import { addAll } from '../../../common/util/add-to.ts';
 import type { Address } from '../../../common/address.ts';
 import { commandOf } from '../../../redis/commands/registry.ts';
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { Double, Failure, Pairs, Push, type Reply, Simple } from '../../../common/reply.ts';
 import { decodeReply } from '../../../redis/protocol/decoder.ts';

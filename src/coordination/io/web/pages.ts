@@ -3,7 +3,7 @@ import { dialHost, isLoopback } from '../../../common/address.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
-import { keepingText } from '../../../common/keeping-text.ts';
+import { keepingText } from '../../../common/text/keeping-text.ts';
 import { bindPort, type Bound } from '../../../common/io/ports.ts';
 import type { Gateway } from '../../../gateway/io/port.ts';
 import type { Accounts } from '../../../redis/users/accounts.ts';

@@ -20,8 +20,8 @@
  *
  * A gateway appears only in its own reply to NODES. It owns no slot, so no client is ever redirected to it.
  */
-import { addTo } from '../../../common/add-to.ts';
-import { EMPTY } from '../../../common/empty.ts';
+import { addTo } from '../../../common/util/add-to.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type SlaveId, type Slot, SLOTS } from '../../../common/ids.ts';
 import { Failure, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import { copiesWith } from '../../../common/replication.ts';

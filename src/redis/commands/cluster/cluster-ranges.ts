@@ -8,7 +8,7 @@
  * Partitions that have not been created yet are in no range. A dead owner keeps its slots until there is a new one, as
  * in Redis.
  */
-import { addTo } from '../../../common/add-to.ts';
+import { addTo } from '../../../common/util/add-to.ts';
 import type { Partition, SlaveId } from '../../../common/ids.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { type Member, ownerOf, type SlaveRecord, type View } from '../../../common/view.ts';

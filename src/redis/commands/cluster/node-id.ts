@@ -3,7 +3,7 @@
  *
  * Clients use them only as names. They are not secret, and two names with the same 160 bits are not to be expected.
  */
-import { hash32 } from '../../../common/hash.ts';
+import { hash32 } from '../../../common/util/hash.ts';
 import type { SlaveId } from '../../../common/ids.ts';
 
 /** A node id consists of this many 32-bit hashes, one after the other. */

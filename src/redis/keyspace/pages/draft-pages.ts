@@ -1,8 +1,8 @@
 /** Pages as a draft sees them: those that it has changed, and those below. They are keys that no client can name. */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { ABANDONED, type Key, keyElsewhere, nameOf, PAGES } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
-import { below, type Prng } from '../../../common/prng.ts';
+import { below, type Prng } from '../../../common/util/prng.ts';
 import type { Effect, Entry } from '../entry.ts';
 import { HEIGHT_MAX, heightOf, idsBelow, idsIn, PAGE_ID_BYTES, type PageId } from './page.ts';
 import type { Pages } from './open-pages.ts';

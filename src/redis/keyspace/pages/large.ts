@@ -15,7 +15,7 @@
  * So the cursor of HSCAN and its relatives is a checksum, which any server understands, also after a failover. Each change makes
  * a new version: whoever watches the key, or reads it at a copy, need look at this record alone.
  */
-import { checksum } from '../../../common/checksum.ts';
+import { checksum } from '../../../common/util/checksum.ts';
 import {
   type Collection,
   type CollectionType,
@@ -24,7 +24,7 @@ import {
   putHead,
   typeOfCollection,
 } from '../../../common/collection.ts';
-import { putBytes, putText, roomFor } from '../../../common/short-copy.ts';
+import { putBytes, putText, roomFor } from '../../../common/util/short-copy.ts';
 import type { Entry } from '../entry.ts';
 import type { Element } from '../packed.ts';
 import type { Pages } from './open-pages.ts';

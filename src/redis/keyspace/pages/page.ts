@@ -8,7 +8,7 @@
  * That of the first page says nothing.
  */
 import { invariant } from '../../../common/invariant.ts';
-import { putText } from '../../../common/short-copy.ts';
+import { putText } from '../../../common/util/short-copy.ts';
 import { type Layout, Packed } from '../packed.ts';
 
 /** Eight characters, one for each byte. */

@@ -1,5 +1,5 @@
 /** Takes a collection from one record to pages, and back. */
-import { checksum } from '../../../common/checksum.ts';
+import { checksum } from '../../../common/util/checksum.ts';
 import {
   type Collection,
   type CollectionType,
@@ -8,7 +8,7 @@ import {
 } from '../../../common/collection.ts';
 import type { Key } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
-import { prng } from '../../../common/prng.ts';
+import { prng } from '../../../common/util/prng.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Failure } from '../../../common/reply.ts';
 import type { Entry } from '../entry.ts';

@@ -1,6 +1,6 @@
 /** Scores as bytes that have the same order. Before a member, they say where it is in its sorted set. */
-import { EMPTY } from '../../../common/empty.ts';
-import { putBytes, roomFor } from '../../../common/short-copy.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
 import type { Packed } from '../packed.ts';
 
 const SCORE_BYTES = 8;

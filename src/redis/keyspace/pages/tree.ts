@@ -15,7 +15,7 @@
  *   1. No page is empty, except the root.
  *   2. All pages with elements are equally far from the root.
  */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { bytesOfElement, countWhile, type Element, type Packed } from '../packed.ts';
 import { OpenPages, type Pages } from './open-pages.ts';

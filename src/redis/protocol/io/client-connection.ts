@@ -13,10 +13,10 @@
 import { createConnection, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 
-import { addAll } from '../../../common/add-to.ts';
-import { Deque } from '../../../common/deque.ts';
-import { SLICE_BYTES, slicesOf } from '../../../common/slices.ts';
-import { codeOf, messageOf } from '../../../common/thrown.ts';
+import { addAll } from '../../../common/util/add-to.ts';
+import { Deque } from '../../../common/util/deque.ts';
+import { SLICE_BYTES, slicesOf } from '../../../common/util/slices.ts';
+import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { ReplyScanner, SIGN } from '../scanner.ts';
 import { encodeCommand } from '../writer.ts';
 

@@ -10,7 +10,7 @@ import { createServer, type SecureContextOptions, type Server, type TLSSocket } 
 
 import { endsOf } from '../../../common/address.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
-import { codeOf } from '../../../common/thrown.ts';
+import { codeOf } from '../../../common/util/thrown.ts';
 import { type Certificate, followCertificate } from '../../../common/io/certificate.ts';
 import { type ClusterSecret, knowsSecret, SECRET_CIPHER } from '../../../common/io/cluster-secret.ts';
 import type { Log } from '../../../common/io/log.ts';

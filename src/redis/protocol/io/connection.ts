@@ -22,7 +22,7 @@
  *   4. After `destroy`, or once the connection has closed, answers are ignored.
  */
 import type { User } from '../../users/rights.ts';
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { invariant } from '../../../common/invariant.ts';
 import type { Reply } from '../../../common/reply.ts';
 import type { CommandFigures } from '../../session/info/command-figures.ts';
@@ -31,7 +31,7 @@ import type { Holder } from '../holdings.ts';
 import { Intake } from '../../../common/wire/intake.ts';
 import type { ClientSocket } from '../../../common/io/sockets/socket.ts';
 import type { Input } from '../../../common/wire/in-place.ts';
-import { copyOfPart } from '../../../common/short-copy.ts';
+import { copyOfPart } from '../../../common/util/short-copy.ts';
 import { firstRequestIn, WireRequest } from '../request.ts';
 import { failureOf, Inbox, type Offence } from '../inbox.ts';
 import { RespWriter } from '../writer.ts';

@@ -13,8 +13,8 @@
 import { totalmem } from 'node:os';
 
 import { type Address, hostIn, isLocal } from '../../../common/address.ts';
-import { Deque } from '../../../common/deque.ts';
-import { EMPTY } from '../../../common/empty.ts';
+import { Deque } from '../../../common/util/deque.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import type { ClientSocket, Door, PlainSocket, Sockets } from '../../../common/io/sockets/socket.ts';

@@ -4,7 +4,7 @@
  * CLIENT SETINFO is from Redis 7.2. It is supported because every newer library sends it first, and because it makes
  * the output of CLIENT LIST useful.
  */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { killClients } from './client-kill.ts';
 import { describe } from './client-line.ts';

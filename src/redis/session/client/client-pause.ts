@@ -4,7 +4,7 @@
  *
  *     PAUSE 5000 WRITE ─► SET … ─► held back, its client is not read ─► time is over, or UNPAUSE ─► handed over again
  */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import type { CommandSpec } from '../../commands/registry.ts';

@@ -1,5 +1,5 @@
 /** CONFIG: shows and takes settings, and resets what INFO counts. */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, Pairs, type Reply, Simple } from '../../../common/reply.ts';
 import { DATABASES_PRESET } from '../../commands/database.ts';
 import type { CommandSpec } from '../../commands/registry.ts';

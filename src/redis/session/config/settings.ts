@@ -8,7 +8,7 @@
  */
 import { echoing, syntaxError, textOf } from '../../commands/errors.ts';
 import { matchesGlob } from '../../commands/glob.ts';
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { type Failure, OK, type Reply } from '../../../common/reply.ts';
 import type { Found, Reader } from './setting-values.ts';
 import { elsewhere, EVENTS, fixed, idle, immutable, otherNames } from './settings-table.ts';

@@ -6,7 +6,7 @@
  * not the time for which a client is blocked. The commands of a transaction are counted as they are queued.
  *
  * Everything is in arrays with a place for each command, because this is done for every command. Only a slave's plain reads
- * (`slave/serving/plain-reads.ts`) add to them directly: they never become commands.
+ * (`slave/serving/fast-path/plain-reads.ts`) add to them directly: they never become commands.
  */
 import { checkCommand } from '../../commands/check.ts';
 import { commandOf, commands, type CommandSpec, subcommandOf } from '../../commands/registry.ts';

@@ -1,6 +1,6 @@
 /** A command as MONITOR shows it: `1767225600.123000 [0 127.0.0.1:50000] "set" "colour" "ochre"`. */
-import { EMPTY } from '../../../common/empty.ts';
-import { quoted } from '../../../common/quoted.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { quoted } from '../../../common/text/quoted.ts';
 import { type CommandSpec, subcommandOf } from '../../commands/registry.ts';
 
 export interface Seen {

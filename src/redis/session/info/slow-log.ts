@@ -5,7 +5,7 @@
  * other slaves, so its time is counted from its arrival to its answer. For a command that is answered at once, only its
  * own running time counts, and for one that was blocked, such as BLPOP, only the time since its last question to the owner.
  */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { isSecretive } from './monitor-line.ts';

@@ -1,5 +1,5 @@
 /** The options of `CLIENT TRACKING ON …`, checked in the same order as in Redis, with the same errors. */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure } from '../../../common/reply.ts';
 import { echoing, notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';

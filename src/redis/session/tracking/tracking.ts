@@ -8,10 +8,10 @@
  * the change, so the client is told again after that answer. In this way, no cached value outlives the message about
  * its change. If changes may have been missed, all clients are told to forget everything.
  */
-import { addAll, addTo } from '../../../common/add-to.ts';
-import { EMPTY } from '../../../common/empty.ts';
+import { addAll, addTo } from '../../../common/util/add-to.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import type { Key } from '../../../common/ids.ts';
-import { KeyMap } from '../../../common/key-map.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK, Pairs, Push, type Reply } from '../../../common/reply.ts';
 import { encodeReply } from '../../protocol/writer.ts';

@@ -5,12 +5,12 @@
  *     command   u16 database │ u32 words │ word …
  *     word      u32 length │ bytes
  */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
-import { putBytes } from '../../../common/short-copy.ts';
-import { joined } from '../../../common/slices.ts';
+import { putBytes } from '../../../common/util/short-copy.ts';
+import { joined } from '../../../common/util/slices.ts';
 import { checkCommand } from '../../commands/check.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import type { Part } from '../../commands/part.ts';

@@ -7,7 +7,7 @@
  * Below level 4 of the cluster, the watches are followed by the number of words of each command, and these words. A SELECT among
  * them says in which database those after it run; before the first that is 0.
  */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { DATABASES_MAX, type Slot, SLOTS } from '../../../common/ids.ts';
 import { checkCommand } from '../../commands/check.ts';
 import { databaseFrom } from '../../commands/database.ts';

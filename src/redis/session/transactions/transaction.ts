@@ -7,10 +7,10 @@
  * half of it. Commands without keys, such as PING and PUBLISH, are answered by the server with the client's connection,
  * after the rest has run. This file only queues commands. It does not know who owns the slot, or run anything.
  */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { fault } from '../../../common/fault.ts';
 import { type Key, key, keysIn, type Slot, SLOTS } from '../../../common/ids.ts';
-import { KeyMap } from '../../../common/key-map.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, isList, NO_LIST, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { keysOf, slotOfKeys } from '../../commands/check.ts';

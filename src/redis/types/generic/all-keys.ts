@@ -6,7 +6,7 @@
  */
 import { databaseOf, type Key, keyBytes, nameOf, SLOTS } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
-import { below } from '../../../common/prng.ts';
+import { below } from '../../../common/util/prng.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotOf } from '../../../common/slot.ts';
 import { matchesExactly } from '../../commands/glob.ts';

@@ -4,7 +4,7 @@
  * One names a key, and others make the command read keys that it does not name. So whoever asks where the keys of a command are,
  * or what its user may read, looks here, too. Each option may come again: GET adds a pattern, and of the others the last one counts.
  */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';

@@ -3,7 +3,7 @@
  *
  *     elements ─► with what they are sorted by (BY) ─► sorted ─► LIMIT ─► what GET finds for each ─► an answer, or a list (STORE)
  */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';

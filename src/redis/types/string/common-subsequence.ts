@@ -7,7 +7,7 @@
  *
  * The table has a cell for each pair of bytes (Wagner and Fischer, 1974), so two long values are refused.
  */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, Pairs, type Reply } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';

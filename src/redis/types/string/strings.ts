@@ -4,7 +4,7 @@
  * Positions count bytes. Changing a part does not change the time to live. A change that would make a value longer than
  * the limit is refused before anything is built.
  */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, tooLarge } from '../../commands/errors.ts';

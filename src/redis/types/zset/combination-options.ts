@@ -1,5 +1,5 @@
 /** The options of ZUNION and its relatives: `[WEIGHTS weight …] [AGGREGATE SUM | MIN | MAX] [WITHSCORES] [LIMIT limit]`. */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure } from '../../../common/reply.ts';
 import { doubleOf } from '../../commands/parse/double.ts';
 import { syntaxError } from '../../commands/errors.ts';

@@ -1,5 +1,5 @@
 /** Brings members into the order of a sorted set. */
-import { EMPTY } from '../../../common/empty.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { Scored } from './sorted-set.ts';
 

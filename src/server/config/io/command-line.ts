@@ -6,7 +6,7 @@ import { helpOf, settingsFileOf } from '../../../common/config/io/command-line.t
 import { CONFIG_OPTION } from '../../../common/config/schema.ts';
 import { packageVersion } from '../../../common/io/version.ts';
 import { wrongWords } from '../../../common/io/wrong-words.ts';
-import { messageOf } from '../../../common/thrown.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
 import { passwords } from '../../../redis/users/io/passwords.ts';
 import { commandWordsOf, type Complaint, type Directive } from '../directives.ts';
 import { redisNames } from '../redis-settings.ts';

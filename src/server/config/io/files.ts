@@ -2,9 +2,9 @@
 import { closeSync, existsSync, openSync, readdirSync, readSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { addAll } from '../../../common/add-to.ts';
+import { addAll } from '../../../common/util/add-to.ts';
 import { linesIn } from '../../../common/io/plain-text.ts';
-import { codeOf, messageOf } from '../../../common/thrown.ts';
+import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { matchesExactly } from '../../../redis/commands/glob.ts';
 import { type Complaint, complaintAbout, type Directive, directivesIn } from '../directives.ts';
 

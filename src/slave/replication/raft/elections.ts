@@ -15,7 +15,7 @@
  *   3. It supports only those whose log goes at least as far as its own has ever gone (R1, R5).
  */
 import { type Epoch, epoch, type SlaveId } from '../../../common/ids.ts';
-import { hash32 } from '../../../common/hash.ts';
+import { hash32 } from '../../../common/util/hash.ts';
 import { after, FOREVER, type Instant, later } from '../../../common/time.ts';
 import { type Configuration, historyOf, type Member, sameMember } from '../../../common/view.ts';
 import { comparePositions, type Position } from '../../log/position.ts';

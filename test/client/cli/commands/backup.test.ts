@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { RefusedError } from '../../../../src/client/errors.ts';
 import type { Cluster, Sink } from '../../../../src/client/cli/world.ts';
 import { encodeCollection } from '../../../../src/common/collection.ts';
-import { DumpReader } from '../../../../src/common/dump/reader.ts';
+import { DumpReader } from '../../../../src/common/rdb/reader.ts';
 import type { Status } from '../../../../src/common/message/admin.ts';
 import type { Words } from '../../../../src/client/words.ts';
 import { type Reply, Simple } from '../../../../src/common/reply.ts';

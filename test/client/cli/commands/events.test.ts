@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { UnreachableError } from '../../../../src/client/errors.ts';
-import { localTime } from '../../../../src/client/cli/event-text.ts';
+import { localTime } from '../../../../src/client/cli/format/event-text.ts';
 import type { ClusterEvent } from '../../../../src/common/message/admin.ts';
 import { mapCluster, stringWorld, told } from '../string-world.ts';
 

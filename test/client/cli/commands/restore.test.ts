@@ -3,10 +3,10 @@ import { expect } from 'chai';
 import { RefusedError, UncertainError } from '../../../../src/client/errors.ts';
 import type { World } from '../../../../src/client/cli/world.ts';
 import { decodeCollection } from '../../../../src/common/collection.ts';
-import { valueIn } from '../../../../src/common/dump/payload.ts';
+import { valueIn } from '../../../../src/common/rdb/payload.ts';
 import { OK } from '../../../../src/common/reply.ts';
 import { dumpOf as libraryDumpOf, textsIn } from '../../../../src/redis/scripting/library-dump.ts';
-import { dumpOf, sealed } from '../../../common/dump/dump-bytes.ts';
+import { dumpOf, sealed } from '../../../common/rdb/dump-bytes.ts';
 import { mapCluster, stringWorld, told } from '../string-world.ts';
 
 const instant = (ms: number): Buffer => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { prng } from '../../../../src/common/prng.ts';
+import { prng } from '../../../../src/common/util/prng.ts';
 import { pageKey, pagesOf } from '../../../../src/redis/keyspace/pages/draft-pages.ts';
 
 describe('a new page', () => {

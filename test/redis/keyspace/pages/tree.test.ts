@@ -11,7 +11,7 @@ import {
   type PageId,
 } from '../../../../src/redis/keyspace/pages/page.ts';
 import { Tree } from '../../../../src/redis/keyspace/pages/tree.ts';
-import { below, prng } from '../../../../src/common/prng.ts';
+import { below, prng } from '../../../../src/common/util/prng.ts';
 
 const SORTED = { width: 2, isSorted: true };
 const LISTED = { width: 1, isSorted: false };

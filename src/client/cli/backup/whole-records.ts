@@ -1,0 +1,30 @@
+/** Puts the parts of large collections together, which come one after the other. */
+import { type Collection, decodeCollection, encodeCollection } from '../../../common/collection.ts';
+import type { KeyRecord } from '../../../common/key-record.ts';
+
+export async function* wholeRecords(
+  batches: AsyncIterable<readonly KeyRecord[]>,
+): AsyncGenerator<readonly KeyRecord[]> {
+  let parts: KeyRecord[] = [];
+  for await (const records of batches) {
+    const whole: KeyRecord[] = [];
+    for (const record of records) {
+      parts.push(record);
+      if (record.goesOn === true) continue;
+      whole.push(parts.length === 1 ? record : joined(record, parts));
+      parts = [];
+    }
+    yield whole;
+  }
+}
+
+/** `last` says everything else about the key. */
+function joined(last: KeyRecord, parts: readonly KeyRecord[]): KeyRecord {
+  const held = parts.map(({ value }) => decodeCollection(value)).filter((part) => part !== undefined);
+  const [first] = held as [Collection, ...Collection[]]; // There are two parts or more.
+  const texts = held.flatMap((part) => part.texts);
+  return {
+    ...last,
+    value: encodeCollection({ ...first, texts, scores: held.flatMap((part) => part.scores) }),
+  };
+}

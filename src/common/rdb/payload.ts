@@ -1,0 +1,64 @@
+/**
+ * What DUMP answers, and RESTORE takes: one value, as it stands in a dump.
+ *
+ *     [metadata of modules] │ u8 type │ value │ u16 version of the format │ CRC-64 of all that comes before
+ */
+import { roomFor } from '../util/short-copy.ts';
+import { Arrivals, type Reading } from './arrivals.ts';
+import { Crc64 } from './crc64.ts';
+import { DumpError } from './dump-error.ts';
+import { formatOf, isLater, VERSIONS } from './opening.ts';
+import { putValue, typeNumberOf, type Value, valueBytesMax } from './plain.ts';
+import { KEY_METADATA, skipKeyMetadata } from './values/module.ts';
+import { type DumpValue, isType, readValue } from './values/types.ts';
+
+const VERSION_BYTES = 2;
+const CHECKSUM_BYTES = 8;
+const FOOTER_BYTES = VERSION_BYTES + CHECKSUM_BYTES;
+
+export function payloadOf(value: Value): Buffer {
+  const bytes = roomFor(1 + valueBytesMax(value) + FOOTER_BYTES);
+  const end = bytes.writeUInt16LE(
+    VERSIONS.ours,
+    putValue(bytes, bytes.writeUInt8(typeNumberOf(value)), value),
+  );
+  new Crc64().update(bytes.subarray(0, end)).bytes.copy(bytes, end);
+  return bytes.subarray(0, end + CHECKSUM_BYTES);
+}
+
+/** Whether it has come as it was written, in whichever format. */
+export function isIntact(payload: Buffer): boolean {
+  const end = payload.length - CHECKSUM_BYTES;
+  return (
+    end >= VERSION_BYTES && new Crc64().update(payload.subarray(0, end)).bytes.equals(payload.subarray(end))
+  );
+}
+
+/** What stands before the version. */
+export const contentOf = (payload: Buffer): Buffer => payload.subarray(0, -FOOTER_BYTES);
+
+/** Of a payload that is intact; undefined if no Redis has such a value. `bytesMax`: of a string, or of a record. */
+export function valueIn(payload: Buffer, bytesMax: number): DumpValue | undefined {
+  try {
+    // It only pauses if bytes are missing.
+    return readPayload(payload, bytesMax).next().value;
+  } catch (error) {
+    if (error instanceof DumpError) return undefined;
+    throw error;
+  }
+}
+
+function* readPayload(payload: Buffer, bytesMax: number): Reading<DumpValue | undefined> {
+  const format = formatOf(payload.readUInt16LE(payload.length - FOOTER_BYTES));
+  const { family } = format;
+  const bytes = new Arrivals();
+  bytes.push(contentOf(payload));
+  let number = yield* bytes.byte();
+  if (number === KEY_METADATA && family === 'redis') {
+    yield* skipKeyMetadata(bytes);
+    number = yield* bytes.byte();
+  }
+  if (isLater(format) && !isType(number, family))
+    return { type: 'value of a later format', value: undefined, isCollection: false };
+  return yield* readValue(number, bytes, { bytesMax, family });
+}

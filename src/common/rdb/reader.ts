@@ -1,0 +1,329 @@
+/**
+ * Reads a Redis dump (RDB) in pieces of any size, and gives its keys one after the other.
+ *
+ *     opening, then any number of    key = number of its type, key, value
+ *                                    note = number from 243 on, and what belongs to it
+ *     and at last                    255, checksum
+ *
+ * `src/rdb.h` of Redis and of Valkey list all numbers. Strings and collections are decoded. Streams and
+ * what else Piazza does not store is read over, whatever its size, so that it can be counted and named.
+ *
+ * Only the checksum at the end proves that a dump is whole: what came before `end` may have been damaged.
+ */
+import { EMPTY } from '../util/empty.ts';
+import { bytesText } from '../text/amounts.ts';
+import { quoted } from '../text/quoted.ts';
+import { Arrivals, type Reading } from './arrivals.ts';
+import { damaged, DumpError } from './dump-error.ts';
+import { type Format, formatIn, isLater, OPENING_BYTES, VERSIONS } from './opening.ts';
+import { nonsense, readLength, readString, skipString } from './strings.ts';
+import { USERS_FIELD } from './users-field.ts';
+import { many, row, skipLength } from './values/encoding.ts';
+import { skipKeyMetadata, skipParts } from './values/module.ts';
+import { type DumpValue, isType, type Limits, readValue } from './values/types.ts';
+
+export interface DumpRecord extends Omit<DumpValue, 'type'> {
+  /** Functions belong to no database, and are given with 0. Their value is the text of their library. */
+  readonly database: number;
+  /** For functions, the name of their library. A key that is longer than a string may be is given as its size, without a value. */
+  readonly key: Buffer;
+  readonly type: 'function library' | DumpValue['type'];
+  /** In milliseconds since 1970. */
+  readonly expiresAtMs: number | undefined;
+  /** Whether more of this collection is in the next record, and whether some of it was in the one before. */
+  readonly goesOn?: boolean;
+  readonly isRest?: boolean;
+  readonly isKeyTooLong?: boolean;
+}
+
+export interface ReaderLimits {
+  /** Of a key, a string or a text. */
+  readonly bytesMax: number;
+  /** A collection with more texts comes in parts, and so does one with more bytes than a string may have. */
+  readonly textsMax?: number;
+}
+
+/** Release candidates of Redis 4 wrote values of modules in a form that no release can read. */
+const EARLY_MODULE = 6;
+
+/** The numbers that stand for something else than a key. */
+const note = {
+  /** In Redis, what modules have attached to the next key. In Valkey, slots that are on their way to this node. */
+  metadataOrImport: 243,
+  /** How many keys a slot has, in cluster mode. */
+  slot: 244,
+  functions: 245,
+  /** As release candidates of Redis 7.0 wrote them. */
+  earlyFunctions: 246,
+  module: 247,
+  idle: 248,
+  frequency: 249,
+  field: 250,
+  sizes: 251,
+  expiryMs: 252,
+  expirySeconds: 253,
+  database: 254,
+  end: 255,
+} as const;
+
+const CHECKSUM_BYTES = 8;
+
+/** Numbers of types count up from 0, and those of notes down from 255. */
+const TYPES_END = 128;
+
+/** Of a longer key, a message shows only the start. */
+const NAME_BYTES_MAX = 60;
+
+/** It is 1 in the dump with which an append-only directory begins. */
+const BASE_FIELD = 'aof-base';
+
+const IS_BASE =
+  'is only the base of an append-only directory, without the writes since then (redis-cli --rdb gets a whole dump)';
+const IS_IMPORTING =
+  'was saved while slots were on their way to that node, and has only a part of their keys (save it again when they are there)';
+
+export class DumpReader {
+  readonly #limits: ReaderLimits;
+  /** Both are known when the opening is read. */
+  #format: Format = { family: 'redis', version: VERSIONS.ours };
+  #valueLimits: Limits;
+  readonly #bytes = new Arrivals();
+  readonly #records = this.#read();
+  /** What was read of a large collection, and not given yet: no more than a chunk has. */
+  readonly #parts: DumpRecord[] = [];
+  #opening = EMPTY;
+  #isWhole = false;
+  #users: Buffer | undefined;
+  #hasChecksum = false;
+  #gap: string | undefined;
+  #unknown: string | undefined;
+  /** Of the keys that follow. */
+  #database = 0;
+  /** Of the next key. */
+  #expiresAtMs: number | undefined;
+  /** The one whose value is being read, and whether parts of that were given. */
+  #key = EMPTY;
+  #hasParts = false;
+
+  constructor(limits: ReaderLimits) {
+    this.#limits = limits;
+    this.#valueLimits = { ...limits, family: 'redis', take: (part) => this.#onPart(part) };
+  }
+
+  /**
+   * Gives what is complete with these bytes. Take all of it before the next call.
+   *
+   * @throws DumpError if it is no dump, or one that cannot be read.
+   */
+  *push(chunk: Buffer): Generator<DumpRecord> {
+    this.#bytes.push(chunk);
+    for (;;) {
+      const { value } = this.#records.next();
+      yield* this.#parts.splice(0);
+      if (value === undefined) return;
+      yield value;
+    }
+  }
+
+  /** What a backup of Piazza has before its first key. */
+  get users(): Buffer | undefined {
+    return this.#users;
+  }
+
+  /** After `end`: whether it is proven to be as it was written. Redis can be told to write no checksum. */
+  get hasChecksum(): boolean {
+    return this.#hasChecksum;
+  }
+
+  /** Why it lacks data that its server had. It goes on after the name of the file. */
+  get gap(): string | undefined {
+    return this.#gap;
+  }
+
+  /** What a later format has that cannot even be read over, so that no key behind it was given. It goes on likewise. */
+  get unknown(): string | undefined {
+    return this.#unknown;
+  }
+
+  /** @throws DumpError unless all bytes have come, and are as they were written. */
+  end(): void {
+    if (this.#opening.length < OPENING_BYTES) formatIn(this.#opening);
+    if (this.#unknown !== undefined) {
+      // Bytes with their own checksum behind them have the checksum 0.
+      this.#hasChecksum = isZero(this.#bytes.checksum);
+      if (!this.#hasChecksum) throw damaged(`is damaged, or ${this.#unknown}`);
+    } else if (!this.#isWhole)
+      throw damaged(`is cut off or damaged: it ends in the middle, after ${this.#bytes.place} bytes`);
+  }
+
+  /** Gives undefined when it needs more bytes. */
+  *#read(): Generator<DumpRecord | undefined, undefined, undefined> {
+    while (this.#opening.length < OPENING_BYTES)
+      this.#opening = Buffer.concat([this.#opening, yield* this.#bytes.take(1)]);
+    this.#format = formatIn(this.#opening);
+    const { family } = this.#format;
+    this.#valueLimits = { ...this.#valueLimits, family };
+    for (let number = yield* this.#bytes.byte(); number !== note.end; number = yield* this.#bytes.byte()) {
+      if (number === note.functions) yield yield* this.#functions();
+      else if (number === note.earlyFunctions) yield yield* this.#earlyFunctions();
+      else if (number >= note.metadataOrImport) yield* this.#note(number);
+      else if (!isType(number, family)) yield* this.#unknownType(number);
+      else {
+        const record = yield* this.#keyed(number);
+        if (record !== undefined) yield record;
+      }
+    }
+    yield* this.#end();
+  }
+
+  /** Nothing says where it ends. So all the rest is passed over, and only its checksum is checked. */
+  *#unknownType(number: number): Reading<void> {
+    if (number === EARLY_MODULE)
+      throw new DumpError('has values of modules from a release candidate of Redis 4, which cannot be read');
+    if (!isLater(this.#format)) throw nonsense(this.#bytes);
+    const key = number < TYPES_END ? yield* readString(this.#bytes, this.#limits.bytesMax) : undefined;
+    const what = Buffer.isBuffer(key) ? `the key ${quoted(key.subarray(0, NAME_BYTES_MAX))}` : 'an entry';
+    const { version } = this.#format;
+    this.#unknown = `has ${what} of type ${number}, which is new in format ${version}: nothing can be read from there on`;
+    yield* this.#bytes.skip(Infinity);
+  }
+
+  *#keyed(number: number): Reading<DumpRecord | undefined> {
+    const key = yield* readString(this.#bytes, this.#limits.bytesMax);
+    if (typeof key === 'number') return yield* this.#withLongKey(number, key);
+    this.#key = key;
+    const value = yield* readValue(number, this.#bytes, this.#valueLimits);
+    const record = value && this.#recordOf(value);
+    const isRest = this.#hasParts;
+    [this.#expiresAtMs, this.#hasParts] = [undefined, false];
+    return record === undefined || !isRest ? record : { ...record, isRest };
+  }
+
+  *#withLongKey(number: number, keyBytes: number): Reading<DumpRecord | undefined> {
+    this.#key = Buffer.from(`(${bytesText(keyBytes)})`);
+    const found = yield* readValue(number, this.#bytes, { family: this.#format.family, bytesMax: 0 });
+    const record = found && { ...this.#recordOf(found), value: undefined, isKeyTooLong: true };
+    this.#expiresAtMs = undefined;
+    return record;
+  }
+
+  /** A part of a large collection that is not the last one. */
+  #onPart(part: DumpValue): void {
+    const record = { ...this.#recordOf(part), goesOn: true };
+    this.#parts.push(this.#hasParts ? { ...record, isRest: true } : record);
+    this.#hasParts = true;
+  }
+
+  /** Written out, because a copy of several objects takes longer than all else that is done for a short string. */
+  #recordOf({ type, value, isCollection }: DumpValue): DumpRecord {
+    return {
+      database: this.#database,
+      key: this.#key,
+      type,
+      value,
+      isCollection,
+      expiresAtMs: this.#expiresAtMs,
+    };
+  }
+
+  /** A library, as its source. Its first line has its name. */
+  *#functions(): Reading<DumpRecord> {
+    const source = yield* this.#limited('a function library');
+    const [, name = ''] = /^#!.*?\bname=(\S+)/.exec(source.toString('latin1')) ?? [];
+    return libraryOf(Buffer.from(name, 'latin1'), source);
+  }
+
+  /** The name, the engine, a description if there is one, and the source, which no release can load. */
+  *#earlyFunctions(): Reading<DumpRecord> {
+    const name = yield* this.#limited('a function library');
+    yield* skipString(this.#bytes);
+    if ((yield* readLength(this.#bytes)) > 0) yield* skipString(this.#bytes);
+    yield* skipString(this.#bytes);
+    return libraryOf(name, undefined);
+  }
+
+  *#note(number: number): Reading<void> {
+    const bytes = this.#bytes;
+    switch (number) {
+      case note.expiryMs:
+        this.#expiresAtMs = instantOf((yield* bytes.take(8)).readBigInt64LE());
+        return;
+      case note.expirySeconds:
+        this.#expiresAtMs = (yield* bytes.take(4)).readInt32LE() * 1_000;
+        return;
+      case note.database:
+        this.#database = yield* readLength(bytes);
+        return;
+      case note.sizes:
+        yield* readLength(bytes);
+        yield* readLength(bytes);
+        return;
+      case note.slot:
+        yield* skipSlot(bytes);
+        return;
+      case note.metadataOrImport:
+        yield* this.#format.family === 'redis' ? skipKeyMetadata(bytes) : this.#import();
+        return;
+      case note.idle:
+        yield* readLength(bytes);
+        return;
+      case note.frequency:
+        yield* bytes.skip(1);
+        return;
+      case note.field:
+        yield* this.#field();
+        return;
+      default:
+        // What a module keeps besides its keys. Without its values it is of no use.
+        yield* readLength(bytes);
+        yield* skipParts(bytes);
+    }
+  }
+
+  /** The name of the job, and its ranges of slots. */
+  *#import(): Reading<void> {
+    yield* row(skipString, many(row(skipLength, skipLength)))(this.#bytes);
+    this.#gap ??= IS_IMPORTING;
+  }
+
+  /** What the dump says about itself. */
+  *#field(): Reading<void> {
+    const name = (yield* readString(this.#bytes, USERS_FIELD.length)).toString();
+    const value = yield* readString(this.#bytes, this.#limits.bytesMax);
+    if (!Buffer.isBuffer(value)) return;
+    // A copy, because the chunk may be written over.
+    if (name === USERS_FIELD) this.#users = Buffer.from(value);
+    if (name === BASE_FIELD && value.toString() === '1') this.#gap = IS_BASE;
+  }
+
+  *#limited(what: string): Reading<Buffer> {
+    const string = yield* readString(this.#bytes, this.#limits.bytesMax);
+    if (typeof string === 'number') throw damaged(`is damaged, or has ${what} of ${bytesText(string)}`);
+    return string;
+  }
+
+  *#end(): Reading<undefined> {
+    const { checksum } = this.#bytes;
+    const isSummed = this.#format.version >= VERSIONS.firstWithChecksum;
+    const written = isSummed ? yield* this.#bytes.take(CHECKSUM_BYTES) : EMPTY;
+    this.#hasChecksum = !isZero(written);
+    if (this.#hasChecksum && !written.equals(checksum)) throw damaged('is damaged: its checksum is wrong');
+    this.#isWhole = true;
+    while (this.#bytes.isEmpty) yield;
+    throw damaged('goes on after its end, as an append-only file does: only the dump itself can be read');
+  }
+}
+
+/** The slot, its keys, and those of them that expire. */
+const skipSlot = row(skipLength, skipLength, skipLength);
+
+const isZero = (bytes: Buffer): boolean => bytes.every((byte) => byte === 0);
+
+const libraryOf = (key: Buffer, value: Buffer | undefined): DumpRecord => ({
+  ...{ database: 0, key, type: 'function library', expiresAtMs: undefined },
+  ...{ value, isCollection: false },
+});
+
+/** The latest exact number stands for all later instants. */
+const instantOf = (ms: bigint): number =>
+  ms > Number.MAX_SAFE_INTEGER ? Number.MAX_SAFE_INTEGER : Number(ms);

@@ -1,0 +1,48 @@
+/**
+ * Recognizes a dump that was copied as text by Windows or FTP, which put a carriage return before every line feed. Without these
+ * its checksum is right again.
+ */
+import { EMPTY } from '../util/empty.ts';
+import { Crc64 } from './crc64.ts';
+
+const CR = 0x0d;
+const LF = 0x0a;
+const CHECKSUM_BYTES = 8;
+
+export class TextMode {
+  readonly #checksum = new Crc64();
+  /** The last bytes, which may be the checksum. */
+  #last = EMPTY;
+  /** A carriage return at the end of a chunk: what follows tells whether it stays. */
+  #rest = EMPTY;
+  #isPossible = true;
+
+  /** Returns false if it cannot be, and needs no more bytes. */
+  push(chunk: Buffer): boolean {
+    const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
+    const end = bytes.at(-1) === CR ? bytes.length - 1 : bytes.length;
+    this.#rest = Buffer.from(bytes.subarray(end));
+    const pieces = [this.#last];
+    let from = 0;
+    for (let at = bytes.indexOf(LF); at !== -1; at = bytes.indexOf(LF, at + 1)) {
+      this.#isPossible &&= bytes[at - 1] === CR;
+      if (!this.#isPossible) return false;
+      pieces.push(bytes.subarray(from, at - 1));
+      from = at;
+    }
+    this.#sum(Buffer.concat([...pieces, bytes.subarray(from, end)]));
+    return true;
+  }
+
+  /** Whether that was all of such a dump. */
+  end(): boolean {
+    this.#sum(Buffer.concat([this.#last, this.#rest]));
+    return this.#isPossible && this.#last.equals(this.#checksum.bytes);
+  }
+
+  #sum(bytes: Buffer): void {
+    const end = Math.max(0, bytes.length - CHECKSUM_BYTES);
+    this.#checksum.update(bytes.subarray(0, end));
+    this.#last = Buffer.from(bytes.subarray(end));
+  }
+}

@@ -1,0 +1,179 @@
+/**
+ * Makes the record of a collection (`common/collection.ts`) while its items are read from a dump.
+ *
+ * There may be millions of items, and an object for each would fill the memory, and hold up a slave for seconds. So they are written
+ * into the record at once. If they are more than a record may have, they are given away in several records, each with whole elements.
+ * Where nobody takes these, they are forgotten, whatever the dump still has.
+ */
+import {
+  type CollectionType,
+  HEAD_BYTES,
+  lengthAt,
+  putHead,
+  putText,
+  SCORE_BYTES,
+  textBytes,
+} from '../../collection.ts';
+import { EMPTY } from '../../util/empty.ts';
+import { noteProgress } from '../../progress.ts';
+import { roomFor } from '../../util/short-copy.ts';
+import { inOrder } from './order.ts';
+import { isOutgrown } from './outgrown.ts';
+import { hasTwice } from './twice.ts';
+
+const FIRST_BYTES = 256;
+
+/** No string with several items takes more than so many times the room of a record: an intset may have 8 bytes for a digit. */
+const PACKED_TIMES = 4;
+
+/** No text that is read as it stands there takes more in a record. */
+const SHORT_BYTES = 64;
+
+/** Takes a collection that is too large for one record. */
+export interface Parts {
+  /** The most texts in a record. */
+  readonly textsMax: number;
+  /** A part that is not the last one; or what no Redis has in such a collection. */
+  readonly take: (record: Buffer | string) => void;
+}
+
+export class Items {
+  readonly #type: CollectionType;
+  readonly #bytesMax: number;
+  readonly #parts: Parts | undefined;
+  #bytes = roomFor(FIRST_BYTES);
+  #end = HEAD_BYTES;
+  #isOver = false;
+  #count = 0;
+  /** Where the last member of a sorted set begins. Its score comes first. */
+  #last = HEAD_BYTES;
+  #scored = 0;
+  #hasOddScore = false;
+  #hasTimes = false;
+
+  /** `bytesMax`: of the record. With `parts` it is that of a text, and only a single element makes a larger record. */
+  constructor(type: CollectionType, bytesMax: number, parts?: Parts) {
+    this.#type = type;
+    this.#bytesMax = bytesMax;
+    this.#parts = parts;
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** There are more than a record may have. */
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  /** A field of the hash expires. Then its items are forgotten, too. */
+  get hasTimes(): boolean {
+    return this.#hasTimes;
+  }
+
+  /** How long the next text may be. */
+  get room(): number {
+    if (this.#isOver) return -1;
+    return this.#parts === undefined ? this.#bytesMax - this.#end : this.#bytesMax;
+  }
+
+  /** How many short texts can be added together. */
+  get shortRoom(): number {
+    if (this.#parts === undefined || this.#isOver) return Infinity;
+    const room = Math.floor((this.#bytesMax - this.#end) / SHORT_BYTES);
+    return Math.max(0, Math.min(room, this.#parts.textsMax - this.#count));
+  }
+
+  /** How long the next string may be that has several items. */
+  get packedRoom(): number {
+    return this.room * PACKED_TIMES;
+  }
+
+  /** A text was too long, or a string with several. */
+  giveUp(): void {
+    this.#isOver = true;
+    this.#bytes = EMPTY;
+  }
+
+  noteTime(): void {
+    this.#hasTimes = true;
+    this.giveUp();
+  }
+
+  add(text: Buffer): void {
+    noteProgress();
+    const scoreBytes = this.#type === 'zset' ? SCORE_BYTES : 0;
+    this.#giveAway(scoreBytes + textBytes(text));
+    const from = this.#end + scoreBytes;
+    if (!this.#hasRoom(from + textBytes(text))) return;
+    this.#last = this.#end;
+    this.#end = putText(this.#bytes, from, text);
+    this.#count += 1;
+  }
+
+  /** Several texts, as they stand in a record. Not for sorted sets. */
+  addWritten(texts: Buffer, count: number): void {
+    if (!this.#hasRoom(this.#end + texts.length)) return;
+    this.#end += texts.copy(this.#bytes, this.#end);
+    this.#count += count;
+  }
+
+  /** Of the member that was added last. */
+  addScore(score: number): void {
+    if (this.#isOver) return;
+    this.#bytes.writeDoubleBE(score, this.#last);
+    this.#scored += 1;
+    this.#hasOddScore ||= Number.isNaN(score);
+  }
+
+  /** The record, or what no Redis has in such a collection. Only if there are not too many. */
+  toRecord(): Buffer | string {
+    const [type, count] = [this.#type, this.#count];
+    if (type === 'hash' && count % 2 === 1) return 'a field without a value';
+    if (type === 'zset' && this.#scored < count) return 'a member without a score';
+    if (this.#hasOddScore) return 'a score that is no number';
+    putHead(this.#bytes, type, false);
+    const record = this.#bytes.subarray(0, this.#end);
+    if (hasTwice(record, type, count)) return 'the same item twice';
+    if (isOutgrown(record, type, count)) putHead(record, type, true);
+    return type === 'zset' ? inOrder(record) : record;
+  }
+
+  /** Gives the elements away that are whole, if another text of so many bytes would be too much with them. */
+  #giveAway(bytes: number): void {
+    const parts = this.#parts;
+    if (parts === undefined || this.#isOver) return;
+    if (this.#end + bytes <= this.#bytesMax && this.#count < parts.textsMax) return;
+    // A field stays with its value.
+    const kept = this.#type === 'hash' ? this.#count % 2 : 0;
+    if (this.#count === kept) return;
+    const rest = Buffer.from(this.#bytes.subarray(kept === 0 ? this.#end : this.#placeOfLast(), this.#end));
+    this.#end -= rest.length;
+    this.#count -= kept;
+    parts.take(this.toRecord());
+    this.#bytes = roomFor(FIRST_BYTES + rest.length);
+    this.#end = HEAD_BYTES + rest.copy(this.#bytes, HEAD_BYTES);
+    [this.#count, this.#scored] = [kept, 0];
+  }
+
+  /** Where the last text begins. Not for sorted sets. */
+  #placeOfLast(): number {
+    const place = { at: HEAD_BYTES };
+    for (let index = 1; index < this.#count; index += 1) {
+      const length = lengthAt(this.#bytes, place) ?? 0;
+      place.at += length;
+    }
+    return place.at;
+  }
+
+  /** Whether the record may end there. If so, there is room for that. */
+  #hasRoom(end: number): boolean {
+    if (end > this.#bytesMax && this.#parts === undefined) this.giveUp();
+    if (this.#isOver || end <= this.#bytes.length) return !this.#isOver;
+    const room = roomFor(Math.max(end, Math.min(this.#bytesMax, 2 * end)));
+    this.#bytes.copy(room, 0, 0, this.#end);
+    this.#bytes = room;
+    return true;
+  }
+}

@@ -1,0 +1,31 @@
+/** Puts the members of a sorted set in order: by score, and those with the same one by their bytes. */
+import { HEAD_BYTES, lengthAt, SCORE_BYTES, textAt } from '../../collection.ts';
+import { EMPTY } from '../../util/empty.ts';
+import { noteProgress } from '../../progress.ts';
+import { roomFor } from '../../util/short-copy.ts';
+
+/** Dumps have them in order or the other way round, and both are sorted in one pass. */
+export function inOrder(record: Buffer): Buffer {
+  const places: number[] = [];
+  for (let at = HEAD_BYTES; at < record.length; at = endOf(record, at)) places.push(at);
+  places.sort((a, b) => {
+    noteProgress();
+    const [one, other] = [record.readDoubleBE(a), record.readDoubleBE(b)];
+    // Infinities have no difference.
+    return one === other ? Buffer.compare(memberAt(record, a), memberAt(record, b)) : one < other ? -1 : 1;
+  });
+  const room = roomFor(record.length);
+  let to = record.copy(room, 0, 0, HEAD_BYTES);
+  for (const place of places) to += record.copy(room, to, place, endOf(record, place));
+  return room;
+}
+
+function endOf(record: Buffer, from: number): number {
+  noteProgress();
+  const place = { at: from + SCORE_BYTES };
+  const length = lengthAt(record, place) ?? 0;
+  return place.at + length;
+}
+
+const memberAt = (record: Buffer, from: number): Buffer =>
+  textAt(record, { at: from + SCORE_BYTES }) ?? EMPTY;

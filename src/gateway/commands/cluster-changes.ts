@@ -1,0 +1,44 @@
+/** Changes of users and of libraries of functions, which the process around the gateway brings to every server. */
+import { Failure, OK, type Reply } from '../../common/reply.ts';
+import type { Libraries } from '../../redis/scripting/libraries.ts';
+import type { DeskConnection } from '../../redis/session/front-desk.ts';
+import { answerElsewhere, librariesOrderIn } from '../../redis/session/functions.ts';
+import type { Accounts } from '../../redis/users/accounts.ts';
+import { notHere, usersRequestIn } from '../../redis/users/change.ts';
+import type { GatewayHost } from './gateway-host.ts';
+import { holding } from './tickets.ts';
+
+interface Asked {
+  readonly connection: DeskConnection;
+  readonly args: readonly Buffer[];
+}
+
+export function askForUsers(
+  { changeUsers }: GatewayHost,
+  { connection, args }: Asked,
+  accounts: Accounts,
+): void {
+  if (changeUsers === undefined) return connection.reply(notHere);
+  const request = usersRequestIn(args, accounts);
+  if (request instanceof Failure) return connection.reply(request);
+  const known = (name: string): boolean => accounts.users.has(name);
+  const reply = request.kind === 'delete' ? [...new Set(request.names)].filter(known).length : OK;
+  changeUsers(connection, request, answering(connection, reply));
+}
+
+export function askForLibraries(
+  { changeLibraries }: GatewayHost,
+  { connection, args }: Asked,
+  libraries: Libraries,
+): void {
+  if (changeLibraries === undefined) return connection.reply(answerElsewhere(args, libraries));
+  const order = librariesOrderIn(args);
+  if (order instanceof Failure) return connection.reply(order);
+  changeLibraries(connection, order.change, answering(connection, order.reply));
+}
+
+/** The client's later commands wait until the change is in force at every server. */
+function answering(connection: DeskConnection, reply: Reply): (refusal: string | undefined) => void {
+  const ticket = holding(connection, connection.defer());
+  return (refusal) => ticket.answer(refusal === undefined ? reply : new Failure(`ERR ${refusal}`));
+}

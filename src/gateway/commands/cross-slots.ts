@@ -1,0 +1,45 @@
+/**
+ * Notices clients that are written for one Redis, and meet a ring. Many of them swallow the error, so the operator must be told.
+ *
+ * In each minute, the leader is told of a few clients, once of each. If it was not reached, the next minute makes up for that.
+ */
+import { type CrossSlot, withoutPorts } from '../../common/message/cross-slot.ts';
+import { quoted } from '../../common/text/quoted.ts';
+import { after, type Instant, NEVER } from '../../common/time.ts';
+import { crossSlot, nonLocalKey, textOf } from '../../redis/commands/errors.ts';
+import { commandIn } from '../../redis/commands/piazza/carried.ts';
+import type { Caller } from '../../redis/session/info/command-figures.ts';
+
+const PERIOD_MS = 60_000;
+const TOLD_MAX = 10;
+
+/** Of the name of a user or a connection. */
+const NAME_BYTES_MAX = 64;
+
+export class CrossSlots {
+  /** In this period: by connection, what was told without its port. */
+  readonly #told = new Map<number, string>();
+  #periodEnd: Instant = NEVER;
+
+  /** A client's command was answered with this error. Returns what the leader is to be told, if anything. */
+  newsOf(client: Caller, args: readonly Buffer[], error: string, now: Instant): CrossSlot | undefined {
+    if (!error.startsWith(crossSlot.text) && !error.startsWith(nonLocalKey.text)) return undefined;
+    if (now >= this.#periodEnd) {
+      this.#told.clear();
+      this.#periodEnd = after(now, PERIOD_MS);
+    }
+    if (this.#told.size >= TOLD_MAX || this.#told.has(client.id)) return undefined;
+    const { user, remoteAddress, name } = client;
+    const news = {
+      command: printable(textOf(commandIn(args)[0]).toUpperCase()),
+      client: `${printable(user?.name ?? 'nobody')} at ${remoteAddress}${name === '' ? '' : ` (${printable(name)})`}`,
+    };
+    const same = withoutPorts(`${news.command} ${news.client}`);
+    if ([...this.#told.values()].includes(same)) return undefined;
+    this.#told.set(client.id, same);
+    return news;
+  }
+}
+
+const printable = (text: string): string =>
+  quoted(Buffer.from(text.slice(0, NAME_BYTES_MAX), 'latin1')).slice(1, -1);

@@ -1,0 +1,52 @@
+/**
+ * Runs errands at the gateway (`redis/commands/errand.ts`). Their questions go through the machine like clients'
+ * commands.
+ */
+import type { Errand } from '../../redis/commands/errand.ts';
+import type { Reply } from '../../common/reply.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import { decodeReply } from '../../redis/protocol/scanner.ts';
+import { commandOf } from '../scatter-gather/errands.ts';
+import type { Routed } from '../route.ts';
+
+/** What errands need from the gateway. */
+export interface ErrandHost {
+  /** Returns the number for a command of this errand. The ticket gets its answer. */
+  expect(ticket: Ticket): number;
+  ask(client: number, commands: readonly Routed[]): void;
+  isConnected(client: number): boolean;
+}
+
+export interface Running {
+  readonly errand: Errand;
+  readonly client: number;
+  readonly ticket: Ticket;
+}
+
+/** Sends the errand's next questions, or gives the client its answer. */
+export function runErrand(host: ErrandHost, running: Running, replies: readonly Reply[] = []): void {
+  const { errand, client, ticket } = running;
+  const { done, value } = errand.next(replies);
+  if (done === true) return ticket.answer(value);
+  if (value.length === 0) return goOn(host, running, []);
+  const heard: Reply[] = [];
+  let left = value.length;
+  const hear = (place: number, reply: Reply): void => {
+    heard[place] = reply;
+    left -= 1;
+    if (left === 0) goOn(host, running, heard);
+  };
+  const commands = value.map((question, place): Routed => {
+    const request = host.expect({
+      answer: (reply) => hear(place, reply),
+      answerRaw: (raw) => hear(place, decodeReply(raw)),
+    });
+    return { kind: 'single', request, ...commandOf(question) };
+  });
+  host.ask(client, commands);
+}
+
+/** An errand ends when its client has left. */
+function goOn(host: ErrandHost, running: Running, replies: readonly Reply[]): void {
+  if (host.isConnected(running.client)) runErrand(host, running, replies);
+}

@@ -1,0 +1,480 @@
+/**
+ * The commands that only the gateway answers. The rest is in `redis/session/front-desk.ts`.
+ *
+ *     commands on keys, transactions ─► routed ─► the machine (`gateway.ts`), one input per batch ─► answer ─► ticket
+ *     SCAN, KEYS, FLUSHALL …         ─► errands, which ask the machine one question after the other
+ *     PIAZZA …                       ─► the process around it
+ *
+ * Where it stands for one Redis, `way.ts` comes first.
+ *
+ * Which slave answers, and when, is not known here.
+ */
+import { keysOf } from '../../redis/commands/check.ts';
+import { databasesOf, hasEarlier, isAtLevel } from '../../redis/commands/database.ts';
+import { isFlush } from '../../redis/types/generic/flush.ts';
+import { flushedBy, refusalToQueueFlush } from '../../redis/commands/errand.ts';
+import { viewCommand } from '../../redis/commands/cluster/cluster-commands.ts';
+import { crossSlot, noView, textOf, wrongArity } from '../../redis/commands/errors.ts';
+import type { CommandSpec } from '../../redis/commands/registry.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
+import { causeOf, fault, type UncertainReason } from '../../common/fault.ts';
+import { levelOf } from '../../common/level.ts';
+import { Numbered } from '../../common/util/numbered.ts';
+import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import { type Request, requestOf } from '../../redis/protocol/request.ts';
+import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { isScript } from '../../redis/scripting/script-words.ts';
+import { asksForChanges } from '../../redis/pubsub/audience.ts';
+import {
+  type Client,
+  type DeskConnection as Connection,
+  type DeskOptions,
+  type Finish,
+  FrontDesk,
+  type RoleCommands,
+} from '../../redis/session/front-desk.ts';
+import type { LocalSlave } from '../../redis/session/local-slave.ts';
+import { noCluster, readOnlyReplica, type Standalone } from '../../redis/session/standalone.ts';
+import {
+  EARLIER_TRANSACTION_LIMITS,
+  type OwnerStep,
+  type Queued,
+  Transaction,
+  TRANSACTION_LIMITS,
+} from '../../redis/session/transactions/transaction.ts';
+import type { View } from '../../common/view.ts';
+import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from '../carried.ts';
+import { askForLibraries, askForUsers } from './cluster-changes.ts';
+import type { Asker, Work } from '../direct/direct.ts';
+import { type ErrandHost, runErrand } from './errand-runner.ts';
+import { flushOf, KEYS_MAX } from '../scatter-gather/errands.ts';
+import type { GatewayHost } from './gateway-host.ts';
+import { causeIn, codeOf, isError, namingCause } from '../refusal.ts';
+import { CENSUS } from '../scatter-gather/census.ts';
+import {
+  naming,
+  refusalOfEarlier,
+  route,
+  type Routed,
+  routedIn,
+  routeScan,
+  routeSnapshot,
+  routeStep,
+} from '../route.ts';
+import { LongAnswers } from '../long-answers.ts';
+import { allByName, byName, type Known, placeOf } from '../scripts.ts';
+import { machinesIn, NO_MACHINES } from './standalone.ts';
+import type { Forward } from '../state.ts';
+import { after, type Around, completed, holding, onlyAnswer, withNulls } from './tickets.ts';
+import { Way, type WayHost } from '../direct/way.ts';
+
+interface GatewayClient extends Client {
+  readonly connection: Connection;
+  readonly way: Way | undefined;
+}
+
+type Words = readonly (Buffer | string)[];
+
+type Answer = Pick<Forward, 'request' | 'raw' | 'reply'> & Partial<Pick<Forward, 'lane'>>;
+
+export interface GatewayCommandsOptions extends DeskOptions {
+  readonly partitions: number;
+  /** Whether FLUSHALL may delete every key of the cluster. If not, it is refused. */
+  readonly allowFlush: boolean;
+  /** Whether it stands for one Redis. The cluster has one partition then. */
+  readonly isStandalone?: boolean;
+  /** The slave in whose process it does so. */
+  readonly local?: LocalSlave | undefined;
+}
+
+const stopping = fault('CLUSTERDOWN', 'the gateway is stopping');
+
+const [BULK, LIST, NULL] = [0x24, 0x2a, 0x5f];
+const NULL_BYTES = '$-1\r\n'.length;
+
+const OF_CLUSTERS: ReadonlySet<string> = new Set(['cluster', 'asking']);
+
+const NOTHING: readonly Queued[] = [];
+
+const AS_IT_IS: PassingOn = { split: crossSlot, around: (ticket) => ticket };
+
+/** Slaves do what gateways say, whoever it is for. So they are told whose scripts may not do everything. */
+const inNameOf = ({ user }: Asker, words: Words): Words =>
+  user === undefined || user.mayDoAll ? words : ['PIAZZA', 'AS', Buffer.from(user.name, 'latin1'), ...words];
+
+export class GatewayCommands implements RoleCommands<GatewayClient> {
+  readonly desk: FrontDesk<GatewayClient>;
+  /** Undefined until the first view arrives. */
+  view: View | undefined;
+  /** The number of errors that slaves have answered, by code. */
+  readonly errors = new Map<string, number>();
+  readonly #host: GatewayHost;
+  readonly #options: GatewayCommandsOptions;
+  readonly #tickets = new Numbered<Ticket>();
+  /** Commands of the present batch for the machine. */
+  #routed: Routed[] = [];
+  #isStopping = false;
+  readonly #ways = new Map<number, Way>();
+  readonly #wayHost: WayHost | undefined;
+
+  constructor(host: GatewayHost, options: GatewayCommandsOptions) {
+    this.#host = host;
+    this.#options = options;
+    this.desk = new FrontDesk(this, options);
+    const direct: WayHost['direct'] = options.local && {
+      slave: options.local,
+      forward: (asker, work) => this.#again(asker, work),
+      isCaching: (connection) => this.desk.tracking.marksOf(connection) !== '',
+    };
+    this.#wayHost = options.isStandalone === true ? { kept: { open: 0 }, direct } : undefined;
+  }
+
+  readonly #errands: ErrandHost = {
+    expect: (ticket) => this.#expect(ticket),
+    ask: (client, commands) => this.#host.feed({ kind: 'commands', client, commands }),
+    isConnected: (client) => this.desk.isConnected(client),
+  };
+
+  readonly #longAnswers = new LongAnswers(this.#errands);
+
+  /** From now on commands for slaves are refused. */
+  stop(): void {
+    this.#isStopping = true;
+  }
+
+  /** The machine's answer to a command. */
+  answer({ request, raw, reply, lane }: Answer): void {
+    const ticket = this.#tickets.take(request);
+    if (ticket === undefined) return;
+    if (raw === undefined) return ticket.answer(reply);
+    if (isError(raw)) return this.#fail(ticket, raw, lane);
+    // It is in RESP2, where null looks different, or in the form for which the slave was asked.
+    if (isNull(raw)) ticket.answer(raw[0] === LIST ? NO_LIST : undefined);
+    else ticket.answerRaw(raw);
+  }
+
+  #fail(ticket: Ticket, raw: Buffer, lane: Answer['lane']): void {
+    this.#count(codeOf(raw), causeIn(raw), lane);
+    ticket.answerRaw(namingCause(raw));
+  }
+
+  #count(code: string, cause: UncertainReason | undefined, lane?: Answer['lane']): void {
+    this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
+    if (cause !== undefined)
+      this.#host.uncertain?.({ cause, partition: lane?.partition, epoch: lane?.epoch });
+  }
+
+  clientOf(connection: Connection): GatewayClient {
+    const transaction = new Transaction(
+      () => this.#options.partitions,
+      () => (this.#isBelowLevel4 ? EARLIER_TRANSACTION_LIMITS : TRANSACTION_LIMITS),
+    );
+    const way = this.#wayHost && new Way(connection, transaction, this.#wayHost);
+    if (way !== undefined) this.#ways.set(connection.id, way);
+    return { connection, transaction, isServer: false, way };
+  }
+
+  standalone(): Standalone | undefined {
+    const { isStandalone, local } = this.#options;
+    if (isStandalone !== true) return undefined;
+    return local === undefined ? NO_MACHINES : machinesIn(this.view);
+  }
+
+  databases(): number | undefined {
+    return this.view && databasesOf(this.view);
+  }
+
+  get #scripts(): Known {
+    return { book: this.desk.scripts, hasEarlier: this.view !== undefined && !isAtLevel(this.view, 3) };
+  }
+
+  get #isBelowLevel4(): boolean {
+    return this.view === undefined || !isAtLevel(this.view, 4);
+  }
+
+  get #hasEarlier(): boolean {
+    return this.view !== undefined && hasEarlier(this.view);
+  }
+
+  batchTaken({ connection }: GatewayClient): void {
+    this.#handOver(connection.id);
+    this.#options.local?.listen(this.desk.audience.wantsChanges);
+  }
+
+  #handOver(client: number): void {
+    const commands = this.#routed;
+    if (commands.length === 0) return;
+    this.#routed = [];
+    this.#host.feed({ kind: 'commands', client, commands });
+  }
+
+  closed({ connection: { id: client }, way }: GatewayClient): void {
+    way?.direct?.withdraw();
+    this.#ways.delete(client);
+    this.#options.local?.listen(this.desk.audience.wantsChanges);
+    const { relay } = this.#host;
+    if (relay.isListening && !this.desk.audience.wantsChanges) relay.stopListening();
+    this.#host.feed({ kind: 'client-closed', client });
+  }
+
+  withdraw({ connection: { id: client }, way }: GatewayClient): void {
+    way?.direct?.withdraw();
+    this.#host.feed({ kind: 'client-closed', client, isStillReading: true });
+  }
+
+  /** A client that asks for changes must wait until the slaves report them. */
+  mustWait({ connection, way }: GatewayClient, spec: CommandSpec, args: readonly Buffer[]): boolean {
+    if (way?.mustWait(spec, args) === true) return true;
+    const { relay } = this.#host;
+    if (relay.isListening || !asksForChanges(spec, args)) return false;
+    if (relay.listen(() => connection.letGo())) return false;
+    connection.holdBack();
+    return true;
+  }
+
+  onKeys({ connection, way }: GatewayClient, spec: CommandSpec, request: Request): void {
+    if (way?.direct?.command(spec, request.args) !== true) this.#onForwarded(connection, way, spec, request);
+  }
+
+  #onForwarded(connection: Asker, way: Way | undefined, spec: CommandSpec, request: Request): void {
+    const step = way?.transactionFor({ spec, args: request.args, database: connection.database });
+    if (step === undefined) return this.#onKeys(connection, spec, request);
+    this.#onStep(connection, step, (ticket) =>
+      onlyAnswer(connection.protocol === 3 ? withNulls(ticket) : ticket),
+    );
+  }
+
+  /** Forwards what the slave in this process has refused. */
+  #again(asker: Asker, work: Work): boolean {
+    const way = this.#ways.get(asker.id);
+    if (way?.mayForward(work) === false) return false;
+    if ('step' in work) this.#onTransaction(asker, work.step, work.finish);
+    else this.#onForwarded(asker, way, work.spec, requestOf(work.args));
+    this.#handOver(asker.id);
+    return true;
+  }
+
+  #onKeys(connection: Asker, spec: CommandSpec, request: Request): void {
+    if (isScript(spec)) return this.#onScript(connection, [], { spec, args: request.args }, AS_IT_IS);
+    const wanted = spec.shaped
+      ? { args: request.args, raw: this.#shaped(connection, request.args) }
+      : request;
+    // One Redis does MGET and DEL at one instant.
+    const isWhole = this.#options.isStandalone === true && !this.#isBelowLevel4 && spec.splits !== undefined;
+    const whole = isWhole ? { ...spec, splits: undefined } : spec;
+    const routed = route(this.#tickets.next, whole, wanted, this.#options.partitions);
+    const done = this.desk.tracking.isFollowed ? [{ spec, args: request.args }] : NOTHING;
+    const hasNulls = spec.splits === 'mget' && connection.protocol === 3;
+    const isLong = spec.lists && !(routed instanceof Failure);
+    const around = isLong ? this.#gathered(connection, routed) : undefined;
+    this.#forward(connection, routed, done, hasNulls ? withNulls : around);
+  }
+
+  /** For an answer that may come in parts. */
+  #gathered(connection: Asker, routed: Routed): Around {
+    const { id: client, protocol, database } = connection;
+    const encode = (words: Words): Buffer => this.#shaped({ protocol }, words);
+    const command = routedIn(database, routed);
+    return (ticket) => {
+      const next = connection.nextAnswer;
+      const isLatest = (): boolean => connection.nextAnswer === next;
+      return this.#longAnswers.whole({ client, command, isLatest, encode }, ticket);
+    };
+  }
+
+  /** A slave answers in RESP2, unless it is told that the answer looks different to this client. Earlier ones cannot. */
+  #shaped({ protocol }: Pick<Connection, 'protocol'>, words: Words): Buffer {
+    const isAsked = protocol === 3 && levelOf(this.view) >= 2;
+    return encodeCommand(isAsked ? ['PIAZZA', 'THREE', ...words] : words);
+  }
+
+  onTransaction({ connection, way }: GatewayClient, step: OwnerStep, finish: Finish | undefined): void {
+    const whole = way?.finishOf(step, finish) ?? finish;
+    if (way?.direct?.transaction(step, whole) !== true) this.#onTransaction(connection, step, whole);
+  }
+
+  #onTransaction(connection: Asker, step: OwnerStep, finish: Finish | undefined): void {
+    const plain = connection.protocol === 3 ? withNulls : undefined;
+    this.#onStep(connection, step, finish ? (ticket) => completed(finish, ticket) : plain);
+  }
+
+  #onStep(connection: Asker, step: OwnerStep, around: Around | undefined): void {
+    const named = allByName(step.kind === 'execute' ? step.commands : NOTHING, this.#scripts);
+    const { commands: done, scripts } = named;
+    const findsKeys = done.some(({ spec }) => isScript(spec) || spec.kind === 'ring');
+    const encode =
+      findsKeys || done.some(({ spec }) => spec.shaped)
+        ? (words: Words): Buffer => this.#shaped(connection, findsKeys ? inNameOf(connection, words) : words)
+        : encodeCommand;
+    const told = step.kind === 'execute' ? { ...step, commands: done } : step;
+    const encoding = { encode, isPacked: !this.#isBelowLevel4 };
+    const routed = naming(scripts, routeStep(this.#tickets.next, told, this.#options.partitions, encoding));
+    this.#forward(connection, routed, done, around);
+  }
+
+  ask(client: GatewayClient, spec: CommandSpec, request: Request, ticket: Ticket): void {
+    const { connection, way } = client;
+    this.batchTaken(client);
+    if (way?.direct?.ask({ spec, args: request.args }, ticket) === true) return;
+    const raw = spec.shaped ? this.#shaped(connection, request.args) : request.raw;
+    const wanted = { args: request.args, raw };
+    const routed = route(this.#tickets.next, spec, wanted, this.#options.partitions);
+    if (routed instanceof Failure) return ticket.answer(routed);
+    if (this.#isStopping) return ticket.answer(stopping);
+    this.#expect(this.#telling([{ spec, args: request.args }], way?.forwarded(routed, ticket) ?? ticket));
+    const commands = [routedIn(connection.database, routed)];
+    this.#host.feed({ kind: 'commands', client: connection.id, commands });
+  }
+
+  /** `head`: the words before the command, such as PIAZZA ONCE. */
+  #onScript(connection: Asker, head: readonly Buffer[], command: Queued, { split, around }: PassingOn): void {
+    const { scripts, clock, partitions } = this.#options;
+    const named = byName(command.args, this.#scripts);
+    if (named instanceof Failure) return connection.reply(named);
+    const { args } = named;
+    const { database, user } = connection;
+    const place = placeOf(command, scripts, { database, user, wall: clock.wall() });
+    if ('reply' in place) {
+      this.desk.publishFor(connection.id, place.messages);
+      return connection.reply(place.reply);
+    }
+    const raw = this.#shaped(connection, inNameOf(connection, [...head, ...args]));
+    const routed = route(this.#tickets.next, command.spec, { args, raw, keys: place.keys }, partitions);
+    const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
+    this.#forward(connection, isSplit ? split : naming(named.scripts, routed), [command], around);
+  }
+
+  /**
+   * Hands a command to the machine at the end of its batch. `done` lists the commands that the slave will run. `around`
+   * changes its answer.
+   */
+  #forward(
+    connection: Asker,
+    routed: Routed | Failure,
+    done: readonly Queued[] = NOTHING,
+    around?: Around,
+  ): void {
+    if (routed instanceof Failure) return connection.reply(routed);
+    const deferred = connection.defer();
+    const ticket = this.#ways.get(connection.id)?.forwarded(routed, deferred) ?? deferred;
+    const answered = around === undefined ? ticket : around(ticket);
+    if (this.#isStopping) return answered.answer(stopping);
+    const command = routedIn(connection.database, routed);
+    const refusal = this.#isBelowLevel4 ? refusalOfEarlier(command) : undefined;
+    if (refusal !== undefined) return answered.answer(refusal);
+    this.#expect(this.#telling(done, answered));
+    this.#routed.push(command);
+  }
+
+  /** Keeps the ticket, and returns the number of the command whose answer it gets. */
+  #expect(ticket: Ticket): number {
+    return this.#tickets.add(ticket);
+  }
+
+  /**
+   * Clients that cache what they read must hear of a write before it is answered. The slaves report changed keys on
+   * another connection than the answer's, and that may be slower.
+   */
+  #telling(done: readonly Queued[], ticket: Ticket): Ticket {
+    const { tracking } = this.desk;
+    if (done.length === 0 || !tracking.isFollowed) return ticket;
+    const keys = done.flatMap(({ spec, args }) => (spec.kind === 'write' ? keysOf(spec, args) : []));
+    return keys.length === 0 ? ticket : after(() => tracking.changed(keys), ticket);
+  }
+
+  refusalOf({ transaction, connection }: GatewayClient, spec: CommandSpec): Failure | undefined {
+    if (connection.isForReads && (spec.kind === 'write' || isFlush(spec))) return readOnlyReplica;
+    if (this.#options.isStandalone === true && OF_CLUSTERS.has(spec.name)) return noCluster;
+    const isQueued = transaction.isOpen && isFlush(spec);
+    return isQueued ? refusalToQueueFlush(spec, this.view, this.#options.allowFlush) : undefined;
+  }
+
+  /** These take several questions, which the client's later commands must not overtake. */
+  onAllKeys(client: GatewayClient, spec: CommandSpec, args: readonly Buffer[]): void {
+    const { connection } = client;
+    if (spec.name === 'dbsize') {
+      const census = { kind: 'census', request: this.#tickets.next, bytes: CENSUS } as const;
+      this.#forward(connection, census, NOTHING, (ticket) => holding(connection, ticket));
+      // If it is refused at once, the batch must still be able to go on.
+      return this.batchTaken(client);
+    }
+    const { partitions, allowFlush: isAllowed } = this.#options;
+    const database = flushedBy(spec, connection.database, this.databases());
+    const isBelowLevel4 = this.#isBelowLevel4;
+    const errand =
+      this.desk.errandOf(client, spec, args, {
+        partitions,
+        hasEarlier: this.#hasEarlier,
+        keysMax: KEYS_MAX,
+      }) ?? flushOf(args, { partitions, database, isAllowed, isBelowLevel4 });
+    if (errand instanceof Failure) return connection.reply(errand);
+    if (this.#isStopping) return connection.reply(stopping);
+    // The client's earlier commands go first.
+    this.batchTaken(client);
+    const held = holding(connection, connection.defer());
+    const ticket = isFlush(spec) ? this.#flushing(held) : held;
+    runErrand(this.#errands, { errand, client: connection.id, ticket });
+  }
+
+  #flushing(ticket: Ticket): Ticket {
+    return after((reply) => {
+      const cause = reply instanceof Failure ? causeOf(reply.text) : undefined;
+      if (cause !== undefined) this.#count(`UNCERTAIN ${cause}`, cause);
+      this.desk.tracking.forgetAll();
+    }, ticket);
+  }
+
+  clusterReply({ connection }: GatewayClient, spec: CommandSpec, args: readonly Buffer[]): Reply {
+    const { view } = this;
+    if (view === undefined) return noView;
+    const { clusterReply } = this.#host;
+    if (clusterReply !== undefined) return clusterReply(spec, args, connection.database);
+    const answerer = { kind: 'gateway', ...this.#host.address() } as const;
+    // As in Redis, this counts the keys that the answering server holds itself.
+    return viewCommand(spec, args, { view, answerer, countKeysInSlot: () => 0 });
+  }
+
+  onUsersChange({ connection }: GatewayClient, args: readonly Buffer[]): void {
+    askForUsers(this.#host, { connection, args }, this.#options.accounts);
+  }
+
+  onLibrariesChange({ connection }: GatewayClient, args: readonly Buffer[]): void {
+    askForLibraries(this.#host, { connection, args }, this.desk.libraries);
+  }
+
+  /** The slave gets the words as they came, in their place among the other commands. */
+  #passOn(connection: Connection, words: readonly Buffer[], carried: Carried | Failure): void {
+    if (carried instanceof Failure) return connection.reply(carried);
+    const { command, split, around } = carried;
+    const { spec, args } = command;
+    if (connection.isForReads && spec.kind === 'write') return connection.reply(readOnlyReplica);
+    if (isScript(spec)) {
+      const head = words.slice(0, words.length - args.length);
+      return this.#onScript(connection, head, command, carried);
+    }
+    const raw = spec.shaped ? this.#shaped(connection, words) : encodeCommand(words);
+    const routed = route(this.#tickets.next, spec, { args, raw }, this.#options.partitions);
+    const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
+    this.#forward(connection, isSplit ? split : routed, [command], around);
+  }
+
+  onPiazza({ connection, way }: GatewayClient, word: Buffer, args: readonly Buffer[]): void {
+    if (way?.mustWaitToForward() === true) return;
+    const { partitions, clock } = this.#options;
+    if (isWord(word, 'trace')) return this.#passOn(connection, args, tracedCommandIn(args.slice(2), clock));
+    // Without arguments: the time by which its `until` counts.
+    if (isWord(word, 'once') && args.length === 2) return connection.reply(clock.wall());
+    if (isWord(word, 'once')) return this.#passOn(connection, args, numberedCommandIn(args.slice(2)));
+    if (isWord(word, 'snapshot'))
+      return this.#forward(connection, routeSnapshot(this.#tickets.next, args, partitions));
+    if (!isWord(word, 'scan')) return this.#host.admin(connection, word, args);
+    if (args.length !== 4) return connection.reply(wrongArity('piazza|scan'));
+    const texts = [textOf(args[2]), textOf(args[3])] as const;
+    this.#forward(connection, routeScan(this.#tickets.next, texts, partitions));
+  }
+}
+
+/** In either version. */
+const isNull = (raw: Buffer): boolean =>
+  raw[0] === NULL || (raw.length === NULL_BYTES && raw[1] === 0x2d && (raw[0] === BULK || raw[0] === LIST));

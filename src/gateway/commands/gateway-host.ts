@@ -1,0 +1,41 @@
+/** What the commands of the gateway need from the process around them. */
+import type { Uncertainty } from '../../common/fault.ts';
+import type { Reply } from '../../common/reply.ts';
+import type { Happening } from '../../common/runner.ts';
+import type { Answerer } from '../../redis/commands/cluster/cluster-commands.ts';
+import type { CommandSpec } from '../../redis/commands/registry.ts';
+import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
+import type { DeskConnection as Connection } from '../../redis/session/front-desk.ts';
+import type { UsersRequest } from '../../redis/users/change.ts';
+import type { Input } from '../gateway.ts';
+
+/** Learns from the slaves which keys change. */
+export interface ChangeRelay {
+  /** Whether the slaves report changed keys. */
+  readonly isListening: boolean;
+  /** Asks the slaves to report changed keys. If it returns false, `then` is called when they do. */
+  listen(then: () => void): boolean;
+  stopListening(): void;
+}
+
+/** Changes what is the same at all servers. `then` is called when it is done, with the reason if it is refused. */
+type Changing<T> = (connection: Connection, wanted: T, then: (refusal: string | undefined) => void) => void;
+
+/** The process around it. */
+export interface GatewayHost {
+  readonly relay: ChangeRelay;
+  /** Passes an input to the machine. */
+  feed(input: Happening<Extract<Input, { readonly kind: 'commands' | 'client-closed' }>>): void;
+  /** Answers `PIAZZA word …`. */
+  admin(connection: Connection, word: Buffer, args: readonly Buffer[]): void;
+  /** The gateway's address for CLUSTER NODES. */
+  address(): Omit<Answerer & { readonly kind: 'gateway' }, 'kind'>;
+  /** Answers CLUSTER … and KEYRANGE, if the gateway is part of a slave and clients take it for that one. */
+  readonly clusterReply:
+    ((spec: CommandSpec, args: readonly Buffer[], database: number) => Reply) | undefined;
+  /** A client is told that the outcome of a write is not known. */
+  readonly uncertain?: ((what: Uncertainty) => void) | undefined;
+  /** Undefined if users cannot be changed here. */
+  readonly changeUsers?: Changing<UsersRequest> | undefined;
+  readonly changeLibraries?: Changing<LibrariesChange> | undefined;
+}

@@ -1,0 +1,18 @@
+/** The master and the replicas that a gateway names which stands for one Redis. */
+import type { View } from '../../common/view.ts';
+import type { Standalone } from '../../redis/session/standalone.ts';
+
+/** For `piazza-server`, whose slaves have the ports for clients. */
+export function machinesIn(view: View | undefined): Standalone {
+  const [owner, ...copies] = (view?.configurations[0]?.members ?? []).map(({ slave }) =>
+    view?.slaves.get(slave),
+  );
+  const replicas = copies.flatMap((copy) =>
+    copy === undefined || copy.stage === 'dead'
+      ? []
+      : [{ host: copy.host, port: copy.readPort ?? copy.port }],
+  );
+  return { master: owner, replicas };
+}
+
+export const NO_MACHINES: Standalone = { master: undefined, replicas: [] };

@@ -1,0 +1,75 @@
+/** Tickets that do something at the gateway before the client gets its answer. */
+import type { Patient } from '../../redis/session/client/client-pause.ts';
+import type { Finish } from '../../redis/session/front-desk.ts';
+import type { Reply } from '../../common/reply.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import { decodeReply } from '../../redis/protocol/scanner.ts';
+import { forNumbering } from '../refusal.ts';
+
+export type Around = (ticket: Ticket) => Ticket;
+
+/** Runs `first` before the answer is given, with the reply unless that comes as bytes. */
+export const after = (first: (reply?: Reply) => void, ticket: Ticket): Ticket => ({
+  answer: (reply) => {
+    first(reply);
+    ticket.answer(reply);
+  },
+  answerRaw: (raw) => {
+    first();
+    ticket.answerRaw(raw);
+  },
+});
+
+/** The client's later commands wait for this answer. */
+export function holding(client: Patient, ticket: Ticket): Ticket {
+  client.holdBack();
+  return after(() => client.letGo(), ticket);
+}
+
+/** For a transaction that the owner carries out in part: the gateway completes the answer. */
+export function completed(finish: Finish, ticket: Ticket): Ticket {
+  const complete = (theirs: Reply): void => ticket.answer(finish(theirs));
+  return { answer: complete, answerRaw: (raw) => complete(decodeReply(raw)) };
+}
+
+const ONE = '*1\r\n';
+
+/** For a command that was sent as a transaction of its own. An error is that of the transaction. */
+export const onlyAnswer = (ticket: Ticket): Ticket => ({
+  answer: (reply) => ticket.answer(reply),
+  answerRaw: (raw) => ticket.answerRaw(raw[0] === ARRAY ? raw.subarray(ONE.length) : raw),
+});
+
+/** For a write that its client has numbered. */
+export const numbered = (ticket: Ticket): Ticket => ({
+  answer: (reply) => ticket.answer(reply),
+  answerRaw: (raw) => ticket.answerRaw(forNumbering(raw)),
+});
+
+const NULL3 = Buffer.from('_\r\n');
+const [BULK, ARRAY, LF] = [0x24, 0x2a, 0x0a];
+
+/** For a list in RESP2 that may have nulls in it: they look different in RESP3. */
+export const withNulls = (ticket: Ticket): Ticket => ({
+  answer: (reply) => ticket.answer(reply),
+  answerRaw: (raw) => ticket.answerRaw(nullsInThree(raw)),
+});
+
+/** Elements follow each other, however they are nested. */
+function nullsInThree(raw: Buffer): Buffer {
+  if (!raw.includes('-1\r\n')) return raw;
+  const pieces: Buffer[] = [];
+  let from = 0;
+  for (let at = 0; at < raw.length;) {
+    const end = raw.indexOf(LF, at) + 1;
+    if (end <= at) return raw;
+    const isCounted = raw[at] === BULK || raw[at] === ARRAY;
+    const length = isCounted ? Number(raw.toString('latin1', at + 1, end - 2)) : 0;
+    if (length === -1) {
+      pieces.push(raw.subarray(from, at), NULL3);
+      from = end;
+    }
+    at = raw[at] === BULK && length >= 0 ? end + length + 2 : end;
+  }
+  return pieces.length === 0 ? raw : Buffer.concat([...pieces, raw.subarray(from)]);
+}

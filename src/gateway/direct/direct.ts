@@ -1,0 +1,267 @@
+/**
+ * No hop at the owner's machine: while the slave in this process owns the only partition, a client's commands are handed to it
+ * directly (E11).
+ *
+ *     command ─┬─ direct ───► the slave ─┬─► answer
+ *              │                         └─► refused: a fence came ─┐
+ *              └─ forwarded ◄───────────────────────────────────────┘  when nothing of the client is open at the slave
+ *
+ * Direct writes have no numbers, so only those are sent again that were refused, which is definite (W2).
+ *
+ * Invariants
+ *   1. A client's open commands are all direct, or all forwarded. It is held back until it can change its way.
+ *   2. After a refusal nothing more of the client is handed to the slave, until the refused commands are forwarded.
+ *   3. A refused command is not forwarded if the slave has done a later one. Its client hears the refusal.
+ *   4. A read behind a refusal counts as refused, whatever it has found: it may lack what the refused command will do.
+ */
+import { fault, refusalIn } from '../../common/fault.ts';
+import { invariant } from '../../common/invariant.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
+import type { Input } from '../../common/wire/in-place.ts';
+import type { CommandSpec } from '../../redis/commands/registry.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import type { Protocol } from '../../redis/protocol/writer.ts';
+import type { DeskConnection, Finish } from '../../redis/session/front-desk.ts';
+import type { Answering, LocalClient, LocalSlave } from '../../redis/session/local-slave.ts';
+import type { OwnerStep, Queued } from '../../redis/session/transactions/transaction.ts';
+import type { User } from '../../redis/users/rights.ts';
+import { after, completed } from '../commands/tickets.ts';
+
+/** What a command that is forwarded needs of its connection. */
+export type Asker = Pick<
+  DeskConnection,
+  'id' | 'database' | 'protocol' | 'user' | 'nextAnswer' | 'reply' | 'defer'
+>;
+
+export type Work = Queued | { readonly step: OwnerStep; readonly finish: Finish | undefined };
+
+/** Who can answer a command. `member`: at the port for reads, a copy can. */
+export type Need = 'gateway' | 'owner' | 'member';
+
+export interface DirectHost {
+  readonly slave: LocalSlave;
+  /** Forwards what the slave has refused. Returns false if it must wait for what was forwarded before. */
+  forward(asker: Asker, work: Work): boolean;
+  /** Whether the client caches what it reads. The owner reports a change before a copy has it, so it must read there. */
+  isCaching(connection: DeskConnection): boolean;
+}
+
+/** A command that the slave has, with what its connection was set to when it came. */
+interface Attempt extends Pick<Asker, 'database' | 'protocol' | 'user'> {
+  readonly number: number;
+  readonly work: Work;
+  readonly ticket: Ticket;
+  /** As long as that of the connection is this, the client has sent nothing behind it. */
+  readonly nextAnswer: number;
+}
+
+interface Refused {
+  readonly attempt: Attempt;
+  /** What the client hears if it is not forwarded. */
+  readonly reply: Reply;
+}
+
+const TRYAGAIN = fault('TRYAGAIN');
+
+const isRefusal = (reply: Reply): reply is Failure =>
+  reply instanceof Failure && refusalIn(reply.text) !== undefined;
+
+const isMoved = (reply: Reply): boolean => reply instanceof Failure && refusalIn(reply.text) === 'MOVED';
+
+const isRead = (work: Work): boolean =>
+  'step' in work ? work.step.kind === 'watch' : work.spec.kind === 'read';
+
+/** One client. To the slave it is the client's connection. */
+export class Direct implements Answering {
+  readonly #connection: DeskConnection;
+  readonly #host: DirectHost;
+  readonly #local: LocalClient;
+  #isDirect = false;
+  /** How many of its commands are not answered, on either way. */
+  #open = 0;
+  #isHeldBack = false;
+  #hasLeft = false;
+  #refused: Refused[] = [];
+  #attempts = 0;
+  #lastDone = 0;
+  /** What is being handed to the slave, and where its answer goes if not to the connection. */
+  #work: Work | undefined;
+  #ticket: Ticket | undefined;
+
+  constructor(connection: DeskConnection, host: DirectHost) {
+    this.#connection = connection;
+    this.#host = host;
+    this.#local = host.slave.clientOf(this);
+  }
+
+  /** At the main port, READONLY changes nothing. */
+  get readOnly(): boolean {
+    return this.#connection.isForReads && !this.#host.isCaching(this.#connection);
+  }
+
+  get database(): number {
+    return this.#connection.database;
+  }
+
+  get user(): User | undefined {
+    return this.#connection.user;
+  }
+
+  get protocol(): Protocol {
+    return this.#connection.protocol;
+  }
+
+  get nextAnswer(): number {
+    return this.#connection.nextAnswer;
+  }
+
+  /** Chooses the way for the next command. Returns true if the client is held back for that. */
+  mustWait(need: Need): boolean {
+    const isDirect = need !== 'gateway' && this.#host.slave.serves(need === 'member' && this.readOnly);
+    this.#isHeldBack = !this.#turn(isDirect);
+    if (this.#isHeldBack) this.#connection.holdBack();
+    return this.#isHeldBack;
+  }
+
+  /** Returns whether the next command can take that way. */
+  #turn(isDirect: boolean): boolean {
+    if (this.#refused.length > 0) return false;
+    if (this.#open === 0) this.#isDirect = isDirect;
+    return this.#isDirect === isDirect;
+  }
+
+  /** These return false if the command is to be forwarded. */
+  command(spec: CommandSpec, args: readonly Buffer[]): boolean {
+    if (!this.#isDirect) return false;
+    this.#work = { spec, args };
+    this.#local.command(spec, args);
+    return true;
+  }
+
+  transaction(step: OwnerStep, finish: Finish | undefined): boolean {
+    if (!this.#isDirect) return false;
+    this.#work = { step, finish };
+    this.#local.transaction(step);
+    return true;
+  }
+
+  /** For a client that is blocked, and cannot be held back any more. */
+  ask(work: Queued, ticket: Ticket): boolean {
+    this.#turn(this.#host.slave.serves(false));
+    if (!this.#isDirect && this.#refused.length === 0) return false;
+    this.#work = work;
+    this.#ticket = ticket;
+    if (this.#refused.length > 0) this.reply(TRYAGAIN);
+    else this.#local.command(work.spec, work.args);
+    return true;
+  }
+
+  /** Takes a plain SET, whose `spec` this is, from the bytes in which it came. */
+  takeInPlace(
+    input: Input,
+    spec: CommandSpec,
+    announce: (args: readonly Buffer[], size: number) => void,
+  ): boolean {
+    return this.#local.takeInPlace(input, (args, size) => {
+      if (this.#connection.isForReads || !this.#host.slave.serves(false) || !this.#turn(true)) return false;
+      this.#work = { spec, args };
+      announce(args, size);
+      return true;
+    });
+  }
+
+  /** Notes a command that is forwarded. */
+  forwarded(ticket: Ticket): Ticket {
+    this.#open += 1;
+    return after(() => this.#close(), ticket);
+  }
+
+  /** The client has hung up. What the slave refuses must not take an element later that nobody gets. */
+  withdraw(): void {
+    this.#hasLeft = true;
+  }
+
+  reply(reply: Reply): void {
+    const isAlone = this.#open === 0 && this.#ticket === undefined;
+    const isPlain = isAlone && this.#work !== undefined && 'spec' in this.#work;
+    if (!isPlain || isRefusal(reply)) return this.defer().answer(reply);
+    this.#work = undefined;
+    this.#connection.reply(reply);
+  }
+
+  defer(): Ticket {
+    const work = this.#work;
+    invariant(work !== undefined, 'the slave answers a command once');
+    const ticket = this.#ticket ?? this.#connection.defer();
+    const { database, protocol, user, nextAnswer } = this.#connection;
+    const attempt = { number: (this.#attempts += 1), work, ticket, database, protocol, user, nextAnswer };
+    this.#work = this.#ticket = undefined;
+    this.#open += 1;
+    return {
+      answer: (reply) => {
+        if (isRefusal(reply) || this.#isReadBehindRefusal(attempt)) this.#refused.push({ attempt, reply });
+        else this.#done(attempt).answer(reply);
+        this.#close();
+      },
+      answerRaw: (raw) => {
+        if (this.#isReadBehindRefusal(attempt)) this.#refused.push({ attempt, reply: TRYAGAIN });
+        else this.#done(attempt).answerRaw(raw);
+        this.#close();
+      },
+    };
+  }
+
+  #isReadBehindRefusal({ number, work }: Attempt): boolean {
+    return isRead(work) && this.#refused.some(({ attempt }) => attempt.number < number);
+  }
+
+  #done(attempt: Attempt): Ticket {
+    this.#lastDone = Math.max(this.#lastDone, attempt.number);
+    return finishing(attempt);
+  }
+
+  #close(): void {
+    this.#open -= 1;
+    if (this.#open > 0) return;
+    // Not now, since the gateway may be in the middle of another client's commands.
+    if (this.#refused.length > 0) this.#host.slave.atTurnEnd(() => this.#forwardRefused());
+    else this.#letGo();
+  }
+
+  /** What has to wait is forwarded when the others are answered. */
+  #forwardRefused(): void {
+    if (this.#refused.length === 0 || this.#open > 0) return;
+    const refused = this.#refused.sort((a, b) => a.attempt.number - b.attempt.number);
+    const givenUp = refused.filter(({ attempt }) => this.#hasLeft || attempt.number < this.#lastDone);
+    this.#isDirect = false;
+    const left = refused.slice(givenUp.length);
+    const waiting = left.findIndex(
+      ({ attempt }) => !this.#host.forward(this.#askerOf(attempt), attempt.work),
+    );
+    this.#refused = this.#refused.slice(givenUp.length + (waiting === -1 ? left.length : waiting));
+    // An answer may make a blocked client ask again at once. That must come behind all of these.
+    for (const { attempt, reply } of givenUp) finishing(attempt).answer(isMoved(reply) ? TRYAGAIN : reply);
+    if (this.#refused.length === 0) this.#letGo();
+  }
+
+  #askerOf({ database, protocol, user, ticket, nextAnswer }: Attempt): Asker {
+    const connection = this.#connection;
+    return {
+      ...{ id: connection.id, database, protocol, user },
+      // Equal to nothing once the client has sent more.
+      get nextAnswer() {
+        return connection.nextAnswer === nextAnswer ? nextAnswer : NaN;
+      },
+      reply: (reply) => ticket.answer(reply),
+      defer: () => ticket,
+    };
+  }
+
+  #letGo(): void {
+    if (this.#isHeldBack) this.#connection.letGo();
+    this.#isHeldBack = false;
+  }
+}
+
+const finishing = ({ work, ticket }: Attempt): Ticket =>
+  'step' in work && work.finish !== undefined ? completed(work.finish, ticket) : ticket;

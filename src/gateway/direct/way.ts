@@ -1,0 +1,89 @@
+/** The way of one client's commands at a gateway that stands for one Redis: direct (`direct.ts`) or forwarded (`open-reads.ts`). */
+import { causeOf } from '../../common/fault.ts';
+import { slot } from '../../common/ids.ts';
+import { Failure, OK } from '../../common/reply.ts';
+import { isFlush } from '../../redis/types/generic/flush.ts';
+import type { CommandSpec } from '../../redis/commands/registry.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import type { DeskConnection, Finish } from '../../redis/session/front-desk.ts';
+import type { OwnerStep, Queued, Transaction } from '../../redis/session/transactions/transaction.ts';
+import { Direct, type DirectHost, type Need, type Work } from './direct.ts';
+import { type KeptCount, OpenReads } from '../open-reads.ts';
+import type { Routed } from '../route.ts';
+
+export interface WayHost {
+  readonly kept: KeptCount;
+  /** Undefined if there is no slave in this process. */
+  readonly direct: DirectHost | undefined;
+}
+
+export class Way {
+  readonly direct: Direct | undefined;
+  readonly #reads: OpenReads;
+  readonly #transaction: Transaction;
+  /** Of the command in hand: its spec if it reads a few values, and whether its answer is just OK. */
+  #read: CommandSpec | undefined;
+  #isPlainSet = false;
+
+  constructor(connection: DeskConnection, transaction: Transaction, { kept, direct }: WayHost) {
+    this.direct = direct && new Direct(connection, direct);
+    this.#reads = new OpenReads(connection, kept);
+    this.#transaction = transaction;
+  }
+
+  /** Holds the client back, and returns true, if this command must wait for earlier ones. */
+  mustWait(spec: CommandSpec, args: readonly Buffer[]): boolean {
+    const { kind, name } = spec;
+    this.#take(spec, args);
+    if (this.#transaction.isOpen) return name === 'exec' && this.#waits('owner', true);
+    if (kind === 'ring') return this.#waits('gateway', isFlush(spec));
+    if (kind === 'read') return this.#waits('member', false);
+    return (kind === 'write' || name === 'watch') && this.#waits('owner', true);
+  }
+
+  /** The same for `PIAZZA …`, which may carry any command. */
+  mustWaitToForward(): boolean {
+    this.#take();
+    return this.#waits('gateway', true);
+  }
+
+  /** Whether what the slave in this process has refused may be forwarded now. */
+  mayForward(work: Work): boolean {
+    if ('step' in work) this.#take();
+    else this.#take(work.spec, work.args);
+    return ('spec' in work && work.spec.kind === 'read') || this.#reads.mayWrite;
+  }
+
+  #take(spec?: CommandSpec, args?: readonly Buffer[]): void {
+    this.#read = spec?.kind === 'read' && !spec.lists ? spec : undefined;
+    this.#isPlainSet = spec?.name === 'set' && args?.length === 3;
+  }
+
+  #waits(need: Need, isWrite: boolean): boolean {
+    return this.direct?.mustWait(need) === true || (isWrite && this.#reads.holdsWrite());
+  }
+
+  /** The transaction in which a read is forwarded; undefined if it goes as it is. */
+  transactionFor(read: Queued): OwnerStep | undefined {
+    if (!this.#reads.isNumbered(read.spec)) return undefined;
+    return { kind: 'execute', slot: slot(0), commands: [read], watches: [] };
+  }
+
+  /** A WATCH that is lost with its owner is like one that came just before the failover: its EXEC will do nothing. */
+  finishOf({ kind }: OwnerStep, finish: Finish | undefined): Finish | undefined {
+    if (kind !== 'watch' || finish === undefined) return finish;
+    return (theirs) => {
+      if (!(theirs instanceof Failure) || causeOf(theirs.text) === undefined) return finish(theirs);
+      this.#transaction.loseWatches();
+      return OK;
+    };
+  }
+
+  /** Notes that the command in hand is forwarded. */
+  forwarded(routed: Routed, ticket: Ticket): Ticket {
+    const counted = this.direct?.forwarded(ticket) ?? ticket;
+    const isWrite = 'write' in routed && routed.write;
+    const noted = isWrite ? this.#reads.write(counted, !this.#isPlainSet) : this.#reads.read(counted);
+    return this.#read === undefined ? noted : this.#reads.measuring(this.#read, noted);
+  }
+}

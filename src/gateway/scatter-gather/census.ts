@@ -1,0 +1,123 @@
+/**
+ * The census: the number of keys on the whole ring (`DBSIZE`).
+ *
+ *     each owner is asked once, and counts what it owns ──► the sum
+ *       └── one refuses, is away, or has handed a partition over ──► each partition is counted for itself ──► the sum
+ *
+ * While partitions change hands, what the owners count is no whole: one may be counted twice, or not at all. Members refuse to
+ * count while they are fenced (`countOwned` in `slave/serving/scan.ts`), and the view tells of the rest. Then each partition is
+ * asked in its lane, and waits as long as any other command would. This costs more, but not every hand-over has to be over at
+ * the same moment. If a partition is lost, there is no sum, and the answer is an error (W6).
+ *
+ * A gateway beside the leader hears of a new owner before any slave does. One elsewhere may hear of it later. If partitions change
+ * hands in the very moment in which it asks their owners, the sum may be wrong.
+ */
+import { EMPTY } from '../../common/util/empty.ts';
+import { uncertainCauses } from '../../common/fault.ts';
+import type { Instant } from '../../common/time.ts';
+import type { View } from '../../common/view.ts';
+import { isAtLevel } from '../../redis/commands/database.ts';
+import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { commandOf } from './errands.ts';
+import { answer, lostPartition, reenter, send } from '../lane.ts';
+import { newMerge } from './merge.ts';
+import { failure, isError, refusalOf, TOO_MANY } from '../refusal.ts';
+import { type Forward, type Link, newForward, type State } from '../state.ts';
+
+export const CENSUS = encodeCommand(['DBSIZE']);
+
+interface Asker {
+  readonly request: number;
+  readonly client: number;
+  readonly deadline: Instant;
+  /** What each owner is asked. */
+  readonly bytes: Buffer;
+  readonly database?: number;
+}
+
+export function enterCensus(state: State, { database = 0, ...asker }: Asker, now: Instant): void {
+  const whole = newForward({ write: false, ...asker }, undefined, undefined);
+  state.live += 1;
+  const [lost] = state.unavailable;
+  const links = ownerLinks(state);
+  if (lost !== undefined) answer(state, whole, lostPartition(lost));
+  else if (links !== undefined) askOwners(state, whole, database, links);
+  else if (canCountEach(state)) countEach(state, whole, database, now);
+  else answer(state, whole, failure('CLUSTERDOWN', 'the owner of a partition cannot be reached'));
+}
+
+function askOwners(state: State, whole: Forward, database: number, links: readonly Link[]): void {
+  if (!hasRoom(state, whole, links.length)) return;
+  const merge = newMerge(whole, { kind: 'census', database, moves: state.moves }, links.length);
+  const { request, client, deadline, bytes } = whole;
+  for (const link of links)
+    send(state, link, newForward({ request, client, write: false, deadline, bytes }, undefined, merge));
+}
+
+/** Asks for each partition in its lane. */
+function countEach(state: State, whole: Forward, database: number, now: Instant): void {
+  if (!hasRoom(state, whole, state.lanes.length)) return;
+  const merge = newMerge(whole, { kind: 'counts', database }, state.lanes.length);
+  const { request, deadline } = whole;
+  // Nothing else of this client is in the lanes. So nothing comes behind these reads, and they may always be repeated.
+  const client = -2 - request;
+  for (const lane of state.lanes) {
+    const { bytes } = commandOf({ kind: 'databases', partition: lane.partition });
+    reenter(state, lane, newForward({ request, client, write: false, deadline, bytes }, lane, merge), now);
+  }
+}
+
+/** Whether so many questions may take the place of the whole. If not, it is refused. */
+function hasRoom(state: State, whole: Forward, questions: number): boolean {
+  if (state.live - 1 + questions > state.config.commandsMax) {
+    answer(state, whole, failure('TRYAGAIN', TOO_MANY));
+    return false;
+  }
+  state.live += questions - 1;
+  return true;
+}
+
+/** Whether it is a question to one of the owners. */
+export const isCount = ({ merge }: Forward): boolean => merge?.form.kind === 'census';
+
+/** Takes an owner's answer. When all have answered, the sum is known, or each partition is asked for. */
+export function onCount(state: State, part: Forward, raw: Buffer, now: Instant): void {
+  const { merge, answered } = part;
+  if (merge?.form.kind !== 'census' || answered) return;
+  const { whole, form, failed } = merge;
+  const error = failed ?? (isError(raw) ? raw : undefined);
+  const isAnswer = error === undefined ? form.moves === state.moves : refusalOf(error, false) === undefined;
+  if (merge.pending > 1 || isAnswer || !canCountEach(state)) return answer(state, part, raw);
+  // Instead of the last part, the whole is unanswered again.
+  part.answered = true;
+  part.bytes = EMPTY;
+  countEach(state, whole, form.database, now);
+}
+
+/** Slaves of the version before cannot say how many keys a partition has. While there are any, a refusal is the answer. */
+const canCountEach = ({ view }: State): boolean => view === undefined || isAtLevel(view, 3);
+
+/** A link has closed. What was asked on it is not answered any more. */
+export function loseCounts(state: State, { inflight }: Link, now: Instant): void {
+  for (const forward of inflight) if (isCount(forward)) onCount(state, forward, LINK_BROKEN, now);
+}
+
+const LINK_BROKEN = failure('CLUSTERDOWN', uncertainCauses['connection-lost']);
+
+/** Whether a partition has another owner in the new view. */
+export const hasMoves = (before: View | undefined, { configurations }: View): boolean =>
+  configurations.some(
+    ({ members }, partition) => members[0]?.slave !== before?.configurations[partition]?.members[0]?.slave,
+  );
+
+/** The open links to all owners; undefined if one of them is missing. */
+function ownerLinks(state: State): readonly Link[] | undefined {
+  if (state.view === undefined) return undefined;
+  const found = new Set<Link>();
+  for (const { members } of state.view.configurations) {
+    const link = members[0] === undefined ? undefined : state.links.get(members[0].slave);
+    if (link?.open !== true) return undefined;
+    found.add(link);
+  }
+  return found.size === 0 ? undefined : [...found];
+}

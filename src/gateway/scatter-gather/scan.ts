@@ -1,0 +1,47 @@
+/**
+ * Scans the whole ring page by page: the format of a cursor, and how a slave's page becomes the client's.
+ *
+ *    cursor "0" ─► partition 0 ─► "0:a2V5" ─► … ─► "1:" ─► partition 1 ─► … ─► end of the last one ─► "0"
+ *
+ * A cursor names a partition and the last key of the page before (base64, as the slave wrote it). Nothing is remembered
+ * between two pages, so a cursor survives a failover. The order of keys within a partition is the slave's business. A
+ * slave sends a page as [next, items]. The client gets [cursor, items], with the bytes of the items unchanged.
+ */
+import { headOf } from '../resp-head.ts';
+
+export interface Cursor {
+  readonly partition: number;
+  /** Base64. Empty: from the beginning of the partition. */
+  readonly after: string;
+}
+
+/** A key of the store has little more than 1 KiB. Base64 makes that a third longer. */
+const AFTER_MAX = 1_400;
+const CURSOR = new RegExp(`^(\\d{1,5}):([A-Za-z0-9+/]{0,${AFTER_MAX}}={0,2})$`);
+
+const BEGIN_OR_END = '0';
+
+export function decodeCursor(text: string, partitions: number): Cursor | undefined {
+  if (text === BEGIN_OR_END) return { partition: 0, after: '' };
+  const found = CURSOR.exec(text);
+  const index = Number(found?.[1]);
+  return found === null || index >= partitions ? undefined : { partition: index, after: found[2] ?? '' };
+}
+
+export function encodeCursor({ partition, after }: Cursor, partitions: number): string {
+  if (partition >= partitions) return BEGIN_OR_END;
+  return partition === 0 && after === '' ? BEGIN_OR_END : `${partition}:${after}`;
+}
+
+/** Replaces the slave's position with our cursor. Undefined if the reply is not a page. */
+export function rewrapPage(raw: Buffer, partition: number, partitions: number): Buffer | undefined {
+  const array = headOf(raw, 0, '*');
+  if (array?.length !== 2) return undefined;
+  const next = headOf(raw, array.end, '$');
+  if (next === undefined || next.length < 0 || next.length > AFTER_MAX) return undefined;
+  const after = raw.toString('latin1', next.end, next.end + next.length);
+  const going = after === '' ? { partition: partition + 1, after } : { partition, after };
+  const cursor = encodeCursor(going, partitions);
+  const items = raw.subarray(next.end + next.length + 2);
+  return Buffer.concat([Buffer.from(`*2\r\n$${cursor.length}\r\n${cursor}\r\n`, 'latin1'), items]);
+}

@@ -1,0 +1,65 @@
+/**
+ * Splits a command whose arguments are all keys into one for each slot; `merge.ts` combines their answers.
+ *
+ * There may be millions of keys, and nobody is served meanwhile. So they are gone through in their order, which is that in
+ * memory, and no object is kept for any of them.
+ */
+import { EMPTY } from '../../common/util/empty.ts';
+import { key, type Partition, type Slot } from '../../common/ids.ts';
+import { partitionOf, slotOf } from '../../common/slot.ts';
+import { bulkBytes, headerBytes, putCount, putWord } from '../../redis/protocol/writer.ts';
+
+export interface RoutedPart {
+  readonly partition: Partition;
+  readonly bytes: Buffer;
+  /** The positions of these keys among all keys of the command. */
+  readonly places: readonly number[];
+}
+
+interface Growing {
+  readonly places: number[];
+  /** What its keys take. */
+  length: number;
+  /** Where it begins, and where its next word goes. */
+  from: number;
+  at: number;
+}
+
+/** `args` begin with the command's name. */
+export const slotsOfWords = (args: readonly Buffer[]): readonly Slot[] =>
+  args.slice(1).map((word) => slotOf(key(word)));
+
+export function split(
+  args: readonly Buffer[],
+  slots: readonly Slot[],
+  partitions: number,
+): readonly RoutedPart[] {
+  const bySlot = new Map<Slot, Growing>();
+  const parts = slots.map((slot, place) => {
+    let part = bySlot.get(slot);
+    if (part === undefined) bySlot.set(slot, (part = { places: [], length: 0, from: 0, at: 0 }));
+    part.places.push(place);
+    part.length += bulkBytes(args[place + 1]?.length ?? 0);
+    return part;
+  });
+  const bytes = begun(args[0] ?? EMPTY, [...bySlot.values()]);
+  parts.forEach((part, place) => (part.at = putWord(bytes, part.at, args[place + 1] ?? EMPTY)));
+  return Array.from(bySlot, ([slot, { places, from, at }]) => ({
+    partition: partitionOf(slot, partitions),
+    bytes: bytes.subarray(from, at),
+    places,
+  }));
+}
+
+/** One buffer for all parts, with what stands before the keys of each. */
+function begun(name: Buffer, parts: readonly Growing[]): Buffer {
+  let end = 0;
+  for (const part of parts) {
+    part.from = end;
+    end += headerBytes(1 + part.places.length) + bulkBytes(name.length) + part.length;
+  }
+  const bytes = Buffer.alloc(end);
+  for (const part of parts)
+    part.at = putWord(bytes, putCount(bytes, part.from, 1 + part.places.length), name);
+  return bytes;
+}

@@ -1,0 +1,108 @@
+/**
+ * A pause: this slave holds back all new writes for a moment, so that a backup can see all slaves at one instant.
+ *
+ *     begun ─► everything in the logs is committed ─► and in the tables' store ─► held ─► ended by the backup
+ *       └─────────── broken: its time is over, a partition has changed hands, or the machine has slept ◄──┘
+ *
+ * The rule (W8): a backup takes its snapshots only after *all* slaves have said that they are held, and a slave opens its
+ * snapshot only in a pause that was never broken. So there is an instant at which all were held, and each snapshot is what its
+ * partitions had then. Of two writes of which one followed the other's answer, no such picture has the later one alone.
+ *
+ * A write that was answered by another owner would be missing. So this slave must have the leases when the snapshot is opened:
+ * until then, nobody else has answered (P4).
+ *
+ * The time of a pause is this slave's own. Nobody needs to end it, and one that begins during another ends with it, so no write
+ * waits longer. Reads go on, but a connection's answers keep their order: at a gateway's link, reads come behind writes that wait.
+ * It does not know who pauses, or why.
+ */
+import type { Partition } from '../../../common/ids.ts';
+import { after, FOREVER, type Instant, sooner } from '../../../common/time.ts';
+import { fillSome } from '../../replication/filling.ts';
+import { isAuthority } from '../../replication/replica.ts';
+import { type Pause, type PausedPart, replicasAmong, type SnapshotWish, type State } from '../../state.ts';
+
+/** How long writes may wait. A client notices a second, and hardly this. */
+export const PAUSE_MS = 200;
+
+/** Whether new writes must wait, whatever their partition. */
+export const isPaused = ({ pauses }: State): boolean => pauses.size > 0;
+
+export function onSnapshotWish(state: State, wish: SnapshotWish): void {
+  if (wish.kind === 'fill') fillSome(replicasAmong(state, wish.partitions), state.host);
+  else if (wish.kind === 'pause') begin(state, wish.name, wish.partitions);
+  else end(state, wish.name);
+}
+
+/** The effect `paused` says what becomes of it. */
+function begin(state: State, name: string, partitions: readonly Partition[]): void {
+  const { host, pauses } = state;
+  const [other] = pauses.values();
+  const parts = replicasAmong(state, partitions).map((replica) => ({
+    replica,
+    role: replica.role,
+    table: replica.table,
+  }));
+  const until = other?.until ?? after(host.now, PAUSE_MS);
+  pauses.set(name, { begunAt: host.now, until, parts, isHeld: false });
+}
+
+/** Lets writes go on, unless there is another pause. */
+function end(state: State, name: string): void {
+  if (!state.pauses.delete(name) || isPaused(state)) return;
+  for (const replica of state.parked.keys()) state.host.released.add(replica);
+}
+
+/** To be called in each step. */
+export function tendPauses(state: State): void {
+  for (const [name, pause] of state.pauses) {
+    const why = whyBroken(pause, state.host);
+    if (why !== undefined) end(state, name);
+    else if (pause.isHeld || !isSettled(state, pause)) continue;
+    pause.isHeld = true;
+    state.extra.push({ kind: 'paused', name, why });
+  }
+}
+
+/** Whether the pause was never broken, so that the tables' store still has what was there when it was first held. */
+export function isHeldNow({ host, pauses }: State, name: string, now: Instant): boolean {
+  const pause = pauses.get(name);
+  if (pause?.isHeld !== true || whyBroken(pause, { now, sleptAt: host.sleptAt }) !== undefined) return false;
+  return pause.parts.every(isStored) && isOwnerOf(pause.parts, now);
+}
+
+/** It was held, and the backup did not come in time. */
+export const TOO_SHORT = 'let its writes go on before all others had paused';
+
+function whyBroken(
+  { begunAt, until, parts, isHeld }: Pause,
+  { now, sleptAt }: Pick<State['host'], 'now' | 'sleptAt'>,
+): string | undefined {
+  if (now >= until) return isHeld ? TOO_SHORT : `could not pause its writes within ${PAUSE_MS} ms`;
+  if (sleptAt >= begunAt) return 'was suspended';
+  const lost = parts.find(({ replica, role, table }) => replica.role !== role || replica.table !== table);
+  return lost && `may not own partition ${lost.replica.partition} any more`;
+}
+
+/** Whether everything is stored. If not, it is filled when all is committed, because then one transaction is enough. */
+function isSettled({ host }: State, { parts }: Pause): boolean {
+  if (parts.some(({ replica: { committed, log } }) => committed < log.end.seq)) return false;
+  const lacking = parts.filter((part) => !isStored(part));
+  fillSome(
+    lacking.map(({ replica }) => replica),
+    host,
+  );
+  return lacking.length === 0 && isOwnerOf(parts, host.now);
+}
+
+const isOwnerOf = (parts: readonly PausedPart[], now: Instant): boolean =>
+  parts.every(({ replica }) => isAuthority(replica, now));
+
+const isStored = ({ replica: { log }, table }: PausedPart): boolean =>
+  !table.hasLeftovers && table.filled.seq >= log.end.seq;
+
+/** When the next pause is over. */
+export function pausesEndAt({ pauses }: State): Instant {
+  let first = FOREVER;
+  for (const { until } of pauses.values()) first = sooner(first, until);
+  return first;
+}

@@ -1,0 +1,34 @@
+/**
+ * How long whoever reads a backup should rest before the next page, so that clients notice little of it.
+ *
+ *     a page, 8 ms ─► are clients at work? ─► a rest of 96 ms ─► a page …
+ *                                     └─ no ─► the next page at once
+ *
+ * While a page is made, this slave does nothing else. The gateway and the reader, which often share its machine, need about as
+ * much time for it again.
+ */
+import { after, type Instant, NEVER } from '../../../common/time.ts';
+
+/** For each millisecond that a page has taken. */
+const REST_MS = 12;
+
+/** With fewer commands than this in a millisecond, rests would only make the backup longer. */
+const BUSY = 0.5;
+
+export class Rests {
+  #endsAt: Instant = NEVER;
+  /** When the last page was done, and how many commands clients had sent by then. */
+  #doneAt: Instant = NEVER;
+  #commands = 0;
+
+  made(from: Instant, to: Instant, commands: number): void {
+    const isBusy = commands - this.#commands > BUSY * (to - this.#doneAt);
+    this.#endsAt = isBusy ? after(to, REST_MS * (to - from)) : to;
+    this.#doneAt = to;
+    this.#commands = commands;
+  }
+
+  leftMs(now: Instant): number {
+    return Math.max(0, Math.ceil(this.#endsAt - now));
+  }
+}

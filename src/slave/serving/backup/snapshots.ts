@@ -1,0 +1,354 @@
+/**
+ * Snapshots of partitions that this slave owns, for a backup.
+ *
+ *     OPEN ─► others confirm the owner ─► what is committed now is filled ─► the store's snapshot ─► a page for each READ
+ *
+ *     PIAZZA SNAPSHOT OPEN partition backup [partition …]   the snapshot's name
+ *     PIAZZA SNAPSHOT READ partition name slot [key [element]]
+ *                                                           a page from this slot on, after this key, or from this element of
+ *                                                           it on; WAIT; or GONE. It is of one database, as `PIAZZA IN` says
+ *     PIAZZA SNAPSHOT REST partition name                   for how many milliseconds nothing should be read (`rests.ts`)
+ *     PIAZZA SNAPSHOT CLOSE partition name                  OK
+ *
+ * If all slaves are to be seen at one instant (`pause.ts`), these come between OPEN and the first READ:
+ *
+ *     PIAZZA SNAPSHOT FILL partition name                   FILLED: a pause would be short; WAIT; or GONE
+ *     PIAZZA SNAPSHOT HOLD partition name                   HELD: no write is answered from now on; or why not
+ *     PIAZZA SNAPSHOT TAKE partition name                   TAKEN: the pause was held until now, and is over; or why not
+ *
+ * The partition comes first, since the gateway sends the command to its owner. Answers on a link come in order, so none but
+ * that of HOLD waits for the disk: the reader is told to ask again (WAIT). It opens a new snapshot for what is GONE: partitions
+ * that this slave does not own, or everything once the snapshot has ended.
+ *
+ * What was acknowledged before OPEN came is in the snapshot. When the owner is confirmed, it is in its log. Then the snapshot
+ * waits until the table is filled up to the end of that log. Whoever owns the partition later, that remains true, as long as
+ * the table is not wiped.
+ *
+ * A snapshot keeps the store from reusing space, so there are few of them, and each ends when its reader is silent or the disk is nearly full.
+ */
+import { countOf } from '../../../redis/types/count.ts';
+import { textOf, wrongArity } from '../../../redis/commands/errors.ts';
+import { type Time, timeOf } from '../../../redis/keyspace/draft.ts';
+import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
+import { partitionIn, slotIn } from '../../../redis/commands/parse/place-words.ts';
+import { isWord } from '../../../redis/commands/parse/word.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { key, type Partition } from '../../../common/ids.ts';
+import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
+import type { StoreSnapshot } from '../../../common/store/ordered-store.ts';
+import { after, type Instant, type Stamp } from '../../../common/time.ts';
+import { isAuthority, isOpen, type Replica } from '../../replication/replica.ts';
+import type { SnapshotWish, State } from '../../state.ts';
+import type { Table } from '../../storage/tables.ts';
+import { isOwnerNow } from '../authority.ts';
+import { ownersTime } from '../committed-reads.ts';
+import type { Answering } from '../../../redis/session/local-slave.ts';
+import { isHeldNow, TOO_SHORT } from './pause.ts';
+import { Rests } from './rests.ts';
+import { badPlace, type StoredPart, type StoredPlace, storedPageOf } from '../scan.ts';
+
+const SNAPSHOTS_MAX = 2;
+/** Nothing can take the place of one in the middle of a partition, so there must be time to read the largest one slowly. */
+const LIFE_MS = 48 * 3_600_000;
+/** A reader that has left does not always say so. */
+const UNREAD_MS = 60_000;
+
+const BACKUP = /^[0-9a-f]{16}$/;
+
+const badBackup = new Failure('ERR a backup is named by 16 hex digits');
+const tooMany = new Failure(
+  'ERR other backups are being made: wait until they are done. One that was broken off counts for a minute',
+);
+const nearlyFull = new Failure('ERR a slave has too little free disk space for a backup');
+
+/** A HOLD or a TAKE has failed. What follows says why, and begins with the name of this slave. */
+const NO = 'NO';
+
+/** Not yet: ask again. */
+const WAIT = new Simple('WAIT');
+const GONE = new Simple('GONE');
+const FILLED = new Simple('FILLED');
+const HELD = new Simple('HELD');
+const TAKEN = new Simple('TAKEN');
+
+export interface SnapshotHost {
+  readonly state: State;
+  now(): Instant;
+  wall(): Stamp;
+  isAwake(): boolean;
+  /** Hands a wish to the machine. */
+  wish(wish: SnapshotWish): void;
+  /** Makes the machine renew its leases. */
+  tellUse(now: Instant): void;
+  /** Runs `then` when others have confirmed the partitions of which this slave is not sure. `since`: when it was asked. */
+  whenSure(then: (since: Instant) => void): void;
+  /** How many commands have come since the start. */
+  commandCount(): number;
+}
+
+/** A partition in a snapshot. */
+interface Part {
+  readonly replica: Replica;
+  /** In which this slave owned it. */
+  readonly role: Replica['role'];
+  readonly table: Table;
+  /** The end of its log when this slave was known to own it, and the time. */
+  readonly seq: number;
+  readonly time: Time;
+}
+
+type Link = Pick<Answering, 'database' | 'reply' | 'defer'>;
+
+interface Snapshot {
+  readonly name: string;
+  readonly backup: string;
+  readonly link: object;
+  /** How many partitions it is to have. */
+  readonly size: number;
+  readonly openedAt: Instant;
+  usedAt: Instant;
+  /** Undefined until the owners are confirmed. */
+  parts: Map<Partition, Part> | undefined;
+  /** Undefined until everything is filled. */
+  store: StoreSnapshot | undefined;
+  /** The answer to HOLD, while it is owed. */
+  held: ReturnType<Link['defer']> | undefined;
+  /** Why its pause is broken. */
+  why: string | undefined;
+  isExact: boolean;
+}
+
+export class Snapshots {
+  readonly #host: SnapshotHost;
+  readonly #open = new Map<string, Snapshot>();
+  #count = 0;
+  readonly #rests = new Rests();
+  /** How many commands were for a snapshot. */
+  #taken = 0;
+
+  constructor(host: SnapshotHost) {
+    this.#host = host;
+  }
+
+  get #partitions(): number | undefined {
+    return this.#host.state.view?.settings.partitions;
+  }
+
+  /** Answers `PIAZZA SNAPSHOT …`. The snapshot ends with its link. */
+  take(link: Link, words: readonly Buffer[]): void {
+    const from = this.#host.now();
+    const reply = this.#answer(link, words);
+    if (reply !== 'later') link.reply(reply);
+    this.#taken += 1;
+    if (Array.isArray(reply))
+      this.#rests.made(from, this.#host.now(), this.#host.commandCount() - this.#taken);
+  }
+
+  #answer(link: Link, [word = EMPTY, index, name, ...rest]: readonly Buffer[]): Reply | 'later' {
+    if (name === undefined) return wrongArity('piazza|snapshot');
+    const partition = partitionIn(index, this.#partitions);
+    if (partition instanceof Failure) return partition;
+    if (isWord(word, 'open')) return this.#begin(link, partition, textOf(name), rest);
+    if (isWord(word, 'read')) return this.#read({ partition, database: link.database }, textOf(name), rest);
+    if (isWord(word, 'rest')) return this.#rest(textOf(name));
+    if (isWord(word, 'fill')) return this.#fill(textOf(name));
+    if (isWord(word, 'hold')) return this.#hold(link, textOf(name));
+    if (isWord(word, 'take')) return this.#takeHeld(textOf(name));
+    if (!isWord(word, 'close')) return wrongArity('piazza|snapshot');
+    this.#end(textOf(name));
+    return OK;
+  }
+
+  closed(link: object): void {
+    for (const { name, link: its } of this.#open.values()) if (its === link) this.#end(name);
+  }
+
+  /** Ends what has lasted too long. To be called from time to time. */
+  review(): void {
+    if (this.#open.size === 0) return;
+    const now = this.#host.now();
+    const { isLowOnSpace } = this.#host.state.host;
+    for (const { name, openedAt, usedAt } of this.#open.values()) {
+      const isOver = now >= after(openedAt, LIFE_MS);
+      if (isLowOnSpace || isOver || now >= after(usedAt, UNREAD_MS)) this.#end(name);
+    }
+  }
+
+  /** This pause is held, or is broken: `why`. */
+  paused(name: string, why: string | undefined): void {
+    const snapshot = this.#open.get(name);
+    if (snapshot === undefined) return;
+    snapshot.why = why;
+    snapshot.held?.answer(why === undefined ? HELD : this.#no(why));
+    snapshot.held = undefined;
+  }
+
+  #no(why: string): Simple {
+    return new Simple(`${NO} ${this.#host.state.host.self.slave} ${why}`);
+  }
+
+  /** It also shows that the reader is still there, while that waits for its output. */
+  #rest(name: string): Reply {
+    const now = this.#host.now();
+    const snapshot = this.#open.get(name);
+    if (snapshot !== undefined) snapshot.usedAt = now;
+    return this.#rests.leftMs(now);
+  }
+
+  #fill(name: string): Reply {
+    const snapshot = this.#open.get(name);
+    if (snapshot === undefined) return GONE;
+    const { parts, size } = snapshot;
+    const now = this.#host.now();
+    snapshot.usedAt = now;
+    if (parts === undefined) return WAIT;
+    const isReady = this.#fillUp(parts);
+    const replicas = Array.from(parts.values(), ({ replica }) => replica);
+    // What was handed over since then could still be read here, but not held.
+    if (parts.size < size || !replicas.every(isOpen)) return GONE;
+    // The pause is of use only with leases, so they are renewed before it begins.
+    this.#host.tellUse(now);
+    return isReady && replicas.every((replica) => isAuthority(replica, now)) ? FILLED : WAIT;
+  }
+
+  /** The answer comes within the time of a pause. */
+  #hold(link: Link, name: string): Reply | 'later' {
+    const snapshot = this.#open.get(name);
+    if (snapshot?.parts === undefined || snapshot.held !== undefined || snapshot.isExact) return GONE;
+    snapshot.held = link.defer();
+    this.#host.wish({ kind: 'pause', name, partitions: [...snapshot.parts.keys()] });
+    return 'later';
+  }
+
+  /** If the answer is lost, it may be asked for again. */
+  #takeHeld(name: string): Reply {
+    const snapshot = this.#open.get(name);
+    if (snapshot?.parts === undefined) return GONE;
+    if (snapshot.isExact) return TAKEN;
+    const now = this.#host.now();
+    const isHeld = isHeldNow(this.#host.state, name, now) && this.#host.isAwake();
+    if (isHeld) {
+      snapshot.store = this.#host.state.host.tables.snapshot();
+      snapshot.isExact = true;
+      snapshot.usedAt = now;
+    }
+    this.#host.wish({ kind: 'resume', name });
+    return isHeld ? TAKEN : this.#no(snapshot.why ?? TOO_SHORT);
+  }
+
+  /** A backup has one snapshot here. If OPEN comes again, because its answer was lost, the first one ends. */
+  #begin(link: object, first: Partition, backup: string, others: readonly Buffer[]): Reply {
+    const { state } = this.#host;
+    if (!BACKUP.test(backup)) return badBackup;
+    const partitions = [first];
+    for (const index of others) {
+      const partition = partitionIn(index, this.#partitions);
+      if (partition instanceof Failure) return partition;
+      partitions.push(partition);
+    }
+    for (const one of this.#open.values()) if (one.backup === backup) this.#end(one.name);
+    if (state.host.isLowOnSpace) return nearlyFull;
+    if (this.#open.size >= SNAPSHOTS_MAX) this.#endHandedOver();
+    if (this.#open.size >= SNAPSHOTS_MAX) return tooMany;
+    this.#count += 1;
+    const now = this.#host.now();
+    const name = `${state.config.nonce}-${this.#count}`;
+    const times = { openedAt: now, usedAt: now };
+    const snapshot: Snapshot = {
+      ...{ name, backup, link, size: partitions.length, parts: undefined, store: undefined, ...times },
+      ...{ held: undefined, why: undefined, isExact: false },
+    };
+    this.#open.set(name, snapshot);
+    this.#host.whenSure((since) => {
+      snapshot.parts = this.#ownedAmong(partitions, since);
+    });
+    return Buffer.from(name);
+  }
+
+  /** Words go to the owner of a partition. So if all of them have a new configuration, CLOSE may have gone elsewhere. */
+  #endHandedOver(): void {
+    const { replicas } = this.#host.state;
+    for (const { name, parts } of this.#open.values()) {
+      const isKept = ([partition, { replica, role }]: [Partition, Part]): boolean =>
+        replicas[partition] === replica && replica.role === role;
+      if (parts !== undefined && ![...parts].some(isKept)) this.#end(name);
+    }
+  }
+
+  #ownedAmong(partitions: readonly Partition[], since: Instant): Map<Partition, Part> {
+    const [now, wall] = [this.#host.now(), this.#host.wall()];
+    const parts = new Map<Partition, Part>();
+    for (const partition of partitions) {
+      const replica = this.#host.state.replicas[partition];
+      if (replica === undefined || !isOwnerNow(replica, now, since)) continue;
+      const time = timeOf(ownersTime(replica, { now, wall }), wall);
+      parts.set(partition, {
+        replica,
+        role: replica.role,
+        table: replica.table,
+        seq: replica.log.end.seq,
+        time,
+      });
+    }
+    // After a sleep, leases may have run out that hold by the clock (P5).
+    return this.#host.isAwake() ? parts : new Map<Partition, Part>();
+  }
+
+  #read(place: Pick<StoredPart, 'partition' | 'database'>, name: string, rest: readonly Buffer[]): Reply {
+    const { partition } = place;
+    const from = placeIn(rest, partition, this.#partitions);
+    if (from === undefined) return badPlace;
+    const snapshot = this.#open.get(name);
+    if (snapshot === undefined) return GONE;
+    snapshot.usedAt = this.#host.now();
+    if (snapshot.parts === undefined) return WAIT;
+    if (snapshot.store === undefined && this.#fillUp(snapshot.parts))
+      snapshot.store = this.#host.state.host.tables.snapshot();
+    const part = snapshot.parts.get(partition);
+    if (part === undefined) return GONE;
+    const { store } = snapshot;
+    return store === undefined ? WAIT : storedPageOf({ store, time: part.time, ...place }, from);
+  }
+
+  /** Whether everything is filled. If not, that begins now. Partitions that were wiped are dropped. */
+  #fillUp(parts: Map<Partition, Part>): boolean {
+    const lacking: Partition[] = [];
+    for (const [partition, part] of parts) {
+      if (isVoid(part)) parts.delete(partition);
+      else if (!isFilled(part)) lacking.push(partition);
+    }
+    if (lacking.length > 0) this.#host.wish({ kind: 'fill', partitions: lacking });
+    return lacking.length === 0;
+  }
+
+  #end(name: string): void {
+    const snapshot = this.#open.get(name);
+    if (snapshot === undefined) return;
+    this.#open.delete(name);
+    snapshot.store?.close();
+    snapshot.held?.answer(GONE);
+    const isPaused = snapshot.held !== undefined || this.#host.state.pauses.has(name);
+    if (isPaused) this.#host.wish({ kind: 'resume', name });
+  }
+}
+
+/** `slot [key [element]]` */
+function placeIn(
+  [slotWord, after, elementWord]: readonly Buffer[],
+  partition: Partition,
+  partitions: number | undefined,
+): StoredPlace | undefined {
+  const slot = slotIn(slotWord, partition, partitions);
+  const element = elementWord === undefined ? 0 : countOf(elementWord, 0);
+  if (slot === undefined || element === undefined || (after?.length ?? 0) > KEY_BYTES_MAX) return undefined;
+  return { slot, after: after && key(after), element };
+}
+
+const isFilled = ({ table, seq }: Part): boolean => !table.hasLeftovers && table.filled.seq >= seq;
+
+/** Its table was wiped, or another owner decides what becomes of the end of its log. */
+function isVoid(part: Part): boolean {
+  const { replica, table, seq } = part;
+  const isElsewhere = replica.role.kind !== 'owner' || replica.log.end.seq < seq;
+  return replica.table !== table || (isElsewhere && !isFilled(part));
+}

@@ -1,0 +1,29 @@
+/** FUNCTION LOAD, DELETE, FLUSH and RESTORE at a slave: the coordination server does them (L9). */
+import { Failure } from '../../../common/reply.ts';
+import type { LibrariesChange } from '../../../redis/scripting/libraries.ts';
+import { clientNameOf } from '../../../redis/session/client/client-line.ts';
+import type { DeskConnection } from '../../../redis/session/front-desk.ts';
+import { librariesOrderIn } from '../../../redis/session/functions.ts';
+
+/** `then` is called when it is done, with the reason if it is refused. */
+export type ChangeLibraries = (
+  change: LibrariesChange,
+  by: string,
+  then: (refusal: string | undefined) => void,
+) => void;
+
+/** The client's later commands wait until the change is in force at every server. */
+export function passOnLibrariesChange(
+  connection: DeskConnection,
+  args: readonly Buffer[],
+  change: ChangeLibraries,
+): void {
+  const order = librariesOrderIn(args);
+  if (order instanceof Failure) return connection.reply(order);
+  const ticket = connection.defer();
+  connection.holdBack();
+  change(order.change, clientNameOf(connection), (refusal) => {
+    ticket.answer(refusal === undefined ? order.reply : new Failure(`ERR ${refusal}`));
+    connection.letGo();
+  });
+}

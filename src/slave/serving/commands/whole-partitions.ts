@@ -1,0 +1,85 @@
+/** What gateways ask of whole partitions: `PIAZZA SCANPART`, `KEYSPART` and `DATABASES` (`slave-commands.ts`). */
+import { textOf, wrongArity } from '../../../redis/commands/errors.ts';
+import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
+import { partitionIn, slotIn } from '../../../redis/commands/parse/place-words.ts';
+import { isWord } from '../../../redis/commands/parse/word.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { key, type Partition } from '../../../common/ids.ts';
+import { Failure } from '../../../common/reply.ts';
+import { slotsOf } from '../../../common/slot.ts';
+import type { State } from '../../state.ts';
+import type { Look, Place } from '../request.ts';
+import { badPlace, databasesIn, type KeysPage, keysPageOf, pageOf } from '../scan.ts';
+
+interface Asked {
+  readonly name: string;
+  /** What follows the name. */
+  readonly args: readonly Buffer[];
+  readonly database: number;
+}
+
+/** Where to look, and at what. Undefined: it is none of these questions. */
+export function lookOf(state: State, asked: Asked): (Place & { readonly look: Look }) | Failure | undefined {
+  const ask = questions.get(asked.name);
+  if (ask === undefined) return undefined;
+  const partitions = state.view?.settings.partitions;
+  const partition = partitionIn(asked.args[0], partitions);
+  if (partition instanceof Failure) return partition;
+  const look = ask(state, partition, asked);
+  if (look instanceof Failure) return look;
+  return { partition, slot: slotsOf(partition, partitions ?? 1).first, look };
+}
+
+type Question = (state: State, partition: Partition, asked: Asked) => Look | Failure;
+
+/** `PIAZZA DATABASES partition [COUNTS]`: gateways of the version before do not understand counts. */
+const databases: Question = (state, partition, { args }) => {
+  const hasCounts = args[1] !== undefined && isWord(args[1], 'counts');
+  return () => databasesIn(state, partition, hasCounts);
+};
+
+/** `PIAZZA SCANPART partition after count` */
+const scanPart: Question = (state, partition, { args, database }) => {
+  if (args.length !== 3) return wrongArity('piazza|scanpart');
+  const count = countOf(args[2]);
+  if (count === undefined) return badCount;
+  const page = { partition, database, after: textOf(args[1]), count };
+  return (at) => pageOf(state, page, at);
+};
+
+/** `PIAZZA KEYSPART partition slot count pattern [TYPE type | EXPIRED YES] [key after which to begin]` */
+const keysPart: Question = (state, partition, { args, database }) => {
+  if (args.length < 4 || args.length > 7) return wrongArity('piazza|keyspart');
+  const [, slotWord, countText, match = EMPTY, ...more] = args;
+  const { type, hasExpired, after } = optionsIn(more);
+  const count = countOf(countText);
+  if (count === undefined) return badCount;
+  const slot = slotIn(slotWord, partition, state.view?.settings.partitions);
+  if (slot === undefined || (after !== undefined && after.length > KEY_BYTES_MAX)) return badPlace;
+  const place = { slot, after: after && key(after) };
+  const page = { partition, database, place, count, match: match.toString('latin1'), type, hasExpired };
+  return (at) => keysPageOf(state, page, at);
+};
+
+function optionsIn(
+  words: readonly Buffer[],
+): Pick<KeysPage, 'type' | 'hasExpired'> & { after: Buffer | undefined } {
+  const [first = EMPTY, value, after] = words;
+  if (value === undefined) return { type: undefined, hasExpired: false, after: words[0] };
+  const hasExpired = isWord(first, 'expired');
+  return { type: hasExpired ? undefined : textOf(value), hasExpired, after };
+}
+
+const questions: ReadonlyMap<string, Question> = new Map([
+  ['databases', databases],
+  ['scanpart', scanPart],
+  ['keyspart', keysPart],
+]);
+
+const badCount = new Failure('ERR count must be a whole number above 0');
+
+function countOf(bytes: Buffer | undefined): number | undefined {
+  const text = textOf(bytes);
+  const count = /^\d{1,9}$/.test(text) ? Number(text) : 0;
+  return count > 0 ? count : undefined;
+}

@@ -1,0 +1,223 @@
+/**
+ * Plain reads: GET, MGET, EXISTS and PING, answered from the bytes in which they came.
+ *
+ *     *2 $3 GET $n key ─► may we? ─► answer cache ─► output ─► next command … ─► may we still? ─► sent, or taken back
+ *
+ * It stops at the first command that is not plain: another one, one that has not arrived in full, one on an expired key
+ * or a large value, or one that this slave may not answer right now. `data-commands.ts` takes that one and all after
+ * it. The caller makes sure that nothing else matters for this connection (`SlaveCommands.answerInPlace`).
+ *
+ * Invariant: an answer is the one that `data-commands.ts` would give.
+ */
+import { isPast, NEVER } from '../../../redis/keyspace/draft.ts';
+import { SHORT_KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
+import { commands } from '../../../redis/commands/registry.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import type { Key, Slot } from '../../../common/ids.ts';
+import type { Input, Output } from '../../../common/wire/in-place.ts';
+import { type CommandFigures, placeOf } from '../../../redis/session/info/command-figures.ts';
+import { putBytes } from '../../../common/util/short-copy.ts';
+import { partitionOf, slotOf } from '../../../common/slot.ts';
+import { FOREVER, type Instant, instant } from '../../../common/time.ts';
+import { isAuthority, type Replica } from '../../replication/replica.ts';
+import type { State } from '../../state.ts';
+import { ANSWER_BYTES_MAX, NONE } from '../../storage/answer-cache.ts';
+import { lookup } from '../../storage/tables.ts';
+import type { DataHost } from '../data-commands.ts';
+import { ownersTime } from '../committed-reads.ts';
+import { WordsInPlace } from './words-in-place.ts';
+
+/** Room for the head of a list, or for an answer without a value. */
+const SHORT_BYTES = 16;
+
+const ascii = (text: string): Buffer => Buffer.from(text, 'latin1');
+
+const GET = ascii('get');
+const MGET = ascii('mget');
+const EXISTS = ascii('exists');
+const PING = ascii('ping');
+
+/** Where they are in the registry, and among the figures. */
+const AT = { get: placeOf([GET]), mget: placeOf([MGET]), exists: placeOf([EXISTS]), ping: placeOf([PING]) };
+
+const PONG = ascii('+PONG\r\n');
+const YES = ascii(':1\r\n');
+const NO = ascii(':0\r\n');
+const NULL2 = ascii('$-1\r\n');
+const NULL3 = ascii('_\r\n');
+
+export class PlainReads {
+  readonly #host: DataHost;
+  readonly #state: State;
+  /** What is taken back is counted twice. That happens only when a lease has just run out. */
+  readonly #figures: CommandFigures;
+  /** Which command was answered last, and which is being answered. */
+  #last = AT.get;
+  #current = AT.get;
+  #output: Buffer = EMPTY;
+  /** Where the next answer is written. */
+  #at = 0;
+  #nothing = NULL2;
+  readonly #words = new WordsInPlace();
+  /** The slot of the current command's keys. */
+  #slot: Slot | undefined;
+  #partitions = 1;
+  #now: Instant = instant(0);
+  /** Until when this slave may answer for all partitions that it has read. */
+  #until: Instant = FOREVER;
+
+  constructor(host: DataHost, figures: CommandFigures) {
+    this.#host = host;
+    this.#figures = figures;
+    this.#state = host.state;
+  }
+
+  /** The name of the last command that was answered. */
+  get lastCommand(): string {
+    return commands[this.#last]?.name ?? '';
+  }
+
+  /** Answers commands until one is not plain. Returns how many it has answered. */
+  answer(input: Input, output: Output, protocol: 2 | 3): number {
+    const { view, host } = this.#state;
+    // Elsewhere a read may have to ask other members first.
+    if (view === undefined || host.protocol.strongReads !== undefined) return 0;
+    this.#partitions = view.settings.partitions;
+    this.#nothing = protocol === 3 ? NULL3 : NULL2;
+    this.#words.open(input);
+    this.#output = output.buffer;
+    this.#at = output.at;
+    this.#now = this.#host.now();
+    this.#until = FOREVER;
+    let count = 0;
+    let end = input.at;
+    for (let next = this.#command(end); next > 0; next = this.#command(end)) {
+      end = next;
+      count += 1;
+    }
+    // No step of the machine can run in the meantime, so nothing but time has passed. Only now is it known that the
+    // leases held while all of this was read (P4, P5).
+    if (count === 0) return 0;
+    const now = this.#host.now();
+    if (now >= this.#until || !this.#host.isAwake()) return 0;
+    // Commands that come together are usually of one kind.
+    this.#figures.addTime(this.#last, now - this.#now);
+    input.at = end;
+    output.at = this.#at;
+    return count;
+  }
+
+  /** Answers the command at this offset, and returns where it ends. 0: it is not plain, and there is no answer. */
+  #command(at: number): number {
+    const start = this.#at;
+    const figures = this.#figures;
+    const { hits, misses } = figures;
+    const words = this.#words;
+    const count = words.count(at);
+    const keys = count === 0 ? 0 : words.word(words.from);
+    this.#slot = undefined;
+    const next = keys === 0 ? 0 : this.#run(count, keys);
+    if (next > 0) figures.addCall((this.#last = this.#current));
+    else {
+      this.#at = start;
+      figures.hits = hits;
+      figures.misses = misses;
+    }
+    return next;
+  }
+
+  #run(count: number, keys: number): number {
+    const words = this.#words;
+    if (count === 2 && words.is(GET)) {
+      this.#current = AT.get;
+      return this.#value(keys);
+    }
+    if (count > 1 && words.is(MGET)) return this.#values(keys, count - 1);
+    if (count === 1 && words.is(PING)) return this.#pong(keys);
+    return count === 2 && words.is(EXISTS) ? this.#exists(keys) : 0;
+  }
+
+  #pong(next: number): number {
+    this.#current = AT.ping;
+    return this.#put(PONG, next);
+  }
+
+  #exists(at: number): number {
+    this.#current = AT.exists;
+    const next = this.#words.word(at);
+    const entry = next === 0 ? NONE : this.#find();
+    return entry === NONE ? 0 : this.#put(this.#hasFound(entry) ? YES : NO, next);
+  }
+
+  #values(first: number, count: number): number {
+    this.#current = AT.mget;
+    let next = this.#put(ascii(`*${count}\r\n`), first);
+    for (let index = 0; index < count && next > 0; index += 1) next = this.#value(next);
+    return next;
+  }
+
+  /** Answers with the value of the key at this offset. */
+  #value(at: number): number {
+    const next = this.#words.word(at);
+    if (next === 0) return 0;
+    const entry = this.#find();
+    if (entry === NONE) return 0;
+    if (!this.#hasFound(entry)) return this.#put(this.#nothing, next);
+    if (this.#output.length - this.#at < ANSWER_BYTES_MAX) return 0;
+    this.#at = this.#state.host.cache.copyAnswer(entry, this.#output, this.#at);
+    return next;
+  }
+
+  /** Whether the entry says that the key is there. It is counted. */
+  #hasFound(entry: number): boolean {
+    const isFound = !this.#state.host.cache.isAbsent(entry);
+    if (isFound) this.#figures.hits += 1;
+    else this.#figures.misses += 1;
+    return isFound;
+  }
+
+  /** The cache's entry for the key that was read last. NONE: this read is not plain. */
+  #find(): number {
+    const { bytes, from, to } = this.#words;
+    if (to - from > SHORT_KEY_BYTES_MAX) return NONE;
+    const { cache } = this.#state.host;
+    const entry = cache.find(bytes, from, to);
+    if (entry === NONE) return this.#load(from, to);
+    const replica = this.#replicaFor(cache.slotOf(entry));
+    if (replica === undefined) return NONE;
+    if (!cache.isOf(entry, replica.table)) return this.#load(from, to);
+    return this.#checked(entry, replica);
+  }
+
+  #checked(entry: number, replica: Replica): number {
+    const expiresAt = this.#state.host.cache.expiryOf(entry);
+    if (expiresAt === NEVER) return entry;
+    const time = ownersTime(replica, { now: this.#now, wall: this.#host.wall() });
+    return isPast(expiresAt, time) ? NONE : entry;
+  }
+
+  #load(from: number, to: number): number {
+    const { cache, tables } = this.#state.host;
+    const name = this.#words.bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
+    const replica = this.#replicaFor(slotOf(name));
+    if (replica === undefined) return NONE;
+    const entry = cache.keep(replica.table, name, lookup(tables, replica.table, name));
+    return entry === NONE ? NONE : this.#checked(entry, replica);
+  }
+
+  /** The replica that answers for the slot. Undefined: this slave may not, or an earlier key has another slot. */
+  #replicaFor(slot: Slot): Replica | undefined {
+    this.#slot ??= slot;
+    const replica = this.#state.replicas[partitionOf(slot, this.#partitions)];
+    if (replica === undefined || slot !== this.#slot || !isAuthority(replica, this.#now)) return undefined;
+    if (replica.authorityUntil < this.#until) this.#until = replica.authorityUntil;
+    return replica;
+  }
+
+  /** Writes a short answer. Returns `next`, or 0 if there is no room. */
+  #put(answer: Buffer, next: number): number {
+    if (this.#output.length - this.#at < SHORT_BYTES) return 0;
+    this.#at = putBytes(this.#output, this.#at, answer);
+    return next;
+  }
+}

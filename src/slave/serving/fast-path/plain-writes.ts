@@ -1,0 +1,62 @@
+/**
+ * Plain writes: `SET key value`, taken from the bytes in which it came.
+ *
+ *     *3 $3 SET $n key $n value ─► what is wanted ─► `data-commands.ts`
+ *
+ * This saves the way through the parser and the front desk, and nothing else: from there on it is a write like any
+ * other. Whatever is not plain is left to them: another command, options, or one that has not arrived in full. The
+ * caller makes sure that nothing else matters for this connection (`SlaveCommands.takeInPlace`).
+ */
+import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
+import { set } from '../../../redis/types/string/values.ts';
+import { key } from '../../../common/ids.ts';
+import { copyOfPart } from '../../../common/util/short-copy.ts';
+import { partitionOf, slotOf } from '../../../common/slot.ts';
+import type { Input } from '../../../common/wire/in-place.ts';
+import type { State } from '../../state.ts';
+import type { Wanted } from '../request.ts';
+import { WordsInPlace } from './words-in-place.ts';
+
+const SET = Buffer.from('set');
+
+/** How the slow log shows it. */
+const SHOWN = Buffer.from('SET');
+
+const run = { kind: 'write', write: set } as const;
+
+/** The words of a plain SET. */
+const WORDS = 3;
+
+export class PlainWrites {
+  readonly #state: State;
+  readonly #words = new WordsInPlace();
+
+  constructor(state: State) {
+    this.#state = state;
+  }
+
+  /** Reads the next command, if it is plain. */
+  next(input: Input): Wanted | undefined {
+    const { view } = this.#state;
+    const words = this.#words;
+    words.open(input);
+    if (words.count(input.at) !== WORDS || view === undefined) return undefined;
+    const keyAt = words.word(words.from);
+    if (keyAt === 0 || !words.is(SET)) return undefined;
+    const valueAt = words.word(keyAt);
+    const { from, to } = words;
+    const next = valueAt === 0 || to - from > KEY_BYTES_MAX ? 0 : words.word(valueAt);
+    if (next === 0) return undefined;
+    input.at = next;
+    const { bytes } = words;
+    const value = copyOfPart(bytes, words.from, words.to);
+    return wantedBy([SHOWN, copyOfPart(bytes, from, to), value], view.settings.partitions);
+  }
+}
+
+function wantedBy(args: readonly [Buffer, Buffer, Buffer], partitions: number): Wanted {
+  const [, keyBytes] = args;
+  const name = key(keyBytes);
+  const slot = slotOf(name);
+  return { partition: partitionOf(slot, partitions), slot, keys: [name], args, run, grows: true };
+}

@@ -1,0 +1,82 @@
+/**
+ * Reads the words of a command where they lie, without making anything of them.
+ *
+ *     *2 ⏎ $3 ⏎ GET ⏎ $5 ⏎ color ⏎
+ *     count     word       word
+ *
+ * It knows only what is usual. Whatever is not, such as a long number, is left to the parser (`redis/protocol`).
+ */
+import { EMPTY } from '../../../common/util/empty.ts';
+import type { Input } from '../../../common/wire/in-place.ts';
+
+const STAR = 0x2a;
+const DOLLAR = 0x24;
+const CR = 0x0d;
+const LF = 0x0a;
+const ZERO = 0x30;
+
+/** Longer numbers are left to the parser. */
+const DIGITS_MAX = 4;
+
+export class WordsInPlace {
+  bytes: Buffer = EMPTY;
+  /** Where the word that was read last begins and ends, without its line end. */
+  from = 0;
+  to = 0;
+  #end = 0;
+  /** The number that was read last. */
+  #number = 0;
+
+  open({ bytes, end }: Input): void {
+    this.bytes = bytes;
+    this.#end = end;
+  }
+
+  /** How many words the command at this offset has. `from` is then where the first one is. 0: there is something else. */
+  count(at: number): number {
+    this.from = this.#header(at, STAR);
+    return this.from === 0 ? 0 : this.#number;
+  }
+
+  /** Reads the word at this offset, and returns the offset after it. 0: there is something else, or less than a word. */
+  word(at: number): number {
+    const { bytes } = this;
+    const from = this.#header(at, DOLLAR);
+    const to = from + this.#number;
+    if (from === 0 || to + 2 > this.#end || bytes[to] !== CR || bytes[to + 1] !== LF) return 0;
+    this.from = from;
+    this.to = to;
+    return to + 2;
+  }
+
+  /** Whether the word that was read last is this name, in upper or lower case. */
+  is(name: Buffer): boolean {
+    const { bytes, from } = this;
+    if (this.to - from !== name.length) return false;
+    for (let index = 0; index < name.length; index += 1)
+      if (((bytes[from + index] as number) | 0x20) !== name[index]) return false; // In bounds.
+    return true;
+  }
+
+  /**
+   * Reads a sign, a number from 1 to 9,999 and a line end, and returns the offset after them. 0: there is something
+   * else.
+   */
+  #header(at: number, sign: number): number {
+    const { bytes } = this;
+    if (bytes[at] !== sign || bytes[at + 1] === ZERO) return 0;
+    let next = at + 1;
+    let value = 0;
+    for (let digit = digitAt(bytes, next); digit >= 0 && digit <= 9 && next - at <= DIGITS_MAX;) {
+      value = value * 10 + digit;
+      next += 1;
+      digit = digitAt(bytes, next);
+    }
+    if (value === 0 || bytes[next] !== CR || bytes[next + 1] !== LF) return 0;
+    this.#number = value;
+    return next + 2;
+  }
+}
+
+/** Past the end of the bytes, this is not a number, and no comparison with it is true. */
+const digitAt = (bytes: Buffer, at: number): number => (bytes[at] as number) - ZERO;

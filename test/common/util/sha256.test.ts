@@ -1,0 +1,17 @@
+/** Our SHA-256 beside that of Node. */
+import { createHash } from 'node:crypto';
+
+import { expect } from 'chai';
+
+import { sha256 } from '../../../src/common/util/sha256.ts';
+
+describe('SHA-256', () => {
+  it('is that of Node, at every length around the ends of blocks, and for the longest key', () => {
+    for (const length of [...Array.from({ length: 200 }, (_, index) => index), 65_536]) {
+      const bytes = Buffer.from(Array.from({ length }, (_, index) => (index * 151 + length) % 256));
+      expect(sha256(bytes).toString('hex'), `${length}`).to.equal(
+        createHash('sha256').update(bytes).digest('hex'),
+      );
+    }
+  });
+});

@@ -1,0 +1,109 @@
+import { expect } from 'chai';
+
+import { CENSUS } from '../../../src/gateway/scatter-gather/census.ts';
+import type { Routed } from '../../../src/gateway/route.ts';
+import { calmWorld, viewOf, type World } from '../../support/gateway-world.ts';
+
+const REFUSAL = '-CLUSTERDOWN changing hands';
+const OWNERS = ['s1', 's2', 's1', 's2'];
+
+const dbsize = (request: number, database = 0): Routed => ({
+  ...{ kind: 'census', request, bytes: CENSUS, database },
+});
+
+/** What a partition says: so many keys in database 0, and twice as many in database 1. */
+const counts = (keys: number): string => `*2\r\n*2\r\n:0\r\n:${keys}\r\n*2\r\n:1\r\n:${2 * keys}`;
+
+describe('the census (DBSIZE)', () => {
+  let world: World;
+
+  beforeEach(() => {
+    world = calmWorld();
+  });
+
+  const sent = (): readonly (readonly string[])[] => [world.sentTo('s1'), world.sentTo('s2')];
+
+  it('asks every owner once and adds up', () => {
+    world.commands(1, dbsize(10));
+    expect(sent()).to.deep.equal([['DBSIZE'], ['DBSIZE']]);
+    world.replies('s1', ':40');
+    world.replies('s2', ':2');
+    expect(world.answers.get(10)).to.equal('42');
+  });
+
+  it('is an error while a partition is lost', () => {
+    world.view(viewOf(OWNERS), 3);
+    world.commands(1, dbsize(10));
+    expect(world.answers.get(10)).to.match(/^-CLUSTERDOWN .*partition 3 is lost/);
+  });
+
+  it('asks for each partition when an owner has refused, and waits for those that change hands', () => {
+    world.commands(1, dbsize(10), dbsize(11, 1));
+    world.replies('s1', REFUSAL, REFUSAL);
+    world.replies('s2', ':2', ':4');
+    expect(sent()[1]).to.deep.equal([
+      ...['DBSIZE', 'DBSIZE'],
+      ...[
+        'PIAZZA DATABASES 1 COUNTS',
+        'PIAZZA DATABASES 3 COUNTS',
+        'PIAZZA DATABASES 1 COUNTS',
+        'PIAZZA DATABASES 3 COUNTS',
+      ],
+    ]);
+    world.replies('s2', counts(1), counts(1), counts(1), counts(1));
+    world.replies('s1', counts(30), REFUSAL, counts(30), REFUSAL);
+    world.pass(10);
+    expect(sent()[0]).to.deep.equal(['resume 2', 'PIAZZA DATABASES 2 COUNTS', 'PIAZZA DATABASES 2 COUNTS']);
+    world.replies('s1', '+OK', counts(10), counts(10));
+    expect([...world.answers]).to.deep.equal([
+      [10, '42'],
+      [11, '84'],
+    ]);
+  });
+
+  it('does so, too, when a partition has another owner by the time that all have answered', () => {
+    world.commands(1, dbsize(10));
+    world.replies('s1', ':40');
+    world.view(viewOf(['s2', 's2', 's1', 's2'], [2, 1, 1, 1]));
+    world.replies('s2', ':32');
+    world.replies('s1', counts(10));
+    world.replies('s2', '+OK', counts(30), counts(1), counts(1));
+    expect(world.answers.get(10)).to.equal('42');
+  });
+
+  it('waits for an owner that cannot be reached, but not for ever', () => {
+    world.close('s2');
+    world.commands(1, dbsize(10));
+    world.open('s2');
+    expect(sent()).to.deep.equal([
+      ['PIAZZA DATABASES 0 COUNTS', 'PIAZZA DATABASES 2 COUNTS'],
+      ['resume 1', 'PIAZZA DATABASES 1 COUNTS', 'resume 3', 'PIAZZA DATABASES 3 COUNTS'],
+    ]);
+    world.close('s2');
+    world.pass(3_020);
+    expect([...world.answers]).to.have.length(1);
+    expect(world.answers.get(10)).to.match(/^-CLUSTERDOWN/);
+  });
+
+  it('does not call half a count the whole when a link breaks', () => {
+    world.commands(1, dbsize(10));
+    world.replies('s1', ':40');
+    world.close('s2');
+    world.replies('s1', counts(30), counts(10));
+    expect(world.answers.size).to.equal(0);
+    world.open('s2');
+    world.replies('s2', '+OK', counts(1), '+OK', counts(1));
+    expect(world.answers.get(10)).to.equal('42');
+  });
+
+  it('answers with the refusal while slaves of the version before cannot count a partition', () => {
+    world.view({ ...viewOf(OWNERS), level: 2 });
+    world.commands(1, dbsize(10));
+    world.replies('s1', ':40');
+    world.replies('s2', REFUSAL);
+    world.close('s2');
+    world.commands(1, dbsize(11));
+    expect(world.answers.get(10)).to.equal(REFUSAL);
+    expect(world.answers.get(11)).to.match(/^-CLUSTERDOWN .*cannot be reached/);
+  });
+});

@@ -1,0 +1,197 @@
+/** Snapshots of a slave's partitions, as a backup reads them. */
+import { expect } from 'chai';
+
+import { configuration, exchange, K1, K2 } from '../../../support/slave-bench.ts';
+import { DeskClient } from '../../../support/desk-client.ts';
+import { ServingScene } from '../../../support/serving-scene.ts';
+
+const BACKUP = '0123456789abcdef';
+const OTHER = '0123456789abcdee';
+
+describe('a snapshot of partitions', () => {
+  let scene: ServingScene;
+
+  beforeEach(() => {
+    scene = new ServingScene();
+  });
+
+  const say = (line: string): string => scene.say(line).join('|');
+  const begin = (backup = BACKUP, partitions = '0'): string => {
+    const [first = '', ...others] = partitions.split(' ');
+    return say(['PIAZZA SNAPSHOT OPEN', first, backup, ...others].join(' ')).replace(/^\$\d+ /, '');
+  };
+  const read = (name: string, from = '0', partition = '0'): string => {
+    const line = `PIAZZA SNAPSHOT READ ${partition} ${name} ${from}`;
+    const answer = say(line);
+    return answer === '+WAIT' ? say(line) : answer;
+  };
+  /** Keys and values in a page. */
+  const wordsIn = (page: string): string => page.replace(/[*$:]-?\d+ ?/g, '').trim();
+
+  it('shows what was committed when it began, while clients write', () => {
+    say(`SET ${K1} before`);
+    const name = begin();
+    expect(say(`PIAZZA SNAPSHOT READ 0 ${name} 0`), 'its table must be filled first').to.equal('+WAIT');
+    expect(wordsIn(read(name))).to.equal(`${K1} before`);
+    say(`SET ${K1} after`);
+    say(`SET ${K2} after`);
+    scene.bench.fill();
+    expect(wordsIn(read(name))).to.equal(`${K1} before`);
+    expect(wordsIn(read(begin())))
+      .to.include('after')
+      .and.not.include('before');
+  });
+
+  it('is read page by page, by slot and key, and a large value is alone in its page', () => {
+    const keys = ['{f}1', '{f}2', '{f}3'];
+    for (const key of keys) say(`SET ${key} ${key === '{f}2' ? 'x'.repeat(2 << 20) : 'small'}`);
+    const name = begin();
+    const slot = Number(say('CLUSTER KEYSLOT f').slice(1));
+    expect(read(name)).to.equal('*2 $4 {f}1 *3 $4 {f}1 $5 small :0');
+    expect(read(name, `${slot} {f}1`)).to.match(/^\*2 \$4 \{f\}2 \*3 \$4 \{f\}2 \$2097152 x+ :0$/);
+    expect(read(name, `${slot} {f}2`)).to.equal('*2 $-1 *3 $4 {f}3 $5 small :0');
+    expect(read(name, `${slot + 1}`)).to.equal('*2 $-1 *0');
+    expect(read(name, '9999')).to.match(/^-ERR invalid position/);
+  });
+
+  it('shows a large collection in several pages, while it is changed', () => {
+    const words = Array.from({ length: 1_000 }, (_, index) => `${index}`.padEnd(800, '.'));
+    for (let round = 0; round < 3; round += 1) say(`RPUSH ${K1} ${words.join(' ')}`);
+    const name = begin();
+    const slot = Number(say(`CLUSTER KEYSLOT ${K1}`).slice(1));
+    const found: string[] = [];
+    let pages = 0;
+    for (let from = `${slot}`; from !== '';) {
+      const page = read(name, from);
+      found.push(...(page.match(/\d+(?=\.\.)/g) ?? []));
+      const next = / :(\d+) :0$/.exec(page)?.[1];
+      from = next === undefined ? '' : `${slot} ${K1} ${next}`;
+      pages += 1;
+      say(`LPOP ${K1}`);
+    }
+    expect(found.map(Number)).to.deep.equal(
+      [...words, ...words, ...words].map((word) => Number.parseInt(word)),
+    );
+    expect(pages).to.equal(3);
+  });
+
+  it('says how long its reader should rest, so that clients are served between two pages', () => {
+    const name = begin();
+    const rest = (): number => Number(say(`PIAZZA SNAPSHOT REST 0 ${name}`).slice(1));
+    read(name);
+    expect(rest()).to.equal(0);
+    for (let count = 0; count < 100; count += 1) say(`GET ${K1}`);
+    scene.lookMs = 1;
+    read(name);
+    expect(rest()).to.be.greaterThan(0);
+  });
+
+  it('leaves out what has expired, and names instants by the wall clock', () => {
+    scene.bench.wallAheadMs = 0;
+    say(`SET ${K1} x PXAT 1700000100000`);
+    say(`SET ${K2} x PXAT 1700000020000`);
+    scene.bench.wait(30_000);
+    expect(read(begin())).to.equal(`*2 $-1 *3 $1 ${K1} $1 x :1700000100000`);
+  });
+
+  it('has nothing of partitions that this slave does not own', () => {
+    const name = begin(BACKUP, '1 0');
+    expect(read(name, '8192', '1')).to.equal('+GONE');
+    expect(read(name)).to.equal('*2 $-1 *0');
+  });
+
+  it('waits until what was logged before it is committed', () => {
+    scene = new ServingScene('ab');
+    scene.bench.ask(`SET ${K1} x`);
+    const name = begin();
+    expect(read(name), 'the copy has not confirmed the write').to.equal('+WAIT');
+    exchange([scene.bench, ...scene.others]);
+    expect(wordsIn(read(name))).to.equal(`${K1} x`);
+  });
+
+  it('has nothing of a partition whose owner nobody confirms', () => {
+    scene = new ServingScene('ab');
+    scene.bench.wait(60_000);
+    const name = begin();
+    expect(read(name), 'the others are asked').to.equal('+WAIT');
+    scene.bench.wait(5_000);
+    scene.bench.tick();
+    say('PING');
+    expect(read(name)).to.equal('+GONE');
+    const again = begin();
+    exchange([scene.bench, ...scene.others]);
+    expect(read(again), 'now the others have answered').to.equal('*2 $-1 *0');
+  });
+
+  it('has nothing of a partition that another slave has taken over before it was filled', () => {
+    say(`SET ${K1} x`);
+    const name = begin();
+    scene.bench.fence(9);
+    scene.bench.announce(configuration(9, 'b'));
+    scene.bench.persist();
+    expect(read(name)).to.equal('+GONE');
+  });
+
+  it('ends when its reader is silent for a minute, or after two days', () => {
+    const [idle, busy] = [begin(), begin(OTHER)];
+    for (let minute = 0.5; minute < 48 * 60; minute += 0.5) {
+      scene.bench.wait(30_000);
+      say(`PIAZZA SNAPSHOT REST 0 ${busy}`);
+      scene.slave.review();
+      if (minute === 1) expect(read(idle)).to.equal('+GONE');
+    }
+    expect(read(busy)).to.equal('*2 $-1 *0');
+    scene.bench.wait(30_000);
+    scene.slave.review();
+    expect(read(busy)).to.equal('+GONE');
+  });
+
+  it('ends when the disk is nearly full, and with its link', () => {
+    const name = begin();
+    scene.bench.feed({ kind: 'space', isLow: true });
+    scene.slave.review();
+    expect(read(name)).to.equal('+GONE');
+    expect(begin()).to.match(/^-ERR a slave has too little free disk space/);
+    scene.bench.feed({ kind: 'space', isLow: false });
+    const link = new DeskClient(scene.slave.desk, { id: 8 });
+    const [line = ''] = link.say(`PIAZZA SNAPSHOT OPEN 0 ${BACKUP}`);
+    const its = line.replace(/^\$\d+ /, '');
+    expect(read(its)).to.equal('*2 $-1 *0');
+    link.leave();
+    expect(read(its)).to.equal('+GONE');
+  });
+
+  it('is one of two at most, and one for each backup', () => {
+    const first = begin();
+    const again = begin();
+    expect(read(first)).to.equal('+GONE');
+    begin(OTHER);
+    expect(begin('0123456789abcd00')).to.match(/^-ERR other backups are being made/);
+    expect(say(`PIAZZA SNAPSHOT CLOSE 0 ${again}`)).to.equal('+OK');
+    expect(begin('0123456789abcd00')).to.match(/^a\.1-/);
+  });
+
+  it('gives way to another backup when its partitions have been handed over', () => {
+    for (const backup of [BACKUP, OTHER]) read(begin(backup));
+    expect(begin('0123456789abcd00')).to.match(/^-ERR other backups are being made/);
+    scene.bench.fence(9);
+    scene.bench.announce(configuration(9, 'b'));
+    scene.bench.persist();
+    expect(begin('0123456789abcd00')).to.match(/^a\.1-/);
+  });
+
+  it('is refused if its words make no sense', () => {
+    for (const words of [
+      '',
+      'OPEN',
+      'OPEN 0',
+      'OPEN 0 x',
+      'OPEN 7 x',
+      `OPEN 0 ${BACKUP} 7`,
+      'SHOW 0 x',
+      'READ 0 x',
+    ])
+      expect(say(`PIAZZA SNAPSHOT ${words}`.trim()), words).to.match(/^-ERR/);
+    expect(read('x')).to.equal('+GONE');
+  });
+});

@@ -1,0 +1,147 @@
+/** Reads that are answered from the bytes in which they came: they say what all others say, or nothing. */
+import { expect } from 'chai';
+import fc from 'fast-check';
+
+import { replicaAt } from '../../../../src/slave/state.ts';
+import { RequestParser } from '../../../../src/redis/protocol/request.ts';
+import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
+import { after, FOREVER, instant } from '../../../../src/common/time.ts';
+import { DeskClient } from '../../../support/desk-client.ts';
+import { ELSEWHERE, ServingScene } from '../../../support/serving-scene.ts';
+import { K1, K2, K3, P } from '../../../support/slave-bench.ts';
+
+const asHeard = (text: string): string => text.trimEnd().replaceAll('\r\n', ' ');
+
+describe('plain reads', () => {
+  let scene: ServingScene;
+
+  beforeEach(() => {
+    scene = new ServingScene();
+    scene.say(`SET ${K1} one`, `SET ${K2} ${'2'.repeat(100)}`);
+  });
+
+  it('are answered like all others, or are left to them', () => {
+    const name = fc.constantFrom(K1, K1, K2, K3, ELSEWHERE, `{${K1}}x`, 'x'.repeat(1_025));
+    const read = fc.oneof(
+      { weight: 6, arbitrary: name.map((one) => ['GET', one]) },
+      fc.array(name, { minLength: 1, maxLength: 4 }).map((names) => ['mGet', ...names]),
+      fc.array(name, { minLength: 1, maxLength: 2 }).map((names) => ['exists', ...names]),
+      fc.constantFrom(['PING'], ['PING', 'x'], ['STRLEN', K1], ['GET'], ['SET', K3, 'x'], ['NONSENSE']),
+    );
+    const write = fc.tuple(
+      fc.constantFrom('SET', 'DEL', 'APPEND', 'PSETEX', 'HSET'),
+      fc.constantFrom(K1, K2, K3),
+    );
+    const round = fc.record({
+      writes: fc.array(write, { maxLength: 3 }),
+      reads: fc.array(read, { minLength: 1, maxLength: 8 }),
+      cut: fc.nat({ max: 20 }),
+    });
+    const wordsOf = (command: string): string => ({ DEL: '', PSETEX: ' 5 x', HSET: ' f v' })[command] ?? ' v';
+    fc.assert(
+      fc.property(fc.array(round, { maxLength: 5 }), (rounds) => {
+        for (const { writes, reads, cut } of rounds) {
+          scene.say(...writes.map(([command, key]) => `${command} ${key}${wordsOf(command)}`));
+          scene.bench.now = after(instant(scene.bench.now), 3);
+          const whole = Buffer.concat(reads.map((words) => encodeCommand(words)));
+          const { text, read: length, count } = scene.inPlace(whole.subarray(0, whole.length - cut));
+          const parser = new RequestParser();
+          parser.push(whole.subarray(0, length));
+          const lines: string[] = [];
+          for (let next = parser.next(); next?.kind === 'request'; next = parser.next())
+            lines.push(next.request.args.join(' '));
+          expect(lines).to.have.length(count);
+          expect(asHeard(text)).to.equal(scene.say(...lines).join(' '));
+        }
+      }),
+    );
+  });
+
+  it('are GET, MGET, EXISTS and PING, and end at the first other command', () => {
+    const commands = [
+      ['get', K1],
+      ['MGET', K1, `{${K1}}x`],
+      ['EXISTS', K3],
+      ['ping'],
+      ['STRLEN', K1],
+      ['GET', K1],
+    ];
+    const bytes = commands.map((words) => encodeCommand(words));
+    const { text, read, count } = scene.inPlace(Buffer.concat(bytes));
+    expect(text).to.equal('$3\r\none\r\n*2\r\n$3\r\none\r\n$-1\r\n:0\r\n+PONG\r\n');
+    expect(count).to.equal(4);
+    expect(read).to.equal(Buffer.concat(bytes.slice(0, 4)).length);
+  });
+
+  it('are counted, each key once, also if the last command is left to others', () => {
+    const { figures } = scene.slave.desk;
+    scene.say(`SET {${K1}}large ${'x'.repeat(5_000)}`);
+    const commands = [['GET', K1], ['GET', `{${K1}}x`], ['EXISTS', K1], ['MGET', K1, `{${K1}}x`], ['PING']];
+    const last = ['MGET', K1, `{${K1}}large`];
+    const bytes = [...commands, last].map((words) => encodeCommand(words));
+    expect(scene.inPlace(Buffer.concat(bytes)).count).to.equal(commands.length);
+    expect([figures.hits, figures.misses]).to.deep.equal([3, 2]);
+    const [text = ''] = scene.say('INFO commandstats');
+    const calls = [...text.matchAll(/cmdstat_(\w+):calls=(\d)/g)].map(
+      ([, name, count]) => `${name} ${count}`,
+    );
+    expect(calls.sort()).to.deep.equal(['exists 1', 'get 2', 'mget 1', 'ping 1']);
+  });
+
+  it('are not answered if the leases ran out while they were read', () => {
+    const replica = replicaAt(scene.bench.state, P);
+    replica.authorityUntil = instant(scene.bench.now + 15);
+    scene.lookMs = 10;
+    expect(scene.plain('GET', K1)).to.equal('');
+    replica.authorityUntil = FOREVER;
+    expect(scene.plain('GET', K1)).to.equal('$3\r\none\r\n');
+  });
+
+  it('are not answered if the machine slept', () => {
+    scene.isAwake = false;
+    expect(scene.plain('GET', K1)).to.equal('');
+  });
+
+  it('of an expired key are left to the machine, which removes it', () => {
+    scene.say(`PSETEX ${K3} 5 x`);
+    expect(scene.plain('GET', K3)).to.equal('$1\r\nx\r\n');
+    scene.bench.now = after(instant(scene.bench.now), 5);
+    expect(scene.plain('GET', K3)).to.equal('');
+    expect(scene.say(`GET ${K3}`)).to.deep.equal(['$-1']);
+    expect(scene.plain('GET', K3)).to.equal('$-1\r\n');
+  });
+
+  it('wait for the unfinished writes of their own client', () => {
+    scene.client.say(`SET ${K1} new`);
+    expect(scene.plain('GET', K1)).to.equal('');
+    scene.say();
+    expect(scene.plain('GET', K1)).to.equal('$3\r\nnew\r\n');
+  });
+
+  it('are none in a transaction, or while somebody watches or pauses commands', () => {
+    const other = new DeskClient(scene.slave.desk, { id: 8 });
+    const states: readonly (readonly [DeskClient, string, string])[] = [
+      [scene.client, 'MULTI', 'DISCARD'],
+      [scene.client, 'HELLO 3', 'HELLO 2'],
+      [other, 'MONITOR', 'RESET'],
+      [other, 'CLIENT PAUSE 1000', 'CLIENT UNPAUSE'],
+    ];
+    for (const [who, begin, end] of states) {
+      who.say(begin);
+      const isAnswered = begin.startsWith('HELLO');
+      expect(scene.plain('GET', K1), begin).to.equal(isAnswered ? '$3\r\none\r\n' : '');
+      expect(scene.plain('GET', K3), begin).to.equal(isAnswered ? '_\r\n' : '');
+      who.say(end);
+      expect(scene.plain('GET', K3), end).to.equal('$-1\r\n');
+    }
+  });
+
+  it('are none for a gateway that must send commands again', () => {
+    expect(scene.say('PIAZZA GATEWAY 0123456789abcdef 1')).to.deep.equal(['+OK']);
+    expect(scene.plain('GET', K1)).to.equal('$3\r\none\r\n');
+    expect(scene.say(`SET ${ELSEWHERE} x`)[0]).to.match(/^-/);
+    expect(scene.plain('GET', K1)).to.equal('');
+    scene.say('PIAZZA RESUME 1 9');
+    expect(scene.plain('GET', K1)).to.equal('$3\r\none\r\n');
+  });
+});
