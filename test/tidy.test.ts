@@ -9,7 +9,7 @@ import { expect } from 'chai';
 
 import packageJson from '../package.json' with { type: 'json' };
 import { uncertainCauses } from '../src/common/fault.ts';
-import { pages } from './support/pages.ts';
+import { pages } from './tools/pages.ts';
 import {
   cycleIn,
   filesBelow,

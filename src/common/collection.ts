@@ -1,6 +1,6 @@
 /**
  * A value that is no string: a hash, a list, a set or a sorted set, as one record. Slaves keep larger ones on pages
- * (`redis/commands/data/pages`).
+ * (`redis/keyspace/pages`).
  *
  *     u8 type (1 hash, 2 list, 3 set, 4 sorted set) │ u8 form │ up to the end:
  *       hash         field, value …        in the order in which Redis shows them: a new one last

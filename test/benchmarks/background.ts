@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { HOST } from '../support/cluster-processes.ts';
-import { freePort } from '../support/free-port.ts';
-import { until } from '../support/program.ts';
-import { guardGroup } from '../support/session.ts';
-import { runTool } from '../support/tools.ts';
+import { HOST } from '../support/processes/cluster-processes.ts';
+import { freePort } from '../support/processes/free-port.ts';
+import { until } from '../support/processes/program.ts';
+import { guardGroup } from '../support/processes/session.ts';
+import { runTool } from '../support/processes/tools.ts';
 
 export interface Background {
   readonly pid: number;

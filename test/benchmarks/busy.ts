@@ -7,7 +7,7 @@
  *     redis    redis-server with a replica, both with their log on disk, SET and then WAIT 1
  *     etcd     three members, puts at the leader
  *
- * Each is alone on the machine with the hogs (test/support/hogs.ts), and begins anew for each load. Every server and every hog has a session,
+ * Each is alone on the machine with the hogs (test/support/processes/hogs.ts), and begins anew for each load. Every server and every hog has a session,
  * and so a share of the processors, of its own. The rate is fixed and does not wait for answers. Before that, on the quiet machine, the
  * processor time is taken that the servers need for nothing, and for 200 writes a second.
  *
@@ -27,9 +27,9 @@ import {
   VALUE,
   writesUnder,
 } from '../support/busy.ts';
-import { pause, until } from '../support/program.ts';
-import { sharesDuring } from '../support/processor-time.ts';
-import { hasTool } from '../support/tools.ts';
+import { pause, until } from '../support/processes/program.ts';
+import { sharesDuring } from '../support/processes/processor-time.ts';
+import { hasTool } from '../support/processes/tools.ts';
 import { startRedisIn } from './background.ts';
 import {
   type Busy,

@@ -10,8 +10,8 @@ import { SLOTS } from '../../src/common/ids.ts';
 import { slotOf } from '../../src/common/slot.ts';
 import { ClientConnection } from '../../src/redis/protocol/io/client-connection.ts';
 import { SIGN } from '../../src/redis/protocol/scanner.ts';
-import { HOST } from '../support/cluster-processes.ts';
-import { pause } from '../support/program.ts';
+import { HOST } from '../support/processes/cluster-processes.ts';
+import { pause } from '../support/processes/program.ts';
 import { percentile } from './open-load.ts';
 
 /** One client; it asks again when it has its answer. */

@@ -10,9 +10,9 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 
-import { ClusterProcesses } from '../support/cluster-processes.ts';
-import { processorMsOf } from '../support/processor-time.ts';
-import { until } from '../support/program.ts';
+import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
+import { processorMsOf } from '../support/processes/processor-time.ts';
+import { until } from '../support/processes/program.ts';
 import { OpenLoad } from './open-load.ts';
 import { machineFacts, progress, publish, table } from './report.ts';
 

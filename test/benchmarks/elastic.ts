@@ -11,8 +11,8 @@ import { parseArgs } from 'node:util';
 
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { pause } from '../support/program.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { pause } from '../support/processes/program.ts';
 import { OpenLoad, percentile, type Phase } from './open-load.ts';
 import { machineFacts, progress, publish, table } from './report.ts';
 

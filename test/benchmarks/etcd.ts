@@ -8,9 +8,9 @@ import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { HOST } from '../support/cluster-processes.ts';
-import { freePort } from '../support/free-port.ts';
-import { until } from '../support/program.ts';
+import { HOST } from '../support/processes/cluster-processes.ts';
+import { freePort } from '../support/processes/free-port.ts';
+import { until } from '../support/processes/program.ts';
 import { type Asker, keyOf } from './closed-load.ts';
 import { type Background, inBackground, type Place } from './background.ts';
 

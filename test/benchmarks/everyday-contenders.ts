@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
-import { HOST } from '../support/cluster-processes.ts';
-import { removeAll, startPiazzaServers } from '../support/piazza-servers.ts';
-import { Program, until } from '../support/program.ts';
-import { startServer, valkey9 } from '../support/real-redis.ts';
-import { toolOutput } from '../support/tools.ts';
+import { HOST } from '../support/processes/cluster-processes.ts';
+import { removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
+import { Program, until } from '../support/processes/program.ts';
+import { startServer, valkey9 } from '../support/processes/real-redis.ts';
+import { toolOutput } from '../support/processes/tools.ts';
 
 export interface Contender {
   readonly host: string;

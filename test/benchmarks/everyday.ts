@@ -11,7 +11,7 @@
  */
 import { parseArgs } from 'node:util';
 
-import { processorMsOf } from '../support/processor-time.ts';
+import { processorMsOf } from '../support/processes/processor-time.ts';
 import { buildOf, type Contender, startGateway, startMaster, startValkey } from './everyday-contenders.ts';
 import { type Work, works as allWorks } from './everyday-works.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';

@@ -18,9 +18,9 @@ import { parseArgs } from 'node:util';
 import { Cluster, Redis } from 'ioredis';
 
 import { slotOf } from '../../src/common/slot.ts';
-import { ClusterProcesses, HOST, type SlaveSeat } from '../support/cluster-processes.ts';
-import { pause } from '../support/program.ts';
-import { goFirst } from '../support/session.ts';
+import { ClusterProcesses, HOST, type SlaveSeat } from '../support/processes/cluster-processes.ts';
+import { pause } from '../support/processes/program.ts';
+import { goFirst } from '../support/processes/session.ts';
 import { type Cost, costsOf, costTable, needlesslyRefused } from './probes.ts';
 import { machineFacts, progress, publish, type Spread, spreadOf, table } from './report.ts';
 

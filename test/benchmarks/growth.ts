@@ -14,8 +14,8 @@ import { parseArgs } from 'node:util';
 
 import { Connection } from '../comparison/connection.ts';
 import { times } from '../comparison/dice.ts';
-import { ClusterProcesses } from '../support/cluster-processes.ts';
-import { startRedis } from '../support/real-redis.ts';
+import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
+import { startRedis } from '../support/processes/real-redis.ts';
 import { type Trial, trials } from './growth-trials.ts';
 import { machineFacts, progress, publish, table } from './report.ts';
 

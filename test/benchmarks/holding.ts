@@ -14,10 +14,10 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
-import { ClusterProcesses } from '../support/cluster-processes.ts';
-import { memoryOf } from '../support/memory.ts';
-import { pause } from '../support/program.ts';
-import { toolOutput } from '../support/tools.ts';
+import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
+import { memoryOf } from '../support/processes/memory.ts';
+import { pause } from '../support/processes/program.ts';
+import { toolOutput } from '../support/processes/tools.ts';
 import { type RunningRedis, startRedis } from './background.ts';
 import { Line } from './closed-load.ts';
 import { machineFacts, progress, publish, table } from './report.ts';

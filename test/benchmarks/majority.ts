@@ -15,8 +15,8 @@ import { parseArgs } from 'node:util';
 
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { pause } from '../support/program.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { pause } from '../support/processes/program.ts';
 import { percentile } from './open-load.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
 

@@ -6,7 +6,7 @@
  */
 import { Redis } from 'ioredis';
 
-import { HOST } from '../support/cluster-processes.ts';
+import { HOST } from '../support/processes/cluster-processes.ts';
 import { atRate } from '../support/metronome.ts';
 
 export interface OpenLoadOptions {

@@ -18,10 +18,10 @@
 import { parseArgs } from 'node:util';
 
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
-import { ClusterProcesses } from '../support/cluster-processes.ts';
-import { processorMsOf } from '../support/processor-time.ts';
-import { freePort } from '../support/free-port.ts';
-import { hasTool } from '../support/tools.ts';
+import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
+import { processorMsOf } from '../support/processes/processor-time.ts';
+import { freePort } from '../support/processes/free-port.ts';
+import { hasTool } from '../support/processes/tools.ts';
 import { inBackground, startRedis } from './background.ts';
 import { type Asker, closedLoad, ownersOf, type PortOf, type Rate, respAsker } from './closed-load.ts';
 import { etcdAsker, startEtcd } from './etcd.ts';

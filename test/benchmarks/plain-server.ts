@@ -4,7 +4,7 @@
  */
 import { createServer } from 'node:net';
 
-import { HOST } from '../support/cluster-processes.ts';
+import { HOST } from '../support/processes/cluster-processes.ts';
 
 const store = new Map<string, string>();
 

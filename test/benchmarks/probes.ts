@@ -11,9 +11,9 @@ import { Redis } from 'ioredis';
 
 import { decodeKeyRanges, type KeyRange } from '../../src/common/message/admin.ts';
 import { slotOf } from '../../src/common/slot.ts';
-import { type ClusterProcesses, HOST } from '../support/cluster-processes.ts';
+import { type ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { atRate } from '../support/metronome.ts';
-import { pause } from '../support/program.ts';
+import { pause } from '../support/processes/program.ts';
 import { spreadOf, table } from './report.ts';
 
 export type Role = 'owner' | 'copy';

@@ -1,6 +1,6 @@
 /** redis-benchmark, run once. */
-import { HOST } from '../support/cluster-processes.ts';
-import { toolOutput } from '../support/tools.ts';
+import { HOST } from '../support/processes/cluster-processes.ts';
+import { toolOutput } from '../support/processes/tools.ts';
 
 const RUN_MS_MAX = 180_000;
 

@@ -17,8 +17,8 @@ import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
 
 import { type Replication, REPLICATIONS, traits } from '../../src/common/replication.ts';
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { processorMsOf } from '../support/processor-time.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { processorMsOf } from '../support/processes/processor-time.ts';
 import { percentile } from './open-load.ts';
 import { redisBenchmark } from './redis-benchmark.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';

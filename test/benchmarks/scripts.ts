@@ -26,7 +26,7 @@ import type { Task } from '../../src/redis/lua/task.ts';
 import { sha1 } from '../../src/redis/lua/sha1.ts';
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
 import { Interpreter } from '../../src/redis/scripting/interpreter.ts';
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { startRedis } from './background.ts';
 import { closedLoad, respAsker } from './closed-load.ts';
 import { redisBenchmark } from './redis-benchmark.ts';

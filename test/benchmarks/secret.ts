@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
-import { ClusterProcesses } from '../support/cluster-processes.ts';
-import { processorMsOf } from '../support/processor-time.ts';
+import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
+import { processorMsOf } from '../support/processes/processor-time.ts';
 import { redisBenchmark } from './redis-benchmark.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
 

@@ -12,7 +12,7 @@
  */
 import { parseArgs } from 'node:util';
 
-import { ClusterProcesses } from '../support/cluster-processes.ts';
+import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
 import { type RunningRedis, startRedis } from './background.ts';
 import { redisBenchmark } from './redis-benchmark.ts';
 import { machineFacts, progress, publish, type Spread, spreadOf, table } from './report.ts';

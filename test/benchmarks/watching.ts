@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util';
 import { Latencies } from '../../src/common/latencies.ts';
 import { Live } from '../../src/coordination/io/web/live.ts';
 import { serveHttp } from '../../src/coordination/io/web/server.ts';
-import { pause } from '../support/program.ts';
+import { pause } from '../support/processes/program.ts';
 import { PlannedCluster, slaveNames } from './planned-cluster.ts';
 import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
 

@@ -4,8 +4,8 @@ import { Redis } from 'ioredis';
 import type { Browser, Page } from 'playwright-core';
 
 import { CHROMIUM, openBrowser, openPage, type WatchedPage } from '../support/browser.ts';
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { hasTool } from '../support/tools.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { hasTool } from '../support/processes/tools.ts';
 
 /** Of the timeline. */
 const [SPAN_MS, STEP_MS] = [120_000, 50];

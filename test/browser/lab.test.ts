@@ -12,7 +12,7 @@ import { planOf } from '../simulation/plan.ts';
 import { attempt } from '../simulation/trial.ts';
 import { CHROMIUM, openBrowser, openPage } from '../support/browser.ts';
 import { serveFolder } from '../support/folder-server.ts';
-import { hasTool } from '../support/tools.ts';
+import { hasTool } from '../support/processes/tools.ts';
 import { PAGES, serveWorldWith } from './planted.ts';
 
 const SEED = 22;

@@ -11,8 +11,8 @@ import { Redis } from 'ioredis';
 import type { Browser, Page } from 'playwright-core';
 
 import { openBrowser, openPage } from '../support/browser.ts';
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { pause } from '../support/program.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { pause } from '../support/processes/program.ts';
 import { serveWorldWith } from './planted.ts';
 
 const FOLDER = 'docs/pictures';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { Runner } from '../../src/common/runner.ts';
 import { type Instant, instant } from '../../src/common/time.ts';
-import { HandClock } from '../support/hand-clock.ts';
+import { HandClock } from '../support/fakes/hand-clock.ts';
 
 type Input =
   | { readonly kind: 'say'; readonly words: readonly string[]; readonly now: Instant }

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { epoch, partition, slaveId } from '../../src/common/ids.ts';
 import { changeView, hasMember, ownerOf, viewOf, wireOf } from '../../src/common/view.ts';
-import { configuration, member, P, storeOf, wireView } from '../support/slave-bench.ts';
+import { configuration, member, P, storeOf, wireView } from '../support/fakes/slave-bench.ts';
 
 const CLUSTER = 'c'.repeat(32);
 const view = viewOf(CLUSTER, wireView(configuration(3, 'ab')));

@@ -7,8 +7,8 @@
  * Each seed begins with empty servers, so it can be repeated alone. A server that ends or is declared dead is a difference.
  */
 import { type ClusterEvent, decodeEvents } from '../../src/common/message/admin.ts';
-import { ClusterProcesses } from '../support/cluster-processes.ts';
-import { type RealRedis, startRedis } from '../support/real-redis.ts';
+import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
+import { type RealRedis, startRedis } from '../support/processes/real-redis.ts';
 import { Connection, textsIn } from './connection.ts';
 import { Pair } from './pair.ts';
 import type { Scene } from './scene.ts';

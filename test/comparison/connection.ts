@@ -1,7 +1,7 @@
 /** A connection for commands and answers of any size. It shares no code with the servers that it is to judge. */
 import type { Socket } from 'node:net';
 
-import { connected } from '../support/real-redis.ts';
+import { connected } from '../support/processes/real-redis.ts';
 import type { Command } from './scene.ts';
 
 /** A single value is its sign and its text, as `:1` or `$text`. A null of RESP2 is `_$` or `_*`. */

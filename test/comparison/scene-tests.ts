@@ -1,7 +1,7 @@
 /** Scenes as tests, one each, on servers that they share until one fails. */
 import { expect } from 'chai';
 
-import { hasTool } from '../support/tools.ts';
+import { hasTool } from '../support/processes/tools.ts';
 import { Comparison } from './comparison.ts';
 import type { Scene } from './scene.ts';
 

@@ -8,7 +8,16 @@ import { epoch } from '../../src/common/ids.ts';
 import type { Position } from '../../src/slave/log/position.ts';
 import { isRetired } from '../../src/slave/replication/replica.ts';
 import { lookup } from '../../src/slave/storage/tables.ts';
-import { cluster, configuration, exchange, K1, K2, K3, P, type SlaveBench } from '../support/slave-bench.ts';
+import {
+  cluster,
+  configuration,
+  exchange,
+  K1,
+  K2,
+  K3,
+  P,
+  type SlaveBench,
+} from '../support/fakes/slave-bench.ts';
 
 const KEEP = { logKeepBytes: 1 << 20 };
 

@@ -6,9 +6,9 @@ import { Bug } from '../../src/common/invariant.ts';
 import { instant } from '../../src/common/time.ts';
 import type { Heartbeat } from '../../src/common/wire/datagram.ts';
 import { checkInvariants, wakeAt } from '../../src/coordination/coordinator.ts';
-import { CLUSTER_ID, type CoordinatorBench, founded } from '../support/coordinator-bench.ts';
-import { cast, growing } from '../support/coordinator-scenes.ts';
-import { configuration, P, SETTINGS, storeOf } from '../support/slave-bench.ts';
+import { CLUSTER_ID, type CoordinatorBench, founded } from '../support/fakes/coordinator-bench.ts';
+import { cast, growing } from '../support/fakes/coordinator-scenes.ts';
+import { configuration, P, SETTINGS, storeOf } from '../support/fakes/slave-bench.ts';
 
 function heartbeat(bench: CoordinatorBench, name: string, more: Partial<Heartbeat> = {}): string | undefined {
   const beat: Heartbeat = {

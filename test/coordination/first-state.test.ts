@@ -4,7 +4,7 @@ import { slaveId } from '../../src/common/ids.ts';
 import { after } from '../../src/common/time.ts';
 import { init } from '../../src/coordination/first-state.ts';
 import { step } from '../../src/coordination/liveness/heartbeat-tally.ts';
-import { running } from '../support/coordinator-bench.ts';
+import { running } from '../support/fakes/coordinator-bench.ts';
 
 describe('a coordinator that takes over from a silent leader', () => {
   it('gives the slave in that process one window, and the others two', () => {

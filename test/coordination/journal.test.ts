@@ -17,8 +17,8 @@ import {
   startedAt,
 } from '../../src/coordination/journal.ts';
 import type { Intention } from '../../src/coordination/reconfiguration/situation.ts';
-import { CLUSTER_ID } from '../support/coordinator-bench.ts';
-import { configuration, member, SETTINGS, storeOf } from '../support/slave-bench.ts';
+import { CLUSTER_ID } from '../support/fakes/coordinator-bench.ts';
+import { configuration, member, SETTINGS, storeOf } from '../support/fakes/slave-bench.ts';
 
 const SETTING = { ...SETTINGS, partitions: 512 };
 

@@ -17,8 +17,8 @@ import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
 
 import { messageOf } from '../../src/common/util/thrown.ts';
-import { freePort } from '../support/free-port.ts';
-import { Program } from '../support/program.ts';
+import { freePort } from '../support/processes/free-port.ts';
+import { Program } from '../support/processes/program.ts';
 import { tell } from './tell.ts';
 
 const { values } = parseArgs({

@@ -12,9 +12,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 
-import { noMachinesReason, type Typed } from '../support/machines.ts';
+import { noMachinesReason, type Typed } from '../support/processes/machines.ts';
 import { readmeLines } from '../support/readme.ts';
-import { MACHINES, type MachineName, ThreeMachines } from '../support/three-machines.ts';
+import { MACHINES, type MachineName, ThreeMachines } from '../support/processes/three-machines.ts';
 
 const { values } = parseArgs({
   options: {

@@ -22,8 +22,8 @@ import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
 
 import { PiazzaClient } from '../../src/client/index.ts';
-import { freePort } from '../support/free-port.ts';
-import { Program, until } from '../support/program.ts';
+import { freePort } from '../support/processes/free-port.ts';
+import { Program, until } from '../support/processes/program.ts';
 import { tell } from './tell.ts';
 
 const { values } = parseArgs({

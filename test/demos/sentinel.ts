@@ -17,7 +17,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 
 import { inRoom, noRoomReason } from '../nemesis/room.ts';
-import { hasTool } from '../support/tools.ts';
+import { hasTool } from '../support/processes/tools.ts';
 import { runTrial } from './sentinel/trial.ts';
 
 const { values } = parseArgs({

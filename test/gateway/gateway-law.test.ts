@@ -26,8 +26,8 @@ import {
   type Mood,
   PARTITIONS,
   SLAVES,
-} from '../support/gateway-events.ts';
-import { get, set, viewOf, World } from '../support/gateway-world.ts';
+} from '../support/fakes/gateway-events.ts';
+import { get, set, viewOf, World } from '../support/fakes/gateway-world.ts';
 
 /** Every third command is written so, and is large. */
 const LARGE_BYTES = 8;

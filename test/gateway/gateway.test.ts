@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { DEADLINE_GRAIN_MS } from '../../src/gateway/gateway.ts';
-import { calmWorld, get, set, viewOf, World } from '../support/gateway-world.ts';
+import { calmWorld, get, set, viewOf, World } from '../support/fakes/gateway-world.ts';
 
 const LATCHED = '-TRYAGAIN behind a refusal';
 

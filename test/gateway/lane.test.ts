@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { uncertain } from '../../src/common/fault.ts';
 import { DEADLINE_GRAIN_MS } from '../../src/gateway/gateway.ts';
 import type { Routed } from '../../src/gateway/route.ts';
-import { calmWorld, get, set, viewOf, type World } from '../support/gateway-world.ts';
+import { calmWorld, get, set, viewOf, type World } from '../support/fakes/gateway-world.ts';
 
 describe('gateway, with answers that a partition keeps', () => {
   let world: World;

@@ -4,7 +4,7 @@ import { checkCommand } from '../../src/redis/commands/check.ts';
 import { Failure } from '../../src/common/reply.ts';
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
 import { route } from '../../src/gateway/route.ts';
-import { k0, k1, routed, settings, wanted } from '../support/gateway-world.ts';
+import { k0, k1, routed, settings, wanted } from '../support/fakes/gateway-world.ts';
 
 describe('routing of a command', () => {
   it('sends a command of one key as the client wrote it', () => {

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import type { Routed } from '../../src/gateway/route.ts';
-import { calmWorld, set, viewOf, type World } from '../support/gateway-world.ts';
+import { calmWorld, set, viewOf, type World } from '../support/fakes/gateway-world.ts';
 
 const LARGE_BYTES = 256 * 1_024;
 

@@ -4,7 +4,7 @@
  *     planned    ├─ kill s1 ─┤  ├─ pause s2 ─┤
  *     real       ├─── kill s1 ───┤├─ pause s2 ─┤      making and healing takes time: what comes later shifts
  */
-import { pause } from '../support/program.ts';
+import { pause } from '../support/processes/program.ts';
 import type { Cluster } from './cluster.ts';
 import type { Fault } from './fault.ts';
 import { nameOf } from './faults.ts';

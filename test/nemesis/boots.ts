@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { toolOutput } from '../support/tools.ts';
+import { toolOutput } from '../support/processes/tools.ts';
 
 const fileOf = (dir: string, id: string): string => join(dir, `${id}.boot`);
 

@@ -13,7 +13,7 @@ import { slotOf } from '../../src/common/slot.ts';
 import { answerOf } from '../judge/answer.ts';
 import { isRead, keysOf } from '../judge/command-facts.ts';
 import type { Answer } from '../judge/history.ts';
-import { pause } from '../support/program.ts';
+import { pause } from '../support/processes/program.ts';
 import type { Cluster } from './cluster.ts';
 import type { Heard, History } from './history.ts';
 import { codeOf, RespClient } from './resp-client.ts';

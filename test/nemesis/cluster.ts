@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 
 import { decodeStatus, type Keeping, type Status } from '../../src/common/message/admin.ts';
-import { until } from '../support/program.ts';
+import { until } from '../support/processes/program.ts';
 import { shareMounts } from './boots.ts';
 import { Disk, type DiskKind } from './disk.ts';
 import type { World } from './fault.ts';

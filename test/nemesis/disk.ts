@@ -8,7 +8,7 @@ import { mkdirSync } from 'node:fs';
 import { open, rm, statfs, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { toolOutput } from '../support/tools.ts';
+import { toolOutput } from '../support/processes/tools.ts';
 
 export type DiskKind = 'plain' | 'tmpfs' | 'xfs' | 'ext4';
 

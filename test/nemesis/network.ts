@@ -10,7 +10,7 @@
  */
 import { mkdirSync } from 'node:fs';
 
-import { toolOutput } from '../support/tools.ts';
+import { toolOutput } from '../support/processes/tools.ts';
 
 export const DRIVER = '10.88.0.1';
 

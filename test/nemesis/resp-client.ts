@@ -14,7 +14,7 @@ import type { Address } from '../../src/common/address.ts';
 import { faults } from '../../src/common/fault.ts';
 import { answerOf } from '../judge/answer.ts';
 import type { Answer } from '../judge/history.ts';
-import { commandBytes } from '../support/wire.ts';
+import { commandBytes } from '../support/clients/wire.ts';
 import type { Heard } from './history.ts';
 
 const CONNECT_MS = 1_000;

@@ -9,7 +9,7 @@
  */
 import { spawnSync } from 'node:child_process';
 
-import { hasTool } from '../support/tools.ts';
+import { hasTool } from '../support/processes/tools.ts';
 
 const FLAGS = [
   ...['--mount', '--propagation', 'private', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'],

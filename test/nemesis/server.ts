@@ -8,7 +8,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { pause, type ProgramName, programFile } from '../support/program.ts';
+import { pause, type ProgramName, programFile } from '../support/processes/program.ts';
 
 const READY_POLL_MS = 50;
 

@@ -6,8 +6,8 @@
 import { existsSync } from 'node:fs';
 
 import { prng } from '../../src/common/util/prng.ts';
-import { pause } from '../support/program.ts';
-import { hasTool } from '../support/tools.ts';
+import { pause } from '../support/processes/program.ts';
+import { hasTool } from '../support/processes/tools.ts';
 import { attack, type Outcome } from './attack.ts';
 import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { slaveId } from '../../src/common/ids.ts';
 import { REPLICATIONS, type Replication } from '../../src/common/replication.ts';
 import { Failure } from '../../src/common/reply.ts';
-import { k0, k1, k2, k3 } from '../support/gateway-world.ts';
+import { k0, k1, k2, k3 } from '../support/fakes/gateway-world.ts';
 import { ownerInSomeView, type Server } from './client-side.ts';
 import { Cluster } from './cluster.ts';
 import { strike } from './faults.ts';

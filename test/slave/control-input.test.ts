@@ -15,7 +15,7 @@ import {
   P,
   SETTINGS,
   SlaveBench,
-} from '../support/slave-bench.ts';
+} from '../support/fakes/slave-bench.ts';
 
 const NEVER = { epoch: epoch(0), members: [], ownerNonce: '' };
 

@@ -14,7 +14,7 @@ import {
   P,
   SETTINGS,
   type SlaveBench,
-} from '../support/slave-bench.ts';
+} from '../support/fakes/slave-bench.ts';
 
 function alone(logKeepBytes = 0): SlaveBench {
   const [a] = cluster(configuration(3, 'a'), { logKeepBytes }, 'a') as [SlaveBench];

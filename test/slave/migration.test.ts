@@ -5,7 +5,15 @@ import { START } from '../../src/slave/log/position.ts';
 import { epoch } from '../../src/common/ids.ts';
 import type { FromSlave } from '../../src/common/message/control.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
-import { cluster, configuration, exchange, K1, K2, P, type SlaveBench } from '../support/slave-bench.ts';
+import {
+  cluster,
+  configuration,
+  exchange,
+  K1,
+  K2,
+  P,
+  type SlaveBench,
+} from '../support/fakes/slave-bench.ts';
 
 function grow(owner: SlaveBench, { number = 4, base = 3, names = 'ac' } = {}): void {
   const { members } = configuration(number, names);

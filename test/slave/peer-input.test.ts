@@ -6,7 +6,7 @@ import { epoch, partition, slaveId } from '../../src/common/ids.ts';
 import { stamp } from '../../src/common/time.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { entry } from '../support/entries.ts';
-import { cluster, configuration, P, SlaveBench, storeOf } from '../support/slave-bench.ts';
+import { cluster, configuration, P, SlaveBench, storeOf } from '../support/fakes/slave-bench.ts';
 
 const E3 = { partition: P, epoch: epoch(3) };
 

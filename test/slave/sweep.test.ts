@@ -4,8 +4,8 @@ import { expect } from 'chai';
 import { wakeAt } from '../../src/slave/slave.ts';
 import { URGENT_TICK_MS } from '../../src/slave/state.ts';
 import { countKeys } from '../../src/slave/storage/tables.ts';
-import { FILL_MS, type SlaveBench } from '../support/slave-bench.ts';
-import { SlaveDesk } from '../support/slave-desk.ts';
+import { FILL_MS, type SlaveBench } from '../support/fakes/slave-bench.ts';
+import { SlaveDesk } from '../support/fakes/slave-desk.ts';
 
 const KEYS = 10_000;
 

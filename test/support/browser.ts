@@ -5,7 +5,7 @@
  */
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 
-import { toolOutput } from './tools.ts';
+import { toolOutput } from './processes/tools.ts';
 
 export const CHROMIUM = 'chromium';
 

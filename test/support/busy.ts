@@ -19,11 +19,11 @@ import {
   decodeStatus,
   type Status,
 } from '../../src/common/message/admin.ts';
-import { HOST } from './cluster-processes.ts';
-import { type HogKind, Hogs } from './hogs.ts';
+import { HOST } from './processes/cluster-processes.ts';
+import { type HogKind, Hogs } from './processes/hogs.ts';
 import { atRate } from './metronome.ts';
-import { pause, Program, until } from './program.ts';
-import { goFirst } from './session.ts';
+import { pause, Program, until } from './processes/program.ts';
+import { goFirst } from './processes/session.ts';
 import { isWhole } from './wholeness.ts';
 
 export interface BusyLoad {

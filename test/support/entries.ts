@@ -5,7 +5,7 @@ import { invariant } from '../../src/common/invariant.ts';
 import { stamp } from '../../src/common/time.ts';
 import type { Effect } from '../../src/redis/keyspace/draft.ts';
 import { encodeDrafts, type Entry } from '../../src/slave/log/entry.ts';
-import { P, WALL_AT_START } from './slave-bench.ts';
+import { P, WALL_AT_START } from './fakes/slave-bench.ts';
 
 export const put = (name: Key, value: string, expiresAt = 0): Effect => ({
   kind: 'put',

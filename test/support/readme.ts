@@ -1,7 +1,7 @@
 /** The lines that the README and the manual have for several machines. */
 import { readFileSync } from 'node:fs';
 
-import type { Lines } from './three-machines.ts';
+import type { Lines } from './processes/three-machines.ts';
 
 export function readmeLines(): Lines & { readonly machine: string } {
   const readme = readFileSync('README.md', 'utf8');

@@ -13,7 +13,7 @@ import { below, type Prng, prng } from '../../src/common/util/prng.ts';
 import type { Durability } from '../../src/common/store/io/lmdb-environment.ts';
 import { type DiskStore, openDiskStore } from '../../src/common/store/io/disk-store.ts';
 import type { Change, OrderedStore } from '../../src/common/store/ordered-store.ts';
-import { ForgetfulDisk } from './forgetful-disk.ts';
+import { ForgetfulDisk } from './fakes/forgetful-disk.ts';
 
 const LIVES = 4;
 const COMMITS_MAX = 120;

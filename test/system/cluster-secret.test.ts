@@ -9,10 +9,10 @@ import { expect } from 'chai';
 import { ClusterSecret } from '../../src/common/io/cluster-secret.ts';
 import { dialLink, type Link, type LinkListener, listenLinks } from '../../src/common/io/link.ts';
 import { createLog } from '../../src/common/io/log.ts';
-import { HOST } from '../support/cluster-processes.ts';
-import { loadedCluster } from '../support/loaded-cluster.ts';
-import { freePort } from '../support/free-port.ts';
-import { pause, Program, until } from '../support/program.ts';
+import { HOST } from '../support/processes/cluster-processes.ts';
+import { loadedCluster } from '../support/processes/loaded-cluster.ts';
+import { freePort } from '../support/processes/free-port.ts';
+import { pause, Program, until } from '../support/processes/program.ts';
 import { isWhole } from '../support/wholeness.ts';
 
 const OLD = 'o'.repeat(44);

@@ -2,8 +2,8 @@
 import { expect } from 'chai';
 
 import { PiazzaClient } from '../../src/client/index.ts';
-import { loadedCluster } from '../support/loaded-cluster.ts';
-import { pause } from '../support/program.ts';
+import { loadedCluster } from '../support/processes/loaded-cluster.ts';
+import { pause } from '../support/processes/program.ts';
 
 const AWAY_MS = 6_000;
 const STEADY_MS = 1_000;

@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 
 import { decodeStatus } from '../../src/common/message/admin.ts';
-import { Machines, noMachinesReason, type Typed } from '../support/machines.ts';
-import { pause, until } from '../support/program.ts';
-import { hasTool } from '../support/tools.ts';
+import { Machines, noMachinesReason, type Typed } from '../support/processes/machines.ts';
+import { pause, until } from '../support/processes/program.ts';
+import { hasTool } from '../support/processes/tools.ts';
 
 const COORDINATION = '10.0.0.1';
 const SLAVES = { a: '10.0.0.2', b: '10.0.0.3', c: '10.0.0.4' };

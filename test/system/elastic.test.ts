@@ -5,9 +5,9 @@
 import { expect } from 'chai';
 
 import type { Status } from '../../src/common/message/admin.ts';
-import { type ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { loadedCluster } from '../support/loaded-cluster.ts';
-import { pause, Program } from '../support/program.ts';
+import { type ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { loadedCluster } from '../support/processes/loaded-cluster.ts';
+import { pause, Program } from '../support/processes/program.ts';
 import { isWhole } from '../support/wholeness.ts';
 
 /** Long enough that the load has met every slave. */

@@ -4,8 +4,8 @@ import { Redis } from 'ioredis';
 
 import { PiazzaClient } from '../../src/client/client.ts';
 import type { ClusterEvent } from '../../src/common/message/admin.ts';
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { Program, until } from '../support/program.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { Program, until } from '../support/processes/program.ts';
 
 describe('a cluster of three slaves, and its operator', function () {
   this.timeout(120_000);

@@ -1,8 +1,8 @@
 /** Every process is killed at once under load, as when the power goes: after a restart everything acknowledged is there. */
 import { expect } from 'chai';
 
-import { loadedCluster } from '../support/loaded-cluster.ts';
-import { pause } from '../support/program.ts';
+import { loadedCluster } from '../support/processes/loaded-cluster.ts';
+import { pause } from '../support/processes/program.ts';
 
 const STEADY_MS = 2_000;
 

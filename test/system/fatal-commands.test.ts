@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 
 const MISTAKES = 'Math.sinh = () => { throw new TypeError("planted"); }; Math.cosh = () => { for (;;); };';
 

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { Load } from '../support/load.ts';
-import { until } from '../support/program.ts';
-import { SmallDisk } from '../support/small-disk.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { Load } from '../support/clients/load.ts';
+import { until } from '../support/processes/program.ts';
+import { SmallDisk } from '../support/processes/small-disk.ts';
 import { isWhole } from '../support/wholeness.ts';
 
 const KEYS = 200;

@@ -2,8 +2,8 @@
 import { expect } from 'chai';
 
 import type { Status } from '../../src/common/message/admin.ts';
-import { loadedCluster } from '../support/loaded-cluster.ts';
-import { pause } from '../support/program.ts';
+import { loadedCluster } from '../support/processes/loaded-cluster.ts';
+import { pause } from '../support/processes/program.ts';
 
 const STEADY_MS = 1_000;
 const VICTIM = 's2';

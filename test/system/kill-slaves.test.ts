@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { type ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { loadedCluster } from '../support/loaded-cluster.ts';
-import { pause } from '../support/program.ts';
+import { type ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { loadedCluster } from '../support/processes/loaded-cluster.ts';
+import { pause } from '../support/processes/program.ts';
 import { isWhole } from '../support/wholeness.ts';
 
 /** Long enough that the load has met every slave. */

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { slotOf } from '../../src/common/slot.ts';
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 
 const VALUE = Buffer.alloc(16 << 20, 'v');
 const LARGE_KEYS = ['large-0', 'large-1', 'large-2', 'large-3'];

@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 import { afterEach } from 'mocha';
 
-import { ClusterProcesses } from '../support/cluster-processes.ts';
-import { Load } from '../support/load.ts';
-import { pause } from '../support/program.ts';
+import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
+import { Load } from '../support/clients/load.ts';
+import { pause } from '../support/processes/program.ts';
 import { isWhole } from '../support/wholeness.ts';
 
 const KEYS = 5_000;

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses } from '../support/cluster-processes.ts';
-import { loadedCluster } from '../support/loaded-cluster.ts';
-import { pause } from '../support/program.ts';
+import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
+import { loadedCluster } from '../support/processes/loaded-cluster.ts';
+import { pause } from '../support/processes/program.ts';
 
 const STEADY_MS = 1_000;
 const HEALTHY_WITHIN_MS = 15_000;

@@ -2,8 +2,8 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { until } from '../support/program.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { until } from '../support/processes/program.ts';
 
 describe('a cluster that wants three copies of every write', function () {
   this.timeout(90_000);

@@ -7,7 +7,7 @@
 import { expect } from 'chai';
 
 import { REPLICATIONS } from '../../src/common/replication.ts';
-import { runTool } from '../support/tools.ts';
+import { runTool } from '../support/processes/tools.ts';
 
 const SECONDS = 7;
 

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { decodeStatus, type Status } from '../../src/common/message/admin.ts';
-import { freePort } from '../support/free-port.ts';
-import { Program, programFile, until } from '../support/program.ts';
-import { lives } from '../support/spawned.ts';
-import { hasTool, runTool, toolOutput } from '../support/tools.ts';
+import { freePort } from '../support/processes/free-port.ts';
+import { Program, programFile, until } from '../support/processes/program.ts';
+import { lives } from '../support/processes/spawned.ts';
+import { hasTool, runTool, toolOutput } from '../support/processes/tools.ts';
 
 const SLAVES = 3;
 

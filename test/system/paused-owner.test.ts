@@ -6,8 +6,8 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { REPLICATIONS, traits } from '../../src/common/replication.ts';
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { pause, until } from '../support/program.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { pause, until } from '../support/processes/program.ts';
 
 /** How long it is asked, again and again, after it woke. */
 const WATCH_MS = 2_000;

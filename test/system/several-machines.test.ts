@@ -7,11 +7,11 @@ import { expect } from 'chai';
 
 import { decodeStatus, type Status } from '../../src/common/message/admin.ts';
 import { Authority } from '../support/certificates.ts';
-import { Machines, noMachinesReason, type Typed } from '../support/machines.ts';
-import { until } from '../support/program.ts';
+import { Machines, noMachinesReason, type Typed } from '../support/processes/machines.ts';
+import { until } from '../support/processes/program.ts';
 import { readmeLines } from '../support/readme.ts';
-import { MACHINES, ThreeMachines } from '../support/three-machines.ts';
-import { hasTool } from '../support/tools.ts';
+import { MACHINES, ThreeMachines } from '../support/processes/three-machines.ts';
+import { hasTool } from '../support/processes/tools.ts';
 
 const ADDRESSES = { one: '10.0.0.1', two: '10.0.0.2', three: '10.0.0.3' };
 

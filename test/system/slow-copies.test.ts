@@ -5,10 +5,10 @@ import { connect } from 'node:net';
 import { expect } from 'chai';
 
 import { encodeCommand } from '../../src/redis/protocol/writer.ts';
-import { ClusterProcesses, HOST, type SlaveSeat } from '../support/cluster-processes.ts';
-import { memoryOf } from '../support/memory.ts';
-import { pause, until } from '../support/program.ts';
-import { canTrace } from '../support/tools.ts';
+import { ClusterProcesses, HOST, type SlaveSeat } from '../support/processes/cluster-processes.ts';
+import { memoryOf } from '../support/processes/memory.ts';
+import { pause, until } from '../support/processes/program.ts';
+import { canTrace } from '../support/processes/tools.ts';
 
 const MIB = 1 << 20;
 const CLIENTS = 16;

@@ -6,9 +6,9 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { PiazzaClient } from '../../src/client/index.ts';
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { freePort } from '../support/free-port.ts';
-import { pause, Program, until } from '../support/program.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { freePort } from '../support/processes/free-port.ts';
+import { pause, Program, until } from '../support/processes/program.ts';
 
 const STEADY_MS = 1_000;
 

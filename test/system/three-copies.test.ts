@@ -4,8 +4,8 @@
  */
 import { expect } from 'chai';
 
-import { loadedCluster, PARTITIONS } from '../support/loaded-cluster.ts';
-import { pause } from '../support/program.ts';
+import { loadedCluster, PARTITIONS } from '../support/processes/loaded-cluster.ts';
+import { pause } from '../support/processes/program.ts';
 import { isWholeWith } from '../support/wholeness.ts';
 
 const STEADY_MS = 1_000;

@@ -3,9 +3,9 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 import { after, before } from 'mocha';
 
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { pageAt } from '../support/page.ts';
-import { until } from '../support/program.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { pageAt } from '../support/clients/page.ts';
+import { until } from '../support/processes/program.ts';
 
 const KEY = 'color';
 

@@ -12,10 +12,10 @@ import { after, afterEach, before } from 'mocha';
 import { uncertainCauses } from '../../src/common/fault.ts';
 import { LEVEL } from '../../src/common/level.ts';
 import { PiazzaClient } from '../../src/client/index.ts';
-import { ClusterProcesses, HOST } from '../support/cluster-processes.ts';
-import { earlierRelease, laterRelease } from '../support/other-releases.ts';
-import { Load } from '../support/load.ts';
-import { Program, until } from '../support/program.ts';
+import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { earlierRelease, laterRelease } from '../support/processes/other-releases.ts';
+import { Load } from '../support/clients/load.ts';
+import { Program, until } from '../support/processes/program.ts';
 import { isWhole } from '../support/wholeness.ts';
 
 /** Few, because each of them changes hands at every step. */

@@ -1,8 +1,8 @@
 /** A whole zone dies at once: every partition had a copy elsewhere, so nothing is lost and every key answers. */
 import { expect } from 'chai';
 
-import { loadedCluster } from '../support/loaded-cluster.ts';
-import { pause } from '../support/program.ts';
+import { loadedCluster } from '../support/processes/loaded-cluster.ts';
+import { pause } from '../support/processes/program.ts';
 import { isWholeWith } from '../support/wholeness.ts';
 
 const STEADY_MS = 500;

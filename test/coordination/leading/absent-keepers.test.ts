@@ -1,7 +1,7 @@
 /** Who has votes while coordination servers are away, are replaced, and come and go in the list (J15). */
 import { expect } from 'chai';
 
-import { ServerGroup } from '../../support/server-group.ts';
+import { ServerGroup } from '../../support/fakes/server-group.ts';
 
 const MACHINES = ['Pa', 'Qb', 'Rc'];
 

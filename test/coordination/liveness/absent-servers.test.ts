@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { running } from '../../support/coordinator-bench.ts';
+import { running } from '../../support/fakes/coordinator-bench.ts';
 
 describe('another coordination server', () => {
   it('is a warning when it goes down, once, and news when it is back', () => {

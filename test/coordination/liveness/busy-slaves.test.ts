@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { slaveId } from '../../../src/common/ids.ts';
-import { cast, restarted } from '../../support/coordinator-scenes.ts';
+import { cast, restarted } from '../../support/fakes/coordinator-scenes.ts';
 
 describe('a slave that is busy', () => {
   it('is named to all slaves', () => {

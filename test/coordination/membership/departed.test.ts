@@ -7,9 +7,9 @@ import { decodeToSlave, encodeControl } from '../../../src/common/message/contro
 import type { SlaveRecord } from '../../../src/common/view.ts';
 import { MEMBERS_MAX } from '../../../src/common/wire/sound.ts';
 import { headChange, newJournal, slaveChange } from '../../../src/coordination/journal.ts';
-import { CLUSTER_ID, CoordinatorBench, founded } from '../../support/coordinator-bench.ts';
-import { cast } from '../../support/coordinator-scenes.ts';
-import { SETTINGS, storeOf } from '../../support/slave-bench.ts';
+import { CLUSTER_ID, CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
+import { cast } from '../../support/fakes/coordinator-scenes.ts';
+import { SETTINGS, storeOf } from '../../support/fakes/slave-bench.ts';
 
 const IDS = 1_200;
 const MANY = 950;

@@ -14,9 +14,9 @@ import {
   noteDeath,
   noteReturn,
 } from '../../../src/coordination/membership/grace.ts';
-import { CoordinatorBench, obey, running } from '../../support/coordinator-bench.ts';
-import type { Cast } from '../../support/coordinator-scenes.ts';
-import { configuration, SETTINGS } from '../../support/slave-bench.ts';
+import { CoordinatorBench, obey, running } from '../../support/fakes/coordinator-bench.ts';
+import type { Cast } from '../../support/fakes/coordinator-scenes.ts';
+import { configuration, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const HAND_BACK_MS = 10_000;
 const REJOIN_MS = 5_000;

@@ -1,8 +1,8 @@
 /** Newcomers: reached, then heard, and only then given anything. */
 import { expect } from 'chai';
 
-import { type CoordinatorBench, founded } from '../../support/coordinator-bench.ts';
-import { SETTINGS } from '../../support/slave-bench.ts';
+import { type CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
+import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const WINDOW_MS = SETTINGS.windowMs;
 

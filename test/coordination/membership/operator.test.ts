@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 
 import { epoch, partition, slaveId } from '../../../src/common/ids.ts';
-import { CoordinatorBench, obey } from '../../support/coordinator-bench.ts';
-import { cast, growing, type Cast } from '../../support/coordinator-scenes.ts';
-import { configuration, member, P, SETTINGS } from '../../support/slave-bench.ts';
+import { CoordinatorBench, obey } from '../../support/fakes/coordinator-bench.ts';
+import { cast, growing, type Cast } from '../../support/fakes/coordinator-scenes.ts';
+import { configuration, member, P, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const ONE = { ...SETTINGS, partitions: 1 };
 

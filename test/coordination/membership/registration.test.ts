@@ -5,8 +5,8 @@ import { epoch, partition, slaveId } from '../../../src/common/ids.ts';
 import type { FromSlave, ToSlave } from '../../../src/common/message/control.ts';
 import { instant } from '../../../src/common/time.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
-import { CLUSTER_ID, CoordinatorBench, founded } from '../../support/coordinator-bench.ts';
-import { configuration, P, SETTINGS, storeOf } from '../../support/slave-bench.ts';
+import { CLUSTER_ID, CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
+import { configuration, P, SETTINGS, storeOf } from '../../support/fakes/slave-bench.ts';
 
 const refused = (bench: CoordinatorBench, name: string): (ToSlave & { kind: 'refused' }) | undefined =>
   bench.sent(name, 'refused').at(-1);

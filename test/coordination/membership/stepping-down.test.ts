@@ -2,8 +2,8 @@
 import { expect } from 'chai';
 
 import { slaveId } from '../../../src/common/ids.ts';
-import { CoordinatorBench, obey, running, start } from '../../support/coordinator-bench.ts';
-import { SETTINGS } from '../../support/slave-bench.ts';
+import { CoordinatorBench, obey, running, start } from '../../support/fakes/coordinator-bench.ts';
+import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const settings = { ...SETTINGS, partitions: 1, replicas: 3 };
 const policy = { rejoinGraceMs: 60_000, handBackGraceMs: 10_000 };

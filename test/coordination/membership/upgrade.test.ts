@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { LEVEL, levelOf } from '../../../src/common/level.ts';
 import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
-import { CoordinatorBench, founded } from '../../support/coordinator-bench.ts';
+import { CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
 
 const NEW = { program: { version: '0.6.0', protocol: PROTOCOL, level: LEVEL } };
 const MINUTE = 60_000;

@@ -9,8 +9,8 @@ import { LEVEL } from '../../../src/common/level.ts';
 import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import type { LibrariesChange } from '../../../src/redis/scripting/libraries.ts';
 import type { UsersChange } from '../../../src/redis/users/change.ts';
-import type { CoordinatorBench } from '../../support/coordinator-bench.ts';
-import { cast } from '../../support/coordinator-scenes.ts';
+import type { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
+import { cast } from '../../support/fakes/coordinator-scenes.ts';
 
 const change: UsersChange = { kind: 'set', name: 'app', words: ['on'] };
 const LINE = 'user app on resetchannels -@all';

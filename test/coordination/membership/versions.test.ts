@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import type { Program } from '../../../src/common/message/control.ts';
 import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
-import { CoordinatorBench } from '../../support/coordinator-bench.ts';
+import { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
 
 /** So many versions ahead of the coordination server. */
 const ahead = (versions: number): { readonly program: Program } => ({

@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 
 import { slaveId } from '../../../src/common/ids.ts';
-import type { CoordinatorBench } from '../../support/coordinator-bench.ts';
-import { type Cast, cast } from '../../support/coordinator-scenes.ts';
-import { SETTINGS } from '../../support/slave-bench.ts';
+import type { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
+import { type Cast, cast } from '../../support/fakes/coordinator-scenes.ts';
+import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const voting = (): Cast => cast('abc', { ...SETTINGS, replication: 'two-phase' });
 

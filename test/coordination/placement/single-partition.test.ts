@@ -5,8 +5,8 @@ import fc from 'fast-check';
 import { slaveId } from '../../../src/common/ids.ts';
 import { CALM_POLICY } from '../../../src/coordination/membership/grace.ts';
 import { singlePlacementOf } from '../../../src/coordination/placement/single-partition.ts';
-import { type CoordinatorBench, obey, running, start } from '../../support/coordinator-bench.ts';
-import { SETTINGS } from '../../support/slave-bench.ts';
+import { type CoordinatorBench, obey, running, start } from '../../support/fakes/coordinator-bench.ts';
+import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const settings = { ...SETTINGS, partitions: 1, replicas: 3 };
 const NAMES = 'abcdefgh'.split('').map(slaveId);

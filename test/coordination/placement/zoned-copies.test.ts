@@ -6,7 +6,7 @@ import { type SlaveId, slaveId } from '../../../src/common/ids.ts';
 import { ownMax, type Placement, placementOf } from '../../../src/coordination/placement/placement.ts';
 import { join, ringOf } from '../../../src/coordination/placement/ring.ts';
 import { zoneNames } from '../../../src/coordination/placement/zoned-copies.ts';
-import { configuration, wireView } from '../../support/slave-bench.ts';
+import { configuration, wireView } from '../../support/fakes/slave-bench.ts';
 
 type Zoned = ReadonlyMap<SlaveId, string>;
 

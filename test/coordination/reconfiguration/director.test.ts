@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 
 import { epoch, type Partition } from '../../../src/common/ids.ts';
-import { CoordinatorBench, founded } from '../../support/coordinator-bench.ts';
-import { fenced, growing, larger } from '../../support/coordinator-scenes.ts';
-import { configuration, member, P, SETTINGS } from '../../support/slave-bench.ts';
+import { CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
+import { fenced, growing, larger } from '../../support/fakes/coordinator-scenes.ts';
+import { configuration, member, P, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 describe('a grow', () => {
   it('is journaled, with its number and its learner, before the owner hears of it (N1)', () => {

@@ -3,9 +3,16 @@ import { expect } from 'chai';
 
 import { epoch, partition, slaveId } from '../../../src/common/ids.ts';
 import { DRIFT } from '../../../src/common/time.ts';
-import { founded } from '../../support/coordinator-bench.ts';
-import { cast, fenced, growing, handingOver, larger, restarted } from '../../support/coordinator-scenes.ts';
-import { configuration, member, P, SETTINGS } from '../../support/slave-bench.ts';
+import { founded } from '../../support/fakes/coordinator-bench.ts';
+import {
+  cast,
+  fenced,
+  growing,
+  handingOver,
+  larger,
+  restarted,
+} from '../../support/fakes/coordinator-scenes.ts';
+import { configuration, member, P, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 describe('a fence', () => {
   it('is journaled, with its number, before anybody hears of it (N1)', () => {

@@ -3,8 +3,8 @@ import { expect } from 'chai';
 
 import { epoch, type Partition, slaveId } from '../../../src/common/ids.ts';
 import type { ToSlave } from '../../../src/common/message/control.ts';
-import { type CoordinatorBench, founded } from '../../support/coordinator-bench.ts';
-import { type Kind, SETTINGS } from '../../support/slave-bench.ts';
+import { type CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
+import { type Kind, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const PARTITIONS = 64;
 

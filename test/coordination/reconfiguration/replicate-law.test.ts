@@ -19,7 +19,7 @@ import {
 } from '../../../src/common/view.ts';
 import { chooseMembers, replicate } from '../../../src/coordination/reconfiguration/replicate.ts';
 import type { Intention, Situation, Step } from '../../../src/coordination/reconfiguration/situation.ts';
-import { P, SETTINGS } from '../../support/slave-bench.ts';
+import { P, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 /** More rounds than any sequence of these lengths needs once it is calm. */

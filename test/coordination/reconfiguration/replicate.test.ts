@@ -5,7 +5,7 @@ import { epoch, type SlaveId, slaveId } from '../../../src/common/ids.ts';
 import type { Configuration, Member, SlaveRecord } from '../../../src/common/view.ts';
 import { chooseMembers, replicate } from '../../../src/coordination/reconfiguration/replicate.ts';
 import type { Intention, Situation, Step } from '../../../src/coordination/reconfiguration/situation.ts';
-import { configuration, member, P, SETTINGS, storeOf } from '../../support/slave-bench.ts';
+import { configuration, member, P, SETTINGS, storeOf } from '../../support/fakes/slave-bench.ts';
 
 const ids = (names: string): readonly SlaveId[] => names.split('').map(slaveId);
 const members = (names: string): readonly Member[] => names.split('').map(member);

@@ -6,7 +6,7 @@ import type { Wish } from '../../../src/common/message/control.ts';
 import type { Member, SlaveRecord } from '../../../src/common/view.ts';
 import { selfGovernedStep } from '../../../src/coordination/reconfiguration/self-governed.ts';
 import type { Situation, Step } from '../../../src/coordination/reconfiguration/situation.ts';
-import { configuration, P, SETTINGS, storeOf } from '../../support/slave-bench.ts';
+import { configuration, P, SETTINGS, storeOf } from '../../support/fakes/slave-bench.ts';
 
 const ids = (names: string): readonly SlaveId[] => names.split('').map(slaveId);
 

@@ -5,8 +5,8 @@ import { placementOf } from '../../../src/coordination/placement/placement.ts';
 import { ringOf } from '../../../src/coordination/placement/ring.ts';
 import { slaveId } from '../../../src/common/ids.ts';
 import { zoneNames } from '../../../src/coordination/placement/zoned-copies.ts';
-import { CoordinatorBench } from '../../support/coordinator-bench.ts';
-import { SETTINGS } from '../../support/slave-bench.ts';
+import { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
+import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const settings = { ...SETTINGS, partitions: 64 };
 

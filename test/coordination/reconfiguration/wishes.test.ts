@@ -3,8 +3,8 @@ import { expect } from 'chai';
 
 import { epoch, partition, slaveId } from '../../../src/common/ids.ts';
 import type { Configuration } from '../../../src/common/view.ts';
-import { CoordinatorBench } from '../../support/coordinator-bench.ts';
-import { member, P, SETTINGS } from '../../support/slave-bench.ts';
+import { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
+import { member, P, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const RAFT = { ...SETTINGS, partitions: 1, replicas: 3, replication: 'raft' } as const;
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { type CoordinatorBench, founded } from '../../support/coordinator-bench.ts';
+import { type CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
 
 const HOUR_MS = 3_600_000;
 

@@ -15,8 +15,8 @@ import {
   CoordinatorBench as Bench,
   founded,
   WALL_AT_ZERO,
-} from '../../support/coordinator-bench.ts';
-import { P, SETTINGS } from '../../support/slave-bench.ts';
+} from '../../support/fakes/coordinator-bench.ts';
+import { P, SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const MANY = { ...SETTINGS, partitions: 16 };
 

@@ -8,7 +8,7 @@ import {
   type ServerContact,
 } from '../../../src/coordination/reporting/machines.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
-import { founded } from '../../support/coordinator-bench.ts';
+import { founded } from '../../support/fakes/coordinator-bench.ts';
 
 const HEARD = { keeper: undefined, isHeard: true, isUpToDate: true };
 

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import type { PictureChange } from '../../../src/common/message/picture.ts';
 import { PictureChanges, pictureOf } from '../../../src/coordination/reporting/picture.ts';
-import { cast, growing } from '../../support/coordinator-scenes.ts';
+import { cast, growing } from '../../support/fakes/coordinator-scenes.ts';
 
 describe('the picture of a cluster', () => {
   it('has each partition with its owner, its copies, and what is being copied', () => {

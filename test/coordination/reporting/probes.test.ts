@@ -7,8 +7,8 @@ import { NO_WRITES } from '../../../src/common/message/trace.ts';
 import type { ClusterSettings } from '../../../src/common/view.ts';
 import type { Contacts, ServerContact } from '../../../src/coordination/reporting/machines.ts';
 import { whyNotReady, whyNotSafe } from '../../../src/coordination/reporting/probes.ts';
-import { type CoordinatorBench, founded, obey } from '../../support/coordinator-bench.ts';
-import { SETTINGS, storeOf } from '../../support/slave-bench.ts';
+import { type CoordinatorBench, founded, obey } from '../../support/fakes/coordinator-bench.ts';
+import { SETTINGS, storeOf } from '../../support/fakes/slave-bench.ts';
 
 /** Of the coordination server of a machine. */
 const directoryOf = (name: string): StoreId => storeOf(name.toUpperCase());

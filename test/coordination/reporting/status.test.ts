@@ -12,8 +12,8 @@ import {
   whereOf,
 } from '../../../src/coordination/reporting/status.ts';
 import { viewOf } from '../../../src/common/view.ts';
-import { CLUSTER_ID, CoordinatorBench, founded } from '../../support/coordinator-bench.ts';
-import { configuration, P, SETTINGS, wireView } from '../../support/slave-bench.ts';
+import { CLUSTER_ID, CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
+import { configuration, P, SETTINGS, wireView } from '../../support/fakes/slave-bench.ts';
 
 describe('the health of a cluster', () => {
   it('is unavailable before its partitions were ever founded', () => {

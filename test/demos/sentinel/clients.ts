@@ -14,8 +14,8 @@ import { Redis, type RedisOptions } from 'ioredis';
 import { createSentinel } from 'redis';
 
 import { messageOf } from '../../../src/common/util/thrown.ts';
-import type { PiazzaServer } from '../../support/piazza-servers.ts';
-import { pause } from '../../support/program.ts';
+import type { PiazzaServer } from '../../support/processes/piazza-servers.ts';
+import { pause } from '../../support/processes/program.ts';
 import { Tally } from './tally.ts';
 
 export interface Site {

@@ -4,8 +4,8 @@ import { createRequire } from 'node:module';
 
 import { Redis } from 'ioredis';
 
-import type { PiazzaServer } from '../../support/piazza-servers.ts';
-import { until } from '../../support/program.ts';
+import type { PiazzaServer } from '../../support/processes/piazza-servers.ts';
+import { until } from '../../support/processes/program.ts';
 import type { Site } from './clients.ts';
 
 interface IoServer {

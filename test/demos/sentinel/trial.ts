@@ -8,8 +8,8 @@ import { Redis } from 'ioredis';
 
 import { messageOf } from '../../../src/common/util/thrown.ts';
 import { DRIVER, Network } from '../../nemesis/network.ts';
-import { PiazzaServer, removeAll } from '../../support/piazza-servers.ts';
-import { pause, until } from '../../support/program.ts';
+import { PiazzaServer, removeAll } from '../../support/processes/piazza-servers.ts';
+import { pause, until } from '../../support/processes/program.ts';
 import { tell } from '../tell.ts';
 import { isInstalled, libraries, plainClientOf, type Site } from './clients.ts';
 import { type Blow, printReport, type Round } from './report.ts';

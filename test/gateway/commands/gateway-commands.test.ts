@@ -10,10 +10,10 @@ import type { Routed } from '../../../src/gateway/route.ts';
 import type { Forward } from '../../../src/gateway/state.ts';
 import { encodeSpans } from '../../../src/common/message/trace.ts';
 import { Failure, OK } from '../../../src/common/reply.ts';
-import { DeskClient } from '../../support/desk-client.ts';
-import { deskOptionsOf } from '../../support/desk-options.ts';
-import { viewOf } from '../../support/gateway-world.ts';
-import { HandClock } from '../../support/hand-clock.ts';
+import { DeskClient } from '../../support/fakes/desk-client.ts';
+import { deskOptionsOf } from '../../support/fakes/desk-options.ts';
+import { viewOf } from '../../support/fakes/gateway-world.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
 
 const PARTITIONS = 2;
 

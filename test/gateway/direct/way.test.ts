@@ -9,10 +9,10 @@ import type { GatewayHost } from '../../../src/gateway/commands/gateway-host.ts'
 import type { Routed } from '../../../src/gateway/route.ts';
 import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
 import type { LocalSlave } from '../../../src/redis/session/local-slave.ts';
-import { DeskClient } from '../../support/desk-client.ts';
-import { deskOptionsOf } from '../../support/desk-options.ts';
-import { viewOf } from '../../support/gateway-world.ts';
-import { HandClock } from '../../support/hand-clock.ts';
+import { DeskClient } from '../../support/fakes/desk-client.ts';
+import { deskOptionsOf } from '../../support/fakes/desk-options.ts';
+import { viewOf } from '../../support/fakes/gateway-world.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
 
 const REFUSAL = fault('TRYAGAIN');
 

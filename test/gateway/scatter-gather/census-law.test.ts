@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { CENSUS } from '../../../src/gateway/scatter-gather/census.ts';
-import { viewOf, World } from '../../support/gateway-world.ts';
+import { viewOf, World } from '../../support/fakes/gateway-world.ts';
 
 const SLAVES = ['s1', 's2', 's3'];
 /** How many keys each partition has: a sum tells which were counted. */

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { CENSUS } from '../../../src/gateway/scatter-gather/census.ts';
 import type { Routed } from '../../../src/gateway/route.ts';
-import { calmWorld, viewOf, type World } from '../../support/gateway-world.ts';
+import { calmWorld, viewOf, type World } from '../../support/fakes/gateway-world.ts';
 
 const REFUSAL = '-CLUSTERDOWN changing hands';
 const OWNERS = ['s1', 's2', 's1', 's2'];

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { slaveId } from '../../../src/common/ids.ts';
-import { calmWorld, get, k0, k1, k2, k3, set, viewOf, wanted } from '../../support/gateway-world.ts';
+import { calmWorld, get, k0, k1, k2, k3, set, viewOf, wanted } from '../../support/fakes/gateway-world.ts';
 
 describe('a command in parts', () => {
   it('puts values back in the order of their keys', () => {

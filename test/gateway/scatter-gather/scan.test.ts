@@ -5,7 +5,7 @@ import { partition } from '../../../src/common/ids.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import { routeScan, routeSnapshot, type Routed } from '../../../src/gateway/route.ts';
 import { decodeCursor, encodeCursor } from '../../../src/gateway/scatter-gather/scan.ts';
-import { calmWorld, settings, viewOf } from '../../support/gateway-world.ts';
+import { calmWorld, settings, viewOf } from '../../support/fakes/gateway-world.ts';
 
 const PARTITIONS = settings.partitions;
 

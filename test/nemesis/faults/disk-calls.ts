@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { pause } from '../../support/program.ts';
+import { pause } from '../../support/processes/program.ts';
 import { type Fault, missing, startAgain, victimOf, type World } from '../fault.ts';
 import { RespClient } from '../resp-client.ts';
 import type { Server } from '../server.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 
 import { type Key, key } from '../../../src/common/ids.ts';
 import { type Finding, Waits } from '../../../src/redis/blocking/blocked-clients.ts';
-import { HandClock } from '../../support/hand-clock.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
 
 class Scene {
   readonly clock = new HandClock();

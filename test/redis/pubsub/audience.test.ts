@@ -7,7 +7,7 @@ import { checkCommand } from '../../../src/redis/commands/check.ts';
 import type { Key } from '../../../src/common/ids.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { encodeReply } from '../../../src/redis/protocol/writer.ts';
-import { HandClock } from '../../support/hand-clock.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
 import { fakeSession } from '../commands/fake-session.ts';
 
 class Connection {

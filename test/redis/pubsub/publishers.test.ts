@@ -4,9 +4,9 @@ import { expect } from 'chai';
 import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
 import { FrontDesk } from '../../../src/redis/session/front-desk.ts';
 import { Transaction } from '../../../src/redis/session/transactions/transaction.ts';
-import { DeskClient } from '../../support/desk-client.ts';
-import { deskOptionsOf } from '../../support/desk-options.ts';
-import { HandClock } from '../../support/hand-clock.ts';
+import { DeskClient } from '../../support/fakes/desk-client.ts';
+import { deskOptionsOf } from '../../support/fakes/desk-options.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
 import { Client, type Server, World } from './mesh-world.ts';
 
 describe('a connection that publishes', () => {

@@ -7,7 +7,7 @@ import { stamp } from '../../../src/common/time.ts';
 import { Draft, type Ground, nowhere } from '../../../src/redis/keyspace/draft.ts';
 import { Interpreter } from '../../../src/redis/scripting/interpreter.ts';
 import { openUsers, usersFrom } from '../../../src/redis/users/users.ts';
-import { interpreter } from '../../support/desk-options.ts';
+import { interpreter } from '../../support/fakes/desk-options.ts';
 import { Model, textOf } from '../types/model.ts';
 
 const words = (...texts: readonly string[]): readonly Buffer[] => texts.map((text) => Buffer.from(text));

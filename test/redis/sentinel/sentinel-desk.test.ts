@@ -6,8 +6,8 @@ import type { Topology } from '../../../src/redis/sentinel/topology.ts';
 import { passwords } from '../../../src/redis/users/io/passwords.ts';
 import { openUsers, usersFrom } from '../../../src/redis/users/users.ts';
 import { accountsOf } from '../../support/accounts.ts';
-import { DeskClient } from '../../support/desk-client.ts';
-import { HandClock } from '../../support/hand-clock.ts';
+import { DeskClient } from '../../support/fakes/desk-client.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
 import { topologyOf } from '../../support/topologies.ts';
 
 const ADDRESS = 'SENTINEL GET-MASTER-ADDR-BY-NAME mymaster';

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { Sentinel } from '../../../src/redis/sentinel/sentinel.ts';
 import type { Topology } from '../../../src/redis/sentinel/topology.ts';
-import { HandClock } from '../../support/hand-clock.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
 import { topologyOf } from '../../support/topologies.ts';
 import { type FakeSession, fakeSession, surroundingsOf, wireOf } from '../commands/fake-session.ts';
 

@@ -1,7 +1,7 @@
 /** Most answers are compared with those of a real Redis in `test/system/parts/redis-access.test.ts`. */
 import { expect } from 'chai';
 
-import { GuardedDesk } from '../../support/guarded-desk.ts';
+import { GuardedDesk } from '../../support/fakes/guarded-desk.ts';
 
 describe('ACL', () => {
   const say = (line: string): string | undefined => new GuardedDesk().connect().say(line)[0];

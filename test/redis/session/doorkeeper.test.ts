@@ -4,8 +4,8 @@ import { expect } from 'chai';
 import { Accounts } from '../../../src/redis/users/accounts.ts';
 import { openUsers, usersFrom } from '../../../src/redis/users/users.ts';
 import { passwords } from '../../../src/redis/users/io/passwords.ts';
-import type { DeskClient } from '../../support/desk-client.ts';
-import { GuardedDesk } from '../../support/guarded-desk.ts';
+import type { DeskClient } from '../../support/fakes/desk-client.ts';
+import { GuardedDesk } from '../../support/fakes/guarded-desk.ts';
 
 const LOCKED = `user default on #${passwords.hash('x')} ~* &* +@all`;
 const NOAUTH = '-NOAUTH Authentication required.';

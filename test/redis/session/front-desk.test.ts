@@ -14,9 +14,9 @@ import {
 import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
 import { librariesFrom } from '../../../src/redis/scripting/libraries.ts';
 import { type OwnerStep, Transaction } from '../../../src/redis/session/transactions/transaction.ts';
-import { DeskClient } from '../../support/desk-client.ts';
-import { deskOptionsOf, interpreter } from '../../support/desk-options.ts';
-import { HandClock } from '../../support/hand-clock.ts';
+import { DeskClient } from '../../support/fakes/desk-client.ts';
+import { deskOptionsOf, interpreter } from '../../support/fakes/desk-options.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
 
 const ABORTED = '-EXECABORT Transaction discarded because of previous errors.';
 

@@ -10,7 +10,7 @@ import {
   registrationOf,
 } from '../../../src/slave/control/registration.ts';
 import { oathsOf } from '../../../src/slave/state.ts';
-import { cluster, configuration, P, SlaveBench, storeOf } from '../../support/slave-bench.ts';
+import { cluster, configuration, P, SlaveBench, storeOf } from '../../support/fakes/slave-bench.ts';
 
 const PARTICULARS: Particulars = {
   ...{ clusterId: undefined, boot: { count: 1, nonce: 'a.1' }, kernelBoot: 'k', isSameKernelBoot: true },

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { isLowSpace, reserveOf, watchDiskSpace } from '../../../src/slave/io/disk-space.ts';
-import { HandClock } from '../../support/hand-clock.ts';
+import { HandClock } from '../../support/fakes/hand-clock.ts';
 
 const MIB = 1_048_576;
 const GIB = 1_024 * MIB;

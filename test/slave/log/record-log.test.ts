@@ -12,7 +12,7 @@ import {
 import { encodeMark, entryBytes } from '../../../src/slave/log/entry.ts';
 import { indexOfLog, logKey } from '../../../src/slave/log/store-layout.ts';
 import { entry } from '../../support/entries.ts';
-import { P } from '../../support/slave-bench.ts';
+import { P } from '../../support/fakes/slave-bench.ts';
 import { epoch } from '../../../src/common/ids.ts';
 
 const itemOf = (seq: number): Buffer => entryBytes(entry(seq, 2, 2));

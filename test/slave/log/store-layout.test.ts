@@ -7,8 +7,8 @@ import { dataKey, restOfName } from '../../../src/slave/log/store-layout.ts';
 import { advance } from '../../../src/slave/replication/history.ts';
 import { decodeRecord, encodeRecord } from '../../../src/slave/storage/record.ts';
 import { lookup } from '../../../src/slave/storage/tables.ts';
-import { FILL_MS, P } from '../../support/slave-bench.ts';
-import { SlaveDesk } from '../../support/slave-desk.ts';
+import { FILL_MS, P } from '../../support/fakes/slave-bench.ts';
+import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
 
 /** In one slot, and alike but for their ends. */
 const NAMES = [1_024, 1_025, 32_768, 65_536].flatMap((length) =>

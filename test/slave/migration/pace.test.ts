@@ -24,7 +24,7 @@ import {
   P,
   type SlaveBench,
   WALL_AT_START,
-} from '../../support/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 import { progressOf } from '../../../src/slave/replication/progress.ts';
 import { type Grow, newOwner } from '../../../src/slave/replication/role.ts';
 

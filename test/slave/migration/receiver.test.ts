@@ -11,7 +11,15 @@ import type { Position } from '../../../src/slave/log/position.ts';
 import { dataKey } from '../../../src/slave/log/store-layout.ts';
 import { lookup } from '../../../src/slave/storage/tables.ts';
 import { entry, put } from '../../support/entries.ts';
-import { configuration, FILL_MS, K1, K2, P, SlaveBench, WALL_AT_START } from '../../support/slave-bench.ts';
+import {
+  configuration,
+  FILL_MS,
+  K1,
+  K2,
+  P,
+  SlaveBench,
+  WALL_AT_START,
+} from '../../support/fakes/slave-bench.ts';
 
 const BASE: Position = { epoch: epoch(3), seq: 40 };
 

@@ -4,7 +4,13 @@ import { expect } from 'chai';
 import { epoch, partition } from '../../../src/common/ids.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
-import { cluster, configuration, exchange, SETTINGS, type SlaveBench } from '../../support/slave-bench.ts';
+import {
+  cluster,
+  configuration,
+  exchange,
+  SETTINGS,
+  type SlaveBench,
+} from '../../support/fakes/slave-bench.ts';
 
 const PARTITIONS = 8;
 const PARTS_OUT_MAX = 4;

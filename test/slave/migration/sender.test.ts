@@ -20,7 +20,7 @@ import {
   P,
   type SlaveBench,
   WALL_AT_START,
-} from '../../support/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 function grow(owner: SlaveBench, { number = 4, base = 3, names = 'ac' } = {}): void {
   const { members } = configuration(number, names);

@@ -6,7 +6,7 @@ import { stamp } from '../../../src/common/time.ts';
 import type { LevelItem, PeerMessage } from '../../../src/slave/peers/messages.ts';
 import type { Entry } from '../../../src/slave/log/entry.ts';
 import { entries, entry, put } from '../../support/entries.ts';
-import { configuration, K1, P, SlaveBench } from '../../support/slave-bench.ts';
+import { configuration, K1, P, SlaveBench } from '../../support/fakes/slave-bench.ts';
 
 /** A copy `b` of an owner `a` whose messages are written by hand. */
 class Copy {

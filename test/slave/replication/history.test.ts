@@ -17,7 +17,7 @@ import { decodeItems } from '../../../src/slave/log/entry.ts';
 import type { Waiting } from '../../../src/slave/replication/replica.ts';
 import { lookup } from '../../../src/slave/storage/tables.ts';
 import { entries, entry, put, remove } from '../../support/entries.ts';
-import { K1, K2, member, SlaveBench, textOf } from '../../support/slave-bench.ts';
+import { K1, K2, member, SlaveBench, textOf } from '../../support/fakes/slave-bench.ts';
 import { type Progress, progressOf } from '../../../src/slave/replication/progress.ts';
 import { newOwner } from '../../../src/slave/replication/role.ts';
 

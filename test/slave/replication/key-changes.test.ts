@@ -1,7 +1,14 @@
 /** What becomes of keys is told when it is history, in Redis' words, and by copies without them. */
 import { expect } from 'chai';
 
-import { cluster, configuration, exchange, K1, K2, type SlaveBench } from '../../support/slave-bench.ts';
+import {
+  cluster,
+  configuration,
+  exchange,
+  K1,
+  K2,
+  type SlaveBench,
+} from '../../support/fakes/slave-bench.ts';
 
 /** What it has told since the last time: `key event …`, an entry each. */
 function newsOf(bench: SlaveBench): readonly string[] {

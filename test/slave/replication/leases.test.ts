@@ -17,7 +17,7 @@ import {
   type SlaveBench,
   storeOf,
   WALL_AT_START,
-} from '../../support/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 /** An owner and its copy, level, and no promise younger than this moment. */
 function pair(): readonly [SlaveBench, SlaveBench] {

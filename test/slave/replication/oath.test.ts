@@ -19,7 +19,7 @@ import {
   K2,
   P,
   type SlaveBench,
-} from '../../support/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 const lastAnswer = (bench: SlaveBench): FenceAnswer | undefined => bench.toldOf('fenced').at(-1)?.answers[0];
 

@@ -5,7 +5,7 @@ import { epoch, slaveId } from '../../../src/common/ids.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { Outbox } from '../../../src/slave/replication/outbox.ts';
 import { entry, put } from '../../support/entries.ts';
-import { K1, P } from '../../support/slave-bench.ts';
+import { K1, P } from '../../support/fakes/slave-bench.ts';
 
 const [A, B] = ['a', 'b'].map(slaveId) as [ReturnType<typeof slaveId>, ReturnType<typeof slaveId>];
 const item = (seq: number, bytes = 0) => ({

@@ -8,7 +8,7 @@ import type { Entry } from '../../../src/slave/log/entry.ts';
 import { propose } from '../../../src/slave/replication/owner.ts';
 import type { Position } from '../../../src/slave/log/position.ts';
 import { entries, entry, put } from '../../support/entries.ts';
-import { cluster, configuration, exchange, K1, K2, P, SlaveBench } from '../../support/slave-bench.ts';
+import { cluster, configuration, exchange, K1, K2, P, SlaveBench } from '../../support/fakes/slave-bench.ts';
 import { newCopy } from '../../../src/slave/replication/role.ts';
 
 const at = (number: number, seq: number): Position => ({ epoch: epoch(number), seq });

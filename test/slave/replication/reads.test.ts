@@ -2,8 +2,8 @@
 import { expect } from 'chai';
 
 import { epoch, key, partition } from '../../../src/common/ids.ts';
-import { chainOfThree, pass, readAt, renewPromises } from '../../support/chain-bench.ts';
-import { configuration, exchange, K1, K2, P } from '../../support/slave-bench.ts';
+import { chainOfThree, pass, readAt, renewPromises } from '../../support/fakes/chain-bench.ts';
+import { configuration, exchange, K1, K2, P } from '../../support/fakes/slave-bench.ts';
 
 /** All have the old value; the new one has come to the second node, and is not on its disk yet. */
 function chainThatRenews(): ReturnType<typeof chainOfThree> {

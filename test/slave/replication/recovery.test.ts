@@ -20,7 +20,7 @@ import {
   SlaveBench,
   WALL_AT_START,
   pictureOf,
-} from '../../support/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 /** A disk on which things are laid by hand. */
 class Disk {

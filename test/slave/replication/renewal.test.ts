@@ -14,7 +14,7 @@ import {
   P,
   type SlaveBench,
   WALL_AT_START,
-} from '../../support/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 type Renew = Kind<PeerMessage, 'renew'>;
 

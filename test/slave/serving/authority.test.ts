@@ -10,7 +10,7 @@ import {
   P,
   SETTINGS,
   type SlaveBench,
-} from '../../support/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 /** Owner and copy, whose promises to each other have run out. */
 function lapsed(names = 'ab'): readonly SlaveBench[] {

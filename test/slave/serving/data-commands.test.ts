@@ -20,7 +20,7 @@ import {
   type SlaveBench,
   textOf,
   WALL_AT_START,
-} from '../../support/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 /** The machine only takes notes here: the test says what it answers. */
 class Scene {

@@ -6,7 +6,7 @@ import { invariant } from '../../../src/common/invariant.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
 import type { Write } from '../../../src/redis/keyspace/draft.ts';
 import { fingerprintOf } from '../../../src/slave/serving/evaluation.ts';
-import { cluster, configuration, K1, K2, type SlaveBench } from '../../support/slave-bench.ts';
+import { cluster, configuration, K1, K2, type SlaveBench } from '../../support/fakes/slave-bench.ts';
 
 describe('a command', () => {
   let bench: SlaveBench;

@@ -7,7 +7,13 @@ import { stamp } from '../../../src/common/time.ts';
 import type { WriterId } from '../../../src/slave/log/account-lines.ts';
 import { DoneWrites, costToKeep, type Once, onceOfClient } from '../../../src/slave/log/done-writes.ts';
 import { KeptAnswers } from '../../../src/slave/serving/kept-answers.ts';
-import { cluster, configuration, K1, type SlaveBench, WALL_AT_START } from '../../support/slave-bench.ts';
+import {
+  cluster,
+  configuration,
+  K1,
+  type SlaveBench,
+  WALL_AT_START,
+} from '../../support/fakes/slave-bench.ts';
 
 const GATEWAY = { writer: 'gateway1' as WriterId, start: 1, after: 0, hears: true }; // Eight characters.
 const VALUE = Buffer.alloc(60_000);

@@ -1,9 +1,9 @@
 /** Answers that are too long for one turn. */
 import { expect } from 'chai';
 
-import { K1 } from '../../support/slave-bench.ts';
-import { DeskClient } from '../../support/desk-client.ts';
-import { ServingScene } from '../../support/serving-scene.ts';
+import { K1 } from '../../support/fakes/slave-bench.ts';
+import { DeskClient } from '../../support/fakes/desk-client.ts';
+import { ServingScene } from '../../support/fakes/serving-scene.ts';
 
 const COUNT = 10_000;
 

@@ -13,7 +13,7 @@ import {
   K2,
   type SlaveBench,
   WALL_AT_START,
-} from '../../support/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 const GATEWAY = 'gateway1' as WriterId; // Eight characters.
 

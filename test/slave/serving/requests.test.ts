@@ -21,7 +21,7 @@ import {
   SlaveBench,
   textOf,
   WALL_AT_START,
-} from '../../support/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 /** An owner and its copy. */
 const pair = (settings = SETTINGS): readonly [SlaveBench, SlaveBench] =>

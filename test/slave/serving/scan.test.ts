@@ -5,7 +5,7 @@ import { key, keyIn } from '../../../src/common/ids.ts';
 import { instant } from '../../../src/common/time.ts';
 import type { Request } from '../../../src/slave/serving/request.ts';
 import { countOwned, databasesIn } from '../../../src/slave/serving/scan.ts';
-import { ServingScene } from '../../support/serving-scene.ts';
+import { ServingScene } from '../../support/fakes/serving-scene.ts';
 import {
   cluster,
   configuration,
@@ -14,7 +14,7 @@ import {
   P,
   type SlaveBench,
   textOf,
-} from '../../support/slave-bench.ts';
+} from '../../support/fakes/slave-bench.ts';
 
 describe('the members of a partition that is handed over', () => {
   it('refuse to count from the fence on, until each has heard who owns it', () => {

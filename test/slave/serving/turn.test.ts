@@ -1,9 +1,9 @@
 /** Collections on pages, as a slave keeps them. */
 import { expect } from 'chai';
 
-import { K1, K2, type SlaveBench } from '../../support/slave-bench.ts';
+import { K1, K2, type SlaveBench } from '../../support/fakes/slave-bench.ts';
 import { LIMITS } from '../../../src/slave/limits.ts';
-import { ServingScene } from '../../support/serving-scene.ts';
+import { ServingScene } from '../../support/fakes/serving-scene.ts';
 
 const WORDS = Array.from({ length: 500 }, (_, index) => `word-${index}`);
 

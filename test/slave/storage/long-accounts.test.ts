@@ -17,7 +17,7 @@ import {
   recoverTable,
   type Table,
 } from '../../../src/slave/storage/tables.ts';
-import { P } from '../../support/slave-bench.ts';
+import { P } from '../../support/fakes/slave-bench.ts';
 
 const JOB = Buffer.alloc(100_000, 'j');
 

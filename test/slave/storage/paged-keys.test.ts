@@ -11,8 +11,8 @@ import {
   type Table,
   takeIn,
 } from '../../../src/slave/storage/tables.ts';
-import { P } from '../../support/slave-bench.ts';
-import { SlaveDesk } from '../../support/slave-desk.ts';
+import { P } from '../../support/fakes/slave-bench.ts';
+import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
 
 const keyOf = (name: string): Key => key(Buffer.from(name));
 

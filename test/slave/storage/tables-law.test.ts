@@ -23,7 +23,7 @@ import {
   type Table,
 } from '../../../src/slave/storage/tables.ts';
 import { entry, put, remove } from '../../support/entries.ts';
-import { P } from '../../support/slave-bench.ts';
+import { P } from '../../support/fakes/slave-bench.ts';
 
 /** The longest that is stored as it is, and longer ones that differ only at their end. */
 const LONG = [1_024, 1_025, 1_026].map((length) => 'k'.repeat(length)).concat(`${'k'.repeat(1_025)}\xff`);

@@ -31,7 +31,7 @@ import {
 } from '../../../src/slave/storage/tables.ts';
 import { encodeSum } from '../../../src/slave/storage/table-sum.ts';
 import { entry, put, remove } from '../../support/entries.ts';
-import { K1, K2, K3, P } from '../../support/slave-bench.ts';
+import { K1, K2, K3, P } from '../../support/fakes/slave-bench.ts';
 
 const LIMIT = { records: 100, bytes: 1 << 20 };
 

@@ -6,9 +6,9 @@ import { Redis } from 'ioredis';
 
 import { respLimits } from '../../../src/redis/protocol/io/server.ts';
 import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { memoryOf } from '../../support/memory.ts';
-import { until } from '../../support/program.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { memoryOf } from '../../support/processes/memory.ts';
+import { until } from '../../support/processes/program.ts';
 
 const MIB = 1 << 20;
 

@@ -1,9 +1,9 @@
 /** Programs that take the processors for a test leave none of themselves behind, however that test ends. */
 import { expect } from 'chai';
 
-import { Hogs } from '../../support/hogs.ts';
-import { until } from '../../support/program.ts';
-import { Spawned } from '../../support/spawned.ts';
+import { Hogs } from '../../support/processes/hogs.ts';
+import { until } from '../../support/processes/program.ts';
+import { Spawned } from '../../support/processes/spawned.ts';
 
 const isGroupThere = (leader: number): boolean => {
   try {
@@ -26,7 +26,7 @@ describe('hogs', function () {
     });
 
   it('are gone when the process that started them is killed', async () => {
-    const starter = new Spawned('./hog-starter.ts');
+    const starter = new Spawned('test/support/processes/hog-starter.ts');
     const pids = (await starter.line('started ')).split(' ').slice(1).map(Number);
     expect(pids.filter(isGroupThere)).to.have.length(3);
     starter.kill('SIGKILL');

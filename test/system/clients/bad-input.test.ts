@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { freePort } from '../../support/free-port.ts';
-import { Program } from '../../support/program.ts';
-import { SmallDisk } from '../../support/small-disk.ts';
-import { commandBytes, Wire } from '../../support/wire.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { freePort } from '../../support/processes/free-port.ts';
+import { Program } from '../../support/processes/program.ts';
+import { SmallDisk } from '../../support/processes/small-disk.ts';
+import { commandBytes, Wire } from '../../support/clients/wire.ts';
 
 const KIB = 1_024;
 const MIB = 1_048_576;

@@ -3,10 +3,10 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { below, prng } from '../../../src/common/util/prng.ts';
-import { CachingClient } from '../../support/caching-client.ts';
-import { type ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { until } from '../../support/program.ts';
-import { sharedCluster } from '../../support/shared-cluster.ts';
+import { CachingClient } from '../../support/clients/caching-client.ts';
+import { type ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { until } from '../../support/processes/program.ts';
+import { sharedCluster } from '../../support/processes/shared-cluster.ts';
 
 const ROUNDS = 100;
 

@@ -3,8 +3,8 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { until } from '../../support/program.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { until } from '../../support/processes/program.ts';
 
 describe('changes of keys', function () {
   this.timeout(60_000);

@@ -5,9 +5,9 @@ import { expect } from 'chai';
 import { Cluster, Redis } from 'ioredis';
 import { createClient } from 'redis';
 
-import { type ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { until } from '../../support/program.ts';
-import { sharedCluster } from '../../support/shared-cluster.ts';
+import { type ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { until } from '../../support/processes/program.ts';
+import { sharedCluster } from '../../support/processes/shared-cluster.ts';
 
 describe('channels', function () {
   this.timeout(60_000);

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { programFile, until } from '../../support/program.ts';
-import { PATIENT } from '../../support/shared-cluster.ts';
-import { runTool, type ToolEnd } from '../../support/tools.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { programFile, until } from '../../support/processes/program.ts';
+import { PATIENT } from '../../support/processes/shared-cluster.ts';
+import { runTool, type ToolEnd } from '../../support/processes/tools.ts';
 
 const DATABASES = [0, 1, 15];
 const NAMES = Array.from({ length: 60 }, (_, index) => `name${index}`);

@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { pause } from '../../support/program.ts';
-import { runTool, toolOutput } from '../../support/tools.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { pause } from '../../support/processes/program.ts';
+import { runTool, toolOutput } from '../../support/processes/tools.ts';
 
 interface Library {
   readonly name: string;

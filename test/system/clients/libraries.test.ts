@@ -6,9 +6,9 @@ import { Cluster, Redis } from 'ioredis';
 import { createClient, createCluster } from 'redis';
 
 import { slotOf } from '../../../src/common/slot.ts';
-import { type ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { pause, until } from '../../support/program.ts';
-import { sharedCluster } from '../../support/shared-cluster.ts';
+import { type ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { pause, until } from '../../support/processes/program.ts';
+import { sharedCluster } from '../../support/processes/shared-cluster.ts';
 
 const MIB = 1_048_576;
 

@@ -5,10 +5,10 @@ import { join, resolve } from 'node:path';
 
 import { expect } from 'chai';
 
-import { HOST } from '../../support/cluster-processes.ts';
-import { programFile } from '../../support/program.ts';
-import { sharedCluster } from '../../support/shared-cluster.ts';
-import { runTool, type ToolEnd } from '../../support/tools.ts';
+import { HOST } from '../../support/processes/cluster-processes.ts';
+import { programFile } from '../../support/processes/program.ts';
+import { sharedCluster } from '../../support/processes/shared-cluster.ts';
+import { runTool, type ToolEnd } from '../../support/processes/tools.ts';
 import { unitFiles, valuesOf } from '../../support/unit-files.ts';
 
 const KEPT = 14;

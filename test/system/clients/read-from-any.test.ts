@@ -4,8 +4,8 @@ import { Redis } from 'ioredis';
 
 import { judge } from '../../judge/linearizability.ts';
 import type { Operation } from '../../judge/history.ts';
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { pause, until } from '../../support/program.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { pause, until } from '../../support/processes/program.ts';
 
 const PARTITIONS = 16;
 const KEYS = Array.from({ length: 64 }, (_, number) => `key:${number}`);

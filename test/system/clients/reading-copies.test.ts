@@ -3,8 +3,8 @@ import { expect } from 'chai';
 import { Cluster, Redis } from 'ioredis';
 import { createCluster } from 'redis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { pause, until } from '../../support/program.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { pause, until } from '../../support/processes/program.ts';
 
 /** How long a copy may lag behind what is committed. */
 const COPY_LAG_MS = 1_000;

@@ -6,11 +6,11 @@ import { connect, type Socket } from 'node:net';
 
 import { expect } from 'chai';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { PATIENCE_MS, until } from '../../support/program.ts';
-import { type RealRedis, startRedis } from '../../support/real-redis.ts';
-import { PATIENT } from '../../support/shared-cluster.ts';
-import { hasTool } from '../../support/tools.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { PATIENCE_MS, until } from '../../support/processes/program.ts';
+import { type RealRedis, startRedis } from '../../support/processes/real-redis.ts';
+import { PATIENT } from '../../support/processes/shared-cluster.ts';
+import { hasTool } from '../../support/processes/tools.ts';
 
 /** Each line is said on one connection, at once. */
 const CONVERSATIONS = `

@@ -10,10 +10,10 @@ import { createClient } from 'redis';
 import Redlock from 'redlock';
 import { lock } from 'simple-redis-mutex';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { until } from '../../support/program.ts';
-import { PATIENT } from '../../support/shared-cluster.ts';
-import { toolOutput } from '../../support/tools.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { until } from '../../support/processes/program.ts';
+import { PATIENT } from '../../support/processes/shared-cluster.ts';
+import { toolOutput } from '../../support/processes/tools.ts';
 
 const WORKERS = 8;
 const TURNS = 5;

@@ -8,11 +8,11 @@ import { Redis } from 'ioredis';
 import { createSentinel } from 'redis';
 
 import { Authority } from '../../support/certificates.ts';
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { Conversation } from '../../support/conversation.ts';
-import { freePort } from '../../support/free-port.ts';
-import { Program, until } from '../../support/program.ts';
-import { runTool, toolOutput } from '../../support/tools.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { Conversation } from '../../support/clients/conversation.ts';
+import { freePort } from '../../support/processes/free-port.ts';
+import { Program, until } from '../../support/processes/program.ts';
+import { runTool, toolOutput } from '../../support/processes/tools.ts';
 
 const PYTHON = '/usr/bin/python3';
 

@@ -2,8 +2,8 @@
 import { expect } from 'chai';
 
 import { prng } from '../../../src/common/util/prng.ts';
-import { ClusterProcesses } from '../../support/cluster-processes.ts';
-import { RawClient } from '../../support/echo-server.ts';
+import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
+import { RawClient } from '../../support/fakes/echo-server.ts';
 import { END, Talk } from '../../support/talk.ts';
 
 const CONNECTIONS = 40;

@@ -11,9 +11,9 @@ import { existsSync } from 'node:fs';
 import { expect } from 'chai';
 
 import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
-import { ClusterProcesses } from '../../support/cluster-processes.ts';
-import { RawClient } from '../../support/echo-server.ts';
-import { pause } from '../../support/program.ts';
+import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
+import { RawClient } from '../../support/fakes/echo-server.ts';
+import { pause } from '../../support/processes/program.ts';
 import { Talk } from '../../support/talk.ts';
 
 const SANITIZER = ['x86_64', 'aarch64']

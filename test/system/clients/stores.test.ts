@@ -14,8 +14,8 @@ import { createClient } from 'redis';
 import { createStorage, type Driver } from 'unstorage';
 import redisDriver from 'unstorage/drivers/redis';
 
-import { type ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { sharedCluster } from '../../support/shared-cluster.ts';
+import { type ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { sharedCluster } from '../../support/processes/shared-cluster.ts';
 
 describe('on a cluster', function () {
   this.timeout(60_000);

@@ -17,9 +17,9 @@ import { PROOF_BYTES, U48_MAX } from '../../../src/common/wire/fields.ts';
 import { encodeHello } from '../../../src/common/wire/hello.ts';
 import { encodePeer } from '../../../src/slave/peers/codec.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { LinkSlave } from '../../support/link-slave.ts';
-import { pause, until } from '../../support/program.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { LinkSlave } from '../../support/fakes/link-slave.ts';
+import { pause, until } from '../../support/processes/program.ts';
 import { isWhole } from '../../support/wholeness.ts';
 
 const WINDOW_MS = 600;

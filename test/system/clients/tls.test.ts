@@ -19,11 +19,11 @@ import { createLog } from '../../../src/common/io/log.ts';
 import type { RespLimits, RespServer } from '../../../src/redis/protocol/io/server.ts';
 import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
 import { Authority } from '../../support/certificates.ts';
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/echo-server.ts';
-import { pageAt } from '../../support/page.ts';
-import { hasTool } from '../../support/tools.ts';
-import { programFile, until } from '../../support/program.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/fakes/echo-server.ts';
+import { pageAt } from '../../support/clients/page.ts';
+import { hasTool } from '../../support/processes/tools.ts';
+import { programFile, until } from '../../support/processes/program.ts';
 
 const run = promisify(execFile);
 const dir = mkdtempSync(join(tmpdir(), 'piazza-tls-'));

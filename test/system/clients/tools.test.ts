@@ -4,11 +4,11 @@ import { spawn } from 'node:child_process';
 import { expect } from 'chai';
 
 import { slotOf } from '../../../src/common/slot.ts';
-import { type ClusterProcesses, HOST, type SlaveSeat } from '../../support/cluster-processes.ts';
-import { freePort } from '../../support/free-port.ts';
-import { until } from '../../support/program.ts';
-import { sharedCluster } from '../../support/shared-cluster.ts';
-import { hasTool, runTool, toolOutput } from '../../support/tools.ts';
+import { type ClusterProcesses, HOST, type SlaveSeat } from '../../support/processes/cluster-processes.ts';
+import { freePort } from '../../support/processes/free-port.ts';
+import { until } from '../../support/processes/program.ts';
+import { sharedCluster } from '../../support/processes/shared-cluster.ts';
+import { hasTool, runTool, toolOutput } from '../../support/processes/tools.ts';
 
 describe('against a real cluster', function () {
   this.timeout(120_000);

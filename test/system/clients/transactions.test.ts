@@ -2,8 +2,8 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { type ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { sharedCluster } from '../../support/shared-cluster.ts';
+import { type ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { sharedCluster } from '../../support/processes/shared-cluster.ts';
 
 describe('transactions', function () {
   this.timeout(60_000);

@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 import { Cluster, Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { until } from '../../support/program.ts';
-import { runTool } from '../../support/tools.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { until } from '../../support/processes/program.ts';
+import { runTool } from '../../support/processes/tools.ts';
 
 describe('a cluster with two-phase replication', function () {
   this.timeout(120_000);

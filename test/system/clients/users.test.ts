@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Cluster, Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { RawClient } from '../../support/echo-server.ts';
-import { Program, until } from '../../support/program.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { RawClient } from '../../support/fakes/echo-server.ts';
+import { Program, until } from '../../support/processes/program.ts';
 
 const NEEDED = /NOAUTH/;
 

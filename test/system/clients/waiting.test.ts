@@ -4,9 +4,9 @@ import { createConnection } from 'node:net';
 import { expect } from 'chai';
 import { Cluster, Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { pause, until } from '../../support/program.ts';
-import { PATIENT } from '../../support/shared-cluster.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { pause, until } from '../../support/processes/program.ts';
+import { PATIENT } from '../../support/processes/shared-cluster.ts';
 
 const WORKERS = 20;
 const JOBS = 400;

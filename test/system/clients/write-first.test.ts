@@ -5,9 +5,9 @@ import { connect } from 'node:net';
 import { expect } from 'chai';
 
 import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
-import { HOST } from '../../support/cluster-processes.ts';
-import { sharedCluster } from '../../support/shared-cluster.ts';
-import { runTool } from '../../support/tools.ts';
+import { HOST } from '../../support/processes/cluster-processes.ts';
+import { sharedCluster } from '../../support/processes/shared-cluster.ts';
+import { runTool } from '../../support/processes/tools.ts';
 
 /** More than the buffers of the system take in both directions. */
 const VALUE = 'x'.repeat(8 << 20);

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { until } from '../../support/program.ts';
-import { SmallDisk } from '../../support/small-disk.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { until } from '../../support/processes/program.ts';
+import { SmallDisk } from '../../support/processes/small-disk.ts';
 
 const DISK_MIB = 400;
 const VALUE = Buffer.alloc(20_000, 'v');

@@ -5,9 +5,9 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { Hogs } from '../../support/hogs.ts';
-import { memoryOf } from '../../support/memory.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { Hogs } from '../../support/processes/hogs.ts';
+import { memoryOf } from '../../support/processes/memory.ts';
 
 const numbered = (count: number, prefix: string, from = 0): string[] =>
   Array.from({ length: count }, (_, index) => `${prefix}${from + index}`);

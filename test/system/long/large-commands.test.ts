@@ -1,8 +1,8 @@
 /** Commands, transactions and replies of the sizes that bulk loads have, through the gateway. */
 import { expect } from 'chai';
 
-import { beginningOf, BulkClient } from '../../support/bulk-client.ts';
-import { ClusterProcesses } from '../../support/cluster-processes.ts';
+import { beginningOf, BulkClient } from '../../support/clients/bulk-client.ts';
+import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
 
 const MIB = 1 << 20;
 const VALUE = Buffer.alloc(16 * MIB, 'v');

@@ -3,8 +3,8 @@ import { expect } from 'chai';
 
 import { decodeReply } from '../../../src/redis/protocol/scanner.ts';
 import { isList } from '../../../src/common/reply.ts';
-import { beginningOf, BulkClient, type Words } from '../../support/bulk-client.ts';
-import { ClusterProcesses } from '../../support/cluster-processes.ts';
+import { beginningOf, BulkClient, type Words } from '../../support/clients/bulk-client.ts';
+import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
 
 const KILLS = 10;
 const JOBS_EACH = 10;

@@ -6,12 +6,18 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { collections } from '../../support/every-encoding.ts';
-import { freePort } from '../../support/free-port.ts';
-import { programFile, until } from '../../support/program.ts';
-import { describeWith, type RealRedis, redis8, startServer, valkey9 } from '../../support/real-redis.ts';
-import { runTool, type ToolEnd } from '../../support/tools.ts';
+import { freePort } from '../../support/processes/free-port.ts';
+import { programFile, until } from '../../support/processes/program.ts';
+import {
+  describeWith,
+  type RealRedis,
+  redis8,
+  startServer,
+  valkey9,
+} from '../../support/processes/real-redis.ts';
+import { runTool, type ToolEnd } from '../../support/processes/tools.ts';
 
 type Command = readonly (string | number)[];
 

@@ -11,8 +11,8 @@ import { Redis } from 'ioredis';
 
 import { slotOf } from '../../../src/common/slot.ts';
 import { recordsIn } from '../../common/rdb/dump-bytes.ts';
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { Program, until } from '../../support/program.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { Program, until } from '../../support/processes/program.ts';
 
 const FILLERS = 60;
 const FILLER = 'x'.repeat(100_000);

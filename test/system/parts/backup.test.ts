@@ -9,10 +9,10 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { programFile } from '../../support/program.ts';
-import { startRedis } from '../../support/real-redis.ts';
-import { hasTool, runTool, type ToolEnd } from '../../support/tools.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { programFile } from '../../support/processes/program.ts';
+import { startRedis } from '../../support/processes/real-redis.ts';
+import { hasTool, runTool, type ToolEnd } from '../../support/processes/tools.ts';
 
 const KEYS = 600;
 const WRITERS = 8;

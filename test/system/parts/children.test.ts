@@ -8,7 +8,7 @@ import { expect } from 'chai';
 
 import { createLog } from '../../../src/common/io/log.ts';
 import { type Slaves, superviseSlaves } from '../../../src/coordination/children/io/supervisor.ts';
-import { lives, Spawned } from '../../support/spawned.ts';
+import { lives, Spawned } from '../../support/processes/spawned.ts';
 
 interface Start {
   readonly id: string;
@@ -56,7 +56,7 @@ describe('supervised slaves', function () {
       },
       isWanted: () => isWanted,
       writeLine: (line) => lines.push(line),
-      slaveMain: fileURLToPath(new URL('../../support/fake-slave.ts', import.meta.url)),
+      slaveMain: fileURLToPath(new URL('../../support/fakes/fake-slave.ts', import.meta.url)),
       stopPatienceMs: 500,
     });
     families.push(family);
@@ -133,7 +133,7 @@ describe('supervised slaves', function () {
   });
 
   it('end with their parent, also when it is killed', async () => {
-    const parent = new Spawned('./fake-family.ts', [dirParent]);
+    const parent = new Spawned('test/support/fakes/fake-family.ts', [dirParent]);
     const pids = await Promise.all(
       ['s1', 's2'].map(async (id) => Number(/pid=(\d+)/.exec(await parent.line(`started ${id}`))?.[1])),
     );

@@ -14,7 +14,7 @@ import { PiazzaClient, PiazzaError } from '../../../src/client/index.ts';
 import { Failure, OK } from '../../../src/common/reply.ts';
 import { status as healthy } from '../../client/cli/string-world.ts';
 import { type Behaviour, type FakeServer, fakeServer } from '../../client/fake-server.ts';
-import { freePort } from '../../support/free-port.ts';
+import { freePort } from '../../support/processes/free-port.ts';
 
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 

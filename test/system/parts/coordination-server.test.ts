@@ -17,8 +17,8 @@ import {
   decodeWhere,
   type Status,
 } from '../../../src/common/message/admin.ts';
-import { hex, LinkSlave, until } from '../../support/link-slave.ts';
-import { Spawned } from '../../support/spawned.ts';
+import { hex, LinkSlave, until } from '../../support/fakes/link-slave.ts';
+import { Spawned } from '../../support/processes/spawned.ts';
 
 const HOST = '127.0.0.1';
 

@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { expect } from 'chai';
 
 import type { Moment } from '../../../src/common/message/picture.ts';
-import { Program } from '../../support/program.ts';
+import { Program } from '../../support/processes/program.ts';
 
 /** The page of a cluster must open at once, also far away from it. */
 const DASHBOARD_BYTES_MAX = 40 * 1024;

@@ -19,8 +19,8 @@ import { StoreFailure, type Change, type OrderedStore } from '../../../src/commo
 import { openMemoryStorage } from '../../../src/slave/io/memory-storage.ts';
 import { orderedStoreContract, type StoreUnderTest } from '../../contract/ordered-store.ts';
 import { storeSnapshotContract } from '../../contract/store-snapshot.ts';
-import { until } from '../../support/program.ts';
-import { SmallDisk } from '../../support/small-disk.ts';
+import { until } from '../../support/processes/program.ts';
+import { SmallDisk } from '../../support/processes/small-disk.ts';
 
 const put = (key: string, value: string | Buffer): Change => ({
   kind: 'put',

@@ -9,7 +9,7 @@ import { usersField } from '../../../src/client/cli/backup/dumped-users.ts';
 import type { Context } from '../../../src/client/cli/commands/command.ts';
 import { DumpWriter } from '../../../src/common/rdb/writer.ts';
 import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';
-import { hasTool, runTool } from '../../support/tools.ts';
+import { hasTool, runTool } from '../../support/processes/tools.ts';
 
 const CHECKER = 'redis-check-rdb';
 const isThere = hasTool(CHECKER);

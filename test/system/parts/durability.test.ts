@@ -15,7 +15,7 @@ import { expect } from 'chai';
 
 import { openDiskStore } from '../../../src/common/store/io/disk-store.ts';
 import type { Durability } from '../../../src/common/store/io/lmdb-environment.ts';
-import { canTrace } from '../../support/tools.ts';
+import { canTrace } from '../../support/processes/tools.ts';
 
 const child = new URL('./store-child.ts', import.meta.url).pathname;
 const DELAY_MS = 200;

@@ -16,9 +16,9 @@ import { key } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { decodeKeyRanges } from '../../../src/common/message/admin.ts';
 import { slotOf } from '../../../src/common/slot.ts';
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
-import { programFile } from '../../support/program.ts';
-import { runTool, type ToolEnd } from '../../support/tools.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
+import { programFile } from '../../support/processes/program.ts';
+import { runTool, type ToolEnd } from '../../support/processes/tools.ts';
 
 const BACKUPS = Number(process.env['EXACT_BACKUPS'] ?? 5);
 const PAIRS = 48;

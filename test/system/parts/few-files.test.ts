@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { clientsMaxOf } from '../../../src/redis/protocol/io/open-files.ts';
-import { RawClient, SOCKETS } from '../../support/echo-server.ts';
-import { FakeCoordination } from '../../support/fake-coordination.ts';
-import { freePort } from '../../support/free-port.ts';
-import { programFile, until } from '../../support/program.ts';
+import { RawClient, SOCKETS } from '../../support/fakes/echo-server.ts';
+import { FakeCoordination } from '../../support/fakes/fake-coordination.ts';
+import { freePort } from '../../support/processes/free-port.ts';
+import { programFile, until } from '../../support/processes/program.ts';
 
 const FILES = 256;
 const ROOM = clientsMaxOf(FILES);

@@ -12,8 +12,8 @@ import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 import type { SlaveRecord, View } from '../../../src/common/view.ts';
 import type { Gateway } from '../../../src/gateway/io/port.ts';
 import { serveGateway } from '../../../src/gateway/io/gateway-server.ts';
-import { openAccounts } from '../../support/desk-options.ts';
-import { settings } from '../../support/gateway-world.ts';
+import { openAccounts } from '../../support/fakes/desk-options.ts';
+import { settings } from '../../support/fakes/gateway-world.ts';
 
 const PARTITIONS = 4;
 const REQUEST_TIMEOUT_MS = 600;

@@ -8,7 +8,7 @@ import { expect } from 'chai';
 import type { Bound } from '../../../src/common/io/ports.ts';
 import { serveHttp } from '../../../src/coordination/io/web/server.ts';
 import { statusPages } from '../../../src/coordination/io/web/status-pages.ts';
-import { until } from '../../support/program.ts';
+import { until } from '../../support/processes/program.ts';
 
 const host = '127.0.0.1';
 

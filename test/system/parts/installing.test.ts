@@ -20,10 +20,10 @@ import { promisify } from 'node:util';
 import { expect } from 'chai';
 
 import packageLock from '../../../package-lock.json' with { type: 'json' };
-import { freePort } from '../../support/free-port.ts';
-import { PATIENCE_MS, until } from '../../support/program.ts';
-import { guardGroup } from '../../support/session.ts';
-import { hasTool, toolOutput } from '../../support/tools.ts';
+import { freePort } from '../../support/processes/free-port.ts';
+import { PATIENCE_MS, until } from '../../support/processes/program.ts';
+import { guardGroup } from '../../support/processes/session.ts';
+import { hasTool, toolOutput } from '../../support/processes/tools.ts';
 
 const run = promisify(execFile);
 

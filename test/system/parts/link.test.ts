@@ -15,7 +15,7 @@ import {
 } from '../../../src/common/io/link.ts';
 import { socketsOf } from '../../../src/common/io/sockets/sockets.ts';
 import { codeOf } from '../../../src/common/util/thrown.ts';
-import { freePort } from '../../support/free-port.ts';
+import { freePort } from '../../support/processes/free-port.ts';
 
 const host = '127.0.0.1';
 

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { hasTool, runTool } from '../../support/tools.ts';
-import { Spawned } from '../../support/spawned.ts';
+import { hasTool, runTool } from '../../support/processes/tools.ts';
+import { Spawned } from '../../support/processes/spawned.ts';
 
 const PASSWORD = 'schlüssel§';
 const SECRET = 's'.repeat(44);

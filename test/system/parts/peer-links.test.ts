@@ -10,8 +10,8 @@ import type { SlaveRecord, View } from '../../../src/common/view.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { PeerLinks } from '../../../src/slave/io/peer-links.ts';
 import { GRACE_MS } from '../../../src/slave/peers/data-watch.ts';
-import { settings } from '../../support/gateway-world.ts';
-import { pause, until } from '../../support/program.ts';
+import { settings } from '../../support/fakes/gateway-world.ts';
+import { pause, until } from '../../support/processes/program.ts';
 
 const HOST = '127.0.0.1';
 const KEYS = { a: newStoreKey(), b: newStoreKey() };

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
 
-import { FakeCoordination } from '../../support/fake-coordination.ts';
-import { Spawned } from '../../support/spawned.ts';
+import { FakeCoordination } from '../../support/fakes/fake-coordination.ts';
+import { Spawned } from '../../support/processes/spawned.ts';
 
 /** SCHED_BATCH of sched(7). */
 const BATCH = '3';

@@ -9,9 +9,9 @@ import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 
 import { PARENT_FD_VARIABLE } from '../../../src/common/io/process.ts';
-import { until } from '../../support/program.ts';
-import { lives, Spawned } from '../../support/spawned.ts';
-import { canTrace, hasTool } from '../../support/tools.ts';
+import { until } from '../../support/processes/program.ts';
+import { lives, Spawned } from '../../support/processes/spawned.ts';
+import { canTrace, hasTool } from '../../support/processes/tools.ts';
 
 describe('a program', function () {
   this.timeout(20_000);
@@ -22,7 +22,7 @@ describe('a program', function () {
   });
 
   function run(behaviour: string, env: NodeJS.ProcessEnv = process.env): Spawned {
-    const program = new Spawned('./fake-program.ts', [behaviour], env);
+    const program = new Spawned('test/support/fakes/fake-program.ts', [behaviour], env);
     programs.push(program);
     return program;
   }
@@ -73,7 +73,7 @@ describe('a program', function () {
   it('goes on without its terminal, and stops in good order later', async function () {
     if (process.platform !== 'linux' || !hasTool('script')) this.skip();
     const dir = mkdtempSync(join(tmpdir(), 'piazza-terminal-'));
-    const file = fileURLToPath(new URL('../../support/fake-program.ts', import.meta.url));
+    const file = fileURLToPath(new URL('../../support/fakes/fake-program.ts', import.meta.url));
     const status = join(dir, 'status');
     // The shell outlives its terminal, too, and keeps the status.
     const line = `trap '' HUP; node --import tsx ${file} live & echo pid=$!; wait $!; echo $? > ${status}`;
@@ -121,7 +121,7 @@ describe('a program', function () {
     if (!canTrace()) this.skip();
     const folder = mkdtempSync(join(tmpdir(), 'piazza-output-'));
     const output = openSync(join(folder, 'log'), 'w');
-    const program = fileURLToPath(new URL('../../support/fake-program.ts', import.meta.url));
+    const program = fileURLToPath(new URL('../../support/fakes/fake-program.ts', import.meta.url));
     const rule = ['-f', '-qq', '-o', '/dev/null', '-e', 'trace=fsync', '-e', 'inject=fsync:error=EIO'];
     const traced = spawn('strace', [...rule, process.execPath, '--import', 'tsx', program, 'end later'], {
       stdio: ['ignore', output, 'ignore'],

@@ -12,10 +12,10 @@ import { CATEGORIES, powersIn } from '../../../src/redis/users/powers.ts';
 import { commandOf, commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
 import { prng } from '../../../src/common/util/prng.ts';
 import { randomCommands } from '../../redis/types/random-commands.ts';
-import type { DeskClient } from '../../support/desk-client.ts';
-import { GuardedDesk } from '../../support/guarded-desk.ts';
-import { connected, type RealRedis, startRedis } from '../../support/real-redis.ts';
-import { RedisConnection } from '../../support/redis-connection.ts';
+import type { DeskClient } from '../../support/fakes/desk-client.ts';
+import { GuardedDesk } from '../../support/fakes/guarded-desk.ts';
+import { connected, type RealRedis, startRedis } from '../../support/processes/real-redis.ts';
+import { RedisConnection } from '../../support/clients/redis-connection.ts';
 
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 const name = 'users beside a real Redis';

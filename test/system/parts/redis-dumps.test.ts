@@ -8,12 +8,12 @@ import { expect } from 'chai';
 
 import { below, prng } from '../../../src/common/util/prng.ts';
 import { recordsIn } from '../../common/rdb/dump-bytes.ts';
-import { programFile, until } from '../../support/program.ts';
-import { ClusterProcesses, HOST } from '../../support/cluster-processes.ts';
+import { programFile, until } from '../../support/processes/program.ts';
+import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { collections, settings } from '../../support/every-encoding.ts';
-import { connected, type RealRedis, startRedis } from '../../support/real-redis.ts';
-import { RedisConnection } from '../../support/redis-connection.ts';
-import { runTool, type ToolEnd } from '../../support/tools.ts';
+import { connected, type RealRedis, startRedis } from '../../support/processes/real-redis.ts';
+import { RedisConnection } from '../../support/clients/redis-connection.ts';
+import { runTool, type ToolEnd } from '../../support/processes/tools.ts';
 
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 const name = 'dumps of a real Redis';

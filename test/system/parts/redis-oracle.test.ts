@@ -25,11 +25,11 @@ import { keys as generalKeys, randomCommands } from '../../redis/types/random-co
 import { listKeys } from '../../redis/types/random-lists.ts';
 import { setKeys } from '../../redis/types/random-sets.ts';
 import { sortedSetKeys } from '../../redis/types/random-sorted-sets.ts';
-import { ClusterProcesses } from '../../support/cluster-processes.ts';
+import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
 import { CONNECTION_LINES } from '../../support/connection-lines.ts';
-import { connected, startRedis } from '../../support/real-redis.ts';
-import { FACTS_FILE, factsFile } from '../../support/redis-facts.ts';
-import { RedisConnection } from '../../support/redis-connection.ts';
+import { connected, startRedis } from '../../support/processes/real-redis.ts';
+import { FACTS_FILE, factsFile } from '../../tools/redis-facts.ts';
+import { RedisConnection } from '../../support/clients/redis-connection.ts';
 import { sortedAnswer } from '../../support/unordered.ts';
 
 const [SEED, COMMANDS] = [20_260_101, 20_000];

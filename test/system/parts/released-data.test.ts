@@ -17,8 +17,8 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { Program, until } from '../../support/program.ts';
-import { toolOutput } from '../../support/tools.ts';
+import { Program, until } from '../../support/processes/program.ts';
+import { toolOutput } from '../../support/processes/tools.ts';
 
 const FIXTURES = 'test/fixtures';
 

@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { type RespLimits, type RespServer, serveResp } from '../../../src/redis/protocol/io/server.ts';
 import { requestLimits } from '../../../src/redis/protocol/request.ts';
 import { OK } from '../../../src/common/reply.ts';
-import { Echo, RawClient, serveEcho, settled, SOCKETS, TAKEN } from '../../support/echo-server.ts';
+import { Echo, RawClient, serveEcho, settled, SOCKETS, TAKEN } from '../../support/fakes/echo-server.ts';
 
 /** An address that a server on 127.0.0.1 takes for that of another machine. */
 const elsewhere = Object.values(networkInterfaces())

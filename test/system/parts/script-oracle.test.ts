@@ -10,8 +10,8 @@ import answers from '../../redis/lua/answers.json' with { type: 'json' };
 import { RandomScripts } from '../../redis/lua/random-scripts.ts';
 import { randomTableScript } from '../../redis/lua/random-tables.ts';
 import { wireOf } from '../../redis/lua/scene.ts';
-import { answersOf } from '../../support/script-answers.ts';
-import { hasTool } from '../../support/tools.ts';
+import { answersOf } from '../../tools/script-answers.ts';
+import { hasTool } from '../../support/processes/tools.ts';
 
 const SEED = 20_260_101;
 const SCRIPTS = 1_500;

@@ -7,8 +7,8 @@ import { expect } from 'chai';
 
 import { readCommandLine } from '../../../src/common/config/io/command-line.ts';
 import { readServerCommandLine } from '../../../src/server/config/io/command-line.ts';
-import { programFile } from '../../support/program.ts';
-import { hasTool, runTool } from '../../support/tools.ts';
+import { programFile } from '../../support/processes/program.ts';
+import { hasTool, runTool } from '../../support/processes/tools.ts';
 import { type UnitFile, unitFiles, valuesOf } from '../../support/unit-files.ts';
 
 interface ServiceFile extends UnitFile {

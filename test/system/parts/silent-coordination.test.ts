@@ -8,8 +8,8 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { FakeCoordination } from '../../support/fake-coordination.ts';
-import { Spawned } from '../../support/spawned.ts';
+import { FakeCoordination } from '../../support/fakes/fake-coordination.ts';
+import { Spawned } from '../../support/processes/spawned.ts';
 
 /** It stops before it accepts anybody, and has room for two who wait. Whoever comes later hears nothing. */
 const STOPPED = `

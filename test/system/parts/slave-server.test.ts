@@ -13,10 +13,10 @@ import { IDENTITY_KEY } from '../../../src/slave/log/store-layout.ts';
 import { openDiskStore } from '../../../src/common/store/io/disk-store.ts';
 import { dialLink } from '../../../src/common/io/link.ts';
 import { slotOf } from '../../../src/common/slot.ts';
-import { FakeCoordination, PARTITIONS } from '../../support/fake-coordination.ts';
-import { ReplyWire } from '../../support/reply-wire.ts';
-import { Spawned } from '../../support/spawned.ts';
-import { canTrace } from '../../support/tools.ts';
+import { FakeCoordination, PARTITIONS } from '../../support/fakes/fake-coordination.ts';
+import { ReplyWire } from '../../support/clients/reply-wire.ts';
+import { Spawned } from '../../support/processes/spawned.ts';
+import { canTrace } from '../../support/processes/tools.ts';
 
 const host = '127.0.0.1';
 

@@ -9,7 +9,7 @@ import { expect } from 'chai';
 
 import type { RespServer } from '../../../src/redis/protocol/io/server.ts';
 import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
-import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/echo-server.ts';
+import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/fakes/echo-server.ts';
 
 const run = promisify(execFile);
 

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import type { RespLimits, RespServer } from '../../../src/redis/protocol/io/server.ts';
 import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
-import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/echo-server.ts';
+import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/fakes/echo-server.ts';
 
 for (const kind of SOCKETS)
   describe(`unread answers on ${kind}`, () => {

@@ -7,8 +7,8 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { jumpingClock, needs, says } from '../../nemesis/faults/clock.ts';
-import { freePort } from '../../support/free-port.ts';
-import { Program } from '../../support/program.ts';
+import { freePort } from '../../support/processes/free-port.ts';
+import { Program } from '../../support/processes/program.ts';
 
 const DAY_S = 24 * 3_600;
 

@@ -7,8 +7,8 @@ import { expect } from 'chai';
 
 import { readServerCommandLine } from '../../../src/server/config/io/command-line.ts';
 import type { Setup } from '../../../src/server/config/setup.ts';
-import { describeWith, redis8, startServer, valkey9 } from '../../support/real-redis.ts';
-import { hasTool, toolOutput } from '../../support/tools.ts';
+import { describeWith, redis8, startServer, valkey9 } from '../../support/processes/real-redis.ts';
+import { hasTool, toolOutput } from '../../support/processes/tools.ts';
 
 function setupOf(...argv: readonly string[]): Setup {
   const outcome = readServerCommandLine(argv, {});

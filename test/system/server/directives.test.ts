@@ -7,11 +7,11 @@ import { connect, type ConnectionOptions } from 'node:tls';
 
 import { expect } from 'chai';
 
-import { Asker, askOnce } from '../../support/asking.ts';
+import { Asker, askOnce } from '../../support/clients/asking.ts';
 import { Authority } from '../../support/certificates.ts';
-import { piazzaServers } from '../../support/piazza-servers.ts';
-import { Program, programFile, until } from '../../support/program.ts';
-import { runTool } from '../../support/tools.ts';
+import { piazzaServers } from '../../support/processes/piazza-servers.ts';
+import { Program, programFile, until } from '../../support/processes/program.ts';
+import { runTool } from '../../support/processes/tools.ts';
 
 const AUTH = 'AUTH sesame';
 

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { DumpWriter } from '../../../src/common/rdb/writer.ts';
-import { askOnce } from '../../support/asking.ts';
-import { type PiazzaServer, piazzaServers, removeAll } from '../../support/piazza-servers.ts';
-import { until } from '../../support/program.ts';
+import { askOnce } from '../../support/clients/asking.ts';
+import { type PiazzaServer, piazzaServers, removeAll } from '../../support/processes/piazza-servers.ts';
+import { until } from '../../support/processes/program.ts';
 
 function dumpOf(count: number, value: string): Buffer {
   const writer = new DumpWriter();

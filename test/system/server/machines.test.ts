@@ -8,9 +8,9 @@ import {
   removeAll,
   startPiazzaServers,
   untilHealthy,
-} from '../../support/piazza-servers.ts';
-import { until } from '../../support/program.ts';
-import { commandBytes } from '../../support/wire.ts';
+} from '../../support/processes/piazza-servers.ts';
+import { until } from '../../support/processes/program.ts';
+import { commandBytes } from '../../support/clients/wire.ts';
 
 const connect = (host: string, port: number): Redis =>
   new Redis({ host, port, retryStrategy: () => undefined });

@@ -2,8 +2,8 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/piazza-servers.ts';
-import { until } from '../../support/program.ts';
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
+import { until } from '../../support/processes/program.ts';
 
 const PUBLISH = "return redis.call('publish', ARGV[1], ARGV[2])";
 

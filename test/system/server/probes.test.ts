@@ -9,8 +9,8 @@ import { statusText } from '../../../src/client/cli/format/status-text.ts';
 import { repliesTo } from '../../../src/client/io/replies.ts';
 import type { Status } from '../../../src/common/message/admin.ts';
 import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';
-import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/piazza-servers.ts';
-import { until } from '../../support/program.ts';
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
+import { until } from '../../support/processes/program.ts';
 
 async function statusAt({ host, port }: PiazzaServer): Promise<Status> {
   const client = await PiazzaClient.connect({ addresses: [`${host}:${port}`] });

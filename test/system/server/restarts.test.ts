@@ -3,15 +3,15 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import type { ClusterEvent } from '../../../src/common/message/admin.ts';
-import { CountingClients } from '../../support/counting-clients.ts';
+import { CountingClients } from '../../support/clients/counting-clients.ts';
 import {
   type PiazzaServer,
   piazzaServers,
   removeAll,
   startPiazzaServers,
   untilHealthy,
-} from '../../support/piazza-servers.ts';
-import { until } from '../../support/program.ts';
+} from '../../support/processes/piazza-servers.ts';
+import { until } from '../../support/processes/program.ts';
 
 const ROUNDS = Number(process.env['RESTART_ROUNDS'] ?? 1);
 

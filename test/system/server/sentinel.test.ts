@@ -10,13 +10,13 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import type { Address } from '../../../src/common/address.ts';
-import { HOST } from '../../support/cluster-processes.ts';
-import { Conversation } from '../../support/conversation.ts';
-import { freePort } from '../../support/free-port.ts';
-import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/piazza-servers.ts';
-import { until } from '../../support/program.ts';
-import { startSentinel } from '../../support/real-redis.ts';
-import { hasTool } from '../../support/tools.ts';
+import { HOST } from '../../support/processes/cluster-processes.ts';
+import { Conversation } from '../../support/clients/conversation.ts';
+import { freePort } from '../../support/processes/free-port.ts';
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
+import { until } from '../../support/processes/program.ts';
+import { startSentinel } from '../../support/processes/real-redis.ts';
+import { hasTool } from '../../support/processes/tools.ts';
 
 const PASSWORD = 'for-the-master';
 const ADDRESS = 'SENTINEL GET-MASTER-ADDR-BY-NAME shop';

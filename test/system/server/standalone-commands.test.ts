@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
-import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/piazza-servers.ts';
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 
 describe('one machine of piazza-server', () => {
   let server: PiazzaServer;

@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { decodeStatus, type Status } from '../../../src/common/message/admin.ts';
-import { type PiazzaServer, piazzaServers, removeAll } from '../../support/piazza-servers.ts';
-import { pause, until } from '../../support/program.ts';
+import { type PiazzaServer, piazzaServers, removeAll } from '../../support/processes/piazza-servers.ts';
+import { pause, until } from '../../support/processes/program.ts';
 
 /** A slave that is silent for so long loses its vote. */
 const RESEATING_MS = 1_600;

@@ -9,7 +9,15 @@ import { echoing, textOf } from '../../commands/errors.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { anyInstantOf, FORMS, type TimeForm, toldInstant } from './expiry-time.ts';
-import { argument, type Data, type Draft, type Entry, NEVER, type Read, type Write } from '../../keyspace/draft.ts';
+import {
+  argument,
+  type Data,
+  type Draft,
+  type Entry,
+  NEVER,
+  type Read,
+  type Write,
+} from '../../keyspace/draft.ts';
 
 type Condition = 'nx' | 'xx' | 'gt' | 'lt';
 

@@ -2,7 +2,15 @@
 import { type Elements, LISTPACK_BYTES_MAX } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
-import { asOnePage, type ItemAt, type Items, ItemsOn, type Part, partOn, type Scan } from '../../keyspace/pages/items.ts';
+import {
+  asOnePage,
+  type ItemAt,
+  type Items,
+  ItemsOn,
+  type Part,
+  partOn,
+  type Scan,
+} from '../../keyspace/pages/items.ts';
 import { nameIn, namedKey } from '../../keyspace/pages/large.ts';
 
 export type Field = readonly [field: Buffer, value: Buffer];

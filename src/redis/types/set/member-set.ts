@@ -4,7 +4,15 @@ import { integerOf } from '../../commands/parse/integer.ts';
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
-import { asOnePage, type ItemAt, type Items, ItemsOn, type Part, partOn, type Scan } from '../../keyspace/pages/items.ts';
+import {
+  asOnePage,
+  type ItemAt,
+  type Items,
+  ItemsOn,
+  type Part,
+  partOn,
+  type Scan,
+} from '../../keyspace/pages/items.ts';
 import { nameIn, namedKey } from '../../keyspace/pages/large.ts';
 
 /** With more members, or with one that is no integer, Redis would keep it as a hash table. */

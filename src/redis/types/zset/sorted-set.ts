@@ -4,7 +4,15 @@ import { noteProgress } from '../../../common/progress.ts';
 import { type Elements, LISTPACK_BYTES_MAX } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { countWhile, Packed } from '../../keyspace/packed.ts';
-import { asOnePage, type ItemAt, type Items, ItemsOn, type Part, partOn, type Scan } from '../../keyspace/pages/items.ts';
+import {
+  asOnePage,
+  type ItemAt,
+  type Items,
+  ItemsOn,
+  type Part,
+  partOn,
+  type Scan,
+} from '../../keyspace/pages/items.ts';
 import { nameIn, namedKey, ranksOf } from '../../keyspace/pages/large.ts';
 import { memberIn, rankOf, rankWith, scoreAt, scoreIn } from '../../keyspace/pages/ranks.ts';
 import { removeRanks } from './trimming.ts';

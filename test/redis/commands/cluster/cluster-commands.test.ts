@@ -2,13 +2,27 @@
 import { expect } from 'chai';
 
 import { checkCommand } from '../../../../src/redis/commands/check.ts';
-import { type Answerer, clusterCommand, viewCommand } from '../../../../src/redis/commands/cluster/cluster-commands.ts';
-import { nodeIdOfGateway, nodeIdOfReads, nodeIdOfSlave } from '../../../../src/redis/commands/cluster/node-id.ts';
+import {
+  type Answerer,
+  clusterCommand,
+  viewCommand,
+} from '../../../../src/redis/commands/cluster/cluster-commands.ts';
+import {
+  nodeIdOfGateway,
+  nodeIdOfReads,
+  nodeIdOfSlave,
+} from '../../../../src/redis/commands/cluster/node-id.ts';
 import { epoch, slaveId, storeId } from '../../../../src/common/ids.ts';
 import { invariant } from '../../../../src/common/invariant.ts';
 import { Failure, type Reply } from '../../../../src/common/reply.ts';
 import type { Replication } from '../../../../src/common/replication.ts';
-import type { ClusterSettings, Configuration, SlaveRecord, Stage, View } from '../../../../src/common/view.ts';
+import type {
+  ClusterSettings,
+  Configuration,
+  SlaveRecord,
+  Stage,
+  View,
+} from '../../../../src/common/view.ts';
 import { encodeReply } from '../../../../src/redis/protocol/writer.ts';
 import { bulkText } from '../fake-session.ts';
 

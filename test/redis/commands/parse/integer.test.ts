@@ -2,7 +2,13 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { add, INTEGER_MAX, INTEGER_MIN, integerOf, negate } from '../../../../src/redis/commands/parse/integer.ts';
+import {
+  add,
+  INTEGER_MAX,
+  INTEGER_MIN,
+  integerOf,
+  negate,
+} from '../../../../src/redis/commands/parse/integer.ts';
 
 const read = (text: string): number | bigint | undefined => integerOf(Buffer.from(text, 'latin1'));
 

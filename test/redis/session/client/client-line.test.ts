@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { describe as lineOf } from '../../../../src/redis/session/client/client-line.ts';
-import { GuardedDesk } from '../../../support/guarded-desk.ts';
+import { GuardedDesk } from '../../../support/fakes/guarded-desk.ts';
 import { fakeSession, surroundingsOf } from '../../commands/fake-session.ts';
 
 const fieldsIn = (line: string): Readonly<Record<string, string>> =>

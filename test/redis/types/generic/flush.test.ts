@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { usersFrom } from '../../../../src/redis/users/users.ts';
-import { SlaveDesk } from '../../../support/slave-desk.ts';
+import { SlaveDesk } from '../../../support/fakes/slave-desk.ts';
 
 const SCRIPT = `EVAL return{redis.call('flushdb'),redis.call('dbsize')} 0`;
 

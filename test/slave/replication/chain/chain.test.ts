@@ -1,8 +1,8 @@
 /** A chain: a write goes down it one disk after the other, and is history when the acknowledgement has come back up. */
 import { expect } from 'chai';
 
-import { chainOfThree, pass, renewPromises } from '../../../support/chain-bench.ts';
-import { configuration, exchange, K1, K2, type SlaveBench } from '../../../support/slave-bench.ts';
+import { chainOfThree, pass, renewPromises } from '../../../support/fakes/chain-bench.ts';
+import { configuration, exchange, K1, K2, type SlaveBench } from '../../../support/fakes/slave-bench.ts';
 
 const committed = (...benches: readonly SlaveBench[]): readonly number[] =>
   benches.map(({ replica }) => replica.committed);

@@ -7,8 +7,8 @@ import { expect } from 'chai';
 import { epoch } from '../../../../src/common/ids.ts';
 import type { CandidacyItem, SupportItem } from '../../../../src/slave/peers/messages.ts';
 import { isFenced } from '../../../../src/slave/replication/replica.ts';
-import { LEASE_MS, RaftGroup } from '../../../support/raft-group.ts';
-import { P, type SlaveBench } from '../../../support/slave-bench.ts';
+import { LEASE_MS, RaftGroup } from '../../../support/fakes/raft-group.ts';
+import { P, type SlaveBench } from '../../../support/fakes/slave-bench.ts';
 
 const place = (number: number, seq: number) => ({ epoch: epoch(number), seq });
 

@@ -9,8 +9,8 @@ import { invariant } from '../../../../src/common/invariant.ts';
 import type { Newcomer } from '../../../../src/common/message/control.ts';
 import { START } from '../../../../src/slave/log/position.ts';
 import { growOf } from '../../../../src/slave/replication/replica.ts';
-import { LEASE_MS, RaftGroup } from '../../../support/raft-group.ts';
-import { member, P } from '../../../support/slave-bench.ts';
+import { LEASE_MS, RaftGroup } from '../../../support/fakes/raft-group.ts';
+import { member, P } from '../../../support/fakes/slave-bench.ts';
 
 const newcomer = (name: string, start = `${name}.1`): Newcomer => ({ ...member(name), start });
 

@@ -2,8 +2,8 @@
 import { expect } from 'chai';
 
 import { epoch } from '../../../../src/common/ids.ts';
-import { LEASE_MS, RaftGroup } from '../../../support/raft-group.ts';
-import { exchange, P, type SlaveBench } from '../../../support/slave-bench.ts';
+import { LEASE_MS, RaftGroup } from '../../../support/fakes/raft-group.ts';
+import { exchange, P, type SlaveBench } from '../../../support/fakes/slave-bench.ts';
 
 const endOf = ({ replica: { log } }: SlaveBench): string => `${log.end.epoch}.${log.end.seq}`;
 

@@ -1,8 +1,8 @@
 /** What an owner answers when all members vote. */
 import { expect } from 'chai';
 
-import { threeSlaves } from '../../../support/chain-bench.ts';
-import { exchange, K1 } from '../../../support/slave-bench.ts';
+import { threeSlaves } from '../../../support/fakes/chain-bench.ts';
+import { exchange, K1 } from '../../../support/fakes/slave-bench.ts';
 
 describe('an owner in two phases', () => {
   it('answers whoever reads an expired key as soon as all members have removed it', () => {

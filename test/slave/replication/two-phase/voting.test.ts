@@ -2,8 +2,8 @@
 import { expect } from 'chai';
 
 import { epoch } from '../../../../src/common/ids.ts';
-import { pass, readAt, threeSlaves } from '../../../support/chain-bench.ts';
-import { exchange, K1, K2, type SlaveBench } from '../../../support/slave-bench.ts';
+import { pass, readAt, threeSlaves } from '../../../support/fakes/chain-bench.ts';
+import { exchange, K1, K2, type SlaveBench } from '../../../support/fakes/slave-bench.ts';
 
 /** The owner asks, and these answer. */
 function vote(owner: SlaveBench, ...members: readonly SlaveBench[]): void {

@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 
 import { PAUSE_MS } from '../../../../src/slave/serving/backup/pause.ts';
-import { DeskClient } from '../../../support/desk-client.ts';
-import { ServingScene } from '../../../support/serving-scene.ts';
-import { configuration, exchange, K1, K2 } from '../../../support/slave-bench.ts';
+import { DeskClient } from '../../../support/fakes/desk-client.ts';
+import { ServingScene } from '../../../support/fakes/serving-scene.ts';
+import { configuration, exchange, K1, K2 } from '../../../support/fakes/slave-bench.ts';
 
 const BACKUP = '0123456789abcdef';
 const OTHER = '0123456789abcdee';

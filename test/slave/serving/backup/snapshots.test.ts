@@ -1,9 +1,9 @@
 /** Snapshots of a slave's partitions, as a backup reads them. */
 import { expect } from 'chai';
 
-import { configuration, exchange, K1, K2 } from '../../../support/slave-bench.ts';
-import { DeskClient } from '../../../support/desk-client.ts';
-import { ServingScene } from '../../../support/serving-scene.ts';
+import { configuration, exchange, K1, K2 } from '../../../support/fakes/slave-bench.ts';
+import { DeskClient } from '../../../support/fakes/desk-client.ts';
+import { ServingScene } from '../../../support/fakes/serving-scene.ts';
 
 const BACKUP = '0123456789abcdef';
 const OTHER = '0123456789abcdee';

@@ -8,7 +8,15 @@ import { instant, stamp } from '../../../../src/common/time.ts';
 import { Client, nobody } from '../../../../src/slave/serving/client.ts';
 import { DataCommands } from '../../../../src/slave/serving/data-commands.ts';
 import { flushOwned } from '../../../../src/slave/serving/commands/errands.ts';
-import { cluster, configuration, K1, K2, K3, type SlaveBench, textOf } from '../../../support/slave-bench.ts';
+import {
+  cluster,
+  configuration,
+  K1,
+  K2,
+  K3,
+  type SlaveBench,
+  textOf,
+} from '../../../support/fakes/slave-bench.ts';
 
 describe('FLUSHALL at a slave', () => {
   let bench: SlaveBench;

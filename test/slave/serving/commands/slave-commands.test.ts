@@ -7,9 +7,9 @@ import { slotOf } from '../../../../src/common/slot.ts';
 import { instant, stamp } from '../../../../src/common/time.ts';
 import { linesOf, openUsers, usersFrom } from '../../../../src/redis/users/users.ts';
 import { SlaveCommands } from '../../../../src/slave/serving/commands/slave-commands.ts';
-import { DeskClient } from '../../../support/desk-client.ts';
-import { deskOptionsOf } from '../../../support/desk-options.ts';
-import { HandClock } from '../../../support/hand-clock.ts';
+import { DeskClient } from '../../../support/fakes/desk-client.ts';
+import { deskOptionsOf } from '../../../support/fakes/desk-options.ts';
+import { HandClock } from '../../../support/fakes/hand-clock.ts';
 import {
   cluster,
   configuration,
@@ -19,7 +19,7 @@ import {
   type SlaveBench,
   type Take,
   WALL_AT_START,
-} from '../../../support/slave-bench.ts';
+} from '../../../support/fakes/slave-bench.ts';
 
 describe('commands at a slave', () => {
   let bench: SlaveBench;

@@ -6,9 +6,9 @@ import { replicaAt } from '../../../../src/slave/state.ts';
 import { RequestParser } from '../../../../src/redis/protocol/request.ts';
 import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
 import { after, FOREVER, instant } from '../../../../src/common/time.ts';
-import { DeskClient } from '../../../support/desk-client.ts';
-import { ELSEWHERE, ServingScene } from '../../../support/serving-scene.ts';
-import { K1, K2, K3, P } from '../../../support/slave-bench.ts';
+import { DeskClient } from '../../../support/fakes/desk-client.ts';
+import { ELSEWHERE, ServingScene } from '../../../support/fakes/serving-scene.ts';
+import { K1, K2, K3, P } from '../../../support/fakes/slave-bench.ts';
 
 const asHeard = (text: string): string => text.trimEnd().replaceAll('\r\n', ' ');
 

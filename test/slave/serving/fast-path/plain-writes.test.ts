@@ -3,9 +3,9 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
-import { DeskClient } from '../../../support/desk-client.ts';
-import { ELSEWHERE, ServingScene } from '../../../support/serving-scene.ts';
-import { K1, K2, K3 } from '../../../support/slave-bench.ts';
+import { DeskClient } from '../../../support/fakes/desk-client.ts';
+import { ELSEWHERE, ServingScene } from '../../../support/fakes/serving-scene.ts';
+import { K1, K2, K3 } from '../../../support/fakes/slave-bench.ts';
 
 const plain = (...words: readonly string[]): Buffer => encodeCommand(words);
 

@@ -1,0 +1,147 @@
+/**
+ * A client at a front desk, without a socket.
+ *
+ * As in `redis/protocol/io/connection.ts` each command is claimed by one answer, in order, and a command that is held back comes
+ * again after `letGo`, with all behind it.
+ */
+import { invariant } from '../../../src/common/invariant.ts';
+import type { Reply } from '../../../src/common/reply.ts';
+import type { Ticket } from '../../../src/redis/protocol/answer-queue.ts';
+import type { Request } from '../../../src/redis/protocol/request.ts';
+import { encodeCommand, encodeReply } from '../../../src/redis/protocol/writer.ts';
+import type { DeskConnection } from '../../../src/redis/session/front-desk.ts';
+import { fakeSession } from '../../redis/commands/fake-session.ts';
+
+interface Connection extends DeskConnection {
+  readonly isFromServer: boolean;
+  defer(): Ticket;
+  accept(args: readonly Buffer[], size: number): void;
+}
+
+interface Desk {
+  opened(connection: Connection): void;
+  commands(connection: Connection, requests: readonly Request[]): void;
+  closed(connection: Connection): void;
+}
+
+export const requestOf = (line: string): Request =>
+  requestWith(line.split(' ').map((word) => Buffer.from(word)));
+
+const requestWith = (args: readonly Buffer[]): Request => ({ args, raw: encodeCommand(args) });
+
+const shown = (bytes: Buffer): string => bytes.toString('latin1').trimEnd().replaceAll('\r\n', ' ');
+
+interface Answer {
+  text: string | undefined;
+  readonly number?: number;
+}
+
+export class DeskClient {
+  readonly connection: Connection;
+  readonly #desk: Desk;
+  /** Answers in their order; undefined: one that is owed. */
+  readonly #answers: Answer[] = [];
+  #batch: readonly Request[] = [];
+  #claimed = 0;
+  #nextAnswer = 0;
+  /** Commands that the desk has taken itself and not answered yet. */
+  #accepted = 0;
+  #isHeldBack = false;
+  #isLast = false;
+
+  constructor(
+    desk: Desk,
+    { id = 7, isForReads = false, isFromServer = true, remoteAddress = '127.0.0.1:50000' } = {},
+  ) {
+    const push = (bytes: Buffer): void => void this.#answers.push({ text: shown(bytes) });
+    const nextAnswer = (): number => this.#nextAnswer;
+    const isOpen = (): boolean => !this.#isHeldBack && !(this.#isLast && this.#claimed > 0);
+    const answers = this.#answers;
+    this.#desk = desk;
+    this.connection = {
+      ...{ ...fakeSession(id), isForReads, isFromServer, remoteAddress, push, pushFirst: push },
+      get isOpen() {
+        return isOpen();
+      },
+      get nextAnswer() {
+        return nextAnswer();
+      },
+      get pending() {
+        return answers.filter(({ text }) => text === undefined).length;
+      },
+      get firstUnwritten() {
+        return answers.find(({ text }) => text === undefined)?.number ?? nextAnswer();
+      },
+      withhold: () => {
+        const answer = this.#place();
+        return () => void answers.splice(answers.indexOf(answer), 1);
+      },
+      reply: (reply) => this.#claim().answer(reply),
+      replyRaw: (bytes) => this.#claim().answerRaw(bytes),
+      defer: () => this.#claim(),
+      accept: () => void (this.#accepted += 1),
+      keptBytes: 0,
+      holdBack: () => void (this.#isHeldBack = true),
+      letGo: () => void (this.#isHeldBack = false),
+      closeAfterThis: () => void (this.#isLast = true),
+    };
+    desk.opened(this.connection);
+  }
+
+  /** Sends these in one batch; what it hears before the next turn. */
+  say(...lines: readonly string[]): readonly string[] {
+    this.#batch = [...this.#batch, ...lines.map(requestOf)];
+    return this.heard();
+  }
+
+  /** The same with a single command, whose arguments may contain anything. */
+  sayWords(args: readonly Buffer[]): readonly string[] {
+    this.#batch = [...this.#batch, requestWith(args)];
+    return this.heard();
+  }
+
+  /** What it has heard since the last time. What was held back, and may go on, is handed over first. */
+  heard(): readonly string[] {
+    this.connection.onAnswered?.();
+    if (!this.#isHeldBack && this.#batch.length > 0) this.#give();
+    const isOwed = ({ text }: { text: string | undefined }): boolean => text === undefined;
+    const first = this.#answers.findIndex(isOwed);
+    const known = this.#answers.splice(0, first === -1 ? this.#answers.length : first);
+    return known.map(({ text = '' }) => text);
+  }
+
+  leave(): void {
+    this.#desk.closed(this.connection);
+  }
+
+  #give(): void {
+    this.#claimed = 0;
+    this.#desk.commands(this.connection, this.#batch);
+    this.#batch = this.#isLast ? [] : this.#batch.slice(this.#claimed);
+    invariant(
+      this.#batch.length === 0 || this.#isHeldBack,
+      'each command is answered, deferred or held back',
+    );
+  }
+
+  #place(): Answer {
+    const answer = { text: undefined, number: this.#nextAnswer };
+    this.#answers.push(answer);
+    this.#nextAnswer += 1;
+    return answer;
+  }
+
+  #claim(): Ticket {
+    if (this.#accepted > 0) this.#accepted -= 1;
+    else {
+      invariant(this.#claimed < this.#batch.length, 'an answer belongs to a command');
+      this.#claimed += 1;
+    }
+    const answer = this.#place();
+    const { protocol } = this.connection;
+    return {
+      answer: (reply: Reply) => void (answer.text = shown(encodeReply(reply, protocol))),
+      answerRaw: (bytes) => void (answer.text = shown(bytes)),
+    };
+  }
+}

@@ -1,0 +1,29 @@
+/** What a front desk needs to know of its process, where no test asks for it. It also works in a browser. */
+import { Accounts } from '../../../src/redis/users/accounts.ts';
+import { openUsers } from '../../../src/redis/users/users.ts';
+import type { Clock } from '../../../src/common/runner.ts';
+import type { DeskOptions } from '../../../src/redis/session/front-desk.ts';
+import { Interpreter } from '../../../src/redis/scripting/interpreter.ts';
+import { Settings } from '../../../src/redis/session/config/settings.ts';
+
+/** There is only the user `default`, and no password. */
+export function openAccounts(): Accounts {
+  const accounts = new Accounts({
+    passwords: { hash: (password) => password, random: (digits) => '0'.repeat(digits) },
+    isProtected: false,
+  });
+  accounts.replace(openUsers);
+  return accounts;
+}
+
+/** Unless it gets a clock, time stands still while its scripts run. So their steps are limited. */
+export const interpreter = (clock = (): number => 0): Interpreter =>
+  new Interpreter({ clock, log: () => undefined, steps: 1_000_000 });
+
+export const deskOptionsOf = (clock: Clock): DeskOptions => ({
+  ...{ version: '0.1.0', configuration: new Settings(), clock },
+  accounts: openAccounts(),
+  random: () => 0,
+  scripts: interpreter(),
+  info: (_, own) => own,
+});

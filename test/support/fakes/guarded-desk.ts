@@ -1,0 +1,60 @@
+/** A front desk whose users can be changed at once, as if there were no other server. Whatever is allowed is answered. */
+import type { Accounts } from '../../../src/redis/users/accounts.ts';
+import { changedUsers, usersRequestIn } from '../../../src/redis/users/change.ts';
+import { Mistake } from '../../../src/redis/users/rules.ts';
+import { openUsers, type Users } from '../../../src/redis/users/users.ts';
+import { invariant } from '../../../src/common/invariant.ts';
+import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
+import { type Client, FrontDesk } from '../../../src/redis/session/front-desk.ts';
+import { Transaction } from '../../../src/redis/session/transactions/transaction.ts';
+import { DeskClient } from './desk-client.ts';
+import { accountsOf } from '../accounts.ts';
+import { deskOptionsOf } from './desk-options.ts';
+import { HandClock } from './hand-clock.ts';
+
+const answer = ({ connection }: Client): void => connection.reply(OK);
+
+export class GuardedDesk {
+  readonly accounts: Accounts;
+  readonly desk: FrontDesk<Client>;
+  #clients = 0;
+
+  constructor(users: Users = openUsers, accounts = accountsOf(users)) {
+    this.accounts = accounts;
+    this.desk = new FrontDesk<Client>(
+      {
+        clientOf: (connection) => ({ connection, transaction: new Transaction(), isServer: false }),
+        databases: () => 16,
+        batchTaken: () => undefined,
+        closed: () => undefined,
+        onKeys: answer,
+        onAllKeys: answer,
+        onTransaction: answer,
+        onPiazza: answer,
+        clusterReply: () => OK,
+        onUsersChange: ({ connection }, args) => connection.reply(this.#change(args)),
+      },
+      { ...deskOptionsOf(new HandClock()), accounts },
+    );
+  }
+
+  connect(remoteAddress = '127.0.0.1:50000'): DeskClient {
+    this.#clients += 1;
+    return new DeskClient(this.desk, { id: this.#clients, remoteAddress });
+  }
+
+  replace(users: Users): void {
+    this.desk.usersChanged(this.accounts.replace(users));
+  }
+
+  #change(args: readonly Buffer[]): Reply {
+    const { users } = this.accounts;
+    const request = usersRequestIn(args, this.accounts);
+    if (request instanceof Failure) return request;
+    invariant(request.kind === 'set' || request.kind === 'delete', 'there is no users file');
+    const changed = changedUsers(users, request);
+    invariant(!(changed instanceof Mistake), 'the change has been checked');
+    this.replace(changed);
+    return request.kind === 'set' ? OK : users.size - changed.size;
+  }
+}

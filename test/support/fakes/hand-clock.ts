@@ -1,0 +1,28 @@
+/** A clock that stands still until a test moves it. */
+import type { Clock } from '../../../src/common/runner.ts';
+import { after, type Instant, instant, stamp } from '../../../src/common/time.ts';
+
+export class HandClock implements Clock {
+  time = instant(0);
+  readonly timers: { readonly at: Instant; readonly then: () => void }[] = [];
+
+  now(): Instant {
+    return this.time;
+  }
+
+  wall = () => stamp(0);
+
+  after(ms: number, then: () => void): () => void {
+    const timer = { at: after(this.time, ms), then };
+    this.timers.push(timer);
+    return () => this.timers.splice(this.timers.indexOf(timer), 1);
+  }
+
+  /** Moves on to the next timer, and lets it go off. */
+  ring(): void {
+    const timer = this.timers.shift();
+    if (timer === undefined) throw new Error('no timer is set');
+    this.time = timer.at;
+    timer.then();
+  }
+}

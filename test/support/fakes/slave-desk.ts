@@ -1,0 +1,64 @@
+/** A slave that owns the first partition alone, with its commands and a client, for conversations that need real tables. */
+import { instant, stamp } from '../../../src/common/time.ts';
+import { SlaveCommands } from '../../../src/slave/serving/commands/slave-commands.ts';
+import { DeskClient } from './desk-client.ts';
+import { deskOptionsOf } from './desk-options.ts';
+import { HandClock } from './hand-clock.ts';
+import { configuration, SETTINGS, SlaveBench, type Take, WALL_AT_START, wireView } from './slave-bench.ts';
+import { LEVEL } from '../../../src/common/level.ts';
+
+interface Options {
+  readonly partitions?: number;
+  readonly allowFlush?: boolean;
+  readonly level?: number;
+}
+
+export class SlaveDesk {
+  readonly bench: SlaveBench;
+  readonly commands: SlaveCommands;
+  readonly client: DeskClient;
+  readonly #turns: (() => void)[] = [];
+
+  constructor({ partitions = 1, allowFlush = true, level = LEVEL }: Options = {}) {
+    const bench = new SlaveBench('a', { settings: { ...SETTINGS, partitions } });
+    const view = { ...wireView(configuration(3, 'a'), bench.settings), level };
+    bench.control({ kind: 'registered', clusterId: 'c'.repeat(32), view });
+    bench.persist();
+    const host = {
+      state: bench.state,
+      feed: (input: Parameters<SlaveBench['feed']>[0]) => void bench.feed(input),
+      feedSoon: (take: Take) => this.#turns.push(bench.feeding(take)),
+      now: () => instant(bench.now),
+      wall: () => stamp(WALL_AT_START + bench.now),
+      isAwake: () => true,
+      atTurnEnd: (then: () => void) => this.#turns.push(then),
+    };
+    this.bench = bench;
+    this.commands = new SlaveCommands(host, {
+      ...deskOptionsOf(new HandClock()),
+      ...{ allowFlush, isAlone: () => false, printOf: (entry) => entry?.value.toString() ?? '' },
+    });
+    this.client = new DeskClient(this.commands.desk);
+  }
+
+  /** The answers, when nothing is left to do. */
+  say(...lines: readonly string[]): readonly string[] {
+    const heard = [...this.client.say(...lines)];
+    for (let more: readonly string[] = ['']; more.length > 0; heard.push(...more)) {
+      this.#settle();
+      more = this.client.heard();
+    }
+    return heard;
+  }
+
+  #settle(): void {
+    for (let isBusy = true; isBusy;) {
+      const ending = this.#turns.splice(0);
+      for (const then of ending) then();
+      this.bench.persist();
+      const effects = this.bench.effects.splice(0);
+      for (const effect of effects) if (effect.kind === 'answer') this.commands.data.answer(effect.answers);
+      isBusy = ending.length + effects.length > 0;
+    }
+  }
+}

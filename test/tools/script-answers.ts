@@ -1,0 +1,41 @@
+/**
+ * Asks a real Redis 7.0 for the answers to many short scripts, with which those of `src/redis/lua` are compared.
+ *
+ *   npm run answers       runs every script in the file, and writes the answers beside them
+ *
+ * To add a script, write it into the file with any answer. It must not leave anything behind, and its answer must not depend
+ * on the order of a table's fields.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+
+import { ARGS, KEYS } from '../redis/lua/scene.ts';
+import { connected, startRedis } from '../support/processes/real-redis.ts';
+import { RedisConnection } from '../support/clients/redis-connection.ts';
+
+export const ANSWERS_FILE = 'test/redis/lua/answers.json';
+
+const command = (...words: readonly string[]): readonly Buffer[] =>
+  words.map((word) => Buffer.from(word, 'latin1'));
+
+/** What Redis answers, each script on an empty server. */
+export async function answersOf(texts: readonly string[]): Promise<readonly string[]> {
+  const redis = await startRedis();
+  const connection = new RedisConnection(await connected(redis.port));
+  try {
+    const replies = await connection.ask(
+      texts.flatMap((text) => [command('FLUSHALL'), command('EVAL', text, '1', ...KEYS, ...ARGS)]),
+    );
+    return replies.filter((_, at) => at % 2 === 1).map((reply) => reply.toString('latin1'));
+  } finally {
+    connection.close();
+    redis.stop();
+  }
+}
+
+if (process.argv[1] === import.meta.filename) {
+  const texts = Object.keys(JSON.parse(readFileSync(ANSWERS_FILE, 'utf8')));
+  const answers = await answersOf(texts);
+  const table = Object.fromEntries(texts.map((text, at) => [text, answers[at]]));
+  writeFileSync(ANSWERS_FILE, `${JSON.stringify(table, undefined, 2)}\n`);
+  process.stdout.write(`${ANSWERS_FILE}\n`);
+}
