@@ -3,6 +3,7 @@ import ts from 'typescript';
 
 import { commandNames } from '../../src/client/cli/commands/index.ts';
 import { programs } from '../../src/common/config/schema.ts';
+import { namesOf } from '../../src/common/config/setting.ts';
 import { mapCluster, stringWorld, told } from '../client/cli/string-world.ts';
 
 const INDEX = 'src/client/index.ts';
@@ -45,8 +46,8 @@ function membersOf(type: ts.Type): readonly string[] {
 const serverOptions = (): readonly string[] =>
   Object.values(programs).flatMap(({ name, settings }) =>
     Object.values(settings).flatMap((setting) => {
-      const option = `${name} --${setting.option}`;
-      return [option, ...(setting.kind === 'choice' ? setting.choices.map((one) => `${option} ${one}`) : [])];
+      const values = setting.kind === 'choice' ? setting.choices.map((one) => ` ${one}`) : [];
+      return namesOf(setting).flatMap((option) => ['', ...values].map((one) => `${name} --${option}${one}`));
     }),
   );
 

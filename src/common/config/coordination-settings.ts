@@ -82,7 +82,8 @@ export const coordinationSettings = {
   },
   minCopies: {
     kind: 'integer',
-    option: 'min-copies',
+    option: 'min-replicas',
+    alias: 'min-copies',
     group: 'Copies',
     preset: 1,
     min: 1,
@@ -131,7 +132,8 @@ export const coordinationSettings = {
   },
   windowMs: {
     kind: 'integer',
-    option: 'window',
+    option: 'failure-timeout',
+    alias: 'window',
     group: 'Liveness',
     preset: 600,
     min: 30,
@@ -142,7 +144,8 @@ export const coordinationSettings = {
   },
   promiseMs: {
     kind: 'integer',
-    option: 'promise',
+    option: 'lease',
+    alias: 'promise',
     group: 'Liveness',
     preset: 500,
     min: 30,
@@ -164,7 +167,8 @@ export const coordinationSettings = {
   },
   handBackGraceMs: {
     kind: 'integer',
-    option: 'hand-back-grace',
+    option: 'failback-delay',
+    alias: 'hand-back-grace',
     group: 'Copies',
     preset: 10_000,
     min: 0,
@@ -182,7 +186,7 @@ export const coordinationSettings = {
     max: 600_000,
     unit: 'ms',
     what: 'ms that the gateway or a slave waits for a failover before it answers with an error',
-    why: 'Longer than a failover takes (--window plus --promise), and shorter than most clients wait. Slaves are told when they register.',
+    why: 'Longer than a failover takes (--failure-timeout plus --lease), and shorter than most clients wait. Slaves are told when they register.',
   },
   scriptTimeLimitMs: {
     kind: 'integer',

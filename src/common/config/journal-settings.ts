@@ -22,7 +22,8 @@ export const journalSettings = {
   },
   keepers: {
     kind: 'integer-or-all',
-    option: 'keepers',
+    option: 'journal-voters',
+    alias: 'keepers',
     group: 'Storage',
     preset: 'all',
     min: 1,

@@ -91,15 +91,15 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
     kind: 'complaint',
     holds: ({ windowMs, heartbeatMs }) => windowMs >= HEARTBEATS_PER_WINDOW_MIN * heartbeatMs,
     otherwise: ({ windowMs, heartbeatMs }) =>
-      `--window ${windowMs} is too short for three heartbeats, so lost datagrams would look like deaths: ` +
+      `--failure-timeout ${windowMs} is too short for three heartbeats, so lost datagrams would look like deaths: ` +
       `with --heartbeat ${heartbeatMs}, choose ${HEARTBEATS_PER_WINDOW_MIN * heartbeatMs} or more`,
   },
   {
     kind: 'complaint',
     holds: ({ windowMs, promiseMs }) => promiseMs < LEASE_RENEWALS * windowMs,
     otherwise: ({ windowMs, promiseMs }) =>
-      `--promise ${promiseMs} is too long: leases are renewed every third of it, and a slave without one for a window counts as cut off: ` +
-      `with --window ${windowMs}, choose less than ${LEASE_RENEWALS * windowMs}`,
+      `--lease ${promiseMs} is too long: leases are renewed every third of it, and a slave without one for a window counts as cut off: ` +
+      `with --failure-timeout ${windowMs}, choose less than ${LEASE_RENEWALS * windowMs}`,
   },
   {
     kind: 'complaint',
@@ -110,7 +110,7 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
     kind: 'complaint',
     holds: ({ minCopies, replicas }) => replicas === 'all' || minCopies <= replicas,
     otherwise: ({ minCopies, replicas }) =>
-      `--min-copies ${minCopies} is more than --replicas ${replicas}: every write would be refused`,
+      `--min-replicas ${minCopies} is more than --replicas ${replicas}: every write would be refused`,
   },
   {
     kind: 'complaint',
@@ -141,7 +141,7 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
     kind: 'warning',
     holds: ({ requestTimeoutMs, windowMs, promiseMs }) => requestTimeoutMs > windowMs + promiseMs,
     otherwise: ({ requestTimeoutMs, windowMs, promiseMs }) =>
-      `--request-timeout ${requestTimeoutMs} is shorter than a failover can take (--window ${windowMs} plus --promise ${promiseMs}): ` +
+      `--request-timeout ${requestTimeoutMs} is shorter than a failover can take (--failure-timeout ${windowMs} plus --lease ${promiseMs}): ` +
       'requests during a failover get errors',
   },
   {

@@ -27,12 +27,14 @@ import {
 import {
   type Derived,
   isRequired,
+  namesOf,
   optionOf,
   type Setting,
   type Settings,
   type Value,
   VARIABLE_PREFIX,
   variableOf,
+  variablesOf,
 } from './setting.ts';
 import { parseValue } from './value.ts';
 
@@ -61,14 +63,10 @@ export function resolve<Name extends ProgramName>(program: Name, sources: Source
   ];
   const given = new Map<string, Value>();
   for (const [name, setting] of Object.entries(settings)) {
-    const found = lookUp(setting, sources, file);
-    if (found === undefined) {
-      if (isRequired(setting)) complaints.push(missing(setting));
-      continue;
-    }
-    const parsed = parseValue(setting, found.raw);
-    if (parsed.kind === 'value') given.set(name, parsed.value);
-    else complaints.push(`${found.place}: ${parsed.text}`);
+    const found = valueIn(setting, lookUp(setting, sources, file));
+    if ('complaint' in found) complaints.push(found.complaint);
+    else if (found.value !== undefined) given.set(name, found.value);
+    else if (isRequired(setting)) complaints.push(missing(setting));
   }
   if (complaints.length > 0) return { kind: 'complaints', complaints };
 
@@ -109,34 +107,76 @@ export interface Found {
   readonly place: string;
 }
 
-function lookUp(
-  setting: Setting,
-  { commandLine, env, lines, exists = () => false }: Sources,
-  file: Content | undefined,
-): Found | undefined {
-  const typed = Object.hasOwn(commandLine, setting.option) ? commandLine[setting.option] : undefined;
-  if (typed !== undefined) {
-    const texts = (typeof typed === 'string' ? [typed] : typed).map((text) => meant(setting, text, exists));
-    return {
-      raw: typeof typed === 'string' ? texts[0] : texts,
-      place: texts
-        .map((text) => `${optionOf(setting)} ${shown(setting, text)}`)
-        .join(' ')
-        .trimEnd(),
-    };
-  }
-  const variable = variableOf(setting);
-  const value = env[variable];
-  if (value !== undefined && !isFromPlatform(variable, value)) {
-    const text = meant(setting, value, exists);
-    return { raw: text, place: `${variable}=${shown(setting, text)}` };
-  }
+/** What the first source that has the setting says, under each of its names. */
+function lookUp(setting: Setting, sources: Sources, file: Content | undefined): readonly Found[] {
+  const readers = [
+    (option: string) => onCommandLine(setting, option, sources),
+    (option: string) => inEnvironment(setting, option, sources),
+    (option: string) => file && inFile(setting, option, file, sources),
+    (option: string) => sources.lines?.get(option),
+  ];
+  const bySource = readers.map((read) => namesOf(setting).flatMap((option) => read(option) ?? []));
+  return bySource.find((found) => found.length > 0) ?? [];
+}
 
-  if (file?.entries.has(setting.option) !== true) return lines?.get(setting.option);
-  const written = file.entries.get(setting.option);
+const isNever: Exists = () => false;
+
+function onCommandLine(
+  setting: Setting,
+  option: string,
+  { commandLine, exists = isNever }: Sources,
+): Found | undefined {
+  const typed = Object.hasOwn(commandLine, option) ? commandLine[option] : undefined;
+  if (typed === undefined) return undefined;
+  const texts = (typeof typed === 'string' ? [typed] : typed).map((text) => meant(setting, text, exists));
+  return {
+    raw: typeof typed === 'string' ? texts[0] : texts,
+    place: texts
+      .map((text) => `--${option} ${shown(setting, text)}`)
+      .join(' ')
+      .trimEnd(),
+  };
+}
+
+function inEnvironment(
+  setting: Setting,
+  option: string,
+  { env, exists = isNever }: Sources,
+): Found | undefined {
+  const variable = variableOf({ option });
+  const value = env[variable];
+  if (value === undefined || isFromPlatform(variable, value)) return undefined;
+  const text = meant(setting, value, exists);
+  return { raw: text, place: `${variable}=${shown(setting, text)}` };
+}
+
+function inFile(
+  setting: Setting,
+  option: string,
+  file: Content,
+  { exists = isNever }: Sources,
+): Found | undefined {
+  if (!file.entries.has(option)) return undefined;
+  const written = file.entries.get(option);
   const plain = (one: unknown): unknown => (typeof one === 'string' ? meant(setting, one, exists) : one);
   const raw = Array.isArray(written) ? written.map(plain) : plain(written);
-  return { raw, place: `${file.name}: "${setting.option}": ${shown(setting, JSON.stringify(written))}` };
+  return { raw, place: `${file.name}: "${option}": ${shown(setting, JSON.stringify(written))}` };
+}
+
+/** The value, if there is one, or a complaint. An option and its alias must agree. */
+function valueIn(
+  setting: Setting,
+  found: readonly Found[],
+): { readonly value: Value | undefined } | { readonly complaint: string } {
+  const values: Value[] = [];
+  for (const { raw, place } of found) {
+    const parsed = parseValue(setting, raw);
+    if (parsed.kind === 'complaint') return { complaint: `${place}: ${parsed.text}` };
+    values.push(parsed.value);
+  }
+  if (new Set(values.map((value) => JSON.stringify(value))).size <= 1) return { value: values[0] };
+  const places = found.map(({ place }) => place).join(' and ');
+  return { complaint: `${places} are the same setting with different values: remove one of them` };
 }
 
 /** A password must not get into a log. */
@@ -147,7 +187,7 @@ const missing = (setting: Setting): string =>
   `${optionOf(setting)} or ${variableOf(setting)} is required: ${setting.what}`;
 
 function unknownOptions(settings: Settings, options: readonly string[]): readonly string[] {
-  const known = [...Object.values(settings).map(({ option }) => option), CONFIG_OPTION, 'help', 'version'];
+  const known = [...Object.values(settings).flatMap(namesOf), CONFIG_OPTION, 'help', 'version'];
   return options
     .filter((option) => !known.includes(option))
     .map((option) => {
@@ -157,7 +197,7 @@ function unknownOptions(settings: Settings, options: readonly string[]): readonl
 }
 
 function unknownKeys(settings: Settings, { name: file, entries }: Content): readonly string[] {
-  const known = Object.values(settings).map(({ option }) => option);
+  const known = Object.values(settings).flatMap(namesOf);
   return [...entries.keys()]
     .filter((name) => !known.includes(name))
     .map((name) => `${file}: unknown setting "${name}"${didYouMean(name, known, '')}`);
@@ -167,17 +207,14 @@ function unknownKeys(settings: Settings, { name: file, entries }: Content): read
 export function configFileIn(
   sources: Omit<Sources, 'file'>,
 ): { readonly name: string | undefined } | { readonly complaint: string } {
-  const found = lookUp(configFile, sources, undefined);
-  if (found === undefined) return { name: undefined };
-  const parsed = parseValue(configFile, found.raw);
-  if (parsed.kind === 'complaint') return { complaint: `${found.place}: ${parsed.text}` };
-  return { name: parsed.value as string }; // A path is a text.
+  const found = valueIn(configFile, lookUp(configFile, sources, undefined));
+  return 'complaint' in found ? found : { name: found.value as string | undefined }; // A path is a text.
 }
 
 /** Warns of variables that begin like ours but belong to none of our programs. Most of them are typing errors. */
 export function unknownVariables(env: Sources['env']): readonly string[] {
   const known = [
-    ...Object.values(programs).flatMap(({ settings }) => Object.values(settings).map(variableOf)),
+    ...Object.values(programs).flatMap(({ settings }) => Object.values(settings).flatMap(variablesOf)),
     variableOf({ option: CONFIG_OPTION }),
     ...otherVariables,
   ];

@@ -3,8 +3,11 @@ import { unreachable } from '../invariant.ts';
 import { type Derived, isRequired, type Setting } from './setting.ts';
 import { listed } from './value.ts';
 
-/** The description, and whether the setting is required, or which values it can have. */
-export function described(setting: Setting): string {
+/** The description, whether the setting is required or which values it can have, and its alias. */
+export const described = (setting: Setting): string =>
+  withValues(setting) + (setting.alias === undefined ? '' : ` (also --${setting.alias})`);
+
+function withValues(setting: Setting): string {
   if (isRequired(setting)) return `${setting.what} (required)`;
   if (setting.kind !== 'choice') return setting.what;
   return `${setting.what}: ${listed(setting.choices)}`;

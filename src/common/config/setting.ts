@@ -38,6 +38,8 @@ export type Derived =
 interface Common {
   /** The option without its dashes. */
   readonly option: string;
+  /** An older name, which works wherever the option does: on the command line, in the environment and in files. */
+  readonly alias?: string;
   readonly group: (typeof groups)[number];
   /** What the setting is: a phrase for `--help`. */
   readonly what: string;
@@ -141,6 +143,13 @@ export const isRequired = (setting: Setting): boolean =>
 export const optionOf = ({ option }: Setting): string => `--${option}`;
 
 export const VARIABLE_PREFIX = 'PIAZZA_';
+
+/** The option and its alias, without dashes. */
+export const namesOf = ({ option, alias }: Setting): readonly string[] =>
+  alias === undefined ? [option] : [option, alias];
+
+export const variablesOf = (setting: Setting): readonly string[] =>
+  namesOf(setting).map((option) => variableOf({ option }));
 
 export const variableOf = ({ option }: { readonly option: string }): string =>
   VARIABLE_PREFIX + option.toUpperCase().replaceAll('-', '_');

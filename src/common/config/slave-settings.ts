@@ -98,7 +98,8 @@ export const slaveSettings = {
   },
   copyRate: {
     kind: 'integer',
-    option: 'copy-rate',
+    option: 'sync-rate',
+    alias: 'copy-rate',
     group: 'Copies',
     preset: 0,
     min: 0,

@@ -6,6 +6,7 @@
  *                              └─ another one does ──► sent there, and answered from there
  */
 import { formatAddress } from '../../common/address.ts';
+import { namesOf } from '../../common/config/setting.ts';
 import { coordinationSettings, type CoordinationConfig } from '../../common/config/schema.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import type { Partition } from '../../common/ids.ts';
@@ -261,8 +262,8 @@ const configurationOf = (config: CoordinationConfig): Settings =>
     // A password is not shown to anybody.
     ...Object.entries(coordinationSettings)
       .filter(([, setting]) => !('form' in setting) || setting.form !== 'password')
-      .map(
+      .flatMap(([name, setting]) =>
         // The keys of a config are the names of its settings.
-        ([name, { option }]) => [option, textOf(config[name as keyof CoordinationConfig])] as const,
+        namesOf(setting).map((option) => [option, textOf(config[name as keyof CoordinationConfig])] as const),
       ),
   ]);

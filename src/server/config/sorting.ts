@@ -12,7 +12,7 @@ import { nearest } from '../../common/config/nearest.ts';
 import type { Found } from '../../common/config/resolve.ts';
 import { CONFIG_OPTION } from '../../common/config/schema.ts';
 import { serverSettings } from '../../common/config/server-settings.ts';
-import type { Setting } from '../../common/config/setting.ts';
+import { namesOf, type Setting } from '../../common/config/setting.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { passedOver, refused } from './other-directives.ts';
 import { isRedisName, readerOf, type RedisName, redisNames } from './redis-settings.ts';
@@ -29,7 +29,7 @@ export interface Sorted {
 }
 
 const options: ReadonlyMap<string, Setting> = new Map(
-  Object.values(serverSettings).map((setting) => [setting.option, setting]),
+  Object.values(serverSettings).flatMap((setting) => namesOf(setting).map((name) => [name, setting])),
 );
 
 const LOG_LEVELS: Readonly<Record<string, string>> = {

@@ -33,17 +33,17 @@ describe('relations', () => {
 
   it('want three heartbeats in a window', () => {
     expect(coordination({ heartbeat: '200', window: '600' })).to.deep.equal([]);
-    expect(coordination({ heartbeat: '201' })[0]).to.match(/^--window 600 .* --heartbeat 201.* 603/);
+    expect(coordination({ heartbeat: '201' })[0]).to.match(/^--failure-timeout 600 .* --heartbeat 201.* 603/);
   });
 
   it('want a promise to be renewed within a window', () => {
     expect(coordination({ promise: '1799' })).to.deep.equal([]);
-    expect(coordination({ promise: '1800' })[0]).to.match(/^--promise 1800 .* choose less than 1800$/);
+    expect(coordination({ promise: '1800' })[0]).to.match(/^--lease 1800 .* choose less than 1800$/);
   });
 
   it('want no more live copies than there are copies', () => {
     expect(coordination({ 'min-copies': '2' })).to.deep.equal([]);
-    expect(coordination({ 'min-copies': '3' })[0]).to.match(/^--min-copies 3 is more than --replicas 2/);
+    expect(coordination({ 'min-copies': '3' })[0]).to.match(/^--min-replicas 3 is more than --replicas 2/);
     expect(coordination({ 'min-copies': '3', replicas: 'all' })).to.deep.equal([]);
   });
 

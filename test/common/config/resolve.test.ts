@@ -36,6 +36,54 @@ const file = (content: unknown): Sources['file'] & object => ({
   text: JSON.stringify(content),
 });
 
+describe('an option with an alias', () => {
+  const sourcesOf = (values: Record<string, string>): readonly Partial<Sources>[] => {
+    const entries = Object.entries(values);
+    return [
+      { commandLine: values },
+      { env: Object.fromEntries(entries.map(([name, value]) => [`PIAZZA_${name.toUpperCase()}`, value])) },
+      { file: file(values) },
+      { lines: new Map(entries.map(([name, raw]) => [name, { raw, place: `redis.conf: ${name}` }])) },
+    ];
+  };
+
+  it('is taken under either name, or both, from every source', () => {
+    const spellings = [{ lease: '400' }, { promise: '400' }, { lease: '400', promise: '400' }];
+    for (const sources of spellings.flatMap(sourcesOf)) {
+      expect(coordination(sources).promiseMs).to.equal(400);
+      expect(warnings(sources)).to.deep.equal([]);
+    }
+  });
+
+  it('is refused if one source gives the two names different values', () => {
+    const found = sourcesOf({ lease: '400', promise: '300' }).flatMap((sources) =>
+      complaints('coordination-server', sources),
+    );
+    expect(found).to.deep.equal(
+      [
+        '--lease 400 and --promise 300',
+        'PIAZZA_LEASE=400 and PIAZZA_PROMISE=300',
+        'piazza.json: "lease": "400" and piazza.json: "promise": "300"',
+        'redis.conf: lease and redis.conf: promise',
+      ].map((places) => `${places} are the same setting with different values: remove one of them`),
+    );
+  });
+
+  it('keeps the order of the sources, whichever name each uses', () => {
+    expect(
+      coordination({ commandLine: { promise: '400' }, env: { PIAZZA_LEASE: '300' } }).promiseMs,
+    ).to.equal(400);
+    expect(coordination({ env: { PIAZZA_LEASE: '300' }, file: file({ promise: 200 }) }).promiseMs).to.equal(
+      300,
+    );
+  });
+
+  it('is quoted as it was typed', () => {
+    const [complaint] = complaints('coordination-server', { commandLine: { window: 'x' } });
+    expect(complaint).to.match(/^--window x: /);
+  });
+});
+
 describe('a setting', () => {
   const commandLine = { port: '1001' };
   const env = { PIAZZA_PORT: '1002' };

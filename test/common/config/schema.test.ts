@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { coordinationSettings, programs, slaveSettings } from '../../../src/common/config/schema.ts';
-import { variableOf } from '../../../src/common/config/setting.ts';
+import { namesOf, variableOf, variablesOf } from '../../../src/common/config/setting.ts';
 import { parseValue } from '../../../src/common/config/value.ts';
 
 const all = Object.values(programs).flatMap(({ name, settings }) =>
@@ -12,14 +12,16 @@ const all = Object.values(programs).flatMap(({ name, settings }) =>
 describe('schema', () => {
   it('has each option of a program once', () => {
     for (const { settings } of Object.values(programs)) {
-      const options = Object.values(settings).map(({ option }) => option);
+      const options = Object.values(settings).flatMap(namesOf);
       expect(new Set(options).size).to.equal(options.length);
     }
   });
 
-  it('names a setting as its option, with its unit', () => {
+  it('names a setting as its first option, with its unit', () => {
     for (const { key, setting } of all) {
-      const camel = setting.option.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+      const camel = (setting.alias ?? setting.option).replaceAll(/-(\w)/g, (_, letter: string) =>
+        letter.toUpperCase(),
+      );
       const unit = setting.kind === 'integer' ? setting.unit : undefined;
       const suffix = unit === undefined ? '' : unit.charAt(0).toUpperCase() + unit.slice(1);
       expect(key).to.equal(camel + suffix);
@@ -49,7 +51,10 @@ describe('schema', () => {
   });
 
   it('turns options into variables', () => {
-    expect(variableOf(coordinationSettings.minCopies)).to.equal('PIAZZA_MIN_COPIES');
+    expect(variablesOf(coordinationSettings.minCopies)).to.deep.equal([
+      'PIAZZA_MIN_REPLICAS',
+      'PIAZZA_MIN_COPIES',
+    ]);
     expect(variableOf(slaveSettings.id)).to.equal('PIAZZA_ID');
   });
 });

@@ -64,6 +64,7 @@ export const commandNames: readonly string[] = [
   'forget',
   'veto',
   'forfeit',
+  'force-quorum',
   'rescue',
   'upgrade',
   'bench',

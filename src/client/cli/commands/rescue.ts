@@ -1,11 +1,11 @@
-/** rescue --yes-the-others-are-gone: goes on without the directories that kept the journal and are gone for good. */
+/** force-quorum --yes-the-others-are-gone: forms a new metadata quorum without the voters that are gone for good. */
 import { exit } from '../world.ts';
 import { type Command, printJson, unconfirmed } from './command.ts';
 
 export const rescue: Command = (parser, run) =>
   parser.command(
-    'rescue',
-    'Go on when a majority of the directories with the journal is gone for good',
+    ['force-quorum', 'rescue'],
+    'Force a new metadata quorum after the majority is lost (unsafe)',
     (args) =>
       args.option('yes-the-others-are-gone', {
         type: 'boolean',
@@ -14,7 +14,7 @@ export const rescue: Command = (parser, run) =>
     ({ 'yes-the-others-are-gone': areGone, ...global }) =>
       run(global, async (context) => {
         const why = 'if one of the missing slaves comes back, there are two clusters';
-        if (areGone !== true) return unconfirmed(context, why, 'rescue --yes-the-others-are-gone');
+        if (areGone !== true) return unconfirmed(context, why, 'force-quorum --yes-the-others-are-gone');
         await context.cluster.rescue({ ...context.call, othersAreGone: true });
         if (context.json) await printJson(context, { rescued: true });
         else await context.world.out('rescued\n');

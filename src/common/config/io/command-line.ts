@@ -161,6 +161,9 @@ function parser(program: Program, { usage, epilogue }: Wording): ReturnType<type
   for (const group of groups) {
     for (const setting of settings.filter((one) => one.group === group)) {
       parsing = parsing.option(setting.option, yargsOption(setting));
+      // Not as an alias of yargs, which would forget under which name a value was given.
+      if (setting.alias !== undefined)
+        parsing = parsing.option(setting.alias, { string: true, hidden: true });
     }
   }
   parsing = parsing.option(CONFIG_OPTION, {

@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { CONFIG_OPTION, coordinationSettings } from '../../../common/config/schema.ts';
-import { variableOf } from '../../../common/config/setting.ts';
+import { variableOf, variablesOf } from '../../../common/config/setting.ts';
 import { type Log, writeToStandardError } from '../../../common/io/log.ts';
 import { startPrompt } from '../../../common/io/priority.ts';
 import { PARENT_FD_VARIABLE } from '../../../common/io/process.ts';
@@ -218,7 +218,7 @@ const ownNodeOptions = (): readonly string[] =>
 function childEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const ours = new Set<string>([
     variableOf({ option: CONFIG_OPTION }),
-    ...Object.values(coordinationSettings).map(variableOf),
+    ...Object.values(coordinationSettings).flatMap(variablesOf),
   ]);
   const inherited = Object.entries(env).filter(([name]) => !ours.has(name));
   return { ...Object.fromEntries(inherited), [PARENT_FD_VARIABLE]: String(PARENT_FD) };
