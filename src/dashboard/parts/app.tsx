@@ -47,9 +47,9 @@ export function App({ live }: { readonly live: Live }) {
         </p>
       )}
       {page === 'data' ? (
-        <Data {...{ scene, theme }} />
+        <Data scene={scene} theme={theme} />
       ) : (
-        <Overview {...{ scene, film, theme, playing, found }} />
+        <Overview scene={scene} film={film} theme={theme} playing={playing} found={found} />
       )}
     </>
   );
@@ -82,16 +82,16 @@ function Overview({ scene, film, theme, playing, found }: OverviewProps) {
   const journal = film.samplesIn(0, at).at(-1)?.journal;
   return (
     <main>
-      <Ring {...{ scene, theme, chosen, onChoose, onOpen, found }} leftMs={leftMsOf(film, scene, at)} />
+      <Ring scene={scene} theme={theme} chosen={chosen} onChoose={onChoose} onOpen={onOpen} found={found} leftMs={leftMsOf(film, scene, at)} />
       <aside>
-        <Incidents {...{ scene, events, start: film.start, onReplay: playing.play }} />
+        <Incidents scene={scene} events={events} start={film.start} onReplay={playing.play} />
         {journal === undefined ? undefined : <p class="soft">{journal}.</p>}
-        <Slaves {...{ scene, film, at, theme, chosen, onChoose, opened, onOpen, isLive }} />
+        <Slaves scene={scene} film={film} at={at} theme={theme} chosen={chosen} onChoose={onChoose} opened={opened} onOpen={onOpen} isLive={isLive} />
         <EventLog events={events} />
       </aside>
       <footer>
-        <Charts {...{ samples: film.samplesIn(from, at), from, to: now }} />
-        <Timeline {...{ film, playing }} />
+        <Charts samples={film.samplesIn(from, at)} from={from} to={now} />
+        <Timeline film={film} playing={playing} />
       </footer>
     </main>
   );

@@ -42,12 +42,12 @@ export function Data({ scene, theme }: DataProps) {
   };
   return (
     <main class="data">
-      <KeyList {...{ scene, theme, changes, opened, open }} />
+      <KeyList scene={scene} theme={theme} changes={changes} opened={opened} open={open} />
       <aside>
         {opened === undefined ? (
           <p class="soft">Select a key to see its value, owner and expiry.</p>
         ) : (
-          <ValueForm key={opened.name ?? NEW} {...{ scene, theme, name: opened.name, onChanged }} />
+          <ValueForm key={opened.name ?? NEW} scene={scene} theme={theme} name={opened.name} onChanged={onChanged} />
         )}
       </aside>
     </main>
@@ -84,7 +84,7 @@ function KeyList({ scene, theme, changes, opened, open }: KeyListProps) {
       <Path typed={typed} onOpen={type} />
       {error === undefined ? undefined : <p class="refusal">{error}</p>}
       <Keys
-        {...{ scene, theme, level, opened: opened?.name, isWhole: found?.cursor === undefined }}
+        scene={scene} theme={theme} level={level} opened={opened?.name} isWhole={found?.cursor === undefined}
         open={(name) => open({ name })}
         onFolder={type}
       />

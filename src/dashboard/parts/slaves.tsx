@@ -54,14 +54,14 @@ export function Slaves(props: SlavesProps) {
         {shown.map((slave) => (
           <Slave
             key={slave.id}
-            {...{ ...props, slave, most, held: held.get(slave.id) ?? NO_PARTITIONS }}
-            heartbeats={<Heartbeats {...{ slave: slave.id, windows, usual }} />}
+            {...props} slave={slave} most={most} held={held.get(slave.id) ?? NO_PARTITIONS}
+            heartbeats={<Heartbeats slave={slave.id} windows={windows} usual={usual} />}
             onOrder={isLive ? give : undefined}
           />
         ))}
       </ul>
       {order === undefined ? undefined : (
-        <OrderDialog {...{ order, scene }} onClose={() => give(undefined)} />
+        <OrderDialog order={order} scene={scene} onClose={() => give(undefined)} />
       )}
     </section>
   );

@@ -52,7 +52,7 @@ export function ValueForm({ scene, theme, name, onChanged }: ValueFormProps) {
       ) : (
         <h2 class="key">{shown(key)}</h2>
       )}
-      {key === '' ? undefined : <Place {...{ scene, theme, name: key }} />}
+      {key === '' ? undefined : <Place scene={scene} theme={theme} name={key} />}
       <textarea
         aria-label="Value"
         spellcheck={false}
@@ -119,8 +119,8 @@ function useEditor(key: string, isNew: boolean, onChanged: ValueFormProps['onCha
   };
   useEffect(() => attempt(load), [isNew]);
   return {
-    ...{ value, draft, setDraft, expiry, setExpiry, said },
-    ...{ save: () => attempt(save), remove: () => attempt(remove) },
+    value, draft, setDraft, expiry, setExpiry, said,
+    save: () => attempt(save), remove: () => attempt(remove),
   };
 }
 

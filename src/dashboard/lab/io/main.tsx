@@ -28,4 +28,4 @@ lab.listen(() => {
   const run = { setup: lab.setup, deeds: lab.deeds, at: Math.round(lab.at), build: BUILD };
   history.replaceState(undefined, '', linkTo(run));
 });
-render(<Page {...{ lab, hasDashboard, remark }} />, document.body);
+render(<Page lab={lab} hasDashboard={hasDashboard} remark={remark} />, document.body);

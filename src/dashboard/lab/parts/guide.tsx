@@ -38,7 +38,7 @@ export function Guide({ lab }: { readonly lab: Lab }) {
           or break something yourself.
         </p>
       ) : (
-        <Caption {...{ scene, place, go }} />
+        <Caption scene={scene} place={place} go={go} />
       )}
     </section>
   );

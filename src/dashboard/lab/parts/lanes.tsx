@@ -58,7 +58,7 @@ export function Lanes({ trail, scene, theme }: LanesProps) {
           </g>
         ))}
         {steps.map((step, index) => (
-          <Arrow key={index} {...{ step, colour: colour(step.from), x, y }} />
+          <Arrow key={index} step={step} colour={colour(step.from)} x={x} y={y} />
         ))}
         {disks.map(({ at, slave }, index) => (
           <rect
@@ -89,7 +89,7 @@ function Arrow({ step: { at, arrived, from, to, kind }, colour, x, y }: ArrowPro
   const isAtEdge = x2 > WIDTH - 60;
   return (
     <g class={arrived === undefined ? 'lost' : ''}>
-      <line {...{ x1, y1, x2, y2 }} stroke={colour} class={y2 < y1 ? 'back' : ''} marker-end="url(#tip)" />
+      <line x1={x1} y1={y1} x2={x2} y2={y2} stroke={colour} class={y2 < y1 ? 'back' : ''} marker-end="url(#tip)" />
       <text
         x={x1 + (x2 - x1) * 0.6 + (isAtEdge ? -9 : 7)}
         y={y1 + (y2 - y1) * 0.6 + 4}

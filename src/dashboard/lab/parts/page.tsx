@@ -44,16 +44,16 @@ export function Page({ lab, hasDashboard, remark }: PageProps) {
       ) : (
         <main class="lab">
           <Ring
-            {...{ scene, theme, chosen, onChoose }}
+            scene={scene} theme={theme} chosen={chosen} onChoose={onChoose}
             found={trail === undefined ? undefined : { name: 'hello', partition: trail.partition }}
           />
           <aside>
-            <Breakage {...{ lab, scene, theme, chosen, onChoose }} />
+            <Breakage lab={lab} scene={scene} theme={theme} chosen={chosen} onChoose={onChoose} />
             <Incidents
-              {...{ scene, clock, events: film.eventsUntil(at), start: film.start }}
+              scene={scene} clock={clock} events={film.eventsUntil(at)} start={film.start}
               onReplay={(from) => void lab.goTo(from).then(() => lab.play())}
             />
-            <EventLog {...{ clock, events: eventsOf(lab) }} />
+            <EventLog clock={clock} events={eventsOf(lab)} />
           </aside>
           <footer>
             <div class="trails">
@@ -66,7 +66,7 @@ export function Page({ lab, hasDashboard, remark }: PageProps) {
                 </p>
               ) : undefined}
               {trails.toReversed().map((one) => (
-                <Lanes key={`${one.replication} ${one.began}`} {...{ trail: one, scene, theme }} />
+                <Lanes key={`${one.replication} ${one.began}`} trail={one} scene={scene} theme={theme} />
               ))}
             </div>
             <Transport lab={lab} />
