@@ -90,8 +90,12 @@ function columnsOf({ slave, from, to }: Sector, held: readonly Held[]): readonly
   return [...held]
     .sort((a, b) => (a.order < b.order ? -1 : a.order > b.order ? 1 : a.partition - b.partition))
     .map(({ partition, phase, copies }, index) => ({
-      partition, phase, copies, owner: slave.id,
-      width, angle: from + (index + 0.5) * width,
+      partition,
+      phase,
+      copies,
+      owner: slave.id,
+      width,
+      angle: from + (index + 0.5) * width,
     }));
 }
 

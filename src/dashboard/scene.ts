@@ -25,7 +25,9 @@ const inOrder = (slaves: Iterable<PictureSlave>): readonly PictureSlave[] =>
   [...slaves].sort((a, b) => names.compare(a.id, b.id));
 
 export const sceneOf = ({ at, settings, head, slaves, rows }: Picture): Scene => ({
-  at, settings, head,
+  at,
+  settings,
+  head,
   slaves: inOrder(slaves),
   rows: rows.map(rowOf),
 });
@@ -33,7 +35,9 @@ export const sceneOf = ({ at, settings, head, slaves, rows }: Picture): Scene =>
 export function changed(scene: Scene, change: PictureChange): Scene {
   const { at, head = scene.head, slaves, gone, rows } = change;
   return {
-    at, head, settings: scene.settings,
+    at,
+    head,
+    settings: scene.settings,
     slaves: slaves === undefined && gone === undefined ? scene.slaves : withSlaves(scene.slaves, change),
     rows: rows === undefined ? scene.rows : withRows(scene.rows, rows),
   };

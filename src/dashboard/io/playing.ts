@@ -50,7 +50,11 @@ export function usePlaying(live: Live): Playing {
     if (isOutside) showSpan(SPANS.long);
   }, [isOutside]);
   return {
-    at: past?.at ?? now, now, span, showSpan, isLive: past === undefined,
+    at: past?.at ?? now,
+    now,
+    span,
+    showSpan,
+    isLive: past === undefined,
     isSlow: past !== undefined && isPlaying && isTroubled(live.film.sceneAt(past.at)),
     hold: (at) => setPast({ at, isPlaying: false }),
     play: (from) => setPast({ at: from, isPlaying: true }),

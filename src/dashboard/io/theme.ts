@@ -47,8 +47,11 @@ function themeNow(): Theme {
   const theme = {
     hues: ['hue-1', 'hue-2', 'hue-3', 'hue-4', 'hue-5', 'hue-6'].map(colour),
     greys: ['grey-1', 'grey-2'].map(colour),
-    ink: colour('ink'), faint: colour('faint'), hole: colour('hole'),
-    danger: colour('danger'), warn: colour('warn'),
+    ink: colour('ink'),
+    faint: colour('faint'),
+    hole: colour('hole'),
+    danger: colour('danger'),
+    warn: colour('warn'),
   };
   probe.remove();
   return theme;

@@ -25,9 +25,14 @@ export function runOf(hash: string): Run {
     return Number.isFinite(value) && value >= 0 ? value : undefined;
   };
   const setup: Setup = {
-    seed: number('seed') ?? 1, hasFaults: words.has('faults'),
-    replication: text('replication'), slaves: number('slaves'), copies: number('copies'),
-    servers: number('servers'), partitions: number('partitions'), kinds: text('kinds'),
+    seed: number('seed') ?? 1,
+    hasFaults: words.has('faults'),
+    replication: text('replication'),
+    slaves: number('slaves'),
+    copies: number('copies'),
+    servers: number('servers'),
+    partitions: number('partitions'),
+    kinds: text('kinds'),
   };
   const deeds = (text('do') ?? '').split(',').flatMap(deedOf);
   return { setup, deeds, at: number('at'), isSearch: words.has('find'), build: text('build') };
@@ -57,9 +62,17 @@ function deedOf(text: string): readonly Deed[] {
 export function linkTo({ setup, deeds, at, build }: Omit<Run, 'isSearch'>): string {
   const { seed, hasFaults, replication, servers, slaves, copies, partitions, kinds } = setup;
   const parts = {
-    seed, faults: hasFaults ? '' : undefined, replication, servers, slaves, copies, partitions, kinds,
+    seed,
+    faults: hasFaults ? '' : undefined,
+    replication,
+    servers,
+    slaves,
+    copies,
+    partitions,
+    kinds,
     do: deeds.length === 0 ? undefined : deeds.map((deed) => `${deed.kind}.${deed.slave}@${deed.at}`).join(),
-    at, build,
+    at,
+    build,
   };
   const given = Object.entries(parts).filter(([, value]) => value !== undefined);
   return `#${given.map(([name, value]) => (value === '' ? name : `${name}=${value ?? ''}`)).join('&')}`;

@@ -17,7 +17,11 @@ export interface GuidedScene {
 }
 
 const three = (replication: string, copies: number): Setup => ({
-  seed: 1, hasFaults: false, slaves: 3, replication, copies,
+  seed: 1,
+  hasFaults: false,
+  slaves: 3,
+  replication,
+  copies,
 });
 
 export const scenes: readonly GuidedScene[] = [

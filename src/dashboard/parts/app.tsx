@@ -9,7 +9,7 @@ import { useTheme } from '../io/theme.ts';
 import { bytesOf, partitionOfKey } from '../keys.ts';
 import { countsOf, type Scene } from '../scene.ts';
 import { Charts } from './charts.tsx';
-import { Data } from './data.tsx';
+import { Data } from '../data/parts/data.tsx';
 import { EventLog, Incidents } from './events.tsx';
 import { Header } from './header.tsx';
 import { type Playing, usePlaying } from '../io/playing.ts';
@@ -82,11 +82,29 @@ function Overview({ scene, film, theme, playing, found }: OverviewProps) {
   const journal = film.samplesIn(0, at).at(-1)?.journal;
   return (
     <main>
-      <Ring scene={scene} theme={theme} chosen={chosen} onChoose={onChoose} onOpen={onOpen} found={found} leftMs={leftMsOf(film, scene, at)} />
+      <Ring
+        scene={scene}
+        theme={theme}
+        chosen={chosen}
+        onChoose={onChoose}
+        onOpen={onOpen}
+        found={found}
+        leftMs={leftMsOf(film, scene, at)}
+      />
       <aside>
         <Incidents scene={scene} events={events} start={film.start} onReplay={playing.play} />
         {journal === undefined ? undefined : <p class="soft">{journal}.</p>}
-        <Slaves scene={scene} film={film} at={at} theme={theme} chosen={chosen} onChoose={onChoose} opened={opened} onOpen={onOpen} isLive={isLive} />
+        <Slaves
+          scene={scene}
+          film={film}
+          at={at}
+          theme={theme}
+          chosen={chosen}
+          onChoose={onChoose}
+          opened={opened}
+          onOpen={onOpen}
+          isLive={isLive}
+        />
         <EventLog events={events} />
       </aside>
       <footer>

@@ -35,7 +35,8 @@ export function Incidents({ events, scene, start, onReplay, clock = timeOfDay }:
       {incidents.slice(0, CARDS).map((incident) => (
         <Card
           key={incident.number}
-          incident={incident} clock={clock}
+          incident={incident}
+          clock={clock}
           isCalm={scene.head.state === 'healthy'}
           onReplay={() => onReplay(Math.max(start, incident.since - LEAD_MS))}
         />

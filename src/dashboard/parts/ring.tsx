@@ -61,7 +61,8 @@ export function Ring({ scene, theme, leftMs, chosen, onChoose, onOpen, found }: 
                 sector={sector}
                 isSmall={scene.slaves.length > NUMBERED_MAX}
                 isChosen={sector.slave.id === chosen}
-                onChoose={onChoose} onOpen={onOpen}
+                onChoose={onChoose}
+                onOpen={onOpen}
               />
             ))}
           <Middle scene={scene} leftMs={leftMs} />
@@ -117,7 +118,10 @@ function Name({ sector: { slave, from, to, own }, isSmall, isChosen, onChoose, o
       class={`name ${side} ${slave.state} ${isSmall ? 'small' : ''} ${isChosen ? 'chosen' : ''}`}
       style={{ left: `${50 + 43.2 * x}%`, top: `${50 + 43.2 * y}%` }}
       onClick={() => onOpen?.(slave.id)}
-      onMouseEnter={pick} onMouseLeave={drop} onFocus={pick} onBlur={drop}
+      onMouseEnter={pick}
+      onMouseLeave={drop}
+      onFocus={pick}
+      onBlur={drop}
     >
       <b>{slave.id}</b>
       {isSmall ? undefined : <span>{slave.state === 'alive' ? `${own} partitions` : slave.state}</span>}

@@ -54,7 +54,10 @@ export function Slaves(props: SlavesProps) {
         {shown.map((slave) => (
           <Slave
             key={slave.id}
-            {...props} slave={slave} most={most} held={held.get(slave.id) ?? NO_PARTITIONS}
+            {...props}
+            slave={slave}
+            most={most}
+            held={held.get(slave.id) ?? NO_PARTITIONS}
             heartbeats={<Heartbeats slave={slave.id} windows={windows} usual={usual} />}
             onOrder={isLive ? give : undefined}
           />

@@ -58,7 +58,10 @@ export function Timeline({ film, playing }: TimelineProps) {
         type="range"
         aria-label="Time"
         aria-valuetext={isLive ? 'now' : `${durationText(now - at)} ago`}
-        min={0} max={span} step={STEP_MS} value={isLive ? span : at - from}
+        min={0}
+        max={span}
+        step={STEP_MS}
+        value={isLive ? span : at - from}
         onInput={({ currentTarget: { value } }) => {
           if (Number(value) >= span - 2 * STEP_MS) playing.backToLive();
           else playing.hold(from + Number(value));

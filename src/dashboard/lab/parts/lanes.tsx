@@ -89,7 +89,15 @@ function Arrow({ step: { at, arrived, from, to, kind }, colour, x, y }: ArrowPro
   const isAtEdge = x2 > WIDTH - 60;
   return (
     <g class={arrived === undefined ? 'lost' : ''}>
-      <line x1={x1} y1={y1} x2={x2} y2={y2} stroke={colour} class={y2 < y1 ? 'back' : ''} marker-end="url(#tip)" />
+      <line
+        x1={x1}
+        y1={y1}
+        x2={x2}
+        y2={y2}
+        stroke={colour}
+        class={y2 < y1 ? 'back' : ''}
+        marker-end="url(#tip)"
+      />
       <text
         x={x1 + (x2 - x1) * 0.6 + (isAtEdge ? -9 : 7)}
         y={y1 + (y2 - y1) * 0.6 + 4}

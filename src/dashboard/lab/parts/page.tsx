@@ -44,13 +44,19 @@ export function Page({ lab, hasDashboard, remark }: PageProps) {
       ) : (
         <main class="lab">
           <Ring
-            scene={scene} theme={theme} chosen={chosen} onChoose={onChoose}
+            scene={scene}
+            theme={theme}
+            chosen={chosen}
+            onChoose={onChoose}
             found={trail === undefined ? undefined : { name: 'hello', partition: trail.partition }}
           />
           <aside>
             <Breakage lab={lab} scene={scene} theme={theme} chosen={chosen} onChoose={onChoose} />
             <Incidents
-              scene={scene} clock={clock} events={film.eventsUntil(at)} start={film.start}
+              scene={scene}
+              clock={clock}
+              events={film.eventsUntil(at)}
+              start={film.start}
               onReplay={(from) => void lab.goTo(from).then(() => lab.play())}
             />
             <EventLog clock={clock} events={eventsOf(lab)} />

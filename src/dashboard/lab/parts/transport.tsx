@@ -60,7 +60,10 @@ export function Transport({ lab }: { readonly lab: Lab }) {
         <input
           type="range"
           aria-label="Simulated time"
-          min={0} max={span} step={1} value={at}
+          min={0}
+          max={span}
+          step={1}
+          value={at}
           onInput={({ currentTarget }) => void lab.goTo(Number(currentTarget.value))}
         />
       </div>

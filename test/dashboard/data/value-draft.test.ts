@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { draftOf, valueOf } from '../../src/dashboard/value-draft.ts';
+import { draftOf, valueOf } from '../../../src/dashboard/data/value-draft.ts';
 
 describe('a value that is edited', () => {
   it('is written back to the byte if nobody has changed it', () => {

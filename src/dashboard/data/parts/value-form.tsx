@@ -1,9 +1,9 @@
 /** One key: where it is, its value, and when it expires. Also a new key. */
 import { useEffect, useState } from 'preact/hooks';
 
-import { bytesText } from '../../common/text/amounts.ts';
-import { messageOf } from '../../common/util/thrown.ts';
-import { hueOf, type Theme } from '../hues.ts';
+import { bytesText } from '../../../common/text/amounts.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
+import { hueOf, type Theme } from '../../hues.ts';
 import {
   type Change,
   deleteKey,
@@ -13,10 +13,10 @@ import {
   type Value,
   writeValue,
 } from '../io/keyspace.ts';
-import { bytesOf, partitionOfKey, shown } from '../keys.ts';
-import type { Scene } from '../scene.ts';
+import { bytesOf, partitionOfKey, shown } from '../../keys.ts';
+import type { Scene } from '../../scene.ts';
 import { type Draft, draftOf, valueOf } from '../value-draft.ts';
-import { placeText, slotsText } from '../words.ts';
+import { placeText, slotsText } from '../../words.ts';
 
 export interface ValueFormProps {
   readonly scene: Scene;
@@ -119,8 +119,14 @@ function useEditor(key: string, isNew: boolean, onChanged: ValueFormProps['onCha
   };
   useEffect(() => attempt(load), [isNew]);
   return {
-    value, draft, setDraft, expiry, setExpiry, said,
-    save: () => attempt(save), remove: () => attempt(remove),
+    value,
+    draft,
+    setDraft,
+    expiry,
+    setExpiry,
+    said,
+    save: () => attempt(save),
+    remove: () => attempt(remove),
   };
 }
 

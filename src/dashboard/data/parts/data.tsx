@@ -1,9 +1,9 @@
 /** The data browser: keys by prefix or pattern, in folders, and the value of one of them. */
 import { useEffect, useState } from 'preact/hooks';
 
-import { bytesText, counted } from '../../common/text/amounts.ts';
-import { messageOf } from '../../common/util/thrown.ts';
-import { hueOf, type Theme } from '../hues.ts';
+import { bytesText, counted } from '../../../common/text/amounts.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
+import { hueOf, type Theme } from '../../hues.ts';
 import { countKeys, type Facts, factsOf, findKeys, type Found, isString } from '../io/keyspace.ts';
 import {
   bytesOf,
@@ -14,9 +14,9 @@ import {
   levelOf,
   partitionOfKey,
   shown,
-} from '../keys.ts';
-import type { Scene } from '../scene.ts';
-import { grouped } from '../words.ts';
+} from '../../keys.ts';
+import type { Scene } from '../../scene.ts';
+import { grouped } from '../../words.ts';
 import { ValueForm } from './value-form.tsx';
 
 export interface DataProps {
@@ -47,7 +47,13 @@ export function Data({ scene, theme }: DataProps) {
         {opened === undefined ? (
           <p class="soft">Select a key to see its value, owner and expiry.</p>
         ) : (
-          <ValueForm key={opened.name ?? NEW} scene={scene} theme={theme} name={opened.name} onChanged={onChanged} />
+          <ValueForm
+            key={opened.name ?? NEW}
+            scene={scene}
+            theme={theme}
+            name={opened.name}
+            onChanged={onChanged}
+          />
         )}
       </aside>
     </main>
@@ -84,7 +90,11 @@ function KeyList({ scene, theme, changes, opened, open }: KeyListProps) {
       <Path typed={typed} onOpen={type} />
       {error === undefined ? undefined : <p class="refusal">{error}</p>}
       <Keys
-        scene={scene} theme={theme} level={level} opened={opened?.name} isWhole={found?.cursor === undefined}
+        scene={scene}
+        theme={theme}
+        level={level}
+        opened={opened?.name}
+        isWhole={found?.cursor === undefined}
         open={(name) => open({ name })}
         onFolder={type}
       />

@@ -4,7 +4,7 @@
  * Whatever was not changed is written back to the byte. So JSON gets line breaks only if taking them out again gives the
  * same bytes.
  */
-import { bytesOf, escaped, textOf, unescaped } from './keys.ts';
+import { bytesOf, escaped, textOf, unescaped } from '../keys.ts';
 
 export interface Draft {
   readonly form: 'text' | 'json' | 'escaped';

@@ -1,6 +1,6 @@
 /** Finds keys, and reads and changes their values, with the commands of any client. */
-import { patternOf } from '../keys.ts';
-import { type Answer, errorIn, run, runOne } from './commands.ts';
+import { patternOf } from '../../keys.ts';
+import { type Answer, errorIn, run, runOne } from '../../io/commands.ts';
 
 /** How many keys are looked at before the list is shown as incomplete. */
 const LOOKED_AT = 20_000;
