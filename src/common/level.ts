@@ -1,19 +1,64 @@
 /**
- * The level of a cluster: what all its servers can read, so that each may write it.
+ * The level of a cluster, which is its feature version: what all its servers can read, so that each may write it.
  *
- *     0    a journal that one directory keeps: earlier versions know of no others
- *     1    as the version before
- *     2    databases other than 0, values that are no strings, and functions
- *     3    collections on pages, and scripts that gateways name
- *     4    keys of up to 64 KiB, kept answers of any length, and larger entries
- *
- * During an upgrade the level stays as it was, and one can go back. It rises when the last server is upgraded
+ * During a rolling upgrade the level stays as it was, and one can go back. It rises when the last server is upgraded
  * (`coordination/membership/upgrade.ts`), and never falls. The formats on disk follow it, so that earlier versions leave alone
- * what they would misread.
+ * what they would misread: a slave's format is the level, the journal's is the level plus 1.
+ *
+ * Code asks for a feature by its name, and compares no numbers.
  */
+import { isFounded, type View } from './view.ts';
 
 /** What this version can. */
 export const LEVEL = 4;
 
+/** The level that brings each feature. At level 0 one directory keeps the journal. */
+const FEATURE_LEVELS = {
+  'replicated-journal': 1,
+
+  /** Databases other than 0. */
+  databases: 2,
+  /** Values that are no strings. */
+  collections: 2,
+  functions: 2,
+  /** Slaves answer in RESP3 when a gateway asks for it. */
+  'resp3-replies': 2,
+  /** From here on `slave-server --downgrade` cannot rewrite a directory. */
+  'final-log-format': 2,
+
+  'paged-collections': 3,
+  /** Gateways send the text of a script once, and then its SHA-1. */
+  'named-scripts': 3,
+  /** Slaves say how many keys one partition has. */
+  'partition-counts': 3,
+
+  /** Keys of up to 64 KiB. */
+  'long-keys': 4,
+  /** Larger commands, transactions and log entries. */
+  'large-writes': 4,
+  /** The reply cache for idempotent retries keeps replies of any length. */
+  'long-cached-replies': 4,
+  /** The commands of a transaction travel as one argument. */
+  'packed-transactions': 4,
+  /** One command has keys in several slots of a partition. */
+  'cross-slot-commands': 4,
+  /** A flush also finds expired keys, deletes in a whole partition at once, and can be part of a transaction. */
+  'partition-flush': 4,
+} as const;
+
+export type Feature = keyof typeof FEATURE_LEVELS;
+
 /** Of a view, or what a program can. Whoever says nothing is of an earlier version. */
 export const levelOf = (one: { readonly level?: number } | undefined): number => one?.level ?? 1;
+
+/** For a bare level: of a status, of a directory, or of a view that counts even before the cluster is founded. */
+export const levelHas = (level: number, feature: Feature): boolean => level >= FEATURE_LEVELS[feature];
+
+/**
+ * Whether all servers that may hold the data know the feature. Before the cluster is founded none holds any.
+ *
+ * A caller that may have no view says what it assumes then: `view === undefined || supports(…)` if it goes ahead, and
+ * `view !== undefined && supports(…)` if it holds back.
+ */
+export const supports = (view: View, feature: Feature): boolean =>
+  levelHas(levelOf(view), feature) || !isFounded(view);

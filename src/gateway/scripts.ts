@@ -29,7 +29,7 @@ const [EVALSHA, EVALSHA_RO] = [Buffer.from('EVALSHA'), Buffer.from('EVALSHA_RO')
 export interface Known {
   readonly book: ScriptBook;
   /** Whether slaves of the version before, which take no texts ahead, may get the commands. */
-  readonly hasEarlier: boolean;
+  readonly needsTexts: boolean;
 }
 
 /**
@@ -38,13 +38,13 @@ export interface Known {
  */
 export function byName(
   args: readonly Buffer[],
-  { book, hasEarlier }: Known,
+  { book, needsTexts }: Known,
 ): { readonly args: readonly Buffer[]; readonly scripts: readonly NamedText[] } | Failure {
   if (functionIn(args) !== undefined) return { args, scripts: [] };
   const sha = shaIn(args);
   const script = sha === undefined ? book.note(args[1] ?? EMPTY) : book.textNamed(sha);
   if (script === undefined) return noScript;
-  if (hasEarlier) return { args: withText(args, Buffer.from(script.text, 'latin1')), scripts: [] };
+  if (needsTexts) return { args: withText(args, Buffer.from(script.text, 'latin1')), scripts: [] };
   const name = isReadOnly(args) ? EVALSHA_RO : EVALSHA;
   return { args: [name, Buffer.from(script.sha), ...args.slice(2)], scripts: [script] };
 }

@@ -29,7 +29,7 @@ export class Messages {
   readonly #leader: Leader;
   readonly #mesh: MeshLinks | undefined;
   readonly #relay: Relay;
-  #hasEarlierGateway = false;
+  #hasGatewayWithoutMesh = false;
 
   constructor({ leader, servers, ...options }: MessagesOptions) {
     const { meshName: name } = leader;
@@ -48,7 +48,7 @@ export class Messages {
     this.#relay = relay;
     this.pubsub = mesh?.pubsub ?? pubsubAlone(idleClock);
     this.pubsub.relaying = {
-      isNeeded: () => mesh === undefined || mesh.hasEarlier || this.#hasEarlierGateway,
+      isNeeded: () => mesh === undefined || mesh.hasSlaveWithoutMesh || this.#hasGatewayWithoutMesh,
       send: (message) => relay.publish(message),
       get missed() {
         return relay.missed;
@@ -68,7 +68,7 @@ export class Messages {
     const all = this.#leader.otherGateways;
     for (const { meshName, host, port } of all)
       if (meshName !== undefined && host !== undefined) gateways.set(meshName, { host, port });
-    this.#hasEarlierGateway = all.some(({ meshName }) => meshName === undefined);
+    this.#hasGatewayWithoutMesh = all.some(({ meshName }) => meshName === undefined);
     this.#mesh?.followGateways(gateways);
   }
 

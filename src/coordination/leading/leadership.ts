@@ -13,7 +13,7 @@
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { Answer, Keeper, Question } from '../../common/journal/keeper.ts';
 import { keepersOf } from '../../common/journal/votes.ts';
-import { LEVEL, levelOf } from '../../common/level.ts';
+import { LEVEL, levelHas, levelOf } from '../../common/level.ts';
 import { serverName } from '../../common/text/keeping-text.ts';
 import type { Keeping } from '../../common/message/admin.ts';
 import type { Registration, ToSlave } from '../../common/message/control.ts';
@@ -471,7 +471,8 @@ export class Leadership {
     const servers = this.#callers.servers.map(([, caller]) => caller);
     const kept = this.#absent.seatsOf({ lists, seats, servers, listed: this.#options.company().servers });
     const { windowMs } = view.settings;
-    this.#leading.seat({ seats: [...seats, ...kept], most: levelOf(view) > 0 ? most : 1, windowMs });
+    const isReplicated = levelHas(levelOf(view), 'replicated-journal');
+    this.#leading.seat({ seats: [...seats, ...kept], most: isReplicated ? most : 1, windowMs });
   }
 
   get #beside(): ReadonlySet<SlaveId | undefined> {

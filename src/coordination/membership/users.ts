@@ -14,7 +14,7 @@ import { linesOf } from '../../redis/users/users.ts';
 import { mayFollow } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
-import { levelOf } from '../../common/level.ts';
+import { levelHas, levelOf } from '../../common/level.ts';
 import { Failure } from '../../common/reply.ts';
 import { changedLibraries, type LibrariesChange, libraryNameIn } from '../../redis/scripting/libraries.ts';
 import { usersChange, type UsersRecord } from '../journal.ts';
@@ -23,8 +23,6 @@ import { type Shared, type SharedOrder, unconfirmedText } from './order.ts';
 
 const ANSWER_MS = 2_000;
 
-/** The level from which on all servers know functions. */
-const LEVEL_MIN = 2;
 const TOO_EARLY =
   'functions need all servers of the cluster to be of this version: upgrade the others first, and finish the upgrade';
 
@@ -68,7 +66,8 @@ function changedBy({ users, view }: State, order: SharedOrder): Shared | string 
   if (changed instanceof Failure) return changed.text.replace(/^ERR /, '');
   const isInForce = users.orders.size === 0 && users.durable.version === users.version;
   if (changed === libraries && isInForce) return undefined;
-  return changed.all.size > 0 && levelOf(view) < LEVEL_MIN ? TOO_EARLY : { all, libraries: changed, dump };
+  const isTooEarly = changed.all.size > 0 && !levelHas(levelOf(view), 'functions');
+  return isTooEarly ? TOO_EARLY : { all, libraries: changed, dump };
 }
 
 /** Earlier versions do not know the field, and would lose it: they must neither lead nor serve. */

@@ -10,7 +10,7 @@
  * Which slave answers, and when, is not known here.
  */
 import { keysOf } from '../../redis/commands/check.ts';
-import { databasesOf, hasEarlier, isAtLevel } from '../../redis/commands/database.ts';
+import { databasesOf } from '../../redis/commands/database.ts';
 import { isFlush } from '../../redis/types/generic/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../../redis/commands/errand.ts';
 import { viewCommand } from '../../redis/commands/cluster/cluster-commands.ts';
@@ -18,7 +18,7 @@ import { crossSlot, noView, textOf, wrongArity } from '../../redis/commands/erro
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
 import { causeOf, fault, type UncertainReason } from '../../common/fault.ts';
-import { levelOf } from '../../common/level.ts';
+import { type Feature, levelHas, levelOf, supports } from '../../common/level.ts';
 import { Numbered } from '../../common/util/numbered.ts';
 import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
@@ -168,7 +168,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   clientOf(connection: Connection): GatewayClient {
     const transaction = new Transaction(
       () => this.#options.partitions,
-      () => (this.#isBelowLevel4 ? EARLIER_TRANSACTION_LIMITS : TRANSACTION_LIMITS),
+      () => (this.#supports('large-writes') ? TRANSACTION_LIMITS : EARLIER_TRANSACTION_LIMITS),
     );
     const way = this.#wayHost && new Way(connection, transaction, this.#wayHost);
     if (way !== undefined) this.#ways.set(connection.id, way);
@@ -186,15 +186,17 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   }
 
   get #scripts(): Known {
-    return { book: this.desk.scripts, hasEarlier: this.view !== undefined && !isAtLevel(this.view, 3) };
+    return { book: this.desk.scripts, needsTexts: this.#lacks('named-scripts') };
   }
 
-  get #isBelowLevel4(): boolean {
-    return this.view === undefined || !isAtLevel(this.view, 4);
+  /** Not without a view. */
+  #supports(feature: Feature): boolean {
+    return this.view !== undefined && supports(this.view, feature);
   }
 
-  get #hasEarlier(): boolean {
-    return this.view !== undefined && hasEarlier(this.view);
+  /** Not without a view, either. */
+  #lacks(feature: Feature): boolean {
+    return this.view !== undefined && !supports(this.view, feature);
   }
 
   batchTaken({ connection }: GatewayClient): void {
@@ -261,7 +263,10 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
       ? { args: request.args, raw: this.#shaped(connection, request.args) }
       : request;
     // One Redis does MGET and DEL at one instant.
-    const isWhole = this.#options.isStandalone === true && !this.#isBelowLevel4 && spec.splits !== undefined;
+    const isWhole =
+      this.#options.isStandalone === true &&
+      this.#supports('cross-slot-commands') &&
+      spec.splits !== undefined;
     const whole = isWhole ? { ...spec, splits: undefined } : spec;
     const routed = route(this.#tickets.next, whole, wanted, this.#options.partitions);
     const done = this.desk.tracking.isFollowed ? [{ spec, args: request.args }] : NOTHING;
@@ -285,7 +290,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
 
   /** A slave answers in RESP2, unless it is told that the answer looks different to this client. Earlier ones cannot. */
   #shaped({ protocol }: Pick<Connection, 'protocol'>, words: Words): Buffer {
-    const isAsked = protocol === 3 && levelOf(this.view) >= 2;
+    const isAsked = protocol === 3 && levelHas(levelOf(this.view), 'resp3-replies');
     return encodeCommand(isAsked ? ['PIAZZA', 'THREE', ...words] : words);
   }
 
@@ -308,7 +313,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
         ? (words: Words): Buffer => this.#shaped(connection, findsKeys ? inNameOf(connection, words) : words)
         : encodeCommand;
     const told = step.kind === 'execute' ? { ...step, commands: done } : step;
-    const encoding = { encode, isPacked: !this.#isBelowLevel4 };
+    const encoding = { encode, isPacked: this.#supports('packed-transactions') };
     const routed = naming(scripts, routeStep(this.#tickets.next, told, this.#options.partitions, encoding));
     this.#forward(connection, routed, done, around);
   }
@@ -361,7 +366,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     const answered = around === undefined ? ticket : around(ticket);
     if (this.#isStopping) return answered.answer(stopping);
     const command = routedIn(connection.database, routed);
-    const refusal = this.#isBelowLevel4 ? refusalOfEarlier(command) : undefined;
+    const refusal = this.#supports('large-writes') ? undefined : refusalOfEarlier(command);
     if (refusal !== undefined) return answered.answer(refusal);
     this.#expect(this.#telling(done, answered));
     this.#routed.push(command);
@@ -401,13 +406,13 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     }
     const { partitions, allowFlush: isAllowed } = this.#options;
     const database = flushedBy(spec, connection.database, this.databases());
-    const isBelowLevel4 = this.#isBelowLevel4;
+    const isSlotBySlot = !this.#supports('partition-flush');
     const errand =
       this.desk.errandOf(client, spec, args, {
         partitions,
-        hasEarlier: this.#hasEarlier,
+        hasStringsOnly: this.#lacks('collections'),
         keysMax: KEYS_MAX,
-      }) ?? flushOf(args, { partitions, database, isAllowed, isBelowLevel4 });
+      }) ?? flushOf(args, { partitions, database, isAllowed, isSlotBySlot });
     if (errand instanceof Failure) return connection.reply(errand);
     if (this.#isStopping) return connection.reply(stopping);
     // The client's earlier commands go first.

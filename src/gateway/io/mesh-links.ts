@@ -96,7 +96,7 @@ export class MeshLinks {
   }
 
   /** Whether the view has a slave that knows no mesh. */
-  get hasEarlier(): boolean {
+  get hasSlaveWithoutMesh(): boolean {
     return this.#earlier.size > 0;
   }
 

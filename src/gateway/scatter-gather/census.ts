@@ -12,11 +12,11 @@
  * A gateway beside the leader hears of a new owner before any slave does. One elsewhere may hear of it later. If partitions change
  * hands in the very moment in which it asks their owners, the sum may be wrong.
  */
+import { supports } from '../../common/level.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { uncertainCauses } from '../../common/fault.ts';
 import type { Instant } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
-import { isAtLevel } from '../../redis/commands/database.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
 import { commandOf } from './errands.ts';
 import { answer, lostPartition, reenter, send } from '../lane.ts';
@@ -95,7 +95,7 @@ export function onCount(state: State, part: Forward, raw: Buffer, now: Instant):
 }
 
 /** Slaves of the version before cannot say how many keys a partition has. While there are any, a refusal is the answer. */
-const canCountEach = ({ view }: State): boolean => view === undefined || isAtLevel(view, 3);
+const canCountEach = ({ view }: State): boolean => view === undefined || supports(view, 'partition-counts');
 
 /** A link has closed. What was asked on it is not answered any more. */
 export function loseCounts(state: State, { inflight }: Link, now: Instant): void {

@@ -15,13 +15,13 @@ interface Flushing {
   /** Undefined: all. */
   readonly database: number | undefined;
   readonly isAllowed: boolean;
-  readonly isBelowLevel4: boolean;
+  readonly isSlotBySlot: boolean;
 }
 
 /** For FLUSHALL and FLUSHDB on the whole ring. */
 export const flushOf = (args: readonly Buffer[], flushing: Flushing): Errand | Failure =>
   flushRefusal(args, flushing.isAllowed) ??
-  flush(flushing.partitions, flushing.database, flushing.isBelowLevel4);
+  flush(flushing.partitions, flushing.database, flushing.isSlotBySlot);
 
 const aboutRing = { write: false, isOfRing: true };
 

@@ -1,7 +1,7 @@
 /** Which databases there are, and which one a client names. */
-import { levelOf } from '../../common/level.ts';
+import { supports } from '../../common/level.ts';
 import { Failure } from '../../common/reply.ts';
-import { isFounded, type View } from '../../common/view.ts';
+import type { View } from '../../common/view.ts';
 import { notAnInteger, noView } from './errors.ts';
 import { integerOf } from './parse/integer.ts';
 
@@ -17,15 +17,9 @@ const notYet = new Failure(
   'ERR there is only database 0 until all servers of the cluster run the new version: upgrade the others first',
 );
 
-/** Whether all servers that may hold the data know what came with this level (`common/level.ts`). */
-export const isAtLevel = (view: View, level: number): boolean => !isFounded(view) || levelOf(view) >= level;
-
-/** Whether there may be servers among them that know neither databases nor collections. */
-export const hasEarlier = (view: View): boolean => !isAtLevel(view, 2);
-
 /** How many databases clients can use. */
 export const databasesOf = (view: View): number =>
-  hasEarlier(view) ? NOT_YET : (view.settings.databases ?? DATABASES_PRESET);
+  supports(view, 'databases') ? (view.settings.databases ?? DATABASES_PRESET) : NOT_YET;
 
 /** The database that an argument names. `count`: how many there are; undefined if that is not known. */
 export function databaseFrom(argument: Buffer, count: number | undefined): number | Failure {

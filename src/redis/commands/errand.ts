@@ -9,6 +9,7 @@
  *
  * A command that speaks for the whole ring fails as soon as one partition cannot answer (protocol W6).
  */
+import { supports } from '../../common/level.ts';
 import { addAll, addTo } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { isUncertain, uncertain } from '../../common/fault.ts';
@@ -17,7 +18,6 @@ import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
 import type { View } from '../../common/view.ts';
 import { flushNotAllowed } from '../types/generic/flush.ts';
-import { isAtLevel } from './database.ts';
 import { noView } from './errors.ts';
 import type { CommandSpec } from './registry.ts';
 import type { Place, ScanBook } from './scan-book.ts';
@@ -55,7 +55,7 @@ export interface Around {
   readonly database: number;
   readonly book: ScanBook;
   /** Whether servers of the version before may hold the data. They know strings only, and no other type. */
-  readonly hasEarlier: boolean;
+  readonly hasStringsOnly: boolean;
   /** The most keys that KEYS returns. */
   readonly keysMax: number;
   /** A random number, 0 ≤ random < 1. */
@@ -86,8 +86,8 @@ const PARTITIONS_A_SCAN = 64;
 /** Returns `[cursor, keys]`. It looks at about `count` keys, and returns those of them that match, as in Redis. */
 function* scan({ cursor, count, match, type: named }: ScanOptions, { book, ...around }: Around): Errand {
   const found: Buffer[] = [];
-  const isForeign = around.hasEarlier && named !== undefined && named !== 'string';
-  const type = around.hasEarlier ? undefined : named;
+  const isForeign = around.hasStringsOnly && named !== undefined && named !== 'string';
+  const type = around.hasStringsOnly ? undefined : named;
   let place = isForeign ? undefined : book.recall(cursor);
   let seen = 0;
   for (let visited = 0; place !== undefined && seen < count && visited < PARTITIONS_A_SCAN; visited += 1) {
@@ -145,7 +145,7 @@ function* randomKey({ random, ...around }: Around): Errand {
 
 /**
  * Why FLUSHALL or FLUSHDB cannot be queued in a transaction. That is said at once, so that the rest is not done without it. A slave
- * below level 4 would leave it out.
+ * of an earlier version would leave it out.
  */
 export function refusalToQueueFlush(
   { name }: CommandSpec,
@@ -157,7 +157,7 @@ export function refusalToQueueFlush(
     return new Failure(
       `ERR '${name}' cannot be part of a transaction unless all keys are together, as with --partitions 1`,
     );
-  if (!isAtLevel(view, 4))
+  if (!supports(view, 'partition-flush'))
     return new Failure(
       `ERR '${name}' cannot be part of a transaction until all servers of the cluster run the new version`,
     );
@@ -176,9 +176,9 @@ export const flushedBy = (
 
 /**
  * Deletes all keys of a database that exist when it begins, and perhaps some that are written while it runs. `database`
- * undefined: those of all databases. `isBelowLevel4`: there may be slaves that name no expired keys, and delete in one slot at a time.
+ * undefined: those of all databases. `isSlotBySlot`: there may be slaves that name no expired keys, and delete in one slot at a time.
  */
-export function* flush(partitions: number, database: number | undefined, isBelowLevel4 = false): Errand {
+export function* flush(partitions: number, database: number | undefined, isSlotBySlot = false): Errand {
   let hasDeleted = false;
   // A refusal says that nothing was done. This is no longer true once keys have been deleted.
   const end = (failure: Failure): Failure => (hasDeleted ? uncertain('partial') : failure);
@@ -187,10 +187,10 @@ export function* flush(partitions: number, database: number | undefined, isBelow
   if (left instanceof Failure) return left;
   for (const { places, ...where } of left) {
     while (places.length > 0) {
-      const around = { partitions, hasExpired: !isBelowLevel4, ...where };
+      const around = { partitions, hasExpired: !isSlotBySlot, ...where };
       const round = yield* look(places.splice(0, TOGETHER), { count: PAGE_KEYS, match: '*', ...around });
       if (round instanceof Failure) return end(round);
-      const replies = yield deletionsOf(round.keys, around, isBelowLevel4 ? SLOTS : partitions);
+      const replies = yield deletionsOf(round.keys, around, isSlotBySlot ? SLOTS : partitions);
       hasDeleted ||= replies.some((reply) => !(reply instanceof Failure) || isUncertain(reply));
       const failed = replies.find((reply) => reply instanceof Failure);
       if (failed !== undefined) return end(failed);

@@ -172,7 +172,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     { connection: { user, database } }: C,
     { name }: CommandSpec,
     args: readonly Buffer[],
-    ring: Pick<Around, 'partitions' | 'hasEarlier' | 'keysMax'>,
+    ring: Pick<Around, 'partitions' | 'hasStringsOnly' | 'keysMax'>,
   ): Errand | Failure | undefined {
     const isVisible = user === undefined || user.mayDoAll ? undefined : (key: string) => maySee(user, key);
     return errandOf(name, args, {

@@ -95,7 +95,7 @@ export class ClientServer {
       busyAt: () => runner.busyAt,
     });
     this.#mesh.pubsub.relaying = {
-      isNeeded: () => this.#mesh.hasEarlier || this.commands.relays.hasEarlier,
+      isNeeded: () => this.#mesh.hasSlaveWithoutMesh || this.commands.relays.hasGatewayWithoutMesh,
       send: (message) => this.commands.relays.send(message),
     };
     this.commands = new SlaveCommands(runner, {

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 
 import type { SlaveConfig } from '../../common/config/schema.ts';
+import { levelHas } from '../../common/level.ts';
 import { leaveToEarlier, openDiskStore } from '../../common/store/io/disk-store.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { LOG_LETTER } from '../log/store-layout.ts';
@@ -12,7 +13,7 @@ import { readIdentity } from './store-identity.ts';
 export async function downgrade({ dir }: Pick<SlaveConfig, 'dir'>): Promise<string | undefined> {
   if (!existsSync(dir)) return `there is no directory ${dir}`;
   try {
-    if ((await levelOfStore(dir)) > 1)
+    if (levelHas(await levelOfStore(dir), 'final-log-format'))
       return `earlier versions cannot read ${dir}: the upgrade of its cluster is finished`;
     await leaveToEarlier(dir, LOG_LETTER);
     const journal = journalDirectory(dir);

@@ -3,7 +3,8 @@
  *
  *     draft of a command ─► [uncommitted writes] ─► answer cache ─► committed, in memory ─► store
  */
-import { databasesOf, hasEarlier, isAtLevel } from '../../redis/commands/database.ts';
+import { supports } from '../../common/level.ts';
+import { databasesOf } from '../../redis/commands/database.ts';
 import type { Changed, Committed } from '../../redis/keyspace/entry.ts';
 import type { Ground, Scripts, Time } from '../../redis/keyspace/draft.ts';
 import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
@@ -51,22 +52,24 @@ export class PartitionGround implements Ground {
 
   get hasEarlier(): boolean {
     const { view } = this.#state;
-    return view !== undefined && hasEarlier(view);
+    return view !== undefined && !supports(view, 'collections');
   }
 
   get hasShortKeysOnly(): boolean {
     const { view } = this.#state;
-    return view !== undefined && !isAtLevel(view, 4);
+    return view !== undefined && !supports(view, 'long-keys');
   }
 
   get writtenBytesMax(): number {
     const { view } = this.#state;
-    return view === undefined || isAtLevel(view, 4) ? WRITTEN_BYTES_MAX : EARLIER_WRITTEN_BYTES_MAX;
+    return view === undefined || supports(view, 'large-writes')
+      ? WRITTEN_BYTES_MAX
+      : EARLIER_WRITTEN_BYTES_MAX;
   }
 
   get recordBytes(): number {
     const { view, host } = this.#state;
-    return view === undefined || isAtLevel(view, 3) ? host.limits.recordBytes : Infinity;
+    return view === undefined || supports(view, 'paged-collections') ? host.limits.recordBytes : Infinity;
   }
 
   get random(): Prng {

@@ -3,8 +3,8 @@
  * they have arrived (`log/done-writes.ts`). So a write is refused before it does anything if there is no room for its answer, or
  * if that could not be sent.
  */
+import { supports } from '../../common/level.ts';
 import type { Effect } from '../../redis/keyspace/draft.ts';
-import { isAtLevel } from '../../redis/commands/database.ts';
 import { replyTooLarge } from '../../redis/commands/reply-size.ts';
 import { REPLY_BYTES_MAX } from '../../redis/protocol/scanner.ts';
 import { weightOf } from '../../redis/protocol/writer.ts';
@@ -69,10 +69,10 @@ export class KeptAnswers {
     return bytes > ANSWER_BYTES_MAX ? tooLong : (this.#reserveFor(request, doneWrites, bytes) ?? true);
   }
 
-  /** Slaves below this level would misread them. */
+  /** Slaves of an earlier version would misread them. */
   get #keepsLong(): boolean {
     const { view } = this.#state;
-    return view !== undefined && isAtLevel(view, 4);
+    return view !== undefined && supports(view, 'long-cached-replies');
   }
 
   /**

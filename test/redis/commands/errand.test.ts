@@ -18,7 +18,7 @@ class Ring {
   readonly down = new Set<number>();
   questions = 0;
   /** Whether servers of the version before may hold the data. */
-  hasEarlier = false;
+  hasStringsOnly = false;
   /** Whether the client may see a key. */
   isVisible: ((name: string) => boolean) | undefined;
 
@@ -38,8 +38,8 @@ class Ring {
 
   command(...words: readonly string[]): Reply {
     const args = words.map((word) => Buffer.from(word));
-    const { book, isVisible, hasEarlier } = this;
-    const about = { partitions: PARTITIONS, database: 0, hasEarlier };
+    const { book, isVisible, hasStringsOnly } = this;
+    const about = { partitions: PARTITIONS, database: 0, hasStringsOnly };
     const around = { ...about, book, keysMax: 500, random: 0.7, isVisible };
     return this.run(errandOf((words[0] ?? '').toLowerCase(), args, around));
   }
@@ -127,7 +127,7 @@ describe('SCAN over the ring', () => {
 
   it('asks for no type where servers of the version before know strings only', () => {
     const ring = new Ring([...names(40), 'hash']);
-    ring.hasEarlier = true;
+    ring.hasStringsOnly = true;
     expect(scanned(ring, 'TYPE', 'string')).to.have.length(41);
     expect(scanned(ring, 'TYPE', 'hash')).to.deep.equal([]);
   });

@@ -22,7 +22,7 @@ import { doubleText } from '../../../redis/lua/numbers.ts';
 import { RefusedError } from '../../errors.ts';
 import type { Words } from '../../words.ts';
 import type { Context } from '../commands/command.ts';
-import { hasLevel } from './level.ts';
+import { clusterSupports } from './level.ts';
 
 /** Other clients wait while a slave adds so much. */
 const [ELEMENTS_MAX, BYTES_MAX] = [4_096, 1 << 20];
@@ -39,11 +39,9 @@ const words: Readonly<Record<CollectionType, { readonly add: string; readonly co
   zset: { add: 'ZADD', count: 'ZCARD' },
 };
 
-/** The first level at which a cluster has collections of any size. */
-const PAGES_LEVEL = 3;
-
 /** Whether the cluster takes collections that are too large for one write. */
-export const takesLarge = (context: Context): Promise<boolean> => hasLevel(context, PAGES_LEVEL);
+export const takesLarge = (context: Context): Promise<boolean> =>
+  clusterSupports(context, 'paged-collections');
 
 /** Whether one write cannot store all of it. */
 export const isPart = ({

@@ -1,12 +1,12 @@
 /** Asks what a cluster can store. That depends on its level (`common/level.ts`) while it is being upgraded. */
-import { levelOf } from '../../../common/level.ts';
+import { type Feature, levelHas, levelOf } from '../../../common/level.ts';
 import { RefusedError } from '../../errors.ts';
 import type { Context } from '../commands/command.ts';
 
 /** A Redis has no level, and takes everything. */
-export async function hasLevel({ cluster, call }: Context, level: number): Promise<boolean> {
+export async function clusterSupports({ cluster, call }: Context, feature: Feature): Promise<boolean> {
   try {
-    return levelOf(await cluster.status(call)) >= level;
+    return levelHas(levelOf(await cluster.status(call)), feature);
   } catch (error) {
     if (error instanceof RefusedError) return true;
     throw error;

@@ -19,7 +19,7 @@ import { addUsers } from '../backup/dumped-users.ts';
 import { databasesWithKeys, keysIn } from '../backup/databases.ts';
 import { countsKeys, findsKeys } from '../backup/emptiness.ts';
 import { isPart, takesLarge } from '../backup/large-collection.ts';
-import { hasLevel } from '../backup/level.ts';
+import { clusterSupports } from '../backup/level.ts';
 import { Loader } from '../backup/loader.ts';
 import {
   BAD_LIBRARY,
@@ -113,9 +113,6 @@ const isUnwanted = ({ type }: DumpRecord, { isStringsOnly }: Wish): boolean =>
 
 const mayLeaveOut = (kind: Kind, { isPartly, isStringsOnly }: Wish): boolean =>
   isPartly || (isStringsOnly && !isTooLarge(kind));
-
-/** The first level at which a cluster has long keys. */
-const LONG_KEYS_LEVEL = 4;
 
 /** Of a collection in several parts, only the last one says whether all of it could be read. */
 const isLastPart = ({ goesOn }: DumpRecord): boolean => goesOn !== true;
@@ -219,7 +216,7 @@ class Restore {
     const { database } = record;
     if (isPart(record) && !(this.#takesLarge ??= await takesLarge(this.#context))) return TOO_EARLY;
     const isLong = record.key.length > SHORT_KEY_BYTES_MAX;
-    if (isLong && !(this.#takesLongKeys ??= await hasLevel(this.#context, LONG_KEYS_LEVEL)))
+    if (isLong && !(this.#takesLongKeys ??= await clusterSupports(this.#context, 'long-keys')))
       return KEY_TOO_EARLY;
     if (database === 0) return undefined;
     const isThere = this.#databases.get(database) ?? (await keysIn(this.#context, database)) !== undefined;

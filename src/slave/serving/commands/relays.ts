@@ -12,7 +12,7 @@ export class Relays {
   #earlier = 0;
 
   /** Whether a gateway is connected that knows no mesh. */
-  get hasEarlier(): boolean {
+  get hasGatewayWithoutMesh(): boolean {
     return this.#earlier > 0;
   }
 

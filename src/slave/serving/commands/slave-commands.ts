@@ -23,9 +23,10 @@
  *
  * It does not know who may answer for a partition.
  */
+import { supports } from '../../../common/level.ts';
 import { checkCommand } from '../../../redis/commands/check.ts';
 import { tellsOwners, viewCommand } from '../../../redis/commands/cluster/cluster-commands.ts';
-import { databasesOf, hasEarlier } from '../../../redis/commands/database.ts';
+import { databasesOf } from '../../../redis/commands/database.ts';
 import { flushRefusal, isFlush } from '../../../redis/types/generic/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../../../redis/commands/errand.ts';
 import { noView, textOf } from '../../../redis/commands/errors.ts';
@@ -310,7 +311,11 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     if (spec.name === 'dbsize') return (now, since) => countOwned(this.#state, database, now, since);
     const { view } = this.#state;
     if (view === undefined) return () => noView;
-    const ring = { partitions: view.settings.partitions, hasEarlier: hasEarlier(view), keysMax: KEYS_MAX };
+    const ring = {
+      partitions: view.settings.partitions,
+      hasStringsOnly: !supports(view, 'collections'),
+      keysMax: KEYS_MAX,
+    };
     const errand = this.desk.errandOf(client, spec, args, ring) ?? askTheGateway;
     return (now, since) => (errand instanceof Failure ? errand : runAlone(this.#state, errand, now, since));
   }
