@@ -41,6 +41,7 @@ import { decoderOf } from './json.ts';
 import { type WriteTimes, writeTimes } from './trace.ts';
 import { type DatabaseCount, databaseCounts } from './database-count.ts';
 import { type UncertainCount, uncertainCounts } from './uncertain-count.ts';
+import { type Usage, usage } from './usage.ts';
 
 export type ClusterState = 'healthy' | 'healing' | 'degraded' | 'unavailable';
 
@@ -81,6 +82,8 @@ export interface SlaveStatus {
   readonly writeTimes?: WriteTimes;
   /** How often its own clients were told that the outcome of a write is not known, since it started. */
   readonly uncertain?: readonly UncertainCount[];
+  /** Of its process. Left out unless it has reported lately. */
+  readonly usage?: Usage;
 }
 
 /** A partition without a live member that has all of its data, and the slaves that could bring it back. */
@@ -130,6 +133,11 @@ export interface ServerStatus {
   /** The host:port for slaves and other coordination servers. */
   readonly address: string;
   readonly state: ServerState;
+  /** Left out while it is down. */
+  readonly version?: string | undefined;
+  /** The id of the slave in the same process, in a `piazza-server`. That slave has the `usage` of both. */
+  readonly slave?: string | undefined;
+  readonly usage?: Usage | undefined;
 }
 
 /** Programs that are lost together. */
@@ -172,6 +180,10 @@ export interface Status {
   /** Both are left out by servers of earlier versions. */
   readonly machines?: readonly MachineStatus[];
   readonly safety?: Safety;
+  /** In all databases, without copies. Left out until the owner of every partition has reported. */
+  readonly keys?: number | undefined;
+  /** When the last complete backup finished, in milliseconds since 1970 by the leader's clock; 0: never. Left out by earlier versions. */
+  readonly lastBackupAt?: number;
 }
 
 /** Where a key is stored: the reply to `PIAZZA WHERE key`. */
@@ -317,10 +329,18 @@ const slaveStatus = record<SlaveStatus>({
   space: optional(oneOf('ok', 'low')),
   writeTimes: optional(writeTimes),
   uncertain: optional(uncertainCounts),
+  usage: optional(usage),
+});
+const server = record<ServerStatus>({
+  address: phrase,
+  state: oneOf('leads', 'standby', 'down'),
+  version: optional(phrase),
+  slave: optional(phrase),
+  usage: optional(usage),
 });
 const machine = record<MachineStatus>({
   address: phrase,
-  servers: all(record<ServerStatus>({ address: phrase, state: oneOf('leads', 'standby', 'down') })),
+  servers: all(server),
   slaves: all(phrase),
 });
 const status = record<Status>({
@@ -352,6 +372,8 @@ const status = record<Status>({
   upgrading: optional(all(phrase)),
   machines: optional(all(machine)),
   safety: optional(record<Safety>({ isSafe: flag, why: optional(phrase) })),
+  keys: optional(count),
+  lastBackupAt: optional(count),
 });
 const where = record<Where>({
   key: phrase,

@@ -7,6 +7,7 @@
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
 import type { SlaveState, Status } from '../../common/message/admin.ts';
 import type { ToSlave } from '../../common/message/control.ts';
+import { processReportsOf } from '../../common/message/process-reports.ts';
 import type { WriteTimes } from '../../common/message/trace.ts';
 import type { View } from '../../common/view.ts';
 import type { GatewayCounters } from '../../gateway/io/port.ts';
@@ -94,6 +95,20 @@ const clusterTable = ({ happenings, status }: Sources): Readonly<Record<string, 
     readEach: () => {
       const { slaves } = status() ?? NOBODY;
       return STAGES.map((stage) => [{ stage }, slaves.filter(({ state }) => state === stage).length]);
+    },
+  },
+  process_up: {
+    kind: 'gauge',
+    help: '1 if the leader takes this coordination server or slave to be alive',
+    labels: ['machine', 'server', 'slave'],
+    readEach: () => {
+      const known = status();
+      return (known === undefined ? [] : processReportsOf(known)).map(
+        ({ machine, server, slave, isAlive }) => [
+          { machine, server: server?.address ?? '', slave: slave?.id ?? '' },
+          Number(isAlive),
+        ],
+      );
     },
   },
   partitions: { kind: 'gauge', help: 'Partitions of the cluster', read: () => status()?.partitions },

@@ -1,0 +1,42 @@
+/** The status as a table with a row for each process: a `piazza-server`, a coordination server, or a slave. */
+import type { MachineStatus, ServerStatus, SlaveStatus, Status } from './admin.ts';
+import type { Usage } from './usage.ts';
+
+export interface ProcessReport {
+  /** The address of its machine, as in `Status.machines`. */
+  readonly machine: string;
+  /** A `piazza-server` has both. Their states and partitions tell its roles. */
+  readonly server: ServerStatus | undefined;
+  readonly slave: SlaveStatus | undefined;
+  readonly isAlive: boolean;
+  readonly version: string | undefined;
+  /** Undefined if it is dead, has not reported lately, or is of an earlier version. */
+  readonly usage: Usage | undefined;
+}
+
+/** In the order of the machines. A leader of an earlier version names only slaves. */
+export function processReportsOf({ machines, slaves }: Status): readonly ProcessReport[] {
+  if (machines === undefined) return slaves.map((slave) => reportOf(slave.address, undefined, slave));
+  const byId = new Map(slaves.map((slave) => [slave.id, slave]));
+  return machines.flatMap((machine) => reportsAt(machine, byId));
+}
+
+function reportsAt(
+  { address, servers, slaves }: MachineStatus,
+  byId: ReadonlyMap<string, SlaveStatus>,
+): readonly ProcessReport[] {
+  const separate = slaves.filter((id) => servers.every((server) => server.slave !== id));
+  return [
+    ...servers.map((server) => reportOf(address, server, byId.get(server.slave ?? ''))),
+    ...separate.map((id) => reportOf(address, undefined, byId.get(id))),
+  ];
+}
+
+const reportOf = (machine: string, server?: ServerStatus, slave?: SlaveStatus): ProcessReport => ({
+  machine,
+  server,
+  slave,
+  isAlive: server?.state !== 'down' && slave?.state !== 'dead',
+  version: slave?.version ?? server?.version,
+  usage: slave?.usage ?? server?.usage,
+});

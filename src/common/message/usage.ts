@@ -1,0 +1,68 @@
+/** What a process reports of itself every few seconds, for operators. No decision of the cluster depends on it. */
+import { type Histogram, histogram } from '../histogram.ts';
+import type { Space } from '../store/space.ts';
+import { integer, list, number, optional, record, text } from '../wire/shape.ts';
+
+export const USAGE_EVERY_MS = 2_000;
+
+/** An older report is not shown. */
+export const USAGE_AGE_MS_MAX = 5 * USAGE_EVERY_MS;
+
+/** Of each list of names. The most frequent ones are reported. */
+export const NAMES_MAX = 32;
+export const NAME_LENGTH_MAX = 64;
+
+export interface NamedCount {
+  /** Printable ASCII. Clients can choose it. */
+  readonly name: string;
+  readonly count: number;
+}
+
+/** Counts are since the start of the process. CONFIG RESETSTAT resets those of errors and unknown commands. */
+export interface Usage {
+  /** Resident. */
+  readonly memoryBytes: number;
+  /** The limit of its container, or the memory of its machine. */
+  readonly memoryLimitBytes: number;
+  /** Connected now. Other servers do not count. */
+  readonly clients: number;
+  readonly commands: number;
+  /** Error replies to its clients, by code, as in INFO errorstats. The most frequent one is first. */
+  readonly errors: readonly NamedCount[];
+  /** By name, in lower case. They count as `ERR`, too. */
+  readonly unknownCommands: readonly NamedCount[];
+  /** The file system of its directory. Left out if it has none, or cannot read it. */
+  readonly disk?: Space | undefined;
+  /** What its keys take in the store, copies included. Left out without a disk. This and what follows is only a slave's. */
+  readonly dataBytes?: number | undefined;
+  readonly evictedKeys?: number | undefined;
+  readonly expiredKeys?: number | undefined;
+  /** The mean time of a write to the log, with its fsync, in the last minute. Left out if there was none. */
+  readonly fsyncMs?: number | undefined;
+  readonly fsyncDurations?: Histogram | undefined;
+  /** Of the writes that it has sampled as their owner: from their arrival until they were committed. */
+  readonly writeDurations?: Histogram | undefined;
+  /** How far its wall clock is ahead of the leader's; negative if it is behind. The leader adds this. */
+  readonly clockOffsetMs?: number | undefined;
+}
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const bytes = number(0, Number.MAX_VALUE);
+const namedCounts = list(record<NamedCount>({ name: text(NAME_LENGTH_MAX), count }), NAMES_MAX);
+
+export const usage = record<Usage>({
+  memoryBytes: bytes,
+  memoryLimitBytes: bytes,
+  clients: count,
+  commands: count,
+  errors: namedCounts,
+  unknownCommands: namedCounts,
+  disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes })),
+  dataBytes: optional(bytes),
+  evictedKeys: optional(count),
+  expiredKeys: optional(count),
+  fsyncMs: optional(number(0, Number.MAX_VALUE)),
+  fsyncDurations: optional(histogram),
+  writeDurations: optional(histogram),
+  clockOffsetMs: optional(number(-Number.MAX_VALUE, Number.MAX_VALUE)),
+});
