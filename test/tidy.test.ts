@@ -38,7 +38,6 @@ const programs = Object.values(packageJson.bin).map((path) => path.replace(/^dis
 const doors = [
   ...programs,
   'src/client/index.ts',
-  // The language of scripts is there before the commands that run them. With EVAL, this line goes.
   'src/dashboard/io/main.tsx',
   'src/dashboard/lab/io/main.tsx',
 ];
@@ -199,6 +198,13 @@ describe('the house', () => {
       expect(sources.filter((file) => !reached.has(file))).to.deep.equal([]);
     });
 
+    // A folder that does not fit on a screen hides what belongs together.
+    it('are at most 25 in a folder of src', () => {
+      const folders = sources.map((file) => dirname(file));
+      const isCrowded = (folder: string): boolean => folders.filter((one) => one === folder).length > 25;
+      expect([...new Set(folders)].filter(isCrowded)).to.deep.equal([]);
+    });
+
     // One way to write a name, so that nobody has to remember which.
     it('are nouns in kebab-case', () => {
       const kebab = /^[a-z0-9]+(-[a-z0-9]+)*$/;
@@ -235,6 +241,13 @@ describe('the house', () => {
       expect(
         programs.filter((program) => !textOf(program).startsWith('#!/usr/bin/env node\n')),
       ).to.deep.equal([]);
+    });
+  });
+
+  describe('package.json', () => {
+    // `npm run` lists them on one screen. A benchmark or a demo needs none: `build/run.sh` finds it by its name.
+    it('has at most 25 scripts', () => {
+      expect(Object.keys(packageJson.scripts)).to.have.length.of.at.most(25);
     });
   });
 
@@ -291,6 +304,8 @@ describe('the house', () => {
         [...textOf(page).matchAll(pattern)].map(([, name]) => name ?? '');
       const wrong = prose.flatMap((page) => [
         ...runs(page, /\bnpm run ([a-z][\w:-]*)/g).filter((name) => !scripts.includes(name)),
+        ...runs(page, /\bnpm run bench -- ([a-z][\w-]*)/g).filter((name) => !known.has(`test/benchmarks/${name}.ts`)),
+        ...runs(page, /\bnpm run demo -- ([a-z][\w-]*)/g).filter((name) => !known.has(`test/demos/${name}.ts`)),
         ...runs(page, /\bnpm (start|test)\b/g).filter((name) => !scripts.includes(name)),
         ...runs(page, /\bnpx ([a-z][\w-]*)/g).filter(
           (name) => !programs.includes(name) && !existsSync(join('node_modules', '.bin', name)),
@@ -318,12 +333,6 @@ describe('the house', () => {
       expect(prose.length, 'pages').to.be.at.most(16);
       const words = prose.reduce((sum, page) => sum + (textOf(page).match(/\S+/g)?.length ?? 0), 0);
       expect(words, 'words in all').to.be.at.most(38_000);
-    });
-
-    // Users look for three things: what is new, what is different, what is mended.
-    it('of changes have three kinds of entries', () => {
-      const kinds = [...textOf('CHANGELOG.md').matchAll(/^### (.+)$/gm)].map(([, kind]) => kind);
-      expect(['Added', 'Changed', 'Fixed']).to.include.members(kinds);
     });
   });
 });

@@ -1,7 +1,7 @@
 /**
  * Whether a cluster that nobody harms stays up on a machine that has other things to do, beside Redis and etcd.
  *
- *   npm run bench:busy -- [--seconds 40] [--only piazza|redis|etcd] [--quick] [--strict]
+ *   npm run bench -- busy [--seconds 40] [--only piazza|redis|etcd] [--quick] [--strict]
  *
  *     piazza   coordination-server --with-slaves 3, default options, SETs through the gateway
  *     redis    redis-server with a replica, both with their log on disk, SET and then WAIT 1
@@ -13,7 +13,7 @@
  *
  * Where root runs this, Piazza takes a larger share of the processors by itself (src/common/io/priority.ts). As another user would see it:
  *
- *   nice -n 1 npm run bench:busy
+ *   nice -n 1 npm run bench -- busy
  *
  * It ends with a verdict on Piazza (busy-results.ts), and with status 1 if that is a bad one.
  */

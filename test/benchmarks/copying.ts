@@ -1,7 +1,7 @@
 /**
  * How fast a slave is copied to another.
  *
- *   npm run bench:copying -- [--mib 512] [--partitions 16] [--value 1024] [--durability fsync]
+ *   npm run bench -- copying [--mib 512] [--partitions 16] [--value 1024] [--durability fsync]
  *
  * One slave holds everything; a second one joins, and is to hold a copy of all of it. The time runs from its
  * registration until it is a member of every partition; what counts is the bytes of values. Beside it: how busy the

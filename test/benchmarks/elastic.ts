@@ -1,7 +1,7 @@
 /**
  * What clients feel while a slave joins, and while it is drained.
  *
- *   npm run bench:elastic -- [--keys 200000] [--rate 2000] [--connections 16] [--steady 10]
+ *   npm run bench -- elastic [--keys 200000] [--rate 2000] [--connections 16] [--steady 10]
  *
  * Three slaves with default options, values of 64 bytes, at the gateway; of ten commands eight are GETs. The rate is
  * fixed and does not wait for answers (open-load.ts). A fourth slave joins, and when it holds what it is to hold it

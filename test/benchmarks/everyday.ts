@@ -1,7 +1,7 @@
 /**
  * What a user measures at the port that he was given: `redis-benchmark` and a queue, beside an earlier commit and Valkey.
  *
- *   npm run bench:everyday -- [--shape server|ring] [--before 1528019] [--rounds 7] [--scale 1] [--only 'GET|Bull']
+ *   npm run bench -- everyday [--shape server|ring] [--before 1528019] [--rounds 7] [--scale 1] [--only 'GET|Bull']
  *
  *     server   three `piazza-server`, two copies, at the master    before: the gateway of `npm start -- --partitions 1`
  *     ring     the gateway of `npm start`                          before: the same

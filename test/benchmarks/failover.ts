@@ -1,7 +1,7 @@
 /**
  * How long a death is felt: from the SIGKILL of a slave to the first write that is acknowledged on one of its keys.
  *
- *   npm run bench:failover -- [--kills 20] [--pauses 5] [--slaves 4] [--apart 5] [--strict]
+ *   npm run bench -- failover [--kills 20] [--pauses 5] [--slaves 4] [--apart 5] [--strict]
  *
  * All options of the cluster are the defaults, and so are those of an `ioredis.Cluster` that writes through all kills: which of
  * its commands fail is told, those that were on their way apart. Through the gateway, one writer for each of the dead slave's keys

@@ -1,7 +1,7 @@
 /**
  * How the cost of each command on a collection grows with the collection, beside redis-server.
  *
- *   npm run bench:growth -- [--small 1000] [--large 100000] [--ms 100] [--only PATTERN]
+ *   npm run bench -- growth [--small 1000] [--large 100000] [--ms 100] [--only PATTERN]
  *
  *     µs       processor time of the server's main thread for one command that is sent alone, and a PING behind it: the least
  *              of as many as fit into --ms. Piazza is one slave with `--durability os`, and is asked directly

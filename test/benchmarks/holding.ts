@@ -1,7 +1,7 @@
 /**
  * What keys cost while nobody asks for them: memory, disk, and the time to start with them; beside Redis with its log on disk.
  *
- *   npm run bench:holding -- [--keys 1000000,10000000]
+ *   npm run bench -- holding [--keys 1000000,10000000]
  *
  * One slave and one redis-server, values of 64 bytes. Memory is what the process has for itself, just after all was written and
  * after a start; pages of the store that the system keeps for it, and may take away, stand apart. A start ends with the first value

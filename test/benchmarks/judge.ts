@@ -1,7 +1,7 @@
 /**
  * How many operations a second the judge of linearizability gets through.
  *
- *   npm run bench:judge -- [--operations 1000000] [--clients 50] [--keys 200] [--unknown 2]
+ *   npm run bench -- judge [--operations 1000000] [--clients 50] [--keys 200] [--unknown 2]
  *
  * The history happened (see `test/judge/random-history.ts`), a few keys are hot, so every object is searched to its
  * end. Seconds are those of the processor, so that others on the machine do not count. Nothing is left behind: the

@@ -1,7 +1,7 @@
 /**
  * What a majority is worth (`--replication raft`).
  *
- *   npm run bench:majority -- [--kills 20] [--rounds 5] [--seconds 4]
+ *   npm run bench -- majority [--kills 20] [--rounds 5] [--seconds 4]
  *
  *     alone    the coordination server is killed, and then the slave that owns a key: how long until another slave
  *              takes a write on it                                                                   five slaves

@@ -1,7 +1,7 @@
 /**
  * Piazza beside what people use today, in one run on one machine.
  *
- *   npm run bench -- [--rounds 5] [--ms 1500] [--only etcd]
+ *   npm run bench -- peers [--rounds 5] [--ms 1500] [--only etcd]
  *
  *     redis-server     one slave, one copy, GETs                             redis-benchmark
  *     plain Node       the same beside as little as a server in Node can do  redis-benchmark

@@ -1,7 +1,7 @@
 /**
  * What it costs to plan a change: 200 slaves and 4,096 partitions by default.
  *
- *   npm run bench:planning -- [--slaves 200] [--partitions 4096] [--replicas 2] [--rounds 5]
+ *   npm run bench -- planning [--slaves 200] [--partitions 4096] [--replicas 2] [--rounds 5]
  *
  * The real coordinator, with slaves that answer at once. For each join, death, restart, return and drain: the time
  * of the step that makes the first plan, of the longest step, and of all steps until nothing is left to be planned;

@@ -1,7 +1,7 @@
 /**
  * The replication protocols beside each other, in one run on one machine.
  *
- *   npm run bench:replication -- [--rounds 5] [--scale 1] [--durability fsync]
+ *   npm run bench -- replication [--rounds 5] [--scale 1] [--durability fsync]
  *
  *     writes   SETs a second and their latency, with two copies and three       redis-benchmark --cluster, 50 connections
  *     alone    how long a SET takes when there is no other, at the slave         one connection, three copies

@@ -1,7 +1,7 @@
 /**
  * What scripts cost.
  *
- *   npm run bench:scripts -- [--rounds 7] [--ms 1500] [--only engine|gateway]
+ *   npm run bench -- scripts [--rounds 7] [--ms 1500] [--only engine|gateway]
  *
  *     engine    processor time of one warm run, beside `usec_per_call` of redis-server: of the language with commands on a bare
  *               table, and with Piazza's own commands and drafts

@@ -1,7 +1,7 @@
 /**
  * What a cluster with a secret costs: its servers prove to each other who they are, and encrypt what they send.
  *
- *   npm run bench:secret -- [--rounds 5] [--scale 1]
+ *   npm run bench -- secret [--rounds 5] [--scale 1]
  *
  * redis-benchmark through the gateway, 50 connections, sixteen commands at a time. Each round starts both clusters anew:
  * two runs of the same program can differ by more than what is measured here.

@@ -1,7 +1,7 @@
 /**
  * How fast the simulated world runs, against real time, on one core: five slaves, calm and in trouble.
  *
- *   npm run bench:simulation -- [--rounds 15]
+ *   npm run bench -- simulation [--rounds 15]
  *
  * Two simulated minutes each, after eight runs to warm up. What it costs is events, so those are counted as well.
  */

@@ -1,7 +1,7 @@
 /**
  * How many GETs and SETs a second, beside redis-server in the same run.
  *
- *   npm run bench:throughput -- [--rounds 5] [--scale 1] [--slaves 3]
+ *   npm run bench -- throughput [--rounds 5] [--scale 1] [--slaves 3]
  *
  * redis-benchmark with 50 connections and 100,000 keys, one command at a time (-P 1) and sixteen (-P 16). Every
  * round measures everything once, so that whatever else the machine does meets all alike; the median of the rounds

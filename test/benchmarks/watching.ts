@@ -1,7 +1,7 @@
 /**
  * What the dashboard costs the coordination server: 200 slaves and 4,096 partitions by default.
  *
- *   npm run bench:watching -- [--slaves 200] [--partitions 4096] [--replicas 3] [--seconds 10] [--rounds 3]
+ *   npm run bench -- watching [--slaves 200] [--partitions 4096] [--replicas 3] [--seconds 10] [--rounds 3]
  *
  * The real coordinator, with slaves that exist only by name. Each reports another number of keys twice a second, and a
  * heartbeat window closes every 600 ms. The processor time of this process is measured in turns: without a dashboard,

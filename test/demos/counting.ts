@@ -1,7 +1,7 @@
 /**
  * Counting through failovers: sixty clients count while slaves are killed, one after the other.
  *
- *   npm run demo:counting -- [--replication chain] [--kills 3] [--clients 60]
+ *   npm run demo -- counting [--replication chain] [--kills 3] [--clients 60]
  *
  *     client 17   INCR counter:17 ─► 841 ─► 842 ──── the owner is killed ────► 843 ─► 844 …
  *

@@ -1,7 +1,7 @@
 /**
  * Machines that die: three machines with a coordination server and a slave each, which are killed in turn while clients count.
  *
- *   npm run demo:machines -- [--kills 20] [--counters 100] [--silently]
+ *   npm run demo -- machines [--kills 20] [--counters 100] [--silently]
  *
  *     10.0.0.1  leads ── killed ──► 10.0.0.2 leads ── killed ──► 10.0.0.3 leads …
  *

@@ -1,7 +1,7 @@
 /**
  * A queue through failovers: workers do numbered jobs while slaves and coordination servers are killed and started again.
  *
- *   npm run demo:queue -- [--replication chain] [--kills 10] [--workers 20]
+ *   npm run demo -- queue [--replication chain] [--kills 10] [--workers 20]
  *
  *     producer ── LPUSH 17 ──► jobs ── BLMOVE ──► worker:3 ── the work is done ──► LREM 17
  *                                                    └── the worker dies: who takes its place begins with this job

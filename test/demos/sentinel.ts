@@ -1,7 +1,7 @@
 /**
  * Real clients through failovers: three machines of `piazza-server`, and that of the master dies again and again.
  *
- *   npm run demo:sentinel -- [--kills 20] [--silences 5] [--only ioredis,redis-py]
+ *   npm run demo -- sentinel [--kills 20] [--silences 5] [--only ioredis,redis-py]
  *
  *     libraries by Sentinel ───────┐      ┌─ a 10.88.0.2
  *     HAProxy, Socket.IO ──────────┼──────┼─ b 10.88.0.3

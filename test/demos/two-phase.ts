@@ -1,7 +1,7 @@
 /**
  * Two-phase replication, to watch: five servers, three clients, a death, a return and a veto.
  *
- *   npm run demo:two-phase -- [--down-at 45] [--down-for 20] [--quick]
+ *   npm run demo -- two-phase [--down-at 45] [--down-for 20] [--quick]
  *
  *     s1 :1111   s2 :2222   s3 :3333   s4 :4444   s5 :5555        each holds every key, and takes every command
  *       ▲          ▲                     ▲

@@ -4,6 +4,7 @@
  *
  *     node --import tsx test/support/run-tests.ts                  those of `npm test`, in the rounds below
  *     node --import tsx test/support/run-tests.ts --long           all others, likewise
+ *     node --import tsx test/support/run-tests.ts --quick          types, most unit tests, some seconds of simulation
  *     node --import tsx test/support/run-tests.ts parts clients    these, one after the other
  */
 import { closingLine, type Counts, noCounts, sumOf } from './counts.ts';
@@ -12,7 +13,7 @@ import { isSuite, runSuite, stopSuites, type SuiteName, suiteNames } from './sui
 /** One round follows the other. In each, the rows run at the same time, for two processors. */
 type Rounds = readonly (readonly (readonly SuiteName[])[])[];
 
-const QUICK: Rounds = [
+const USUAL: Rounds = [
   [['unit'], ['parts', 'simulation', 'server']],
   // Tests of faults often wait, and seldom for a processor. So the tests of what does not fail run beside them.
   [['system'], ['clients']],
@@ -20,6 +21,9 @@ const QUICK: Rounds = [
   // These measure, or take all processors.
   [['alone']],
 ];
+
+/** Within a minute on two processors. It needs no build. */
+const QUICK: Rounds = [[['quick-unit'], ['types', 'quick-simulation']]];
 
 const LONG: Rounds = [
   [
@@ -31,7 +35,8 @@ const LONG: Rounds = [
 ];
 
 function roundsOf(words: readonly string[]): Rounds {
-  if (words.length === 0) return QUICK;
+  if (words.length === 0) return USUAL;
+  if (words.join(' ') === '--quick') return QUICK;
   if (words.join(' ') === '--long') return LONG;
   const unknown = words.find((word) => !isSuite(word));
   if (unknown !== undefined)

@@ -67,3 +67,9 @@ export const slowFiles = {
   browser: below('browser', ['lab']),
   alone: below('system/alone', ['busy-machine']),
 } as const;
+
+/** The unit tests that `npm run quick` leaves out as well, to answer within a minute. */
+export const notQuick: readonly string[] = [
+  'test/{contract,fuzz,judge,simulation}/**',
+  'test/**/*-{law,laws}.test.ts',
+];

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 
 import { LineCutter } from '../../src/coordination/children/io/output.ts';
 import { closingLine, type Counts, countsIn, noCounts, sumOf, withSkipsAsFailures } from './counts.ts';
-import { slowFiles } from './slow-files.ts';
+import { notQuick, slowFiles } from './slow-files.ts';
 
 interface Suite {
   readonly command: readonly string[];
@@ -30,18 +30,10 @@ const mocha = (config: string, ...spec: readonly string[]): Pick<Suite, 'command
 });
 
 /** Seeds that nobody has tried. What they find is printed with the seed, and told as short as it can be. */
-const freshSeeds = (): readonly string[] => [
-  ...[
-    'npm',
-    'run',
-    '--silent',
-    'sim',
-    '--',
-    '--seed',
-    `${(Math.floor(Date.now() / 1_000) % 1_000_000) * 1_000}`,
-  ],
-  ...['--seconds', '30', '--shrink'],
-];
+function freshSeeds(seconds: number): readonly string[] {
+  const seed = (Math.floor(Date.now() / 1_000) % 1_000_000) * 1_000;
+  return `npm run --silent sim -- --seed ${seed} --seconds ${seconds} --shrink`.split(' ');
+}
 
 type Kind = keyof typeof slowFiles;
 
@@ -54,7 +46,7 @@ const slow = (kind: Kind, ...options: readonly string[]): Pick<Suite, 'command'>
 
 const suites = {
   unit: { ...quick('unit', 'unit'), boundMs: 420_000, comfortMs: 150_000 },
-  simulation: { command: freshSeeds(), boundMs: 360_000, comfortMs: 60_000 },
+  simulation: { command: freshSeeds(30), boundMs: 360_000, comfortMs: 60_000 },
   parts: { ...quick('parts', 'system', 'test/system/parts/*.test.ts'), boundMs: 420_000, comfortMs: 120_000 },
   server: { ...mocha('system', 'test/system/server/*.test.ts'), boundMs: 420_000, comfortMs: 100_000 },
   clients: {
@@ -65,6 +57,17 @@ const suites = {
   system: { ...quick('system', 'system', 'test/system/*.test.ts'), boundMs: 420_000, comfortMs: 130_000 },
   browser: { ...quick('browser', 'browser'), boundMs: 240_000, comfortMs: 40_000 },
   alone: { ...quick('alone', 'system', 'test/system/alone/*.test.ts'), boundMs: 200_000, comfortMs: 30_000 },
+  types: {
+    command: ['sh', '-c', 'npm run --silent check && echo 1 passed, 0 failed || echo 0 passed, 1 failed'],
+    boundMs: 300_000,
+    comfortMs: 40_000,
+  },
+  'quick-unit': {
+    ...quick('unit', 'unit', ...notQuick.flatMap((files) => ['--ignore', files])),
+    boundMs: 300_000,
+    comfortMs: 50_000,
+  },
+  'quick-simulation': { command: freshSeeds(5), boundMs: 360_000, comfortMs: 20_000 },
   'slow-unit': { ...slow('unit', '--timeout', '10000'), boundMs: 600_000, comfortMs: 120_000 },
   'slow-parts': { ...slow('parts'), boundMs: 720_000, comfortMs: 240_000 },
   'slow-clients': { ...slow('clients'), boundMs: 600_000, comfortMs: 180_000 },

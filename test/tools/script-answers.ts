@@ -1,7 +1,7 @@
 /**
  * Asks a real Redis 7.0 for the answers to many short scripts, with which those of `src/redis/lua` are compared.
  *
- *   npm run answers       runs every script in the file, and writes the answers beside them
+ *   npm run facts -- answers       runs every script in the file, and writes the answers beside them
  *
  * To add a script, write it into the file with any answer. It must not leave anything behind, and its answer must not depend
  * on the order of a table's fields.

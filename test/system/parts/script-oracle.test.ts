@@ -45,7 +45,7 @@ const comparable = (wire: string): string => wire.replaceAll('-nan', 'nan').repl
       for (const [at, text] of texts.entries()) expect(wireOf(text), text).to.equal(theirs[at]);
     });
 
-    it('have the answers that are kept for the unit tests, in a file that is as `npm run answers` writes it', async () => {
+    it('have the answers that are kept for the unit tests, in a file that is as `npm run facts -- answers` writes it', async () => {
       const texts = Object.keys(answers);
       const theirs = await answersOf(texts);
       expect(answers).to.deep.equal(Object.fromEntries(texts.map((text, at) => [text, theirs[at]])));

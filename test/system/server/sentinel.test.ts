@@ -1,6 +1,6 @@
 /**
  * The Sentinels of `piazza-server`: beside a Sentinel of Redis, and with libraries that Debian does not have, whose
- * conversations are played as their sources have them. `npm run demo:sentinel` has real ones.
+ * conversations are played as their sources have them. `npm run demo -- sentinel` has real ones.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

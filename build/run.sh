@@ -1,0 +1,113 @@
+#!/bin/sh
+# The launcher behind the scripts of package.json: builds what a task needs, and then becomes the task, so that signals and the
+# exit status are the task's own.
+#
+#   npm run bench -- failover --kills 5    test/benchmarks/failover.ts; without a name, the comparison with Redis and etcd
+#   npm run demo -- queue                  test/demos/queue.ts
+#   npm run build -- sim                   only bundles the simulator, into dist/.simulation
+#
+# A file is a benchmark or a demo if its head shows that command line. With npm's --ignore-scripts nothing is built first.
+set -eu
+
+build_programs() {
+  tsc -p tsconfig.build.json
+  node --import tsx build/bundles.ts
+  chmod +x dist/*/main.js
+}
+
+# For what is too slow under tsx.
+bundle() { esbuild "$@" --bundle --platform=node --format=esm --packages=external --log-level=warning; }
+
+build_simulator() {
+  bundle test/simulation/run.ts test/benchmarks/simulation.ts --sourcemap --outbase=test --outdir=dist/.simulation
+}
+
+first() { [ "${npm_config_ignore_scripts:-}" = true ] || "$@"; }
+
+run() { exec node --import tsx "$@"; }
+
+build_and_run() {
+  first build_programs
+  run "$@"
+}
+
+simulate() {
+  first build_simulator
+  exec node --enable-source-maps --max-semi-space-size=64 "$@"
+}
+
+# refuse NAME NAMES
+refuse() {
+  echo "${1:+There is no \"$1\". }Type: npm run $task -- NAME, where NAME is one of:" $2 >&2
+  exit 2
+}
+
+# expect_in FOLDER NAME
+expect_in() {
+  names=$(sed -n "s/^ \* *npm run $task -- \([a-z][a-z-]*\).*/\1/p" "$1"/*.ts | sort -u)
+  echo "$names" | grep -qxF -e "$2" || refuse "$2" "$names"
+}
+
+task=$1
+shift
+
+# These tasks take a name before their options.
+name=
+case $task:${1:--} in
+  *:-*) ;;
+  bench:* | build:* | demo:* | facts:*) name=$1 && shift ;;
+esac
+
+case $task in
+  build)
+    case $name in
+      '' | programs) build_programs ;;
+      sim) build_simulator ;;
+      *) refuse "$name" 'programs sim' ;;
+    esac
+    ;;
+  start)
+    first build_programs
+    exec node dist/coordination/main.js --with-slaves 3 "$@"
+    ;;
+  test) build_and_run test/support/run-tests.ts "$@" ;;
+  browser)
+    first build_programs
+    exec mocha --config .mocharc.browser.json "$@"
+    ;;
+  pictures) build_and_run test/browser/pictures.ts "$@" ;;
+  sim) simulate dist/.simulation/simulation/run.js "$@" ;;
+  lab) build_and_run test/simulation/lab/open.ts "$@" ;;
+  compare) build_and_run test/comparison/run.ts "$@" ;;
+  nemesis) build_and_run test/nemesis/run.ts "$@" ;;
+  format)
+    [ "${1:-}" = --check ] || set -- --write "$@"
+    exec prettier "$@" .
+    ;;
+  facts)
+    case $name in
+      '' | commands) run test/tools/redis-facts.ts "$@" ;;
+      answers) run test/tools/script-answers.ts "$@" ;;
+      *) refuse "$name" 'commands answers' ;;
+    esac
+    ;;
+  demo)
+    expect_in test/demos "$name"
+    build_and_run "test/demos/$name.ts" "$@"
+    ;;
+  bench)
+    expect_in test/benchmarks "${name:=peers}"
+    case $name in
+      simulation) simulate dist/.simulation/benchmarks/simulation.js "$@" ;;
+      scripts)
+        first build_programs
+        first bundle test/benchmarks/scripts.ts --outdir=dist/.benchmarks
+        exec node dist/.benchmarks/scripts.js "$@"
+        ;;
+      # These start no program.
+      judge | moves | planning | watching) run "test/benchmarks/$name.ts" "$@" ;;
+      *) build_and_run "test/benchmarks/$name.ts" "$@" ;;
+    esac
+    ;;
+  *) echo "There is no task \"$task\": npm run lists them." >&2 && exit 2 ;;
+esac
