@@ -304,8 +304,12 @@ describe('the house', () => {
         [...textOf(page).matchAll(pattern)].map(([, name]) => name ?? '');
       const wrong = prose.flatMap((page) => [
         ...runs(page, /\bnpm run ([a-z][\w:-]*)/g).filter((name) => !scripts.includes(name)),
-        ...runs(page, /\bnpm run bench -- ([a-z][\w-]*)/g).filter((name) => !known.has(`test/benchmarks/${name}.ts`)),
-        ...runs(page, /\bnpm run demo -- ([a-z][\w-]*)/g).filter((name) => !known.has(`test/demos/${name}.ts`)),
+        ...runs(page, /\bnpm run bench -- ([a-z][\w-]*)/g).filter(
+          (name) => !known.has(`test/benchmarks/${name}.ts`),
+        ),
+        ...runs(page, /\bnpm run demo -- ([a-z][\w-]*)/g).filter(
+          (name) => !known.has(`test/demos/${name}.ts`),
+        ),
         ...runs(page, /\bnpm (start|test)\b/g).filter((name) => !scripts.includes(name)),
         ...runs(page, /\bnpx ([a-z][\w-]*)/g).filter(
           (name) => !programs.includes(name) && !existsSync(join('node_modules', '.bin', name)),
