@@ -1,5 +1,5 @@
 /** Parses the reply to `PIAZZA SCAN`: a cursor, then a key, its value and its expiry time for each record. */
-import { type Collection, decodeCollection } from '../common/collection.ts';
+import { type Collection, decodeCollection } from '../redis/types/collection.ts';
 import type { KeyRecord } from '../common/key-record.ts';
 import type { Reply } from '../common/reply.ts';
 

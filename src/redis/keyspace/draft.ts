@@ -21,7 +21,7 @@
  *   3. No effect puts an empty collection.
  */
 import { addAll } from '../../common/util/add-to.ts';
-import { type Collection, encodeCollection, typeOfCollection } from '../../common/collection.ts';
+import { type Collection, encodeCollection, typeOfCollection } from '../types/collection.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';

@@ -3,7 +3,7 @@
  *
  * `draft.open` makes such an object, and writes it when the command, or its transaction or script, ends.
  */
-import { type CollectionType, typeOfCollection } from '../../common/collection.ts';
+import { type CollectionType, typeOfCollection } from '../types/collection.ts';
 import type { Entry } from './entry.ts';
 import type { Held } from './held.ts';
 import { WRONG_TYPE } from './refusal.ts';

@@ -1,11 +1,11 @@
 /** What a key holds, and what is done to it. */
-import { typeOfCollection } from '../../common/collection.ts';
+import { typeOfCollection } from '../types/collection.ts';
 import type { Key } from '../../common/ids.ts';
 import type { KeyMap } from '../../common/util/key-map.ts';
 
 export interface Entry {
   readonly value: Buffer;
-  /** Whether the value is the record of a collection (`common/collection.ts`), and no string. */
+  /** Whether the value is the record of a collection (`redis/types/collection.ts`), and no string. */
   readonly isCollection: boolean;
   /** The stamp at which the entry expires; 0: never. */
   readonly expiresAt: number;

@@ -1,5 +1,5 @@
 /**
- * How an open collection is stored: as one record (`common/collection.ts`), or on pages.
+ * How an open collection is stored: as one record (`redis/types/collection.ts`), or on pages.
  *
  *     record ── grows too long ──► pages
  *
@@ -13,7 +13,7 @@ import {
   isOutgrown,
   putHead,
   SCORE_BYTES,
-} from '../../common/collection.ts';
+} from '../types/collection.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 import { roomFor } from '../../common/util/short-copy.ts';

@@ -4,12 +4,12 @@
  *
  *     head │ fixed bytes, text … │ fixed bytes, text … │ …
  *
- * Texts are written as in `common/collection.ts`. It does not know what the head and the fixed bytes mean.
+ * Texts are written as in `redis/types/collection.ts`. It does not know what the head and the fixed bytes mean.
  *
  * Invariants
  *   1. Bytes that anybody else may have are never changed: the first change makes a copy.
  */
-import { putText, textBytes } from '../../common/collection.ts';
+import { putText, textBytes } from '../types/collection.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { copyOfPart, roomFor } from '../../common/util/short-copy.ts';
 

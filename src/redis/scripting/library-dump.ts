@@ -5,11 +5,11 @@
  *     u16 version of the format │ CRC-64 of all before it        the lowest byte first
  */
 import { Failure } from '../../common/reply.ts';
-import { Arrivals, type Reading } from '../../common/rdb/arrivals.ts';
-import { Crc64 } from '../../common/rdb/crc64.ts';
-import { DumpError } from '../../common/rdb/dump-error.ts';
-import { contentOf, isIntact } from '../../common/rdb/payload.ts';
-import { readString } from '../../common/rdb/strings.ts';
+import { Arrivals, type Reading } from '../rdb/arrivals.ts';
+import { Crc64 } from '../rdb/crc64.ts';
+import { DumpError } from '../rdb/dump-error.ts';
+import { contentOf, isIntact } from '../rdb/payload.ts';
+import { readString } from '../rdb/strings.ts';
 import { LIBRARIES_BYTES_MAX } from './libraries.ts';
 
 const LIBRARY = 245;

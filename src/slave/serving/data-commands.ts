@@ -14,7 +14,7 @@
 import { keysOf, slotOfKeys } from '../../redis/commands/check.ts';
 import { type CommandSpec, runOf } from '../../redis/commands/registry.ts';
 import { Draft, nowhere } from '../../redis/keyspace/draft.ts';
-import { countOf } from '../../redis/types/count.ts';
+import { countOf } from '../../redis/commands/parse/count.ts';
 import { textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { refusalWithoutKeys } from '../../redis/commands/run.ts';
 import { afterReceipt, Receipt } from '../../redis/pubsub/receipt.ts';

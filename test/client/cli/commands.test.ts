@@ -4,8 +4,8 @@ import { expect } from 'chai';
 
 import { dumpOf } from '../../../src/redis/scripting/library-dump.ts';
 import { RefusedError, UnreachableError } from '../../../src/client/errors.ts';
-import { decodeCollection } from '../../../src/common/collection.ts';
-import { valueIn } from '../../../src/common/rdb/payload.ts';
+import { decodeCollection } from '../../../src/redis/types/collection.ts';
+import { valueIn } from '../../../src/redis/rdb/payload.ts';
 import { mapCluster, status, stringWorld, told } from './string-world.ts';
 
 describe('status --watch', () => {

@@ -1,7 +1,7 @@
 /** Keys that hold a collection, with the commands that are not about its type. */
 import { expect } from 'chai';
 
-import { decodeCollection, encodeCollection } from '../../../src/common/collection.ts';
+import { decodeCollection, encodeCollection } from '../../../src/redis/types/collection.ts';
 import { key } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { Draft } from '../../../src/redis/keyspace/draft.ts';

@@ -7,7 +7,7 @@
  * future. Times that are valid but beyond what a double holds exactly are left out but for the
  * greatest, which both sides know.
  */
-import { payloadOf } from '../../../src/common/rdb/payload.ts';
+import { payloadOf } from '../../../src/redis/rdb/payload.ts';
 import { foundBy } from '../../../src/redis/commands/check.ts';
 import { commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
 import { below, type Prng } from '../../../src/common/util/prng.ts';

@@ -10,7 +10,7 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { slotOf } from '../../../src/common/slot.ts';
-import { recordsIn } from '../../common/rdb/dump-bytes.ts';
+import { recordsIn } from '../../redis/rdb/dump-bytes.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { Program, until } from '../../support/processes/program.ts';
 

@@ -7,7 +7,7 @@ import { expect } from 'chai';
 
 import { usersField } from '../../../src/client/cli/backup/dumped-users.ts';
 import type { Context } from '../../../src/client/cli/commands/command.ts';
-import { DumpWriter } from '../../../src/common/rdb/writer.ts';
+import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
 import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';
 import { hasTool, runTool } from '../../support/processes/tools.ts';
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { below, prng } from '../../../src/common/util/prng.ts';
-import { recordsIn } from '../../common/rdb/dump-bytes.ts';
+import { recordsIn } from '../../redis/rdb/dump-bytes.ts';
 import { programFile, until } from '../../support/processes/program.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { collections, settings } from '../../support/every-encoding.ts';

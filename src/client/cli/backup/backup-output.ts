@@ -4,7 +4,7 @@
  * A file is truncated for that. For a pipe they are held in memory, and never in a temporary file: who pipes a backup often does it
  * to encrypt it. What is too large to be held is given out, and if that is torn, the backup fails before the dump has its end.
  */
-import { DumpWriter } from '../../../common/rdb/writer.ts';
+import { DumpWriter } from '../../../redis/rdb/writer.ts';
 import { RefusedError } from '../../errors.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
 import type { Sink } from '../world.ts';

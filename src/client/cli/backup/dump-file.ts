@@ -1,7 +1,7 @@
 /** Reads a file that should be a Redis dump, and says what is wrong with it. */
-import { DumpError } from '../../../common/rdb/dump-error.ts';
-import { DumpReader, type DumpRecord } from '../../../common/rdb/reader.ts';
-import { TextMode } from '../../../common/rdb/text-mode.ts';
+import { DumpError } from '../../../redis/rdb/dump-error.ts';
+import { DumpReader, type DumpRecord } from '../../../redis/rdb/reader.ts';
+import { TextMode } from '../../../redis/rdb/text-mode.ts';
 import { ELEMENTS_MAX, VALUE_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { Progress } from '../format/progress.ts';
 import type { KeptSource, World } from '../world.ts';

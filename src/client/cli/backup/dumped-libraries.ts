@@ -4,7 +4,7 @@
  * They are loaded all at once, and before the first key. So if the cluster refuses them, nothing was written.
  */
 import { counted } from '../../../common/text/amounts.ts';
-import type { DumpRecord } from '../../../common/rdb/reader.ts';
+import type { DumpRecord } from '../../../redis/rdb/reader.ts';
 import { Failure } from '../../../common/reply.ts';
 import {
   changedLibraries,

@@ -4,7 +4,7 @@
  * A restore only adds users. Whoever restores is one that is there already, so nobody can lock himself out.
  */
 import { counted } from '../../../common/text/amounts.ts';
-import { USERS_FIELD } from '../../../common/rdb/users-field.ts';
+import { USERS_FIELD } from '../../../redis/rdb/users-field.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { RefusedError } from '../../errors.ts';
 import type { Context } from '../commands/command.ts';

@@ -10,8 +10,8 @@
 import { randomBytes } from 'node:crypto';
 
 import { checksum } from '../../../common/util/checksum.ts';
-import { type CollectionType, decodeCollection } from '../../../common/collection.ts';
-import type { DumpRecord } from '../../../common/rdb/reader.ts';
+import { type CollectionType, decodeCollection } from '../../../redis/types/collection.ts';
+import type { DumpRecord } from '../../../redis/rdb/reader.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { invariant } from '../../../common/invariant.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';

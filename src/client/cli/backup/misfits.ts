@@ -4,8 +4,8 @@
  *     3 streams, 1 function library: "jobs", "mails", "todo", "mylib"
  */
 import { counted } from '../../../common/text/amounts.ts';
-import type { DumpRecord } from '../../../common/rdb/reader.ts';
-import { isLacking } from '../../../common/rdb/values/types.ts';
+import type { DumpRecord } from '../../../redis/rdb/reader.ts';
+import { isLacking } from '../../../redis/rdb/values/types.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
 import { quoted } from '../../../common/text/quoted.ts';
 import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';

@@ -15,8 +15,8 @@
  * Other programs write such lines, too. What can only mean one thing is read: a number stands for its digits, and a comma may
  * follow the object, as in an array with an object on each line.
  */
-import { type Collection, type CollectionType, isCollectionType } from '../../../common/collection.ts';
-import { Items } from '../../../common/rdb/values/items.ts';
+import { type Collection, type CollectionType, isCollectionType } from '../../../redis/types/collection.ts';
+import { Items } from '../../../redis/rdb/values/items.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
 import { isUtf8 } from '../../../common/io/plain-text.ts';
 import { contradictionIn, elementsIn, type Field, fieldsIn } from '../../../common/util/json-fields.ts';

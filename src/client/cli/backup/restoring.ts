@@ -4,7 +4,7 @@
  * A string is written with SET, which is the fastest of all commands, and a collection with RESTORE. Several strings that do not expire
  * go with MSET, and all else that is stored together is the work of a script.
  */
-import { payloadOf } from '../../../common/rdb/payload.ts';
+import { payloadOf } from '../../../redis/rdb/payload.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
 import { RefusedError, UncertainError } from '../../errors.ts';
 import type { Words } from '../../words.ts';

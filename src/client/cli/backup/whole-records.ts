@@ -1,5 +1,5 @@
 /** Puts the parts of large collections together, which come one after the other. */
-import { type Collection, decodeCollection, encodeCollection } from '../../../common/collection.ts';
+import { type Collection, decodeCollection, encodeCollection } from '../../../redis/types/collection.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
 
 export async function* wholeRecords(

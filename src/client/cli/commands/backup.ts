@@ -7,7 +7,7 @@
  */
 import { randomBytes } from 'node:crypto';
 
-import { isKnown } from '../../../common/collection.ts';
+import { isKnown } from '../../../redis/types/collection.ts';
 import { RefusedError, UsageError } from '../../errors.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
 import { BackupOutput, type Made } from '../backup/backup-output.ts';

@@ -6,8 +6,8 @@
  * ends after the first reading, and needs no cluster.
  */
 import { counted } from '../../../common/text/amounts.ts';
-import { DumpError } from '../../../common/rdb/dump-error.ts';
-import type { DumpRecord } from '../../../common/rdb/reader.ts';
+import { DumpError } from '../../../redis/rdb/dump-error.ts';
+import type { DumpRecord } from '../../../redis/rdb/reader.ts';
 import { quoted } from '../../../common/text/quoted.ts';
 import { matchesExactly } from '../../../redis/commands/glob.ts';
 import { SHORT_KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';

@@ -3,7 +3,7 @@
  *
  *     u8 type │ u8 form │ u32 elements │ u32 version │ u64 root │ sorted sets: u64 root of the ranks
  *
- * The type is that of `common/collection.ts`, and so is the form, whose lowest bit is set here. The elements are on pages
+ * The type is that of `redis/types/collection.ts`, and so is the form, whose lowest bit is set here. The elements are on pages
  * (`tree.ts`), each as one or two texts:
  *
  *     list          value                                         in their order
@@ -23,7 +23,7 @@ import {
   isOutgrown,
   putHead,
   typeOfCollection,
-} from '../../../common/collection.ts';
+} from '../../types/collection.ts';
 import { putBytes, putText, roomFor } from '../../../common/util/short-copy.ts';
 import type { Entry } from '../entry.ts';
 import type { Element } from '../packed.ts';

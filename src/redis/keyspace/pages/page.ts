@@ -4,7 +4,7 @@
  *     u8 0 │ text …                                          elements, each as many texts as the tree says
  *     u8 height │ u64 id, u32 elements below it, text low …  branches: other pages, which are this much lower
  *
- * Texts are written as in `common/collection.ts`. No key in a page lies below its `low`, and every key in the page before it does.
+ * Texts are written as in `redis/types/collection.ts`. No key in a page lies below its `low`, and every key in the page before it does.
  * That of the first page says nothing.
  */
 import { invariant } from '../../../common/invariant.ts';

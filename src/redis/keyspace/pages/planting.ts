@@ -5,7 +5,7 @@ import {
   type CollectionType,
   encodeCollection,
   isOutgrown,
-} from '../../../common/collection.ts';
+} from '../../types/collection.ts';
 import type { Key } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
 import { prng } from '../../../common/util/prng.ts';

@@ -1,10 +1,10 @@
 /**
- * DUMP and RESTORE: a value as bytes that any Redis from 5 on can take, and back (`common/rdb/payload.ts`).
+ * DUMP and RESTORE: a value as bytes that any Redis from 5 on can take, and back (`redis/rdb/payload.ts`).
  *
  * RESTORE checks what it is given in the order of Redis, because clients compare the errors.
  */
-import { isIntact, payloadOf, valueIn } from '../../../common/rdb/payload.ts';
-import { isLacking } from '../../../common/rdb/values/types.ts';
+import { isIntact, payloadOf, valueIn } from '../../rdb/payload.ts';
+import { isLacking } from '../../rdb/values/types.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError, tooLarge } from '../../commands/errors.ts';

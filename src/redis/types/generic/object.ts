@@ -4,7 +4,7 @@
  * The replies are those that Redis would give for a value that was just set. Accesses are not recorded, so the idle
  * time is always 0.
  */
-import { isOutgrown } from '../../../common/collection.ts';
+import { isOutgrown } from '../collection.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';

@@ -7,7 +7,7 @@
  *
  * Without a star they find nothing, and so they do where something of another type is.
  */
-import { valueOfField } from '../../../common/collection.ts';
+import { valueOfField } from '../collection.ts';
 import type { Key } from '../../../common/ids.ts';
 import type { Data } from '../../keyspace/draft.ts';
 import { nameOf } from '../../keyspace/elements.ts';

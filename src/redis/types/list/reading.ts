@@ -5,7 +5,7 @@ import { notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { countOf } from '../count.ts';
+import { countOf } from '../../commands/parse/count.ts';
 import { argument, type Data, type Read } from '../../keyspace/draft.ts';
 import { boundsOf } from '../../keyspace/pages/items.ts';
 import { listed } from '../answer-part.ts';

@@ -4,7 +4,7 @@ import { Failure, NO_LIST } from '../../../common/reply.ts';
 import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { type EventNamer, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { countOf, noKeys, notPositive } from '../count.ts';
+import { countOf, noKeys, notPositive } from '../../commands/parse/count.ts';
 import { argument, type Write } from '../../keyspace/draft.ts';
 import { type End, List } from './list.ts';
 

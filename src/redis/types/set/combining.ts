@@ -4,7 +4,7 @@ import { Failure, Members } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { countOf, noKeys } from '../count.ts';
+import { countOf, noKeys } from '../../commands/parse/count.ts';
 import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
 import { Distinct } from '../distinct.ts';
 import { Gathering } from '../gathering.ts';

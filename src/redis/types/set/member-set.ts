@@ -1,5 +1,5 @@
 /** A set as commands see it. In a record its members are in the order in which they came. */
-import type { Collection } from '../../../common/collection.ts';
+import type { Collection } from '../collection.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';

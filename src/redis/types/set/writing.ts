@@ -3,7 +3,7 @@ import { key } from '../../../common/ids.ts';
 import { Members } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { type Row, write } from '../../commands/row.ts';
-import { countOf, notPositive } from '../count.ts';
+import { countOf, notPositive } from '../../commands/parse/count.ts';
 import { argument, type Draft, type Write } from '../../keyspace/draft.ts';
 import { chosenFrom } from '../random-choice.ts';
 import { MemberSet } from './member-set.ts';

@@ -1,5 +1,5 @@
 /** A sorted set as commands see it: its members by score, and those with the same score by their bytes. */
-import type { Collection } from '../../../common/collection.ts';
+import type { Collection } from '../collection.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { type Elements, LISTPACK_BYTES_MAX } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';

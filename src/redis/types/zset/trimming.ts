@@ -2,7 +2,7 @@
  * Removes a range of a sorted set on pages. In the tree of ranks that is one cut, but in the tree of names these members are
  * everywhere. So either each is deleted there, or that tree is made anew of those that stay: the fewer of the two decide the cost.
  */
-import { encodeCollection } from '../../../common/collection.ts';
+import { encodeCollection } from '../collection.ts';
 import { packedIn } from '../../keyspace/held.ts';
 import { type Large, namedKey, ranksOf } from '../../keyspace/pages/large.ts';
 import { byName, wholeOf } from '../../keyspace/pages/planting.ts';

@@ -26,7 +26,7 @@
  *
  * A snapshot keeps the store from reusing space, so there are few of them, and each ends when its reader is silent or the disk is nearly full.
  */
-import { countOf } from '../../../redis/types/count.ts';
+import { countOf } from '../../../redis/commands/parse/count.ts';
 import { textOf, wrongArity } from '../../../redis/commands/errors.ts';
 import { type Time, timeOf } from '../../../redis/keyspace/draft.ts';
 import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';

@@ -6,7 +6,7 @@ import { RefusedError } from '../../../../src/client/errors.ts';
 import { OK, type Reply } from '../../../../src/common/reply.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
 import { KEY_BYTES_MAX } from '../../../../src/redis/commands/limits.ts';
-import { bytesOf, dumpOf, lengthOf } from '../../../common/rdb/dump-bytes.ts';
+import { bytesOf, dumpOf, lengthOf } from '../../../redis/rdb/dump-bytes.ts';
 import { mapCluster, status, stringWorld, told, type Told } from '../string-world.ts';
 
 const COUNT = 140_000;

@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { parseRecord, recordText } from '../../../../src/client/cli/backup/record.ts';
-import { type CollectionType, decodeCollection } from '../../../../src/common/collection.ts';
-import { Items } from '../../../../src/common/rdb/values/items.ts';
+import { type CollectionType, decodeCollection } from '../../../../src/redis/types/collection.ts';
+import { Items } from '../../../../src/redis/rdb/values/items.ts';
 
 const bytes = fc.uint8Array({ maxLength: 40 }).map((array) => Buffer.from(array));
 

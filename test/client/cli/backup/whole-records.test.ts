@@ -1,6 +1,10 @@
 import { expect } from 'chai';
 
-import { type Collection, decodeCollection, encodeCollection } from '../../../../src/common/collection.ts';
+import {
+  type Collection,
+  decodeCollection,
+  encodeCollection,
+} from '../../../../src/redis/types/collection.ts';
 import { wholeRecords } from '../../../../src/client/cli/backup/whole-records.ts';
 
 const buffers = (words: string): readonly Buffer[] => words.split(' ').map((word) => Buffer.from(word));

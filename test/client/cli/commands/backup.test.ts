@@ -2,8 +2,8 @@ import { expect } from 'chai';
 
 import { RefusedError } from '../../../../src/client/errors.ts';
 import type { Cluster, Sink } from '../../../../src/client/cli/world.ts';
-import { encodeCollection } from '../../../../src/common/collection.ts';
-import { DumpReader } from '../../../../src/common/rdb/reader.ts';
+import { encodeCollection } from '../../../../src/redis/types/collection.ts';
+import { DumpReader } from '../../../../src/redis/rdb/reader.ts';
 import type { Status } from '../../../../src/common/message/admin.ts';
 import type { Words } from '../../../../src/client/words.ts';
 import { type Reply, Simple } from '../../../../src/common/reply.ts';

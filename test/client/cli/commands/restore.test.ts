@@ -2,11 +2,11 @@ import { expect } from 'chai';
 
 import { RefusedError, UncertainError } from '../../../../src/client/errors.ts';
 import type { World } from '../../../../src/client/cli/world.ts';
-import { decodeCollection } from '../../../../src/common/collection.ts';
-import { valueIn } from '../../../../src/common/rdb/payload.ts';
+import { decodeCollection } from '../../../../src/redis/types/collection.ts';
+import { valueIn } from '../../../../src/redis/rdb/payload.ts';
 import { OK } from '../../../../src/common/reply.ts';
 import { dumpOf as libraryDumpOf, textsIn } from '../../../../src/redis/scripting/library-dump.ts';
-import { dumpOf, sealed } from '../../../common/rdb/dump-bytes.ts';
+import { dumpOf, sealed } from '../../../redis/rdb/dump-bytes.ts';
 import { mapCluster, stringWorld, told } from '../string-world.ts';
 
 const instant = (ms: number): Buffer => {

@@ -1,7 +1,7 @@
 /** Sorted sets with long members that begin alike. An earlier version has made their trees one higher with each member. */
 import { expect } from 'chai';
 
-import { encodeCollection } from '../../../../src/common/collection.ts';
+import { encodeCollection } from '../../../../src/redis/types/collection.ts';
 import { isHidden, key, type Key } from '../../../../src/common/ids.ts';
 import { Failure } from '../../../../src/common/reply.ts';
 import { Draft } from '../../../../src/redis/keyspace/draft.ts';

@@ -1,7 +1,7 @@
 /** DUMP and RESTORE: answers, options and errors as in Redis 7.0, and what they leave. */
 import { expect } from 'chai';
 
-import { Crc64 } from '../../../../src/common/rdb/crc64.ts';
+import { Crc64 } from '../../../../src/redis/rdb/crc64.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { argsOf, expectTalk, Model } from '../model.ts';
 

@@ -1,5 +1,5 @@
 /** ZUNION, ZINTER, ZDIFF and their relatives. */
-import { encodeCollection } from '../../../../src/common/collection.ts';
+import { encodeCollection } from '../../../../src/redis/types/collection.ts';
 import { key } from '../../../../src/common/ids.ts';
 import { argsOf, expectTalk, type Model } from '../model.ts';
 

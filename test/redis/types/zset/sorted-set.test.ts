@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { isOutgrown } from '../../../../src/common/collection.ts';
+import { isOutgrown } from '../../../../src/redis/types/collection.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { Draft, nowhere } from '../../../../src/redis/keyspace/draft.ts';
 import { Held } from '../../../../src/redis/keyspace/held.ts';

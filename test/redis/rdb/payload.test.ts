@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { type Collection, decodeCollection, encodeCollection } from '../../../src/common/collection.ts';
-import { Crc64 } from '../../../src/common/rdb/crc64.ts';
-import { isIntact, payloadOf, valueIn } from '../../../src/common/rdb/payload.ts';
+import { type Collection, decodeCollection, encodeCollection } from '../../../src/redis/types/collection.ts';
+import { Crc64 } from '../../../src/redis/rdb/crc64.ts';
+import { isIntact, payloadOf, valueIn } from '../../../src/redis/rdb/payload.ts';
 
 const BYTES_MAX = 10_000;
 

@@ -8,7 +8,7 @@ import {
   encodeCollection,
   typeOfCollection,
   valueOfField,
-} from '../../src/common/collection.ts';
+} from '../../../src/redis/types/collection.ts';
 
 const text = fc.uint8Array({ maxLength: 200 }).map((bytes) => Buffer.from(bytes));
 

@@ -12,8 +12,8 @@
  * collection has outgrown what Redis calls a listpack or an intset, and never goes back. The other bits are 0: whoever finds
  * one of them set has a record of a later version.
  */
-import { noteProgress } from './progress.ts';
-import { putBytes, roomFor } from './util/short-copy.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 
 export type CollectionType = 'hash' | 'list' | 'set' | 'zset';
 

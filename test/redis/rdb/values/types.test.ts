@@ -2,8 +2,12 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { type Collection, type CollectionType, decodeCollection } from '../../../../src/common/collection.ts';
-import { DumpError } from '../../../../src/common/rdb/dump-error.ts';
+import {
+  type Collection,
+  type CollectionType,
+  decodeCollection,
+} from '../../../../src/redis/types/collection.ts';
+import { DumpError } from '../../../../src/redis/rdb/dump-error.ts';
 import { hash32 } from '../../../../src/common/util/hash.ts';
 import { bytesOf, dumpOf, lengthOf, type Part, recordsIn } from '../dump-bytes.ts';
 import { intsetOf, listpackOf, ziplistOf, zipmapOf } from '../packed-bytes.ts';

@@ -1,6 +1,6 @@
 /** Numbers that must not be below some least one: how many elements a client wants, or how many keys follow. */
-import { Failure } from '../../common/reply.ts';
-import { integerOf } from '../commands/parse/integer.ts';
+import { Failure } from '../../../common/reply.ts';
+import { integerOf } from './integer.ts';
 
 export const notPositive = new Failure('ERR value is out of range, must be positive');
 export const noKeys = new Failure('ERR numkeys should be greater than 0');

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
-import { type CollectionType, encodeCollection } from '../../../src/common/collection.ts';
-import { Crc64 } from '../../../src/common/rdb/crc64.ts';
-import { DumpWriter } from '../../../src/common/rdb/writer.ts';
+import { type CollectionType, encodeCollection } from '../../../src/redis/types/collection.ts';
+import { Crc64 } from '../../../src/redis/rdb/crc64.ts';
+import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
 import type { KeyRecord } from '../../../src/common/key-record.ts';
 
 const record = (key: string, value: string, expiresAtMs?: number): KeyRecord => ({

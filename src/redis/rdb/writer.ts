@@ -5,8 +5,8 @@
  *
  * The pieces belong into the file in the order in which they are made. It does not know where they go.
  */
-import type { KeyRecord } from '../key-record.ts';
-import { roomFor } from '../util/short-copy.ts';
+import type { KeyRecord } from '../../common/key-record.ts';
+import { roomFor } from '../../common/util/short-copy.ts';
 import { Crc64 } from './crc64.ts';
 import { lengthOf, putText, putValue, textBytes, textOf, typeNumberOf, valueBytesMax } from './plain.ts';
 

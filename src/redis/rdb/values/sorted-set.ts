@@ -1,5 +1,5 @@
 /** Sorted sets in a dump: each member, and then its score. */
-import { SCORE_BYTES } from '../../collection.ts';
+import { SCORE_BYTES } from '../../types/collection.ts';
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { listpack } from '../packed/listpack.ts';
 import { ziplist } from '../packed/ziplist.ts';

@@ -1,5 +1,5 @@
 /** Whether Redis 7.0 would keep a collection as it keeps small ones, with the limits that it has by default. */
-import { type CollectionType, decodeCollection } from '../../collection.ts';
+import { type CollectionType, decodeCollection } from '../../types/collection.ts';
 
 /** Fields, members, or integers. */
 const COUNT_MAX = { hash: 512, zset: 128, set: 512 };

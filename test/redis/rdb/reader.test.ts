@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { DumpError } from '../../../src/common/rdb/dump-error.ts';
+import { DumpError } from '../../../src/redis/rdb/dump-error.ts';
 import { bytesOf, dumpOf, lengthOf, type Part, recordsIn } from './dump-bytes.ts';
 
 const number = (bytes: number, value: number): Buffer => {

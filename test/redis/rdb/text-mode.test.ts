@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { TextMode } from '../../../src/common/rdb/text-mode.ts';
+import { TextMode } from '../../../src/redis/rdb/text-mode.ts';
 import { dumpOf } from './dump-bytes.ts';
 
 /** As Windows writes it to a file that is open for text. */

@@ -7,7 +7,7 @@
  *
  * What is repeated may reach into what it makes: from one byte before, it is that byte many times.
  */
-import { noteProgress } from '../progress.ts';
+import { noteProgress } from '../../common/progress.ts';
 
 const PLAIN_MAX = 0x1f;
 const LONG = 7;

@@ -8,7 +8,7 @@
  *
  * Those on the right only stand for strings. Lengths have their highest byte first, and integers their lowest.
  */
-import { noteProgress } from '../progress.ts';
+import { noteProgress } from '../../common/progress.ts';
 import type { Arrivals, Reading } from './arrivals.ts';
 import { damaged, type DumpError } from './dump-error.ts';
 import { expanded } from './lzf.ts';

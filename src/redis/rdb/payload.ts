@@ -3,7 +3,7 @@
  *
  *     [metadata of modules] │ u8 type │ value │ u16 version of the format │ CRC-64 of all that comes before
  */
-import { roomFor } from '../util/short-copy.ts';
+import { roomFor } from '../../common/util/short-copy.ts';
 import { Arrivals, type Reading } from './arrivals.ts';
 import { Crc64 } from './crc64.ts';
 import { DumpError } from './dump-error.ts';

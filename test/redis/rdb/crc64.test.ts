@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { Crc64 } from '../../../src/common/rdb/crc64.ts';
+import { Crc64 } from '../../../src/redis/rdb/crc64.ts';
 import { below, prng } from '../../../src/common/util/prng.ts';
 
 describe('the checksum of a dump', () => {

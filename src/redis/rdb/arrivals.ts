@@ -4,8 +4,8 @@
  * What reads them is a generator that pauses when it has taken all that has arrived, and goes on after the next `push`. So
  * nothing needs more memory than what is taken at once.
  */
-import { EMPTY } from '../util/empty.ts';
-import { noteProgress } from '../progress.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { noteProgress } from '../../common/progress.ts';
 import { Crc64 } from './crc64.ts';
 
 /** Reads something, and pauses while bytes are missing. */

@@ -2,8 +2,8 @@
  * Finds out whether a field or a member comes twice, without an object for each: numbers that follow from their bytes are put into a
  * table, and only texts with the same number are compared.
  */
-import { type CollectionType, HEAD_BYTES, lengthAt, SCORE_BYTES } from '../../collection.ts';
-import { noteProgress } from '../../progress.ts';
+import { type CollectionType, HEAD_BYTES, lengthAt, SCORE_BYTES } from '../../types/collection.ts';
+import { noteProgress } from '../../../common/progress.ts';
 
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;

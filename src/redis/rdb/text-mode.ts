@@ -2,7 +2,7 @@
  * Recognizes a dump that was copied as text by Windows or FTP, which put a carriage return before every line feed. Without these
  * its checksum is right again.
  */
-import { EMPTY } from '../util/empty.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { Crc64 } from './crc64.ts';
 
 const CR = 0x0d;

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { expanded } from '../../../src/common/rdb/lzf.ts';
+import { expanded } from '../../../src/redis/rdb/lzf.ts';
 
 const unpacked = (bytes: readonly number[], length: number): string | undefined =>
   expanded(Buffer.from(bytes), length)?.toString();

@@ -1,5 +1,5 @@
 /** Reads a value of any type. Those that Piazza lacks are read over, and named. */
-import type { CollectionType } from '../../collection.ts';
+import type { CollectionType } from '../../types/collection.ts';
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { damaged } from '../dump-error.ts';
 import type { Family } from '../opening.ts';
@@ -31,7 +31,7 @@ export const isLacking = (type: string): type is LackingType => LACKING.some((on
 export interface DumpValue {
   readonly type: 'string' | CollectionType | LackingType;
   /**
-   * A string, or the record of a collection (`common/collection.ts`). Undefined for what is only read over, and for what is larger
+   * A string, or the record of a collection (`redis/types/collection.ts`). Undefined for what is only read over, and for what is larger
    * than Piazza takes.
    */
   readonly value: Buffer | undefined;

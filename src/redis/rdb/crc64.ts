@@ -3,7 +3,7 @@
  *
  * Numbers have no 64 bits, so there are two halves. Eight tables take eight bytes at a time.
  */
-import { noteProgress } from '../progress.ts';
+import { noteProgress } from '../../common/progress.ts';
 
 const POLYNOMIAL = { high: 0x95ac9329, low: 0xac4bc9b5 };
 const TABLES = 8;

@@ -1,8 +1,8 @@
 /** Puts the members of a sorted set in order: by score, and those with the same one by their bytes. */
-import { HEAD_BYTES, lengthAt, SCORE_BYTES, textAt } from '../../collection.ts';
-import { EMPTY } from '../../util/empty.ts';
-import { noteProgress } from '../../progress.ts';
-import { roomFor } from '../../util/short-copy.ts';
+import { HEAD_BYTES, lengthAt, SCORE_BYTES, textAt } from '../../types/collection.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { roomFor } from '../../../common/util/short-copy.ts';
 
 /** Dumps have them in order or the other way round, and both are sorted in one pass. */
 export function inOrder(record: Buffer): Buffer {

@@ -1,5 +1,5 @@
 /**
- * Makes the record of a collection (`common/collection.ts`) while its items are read from a dump.
+ * Makes the record of a collection (`redis/types/collection.ts`) while its items are read from a dump.
  *
  * There may be millions of items, and an object for each would fill the memory, and hold up a slave for seconds. So they are written
  * into the record at once. If they are more than a record may have, they are given away in several records, each with whole elements.
@@ -13,10 +13,10 @@ import {
   putText,
   SCORE_BYTES,
   textBytes,
-} from '../../collection.ts';
-import { EMPTY } from '../../util/empty.ts';
-import { noteProgress } from '../../progress.ts';
-import { roomFor } from '../../util/short-copy.ts';
+} from '../../types/collection.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { roomFor } from '../../../common/util/short-copy.ts';
 import { inOrder } from './order.ts';
 import { isOutgrown } from './outgrown.ts';
 import { hasTwice } from './twice.ts';

@@ -10,10 +10,16 @@
  *
  * A collection comes as its record, and goes from there into the dump without an object for each item: there may be millions.
  */
-import { type CollectionType, HEAD_BYTES, SCORE_BYTES, textAt, typeOfCollection } from '../collection.ts';
-import { invariant } from '../invariant.ts';
-import { noteProgress } from '../progress.ts';
-import { putBytes, roomFor } from '../util/short-copy.ts';
+import {
+  type CollectionType,
+  HEAD_BYTES,
+  SCORE_BYTES,
+  textAt,
+  typeOfCollection,
+} from '../types/collection.ts';
+import { invariant } from '../../common/invariant.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 
 export interface Value {
   readonly value: Buffer;

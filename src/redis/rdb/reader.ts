@@ -10,9 +10,9 @@
  *
  * Only the checksum at the end proves that a dump is whole: what came before `end` may have been damaged.
  */
-import { EMPTY } from '../util/empty.ts';
-import { bytesText } from '../text/amounts.ts';
-import { quoted } from '../text/quoted.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { bytesText } from '../../common/text/amounts.ts';
+import { quoted } from '../../common/text/quoted.ts';
 import { Arrivals, type Reading } from './arrivals.ts';
 import { damaged, DumpError } from './dump-error.ts';
 import { type Format, formatIn, isLater, OPENING_BYTES, VERSIONS } from './opening.ts';
