@@ -353,7 +353,10 @@ function bury(state: State, slave: SlaveId, why: string, silentMs = 0): void {
   (stopping === undefined ? noteDeath : noteStop)(state.grace, slave, state.now);
   if (stopping === 'released') return;
   note(state, 'declared-dead', `${slave} declared dead: ${why}`, {
-    ...{ level: stopping === undefined ? 'warn' : 'info', slave, why, since: state.wall - silentMs },
+    level: stopping === undefined ? 'warn' : 'info',
+    slave,
+    why,
+    since: state.wall - silentMs,
   });
   quarantineSuspect(state, slave);
 }

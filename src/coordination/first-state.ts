@@ -34,9 +34,14 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
   const state: State = {
     now,
     wall,
-    ...{ view, announced: view, lastNumber, durableNumber: lastNumber },
+    view,
+    announced: view,
+    lastNumber,
+    durableNumber: lastNumber,
     intentions: new Map(journal.intentions),
-    ...{ start: journal.start, level, upgrade: { servers: [], since: isFounded(view) ? now : undefined } },
+    start: journal.start,
+    level,
+    upgrade: { servers: [], since: isFounded(view) ? now : undefined },
     absentServers: [],
     failedStores: new Set(journal.failedStores),
     sessions: new Map(),
@@ -116,8 +121,12 @@ function startText({ server, lastNumber }: Journal): string {
 function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {
   const { version, lines, libraries, dump } = users;
   return {
-    ...{ all: usersFrom(lines), libraries: librariesFrom(libraries), dump },
-    ...{ version, durable: users, orders: new Map() },
+    all: usersFrom(lines),
+    libraries: librariesFrom(libraries),
+    dump,
+    version,
+    durable: users,
+    orders: new Map(),
   };
 }
 

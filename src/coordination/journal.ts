@@ -154,7 +154,11 @@ export function readJournal(store: OrderedStore): Journal | undefined {
   const secret = store.get(SECRET_KEY);
   const users = store.get(USERS_KEY);
   return {
-    ...{ ...head, slaves, configurations, intentions, events },
+    ...head,
+    slaves,
+    configurations,
+    intentions,
+    events,
     ...(secret && { heartbeatSecret: unseal(secret, 'the secret for heartbeats') as string }),
     ...(users && { users: unseal(users, 'the users') as UsersRecord }),
   };

@@ -31,8 +31,10 @@ export const figuresOf = (writes: Writes): Readonly<Record<string, unknown>> => 
   sent: writes.sent,
   answered: writes.latencies.length,
   failures: Object.fromEntries(writes.failures),
-  ...{ p50: percentile(writes.latencies, 0.5), p99: percentile(writes.latencies, 0.99) },
-  ...{ max: percentile(writes.latencies, 1), clients: writes.clients },
+  p50: percentile(writes.latencies, 0.5),
+  p99: percentile(writes.latencies, 0.99),
+  max: percentile(writes.latencies, 1),
+  clients: writes.clients,
 });
 
 export function busyTable(busy: readonly Busy[]): string {
@@ -63,8 +65,10 @@ export function busyTable(busy: readonly Busy[]): string {
 export function quietTable(quiet: readonly Quiet[]): string {
   const head = [
     '% of a processor, quiet machine',
-    ...['idle: all servers', 'the busiest with data'],
-    ...['200 writes/s: all servers', 'the busiest with data'],
+    'idle: all servers',
+    'the busiest with data',
+    '200 writes/s: all servers',
+    'the busiest with data',
   ];
   const rows = quiet.map(({ contender, idle, writing }) => [
     contender,

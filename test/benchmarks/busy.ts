@@ -63,11 +63,15 @@ const WAIT_MS = 3_000;
 const LOADS: readonly (BusyLoad & { readonly name: string })[] = [
   {
     name: '24 Node programs, 200 writes/s',
-    ...{ hogs: { kind: 'programs', count: 24 }, perSecond: 200, seconds: SECONDS },
+    hogs: { kind: 'programs', count: 24 },
+    perSecond: 200,
+    seconds: SECONDS,
   },
   {
     name: '48 busy loops, 2,000 writes/s',
-    ...{ hogs: { kind: 'loops', count: 48 }, perSecond: 2_000, seconds: SECONDS },
+    hogs: { kind: 'loops', count: 48 },
+    perSecond: 2_000,
+    seconds: SECONDS,
   },
 ];
 const QUIET: BusyLoad = { perSecond: 200, seconds: QUIET_SECONDS };
@@ -88,7 +92,8 @@ async function startPiazza(): Promise<Stand> {
   const { coordination, slaves } = await cluster.status();
   const stores = slaves.map(({ pid }) => pid);
   return {
-    ...{ pids: [coordination?.pid ?? 0, ...stores], stores },
+    pids: [coordination?.pid ?? 0, ...stores],
+    stores,
     write: (key) => cluster.write(key),
     watch: () => cluster.watch(),
     stop: () => cluster.end(),
@@ -99,8 +104,10 @@ async function startRedisPair(): Promise<Stand> {
   const place = { detached: true };
   const redis = await startRedisIn(place, ['--appendonly', 'yes']);
   const replica = await startRedisIn(place, [
-    ...['--appendonly', 'yes'],
-    ...['--replicaof', `127.0.0.1 ${redis.port}`],
+    '--appendonly',
+    'yes',
+    '--replicaof',
+    `127.0.0.1 ${redis.port}`,
   ]);
   const clients = clientsOf(redis.port);
   let written = 0;
@@ -131,7 +138,9 @@ async function startThreeEtcd(): Promise<Stand> {
     }
   };
   return {
-    ...{ pids, stores: pids, write },
+    pids,
+    stores: pids,
+    write,
     stop: () => {
       for (const asker of askers) asker.end();
       return stop();

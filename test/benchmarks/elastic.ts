@@ -38,8 +38,12 @@ async function main(): Promise<void> {
   const facts = machineFacts();
   const cluster = await ClusterProcesses.start({ slaves: SLAVES });
   const load = new OpenLoad({
-    ...{ port: cluster.ports.port, keys: Number(values.keys), valueBytes: VALUE_BYTES },
-    ...{ perSecond: Number(values.rate), connections: Number(values.connections), sets: 20 },
+    port: cluster.ports.port,
+    keys: Number(values.keys),
+    valueBytes: VALUE_BYTES,
+    perSecond: Number(values.rate),
+    connections: Number(values.connections),
+    sets: 20,
   });
   try {
     await load.fill();
@@ -116,8 +120,10 @@ async function drain(cluster: ClusterProcesses, id: string): Promise<string | un
 
 const figuresOf = ({ latencies, errors }: Phase): Readonly<Record<string, unknown>> => ({
   commands: latencies.length,
-  ...{ p50: percentile(latencies, 0.5), p99: percentile(latencies, 0.99) },
-  ...{ p999: percentile(latencies, 0.999), max: percentile(latencies, 1) },
+  p50: percentile(latencies, 0.5),
+  p99: percentile(latencies, 0.99),
+  p999: percentile(latencies, 0.999),
+  max: percentile(latencies, 1),
   errors: Object.fromEntries(errors),
 });
 

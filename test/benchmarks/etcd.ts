@@ -37,9 +37,20 @@ export async function startEtcd(place: Place = {}): Promise<Etcd> {
   const members = seats.map(({ name, port, peer }): Background => {
     const client = `http://${HOST}:${port}`;
     const args = [
-      ...['--name', name, '--data-dir', join(dir, name), '--initial-cluster', all],
-      ...['--listen-client-urls', client, '--advertise-client-urls', client],
-      ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
+      '--name',
+      name,
+      '--data-dir',
+      join(dir, name),
+      '--initial-cluster',
+      all,
+      '--listen-client-urls',
+      client,
+      '--advertise-client-urls',
+      client,
+      '--listen-peer-urls',
+      peer,
+      '--initial-advertise-peer-urls',
+      peer,
     ];
     return inBackground('etcd', args, place);
   });

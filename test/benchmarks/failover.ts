@@ -126,8 +126,10 @@ async function strike(cluster: ClusterProcesses, blow: Blow, victim: string): Pr
     const failures = (await traffic?.end()) ?? [];
     const lost = failures.filter((sentAt) => sentAt < struckAt).length;
     return {
-      ...{ firstMs: Math.min(...felt), allMs: Math.max(...felt) },
-      ...{ lost, failed: failures.length - lost },
+      firstMs: Math.min(...felt),
+      allMs: Math.max(...felt),
+      lost,
+      failed: failures.length - lost,
     };
   } finally {
     gateway.disconnect();

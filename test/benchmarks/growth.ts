@@ -119,7 +119,9 @@ const data = chosen.map(({ command }, at) => {
 });
 
 const cellsOf = ([small, large, growth]: readonly [number, number, number]): readonly string[] => [
-  ...[small.toFixed(0), large.toFixed(0), growth.toFixed(1)],
+  small.toFixed(0),
+  large.toFixed(0),
+  growth.toFixed(1),
 ];
 const headOf = (name: string): readonly string[] => [
   `${name}, µs at ${values.small}`,

@@ -54,7 +54,8 @@ async function piazza(): Promise<Server> {
   const cluster = await ClusterProcesses.start({ slaves: 1, coordination, slave: ['--durability', 'os'] });
   const { port, dir } = cluster.seat('s1');
   return {
-    ...{ port, dir },
+    port,
+    dir,
     pid: async () => cluster.slave('s1').pid,
     restart: async () => {
       cluster.slave('s1').signal('SIGTERM');
@@ -139,8 +140,11 @@ async function measure(start: () => Promise<Server>, keys: number): Promise<Held
     const startMs = await restartMs(server);
     const started = memoryOf(await server.pid());
     return {
-      ...{ writtenMiB: written.own / MIB, startedMiB: started.own / MIB, pagesMiB: started.pages / MIB },
-      ...{ diskBytesPerKey: Number(bytes) / keys, startMs },
+      writtenMiB: written.own / MIB,
+      startedMiB: started.own / MIB,
+      pagesMiB: started.pages / MIB,
+      diskBytesPerKey: Number(bytes) / keys,
+      startMs,
     };
   } finally {
     await server.end();
@@ -148,8 +152,13 @@ async function measure(start: () => Promise<Server>, keys: number): Promise<Held
 }
 
 const rowOf = (keys: number, name: string, held: Held): readonly string[] => [
-  ...[keys.toLocaleString('en'), name, held.writtenMiB.toFixed(0), held.startedMiB.toFixed(0)],
-  ...[held.pagesMiB.toFixed(0), held.diskBytesPerKey.toFixed(0), (held.startMs / 1_000).toFixed(1)],
+  keys.toLocaleString('en'),
+  name,
+  held.writtenMiB.toFixed(0),
+  held.startedMiB.toFixed(0),
+  held.pagesMiB.toFixed(0),
+  held.diskBytesPerKey.toFixed(0),
+  (held.startMs / 1_000).toFixed(1),
 ];
 
 async function main(): Promise<void> {

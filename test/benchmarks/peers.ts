@@ -246,11 +246,18 @@ function rowOf({ name, beside, aim, rounds }: Work): readonly string[] {
   };
   const spread = `${ratio.median.toFixed(2)} (${ratio.min.toFixed(2)} to ${ratio.max.toFixed(2)})`;
   return [
-    ...[name, beside, `${aim}`, spread],
-    ...[median('ours', 'perSecond'), median('theirs', 'perSecond')],
-    ...[median('ours', 'cost'), median('theirs', 'cost')],
-    ...[median('ours', 'p99'), median('theirs', 'p99')],
-    ...[median('ours', 'busy'), median('theirs', 'busy')],
+    name,
+    beside,
+    `${aim}`,
+    spread,
+    median('ours', 'perSecond'),
+    median('theirs', 'perSecond'),
+    median('ours', 'cost'),
+    median('theirs', 'cost'),
+    median('ours', 'p99'),
+    median('theirs', 'p99'),
+    median('ours', 'busy'),
+    median('theirs', 'busy'),
   ];
 }
 

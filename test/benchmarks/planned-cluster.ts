@@ -68,8 +68,15 @@ export class PlannedCluster {
 
   constructor({ slaves, partitions, replicas, countsBytes = false }: PlannedOptions) {
     const settings: ClusterSettings = {
-      ...{ partitions, replicas, minCopies: 1, tokens: 32, replication: 'successor' },
-      ...{ heartbeatMs: WINDOW_MS / 3, windowMs: WINDOW_MS, promiseMs: 500, requestTimeoutMs: 3_000 },
+      partitions,
+      replicas,
+      minCopies: 1,
+      tokens: 32,
+      replication: 'successor',
+      heartbeatMs: WINDOW_MS / 3,
+      windowMs: WINDOW_MS,
+      promiseMs: 500,
+      requestTimeoutMs: 3_000,
     };
     this.#countsBytes = countsBytes;
     // What waits for a grace is counted with the change that it waits for.
@@ -118,8 +125,15 @@ export class PlannedCluster {
   /** What each slave tells twice a second. */
   report(name: string, keys: number): void {
     const report: SlaveReport = {
-      ...{ kind: 'report', ownKeys: keys, previousKeys: keys, ownPartitions: 0, previousPartitions: 0 },
-      ...{ isLowOnSpace: false, commands: keys, copiedBytes: 0, writeTimes: NO_WRITES },
+      kind: 'report',
+      ownKeys: keys,
+      previousKeys: keys,
+      ownPartitions: 0,
+      previousPartitions: 0,
+      isLowOnSpace: false,
+      commands: keys,
+      copiedBytes: 0,
+      writeTimes: NO_WRITES,
     };
     this.#inputs.push({ kind: 'message', link: this.#links.get(name) ?? 0, message: report });
     this.#run();
@@ -153,10 +167,21 @@ export class PlannedCluster {
     this.#links.set(name, this.#lastLink);
     this.#names.set(this.#lastLink, name);
     const registration: Registration = {
-      ...{ kind: 'register', clusterId: CLUSTER_ID, slave: slaveId(name), store: storeOf(name) },
-      ...{ boot: { count: this.#boots.get(name) ?? 1, nonce: this.#nonceOf(name) }, kernelBoot: 'k' },
-      ...{ isSameKernelBoot: true, durability: 'fsync', host: '10.0.0.1', port: 7_000, peerPort: 17_000 },
-      ...{ pid: 4_242, isLeaving: false, epoch: epoch(0), adopted: [] },
+      kind: 'register',
+      clusterId: CLUSTER_ID,
+      slave: slaveId(name),
+      store: storeOf(name),
+      boot: { count: this.#boots.get(name) ?? 1, nonce: this.#nonceOf(name) },
+      kernelBoot: 'k',
+      isSameKernelBoot: true,
+      durability: 'fsync',
+      host: '10.0.0.1',
+      port: 7_000,
+      peerPort: 17_000,
+      pid: 4_242,
+      isLeaving: false,
+      epoch: epoch(0),
+      adopted: [],
     };
     this.#inputs.push({ kind: 'message', link: this.#lastLink, message: registration });
   }
@@ -220,13 +245,15 @@ export class PlannedCluster {
   /** Nobody is given a partition before its first heartbeat. */
   #beat(name: string): void {
     const heartbeat: Heartbeat = {
-      ...{
-        clusterId: CLUSTER_ID,
-        slave: slaveId(name),
-        store: storeOf(name),
-        bootNonce: this.#nonceOf(name),
-      },
-      ...{ sequence: 1, loopCounter: 1, loopLagMs: 0, commitHung: false, unheard: [] },
+      clusterId: CLUSTER_ID,
+      slave: slaveId(name),
+      store: storeOf(name),
+      bootNonce: this.#nonceOf(name),
+      sequence: 1,
+      loopCounter: 1,
+      loopLagMs: 0,
+      commitHung: false,
+      unheard: [],
     };
     this.#inputs.push({ kind: 'heartbeat', heartbeat, from: { host: '10.0.0.1', port: 1 } });
   }
@@ -273,8 +300,13 @@ const storeOf = (name: string): ReturnType<typeof storeId> =>
   storeId(Buffer.from(name).toString('hex').padStart(32, '0'));
 
 const noCost = (): Cost => ({
-  ...{ firstPlanMs: 0, longestStepMs: 0, totalMs: 0, steps: 0 },
-  ...{ grows: 0, viewBytes: 0, viewFrames: 0 },
+  firstPlanMs: 0,
+  longestStepMs: 0,
+  totalMs: 0,
+  steps: 0,
+  grows: 0,
+  viewBytes: 0,
+  viewFrames: 0,
 });
 
 /** So many names, of a ring that is another one for each seed. */

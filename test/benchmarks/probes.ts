@@ -200,9 +200,14 @@ export function costTable(costs: readonly Cost[]): string {
     const sum = (of: (cost: Cost) => number): string => `${group.reduce((all, cost) => all + of(cost), 0)}`;
     const { median, max } = spreadOf(group.map(({ silentMs }) => silentMs));
     return [
-      ...[`${first?.replicas}`, first?.role === 'owner' ? 'owned the key' : 'held a copy', first?.what ?? ''],
-      ...[sum(({ asked }) => asked), sum(({ refused }) => refused), sum(({ late }) => late)],
-      ...[median.toFixed(0), max.toFixed(0)],
+      `${first?.replicas}`,
+      first?.role === 'owner' ? 'owned the key' : 'held a copy',
+      first?.what ?? '',
+      sum(({ asked }) => asked),
+      sum(({ refused }) => refused),
+      sum(({ late }) => late),
+      median.toFixed(0),
+      max.toFixed(0),
     ];
   });
   return table([[...head, 'ms without an answer: median', 'max'], ...rows]);

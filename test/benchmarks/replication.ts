@@ -63,7 +63,8 @@ async function candidates(): Promise<readonly Candidate[]> {
       const coordination = ['--replication', replication, '--replicas', `${copies}`, '--partitions', '64'];
       const slave = ['--durability', values.durability];
       started.push({
-        ...{ replication, copies },
+        replication,
+        copies,
         cluster: await ClusterProcesses.start({ slaves: SLAVES, coordination, slave }),
       });
     }
@@ -77,8 +78,12 @@ function note(figures: Figures, name: string, number: number): void {
 
 async function measureWrites({ cluster }: Candidate, figures: Figures): Promise<void> {
   const { perSecond, p50, p99 } = await redisBenchmark({
-    ...{ port: cluster.ports.port, connections: CONNECTIONS, pipeline: 1, keys: KEYS },
-    ...{ requests: scaled(WRITES), rest: ['--cluster', '-t', 'set'] },
+    port: cluster.ports.port,
+    connections: CONNECTIONS,
+    pipeline: 1,
+    keys: KEYS,
+    requests: scaled(WRITES),
+    rest: ['--cluster', '-t', 'set'],
   });
   note(figures, 'SETs/s', perSecond);
   note(figures, 'SET p50 ms', p50);
@@ -130,8 +135,12 @@ async function measureReads(
   const used = members.map((id) => processorOf(cluster, id));
   const connections = CONNECTIONS * (traits[replication].isReadAnywhere ? all : 1);
   const { perSecond } = await redisBenchmark({
-    ...{ port: cluster.ports.port, connections, pipeline: 1, keys: KEYS },
-    ...{ requests: scaled(READS), rest: ['GET', 'hot'] },
+    port: cluster.ports.port,
+    connections,
+    pipeline: 1,
+    keys: KEYS,
+    requests: scaled(READS),
+    rest: ['GET', 'hot'],
   });
   const spent = members.reduce((sum, id, place) => sum + processorOf(cluster, id) - (used[place] ?? 0), 0);
   const after = await Promise.all(members.map((id) => commandsOf(cluster, id)));
@@ -213,7 +222,8 @@ async function main(): Promise<void> {
     },
     text: textOf(all, figures),
     data: [...figures].map(([{ replication, copies }, mine]) => ({
-      ...{ replication, copies },
+      replication,
+      copies,
       ...Object.fromEntries(mine),
     })),
   });

@@ -45,7 +45,9 @@ async function measure(options: readonly string[]): Promise<readonly Measured[]>
   const used = (): number => pids.reduce((sum, pid) => sum + processorMsOf(pid), 0);
   const run = async (command: Measured['command'], requests: number): Promise<number> => {
     const { perSecond } = await redisBenchmark({
-      ...{ ...LOAD, port: cluster.ports.port, requests },
+      ...LOAD,
+      port: cluster.ports.port,
+      requests,
       rest: ['-t', command],
     });
     return perSecond;
@@ -92,7 +94,9 @@ async function main(): Promise<void> {
     return [command.toUpperCase(), before.toFixed(0), after.toFixed(0), share, ...each];
   });
   publish({
-    ...{ name: 'secret', title: 'What a secret costs', data: all },
+    name: 'secret',
+    title: 'What a secret costs',
+    data: all,
     facts: { ...facts, cluster: `${SLAVES} slaves on this machine, two copies of each key, --durability os` },
     text: table([['command', 'without/s', 'with/s', 'share', 'without, µs each', 'with, µs each'], ...rows]),
   });

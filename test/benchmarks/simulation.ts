@@ -64,7 +64,10 @@ function main(): void {
     const runs = Array.from({ length: Number(values.rounds) }, (_, round) => measure(planFor(round + 1)));
     const { median, min, max } = spreadOf(runs.map(({ timesRealTime }) => timesRealTime));
     rows.push([
-      ...[name, median.toFixed(0), min.toFixed(0), max.toFixed(0)],
+      name,
+      median.toFixed(0),
+      min.toFixed(0),
+      max.toFixed(0),
       spreadOf(runs.map(({ eventsPerSecond }) => eventsPerSecond)).median.toFixed(0),
       spreadOf(runs.map(({ microsPerEvent }) => microsPerEvent)).median.toFixed(1),
     ]);

@@ -122,7 +122,11 @@ async function measure(door: Door, measured: Measured, round: number): Promise<v
   );
   const words = door.key === undefined ? ['-t', command.toLowerCase()] : wordsOf(command, door.key);
   const { perSecond: rate } = await redisBenchmark({
-    ...{ port: door.port, connections: CONNECTIONS, keys: KEYS, pipeline, requests },
+    port: door.port,
+    connections: CONNECTIONS,
+    keys: KEYS,
+    pipeline,
+    requests,
     rest: [...door.options, ...words],
   });
   perSecond.push(rate);

@@ -56,8 +56,10 @@ async function loadOf(): Promise<number> {
 async function withLive(isOpen: boolean): Promise<number> {
   const latencies = new Latencies();
   const live = new Live({
-    ...{ state: () => cluster.state, peerPort: 0 },
-    ...{ latencies: () => latencies, journal: () => '' },
+    state: () => cluster.state,
+    peerPort: 0,
+    latencies: () => latencies,
+    journal: () => '',
   });
   live.begin();
   const server = await serveHttp({

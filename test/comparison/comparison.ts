@@ -17,11 +17,16 @@ import { compareContents, play } from './steps.ts';
 const STEPS_SHOWN = 4;
 
 const OPTIONS = [
-  ...['--partitions', '1', '--allow-flush', 'yes'],
+  '--partitions',
+  '1',
+  '--allow-flush',
+  'yes',
   // A slave that is back owns at once what it should, and not in the midst of a later scene.
-  ...['--hand-back-grace', '0'],
+  '--hand-back-grace',
+  '0',
   // Redis has no such limit, and whether a script reaches it depends on the machine.
-  ...['--script-time-limit', '60000'],
+  '--script-time-limit',
+  '60000',
 ];
 
 export interface Setup {

@@ -4,8 +4,14 @@ import type { Command } from './scene.ts';
 
 /** Answers whose rows Redis gives in any order, and how many elements a row has. */
 const UNORDERED: Readonly<Record<string, number>> = {
-  ...{ HGETALL: 2, HKEYS: 1, HVALS: 1, KEYS: 1 },
-  ...{ SMEMBERS: 1, SDIFF: 1, SINTER: 1, SUNION: 1 },
+  HGETALL: 2,
+  HKEYS: 1,
+  HVALS: 1,
+  KEYS: 1,
+  SMEMBERS: 1,
+  SDIFF: 1,
+  SINTER: 1,
+  SUNION: 1,
 };
 
 const [WORDS_SHOWN, CHARACTERS_SHOWN, ERROR_CHARACTERS_SHOWN] = [12, 32, 300];

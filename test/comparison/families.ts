@@ -41,7 +41,8 @@ function sort(s: Scene): Command {
     ...(s.type === 'set' ? [] : [['BY', 'nosort']]),
   ];
   return [
-    ...[store.length === 0 && s.dice.oneIn(2) ? 'SORT_RO' : 'SORT', s.key()],
+    store.length === 0 && s.dice.oneIn(2) ? 'SORT_RO' : 'SORT',
+    s.key(),
     ...s.dice.pick(orders),
     ...s.dice.maybe('DESC'),
     ...s.dice.maybe('LIMIT', `${s.dice.below(s.size)}`, s.many()),
@@ -124,7 +125,8 @@ const set: Family = {
   ],
   large: [(s) => ['SMEMBERS', s.key()]],
   copying: [
-    ...[...onKeys, sort],
+    ...onKeys,
+    sort,
     (s) => [s.dice.pick(['SREM', 'SMISMEMBER']), s.key(), ...s.run()],
     (s) => [s.dice.pick(['SINTER', 'SUNION', 'SDIFF']), ...s.someKeys()],
     (s) => [s.dice.pick(['SINTERSTORE', 'SUNIONSTORE', 'SDIFFSTORE']), s.key(), ...s.someKeys()],
@@ -216,7 +218,8 @@ const zset: Family = {
     },
   ],
   copying: [
-    ...[...onKeys, sort],
+    ...onKeys,
+    sort,
     (s) => [s.dice.pick(['ZREM', 'ZMSCORE']), s.key(), ...s.run()],
     (s) => [`ZPOP${end(s)}`, s.key(), s.many()],
     (s) => ['ZRANGESTORE', s.key(), s.key(), ...(s.dice.oneIn(2) ? s.range() : rangeBy(s, []))],

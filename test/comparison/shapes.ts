@@ -80,14 +80,15 @@ function shapeOf(dice: Dice, lengths: readonly number[]): Shape {
   const length = dice.pick(lengths);
   const step = dice.pick([1n, 1n, 70_001n, 1_000_000_000_003n]);
   return dice.pick([
-    ...[short, short, binary, integers(step)],
-    ...[
-      alike(length, 'beginning'),
-      alike(length, 'beginning'),
-      alike(length, 'end'),
-      inGroups(length),
-      nested(length),
-    ],
+    short,
+    short,
+    binary,
+    integers(step),
+    alike(length, 'beginning'),
+    alike(length, 'beginning'),
+    alike(length, 'end'),
+    inGroups(length),
+    nested(length),
     mixed(dice.pick([short, integers(step)]), alike(length, 'beginning'), dice.pick([2, 10, 500])),
   ]);
 }
@@ -106,7 +107,8 @@ export const ALL_ZERO: Scoring = { name: 'all 0', score: () => '0' };
 
 export const scoringOf = (dice: Dice): Scoring =>
   dice.pick<Scoring>([
-    ...[ALL_ZERO, ALL_ZERO],
+    ALL_ZERO,
+    ALL_ZERO,
     { name: 'all equal', score: () => '1700000000' },
     { name: 'rising', score: (number) => `${number}` },
     { name: 'falling, a hundred equal', score: (number) => `${-Math.floor(number / 100)}` },

@@ -12,19 +12,15 @@ import { configuration, P, SETTINGS, storeOf } from '../support/fakes/slave-benc
 
 function heartbeat(bench: CoordinatorBench, name: string, more: Partial<Heartbeat> = {}): string | undefined {
   const beat: Heartbeat = {
-    ...{
-      clusterId: CLUSTER_ID,
-      slave: slaveId(name),
-      store: storeOf(name),
-      bootNonce: `${name}.1`,
-      sequence: 10_000,
-    },
-    ...{
-      loopCounter: 10_000,
-      loopLagMs: 0,
-      commitHung: false,
-      unheard: [],
-    },
+    clusterId: CLUSTER_ID,
+    slave: slaveId(name),
+    store: storeOf(name),
+    bootNonce: `${name}.1`,
+    sequence: 10_000,
+    loopCounter: 10_000,
+    loopLagMs: 0,
+    commitHung: false,
+    unheard: [],
     ...more,
   };
   bench.effects = [];

@@ -23,8 +23,14 @@ import { configuration, member, SETTINGS, storeOf } from '../support/fakes/slave
 const SETTING = { ...SETTINGS, partitions: 512 };
 
 const SLAVE: SlaveRecord = {
-  ...{ id: slaveId('a'), store: storeOf('a'), boot: { count: 7, nonce: 'n' } },
-  ...{ host: 'host', port: 1, peerPort: 2, pid: 3, stage: 'alive' },
+  id: slaveId('a'),
+  store: storeOf('a'),
+  boot: { count: 7, nonce: 'n' },
+  host: 'host',
+  port: 1,
+  peerPort: 2,
+  pid: 3,
+  stage: 'alive',
 };
 
 const INTENTION: Intention = {

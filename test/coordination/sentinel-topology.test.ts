@@ -12,8 +12,10 @@ import { viewWith } from '../support/topologies.ts';
 describe('the master that a coordination server names', () => {
   const slaves = { a: { arrival: 2 }, b: { arrival: 1 } };
   const known: Knowledge = {
-    ...{ view: viewWith('a b', slaves), leader: { host: 'leader', port: 7000 } },
-    ...{ others: [{ host: 'other', port: 7000 }], isAlone: false },
+    view: viewWith('a b', slaves),
+    leader: { host: 'leader', port: 7000 },
+    others: [{ host: 'other', port: 7000 }],
+    isAlone: false,
   };
   const plain: Situation = { host: '0.0.0.0', advertise: undefined, isBeside: false };
 

@@ -4,7 +4,12 @@ import type { Moment, Picture, PictureSlave } from '../../src/common/message/pic
 import { type Scene, sceneOf } from '../../src/dashboard/scene.ts';
 
 export const slave = (id: string, state = 'alive'): PictureSlave => ({
-  ...{ id, state, address: `${id}:7000`, pid: 1, ownKeys: 10, previousKeys: 5 },
+  id,
+  state,
+  address: `${id}:7000`,
+  pid: 1,
+  ownKeys: 10,
+  previousKeys: 5,
 });
 
 interface Parts {
@@ -21,11 +26,17 @@ export function pictureWith(parts: Parts = {}, at = 1_000): Picture {
   return {
     at,
     settings: {
-      ...{ partitions: rows.length, replicas, replication: 'successor' },
-      ...{ heartbeatMs: 200, windowMs: 600, promiseMs: 500 },
+      partitions: rows.length,
+      replicas,
+      replication: 'successor',
+      heartbeatMs: 200,
+      windowMs: 600,
+      promiseMs: 500,
     },
     head: { epoch: 1, state, isStarting: false, copiedBytes: 0, bytesPerSecond: 0 },
-    ...{ slaves, rows, events: [] },
+    slaves,
+    rows,
+    events: [],
   };
 }
 
@@ -34,6 +45,10 @@ export const sceneWith = (parts?: Parts): Scene => sceneOf(pictureWith(parts));
 export const shown = (parts?: Parts, at?: number): Moment => ({ kind: 'picture', ...pictureWith(parts, at) });
 
 export const event = (number: number, kind: string, more: Partial<ClusterEvent> = {}): ClusterEvent => ({
-  ...{ number, kind, at: 1_000 * number, level: 'info', text: kind },
+  number,
+  kind,
+  at: 1_000 * number,
+  level: 'info',
+  text: kind,
   ...more,
 });

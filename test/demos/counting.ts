@@ -89,8 +89,18 @@ async function main(): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), 'piazza-demo-'));
   const port = await freePort();
   const server = new Program('coordination-server', [
-    ...['--replication', values.replication, '--port', String(port), '--dir', join(dir, 'coordination')],
-    ...['--peer-port', '0', '--http-port', '0', '--with-slaves', '3'],
+    '--replication',
+    values.replication,
+    '--port',
+    String(port),
+    '--dir',
+    join(dir, 'coordination'),
+    '--peer-port',
+    '0',
+    '--http-port',
+    '0',
+    '--with-slaves',
+    '3',
   ]);
   try {
     while (!server.errors.some((line) => line.includes('the cluster is healthy'))) {

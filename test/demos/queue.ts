@@ -68,9 +68,17 @@ class Cluster {
     const all = this.#peerPorts.flatMap((port) => ['--coordination', `${HOST}:${port}`]);
     const place = SERVERS.indexOf(name);
     const own = [
-      ...['--port', `${this.ports[place]}`, '--peer-port', `${this.#peerPorts[place]}`, '--http-port', '0'],
+      '--port',
+      `${this.ports[place]}`,
+      '--peer-port',
+      `${this.#peerPorts[place]}`,
+      '--http-port',
+      '0',
       // All lists are in one of them. The others only take time to move when somebody comes back.
-      ...['--replication', values.replication, '--partitions', '16'],
+      '--replication',
+      values.replication,
+      '--partitions',
+      '16',
     ];
     const program = place < 0 ? 'slave-server' : 'coordination-server';
     const args = ['--dir', join(this.#dir, name), ...all, ...(place < 0 ? ['--id', name] : own)];

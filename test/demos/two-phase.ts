@@ -118,10 +118,24 @@ async function main(): Promise<void> {
   const port = await freePort();
   tell(`five servers start, at ${PORTS.join(', ')}`);
   const server = new Program('coordination-server', [
-    ...['--replication', 'two-phase', '--port', String(port), '--dir', join(dir, 'coordination')],
-    ...['--peer-port', '0', '--http-port', '0'],
-    ...['--with-slaves', String(PORTS.length), '--slave-ports', PORTS.join(',')],
-    ...['--restart-after', String(DOWN_FOR_MS), '--partitions', '64'],
+    '--replication',
+    'two-phase',
+    '--port',
+    String(port),
+    '--dir',
+    join(dir, 'coordination'),
+    '--peer-port',
+    '0',
+    '--http-port',
+    '0',
+    '--with-slaves',
+    String(PORTS.length),
+    '--slave-ports',
+    PORTS.join(','),
+    '--restart-after',
+    String(DOWN_FOR_MS),
+    '--partitions',
+    '64',
   ]);
   try {
     await server.line('ready');

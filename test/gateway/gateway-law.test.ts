@@ -73,8 +73,11 @@ class Model {
   constructor(readFrom: 'owner' | 'any') {
     // So few readers that some are crowded out.
     this.world = new World({
-      ...{ partitions: PARTITIONS, commandsMax: 60, readFrom },
-      ...{ readersMax: 7, largeBytes: LARGE_BYTES - 1 },
+      partitions: PARTITIONS,
+      commandsMax: 60,
+      readFrom,
+      readersMax: 7,
+      largeBytes: LARGE_BYTES - 1,
     });
     this.tell(undefined);
   }
@@ -317,7 +320,12 @@ class Model {
     if (this.sockets.has(slave)) return;
     const order = new LinkOrder<Ordered>(SENDER);
     this.sockets.set(slave, {
-      ...{ unread: [], replies: [], scripts: new Set(), latched: new Set(), place: 0, order },
+      unread: [],
+      replies: [],
+      scripts: new Set(),
+      latched: new Set(),
+      place: 0,
+      order,
     });
     this.world.open(slave);
   }

@@ -76,11 +76,9 @@ describe('gateway, after a read that a write has overtaken', () => {
     world.replies('s1', overtaken, overtaken, '+12', '+13');
     world.pass(20);
     expect([...world.answers]).to.deep.equal([
-      ...[
-        [11, overtaken],
-        [12, '+12'],
-        [13, '+13'],
-      ],
+      [11, overtaken],
+      [12, '+12'],
+      [13, '+13'],
     ]);
     expect(world.sentTo('s1')).to.deep.equal(['resume 0', 'get10']);
     world.replies('s1', '+OK', '+10');

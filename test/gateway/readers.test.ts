@@ -128,7 +128,9 @@ describe('reads from any', () => {
       const world = worldOfThree();
       world.commands(4, get(10, 0));
       world.commands(4, {
-        ...{ kind: 'split', request: 11, write: false },
+        kind: 'split',
+        request: 11,
+        write: false,
         form: { kind: 'page', partition: 0, partitions: 4 },
         parts: [{ partition: 0 as never, bytes: Buffer.from('page'), places: [] }],
       });

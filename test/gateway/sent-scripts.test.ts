@@ -45,7 +45,7 @@ describe('a script', () => {
     world.sentTo('s1');
     world.commands(1, calling(50, 0, 'long1'), calling(51, 0, 'a'), calling(52, 0, 'long1'));
     expect(world.sentTo('s1')).to.deep.equal(
-      ['set50', 'script', 'script a text of a', 'set51'].concat([...['script long1 text of long1', 'set52']]),
+      ['set50', 'script', 'script a text of a', 'set51'].concat(['script long1 text of long1', 'set52']),
     );
   });
 
@@ -55,7 +55,10 @@ describe('a script', () => {
     world.commands(1, { ...set(10, 0), scripts } as Routed, { ...set(11, 0), scripts } as Routed);
     expect(world.sentTo('s1')).to.deep.equal([]);
     expect(world.sentTo('s1 large').map((text) => text.slice(0, 9))).to.deep.equal([
-      ...['resume 0', 'script a ', 'set10', 'set11'],
+      'resume 0',
+      'script a ',
+      'set10',
+      'set11',
     ]);
   });
 });

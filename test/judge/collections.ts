@@ -93,7 +93,9 @@ function moved(given: Given): Told {
             : { reply: null, after: before },
       },
     ],
-    ...{ joined: 'one', ...taken, isWild: reply === undefined },
+    joined: 'one',
+    ...taken,
+    isWild: reply === undefined,
     yields: [...(taken.yields ?? []), ...(typeof reply === 'string' ? [[destination, reply] as const] : [])],
   };
 }
@@ -101,7 +103,8 @@ function moved(given: Given): Told {
 /** It changes nothing if it answers 0. */
 const counted = (given: Given, run: Change): Told => ({
   ...one(given, changed(given, run)),
-  ...{ isWild: true, isSilent: given.operation.reply === 0 },
+  isWild: true,
+  isSilent: given.operation.reply === 0,
 });
 
 const added =

@@ -58,11 +58,14 @@ const table: Table = {
   /** What an operator gave up: gone, whatever it was. */
   FORFEIT: (given) => ({
     ...one(given, () => ({ reply: 'OK', after: given.cells.absent })),
-    ...{ overwrites: true, isDeaf: true, yields: absentBefore(given) },
+    overwrites: true,
+    isDeaf: true,
+    yields: absentBefore(given),
   }),
   GETDEL: (given) => ({
     ...one(given, (before) => ({ reply: before.value ?? null, after: given.cells.absent })),
-    ...{ overwrites: true, isSilent: given.operation.reply === null },
+    overwrites: true,
+    isSilent: given.operation.reply === null,
     demands: exactly(given, given.operation.reply),
     yields: given.operation.reply === null ? [] : absentBefore(given),
   }),
@@ -85,7 +88,8 @@ const table: Table = {
     const after = given.cells.of(value);
     return {
       ...one(given, (before) => ({ reply: before.value ?? null, after })),
-      ...{ overwrites: true, yields: [[key, value]] },
+      overwrites: true,
+      yields: [[key, value]],
       demands: exactly(given, given.operation.reply),
     };
   },
@@ -99,7 +103,7 @@ const table: Table = {
       const value = (before.value ?? '') + (given.args[1] ?? '');
       return { reply: value.length, after: given.cells.of(value, before) };
     }),
-    ...{ isWild: true },
+    isWild: true,
   }),
   EXPIRE: (given) => expire(given, 1000),
   PEXPIRE: (given) => expire(given, 1),
@@ -130,7 +134,8 @@ function remove(given: Given): Told {
       reply: before.value === undefined ? 0 : 1,
       after: given.cells.absent,
     })),
-    ...{ overwrites: true, isSilent: reply === 0 },
+    overwrites: true,
+    isSilent: reply === 0,
     demands: reply === 0 ? absentBefore(given) : [],
     yields: reply === 0 ? [] : absentBefore(given),
   };
@@ -146,7 +151,10 @@ function mset(given: Given): Told | undefined {
       const after = cells.of(value);
       return { key, run: () => ({ reply: 'OK', after }) };
     }),
-    ...{ joined: 'OK', overwrites: true, isDeaf: true, yields: pairs },
+    joined: 'OK',
+    overwrites: true,
+    isDeaf: true,
+    yields: pairs,
   };
 }
 
@@ -173,7 +181,9 @@ function set(given: Given): Told | undefined {
       if (get === true) return { reply: before.value ?? null, after: isMet ? after : before };
       return isMet ? { reply: 'OK', after } : { reply: null, after: before };
     }),
-    ...{ overwrites: isFree, isDeaf: isFree && get === undefined, isTicking: options.ttlMs !== undefined },
+    overwrites: isFree,
+    isDeaf: isFree && get === undefined,
+    isTicking: options.ttlMs !== undefined,
     ...setOutcome(given, key, value, options),
   };
 }
@@ -230,7 +240,8 @@ function expire(given: Given, unitMs: number): Told | undefined {
       if (before.value === undefined) return { reply: 0, after: before };
       return { reply: 1, after: isOver ? cells.absent : mortal(given, before.value, time * unitMs) };
     }),
-    ...{ isSilent: operation.reply === 0, isTicking: !isOver },
+    isSilent: operation.reply === 0,
+    isTicking: !isOver,
     demands: operation.reply === 0 ? absentBefore(given) : [],
     yields: isOver && operation.reply !== 0 ? absentBefore(given) : [],
   };

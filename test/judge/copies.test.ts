@@ -94,7 +94,12 @@ describe('the judge of reads at copies', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 31 - 1 }), (seed) => {
         const happened = randomHistory({
-          ...{ seed, clients: 4, keys: 3, hotKeys: 1, operations: 150, unknownPercent: 5 },
+          seed,
+          clients: 4,
+          keys: 3,
+          hotKeys: 1,
+          operations: 150,
+          unknownPercent: 5,
           commands: [
             (key) => ['GET', key],
             () => ['MGET', 'k0', 'k1', 'k2'],

@@ -48,7 +48,9 @@ export function judgeCopies(history: readonly Operation[], options: CopyOptions 
     .sort((a, b) => a.began - b.began);
   for (const read of reads) {
     const shown = shownBy(read).map(([key, value]): Shown => ({
-      ...{ key, value, writing: writings.get(key) ?? new Writing() },
+      key,
+      value,
+      writing: writings.get(key) ?? new Writing(),
       names: sightsOf(read, key, options),
     }));
     const told = shown.filter(({ writing }) => !writing.isWild);

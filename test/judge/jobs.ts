@@ -31,7 +31,10 @@ const text = (key: string): Command => ['GET', key];
 const move =
   (isBack: boolean): Build =>
   ([one = '', other = ''], random) => [
-    ...['EVAL', scripts.move, '2', ...(isBack ? [other, one] : [one, other])],
+    'EVAL',
+    scripts.move,
+    '2',
+    ...(isBack ? [other, one] : [one, other]),
     `${1 + below(random, AMOUNT_MAX)}`,
   ];
 

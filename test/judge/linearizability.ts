@@ -151,7 +151,9 @@ function explained(operations: readonly Operation[], given: Settings, keys: read
     operation === failed ? unanswered(operation) : operation,
   );
   return {
-    ...{ verdict: 'impossible', keys, failed },
+    verdict: 'impossible',
+    keys,
+    failed,
     states: statesAfter(before, settings),
     around: aroundOf(
       before.filter(({ id }) => id !== failed.id),

@@ -12,10 +12,7 @@ import { scripts } from './scripts.ts';
 
 const NAMELESS = '\u00b7';
 
-const measuring: ReadonlySet<string> = new Set([
-  ...['STRLEN', 'APPEND'],
-  ...['INCR', 'DECR', 'INCRBY', 'DECRBY'],
-]);
+const measuring: ReadonlySet<string> = new Set(['STRLEN', 'APPEND', 'INCR', 'DECR', 'INCRBY', 'DECRBY']);
 
 const nameOf = ({ command }: Operation): string => command[0]?.toUpperCase() ?? '';
 

@@ -24,7 +24,8 @@ const meanings: Readonly<Record<string, (given: Given) => Told | undefined>> = {
   [scripts.move]: shifted,
   [scripts.fail]: (given) => ({
     ...one(given, (before) => ({ reply: NOT_A_NUMBER, after: before })),
-    ...{ isDeaf: true, isSilent: true },
+    isDeaf: true,
+    isSilent: true,
   }),
 };
 

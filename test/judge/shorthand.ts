@@ -21,7 +21,10 @@ function operationOf(line: string, id: number): Operation {
   const { client = '', copy, command = '', began, ended, reply } = LINE.exec(line)?.groups ?? {};
   if (client === '') throw new Error(`no operation: ${line}`);
   return {
-    ...{ id, client, command: command.split(/\s+/), began: Number(began) },
+    id,
+    client,
+    command: command.split(/\s+/),
+    began: Number(began),
     ended: ended === '?' ? Infinity : Number(ended),
     reply: reply === undefined ? undefined : answerOf(reply),
     ...(copy === undefined ? {} : { copy }),

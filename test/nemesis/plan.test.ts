@@ -5,8 +5,17 @@ import { planOf } from './plan.ts';
 describe('the plan of a nemesis run', () => {
   it('has defaults, and the seed that it is given', () => {
     expect(planOf([], 42)).to.deep.equal({
-      ...{ seconds: 120, seed: 42, servers: 2, slaves: 5, replicas: 2, replication: 'successor' },
-      ...{ program: 'coordination-server', partitions: 64, durability: 'fsync', faults: [], keep: false },
+      seconds: 120,
+      seed: 42,
+      servers: 2,
+      slaves: 5,
+      replicas: 2,
+      replication: 'successor',
+      program: 'coordination-server',
+      partitions: 64,
+      durability: 'fsync',
+      faults: [],
+      keep: false,
     });
   });
 
@@ -25,14 +34,17 @@ describe('the plan of a nemesis run', () => {
       '--durability=os',
     ];
     expect(planOf([...args, '--replication', 'chain'], 42)).to.deep.equal({
-      ...{ seconds: 9, seed: 3, servers: 1, slaves: 5, replicas: 3, replication: 'chain' },
-      ...{
-        program: 'coordination-server',
-        partitions: 64,
-        durability: 'os',
-        faults: ['kill', 'pause-long'],
-        keep: true,
-      },
+      seconds: 9,
+      seed: 3,
+      servers: 1,
+      slaves: 5,
+      replicas: 3,
+      replication: 'chain',
+      program: 'coordination-server',
+      partitions: 64,
+      durability: 'os',
+      faults: ['kill', 'pause-long'],
+      keep: true,
     });
   });
 

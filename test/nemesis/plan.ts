@@ -56,7 +56,9 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
   const hasThreeCopies = isMachine || traits[replication].isSelfGoverned;
   const plan = {
     seconds: whole('seconds', values.seconds, [1, SECONDS_MAX]),
-    ...{ seed, program, ...(isMachine ? machinesOf(values) : serversOf(values, seed)) },
+    seed,
+    program,
+    ...(isMachine ? machinesOf(values) : serversOf(values, seed)),
     // Fewer than usual heal sooner, so more faults meet a cluster that is whole.
     partitions: whole('partitions', values.partitions ?? (isMachine ? '1' : '64'), [1, PARTITIONS_MAX]),
     replicas: whole('replicas', values.replicas ?? (hasThreeCopies ? '3' : '2'), [2, 3]),

@@ -43,14 +43,18 @@ export async function conclude(ending: Ending): Promise<boolean> {
   );
   const isWell = verdict.kind === 'possible' && story.findings.length === 0;
   const lines = [
-    ...['', ...faultTable(ending)],
-    ...['', `operations: ${JSON.stringify(history.counts)}`],
+    '',
+    ...faultTable(ending),
+    '',
+    `operations: ${JSON.stringify(history.counts)}`,
     ...firstOf(
       [...history.reasons].sort(([, a], [, b]) => b - a).map(([why, times]) => `  ${times} × ${why}`),
     ),
-    ...['', `what the servers warned of: ${said.length} lines`],
+    '',
+    `what the servers warned of: ${said.length} lines`,
     ...firstOf(kindsOf(said).map((kind) => `  ${kind}`)),
-    ...['', ...story.findings.map((finding) => `FINDING: ${finding}`)],
+    '',
+    ...story.findings.map((finding) => `FINDING: ${finding}`),
     `verdict: ${verdict.kind}: ${verdict.why}`,
     `nemesis: seed ${plan.seed}: ${isWell ? 'passed' : 'FAILED'}`,
   ];

@@ -12,7 +12,14 @@ import { spawnSync } from 'node:child_process';
 import { hasTool } from '../support/processes/tools.ts';
 
 const FLAGS = [
-  ...['--mount', '--propagation', 'private', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'],
+  '--mount',
+  '--propagation',
+  'private',
+  '--net',
+  '--pid',
+  '--fork',
+  '--kill-child',
+  '--mount-proc',
 ];
 
 /** Why there can be no such room here; undefined: there can. */

@@ -65,7 +65,12 @@ export async function seatsOf(
 }
 
 const shapeOf = ({ replicas, replication, partitions }: SeatPlan): readonly string[] => [
-  ...['--replicas', `${replicas}`, '--replication', replication, '--partitions', `${partitions}`],
+  '--replicas',
+  `${replicas}`,
+  '--replication',
+  replication,
+  '--partitions',
+  `${partitions}`,
 ];
 
 function machinesOf(plan: SeatPlan, network: Network | undefined): readonly Place[] {
@@ -73,7 +78,10 @@ function machinesOf(plan: SeatPlan, network: Network | undefined): readonly Plac
     network?.addressOf(id) ?? `127.255.${process.pid % 256}.${1 + plan.slaves.indexOf(id)}`;
   const servers = ['--servers', plan.slaves.map(hostOf).join(',')];
   return plan.slaves.map((id) => ({
-    ...{ id, program: 'piazza-server', host: hostOf(id), ...MACHINE_PORTS },
+    id,
+    program: 'piazza-server',
+    host: hostOf(id),
+    ...MACHINE_PORTS,
     options: ['--bind', hostOf(id), ...servers, ...shapeOf(plan), '--durability', plan.durability],
   }));
 }
@@ -88,7 +96,11 @@ async function serversOf(plan: SeatPlan, network: Network | undefined): Promise<
   const place = (program: Seat['program'], id: string, options: readonly string[]): Place => {
     const { port, peerPort } = portsOf(id);
     return {
-      ...{ id, program, port, readPort: port, host: hostOf(id) },
+      id,
+      program,
+      port,
+      readPort: port,
+      host: hostOf(id),
       options: ['--host', hostOf(id), '--peer-port', `${peerPort}`, ...options],
     };
   };

@@ -73,8 +73,14 @@ export class Server {
     if (this.#process !== undefined) throw new Error(`${this.id} runs already`);
     const { program, options, dir, logFile, prefix } = this.seat;
     const [command = '', ...args] = [
-      ...[...prefix, process.execPath, programFile(program)],
-      ...[...options, '--dir', dir, '--log-format', 'json'],
+      ...prefix,
+      process.execPath,
+      programFile(program),
+      ...options,
+      '--dir',
+      dir,
+      '--log-format',
+      'json',
     ];
     const log = openSync(logFile, 'a');
     const child = spawn(command, args, {

@@ -45,8 +45,13 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
   const slaves = Array.from({ length: plan.slaves }, (_, at) => `s${at + 1}`);
   const coordination = Array.from({ length: plan.servers }, (_, at) => `c${at + 1}`);
   const means: Means = {
-    ...{ replicas: plan.replicas, durability: plan.durability, coordination, slaves, noRoom },
-    ...{ hasTool, hasFile: existsSync },
+    replicas: plan.replicas,
+    durability: plan.durability,
+    coordination,
+    slaves,
+    noRoom,
+    hasTool,
+    hasFile: existsSync,
   };
   const named = plan.faults.length === 0 ? allFaults : faultsNamed(plan.faults);
   const { had, skipped } = choiceOf(
@@ -138,9 +143,12 @@ async function attacked(one: {
   }));
   const lengthMs = plan.seconds * 1_000;
   const schedule: readonly Strike[] = scheduleOf({
-    ...{ seed: plan.seed, lengthMs },
-    ...{ coordination: means.coordination, slaves: means.slaves },
-    ...{ replicas: plan.replicas, shapes },
+    seed: plan.seed,
+    lengthMs,
+    coordination: means.coordination,
+    slaves: means.slaves,
+    replicas: plan.replicas,
+    shapes,
   });
   const outcome = await attack({ cluster, faults: had, schedule, lengthMs });
   story.tell('every fault is healed');

@@ -11,9 +11,25 @@ describe('the workload', () => {
   it('asks for every kind of command', () => {
     const words = new Set(commandsOf(new Workload(prng(1)), 2_000).map(([word]) => word));
     expect([...words]).to.have.members([
-      ...['GET', 'SET', 'DEL', 'INCR', 'APPEND', 'MSET', 'MGET', 'PEXPIRE', 'EVAL'],
-      ...['RPUSH', 'LPOP', 'BLPOP', 'BLMOVE', 'LRANGE'],
-      ...['ZINCRBY', 'ZRANGE', 'SADD', 'SREM', 'SMEMBERS'],
+      'GET',
+      'SET',
+      'DEL',
+      'INCR',
+      'APPEND',
+      'MSET',
+      'MGET',
+      'PEXPIRE',
+      'EVAL',
+      'RPUSH',
+      'LPOP',
+      'BLPOP',
+      'BLMOVE',
+      'LRANGE',
+      'ZINCRBY',
+      'ZRANGE',
+      'SADD',
+      'SREM',
+      'SMEMBERS',
     ]);
   });
 

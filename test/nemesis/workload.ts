@@ -23,8 +23,17 @@ const isJob = (family: Family): family is Job => family in jobs;
 
 /** How many keys of each are in use at a time. */
 const COUNTS: Readonly<Record<Family, number>> = {
-  ...{ register: 24, counter: 6, text: 6, pair: 4, expiring: 3 },
-  ...{ queue: 4, board: 1, crew: 1, lock: 2, quota: 1, purse: 1 },
+  register: 24,
+  counter: 6,
+  text: 6,
+  pair: 4,
+  expiring: 3,
+  queue: 4,
+  board: 1,
+  crew: 1,
+  lock: 2,
+  quota: 1,
+  purse: 1,
 };
 
 /** How often each is chosen, out of a hundred. */
@@ -124,8 +133,11 @@ export class Workload {
     this.#random = random;
     const linesOf = (family: Family): readonly Line[] =>
       Array.from({ length: COUNTS[family] }, (_, number) => ({
-        ...{ family, number, generation: 0 },
-        ...{ operations: 0, unknown: 0 },
+        family,
+        number,
+        generation: 0,
+        operations: 0,
+        unknown: 0,
       }));
     this.#lines = new Map(SHARES.map(([family]) => [family, linesOf(family)]));
   }

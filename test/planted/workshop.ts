@@ -32,8 +32,14 @@ export class Workshop {
   async bundle(program: string, bug: Pick<Bug, 'edits'>): Promise<string> {
     const outfile = join(this.#folder, `${(this.#count += 1)}.mjs`);
     await build({
-      ...{ entryPoints: [program], outfile, plugins: [plantedIn(bug)] },
-      ...{ bundle: true, platform: 'node', format: 'esm', packages: 'external', logLevel: 'error' },
+      entryPoints: [program],
+      outfile,
+      plugins: [plantedIn(bug)],
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      packages: 'external',
+      logLevel: 'error',
     });
     return outfile;
   }

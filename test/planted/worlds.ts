@@ -26,7 +26,8 @@ export const CRASHES: Choice = {
 
 /** Owners are replaced while they live. */
 export const CUTS: Choice = {
-  ...{ ...SMALL, pace: LONG_PROMISES },
+  ...SMALL,
+  pace: LONG_PROMISES,
   kinds: ['cut-off', 'cut-one-way', 'slow-control', 'slow-link', 'pause', 'stall'],
 };
 
@@ -69,6 +70,7 @@ export const KEEPING: Choice = {
 
 /** Three coordination servers take the lead from each other. */
 export const RIVALS: Choice = {
-  ...{ ...SMALL, servers: 3 },
+  ...SMALL,
+  servers: 3,
   kinds: ['cut-server', 'pause-server', 'crash-server-behind', 'slow-server-links', 'crash'],
 };

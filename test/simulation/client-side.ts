@@ -103,7 +103,9 @@ export function send(
       });
   });
   return {
-    ...{ at: cluster.world.now, pauses: process.pauses, isToPaused: process.isPaused },
+    at: cluster.world.now,
+    pauses: process.pauses,
+    isToPaused: process.isPaused,
     answered: (reply) =>
       isSlave(server) || server.isStandalone
         ? undefined

@@ -96,7 +96,11 @@ export class Cluster {
     this.servers = Array.from({ length: arrangement.servers }, (_, place) => {
       const around = this.#around(() => this.#serverAt(place));
       return new CoordinationProcess(world, settings, {
-        ...{ place, slaves, cuts, arrangement, around },
+        place,
+        slaves,
+        cuts,
+        arrangement,
+        around,
         names: this.#names,
       });
     });

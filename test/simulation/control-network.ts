@@ -121,15 +121,15 @@ export class ControlNetwork {
       return;
     }
     const link = {
-      ...{
-        number: this.newNumber(),
-        slave,
-        server,
-        isOpenAtSlave: true,
-        isOpenAtServer: true,
-        isStuck: false,
-      },
-      ...{ registeredAt: undefined, answeredAt: undefined, lastArrival: { toSlave: 0, toServer: 0 } },
+      number: this.newNumber(),
+      slave,
+      server,
+      isOpenAtSlave: true,
+      isOpenAtServer: true,
+      isStuck: false,
+      registeredAt: undefined,
+      answeredAt: undefined,
+      lastArrival: { toSlave: 0, toServer: 0 },
     };
     this.#serverOf.set(link.number, server);
     this.#links.set(link.number, link);

@@ -83,7 +83,9 @@ export class Customer {
     const sent = maybeScripted(command, asked.id);
     const wish: Wish = {
       ...asked,
-      ...{ words: isNumbered ? this.#numbered(asked, sent) : sent, isNumbered, isDoubtful: false },
+      words: isNumbered ? this.#numbered(asked, sent) : sent,
+      isNumbered,
+      isDoubtful: false,
       settle: (outcome) => {
         if (isSettled) return;
         isSettled = true;
@@ -124,7 +126,8 @@ export class Customer {
     const isStillWaiting = (): boolean =>
       this.#waiting === wish && this.#connection === connection && this.#attempts === attempt;
     watch(this.#cluster, {
-      ...{ server, connection },
+      server,
+      connection,
       first: () => (isStillWaiting() ? sent : undefined),
       giveUp: (isOwed) => {
         if (isOwed)

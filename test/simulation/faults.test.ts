@@ -8,7 +8,11 @@ import type { Process } from './process.ts';
 import { World } from './world.ts';
 
 const SETTINGS = {
-  ...{ minCopies: 1, tokens: 8, replication: 'successor' as const, replicas: 2, partitions: 1 },
+  minCopies: 1,
+  tokens: 8,
+  replication: 'successor' as const,
+  replicas: 2,
+  partitions: 1,
   ...USUAL_PACE,
 };
 

@@ -7,8 +7,14 @@ import { Workload } from './workload.ts';
 import { World } from './world.ts';
 
 const SETTINGS = {
-  ...{ minCopies: 1, tokens: 32, replicas: 2, partitions: 32 },
-  ...{ heartbeatMs: 200, windowMs: 600, promiseMs: 500, requestTimeoutMs: 3_000 },
+  minCopies: 1,
+  tokens: 32,
+  replicas: 2,
+  partitions: 32,
+  heartbeatMs: 200,
+  windowMs: 600,
+  promiseMs: 500,
+  requestTimeoutMs: 3_000,
 };
 const CLIENTS = 8;
 const FOUNDED_MS = 2_200;

@@ -54,7 +54,12 @@ describe('data that is given up', () => {
     losses.announced(announced(7));
     losses.stepped(serving(7), 200);
     const write = (client: string, began: number, ended: number): Operation => ({
-      ...{ id: began, client, command: ['INCR', 'k0'], began, ended, reply: '1' },
+      id: began,
+      client,
+      command: ['INCR', 'k0'],
+      began,
+      ended,
+      reply: '1',
     });
     const twice = losses
       .operations([write('numbered1', 90, 210), write('gateway1', 91, 210), write('numbered2', 201, 210)])
@@ -70,7 +75,12 @@ describe('data that is given up', () => {
       command: readonly string[],
       reply: string | null,
     ): Operation => ({
-      ...{ id, client: `c${id}`, command, began, ended: began + 1, reply },
+      id,
+      client: `c${id}`,
+      command,
+      began,
+      ended: began + 1,
+      reply,
     });
     const before = operation(1, 0, ['SET', 'k', 'v'], 'OK');
     const lost = operation(2, 10, ['FORFEIT', 'k'], 'OK');

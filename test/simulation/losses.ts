@@ -27,7 +27,10 @@ interface Loss {
 /** The same write once more, whenever that may be. */
 const again = (one: Operation): Operation => ({
   ...one,
-  ...{ id: AGAIN_FROM - one.id, client: `again-${one.client}-${one.id}`, ended: Infinity, reply: undefined },
+  id: AGAIN_FROM - one.id,
+  client: `again-${one.client}-${one.id}`,
+  ended: Infinity,
+  reply: undefined,
 });
 
 /** Below the ids of the deletions. */
@@ -102,7 +105,11 @@ export class Losses {
       ALL_KEYS.filter((name) => this.#partitionOf(name) === loss.partition).map((name) => ({ loss, name })),
     );
     return lost.map(({ loss: { began, ended }, name }, index) => ({
-      ...{ id: -1 - index, client: `operator${index}`, command: ['FORFEIT', name], began, ended },
+      id: -1 - index,
+      client: `operator${index}`,
+      command: ['FORFEIT', name],
+      began,
+      ended,
       reply: ended === Infinity ? undefined : 'OK',
     }));
   }

@@ -10,7 +10,11 @@ import type { SlaveProcess } from './slave.ts';
 import { World } from './world.ts';
 
 const SETTINGS = {
-  ...{ minCopies: 1, tokens: 8, replication: 'successor' as const, replicas: 3, partitions: 1 },
+  minCopies: 1,
+  tokens: 8,
+  replication: 'successor' as const,
+  replicas: 3,
+  partitions: 1,
   ...USUAL_PACE,
 };
 

@@ -206,16 +206,19 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
   const stops = stopFaults(seed, { choice, kinds }, span);
   const busy = busyFaults(seed, { choice, kinds }, span);
   return {
-    ...{
-      seed,
-      replication,
-      servers,
-      slaves,
-      replicas: copiesWith(replication, slaves, replicas),
-      partitions,
-    },
-    ...{ weather, pace },
-    ...{ clients, readFrom, zones, graces, troubledMs },
+    seed,
+    replication,
+    servers,
+    slaves,
+    replicas: copiesWith(replication, slaves, replicas),
+    partitions,
+    weather,
+    pace,
+    clients,
+    readFrom,
+    zones,
+    graces,
+    troubledMs,
     faults: [...faults, ...more, ...ofServers, ...busy, ...stops].sort((one, other) => one.at - other.at),
   };
 }

@@ -83,7 +83,8 @@ export class SenderAhead {
     if (line.isWatched) return;
     line.isWatched = true;
     watch(this.#cluster, {
-      ...{ server, connection },
+      server,
+      connection,
       first: () => {
         line.isWatched = flights.length > 0;
         return flights[0]?.sent;
@@ -124,7 +125,10 @@ export class SenderAhead {
     const server = this.#isAtGateway ? this.#cluster.gateway : ownerInSomeView(this.#cluster, command);
     if (server?.isUp !== true) return undefined;
     const line: Line = {
-      ...{ server, flights: [], isLeft: false, isWatched: false },
+      server,
+      flights: [],
+      isLeft: false,
+      isWatched: false,
       name: `${this.#isAtGateway ? 'gateway' : 'direct'}-ahead${this.#workload.nextConnection()}`,
       connection: connect(this.#cluster, server, (reply) => {
         this.#hear(line, reply);

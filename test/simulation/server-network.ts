@@ -72,8 +72,14 @@ export class ServerNetwork {
 
   #open(from: CoordinationProcess, to: CoordinationProcess): void {
     const link: ServerLink = {
-      ...{ number: this.#options.newNumber(), from, to, life: from.process.life },
-      ...{ isOpenAtFrom: true, isOpenAtTo: true, isStuck: false, lastArrival: { there: 0, back: 0 } },
+      number: this.#options.newNumber(),
+      from,
+      to,
+      life: from.process.life,
+      isOpenAtFrom: true,
+      isOpenAtTo: true,
+      isStuck: false,
+      lastArrival: { there: 0, back: 0 },
     };
     this.#links.set(link.number, link);
     const { attendance } = from;

@@ -19,8 +19,15 @@ export const COPY_PARTS: readonly Pick<Config, 'copyPart'>[] = [
 export const SLAVE_LIMITS: readonly Limits[] = [
   LIMITS,
   {
-    ...{ entryBytes: 40, messageBytes: 300, levelBytes: 300, streamBytes: 300, unsettledBytes: 2_000 },
-    ...{ nearlyLevelEntries: 4, parkedRequests: 30, recordBytes: 0, stepBytes: 400 },
+    entryBytes: 40,
+    messageBytes: 300,
+    levelBytes: 300,
+    streamBytes: 300,
+    unsettledBytes: 2_000,
+    nearlyLevelEntries: 4,
+    parkedRequests: 30,
+    recordBytes: 0,
+    stepBytes: 400,
     answer: { wholeElements: 1, elements: 1, bytes: 1 },
   },
 ];

@@ -17,7 +17,8 @@ interface Event {
 function eventsIn(lines: readonly string[]): readonly Event[] {
   return [...lines.join('\n').matchAll(/^(\S*) ({.*})\n(.*)$/gm)].map(
     ([, who = '', clock = '', text = '']) => ({
-      ...{ who, text },
+      who,
+      text,
       clock: JSON.parse(clock) as Clock,
     }),
   );

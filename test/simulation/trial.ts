@@ -118,14 +118,16 @@ export class Trial {
         ? verdictOn(history, this.#plan)
         : { violations: [broken], failedAt: cluster.world.now };
     return {
-      ...{
-        violations,
-        failedAt,
-        health: this.#health,
-        unanswered: [...workload.unanswered, ...this.#unread],
-      },
-      ...{ acknowledged: workload.acknowledged, simulatedMs: cluster.world.now },
-      ...{ events: cluster.world.happened, story: cluster.story, history, coverage: cluster.coverage },
+      violations,
+      failedAt,
+      health: this.#health,
+      unanswered: [...workload.unanswered, ...this.#unread],
+      acknowledged: workload.acknowledged,
+      simulatedMs: cluster.world.now,
+      events: cluster.world.happened,
+      story: cluster.story,
+      history,
+      coverage: cluster.coverage,
     };
   }
 

@@ -12,8 +12,15 @@ import type { SlaveProcess } from './slave.ts';
 import { World } from './world.ts';
 
 const SETTINGS = {
-  ...{ minCopies: 1, tokens: 8, replication: 'successor' as const, replicas: 2, partitions: 1 },
-  ...{ heartbeatMs: 200, windowMs: 600, promiseMs: 500, requestTimeoutMs: 3_000 },
+  minCopies: 1,
+  tokens: 8,
+  replication: 'successor' as const,
+  replicas: 2,
+  partitions: 1,
+  heartbeatMs: 200,
+  windowMs: 600,
+  promiseMs: 500,
+  requestTimeoutMs: 3_000,
 };
 
 const FOUNDED_MS = 3_000;
@@ -46,7 +53,9 @@ function founded(): Founded {
     throw new Error(`there is no ${role}`);
   };
   return {
-    ...{ cluster, owner: placeOf('owner'), copy: placeOf('copy') },
+    cluster,
+    owner: placeOf('owner'),
+    copy: placeOf('copy'),
     run: (ms) => world.runUntil(world.now + ms),
     ask: (slave, command, readOnly = false) => {
       const heard: Reply[] = [];

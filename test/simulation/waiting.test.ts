@@ -9,7 +9,11 @@ import { USUAL_PACE } from './plan.ts';
 import { World } from './world.ts';
 
 const SETTINGS = {
-  ...{ minCopies: 1, tokens: 8, replication: 'successor' as const, replicas: 2, partitions: 4 },
+  minCopies: 1,
+  tokens: 8,
+  replication: 'successor' as const,
+  replicas: 2,
+  partitions: 4,
   ...USUAL_PACE,
 };
 

@@ -30,8 +30,13 @@ function placeOf(job: Job, database = '', tag = `${job}`): Place {
 }
 
 const PLACES = [
-  ...[placeOf('queue'), placeOf('queue', '@1:'), placeOf('board'), placeOf('crew')],
-  ...[placeOf('lock'), placeOf('quota', '@1:'), placeOf('purse')],
+  placeOf('queue'),
+  placeOf('queue', '@1:'),
+  placeOf('board'),
+  placeOf('crew'),
+  placeOf('lock'),
+  placeOf('quota', '@1:'),
+  placeOf('purse'),
 ];
 
 /** For clients that send ahead. When a connection breaks, much becomes unknown at once. */

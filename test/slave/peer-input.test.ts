@@ -35,8 +35,14 @@ const MESSAGES: readonly PeerMessage[] = [
   {
     kind: 'copy-part',
     part: {
-      ...{ ...E3, grow: epoch(4), number: 0, committed: 0 },
-      ...{ records: [], accounts: Buffer.alloc(0), stamp: stamp(0), isLast: true },
+      ...E3,
+      grow: epoch(4),
+      number: 0,
+      committed: 0,
+      records: [],
+      accounts: Buffer.alloc(0),
+      stamp: stamp(0),
+      isLast: true,
     },
   },
 ];

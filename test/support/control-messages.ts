@@ -122,11 +122,15 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
     view: views,
   }),
   fc.record({
-    ...{ ...kind('refused'), why: phrases, isFinal: fc.boolean() },
+    ...kind('refused'),
+    why: phrases,
+    isFinal: fc.boolean(),
     leader: fc.option(phrases, { nil: undefined }),
   }),
   fc.record({
-    ...{ ...kind('users'), version: safe, lines: lists(phrases) },
+    ...kind('users'),
+    version: safe,
+    lines: lists(phrases),
     libraries: fc.option(lists(phrases), { nil: undefined }),
     dump: fc.constantFrom(undefined, { by: 'a', stage: 'loading' } as const),
   }),
@@ -162,13 +166,18 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
 const places = { port: ports, peerPort: ports, httpPort: ports };
 const positions = fc.record({ term: epochs, number: epochs });
 const marks = fc.record({
-  ...{ term: epochs, at: positions, isWhole: fc.boolean() },
+  term: epochs,
+  at: positions,
+  isWhole: fc.boolean(),
   lists: fc.array(lists(stores), { maxLength: 2 }),
 });
 
 export const fromServers: fc.Arbitrary<FromServer> = fc.oneof(
   fc.record({
-    ...{ ...kind('attend'), ...places, start: names, isLed: fc.boolean() },
+    ...kind('attend'),
+    ...places,
+    start: names,
+    isLed: fc.boolean(),
     clusterId: fc.option(names, { nil: undefined }),
     program: fc.record({ version: phrases, protocol: safe }),
     keeper: fc.record({ store: stores, mark: marks, proof: phrases }),

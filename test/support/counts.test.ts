@@ -18,7 +18,9 @@ describe('counts', () => {
   it('are read from the last line that says them', () => {
     const lines = ['1 passed, 1 failed', 'seed 7: two authorities', '39 passed, 2 failed', 'to watch it: …'];
     expect(countsIn(lines)).to.deep.equal({
-      ...{ ...noCounts, passed: 39, failed: 2 },
+      ...noCounts,
+      passed: 39,
+      failed: 2,
       complaints: ['seed 7: two authorities'],
     });
     expect(countsIn(['killed'])).to.equal(undefined);

@@ -116,8 +116,10 @@ async function live({ random, disk, dir, durability, next }: Life, die: () => vo
     if ((writes -= 1) < 0) end();
   };
   const store = openDiskStore({
-    ...{ dir, durability },
-    ...{ logLetter: 'k', segmentBytes: pick(SEGMENT_BYTES) },
+    dir,
+    durability,
+    logLetter: 'k',
+    segmentBytes: pick(SEGMENT_BYTES),
     onFailure: (error) => failures.push(error),
   });
   let first = Math.max(0, numberAt(store, FIRST));
@@ -152,7 +154,9 @@ function commitTables(store: DiskStore, told: Told): void {
 /** Or the last commit that is there. */
 async function complaintAbout(dir: string, told: Told): Promise<string | number> {
   const store = openDiskStore({
-    ...{ dir, durability: 'fsync', logLetter: 'k' },
+    dir,
+    durability: 'fsync',
+    logLetter: 'k',
     onFailure: (error) => {
       throw error;
     },

@@ -24,8 +24,12 @@ interface Suite {
 
 const mocha = (config: string, ...spec: readonly string[]): Pick<Suite, 'command'> => ({
   command: [
-    ...[process.execPath, 'node_modules/mocha/bin/mocha.js', '--config', `.mocharc.${config}.json`],
-    ...['--forbid-only', ...spec],
+    process.execPath,
+    'node_modules/mocha/bin/mocha.js',
+    '--config',
+    `.mocharc.${config}.json`,
+    '--forbid-only',
+    ...spec,
   ],
 });
 

@@ -43,18 +43,18 @@ export class Talk {
       ['STRLEN', key],
     ];
     const rest = [
-      ...[
-        ['SET', key, value],
-        ['DEL', key],
-        ['SET', key, value, 'EX', '100'],
-        ['APPEND', key, 'q'],
-      ],
-      ...[['GET'], ['GET', key, other], ['MULTI'], ['EXEC'], ['HELLO', this.#one(['2', '3'])]],
-      ...[
-        ['CLIENT', 'REPLY', this.#one(['ON', 'SKIP'])],
-        ['SET', key, value],
-        ['NONSENSE', key],
-      ],
+      ['SET', key, value],
+      ['DEL', key],
+      ['SET', key, value, 'EX', '100'],
+      ['APPEND', key, 'q'],
+      ['GET'],
+      ['GET', key, other],
+      ['MULTI'],
+      ['EXEC'],
+      ['HELLO', this.#one(['2', '3'])],
+      ['CLIENT', 'REPLY', this.#one(['ON', 'SKIP'])],
+      ['SET', key, value],
+      ['NONSENSE', key],
     ];
     if (this.#below(40) === 0) return Buffer.from(`get ${key}\r\n`);
     return encodeCommand(this.#one(this.#below(3) > 0 ? reads : rest));

@@ -13,8 +13,16 @@ export function viewWith(
 ): View {
   const view = viewOf([members]);
   const records = Object.entries(slaves).map(([host, more]): SlaveRecord => ({
-    ...{ id: slaveId(host), store: storeId('0'.repeat(32)), boot: { count: 1, nonce: 'n' }, pid: 1 },
-    ...{ host, port: 6379, peerPort: 16380, readPort: 16381, stage: 'alive', ...more },
+    id: slaveId(host),
+    store: storeId('0'.repeat(32)),
+    boot: { count: 1, nonce: 'n' },
+    pid: 1,
+    host,
+    port: 6379,
+    peerPort: 16380,
+    readPort: 16381,
+    stage: 'alive',
+    ...more,
   }));
   const settings = { ...view.settings, replication };
   return { ...view, settings, slaves: new Map(records.map((record) => [record.id, record])) };
@@ -22,7 +30,8 @@ export function viewWith(
 
 /** `a` is up, `a?` suspect and `a!` down. */
 const instanceOf = (word: string, port: number): Instance => ({
-  ...{ host: word.replace(/[?!]$/, ''), port },
+  host: word.replace(/[?!]$/, ''),
+  port,
   health: word.endsWith('!') ? 'down' : word.endsWith('?') ? 'suspect' : 'up',
 });
 

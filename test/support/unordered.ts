@@ -5,9 +5,20 @@ import { encodeReply } from '../../src/redis/protocol/writer.ts';
 
 /** Of how many elements a row consists. */
 const widths: Readonly<Record<string, number>> = {
-  ...{ hgetall: 2, hkeys: 1, hvals: 1, hrandfield: 1, hscan: 2 },
-  ...{ smembers: 1, sdiff: 1, sinter: 1, sunion: 1, spop: 1, srandmember: 1, sscan: 1 },
-  ...{ zrandmember: 1, zscan: 2 },
+  hgetall: 2,
+  hkeys: 1,
+  hvals: 1,
+  hrandfield: 1,
+  hscan: 2,
+  smembers: 1,
+  sdiff: 1,
+  sinter: 1,
+  sunion: 1,
+  spop: 1,
+  srandmember: 1,
+  sscan: 1,
+  zrandmember: 1,
+  zscan: 2,
 };
 
 /** The answer of this command with its rows sorted; as it is if it has none. */

@@ -34,13 +34,19 @@ describe('a link with a secret', () => {
   let listener: LinkListener;
   const dial = (secret?: ClusterSecret): Promise<Link> =>
     dialLink({
-      ...{ host: HOST, port: listener.port, timeoutMs: 2_000, secret },
+      host: HOST,
+      port: listener.port,
+      timeoutMs: 2_000,
+      secret,
       handler: () => ({ frames: () => undefined, closed: () => undefined }),
     });
 
   before(async () => {
     listener = await listenLinks({
-      ...{ host: HOST, port: 0, secret: secretOf('both', OLD, NEW), trouble: (why) => troubles.push(why) },
+      host: HOST,
+      port: 0,
+      secret: secretOf('both', OLD, NEW),
+      trouble: (why) => troubles.push(why),
       accepted: () => ({
         frames: (_, frames) => heard.push(...frames.map(String)),
         closed: () => undefined,
@@ -104,7 +110,11 @@ describe('a link with a secret', () => {
     await new Promise<void>((resolve) => busy.listen(port, HOST, resolve));
     const dialBusy = (handshakeMs?: number): Promise<Link> =>
       dialLink({
-        ...{ host: HOST, port, timeoutMs, handshakeMs, secret: secretOf('new', NEW) },
+        host: HOST,
+        port,
+        timeoutMs,
+        handshakeMs,
+        secret: secretOf('new', NEW),
         handler: () => ({ frames: () => undefined, closed: () => undefined }),
       });
     expect(String(await dialBusy().catch(String))).to.contain(`within ${timeoutMs} ms`);
@@ -134,7 +144,10 @@ describe('a link with a secret', () => {
     await new Promise<void>((resolve) => between.listen(port, HOST, resolve));
     heard.length = 0;
     const link = await dialLink({
-      ...{ host: HOST, port, timeoutMs: 2_000, secret: secretOf('new', NEW) },
+      host: HOST,
+      port,
+      timeoutMs: 2_000,
+      secret: secretOf('new', NEW),
       handler: () => ({ frames: () => undefined, closed: () => undefined }),
     });
     link.send(Buffer.from('a private value'));
@@ -185,8 +198,12 @@ describe('a cluster with a secret, under load', function () {
     expect(load.ledger.violations, load.summary).to.deep.equal([]);
 
     const stranger = new Program('slave-server', [
-      ...['--id', 'stranger', '--dir', join(dir, 'stranger')],
-      ...['--coordination', `${HOST}:${cluster.ports.peerPort}`],
+      '--id',
+      'stranger',
+      '--dir',
+      join(dir, 'stranger'),
+      '--coordination',
+      `${HOST}:${cluster.ports.peerPort}`,
     ]);
     await until('it is told why', () =>
       stranger.tail.includes('if it has a --secret-file, this slave needs'),

@@ -33,7 +33,12 @@ describe('a cluster under attack', function () {
         '4',
         '--faults',
         'kill,pause,cut',
-        ...['--replication', replication, '--replicas', '3', '--servers', `${servers}`],
+        '--replication',
+        replication,
+        '--replicas',
+        '3',
+        '--servers',
+        `${servers}`,
       ];
       const { status, out, err } = await runTool(
         process.execPath,

@@ -37,7 +37,10 @@ describe('one command', function () {
 
   async function start(...where: readonly string[]): Promise<Family> {
     const program = new Program('coordination-server', [
-      ...['--with-slaves', `${SLAVES}`, '--dir', join(dir, 'coordination')],
+      '--with-slaves',
+      `${SLAVES}`,
+      '--dir',
+      join(dir, 'coordination'),
       ...where,
     ]);
     programs.push(program);

@@ -32,9 +32,18 @@ describe('a cluster with a coordination server that stands by', function () {
     });
     await cluster.reach('kept by everybody', ({ journal }) => journal?.keepers.length === 5);
     other = new Program('coordination-server', [
-      ...['--dir', join(cluster.dir, 'other'), '--port', `${port}`],
-      ...['--peer-port', `${peerPort}`, '--http-port', `${httpPort}`],
-      ...['--coordination', `${HOST}:${cluster.ports.peerPort}`, '--coordination', `${HOST}:${peerPort}`],
+      '--dir',
+      join(cluster.dir, 'other'),
+      '--port',
+      `${port}`,
+      '--peer-port',
+      `${peerPort}`,
+      '--http-port',
+      `${httpPort}`,
+      '--coordination',
+      `${HOST}:${cluster.ports.peerPort}`,
+      '--coordination',
+      `${HOST}:${peerPort}`,
     ]);
     await other.line('ready ');
     const addresses = [cluster.ports.port, port].map((each) => `${HOST}:${each}`);

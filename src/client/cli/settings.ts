@@ -73,7 +73,12 @@ export async function settingsOf(words: Global, world: World): Promise<Settings>
   if (found.kind === 'complaints') throw new UsageError(found.complaints.join('; '));
   const { connect, database, timeoutMs, json, user } = found.config;
   return {
-    ...{ addresses: connect.map(formatAddress), fallback, database, timeoutMs, json, user },
+    addresses: connect.map(formatAddress),
+    fallback,
+    database,
+    timeoutMs,
+    json,
+    user,
     ...(await passwordOf(found.config, world)),
     tls: await tlsOf(found.config, world),
   };

@@ -82,7 +82,8 @@ export class ClusterSecret {
     const pskOf = (wanted: string): Buffer | undefined =>
       this.#keys.accepted.find(({ identity }) => identity === wanted)?.psk;
     return {
-      ...{ ...TLS, handshakeTimeout: HANDSHAKE_MS_MAX },
+      ...TLS,
+      handshakeTimeout: HANDSHAKE_MS_MAX,
       pskCallback: (_, identity) => pskOf(identity) ?? null, // eslint-disable-line no-restricted-syntax -- Node's own sign for "unknown".
     };
   }

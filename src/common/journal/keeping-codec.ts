@@ -27,7 +27,12 @@ const count = integer(0, U48_MAX);
 const leader = text(TEXT_MAX);
 
 const journal: Fields<Omit<Head, 'kind'>> = {
-  ...{ term: count, leader, after: position, at: position, lists, isWhole: flag },
+  term: count,
+  leader,
+  after: position,
+  at: position,
+  lists,
+  isWhole: flag,
 };
 
 const question = union<Head | Exclude<Question, JournalPart>>({

@@ -25,12 +25,21 @@ export const helloClaim = (hello: Omit<Hello, 'proof'>, to: Member): Claim => {
 
 /** Of a keeper in this slave's directory, in this start of the slave. */
 export const keeperClaim = (keeper: string, { slave, store, boot }: Registration): Claim => [
-  ...['keeper', keeper, slave, store, boot.nonce],
+  'keeper',
+  keeper,
+  slave,
+  store,
+  boot.nonce,
 ];
 
 /** Of the directory of a coordination server, in this start of it. */
 export const attendanceClaim = ({ start, port, peerPort, httpPort, keeper }: Attendance): Claim => [
-  ...['attend', keeper.store, start, port, peerPort, httpPort],
+  'attend',
+  keeper.store,
+  start,
+  port,
+  peerPort,
+  httpPort,
 ];
 
 /** Whether the proof was made for this claim, with the key of this store (`io/store-key.ts`). */

@@ -42,7 +42,10 @@ export const NO_WRITES: WriteTimes = { writes: 0, loggedUs: 0, storedUs: 0, comm
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 export const writeTimes = record<WriteTimes>({
-  ...{ writes: count, loggedUs: count, storedUs: count, committedUs: count },
+  writes: count,
+  loggedUs: count,
+  storedUs: count,
+  committedUs: count,
 });
 
 const SPANS_MAX = 16;
@@ -51,8 +54,11 @@ const phrase = text(256);
 const ms = number(0, Number.MAX_SAFE_INTEGER);
 
 const span = record<Span>({
-  ...{ by: phrase, partition: optional(ms), epoch: optional(ms) },
-  ...{ tookMs: ms, marks: list(record<Mark>({ what: phrase, ms }), MARKS_MAX) },
+  by: phrase,
+  partition: optional(ms),
+  epoch: optional(ms),
+  tookMs: ms,
+  marks: list(record<Mark>({ what: phrase, ms }), MARKS_MAX),
 });
 
 export const decodeSpans = decoderOf(list(span, SPANS_MAX));

@@ -86,7 +86,11 @@ export class Colleagues {
     const { own, servers, place, secret, log, links, leadership, ports, errand, published, info, events } =
       options;
     this.attendants = new Attendants({
-      ...{ own: own.store, ports, errand, published, info },
+      own: own.store,
+      ports,
+      errand,
+      published,
+      info,
       send: (link, message) => links().send(link, message),
       hostOf: (link) => links().addressOf(link) ?? '',
       ownHostOf: (link) => links().ownAddressOf(link),
@@ -101,7 +105,11 @@ export class Colleagues {
       tell: (server, message) => this.#others.tell(server, message),
     });
     this.#others = new OtherServers({
-      ...{ own: own.store, servers, place, secret, log },
+      own: own.store,
+      servers,
+      place,
+      secret,
+      log,
       events: {
         attendance: () => this.#attendance(),
         absences: options.absences,
@@ -230,7 +238,11 @@ export class Colleagues {
     const { own, keeper, clusterId, ports, beside } = this.#options;
     const { store, start } = own;
     const attendance: Attendance = {
-      ...{ kind: 'attend', clusterId: clusterId(), start: `${start}`, isLed: this.#isLed, ...ports() },
+      kind: 'attend',
+      clusterId: clusterId(),
+      start: `${start}`,
+      isLed: this.#isLed,
+      ...ports(),
       program: { version: packageVersion(), protocol: PROTOCOL, level: LEVEL },
       keeper: { store, mark: keeper.durable, proof: '' },
       beside,

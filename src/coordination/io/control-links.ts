@@ -126,7 +126,11 @@ export class ControlLinks {
     }
     this.#lastId += 1;
     const known: Known = {
-      ...{ id: this.#lastId, link, deadline: undefined, start: undefined, attendedAt: undefined },
+      id: this.#lastId,
+      link,
+      deadline: undefined,
+      start: undefined,
+      attendedAt: undefined,
     };
     this.#known.set(known.id, known);
     this.#awaitRegistration(known);

@@ -89,8 +89,12 @@ export class Front {
     this.#configuration = configurationOf(config);
     this.sentinels = new Sentinels({ ...options, view: () => this.#shown.view, gateway: () => this.gateway });
     this.messages = new Messages({
-      ...{ leader: options.leader, servers: config.coordination.length, secret: options.secret },
-      ...{ book: options.scripts.book, settings: this.#configuration, log: log.child('gateway') },
+      leader: options.leader,
+      servers: config.coordination.length,
+      secret: options.secret,
+      book: options.scripts.book,
+      settings: this.#configuration,
+      log: log.child('gateway'),
     });
     this.#files = new UsersFiles(config, {
       log,
@@ -221,7 +225,15 @@ export class Front {
     const uncertain = new UncertainLog(log);
     const bind = (at: number): Promise<Gateway> =>
       serveGateway({
-        ...{ host, peerPort, readFrom, sockets, encryption, secret, log, accounts, scripts },
+        host,
+        peerPort,
+        readFrom,
+        sockets,
+        encryption,
+        secret,
+        log,
+        accounts,
+        scripts,
         name: { id, start },
         port: at,
         settings: this.#shown.view.settings,

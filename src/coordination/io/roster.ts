@@ -104,12 +104,13 @@ export class Roster {
     const { own, beside, leadership } = this.#options;
     const address = this.#options.address();
     return {
-      ...{
-        address: formatAddress(address),
-        state: leadership.leading.isLeading ? 'leads' : 'standby',
-        beside,
-      },
-      ...{ host: address.host, keeper: own, isHeard: true, isUpToDate: this.#isUpToDate(own, question) },
+      address: formatAddress(address),
+      state: leadership.leading.isLeading ? 'leads' : 'standby',
+      beside,
+      host: address.host,
+      keeper: own,
+      isHeard: true,
+      isUpToDate: this.#isUpToDate(own, question),
     };
   }
 
@@ -149,7 +150,8 @@ export class Roster {
     const answer = this.#answers.get(link);
     const keeper = caller.keeper?.store;
     return {
-      ...{ host: this.#hostAt(caller.machine), keeper },
+      host: this.#hostAt(caller.machine),
+      keeper,
       isHeard: question === undefined || (answer?.term === question.term && answer.number >= question.number),
       isUpToDate: keeper !== undefined && this.#isUpToDate(keeper, question),
     };

@@ -65,7 +65,13 @@ export class Sentinels {
     if (sentinelPort === undefined) return;
     this.#port = await bindPort({ host, port: sentinelPort, option: '--sentinel-port' }, (port) =>
       serveSentinel({
-        ...{ host, port, sockets, encryption, names, password, log: log.child('sentinel') },
+        host,
+        port,
+        sockets,
+        encryption,
+        names,
+        password,
+        log: log.child('sentinel'),
         topology: () => this.#topologyAt('sentinelPort'),
       }),
     );

@@ -46,8 +46,12 @@ export class AbsentKeepers {
     // A name proves little: behind NAT several servers may have the same.
     const possible = away.filter((keeper) => !this.#left.has(keeper) || this.#wasServer(keeper));
     return (sure.length >= missing ? sure : possible).map((keeper) => ({
-      ...{ keeper, machine: this.#left.get(keeper)?.machine ?? keeper, zone: undefined },
-      ...{ isServer: true, isLeaving: false, isAway: true },
+      keeper,
+      machine: this.#left.get(keeper)?.machine ?? keeper,
+      zone: undefined,
+      isServer: true,
+      isLeaving: false,
+      isAway: true,
     }));
   }
 

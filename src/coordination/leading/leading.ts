@@ -148,7 +148,12 @@ export class Leading {
     const term = this.#nextTerm(marks);
     const asked = new Set(marks.keys());
     const candidacy: Candidacy = {
-      ...{ term, until: after(now, PATIENCE_MS), asked, marks: new Map(), isRescue, from: undefined },
+      term,
+      until: after(now, PATIENCE_MS),
+      asked,
+      marks: new Map(),
+      isRescue,
+      from: undefined,
     };
     this.#candidacy = candidacy;
     // Our own disk first. So no other keeper ever knows of a term of ours that we have forgotten.

@@ -44,7 +44,9 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
     const slaves = [...state.view.slaves.values()].filter(({ stage }) => stage !== 'dead');
     for (const { id } of slaves) sendTo(state, id, { kind: 'users', ...record });
     users.orders.set(request, {
-      ...{ kind: order.kind, version: record.version, until: after(state.now, ANSWER_MS) },
+      kind: order.kind,
+      version: record.version,
+      until: after(state.now, ANSWER_MS),
       unheard: new Set(slaves.map(({ id }) => id)),
     });
     answerThose(state);
@@ -72,7 +74,8 @@ function changedBy({ users, view }: State, order: SharedOrder): Shared | string 
 
 /** Earlier versions do not know the field, and would lose it: they must neither lead nor serve. */
 const recordOf = (version: number, { all, libraries, dump }: Shared): UsersRecord => ({
-  ...{ version, lines: linesOf(all) },
+  version,
+  lines: linesOf(all),
   ...(libraries.all.size > 0 && { libraries: libraries.texts }),
   ...(dump && { dump }),
 });

@@ -60,9 +60,13 @@ function slaveOf(state: State, record: SlaveRecord, at: number): PictureSlave {
   const report = state.sessions.get(id)?.report;
   const backIn = waitsForMs(state, id);
   return {
-    ...{ id, state: stage, address: `${host}:${port}`, pid },
+    id,
+    state: stage,
+    address: `${host}:${port}`,
+    pid,
     ...(zone === undefined ? {} : { zone }),
-    ...{ ownKeys: report?.ownKeys ?? 0, previousKeys: report?.previousKeys ?? 0 },
+    ownKeys: report?.ownKeys ?? 0,
+    previousKeys: report?.previousKeys ?? 0,
     ...(report?.isLowOnSpace === true ? { isLowOnSpace: true } : {}),
     // In whole seconds, so that it does not seem to change.
     ...(backIn > 0 ? { backAt: 1_000 * Math.round((at + backIn) / 1_000) } : {}),

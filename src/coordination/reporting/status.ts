@@ -185,7 +185,9 @@ function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, p
 const reported = (report: SlaveReport): Partial<SlaveStatus> => {
   const { commands, isLowOnSpace, writeTimes, uncertain, ownElsewhere } = report;
   return {
-    ...{ commands, space: isLowOnSpace ? 'low' : 'ok', writeTimes },
+    commands,
+    space: isLowOnSpace ? 'low' : 'ok',
+    writeTimes,
     ...(uncertain && { uncertain }),
     ...(ownElsewhere && { ownElsewhere }),
   };

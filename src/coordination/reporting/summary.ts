@@ -121,7 +121,8 @@ function tellSum(state: State, sum: Sum): void {
   const { kind, since, lastAt, bySlave } = sum;
   note(state, kind, textOf(sum), {
     level: kind === 'not-copied' ? 'warn' : 'info',
-    ...{ since: wallAt(state, since), until: wallAt(state, lastAt) },
+    since: wallAt(state, since),
+    until: wallAt(state, lastAt),
     ...(bySlave.size === 0 ? {} : { shares: Object.fromEntries(bySlave) }),
   });
 }

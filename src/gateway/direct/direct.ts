@@ -247,7 +247,10 @@ export class Direct implements Answering {
   #askerOf({ database, protocol, user, ticket, nextAnswer }: Attempt): Asker {
     const connection = this.#connection;
     return {
-      ...{ id: connection.id, database, protocol, user },
+      id: connection.id,
+      database,
+      protocol,
+      user,
       // Equal to nothing once the client has sent more.
       get nextAnswer() {
         return connection.nextAnswer === nextAnswer ? nextAnswer : NaN;

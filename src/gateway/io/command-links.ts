@@ -24,8 +24,12 @@ const ID_DIGITS = 16;
  * the parts of long ones, and may let its clients' scripts and transactions delete all keys.
  */
 export const greetingOf = ({ id, start }: GatewayName, allowFlush = false): readonly string[] => [
-  ...['PIAZZA', 'GATEWAY'],
-  ...[id.slice(0, ID_DIGITS), `${start}`, 'HEARD', 'PARTS'],
+  'PIAZZA',
+  'GATEWAY',
+  id.slice(0, ID_DIGITS),
+  `${start}`,
+  'HEARD',
+  'PARTS',
   ...(allowFlush ? ['FLUSH'] : []),
 ];
 

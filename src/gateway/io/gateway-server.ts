@@ -192,7 +192,13 @@ class GatewayServer implements Gateway {
   async listen(): Promise<void> {
     const { host, port, limits, sockets, encryption, log } = this.#options;
     this.#server = await serveResp({
-      ...{ host, port, handler: this.#commands.desk, limits, sockets, encryption, log },
+      host,
+      port,
+      handler: this.#commands.desk,
+      limits,
+      sockets,
+      encryption,
+      log,
       latencies: this.latencies,
     });
   }

@@ -75,7 +75,10 @@ export class MeshLinks {
     this.#name = name;
     this.#gatewaysExpected = gateways;
     this.pubsub = new PubSub({
-      ...{ name, book, settings, log },
+      name,
+      book,
+      settings,
+      log,
       after: (ms, then) => idleClock.after(ms, then),
       soon: (then) => void setImmediate(then),
       isBusy: (peer) => !peer.startsWith(GATEWAY) && now() < after(busyAt(), SLAVE_SLACK_MS),

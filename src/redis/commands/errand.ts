@@ -277,7 +277,12 @@ function* look(
 ): Generator<readonly Question[], Round | Failure, readonly Reply[]> {
   const questions = places.map((place) => ({
     ...({ kind: 'keys', partition: partitionOf(place.slot, partitions) } as const),
-    ...{ database, place, count, match, type, hasExpired },
+    database,
+    place,
+    count,
+    match,
+    type,
+    hasExpired,
   }));
   const keys: Buffer[] = [];
   const left: Place[] = [];

@@ -83,7 +83,12 @@ function factsIn(line: string): Facts {
   const [name = '', arity, group = '', since = '', ...words] = line.split(' ');
   const keys = words.filter((word) => word.includes('=')).map(searchIn);
   return {
-    ...{ name, arity: Number(arity), group, since, keys, onlyKey: onlyKeyOf(keys) },
+    name,
+    arity: Number(arity),
+    group,
+    since,
+    keys,
+    onlyKey: onlyKeyOf(keys),
     flags: words.filter((word) => /^\w+$/.test(word)),
     categories: words.filter((word) => word.startsWith('@')),
     tips: words.filter((word) => word.startsWith('~')).map((tip) => tip.slice(1)),
@@ -96,8 +101,13 @@ function searchIn(text: string): KeySearch {
   const [from, last = '0', step = '1', limit = '0'] = range.split(':');
   const isCounted = last === '#';
   return {
-    ...{ flags: flags.split(','), word, from: Number(from), isCounted },
-    ...{ last: isCounted ? 0 : Number(last), step: Number(step), limit: Number(limit) },
+    flags: flags.split(','),
+    word,
+    from: Number(from),
+    isCounted,
+    last: isCounted ? 0 : Number(last),
+    step: Number(step),
+    limit: Number(limit),
   };
 }
 

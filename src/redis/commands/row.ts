@@ -74,13 +74,19 @@ export interface Row extends Omit<Writing, 'takes'> {
 
 /** A command that reads a partition's data. */
 export const read = (name: string, run: Read, summary: string, more: Reading = {}): Row => ({
-  ...{ name, kind: 'read', summary, run: { kind: 'read', read: run } },
+  name,
+  kind: 'read',
+  summary,
+  run: { kind: 'read', read: run },
   ...more,
 });
 
 /** A command that may change a partition's data. */
 export const write = (name: string, run: Write, summary: string, { takes, ...more }: Writing = {}): Row => ({
-  ...{ name, kind: 'write', summary, run: { kind: 'write', write: run, takes } },
+  name,
+  kind: 'write',
+  summary,
+  run: { kind: 'write', write: run, takes },
   ...more,
 });
 

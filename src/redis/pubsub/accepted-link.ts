@@ -20,8 +20,11 @@ export const WELCOME = new Simple('MESH');
 export const notThatServer = new Failure('ERR this is not the server that you want to reach');
 
 export const meshGreetingOf = (from: string, to: string): readonly string[] => [
-  ...['PIAZZA', 'RELAY', 'MESH'],
-  ...[from, to],
+  'PIAZZA',
+  'RELAY',
+  'MESH',
+  from,
+  to,
 ];
 
 export const isMeshGreeting = ([, first = EMPTY, second = EMPTY]: readonly Buffer[]): boolean =>

@@ -6,7 +6,8 @@ import { PubSub } from './pubsub.ts';
 
 export const pubsubAlone = (clock: Pick<Clock, 'after'>): PubSub =>
   new PubSub({
-    ...{ book: new ScriptBook(), settings: new Settings() },
+    book: new ScriptBook(),
+    settings: new Settings(),
     after: (ms, then) => clock.after(ms, then),
     soon: (then) => void clock.after(0, then),
   });

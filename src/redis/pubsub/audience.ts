@@ -56,7 +56,9 @@ const LEAVING: Readonly<Record<string, Listening>> = {
 const SAID_BY_LISTENERS: ReadonlySet<string> = new Set([
   ...Object.keys(JOINING),
   ...Object.keys(LEAVING),
-  ...['ping', 'quit', 'reset'],
+  'ping',
+  'quit',
+  'reset',
 ]);
 
 /** The largest number of subscriptions of one connection. */
@@ -252,7 +254,9 @@ export class Audience implements Subscribers {
   standingOf(client: Session): Omit<Standing, 'queued' | 'queuedBytes' | 'keptBytes'> {
     const countOf = (kind: Listening): number => this.#channels.namesOf(client, kind).size;
     return {
-      ...{ channels: countOf('channel'), patterns: countOf('pattern'), shardChannels: countOf('shard') },
+      channels: countOf('channel'),
+      patterns: countOf('pattern'),
+      shardChannels: countOf('shard'),
       isMonitor: this.#monitors.has(client),
       isWaiting: this.waits.isWaiting(client),
       tracking: this.tracking.marksOf(client),

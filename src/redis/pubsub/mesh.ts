@@ -254,9 +254,18 @@ export class Mesh {
 
   #meet(name: string): Peer {
     const peer: Peer = {
-      ...{ name, links: [], stream: undefined, table: undefined, isComplete: false },
-      ...{ received: 0, isAckDue: false, acknowledged: this.#number },
-      ...{ missedAfter: 0, toldUpTo: 0, silentMs: 0, pending: new Map() },
+      name,
+      links: [],
+      stream: undefined,
+      table: undefined,
+      isComplete: false,
+      received: 0,
+      isAckDue: false,
+      acknowledged: this.#number,
+      missedAfter: 0,
+      toldUpTo: 0,
+      silentMs: 0,
+      pending: new Map(),
     };
     this.#peers.set(name, peer);
     for (const old of this.#peers.values()) {

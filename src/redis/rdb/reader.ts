@@ -320,8 +320,12 @@ const skipSlot = row(skipLength, skipLength, skipLength);
 const isZero = (bytes: Buffer): boolean => bytes.every((byte) => byte === 0);
 
 const libraryOf = (key: Buffer, value: Buffer | undefined): DumpRecord => ({
-  ...{ database: 0, key, type: 'function library', expiresAtMs: undefined },
-  ...{ value, isCollection: false },
+  database: 0,
+  key,
+  type: 'function library',
+  expiresAtMs: undefined,
+  value,
+  isCollection: false,
 });
 
 /** The latest exact number stands for all later instants. */

@@ -33,8 +33,19 @@ export const FAILOVER_WAIT_MS = 2_000;
 const SUBSCRIPTIONS_MAX = 64;
 
 const NAMES: ReadonlySet<string> = new Set([
-  ...['auth', 'client', 'command', 'hello', 'info', 'ping', 'quit', 'role', 'sentinel'],
-  ...['subscribe', 'psubscribe', 'unsubscribe', 'punsubscribe'],
+  'auth',
+  'client',
+  'command',
+  'hello',
+  'info',
+  'ping',
+  'quit',
+  'role',
+  'sentinel',
+  'subscribe',
+  'psubscribe',
+  'unsubscribe',
+  'punsubscribe',
 ]);
 
 const COMMANDS = commands.filter(({ name }) => NAMES.has(name));
@@ -80,8 +91,10 @@ export class SentinelDesk {
     this.#options = options;
     this.#doorkeeper = new Doorkeeper(accounts, clock, (session) => this.standingOf(session));
     this.#audience = new Audience({
-      ...{ nowMs: () => clock.wall(), after: (ms, then) => clock.after(ms, then) },
-      ...{ pubsub: pubsubAlone(clock), wantedEvents: () => '' },
+      nowMs: () => clock.wall(),
+      after: (ms, then) => clock.after(ms, then),
+      pubsub: pubsubAlone(clock),
+      wantedEvents: () => '',
     });
     this.#sentinel = new Sentinel({
       ...options,

@@ -23,7 +23,8 @@ export interface Topology {
 }
 
 const instanceOf = ({ host, stage }: SlaveRecord, port: number): Instance => ({
-  ...{ host, port },
+  host,
+  port,
   health: stage === 'dead' ? 'down' : stage === 'suspect' ? 'suspect' : 'up',
 });
 

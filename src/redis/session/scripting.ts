@@ -27,7 +27,9 @@ const badScriptFlush = new Failure('ERR SCRIPT FLUSH only support SYNC|ASYNC opt
 export const helpOf = (name: string, lines: readonly string[]): Reply =>
   [
     `${name} <subcommand> [<arg> [value] [opt] ...]. Subcommands are:`,
-    ...[...lines, 'HELP', '    Prints this help.'],
+    ...lines,
+    'HELP',
+    '    Prints this help.',
   ].map((line) => new Simple(line));
 
 const scriptHelp = helpOf('SCRIPT', [

@@ -19,7 +19,11 @@ export interface Denial {
 
 /** Commands that show or delete keys without naming them. Whoever may use only some keys may not run them. */
 const ON_ALL_KEYS: ReadonlySet<string> = new Set([
-  ...['flushall', 'flushdb', 'monitor', 'piazza|scan', 'piazza|snapshot'],
+  'flushall',
+  'flushdb',
+  'monitor',
+  'piazza|scan',
+  'piazza|snapshot',
 ]);
 
 /** `args` begins with the command's name and has passed `checkCommand`. */

@@ -9,9 +9,27 @@ import { commands } from '../commands/registry.ts';
 
 /** All categories of Redis, in its order. Some have no commands here, but rules written for Redis may name them. */
 export const CATEGORIES = [
-  ...['keyspace', 'read', 'write', 'set', 'sortedset', 'list', 'hash', 'string', 'bitmap', 'hyperloglog'],
-  ...['geo', 'stream', 'pubsub', 'admin', 'fast', 'slow', 'blocking', 'dangerous', 'connection'],
-  ...['transaction', 'scripting'],
+  'keyspace',
+  'read',
+  'write',
+  'set',
+  'sortedset',
+  'list',
+  'hash',
+  'string',
+  'bitmap',
+  'hyperloglog',
+  'geo',
+  'stream',
+  'pubsub',
+  'admin',
+  'fast',
+  'slow',
+  'blocking',
+  'dangerous',
+  'connection',
+  'transaction',
+  'scripting',
 ] as const;
 
 const ASKING = ['slow'] as const;
@@ -21,12 +39,19 @@ const ORDERING = ['admin', 'slow', 'dangerous'] as const;
 /** The words after `PIAZZA`. Those before a command (`TRACE GET k`) need no permission; the command does. */
 const ours: Readonly<Record<string, readonly string[]>> = {
   piazza: ASKING,
-  ...{ 'piazza|status': ASKING, 'piazza|where': ASKING, 'piazza|ring': ASKING, 'piazza|events': ASKING },
-  ...{ 'piazza|keyrange': ASKING, 'piazza|keyrange_read': ASKING },
+  'piazza|status': ASKING,
+  'piazza|where': ASKING,
+  'piazza|ring': ASKING,
+  'piazza|events': ASKING,
+  'piazza|keyrange': ASKING,
+  'piazza|keyrange_read': ASKING,
   'piazza|scan': EVERYTHING,
   'piazza|snapshot': EVERYTHING,
-  ...{ 'piazza|drain': ORDERING, 'piazza|forget': ORDERING },
-  ...{ 'piazza|veto': ORDERING, 'piazza|forfeit': ORDERING, 'piazza|rescue': ORDERING },
+  'piazza|drain': ORDERING,
+  'piazza|forget': ORDERING,
+  'piazza|veto': ORDERING,
+  'piazza|forfeit': ORDERING,
+  'piazza|rescue': ORDERING,
   'piazza|upgrade': ORDERING,
 };
 

@@ -61,7 +61,9 @@ const SWITCHES: ReadonlyMap<string, Partial<Rules>> = new Map(
     // About payloads of RESTORE and about selectors, which Piazza does not have.
     // Valkey 9.1 writes it into every line. Here every user has all databases.
     alldbs: {},
-    ...{ 'sanitize-payload': {}, 'skip-sanitize-payload': {}, clearselectors: {} },
+    'sanitize-payload': {},
+    'skip-sanitize-payload': {},
+    clearselectors: {},
   }),
 );
 

@@ -16,12 +16,22 @@ export const DEFAULT_USER = 'default';
 
 /** The rules of a new user, who can do nothing. */
 export const NO_RULES: Rules = {
-  ...{ isOn: false, isOpen: false, passwords: [], keys: [], channels: [], commands: NONE },
+  isOn: false,
+  isOpen: false,
+  passwords: [],
+  keys: [],
+  channels: [],
+  commands: NONE,
 };
 
 /** The user `default` of a cluster without passwords. */
 export const OPEN_RULES: Rules = {
-  ...{ isOn: true, isOpen: true, passwords: [], keys: EVERY_KEY, channels: EVERY_CHANNEL, commands: ALL },
+  isOn: true,
+  isOpen: true,
+  passwords: [],
+  keys: EVERY_KEY,
+  channels: EVERY_CHANNEL,
+  commands: ALL,
 };
 
 export function userWith(name: string, rules: Rules): User {
@@ -40,7 +50,9 @@ export const hasEveryChannel = ({ channels }: Rules): boolean => channels.includ
 
 const lineOf = (name: string, rules: Rules): string =>
   [
-    ...['user', name, rules.isOn ? 'on' : 'off'],
+    'user',
+    name,
+    rules.isOn ? 'on' : 'off',
     ...(rules.isOpen ? ['nopass'] : []),
     ...rules.passwords.map((hash) => `#${hash}`),
     ...rules.keys.map(patternText),

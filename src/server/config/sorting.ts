@@ -33,7 +33,11 @@ const options: ReadonlyMap<string, Setting> = new Map(
 );
 
 const LOG_LEVELS: Readonly<Record<string, string>> = {
-  ...{ debug: 'debug', verbose: 'info', notice: 'info', warning: 'warn', nothing: 'error' },
+  debug: 'debug',
+  verbose: 'info',
+  notice: 'info',
+  warning: 'warn',
+  nothing: 'error',
 };
 
 /** Valkey's names for what is no JSON. */
@@ -53,7 +57,12 @@ const known = [
 
 export function sort(directives: readonly (Directive | Complaint)[]): Sorted {
   const sorted: Sorted = {
-    ...{ flags: {}, lines: new Map(), redis: new Map(), users: [], passedOver: new Map(), complaints: [] },
+    flags: {},
+    lines: new Map(),
+    redis: new Map(),
+    users: [],
+    passedOver: new Map(),
+    complaints: [],
   };
   for (const directive of directives) {
     const complaint = typeof directive === 'string' ? directive : take(sorted, directive);

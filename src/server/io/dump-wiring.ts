@@ -27,7 +27,9 @@ export async function untilLoaded({ config, slave, coordination, ...rest }: Star
   await slave.served;
   const address = { host: dialHost(config.host), port: slave.port };
   await loadDump({
-    ...{ ...rest, id: config.id, mayFlush: config.allowFlush === 'yes' },
+    ...rest,
+    id: config.id,
+    mayFlush: config.allowFlush === 'yes',
     known: () => accounts.dump,
     order: (load) => coordination.changeDump(load),
     client: () =>

@@ -53,7 +53,10 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
   const own = { host: dialHost(parts.coordination.host), port: peerPort };
   const slave = await startSlave({
     config: machine.entry === undefined ? { ...parts.slave, coordination: [own] } : parts.slave,
-    ...{ version: packageVersion(), log, ending, coordination },
+    version: packageVersion(),
+    log,
+    ending,
+    coordination,
   });
   const stopping = new AbortController();
   const { signal } = stopping;

@@ -90,8 +90,12 @@ export class ClientServer {
     this.#uncertain = new UncertainLog(options.log);
     const { self, nonce } = runner.state.config;
     this.#mesh = new MeshLinks({
-      ...{ name: meshNameOfSlave(self.slave, nonce), secret: options.secret, log: options.log },
-      ...{ book: options.scripts.book, settings: options.configuration, gateways: options.gateways },
+      name: meshNameOfSlave(self.slave, nonce),
+      secret: options.secret,
+      log: options.log,
+      book: options.scripts.book,
+      settings: options.configuration,
+      gateways: options.gateways,
       busyAt: () => runner.busyAt,
     });
     this.#mesh.pubsub.relaying = {
@@ -200,7 +204,10 @@ export class ClientServer {
       isStandalone,
       local: isStandalone ? this.commands.local : undefined,
       name: { id: self.store, start: boots },
-      ...{ port, peerPort: 0, settings, near: self.slave },
+      port,
+      peerPort: 0,
+      settings,
+      near: self.slave,
       readFrom: 'owner',
       pubsub: this.#mesh.pubsub,
       sentinel: this.sentinel,

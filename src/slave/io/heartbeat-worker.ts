@@ -137,7 +137,10 @@ function beat(): void {
   const { loopCounter, loopLagMs, commitHung, writingMuch } = readCounters(memory);
   const { steps, isBusy, suspect } = watchdog.verdict;
   const bytes = encodeHeartbeat({
-    ...{ sequence, unheard, loopLagMs, suspect },
+    sequence,
+    unheard,
+    loopLagMs,
+    suspect,
     isBusy: isBusy || writingMuch,
     loopCounter: loopCounter + steps,
     // A busy loop does not hear that its commits are done.

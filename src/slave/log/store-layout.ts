@@ -36,8 +36,13 @@ import type { StoredRecord } from '../../common/store/ordered-store.ts';
 import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 
 const LETTER = {
-  ...{ identity: 0x69, sworn: 0x63, sum: 0x74, log: 0x6c },
-  ...{ data: 0x64, expiry: 0x78, expiryElsewhere: 0x79 },
+  identity: 0x69,
+  sworn: 0x63,
+  sum: 0x74,
+  log: 0x6c,
+  data: 0x64,
+  expiry: 0x78,
+  expiryElsewhere: 0x79,
 } as const;
 
 const EXPIRY_LETTERS = [LETTER.expiry, LETTER.expiryElsewhere] as const;

@@ -287,8 +287,15 @@ const copyPart: Codec<Of<'copy-part'>> = {
 };
 
 const codecs: { readonly [K in Kind]: Codec<Of<K>> } = {
-  ...{ append, renew, level, fetch, fetched },
-  ...{ 'copy-begin': copyBegin, 'copy-offer': copyOffer, 'copy-state': copyState, 'copy-part': copyPart },
+  append,
+  renew,
+  level,
+  fetch,
+  fetched,
+  'copy-begin': copyBegin,
+  'copy-offer': copyOffer,
+  'copy-state': copyState,
+  'copy-part': copyPart,
   ping: timedCodec(4, pingItem, (sentAt, items) => ({ kind: 'ping', sentAt, items })),
   pong: timedCodec(5, epochItem, (echo, items) => ({ kind: 'pong', echo, items })),
   renewed: timedCodec(30, epochItem, (echo, items) => ({ kind: 'renewed', echo, items })),

@@ -112,7 +112,9 @@ export class PartitionGround implements Ground {
       find: (key) =>
         noted.has(key) ? noted.get(key) : store && storedAt({ store, partition: table.partition }, key),
       close: () => store?.close(),
-      ...{ now, aheadMs, random },
+      now,
+      aheadMs,
+      random,
     };
   }
 

@@ -25,8 +25,10 @@ const ANSWER_BYTES_MAX = 257 << 20;
  * for them. The last part of a snapshot brings all answers of its partition, so together they must fit in a frame.
  */
 const KEPT_MAX: Readonly<Kept> = {
-  ...{ shelves: 48 << 20, clients: 48 << 20 },
-  ...{ longShelves: ANSWER_BYTES_MAX + (32 << 20), longClients: ANSWER_BYTES_MAX + (32 << 20) },
+  shelves: 48 << 20,
+  clients: 48 << 20,
+  longShelves: ANSWER_BYTES_MAX + (32 << 20),
+  longClients: ANSWER_BYTES_MAX + (32 << 20),
 };
 
 type Kinds = readonly [short: keyof Kept, long: keyof Kept];

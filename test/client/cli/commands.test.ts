@@ -122,10 +122,8 @@ describe('import', () => {
     });
     const { status: ended, err } = await told(world, 'import', 'f');
     expect([ended, err[1]]).to.deep.equal([
-      ...[
-        1,
-        'stopped: line 2 has bytes that are not UTF-8: save the file as UTF-8; nothing after it was stored',
-      ],
+      1,
+      'stopped: line 2 has bytes that are not UTF-8: save the file as UTF-8; nothing after it was stored',
     ]);
     expect([...cluster.table.keys()]).to.deep.equal(['a']);
   });

@@ -12,21 +12,21 @@ const LISTS = [[STORE]];
 const at = (term: number, number: number): Position => ({ term, number });
 
 const put = (key: string, value: string): Change => ({
-  ...{ kind: 'put', key: Buffer.from(key), value: Buffer.from(value) },
+  kind: 'put',
+  key: Buffer.from(key),
+  value: Buffer.from(value),
 });
 
 /** A change of leader P, which is under this term. */
 const change = (after: Position, next: Position, ...changes: readonly Change[]): JournalPart => ({
-  ...{
-    kind: 'journal',
-    term: next.term,
-    leader: 'P',
-    after,
-    at: next,
-    lists: LISTS,
-    isWhole: false,
-    changes,
-  },
+  kind: 'journal',
+  term: next.term,
+  leader: 'P',
+  after,
+  at: next,
+  lists: LISTS,
+  isWhole: false,
+  changes,
 });
 
 const whole = (next: Position, ...changes: readonly Change[]): JournalPart => ({

@@ -29,8 +29,14 @@ const changes: fc.Arbitrary<Change> = fc.oneof(
   fc.record({ ...kind('delete'), key: keys }),
 );
 const parts: fc.Arbitrary<JournalPart> = fc.record({
-  ...{ ...kind('journal'), term: counts, leader, after: positions, at: positions, lists },
-  ...{ isWhole: fc.boolean(), changes: fc.array(changes, { maxLength: 5 }) },
+  ...kind('journal'),
+  term: counts,
+  leader,
+  after: positions,
+  at: positions,
+  lists,
+  isWhole: fc.boolean(),
+  changes: fc.array(changes, { maxLength: 5 }),
 });
 
 const questions: fc.Arbitrary<Question> = fc.oneof(

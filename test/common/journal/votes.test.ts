@@ -21,7 +21,10 @@ const isIn =
     list(names).includes(keeper);
 
 const mark = (number: number, lists: readonly string[], isWhole = true): Mark => ({
-  ...{ term: 1, at: { term: 1, number }, lists: lists.map(list), isWhole },
+  term: 1,
+  at: { term: 1, number },
+  lists: lists.map(list),
+  isWhole,
 });
 
 const NEVER_KEPT: Mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };

@@ -10,8 +10,13 @@ const view = (number: number): WireView =>
   ({ epoch: epoch(number), settings: {}, slaves: [], configurations: [] }) as unknown as WireView;
 
 const leads = (term: number, number: number): ToServer => ({
-  ...{ kind: 'leads', term, clusterId: 'ours', view: view(number) },
-  ...{ port: 7000, peerPort: 17_000, httpPort: 7080 },
+  kind: 'leads',
+  term,
+  clusterId: 'ours',
+  view: view(number),
+  port: 7000,
+  peerPort: 17_000,
+  httpPort: 7080,
 });
 
 const users = (version: number) => ({ kind: 'users', version, lines: [] }) as const;

@@ -85,7 +85,11 @@ class Bench {
     const own = new Keeper(store(name), disk, clusterId === undefined ? {} : before);
     this.#keepers.set(name, own);
     const leadership: Leadership = new Leadership({
-      ...{ own, clusterId, leader: name, most: 5, chance },
+      own,
+      clusterId,
+      leader: name,
+      most: 5,
+      chance,
       startedAt: this.#instant,
       company: () => ({ place: this.#linkOf(name), servers: this.#names.length }),
       isWanted: () => false,
@@ -109,7 +113,9 @@ class Bench {
     const keeper = this.#keepers.get(name);
     if (keeper === undefined) return;
     const attendance = {
-      ...{ kind: 'attend', clusterId: this.#clusterId, isLed: false },
+      kind: 'attend',
+      clusterId: this.#clusterId,
+      isLed: false,
       keeper: { store: keeper.store, mark: keeper.durable, proof: '' },
     } as unknown as Attendance; // The rest of it is for others.
     this.#at(other).attended(this.#linkOf(name), { attendance, machine: name, name }, this.#instant);

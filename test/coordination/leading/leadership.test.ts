@@ -18,7 +18,10 @@ const nameOf = (keeper: StoreId): string => Buffer.from(keeper, 'hex').toString(
 
 /** Of a directory that keeps the journal for these, each with a vote. */
 const markOf = (term: number, names: string): Mark => ({
-  ...{ term, at: { term, number: 1 }, lists: [[...names].map(store)], isWhole: true },
+  term,
+  at: { term, number: 1 },
+  lists: [[...names].map(store)],
+  isWhole: true,
 });
 
 const NEVER_KEPT: Mark = { term: 0, at: BEGINNING, lists: [], isWhole: false };
@@ -43,7 +46,10 @@ class Bench {
 
   constructor(mark?: Mark, more: Partial<LeadershipOptions> = {}) {
     this.leadership = new Leadership({
-      ...{ own: this.#keeper('P', mark), clusterId: mark && OURS, leader: 'P.1', most: 5 },
+      own: this.#keeper('P', mark),
+      clusterId: mark && OURS,
+      leader: 'P.1',
+      most: 5,
       startedAt: instant(0),
       company: () => ALONE,
       chance: 0,

@@ -16,12 +16,22 @@ const put = (key: string, value: string) =>
 
 /** Change 5 of term 1, whole, kept by these. */
 const journalOf = (names: string, term = 1): JournalPart => ({
-  ...{ kind: 'journal', term, leader: 'O', after: BEGINNING, at: { term: 1, number: 5 }, isWhole: true },
-  ...{ lists: [[...names].map(store)], changes: [put('m', names)] },
+  kind: 'journal',
+  term,
+  leader: 'O',
+  after: BEGINNING,
+  at: { term: 1, number: 5 },
+  isWhole: true,
+  lists: [[...names].map(store)],
+  changes: [put('m', names)],
 });
 
 const seat = (name: string, more = {}) => ({
-  ...{ keeper: store(name), machine: name, zone: undefined, isServer: false, isLeaving: false },
+  keeper: store(name),
+  machine: name,
+  zone: undefined,
+  isServer: false,
+  isLeaving: false,
   ...more,
 });
 
@@ -120,19 +130,18 @@ describe('a server that looks for its journal', () => {
     own.hear(journalOf('Pab'), () => undefined);
     const asked: string[] = [];
     const leadership = new Leadership({
-      ...{
-        own,
-        clusterId: 'ours',
-        leader: 'P.1',
-        most: 5,
-        startedAt: instant(0),
-        company: () => ALONE,
-        chance: 0,
-        isWanted: () => false,
-      },
+      own,
+      clusterId: 'ours',
+      leader: 'P.1',
+      most: 5,
+      startedAt: instant(0),
+      company: () => ALONE,
+      chance: 0,
+      isWanted: () => false,
       ask: (_link, { kind }) => asked.push(kind),
       hands: {
-        ...{ leads: () => undefined, deposed: () => undefined },
+        leads: () => undefined,
+        deposed: () => undefined,
         hears: () => undefined,
       },
     });
@@ -151,16 +160,14 @@ describe('a server that looks for its journal', () => {
     own.hear(journalOf('P'), () => undefined);
     const asked: string[] = [];
     const leadership: Leadership = new Leadership({
-      ...{
-        own,
-        clusterId: 'ours',
-        leader: 'P.1',
-        most: 5,
-        startedAt: instant(0),
-        company: () => ALONE,
-        chance: 0,
-        isWanted: () => false,
-      },
+      own,
+      clusterId: 'ours',
+      leader: 'P.1',
+      most: 5,
+      startedAt: instant(0),
+      company: () => ALONE,
+      chance: 0,
+      isWanted: () => false,
       ask: (_link, { kind }) => asked.push(kind),
       hands: {
         leads: () => leadership.commit([], () => undefined),

@@ -55,7 +55,11 @@ class Bench {
   /** The lists of votes after ten seconds in which these are connected, and those answer. */
   listsWith(connected: string, answering: string): string {
     const seats = [...connected].map((name) => ({
-      ...{ keeper: store(name), machine: name, zone: undefined, isServer: false, isLeaving: false },
+      keeper: store(name),
+      machine: name,
+      zone: undefined,
+      isServer: false,
+      isLeaving: false,
     }));
     for (let now: Instant = instant(0); now < 10_000; now = instant(now + 100)) {
       this.#reseating.seat({ seats, most: 3, windowMs: WINDOW_MS });

@@ -29,15 +29,13 @@ function later(bench: CoordinatorBench, ms: number): void {
 }
 
 const recordOf = (id: SlaveId): SlaveRecord => ({
-  ...{
-    id,
-    store: storeOf(id),
-    boot: { count: 1, nonce: `${id}.1` },
-    host: 'host',
-    port: 1,
-    peerPort: 2,
-    pid: 3,
-  },
+  id,
+  store: storeOf(id),
+  boot: { count: 1, nonce: `${id}.1` },
+  host: 'host',
+  port: 1,
+  peerPort: 2,
+  pid: 3,
   stage: 'joining',
 });
 

@@ -26,7 +26,9 @@ const textOf = (name: string): string =>
   `#!lua name=${name}\nredis.register_function('${name}', function() end)`;
 
 const load = (name: string, isReplacing = false): LibrariesChange => ({
-  ...{ kind: 'load', text: textOf(name), isReplacing },
+  kind: 'load',
+  text: textOf(name),
+  isReplacing,
 });
 
 const orderFunctions = (bench: CoordinatorBench, change: LibrariesChange, request = 1): void =>

@@ -22,7 +22,9 @@ describe('the placement of a single partition', () => {
   const partitions = fc
     .record({
       slaves: fc.shuffledSubarray(NAMES, { minLength: 1 }),
-      ...{ members: some, placed: some, dead: some.map((slaves) => new Set(slaves)) },
+      members: some,
+      placed: some,
+      dead: some.map((slaves) => new Set(slaves)),
       zones: fc.array(fc.tuple(fc.constantFrom(...NAMES), fc.constantFrom('east', 'west', 'north'))),
       replicas: fc.integer({ min: 1, max: 5 }),
     })

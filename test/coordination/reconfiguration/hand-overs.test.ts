@@ -42,7 +42,10 @@ function growAll(bench: CoordinatorBench): void {
 
 function answer(bench: CoordinatorBench, name: string, { epoch: number, partitions }: Calm): void {
   const answers = partitions.map((partition) => ({
-    ...{ partition, end: { epoch: epoch(0), seq: 0 }, promised: [], promisedAllMs: 0 },
+    partition,
+    end: { epoch: epoch(0), seq: 0 },
+    promised: [],
+    promisedAllMs: 0,
     adopted: configurationsOf(bench)[partition] ?? expect.fail(),
   }));
   bench.says(name, { kind: 'fenced', epoch: number, answers });

@@ -126,16 +126,14 @@ class Model {
 
   steps(): readonly Step[] {
     const record = ({ id, store, boot }: Slave): SlaveRecord => ({
-      ...{
-        id,
-        store: store.member.store,
-        boot: { count: boot, nonce: `${id}.${boot}` },
-        host: '',
-        port: 0,
-        peerPort: 0,
-        pid: 0,
-        stage: 'alive',
-      },
+      id,
+      store: store.member.store,
+      boot: { count: boot, nonce: `${id}.${boot}` },
+      host: '',
+      port: 0,
+      peerPort: 0,
+      pid: 0,
+      stage: 'alive',
     });
     const here = new Set([P]);
     const situation: Situation = {
@@ -146,15 +144,15 @@ class Model {
         slaves: new Map(this.slaves.map((slave) => [slave.id, record(slave)])),
         configurations: [this.configuration],
       },
-      ...{
-        alive: new Set(this.slaves.filter(({ isAlive }) => isAlive).map(({ id }) => id)),
-        target: [this.target],
-      },
-      ...{
-        intentions: new Map(this.#intention === undefined ? [] : [[P, this.#intention]]),
-        underWay: this.#isUnderWay ? here : new Set(),
-      },
-      ...{ cut: new Map(), unfit: new Map(), resting: new Set(), full: new Set(), serving: here },
+      alive: new Set(this.slaves.filter(({ isAlive }) => isAlive).map(({ id }) => id)),
+      target: [this.target],
+      intentions: new Map(this.#intention === undefined ? [] : [[P, this.#intention]]),
+      underWay: this.#isUnderWay ? here : new Set(),
+      cut: new Map(),
+      unfit: new Map(),
+      resting: new Set(),
+      full: new Set(),
+      serving: here,
     };
     return replicate(situation);
   }

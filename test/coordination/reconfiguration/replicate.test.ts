@@ -30,12 +30,17 @@ interface Case {
 }
 
 const recordOf = (name: string, { restarted = '', emptied = '' }: Case): SlaveRecord => ({
-  ...{ id: slaveId(name), store: emptied.includes(name) ? storeOf(`${name}2`) : storeOf(name) },
+  id: slaveId(name),
+  store: emptied.includes(name) ? storeOf(`${name}2`) : storeOf(name),
   boot:
     restarted.includes(name) || emptied.includes(name)
       ? { count: 2, nonce: `${name}.2` }
       : { count: 1, nonce: `${name}.1` },
-  ...{ host: 'host', port: 1, peerPort: 2, pid: 3, stage: 'alive' },
+  host: 'host',
+  port: 1,
+  peerPort: 2,
+  pid: 3,
+  stage: 'alive',
 });
 
 /** `b>a`: b gives way to a. */
@@ -48,7 +53,9 @@ function situationOf(one: Case): Situation {
   const none = new Set<typeof P>();
   return {
     view: {
-      ...{ clusterId: 'c', epoch: epoch(9), settings: SETTINGS },
+      clusterId: 'c',
+      epoch: epoch(9),
+      settings: SETTINGS,
       slaves: new Map('abcd'.split('').map((name) => [slaveId(name), recordOf(name, one)])),
       configurations: [one.is === '' ? never : configuration(3, one.is)],
     },

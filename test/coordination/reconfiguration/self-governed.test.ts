@@ -30,15 +30,27 @@ function situationOf({
   wiped = '',
 }: Case): Situation {
   const recordOf = (name: string): SlaveRecord => ({
-    ...{ id: slaveId(name), store: storeOf(wiped.includes(name) ? `new ${name}` : name) },
-    ...{ boot: { count: 1, nonce: `${name}.1` }, host: 'host', port: 1, peerPort: 2, pid: 3, stage: 'alive' },
+    id: slaveId(name),
+    store: storeOf(wiped.includes(name) ? `new ${name}` : name),
+    boot: { count: 1, nonce: `${name}.1` },
+    host: 'host',
+    port: 1,
+    peerPort: 2,
+    pid: 3,
+    stage: 'alive',
   });
   const settings = { ...SETTINGS, partitions: 1, replicas: 3, replication: 'raft' } as const;
   const slaves = new Map(ids('abcde').map((id) => [id, recordOf(id)]));
   return {
     view: { clusterId: 'c', epoch: epoch(9), settings, slaves, configurations: [configuration(5, members)] },
-    ...{ alive: new Set(ids(alive)), target: [ids(wanted)], intentions: new Map(), underWay: new Set() },
-    ...{ cut: new Map(), unfit: new Map([[P, new Set(ids(unfit))]]), resting: new Set(), full: new Set() },
+    alive: new Set(ids(alive)),
+    target: [ids(wanted)],
+    intentions: new Map(),
+    underWay: new Set(),
+    cut: new Map(),
+    unfit: new Map([[P, new Set(ids(unfit))]]),
+    resting: new Set(),
+    full: new Set(),
     serving: new Set(isClosed === true ? [] : [P]),
   };
 }
@@ -109,7 +121,9 @@ describe('what is wished for members that govern themselves', () => {
 
   it('calls a partition lost that has no majority, and names who could bring it back', () => {
     expect(stepOf({ members: 'abc', wanted: 'ade', alive: 'ade' })).to.deep.equal({
-      ...{ kind: 'lost', partition: P, slaves: ids('bc') },
+      kind: 'lost',
+      partition: P,
+      slaves: ids('bc'),
     });
   });
 });

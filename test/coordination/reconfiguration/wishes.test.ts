@@ -15,7 +15,8 @@ function elect(
   number = bench.configuration.epoch + 1,
 ): Configuration {
   const configuration = {
-    ...{ epoch: epoch(number), members: names.split('').map(member) },
+    epoch: epoch(number),
+    members: names.split('').map(member),
     ownerNonce: bench.nonceOf(names.charAt(0)),
   };
   bench.says(names.charAt(0), { kind: 'elected', items: [{ partition: P, configuration }] });
@@ -61,7 +62,8 @@ describe('wishes', () => {
     const [a = '', b = '', c = ''] = members;
     for (const [names, number] of [[b + a + c, 21] as const, [c + a + b, 20] as const]) {
       const elected = {
-        ...{ epoch: epoch(number), members: names.split('').map(member) },
+        epoch: epoch(number),
+        members: names.split('').map(member),
         ownerNonce: bench.nonceOf(names.charAt(0)),
       };
       const items = [{ partition: P, configuration: elected }];
@@ -76,7 +78,8 @@ describe('wishes', () => {
     const [a = '', b = '', c = ''] = members;
     for (const [place, names] of [b + a + c, c + a + b].entries()) {
       const configuration = {
-        ...{ epoch: epoch(20 + place), members: names.split('').map(member) },
+        epoch: epoch(20 + place),
+        members: names.split('').map(member),
         ownerNonce: bench.nonceOf(names.charAt(0)),
       };
       bench.says(names.charAt(0), { kind: 'elected', items: [{ partition: P, configuration }] });
@@ -95,7 +98,10 @@ describe('wishes', () => {
     bench.wait(100);
     const [wish] = bench.lastSent(owner, 'wish').partitions;
     expect(wish).to.deep.equal({
-      ...{ partition: P, epoch: bench.configuration.epoch, comes: newcomer(other), goes: member(third) },
+      partition: P,
+      epoch: bench.configuration.epoch,
+      comes: newcomer(other),
+      goes: member(third),
     });
     expect(bench.sent(owner, 'fence')).to.deep.equal([]);
   });

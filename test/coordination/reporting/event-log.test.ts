@@ -28,7 +28,10 @@ const lastOf = (bench: CoordinatorBench) => bench.state.chronicle.last;
 function answerAll(bench: CoordinatorBench, name: string): void {
   for (const { epoch: number, partitions } of bench.sent(name, 'fence')) {
     const answers = partitions.map((partition) => ({
-      ...{ partition, end: { epoch: number, seq: 0 }, promised: [], promisedAllMs: 0 },
+      partition,
+      end: { epoch: number, seq: 0 },
+      promised: [],
+      promisedAllMs: 0,
       adopted: bench.state.view.configurations[partition] ?? bench.configuration,
     }));
     bench.says(name, { kind: 'fenced', epoch: number, answers });

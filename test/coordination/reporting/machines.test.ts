@@ -13,7 +13,10 @@ import { founded } from '../../support/fakes/coordinator-bench.ts';
 const HEARD = { keeper: undefined, isHeard: true, isUpToDate: true };
 
 const server = (host: string, state: ServerContact['state'], beside?: string): ServerContact => ({
-  ...{ host, state, address: `${host}:1`, ...HEARD },
+  host,
+  state,
+  address: `${host}:1`,
+  ...HEARD,
   beside: beside === undefined ? undefined : slaveId(beside),
 });
 

@@ -54,8 +54,10 @@ function contactsOf({ state }: CoordinatorBench, circumstances: Circumstances): 
     hostOf,
   } = circumstances;
   const contactOf = (name: string) => ({
-    ...{ host: hostOf?.(name.toLowerCase()) ?? 'host', keeper: storeOf(name) },
-    ...{ isHeard: !(silent + down).includes(name), isUpToDate: !behind.includes(name) },
+    host: hostOf?.(name.toLowerCase()) ?? 'host',
+    keeper: storeOf(name),
+    isHeard: !(silent + down).includes(name),
+    isUpToDate: !behind.includes(name),
   });
   const serverOf = (name: string): ServerContact => ({
     ...contactOf(name.toUpperCase()),

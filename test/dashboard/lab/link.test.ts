@@ -6,14 +6,22 @@ describe('a link to a run', () => {
   it('holds all of it', () => {
     const run: Run = {
       setup: {
-        ...{ seed: 7, hasFaults: true, replication: 'chain', slaves: 5, copies: 3 },
-        ...{ servers: 2, partitions: 8, kinds: 'crash,pause' },
+        seed: 7,
+        hasFaults: true,
+        replication: 'chain',
+        slaves: 5,
+        copies: 3,
+        servers: 2,
+        partitions: 8,
+        kinds: 'crash,pause',
       },
       deeds: [
         { kind: 'cut-off', slave: 2, at: 5_000.5 },
         { kind: 'write', slave: 0, at: 5_400 },
       ],
-      ...{ at: 5_600, isSearch: false, build: 'abc' },
+      at: 5_600,
+      isSearch: false,
+      build: 'abc',
     };
     expect(runOf(linkTo(run))).to.deep.equal(run);
   });

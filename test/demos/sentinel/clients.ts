@@ -81,9 +81,13 @@ const ioredisAs =
   (site, tally) =>
     ioredis(
       {
-        ...{ sentinels: sentinelsOf(site), name: 'mymaster', password: site.password, role },
+        sentinels: sentinelsOf(site),
+        name: 'mymaster',
+        password: site.password,
+        role,
         // Not `failoverDetector`: with it, ioredis ends for good if it hears of a switch while it asks for the master.
-        ...{ socketTimeout: 2 * TIMEOUT_MS, sentinelCommandTimeout: 5 * TIMEOUT_MS },
+        socketTimeout: 2 * TIMEOUT_MS,
+        sentinelCommandTimeout: 5 * TIMEOUT_MS,
       },
       tally,
     );
@@ -91,7 +95,8 @@ const ioredisAs =
 function nodeRedis(site: Site, tally: Tally): void {
   const socket = { connectTimeout: TIMEOUT_MS };
   const client = createSentinel({
-    ...{ name: 'mymaster', sentinelRootNodes: sentinelsOf(site) },
+    name: 'mymaster',
+    sentinelRootNodes: sentinelsOf(site),
     nodeClientOptions: { password: site.password, socket },
     // It listens to one Sentinel only, which may be on the silent machine.
     sentinelClientOptions: {
@@ -124,9 +129,15 @@ const program =
 function haproxy({ servers, password, dir }: Site, tally: Tally): void {
   const file = join(dir, 'haproxy.cfg');
   const lines = [
-    ...['listen piazza', `bind 127.0.0.1:${HAPROXY_PORT}`, 'mode tcp', 'option redispatch 1'],
-    ...[`timeout connect ${TIMEOUT_MS}`, 'timeout client 1h', 'timeout server 1h'],
-    ...['option httpchk GET /readyz', `timeout check ${TIMEOUT_MS}`],
+    'listen piazza',
+    `bind 127.0.0.1:${HAPROXY_PORT}`,
+    'mode tcp',
+    'option redispatch 1',
+    `timeout connect ${TIMEOUT_MS}`,
+    'timeout client 1h',
+    'timeout server 1h',
+    'option httpchk GET /readyz',
+    `timeout check ${TIMEOUT_MS}`,
     `default-server check inter ${TIMEOUT_MS} fall 2 rise 1 on-marked-down shutdown-sessions`,
     ...servers.map(({ host, port, httpPort }) => `server ${host} ${host}:${port} port ${httpPort}`),
   ];

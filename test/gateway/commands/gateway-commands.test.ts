@@ -131,7 +131,11 @@ describe('commands at the gateway', () => {
       answer(1, ':0\r\n');
       client.heard();
       expect(sent().map((text) => text.replaceAll('\r\n', ' '))).to.deep.equal([
-        ...['PIAZZA IN 1 GET a', 'PIAZZA IN 1 DBSIZE', 'GET a', 'PIAZZA IN 2 GET a', 'GET b'],
+        'PIAZZA IN 1 GET a',
+        'PIAZZA IN 1 DBSIZE',
+        'GET a',
+        'PIAZZA IN 2 GET a',
+        'GET b',
       ]);
     });
 
@@ -169,7 +173,8 @@ describe('commands at the gateway', () => {
       ).to.deep.equal([
         '+OK',
         "-ERR wrong number of arguments for 'piazza|in' command",
-        ...['-ERR PIAZZA IN takes only commands on keys', '-ERR PIAZZA IN takes only commands on keys'],
+        '-ERR PIAZZA IN takes only commands on keys',
+        '-ERR PIAZZA IN takes only commands on keys',
       ]);
     });
   });
@@ -290,7 +295,7 @@ describe('commands at the gateway', () => {
     expect(
       fed.map(({ length }) => length),
       'the write, then the keys of each partition',
-    ).to.deep.equal([...[1, PARTITIONS]]);
+    ).to.deep.equal([1, PARTITIONS]);
     answer(0, '+OK\r\n');
     for (const request of [1, 2]) answer(request, '*3\r\n$-1\r\n:0\r\n*0\r\n');
     expect(client.heard()).to.deep.equal(['+OK', '+OK']);
@@ -344,7 +349,12 @@ describe('commands at the gateway', () => {
     const answers = client.say('GET a', 'FLUSHALL', 'MULTI', 'SET a 1', 'EXEC', 'PING');
     const stopping = '-CLUSTERDOWN';
     expect(answers.map((line) => line.split(' ')[0])).to.deep.equal([
-      ...[stopping, stopping, '+OK', '+QUEUED', stopping, '+PONG'],
+      stopping,
+      stopping,
+      '+OK',
+      '+QUEUED',
+      stopping,
+      '+PONG',
     ]);
     expect(fed).to.deep.equal([]);
   });

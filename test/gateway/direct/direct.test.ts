@@ -71,7 +71,11 @@ describe('commands at a gateway in a slave', () => {
       sendIntoFence(client, 'SELECT 1', 'SET k one', 'SELECT 2', 'SET k two', 'SELECT 0');
       client.say();
       expect(client.say('GET k', 'SELECT 1', 'GET k', 'SELECT 2', 'GET k')).to.deep.equal([
-        ...[null, 'OK', 'one', 'OK', 'two'],
+        null,
+        'OK',
+        'one',
+        'OK',
+        'two',
       ]);
       expect(redis.cluster.coverage.refusedAndForwarded).to.equal(2);
     });

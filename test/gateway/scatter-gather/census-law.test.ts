@@ -33,7 +33,10 @@ interface Place {
 class Ring {
   readonly world = new World({ partitions: KEYS.length });
   readonly #places: Place[] = KEYS.map((_, index) => ({
-    ...{ owner: SLAVES[index % 2] ?? '', epoch: 1, unheard: [], heir: undefined },
+    owner: SLAVES[index % 2] ?? '',
+    epoch: 1,
+    unheard: [],
+    heir: undefined,
   }));
   readonly #known = new Map(
     SLAVES.map((slave) => [slave, this.#places.map(({ owner }): Known => ({ owner, isFenced: false }))]),

@@ -8,7 +8,10 @@ const REFUSAL = '-CLUSTERDOWN changing hands';
 const OWNERS = ['s1', 's2', 's1', 's2'];
 
 const dbsize = (request: number, database = 0): Routed => ({
-  ...{ kind: 'census', request, bytes: CENSUS, database },
+  kind: 'census',
+  request,
+  bytes: CENSUS,
+  database,
 });
 
 /** What a partition says: so many keys in database 0, and twice as many in database 1. */
@@ -42,13 +45,12 @@ describe('the census (DBSIZE)', () => {
     world.replies('s1', REFUSAL, REFUSAL);
     world.replies('s2', ':2', ':4');
     expect(sent()[1]).to.deep.equal([
-      ...['DBSIZE', 'DBSIZE'],
-      ...[
-        'PIAZZA DATABASES 1 COUNTS',
-        'PIAZZA DATABASES 3 COUNTS',
-        'PIAZZA DATABASES 1 COUNTS',
-        'PIAZZA DATABASES 3 COUNTS',
-      ],
+      'DBSIZE',
+      'DBSIZE',
+      'PIAZZA DATABASES 1 COUNTS',
+      'PIAZZA DATABASES 3 COUNTS',
+      'PIAZZA DATABASES 1 COUNTS',
+      'PIAZZA DATABASES 3 COUNTS',
     ]);
     world.replies('s2', counts(1), counts(1), counts(1), counts(1));
     world.replies('s1', counts(30), REFUSAL, counts(30), REFUSAL);

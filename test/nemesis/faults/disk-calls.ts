@@ -60,8 +60,16 @@ async function attached(server: Server, rule: string): Promise<ChildProcess> {
   const tracer = spawn(
     'strace',
     [
-      ...['-f', '-qq', '-o', '/dev/null', '-p', `${server.pid}`],
-      ...['-e', `trace=${CALLS}`, '-e', `inject=${CALLS}:${rule}`],
+      '-f',
+      '-qq',
+      '-o',
+      '/dev/null',
+      '-p',
+      `${server.pid}`,
+      '-e',
+      `trace=${CALLS}`,
+      '-e',
+      `inject=${CALLS}:${rule}`,
     ],
     { stdio: 'ignore' },
   );

@@ -96,6 +96,11 @@ const loss: Fault = {
 };
 
 export const networkFaults: readonly Fault[] = [
-  ...[two, fromCoordination, oneWay, fromServers, together, fromAll],
+  two,
+  fromCoordination,
+  oneWay,
+  fromServers,
+  together,
+  fromAll,
   loss,
 ];

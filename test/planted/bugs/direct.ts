@@ -11,7 +11,12 @@ const BY_HAND = 'test/gateway/direct/way.test.ts';
 
 /** Leases run out and fences come while clients send ahead. */
 const AHEAD: Choice = {
-  ...{ servers: 1, slaves: 3, partitions: 1, replication: 'successor', everyMs: 1_000, troubledMs: 30_000 },
+  servers: 1,
+  slaves: 3,
+  partitions: 1,
+  replication: 'successor',
+  everyMs: 1_000,
+  troubledMs: 30_000,
   clients: ['gateway-ahead', 'gateway-ahead', 'gateway-ahead', 'gateway-ahead', 'gateway'],
   kinds: ['crash', 'pause', 'slow-link', 'slow-disk', 'rush'],
 };

@@ -81,18 +81,34 @@ describe('keysOf', () => {
 
   // Redis says where; most of these commands are not here yet.
   const table: Readonly<Record<string, string>> = {
-    ...{ 'BLPOP a b 0': 'a b', 'HSET a f 1': 'a', 'SINTERSTORE to a b': 'to a b' },
-    ...{ 'ZUNION 2 a b WEIGHTS 1 2': 'a b', 'ZUNIONSTORE to 2 a b': 'to a b', 'BLMPOP 0 2 a b LEFT': 'a b' },
-    ...{ 'EVAL script 2 a b c': 'a b', 'EVAL script 0 a': '', 'FCALL f 1 a': 'a' },
-    ...{ 'XREAD COUNT 2 streams a b 0 0': 'a b', 'XREADGROUP GROUP streams c STREAMS a >': 'a' },
-    ...{ 'GEORADIUS a 0 0 1 m': 'a', 'GEORADIUS a 0 0 1 m ASC STORE to': 'a to' },
-    ...{ 'MIGRATE host 1 b 0 9 AUTH keys KEYS a': 'b a' },
+    'BLPOP a b 0': 'a b',
+    'HSET a f 1': 'a',
+    'SINTERSTORE to a b': 'to a b',
+    'ZUNION 2 a b WEIGHTS 1 2': 'a b',
+    'ZUNIONSTORE to 2 a b': 'to a b',
+    'BLMPOP 0 2 a b LEFT': 'a b',
+    'EVAL script 2 a b c': 'a b',
+    'EVAL script 0 a': '',
+    'FCALL f 1 a': 'a',
+    'XREAD COUNT 2 streams a b 0 0': 'a b',
+    'XREADGROUP GROUP streams c STREAMS a >': 'a',
+    'GEORADIUS a 0 0 1 m': 'a',
+    'GEORADIUS a 0 0 1 m ASC STORE to': 'a to',
+    'MIGRATE host 1 b 0 9 AUTH keys KEYS a': 'b a',
     // What patterns of SORT find are no arguments.
-    ...{ 'SORT a BY b_* STORE to': 'a to', 'SORT a STORE b GET STORE STORE to': 'a to' },
-    ...{ 'SORT a GET STORE': 'a', 'SORT a STORE': 'a', 'SORT_RO a STORE to': 'a' },
+    'SORT a BY b_* STORE to': 'a to',
+    'SORT a STORE b GET STORE STORE to': 'a to',
+    'SORT a GET STORE': 'a',
+    'SORT a STORE': 'a',
+    'SORT_RO a STORE to': 'a',
     // What makes no sense names no key that is not there.
-    ...{ 'ZUNION 9 a b': 'a b', 'ZUNION 99999999999999999999 a': '', 'ZUNION -1 a b': '', 'ZUNION x a': '' },
-    ...{ 'XREAD COUNT 2 a 0': '', 'XREAD COUNT 2 STREAMS': '', 'XREAD BLOCK 0 STREAMS a b 0': 'a' },
+    'ZUNION 9 a b': 'a b',
+    'ZUNION 99999999999999999999 a': '',
+    'ZUNION -1 a b': '',
+    'ZUNION x a': '',
+    'XREAD COUNT 2 a 0': '',
+    'XREAD COUNT 2 STREAMS': '',
+    'XREAD BLOCK 0 STREAMS a b 0': 'a',
   };
   for (const [line, expected] of Object.entries(table))
     it(`finds ${expected === '' ? 'none' : expected} in ${line}`, () => {

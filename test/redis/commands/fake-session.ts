@@ -24,21 +24,29 @@ export interface FakeSession extends Session {
 }
 
 export const fakeSession = (id = 7): FakeSession => ({
-  ...{
-    id,
-    protocol: 2,
-    database: 0,
-    name: '',
-    libName: '',
-    libVersion: '',
-    lastCommand: '',
-    commandCount: 0,
-  },
-  ...{ remoteAddress: '127.0.0.1:50000', localAddress: '127.0.0.1:7001', openedAtMs: 1_000 },
-  ...{ lastActiveAtMs: 3_000, inputBytes: 0, outputBytes: 0 },
-  ...{ isForReads: false, readOnly: false, subscriptions: 0, muted: 0, isClosing: false },
+  id,
+  protocol: 2,
+  database: 0,
+  name: '',
+  libName: '',
+  libVersion: '',
+  lastCommand: '',
+  commandCount: 0,
+  remoteAddress: '127.0.0.1:50000',
+  localAddress: '127.0.0.1:7001',
+  openedAtMs: 1_000,
+  lastActiveAtMs: 3_000,
+  inputBytes: 0,
+  outputBytes: 0,
+  isForReads: false,
+  readOnly: false,
+  subscriptions: 0,
+  muted: 0,
+  isClosing: false,
   user: openUsers.get('default'),
-  ...{ nextAnswer: 0, push: () => undefined, pushFirst: () => undefined },
+  nextAnswer: 0,
+  push: () => undefined,
+  pushFirst: () => undefined,
   closeAfterReplies() {
     this.isClosing = true;
   },
@@ -48,12 +56,23 @@ export const fakeSession = (id = 7): FakeSession => ({
 });
 
 const NOTHING_SPECIAL: Standing = {
-  ...{ channels: 0, patterns: 0, shardChannels: 0, queued: undefined, queuedBytes: 0, keptBytes: 0 },
-  ...{ isMonitor: false, isWaiting: false, tracking: '', redirect: -1 },
+  channels: 0,
+  patterns: 0,
+  shardChannels: 0,
+  queued: undefined,
+  queuedBytes: 0,
+  keptBytes: 0,
+  isMonitor: false,
+  isWaiting: false,
+  tracking: '',
+  redirect: -1,
 };
 
 export const surroundingsOf = (...sessions: readonly Session[]): Surroundings => ({
-  ...{ version: '0.1.0', nowMs: 4_500, settings: new Settings(), figures: new CommandFigures() },
+  version: '0.1.0',
+  nowMs: 4_500,
+  settings: new Settings(),
+  figures: new CommandFigures(),
   databases: 16,
   info: () => [['Server', [['redis_version', '7.0.15']]]],
   sessions: () => sessions,

@@ -33,7 +33,10 @@ describe('the registry', () => {
 
   it('knows what the gateway splits, and what can need room', () => {
     expect(['MGET', 'DEL', 'MSET', 'GET'].map((name) => named(name)?.splits)).to.deep.equal([
-      ...['mget', 'sum', undefined, undefined],
+      'mget',
+      'sum',
+      undefined,
+      undefined,
     ]);
     const growing = commands.filter(({ grows }) => grows).map(({ name }) => name);
     expect(growing).to.include.members(['set', 'mset', 'append', 'setrange', 'incr']);

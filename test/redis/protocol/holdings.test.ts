@@ -13,7 +13,11 @@ interface One {
 }
 
 const client = (name: string, bytes: Partial<One>): One => ({
-  ...{ name, user: 'somebody', open: { isForMany: false }, inputBytes: 0, unreadBytes: 0 },
+  name,
+  user: 'somebody',
+  open: { isForMany: false },
+  inputBytes: 0,
+  unreadBytes: 0,
   ...bytes,
 });
 

@@ -4,8 +4,15 @@ import { IdleClients, type Observed } from '../../../src/redis/protocol/idle-cli
 import { SERVER } from '../../../src/redis/users/user.ts';
 
 const clientWith = (traits: Partial<Observed> = {}) => ({
-  ...{ user: undefined, subscriptions: 0, lastCommand: 'get', pending: 0, isHeldBack: false },
-  ...{ commandCount: 1, inputBytes: 0, outputBytes: 0, ...traits },
+  user: undefined,
+  subscriptions: 0,
+  lastCommand: 'get',
+  pending: 0,
+  isHeldBack: false,
+  commandCount: 1,
+  inputBytes: 0,
+  outputBytes: 0,
+  ...traits,
 });
 
 /** Whether the client is idle at each of these moments, with a timeout of 1000 ms, after the change that goes with the moment. */

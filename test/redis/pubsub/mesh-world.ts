@@ -110,7 +110,11 @@ export class Client {
       return () => (this.#pending -= 1);
     };
     this.#session = {
-      ...{ ...fakeSession(), protocol: 3, pending: 0, firstUnwritten: 0, withhold: open },
+      ...fakeSession(),
+      protocol: 3,
+      pending: 0,
+      firstUnwritten: 0,
+      withhold: open,
       reply: (reply) => this.answers.push(reply),
       replyRaw: () => undefined,
       defer: () => {

@@ -28,7 +28,9 @@ describe('a connection that publishes', () => {
       {
         clientOf: (connection) => ({ connection, transaction: new Transaction(), isServer: false }),
         onKeys: ({ connection }) => void atOwner.push(connection.defer()),
-        ...{ databases: () => 1, batchTaken: () => undefined, closed: () => undefined },
+        databases: () => 1,
+        batchTaken: () => undefined,
+        closed: () => undefined,
       },
       { ...deskOptionsOf(new HandClock()), pubsub: here.pubsub },
     );

@@ -28,7 +28,9 @@ describe('a payload of DUMP', () => {
     const hello = payloadOf({ value: Buffer.from('hello') });
     expect(hello.subarray(0, -8).toString('hex')).to.equal('000568656c6c6f0900');
     expect(valueIn(hello, BYTES_MAX)).to.deep.equal({
-      ...{ type: 'string', value: Buffer.from('hello'), isCollection: false },
+      type: 'string',
+      value: Buffer.from('hello'),
+      isCollection: false,
     });
   });
 

@@ -20,7 +20,11 @@ function run(text: string, values: Readonly<Record<string, string>> = {}, change
   for (const [name, value] of Object.entries(values))
     model.entries.set(key(name), { value: Buffer.from(value), isCollection: false, expiresAt: 0 });
   const ground: Ground = {
-    ...{ now: stamp(5_000), aheadMs: 1_500, databases: 16, scripts: model.scripts, random: model.random },
+    now: stamp(5_000),
+    aheadMs: 1_500,
+    databases: 16,
+    scripts: model.scripts,
+    random: model.random,
     find: (name) => model.find(name),
     ...change,
   };

@@ -22,8 +22,12 @@ describe('the Sentinel port', () => {
   function open(users = openUsers): void {
     clock = new HandClock();
     desk = new SentinelDesk({
-      ...{ clock, accounts: accountsOf(users), names: ['mymaster'], topology: () => topology },
-      ...{ info: () => [], warn: () => undefined },
+      clock,
+      accounts: accountsOf(users),
+      names: ['mymaster'],
+      topology: () => topology,
+      info: () => [],
+      warn: () => undefined,
     });
     [client, listener] = [new DeskClient(desk), new DeskClient(desk, { id: 8 })];
     listener.say('SUBSCRIBE +switch-master');

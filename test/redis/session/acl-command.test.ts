@@ -21,7 +21,8 @@ describe('ACL', () => {
     const client = new GuardedDesk().connect();
     client.say('ACL SETUSER app +get ~a*');
     expect(client.say('ACL DRYRUN app GET a', 'ACL DRYRUN app GET b')).to.deep.equal([
-      ...['+OK', "$50 This user has no permissions to access the 'b' key"],
+      '+OK',
+      "$50 This user has no permissions to access the 'b' key",
     ]);
   });
 
@@ -34,7 +35,9 @@ describe('ACL', () => {
     const [log = ''] = admin.say('ACL LOG');
     const found = [...log.matchAll(/reason \$\d+ (\S+) \$7 context \$\d+ (\S+) \$6 object \$\d+ (\S+)/g)];
     expect(found.map(([, ...parts]) => parts.join(' '))).to.deep.equal([
-      ...['command multi get', 'auth toplevel auth', 'command toplevel get'],
+      'command multi get',
+      'auth toplevel auth',
+      'command toplevel get',
     ]);
     expect(log).to.contain('user=app');
   });

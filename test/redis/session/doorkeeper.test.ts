@@ -29,7 +29,9 @@ describe('a client that must log in', () => {
     for (const line of lines) expect(client.say(line), line).to.deep.equal([NOAUTH]);
     expect(client.say('HELLO 3')[0]).to.match(/^-NOAUTH HELLO must be called/);
     expect(client.say('AUTH y', 'AUTH x', 'GET a')).to.deep.equal([
-      ...['-WRONGPASS invalid username-password pair or user is disabled.', '+OK', '+OK'],
+      '-WRONGPASS invalid username-password pair or user is disabled.',
+      '+OK',
+      '+OK',
     ]);
     expect(client.say('RESET', 'GET a')).to.deep.equal(['+RESET', NOAUTH]);
   });
@@ -76,9 +78,12 @@ describe('what a client says to PIAZZA', () => {
   it('is allowed by its word, or by the command that it carries', () => {
     const { app } = scene('+piazza|status +get +sort ~a*');
     const table = {
-      ...{ 'PIAZZA STATUS': '+OK', 'PIAZZA DRAIN s1': noperm('piazza|drain') },
-      ...{ 'PIAZZA TRACE GET a': '+OK', 'PIAZZA TRACE SET a 1': noperm('set') },
-      ...{ 'PIAZZA ONCE w 1 9 GET a': '+OK', 'PIAZZA ONCE w 1 9 SET a 1': noperm('set') },
+      'PIAZZA STATUS': '+OK',
+      'PIAZZA DRAIN s1': noperm('piazza|drain'),
+      'PIAZZA TRACE GET a': '+OK',
+      'PIAZZA TRACE SET a 1': noperm('set'),
+      'PIAZZA ONCE w 1 9 GET a': '+OK',
+      'PIAZZA ONCE w 1 9 SET a 1': noperm('set'),
       'PIAZZA TRACE GET b':
         '-NOPERM this user has no permissions to access one of the keys used as arguments',
       'PIAZZA TRACE SORT a GET a*': '-ERR GET option of SORT denied due to insufficient ACL permissions.',

@@ -35,7 +35,8 @@ class FakeRole implements RoleCommands<Client> {
   }
 
   clientOf = (connection: Client['connection']): Client => ({
-    ...{ connection, transaction: new Transaction() },
+    connection,
+    transaction: new Transaction(),
     isServer: connection.id >= 100,
   });
 
@@ -150,7 +151,10 @@ describe('the front desk', () => {
 
   it('takes a batch in its order, up to the end of the connection', () => {
     expect(client.say('SET a 1', 'PING', 'GET a', 'QUIT', 'SET a 2')).to.deep.equal([
-      ...['+OK', '+PONG', '+OK', '+OK'],
+      '+OK',
+      '+PONG',
+      '+OK',
+      '+OK',
     ]);
     expect(role.heard()).to.deep.equal(['keys set', 'keys get', 'batch']);
   });
@@ -338,7 +342,10 @@ describe('the front desk', () => {
 
     it('ends it at RESET', () => {
       expect(client.say('MULTI', 'SET a 1', 'RESET', 'GET a')).to.deep.equal([
-        ...['+OK', '+QUEUED', '+RESET', '+OK'],
+        '+OK',
+        '+QUEUED',
+        '+RESET',
+        '+OK',
       ]);
       expect(role.heard()).to.deep.equal(['keys get', 'batch']);
     });

@@ -4,7 +4,12 @@ import { AccessLog, type Refused } from '../../../src/redis/users/access-log.ts'
 import { encodeReply } from '../../../src/redis/protocol/writer.ts';
 
 const REFUSED: Refused = {
-  ...{ reason: 'key', context: 'toplevel', object: 'a', user: 'app', client: 'id=1', nowMs: 1_000 },
+  reason: 'key',
+  context: 'toplevel',
+  object: 'a',
+  user: 'app',
+  client: 'id=1',
+  nowMs: 1_000,
 };
 
 const words = (line: string): readonly Buffer[] => line.split(' ').map((word) => Buffer.from(word));

@@ -10,7 +10,9 @@ const [NEAR, FAR] = ['127.0.0.1:5', '10.0.0.1:5'];
 const hashes = ['one', 'two'].map((password) => `#${passwords.hash(password)}`).join(' ');
 
 const guestFrom = (remoteAddress = NEAR): Guest => ({
-  ...{ remoteAddress, localAddress: '10.0.0.2:7000', user: undefined },
+  remoteAddress,
+  localAddress: '10.0.0.2:7000',
+  user: undefined,
 });
 
 describe('accounts', () => {
@@ -24,10 +26,15 @@ describe('accounts', () => {
       return guest.user?.name;
     };
     expect(['one', 'two', 'three', ''].map((password) => tried('app', password))).to.deep.equal([
-      ...['app', 'app', undefined, undefined],
+      'app',
+      'app',
+      undefined,
+      undefined,
     ]);
     expect([tried('old', 'one'), tried('nobody', 'one'), tried('any', 'x')]).to.deep.equal([
-      ...[undefined, undefined, 'any'],
+      undefined,
+      undefined,
+      'any',
     ]);
   });
 

@@ -20,7 +20,9 @@ const asked = (line: string): unknown => {
 describe('a request to change users', () => {
   it('carries hashes, no passwords', () => {
     expect(asked('ACL SETUSER app >new <old ~k')).to.deep.equal({
-      ...{ kind: 'set', name: 'app', words: [`#${passwords.hash('new')}`, `!${old}`, '~k'] },
+      kind: 'set',
+      name: 'app',
+      words: [`#${passwords.hash('new')}`, `!${old}`, '~k'],
     });
   });
 

@@ -8,7 +8,9 @@ const FAR = '10.0.0.1';
 
 const rules: Guess['rules'] = { isOn: true, passwords: [passwords.hash('right')] };
 const guessOf = (password: string | number, name = 'app'): Guess => ({
-  ...{ name, hash: passwords.hash(`${password}`), rules },
+  name,
+  hash: passwords.hash(`${password}`),
+  rules,
 });
 
 describe('after wrong passwords', () => {
@@ -83,12 +85,10 @@ describe('a wrong password that is tried again', () => {
 
   it('is a new guess for another user, and after the user has got another password or was turned on', () => {
     const changes: readonly Partial<Guess>[] = [
-      ...[
-        {},
-        { name: 'b' },
-        { rules: { isOn: false, passwords: [] } },
-        { rules: { isOn: true, passwords: [] } },
-      ],
+      {},
+      { name: 'b' },
+      { rules: { isOn: false, passwords: [] } },
+      { rules: { isOn: true, passwords: [] } },
       { rules: { isOn: true, passwords: [passwords.hash('other')] } },
     ];
     for (const change of changes) failAt(0, { ...guessOf('old'), ...change });

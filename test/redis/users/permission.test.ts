@@ -35,15 +35,23 @@ function expectAll(words: string, table: Readonly<Record<string, string>>): void
 describe('a user', () => {
   it('who is new may only log in and leave', () => {
     expectAll('on', {
-      ...{ 'AUTH x': 'ok', HELLO: 'ok', QUIT: 'ok', RESET: 'ok' },
-      ...{ PING: 'command ping', 'GET a': 'command get', 'CLIENT ID': 'command client|id' },
+      'AUTH x': 'ok',
+      HELLO: 'ok',
+      QUIT: 'ok',
+      RESET: 'ok',
+      PING: 'command ping',
+      'GET a': 'command get',
+      'CLIENT ID': 'command client|id',
     });
   });
 
   it('may run what the last word about it allows', () => {
     expectAll('allkeys +@all -@write +set -client|kill', {
-      ...{ 'GET a': 'ok', 'SET a 1': 'ok', 'DEL a': 'command del' },
-      ...{ 'CLIENT ID': 'ok', 'CLIENT KILL TYPE normal': 'command client|kill' },
+      'GET a': 'ok',
+      'SET a 1': 'ok',
+      'DEL a': 'command del',
+      'CLIENT ID': 'ok',
+      'CLIENT KILL TYPE normal': 'command client|kill',
     });
     expectAll('allkeys +set -@write', { 'SET a 1': 'command set' });
     expectAll('+client|id', { 'CLIENT ID': 'ok', 'CLIENT GETNAME': 'command client|getname' });
@@ -57,12 +65,26 @@ describe('a user', () => {
 
   it('may read and write the keys that are allowed for it', () => {
     expectAll('+@all %R~r* %W~w* ~b*', {
-      ...{ 'GET r': 'ok', 'GET w': 'key w', 'GET b': 'ok', 'GET x': 'key x', 'MGET r b x r': 'key x' },
-      ...{ 'SET w 1': 'ok', 'SET r 1': 'key r', 'MSET w 1 r 1': 'key r' },
-      ...{ 'SET w 1 GET': 'key w', 'SET w get': 'ok', 'SET b 1 GET': 'ok' },
-      ...{ 'INCR w': 'key w', 'INCR b': 'ok', 'COPY r w': 'ok', 'COPY w r': 'key w' },
-      ...{ 'EXISTS w': 'ok', 'EXISTS x': 'key x' },
-      ...{ 'SORT r STORE w': 'ok', 'SORT r STORE r': 'key r', 'SORT w': 'key w' },
+      'GET r': 'ok',
+      'GET w': 'key w',
+      'GET b': 'ok',
+      'GET x': 'key x',
+      'MGET r b x r': 'key x',
+      'SET w 1': 'ok',
+      'SET r 1': 'key r',
+      'MSET w 1 r 1': 'key r',
+      'SET w 1 GET': 'key w',
+      'SET w get': 'ok',
+      'SET b 1 GET': 'ok',
+      'INCR w': 'key w',
+      'INCR b': 'ok',
+      'COPY r w': 'ok',
+      'COPY w r': 'key w',
+      'EXISTS w': 'ok',
+      'EXISTS x': 'key x',
+      'SORT r STORE w': 'ok',
+      'SORT r STORE r': 'key r',
+      'SORT w': 'key w',
     });
   });
 
@@ -98,14 +120,16 @@ describe('a user', () => {
 
   it('may use its channels, and patterns that are its own to the letter', () => {
     expectAll('+@all &news &a.*', {
-      ...{
-        'PUBLISH news x': 'ok',
-        'PUBLISH a.b x': 'ok',
-        'PUBLISH b x': 'channel b',
-        'SPUBLISH b x': 'channel b',
-      },
-      ...{ 'SUBSCRIBE news a.c b': 'channel b', 'SSUBSCRIBE a.c': 'ok', 'UNSUBSCRIBE b': 'ok' },
-      ...{ 'PSUBSCRIBE a.*': 'ok', 'PSUBSCRIBE a.b*': 'channel a.b*', 'PSUBSCRIBE news': 'ok' },
+      'PUBLISH news x': 'ok',
+      'PUBLISH a.b x': 'ok',
+      'PUBLISH b x': 'channel b',
+      'SPUBLISH b x': 'channel b',
+      'SUBSCRIBE news a.c b': 'channel b',
+      'SSUBSCRIBE a.c': 'ok',
+      'UNSUBSCRIBE b': 'ok',
+      'PSUBSCRIBE a.*': 'ok',
+      'PSUBSCRIBE a.b*': 'channel a.b*',
+      'PSUBSCRIBE news': 'ok',
     });
   });
 

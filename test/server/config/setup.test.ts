@@ -132,19 +132,17 @@ describe('the setup of piazza-server', () => {
   describe('from flags', () => {
     it('takes several words for one, in all the ways of Redis', () => {
       const { config, redis, passedOver } = setup('', [
-        ...[
-          '--save',
-          '--bind',
-          '*',
-          '-::*',
-          '--port 7',
-          '--timeout=9',
-          '--requirepass',
-          '--x',
-          '--save',
-          '60',
-          '1',
-        ],
+        '--save',
+        '--bind',
+        '*',
+        '-::*',
+        '--port 7',
+        '--timeout=9',
+        '--requirepass',
+        '--x',
+        '--save',
+        '60',
+        '1',
       ]);
       expect(config).to.include({ bind: '* -::*', port: 7 });
       expect(redis).to.include({ timeout: '9', requirepass: '--x' });

@@ -27,7 +27,8 @@ async function stepsOf({
       steps.push('asks');
       slave.hasSteppedDown = isReleased;
     },
-    ...{ dismissClients: step('clients'), close: step('slave') },
+    dismissClients: step('clients'),
+    close: step('slave'),
   };
   const coordination = {
     isDispensable: () => Promise.resolve((answers.length > 1 ? answers.shift() : answers[0]) === true),

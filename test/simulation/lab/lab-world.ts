@@ -139,9 +139,13 @@ export class LabWorld {
     const trial = this.#trial;
     const { cluster } = trial;
     return {
-      ...{ at: cluster.world.now, moments, truth: truthOf(cluster), trail: this.#follower.trail },
+      at: cluster.world.now,
+      moments,
+      truth: truthOf(cluster),
+      trail: this.#follower.trail,
       faults: this.#newFaults(cluster),
-      ...{ isOver: trial.isOver, broken: trial.isOver ? brokenIn(trial) : undefined },
+      isOver: trial.isOver,
+      broken: trial.isOver ? brokenIn(trial) : undefined,
     };
   }
 }

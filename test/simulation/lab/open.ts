@@ -25,9 +25,14 @@ const numberOf = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : Number(text);
 
 const setup = {
-  ...{ seed: Number(values.seed), hasFaults: true, replication: values.replication, kinds: values.faults },
-  ...{ slaves: numberOf(values.slaves), copies: numberOf(values.replicas) },
-  ...{ servers: numberOf(values.servers), partitions: numberOf(values.partitions) },
+  seed: Number(values.seed),
+  hasFaults: true,
+  replication: values.replication,
+  kinds: values.faults,
+  slaves: numberOf(values.slaves),
+  copies: numberOf(values.replicas),
+  servers: numberOf(values.servers),
+  partitions: numberOf(values.partitions),
 };
 const run = { setup, deeds: [], at: undefined, build: undefined };
 const { port } = await serveFolder('dist/dashboard', Number(values.port));

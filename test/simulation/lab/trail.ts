@@ -41,7 +41,10 @@ export class Follower implements Onlooker {
     this.#now = () => world.now;
     this.#disks = [];
     this.#trail = {
-      ...{ command: words.join(' '), replication: settings.replication, partition, began: world.now },
+      command: words.join(' '),
+      replication: settings.replication,
+      partition,
+      began: world.now,
       lanes: [CLIENT, asked.id, ...members.filter((id) => id !== asked.id)],
       answer: undefined,
     };

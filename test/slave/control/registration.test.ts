@@ -13,8 +13,15 @@ import { oathsOf } from '../../../src/slave/state.ts';
 import { cluster, configuration, P, SlaveBench, storeOf } from '../../support/fakes/slave-bench.ts';
 
 const PARTICULARS: Particulars = {
-  ...{ clusterId: undefined, boot: { count: 1, nonce: 'a.1' }, kernelBoot: 'k', isSameKernelBoot: true },
-  ...{ durability: 'fsync', host: 'host', port: 1, peerPort: 2, pid: 3 },
+  clusterId: undefined,
+  boot: { count: 1, nonce: 'a.1' },
+  kernelBoot: 'k',
+  isSameKernelBoot: true,
+  durability: 'fsync',
+  host: 'host',
+  port: 1,
+  peerPort: 2,
+  pid: 3,
 };
 
 describe('a registration', () => {
@@ -22,7 +29,11 @@ describe('a registration', () => {
     const [a] = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
     a.fence(9);
     expect(registrationOf(a.state, PARTICULARS)).to.deep.include({
-      ...{ kind: 'register', slave: 'a', store: storeOf('a'), epoch: 9, port: 1 },
+      kind: 'register',
+      slave: 'a',
+      store: storeOf('a'),
+      epoch: 9,
+      port: 1,
       adopted: [{ partition: P, configuration: configuration(3, 'ab') }],
     });
     expect(oathsOf(a.state).epoch).to.equal(9);

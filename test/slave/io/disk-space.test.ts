@@ -91,7 +91,9 @@ describe('a watch on disk space', () => {
     const stats = { blocks: 262_144, bavail: 25_600, bsize: MIB, frsize: 4_096 };
     const onError = (): never => expect.fail('it can be read');
     stop = watchDiskSpace({
-      ...{ dir: '/data', clock, onError },
+      dir: '/data',
+      clock,
+      onError,
       onChange: (isLow) => told.push(isLow),
       read: (_, done) => done(undefined, stats),
     });

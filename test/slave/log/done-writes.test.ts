@@ -16,7 +16,10 @@ const REFUSED = { kind: 'refused' } as const;
 const LOST = { kind: 'done', answer: uncertain('answer-lost') } as const;
 
 const once = (number: number, after = 0, more: Partial<Once> = {}): Once => ({
-  ...{ writer: G, start: 1, number, after },
+  writer: G,
+  start: 1,
+  number,
+  after,
   ...more,
 });
 

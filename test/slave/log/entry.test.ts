@@ -44,7 +44,11 @@ const draft: fc.Arbitrary<Draft> = fc.record({
 const bytesOf = (drafts: readonly Draft[]): Buffer => Buffer.concat(encodeDrafts(drafts).map(entryBytes));
 
 const SMALL: Draft = {
-  ...{ partition: partition(3), epoch: epoch(9), seq: 4, previousEpoch: epoch(8), stamp: stamp(17.5) },
+  partition: partition(3),
+  epoch: epoch(9),
+  seq: 4,
+  previousEpoch: epoch(8),
+  stamp: stamp(17.5),
   effects: [
     { kind: 'put', key: key(Buffer.from('k')), value: Buffer.from('v'), isCollection: false, expiresAt: 0 },
     { kind: 'delete', key: key(Buffer.from('gone')) },

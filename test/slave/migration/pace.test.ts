@@ -38,17 +38,24 @@ interface Copying {
 
 function newGrow(): Grow {
   return {
-    ...{ epoch: epoch(4), base: epoch(3), start: undefined, instead: undefined },
-    ...{
-      learner: progressOf(member('c'), NOW),
-      mode: 'ask',
-      begin: START,
-      sent: 0,
-      stage: 'copying',
-      part: 0,
-    },
-    ...{ from: undefined, next: undefined, isLastPart: false, isWaiting: false, askedAt: NOW },
-    ...{ progressAt: NOW, heldBackUntil: undefined, restUntil: NOW },
+    epoch: epoch(4),
+    base: epoch(3),
+    start: undefined,
+    instead: undefined,
+    learner: progressOf(member('c'), NOW),
+    mode: 'ask',
+    begin: START,
+    sent: 0,
+    stage: 'copying',
+    part: 0,
+    from: undefined,
+    next: undefined,
+    isLastPart: false,
+    isWaiting: false,
+    askedAt: NOW,
+    progressAt: NOW,
+    heldBackUntil: undefined,
+    restUntil: NOW,
   };
 }
 

@@ -134,19 +134,15 @@ export class CoordinatorBench {
     this.#sequence += 1;
     const sequence = this.#sequence;
     const heartbeat = {
-      ...{
-        clusterId: CLUSTER_ID,
-        slave: slaveId(name),
-        store: storeOf(name),
-        bootNonce: this.nonceOf(name),
-        sequence,
-      },
-      ...{
-        loopCounter: sequence,
-        loopLagMs: 0,
-        commitHung: false,
-        unheard,
-      },
+      clusterId: CLUSTER_ID,
+      slave: slaveId(name),
+      store: storeOf(name),
+      bootNonce: this.nonceOf(name),
+      sequence,
+      loopCounter: sequence,
+      loopLagMs: 0,
+      commitHung: false,
+      unheard,
       ...more,
     };
     this.feed({ kind: 'heartbeat', heartbeat, from: { host: name, port: 1 } });
@@ -168,24 +164,21 @@ export class CoordinatorBench {
     this.links.set(name, link);
     const count = this.#boots.get(name) ?? 1;
     const message: Registration = {
-      ...{
-        kind: 'register',
-        clusterId: CLUSTER_ID,
-        slave: slaveId(name),
-        store: storeOf(name),
-        boot: { count, nonce: this.nonceOf(name) },
-      },
-      ...{
-        kernelBoot: 'k',
-        isSameKernelBoot: true,
-        durability: 'fsync',
-        host: 'host',
-        port: 7000,
-        peerPort: 2,
-        isLeaving: false,
-        pid: 3,
-      },
-      ...{ epoch: epoch(0), adopted: [] },
+      kind: 'register',
+      clusterId: CLUSTER_ID,
+      slave: slaveId(name),
+      store: storeOf(name),
+      boot: { count, nonce: this.nonceOf(name) },
+      kernelBoot: 'k',
+      isSameKernelBoot: true,
+      durability: 'fsync',
+      host: 'host',
+      port: 7000,
+      peerPort: 2,
+      isLeaving: false,
+      pid: 3,
+      epoch: epoch(0),
+      adopted: [],
       ...more,
     };
     this.feed({ kind: 'message', link, message });
@@ -289,8 +282,11 @@ function obeyOne(bench: CoordinatorBench, { link, message }: Kind<Effect, 'send'
   if (name === undefined) return;
   if (message.kind === 'fence' || message.kind === 'calm') {
     const answers = message.partitions.map((partition) => ({
-      ...{ partition, end: { epoch: epoch(0), seq: 0 }, adopted: configurationAt(bench.state, partition) },
-      ...{ promised: [], promisedAllMs: 0 },
+      partition,
+      end: { epoch: epoch(0), seq: 0 },
+      adopted: configurationAt(bench.state, partition),
+      promised: [],
+      promisedAllMs: 0,
     }));
     bench.says(name, { kind: 'fenced', epoch: message.epoch, answers });
   } else if (message.kind === 'grow') {

@@ -59,7 +59,12 @@ export class DeskClient {
     const answers = this.#answers;
     this.#desk = desk;
     this.connection = {
-      ...{ ...fakeSession(id), isForReads, isFromServer, remoteAddress, push, pushFirst: push },
+      ...fakeSession(id),
+      isForReads,
+      isFromServer,
+      remoteAddress,
+      push,
+      pushFirst: push,
       get isOpen() {
         return isOpen();
       },

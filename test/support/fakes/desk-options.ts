@@ -21,7 +21,9 @@ export const interpreter = (clock = (): number => 0): Interpreter =>
   new Interpreter({ clock, log: () => undefined, steps: 1_000_000 });
 
 export const deskOptionsOf = (clock: Clock): DeskOptions => ({
-  ...{ version: '0.1.0', configuration: new Settings(), clock },
+  version: '0.1.0',
+  configuration: new Settings(),
+  clock,
   accounts: openAccounts(),
   random: () => 0,
   scripts: interpreter(),

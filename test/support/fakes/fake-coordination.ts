@@ -72,7 +72,9 @@ export class FakeCoordination {
       };
     };
     const { tcp, udp } = await bindPair({
-      ...{ host, port, option: '--port' },
+      host,
+      port,
+      option: '--port',
       tcp: (at) => listenLinks({ host, port: at, accepted }),
       udp: (at) => this.#hearHeartbeats(host, at),
     });
@@ -90,7 +92,9 @@ export class FakeCoordination {
 
   async #hearHeartbeats(host: string, port: number): Promise<HeartbeatListener> {
     const listener = await listenForHeartbeats({
-      ...{ host, port, keyOf: () => HEARTBEAT_KEY },
+      host,
+      port,
+      keyOf: () => HEARTBEAT_KEY,
       onHeartbeat: (heartbeat, from) => {
         if (this.isSilent) return;
         listener.answer(from, heartbeat, {
@@ -193,6 +197,12 @@ export class FakeCoordination {
 }
 
 const recordOf = ({ slave, store, boot, host, port, peerPort, pid }: Registration): SlaveRecord => ({
-  ...{ id: slave, store: storeId(store), boot, host, port, peerPort, pid },
+  id: slave,
+  store: storeId(store),
+  boot,
+  host,
+  port,
+  peerPort,
+  pid,
   stage: 'alive',
 });

@@ -92,8 +92,13 @@ function linkOf(text: string): LinkName {
 }
 
 const usual: Config = {
-  ...{ partitions: 4, requestTimeoutMs: 3000, commandsMax: 1000 },
-  ...{ readFrom: 'owner', areCopiesStrong: false, readersMax: 1000, largeBytes: 1000 },
+  partitions: 4,
+  requestTimeoutMs: 3000,
+  commandsMax: 1000,
+  readFrom: 'owner',
+  areCopiesStrong: false,
+  readersMax: 1000,
+  largeBytes: 1000,
 };
 
 export class World {

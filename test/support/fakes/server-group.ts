@@ -133,8 +133,14 @@ export class ServerGroup {
     const place = (this.list + this.#addressOf(name)).indexOf(this.#addressOf(name));
     const company = { place, servers: this.list.length };
     const server: Leadership = new Leadership({
-      ...{ own, clusterId: clusterOf(own), leader: `${name}.${this.#now}`, startedAt: this.#now, chance: 0 },
-      ...{ most: this.#options.most ?? 5, address: this.#addressOf(name), beside: this.#besideOf(name) },
+      own,
+      clusterId: clusterOf(own),
+      leader: `${name}.${this.#now}`,
+      startedAt: this.#now,
+      chance: 0,
+      most: this.#options.most ?? 5,
+      address: this.#addressOf(name),
+      beside: this.#besideOf(name),
       company: () => company,
       isWanted: () => true,
       ask: (link, question) => this.#ask(link, question),
@@ -216,6 +222,8 @@ const clusterOf = ({ mark }: Keeper): string | undefined => (mark.lists.length >
 
 /** The rest of a view is for others. */
 const VIEW = {
-  ...{ clusterId: CLUSTER, level: 1, settings: { windowMs: 600 } },
+  clusterId: CLUSTER,
+  level: 1,
+  settings: { windowMs: 600 },
   slaves: new Map([...SLAVES].map((id) => [id, { id, store: store(id), stage: 'alive' }])),
 } as unknown as View;

@@ -75,8 +75,14 @@ export const configuration = (
 const NAMES = ['a', 'b', 'c', 'd'];
 
 const recordOf = (name: string): SlaveRecord => ({
-  ...{ id: slaveId(name), store: storeOf(name), boot: { count: 1, nonce: `${name}.1` } },
-  ...{ host: 'host', port: 7000 + NAMES.indexOf(name), peerPort: 1, pid: 1, stage: 'alive' },
+  id: slaveId(name),
+  store: storeOf(name),
+  boot: { count: 1, nonce: `${name}.1` },
+  host: 'host',
+  port: 7000 + NAMES.indexOf(name),
+  peerPort: 1,
+  pid: 1,
+  stage: 'alive',
 });
 
 /** A view in which the first partition is configured like this, and the others never were. */
@@ -297,9 +303,17 @@ export class SlaveBench {
     const target = key(args[1] ?? Buffer.alloc(0));
     this.#tickets += 1;
     return {
-      ...{ ticket: this.#tickets, partition: P, slot: slotOf(target), keys: [target], args },
-      ...{ run, grows: spec?.grows === true },
-      ...{ from: this, at: instant(this.now), isAtCopy: false, isBehind: false },
+      ticket: this.#tickets,
+      partition: P,
+      slot: slotOf(target),
+      keys: [target],
+      args,
+      run,
+      grows: spec?.grows === true,
+      from: this,
+      at: instant(this.now),
+      isAtCopy: false,
+      isBehind: false,
       ...more,
     };
   }

@@ -36,7 +36,9 @@ export class SlaveDesk {
     this.bench = bench;
     this.commands = new SlaveCommands(host, {
       ...deskOptionsOf(new HandClock()),
-      ...{ allowFlush, isAlone: () => false, printOf: (entry) => entry?.value.toString() ?? '' },
+      allowFlush,
+      isAlone: () => false,
+      printOf: (entry) => entry?.value.toString() ?? '',
     });
     this.client = new DeskClient(this.commands.desk);
   }

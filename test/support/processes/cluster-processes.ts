@@ -131,7 +131,8 @@ export class ClusterProcesses {
     const where = ['--port', `${port}`, '--peer-port', `${peerPort}`, '--http-port', `${httpPort}`];
     const dir = ['--dir', join(this.dir, 'coordination')];
     this.#coordination = new Program('coordination-server', [
-      ...[...where, ...dir],
+      ...where,
+      ...dir,
       ...(this.#options.coordination ?? []),
     ]);
     await this.#coordination.line('ready ');
@@ -149,8 +150,13 @@ export class ClusterProcesses {
     const { port, peerPort, readPort, dir } = this.seat(id);
     const ports = ['--port', `${port}`, '--peer-port', `${peerPort}`, '--read-port', `${readPort}`];
     const options = [
-      ...['--id', id, '--dir', dir, ...ports],
-      ...['--coordination', `${HOST}:${this.ports.peerPort}`],
+      '--id',
+      id,
+      '--dir',
+      dir,
+      ...ports,
+      '--coordination',
+      `${HOST}:${this.ports.peerPort}`,
       ...(this.#options.slave ?? []),
       ...(this.#options.slaveOf?.(id, this.seat(id)) ?? []),
     ];
@@ -240,7 +246,10 @@ export class ClusterProcesses {
 }
 
 const seatOf = async (id: string, dir: string): Promise<SlaveSeat> => ({
-  ...{ id, port: await freePort(), peerPort: await freePort(), readPort: await freePort() },
+  id,
+  port: await freePort(),
+  peerPort: await freePort(),
+  readPort: await freePort(),
   dir: join(dir, id),
 });
 

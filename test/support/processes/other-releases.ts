@@ -44,7 +44,8 @@ export const laterRelease = (dir: string, ahead: number): Promise<string> =>
     dir,
     `later-${ahead}`,
     additions(ahead).map(([name, find, added]) => ({
-      ...{ file: `src/${name}`, find },
+      file: `src/${name}`,
+      find,
       replace: `${find} ${added}`,
     })),
   );

@@ -50,7 +50,8 @@ describe('changes of keys', function () {
   it('empty the cache of a client that keeps what it reads, also over a death', async () => {
     const reader = createClient({
       socket: { host: HOST, port: cluster.ports.port },
-      ...{ RESP: 3, clientSideCache: { ttl: 0, maxEntries: 0, evictPolicy: 'LRU' } },
+      RESP: 3,
+      clientSideCache: { ttl: 0, maxEntries: 0, evictPolicy: 'LRU' },
     });
     ends.push(() => reader.destroy());
     await reader.connect();

@@ -39,11 +39,7 @@ describe('the backup each night', function () {
     const [backup = '', ...rest] = lines.map((line) =>
       line.replace('/usr/local/bin/piazza-client', () => client),
     );
-    const script = [
-      `cd '${dir}'`,
-      `export PIAZZA_CONNECT=${HOST}:${ports.port}`,
-      ...[backup, accident, ...rest],
-    ];
+    const script = [`cd '${dir}'`, `export PIAZZA_CONNECT=${HOST}:${ports.port}`, backup, accident, ...rest];
     return runTool('sh', ['-e', '-c', script.join('\n')]);
   }
 

@@ -76,9 +76,22 @@ describe('a coordination server as a Sentinel', function () {
       slaves: 2,
       password: 'first',
       coordination: [
-        ...['--secret-file', secret, '--password-file', password, '--advertise', 'localhost'],
-        ...['--tls-cert', cert, '--tls-key', key, '--tls-only', 'no'],
-        ...['--sentinel-port', `${sentinelPort}`, '--sentinel-password', 'second'],
+        '--secret-file',
+        secret,
+        '--password-file',
+        password,
+        '--advertise',
+        'localhost',
+        '--tls-cert',
+        cert,
+        '--tls-key',
+        key,
+        '--tls-only',
+        'no',
+        '--sentinel-port',
+        `${sentinelPort}`,
+        '--sentinel-password',
+        'second',
       ],
       slave: ['--secret-file', secret],
     });
@@ -91,8 +104,10 @@ describe('a coordination server as a Sentinel', function () {
 
   it('is found by ioredis, with the password for both', async () => {
     const client = new Redis({
-      ...{ sentinels: placesOf([cluster.ports.port]), name: 'any' },
-      ...{ password: 'first', sentinelPassword: 'first' },
+      sentinels: placesOf([cluster.ports.port]),
+      name: 'any',
+      password: 'first',
+      sentinelPassword: 'first',
     });
     try {
       expect(await client.set('found', 'yes')).to.equal('OK');
@@ -105,8 +120,11 @@ describe('a coordination server as a Sentinel', function () {
   it('has a port for that alone, with its own password and the same certificate', async () => {
     const tls = { ca: readFileSync(authority.files.cert) };
     const client = new Redis({
-      ...{ sentinels: placesOf([sentinelPort]), name: 'any', sentinelTLS: tls },
-      ...{ password: 'first', sentinelPassword: 'second' },
+      sentinels: placesOf([sentinelPort]),
+      name: 'any',
+      sentinelTLS: tls,
+      password: 'first',
+      sentinelPassword: 'second',
     });
     const stranger = new Conversation({ host: HOST, port: sentinelPort });
     try {
@@ -150,9 +168,20 @@ describe('two coordination servers as Sentinels', function () {
     cluster = await ClusterProcesses.start({ slaves: 2, slave: ['--coordination', `${HOST}:${peerPort}`] });
     const first = cluster.ports;
     second = new Program('coordination-server', [
-      ...['--dir', join(cluster.dir, 'second'), '--port', `${port}`, '--peer-port', `${peerPort}`],
-      ...['--http-port', '0', '--sentinel-name', 'one', '--sentinel-name', 'two'],
-      ...['--coordination', `${HOST}:${first.peerPort},${HOST}:${peerPort}`],
+      '--dir',
+      join(cluster.dir, 'second'),
+      '--port',
+      `${port}`,
+      '--peer-port',
+      `${peerPort}`,
+      '--http-port',
+      '0',
+      '--sentinel-name',
+      'one',
+      '--sentinel-name',
+      'two',
+      '--coordination',
+      `${HOST}:${first.peerPort},${HOST}:${peerPort}`,
     ]);
     await cluster.reach('kept by both', ({ journal }) => journal?.keepers.length === 3 && journal.away === 0);
     await until('agreed', async () => (await mastersAt([first.port, port])).join() === `${first.port}`);

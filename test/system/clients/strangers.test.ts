@@ -25,8 +25,12 @@ import { isWhole } from '../../support/wholeness.ts';
 const WINDOW_MS = 600;
 
 const LATER_COPY: PeerMessage = {
-  ...{ kind: 'copy-begin', partition: partition(0), epoch: epoch(88_888), grow: epoch(88_889) },
-  ...{ mode: 'anew', base: { epoch: epoch(0), seq: 0 } },
+  kind: 'copy-begin',
+  partition: partition(0),
+  epoch: epoch(88_888),
+  grow: epoch(88_889),
+  mode: 'anew',
+  base: { epoch: epoch(0), seq: 0 },
 };
 
 describe('a stranger at the ports of a cluster', function () {
@@ -113,7 +117,9 @@ describe('a stranger at the ports of a cluster', function () {
     };
     let closed = '';
     const link = await dialLink({
-      ...{ host: HOST, port: to?.peerPort ?? 0, timeoutMs: 1_000 },
+      host: HOST,
+      port: to?.peerPort ?? 0,
+      timeoutMs: 1_000,
       handler: () => ({
         frames: () => expect.fail('it was greeted'),
         closed: (_, why) => {

@@ -174,7 +174,9 @@ describe('a cluster with a certificate', function () {
 
   before(async () => {
     cluster = await ClusterProcesses.start({
-      ...{ slaves: 1, slave: files, password: PASSWORD },
+      slaves: 1,
+      slave: files,
+      password: PASSWORD,
       coordination: [...files, '--users-file', users, '--replicas', '1'],
       slaveOf: (_, seat) => {
         for (const at of [seat.port, seat.peerPort, seat.readPort]) wire.pass(at);
@@ -193,8 +195,19 @@ describe('a cluster with a certificate', function () {
     if (!hasTool('redis-cli')) this.skip();
     const { cert } = authority.files;
     const { stdout } = await run('redis-cli', [
-      ...['--tls', '--cacert', cert, '--user', 'app', '--pass', PASSWORD, '--no-auth-warning'],
-      ...['-p', `${port}`, 'SET', 'a', 'private'],
+      '--tls',
+      '--cacert',
+      cert,
+      '--user',
+      'app',
+      '--pass',
+      PASSWORD,
+      '--no-auth-warning',
+      '-p',
+      `${port}`,
+      'SET',
+      'a',
+      'private',
     ]);
     expect(stdout).to.equal('OK\n');
 
@@ -219,8 +232,17 @@ describe('a cluster with a certificate', function () {
     others.destroy();
 
     const own = [
-      ...[programFile('piazza-client'), '--connect', `${HOST}:${port}`, '--tls-ca', cert],
-      ...['--user', 'app', '--password', PASSWORD, 'get', 'a'],
+      programFile('piazza-client'),
+      '--connect',
+      `${HOST}:${port}`,
+      '--tls-ca',
+      cert,
+      '--user',
+      'app',
+      '--password',
+      PASSWORD,
+      'get',
+      'a',
     ];
     expect((await run(process.execPath, own)).stdout).to.equal('private private');
     if (spawnSync('/usr/bin/python3', ['-c', 'import redis.cluster']).status === 0) {
@@ -253,8 +275,10 @@ describe('a cluster with a certificate', function () {
 
   it('does not take a stranger for its gateway', async () => {
     const stranger = new Redis({
-      ...{ host: KNOWN, port: cluster.seat('s1').port, tls },
-      ...{ password: PASSWORD },
+      host: KNOWN,
+      port: cluster.seat('s1').port,
+      tls,
+      password: PASSWORD,
     });
     for (const words of [['GATEWAY', '0123456789abcdef', '9'], ['RELAY'], ['SCANPART', '0', '', '9']])
       expect(String(await stranger.call('PIAZZA', ...words).catch((error: unknown) => error))).to.include(

@@ -143,12 +143,23 @@ describe('against a real cluster', function () {
           };
           await until('keys are measured', isThere, { now: () => found.join(' ') });
           expect(found).to.include.members([
-            ...['redis_up', 'redis_uptime_in_seconds', 'redis_connected_clients', 'redis_cluster_enabled'],
-            ...['redis_memory_used_bytes', 'redis_memory_used_rss_bytes', 'redis_commands_processed_total'],
-            ...['redis_cpu_user_seconds_total', 'redis_cpu_sys_seconds_total', 'redis_config_maxclients'],
-            ...['redis_keyspace_hits_total', 'redis_keyspace_misses_total', 'redis_errors_total{err="ERR"}'],
-            ...['redis_net_input_bytes_total', 'redis_net_output_bytes_total'],
-            ...['redis_commands_total{cmd="get"}', 'redis_commands_duration_seconds_total{cmd="set"}'],
+            'redis_up',
+            'redis_uptime_in_seconds',
+            'redis_connected_clients',
+            'redis_cluster_enabled',
+            'redis_memory_used_bytes',
+            'redis_memory_used_rss_bytes',
+            'redis_commands_processed_total',
+            'redis_cpu_user_seconds_total',
+            'redis_cpu_sys_seconds_total',
+            'redis_config_maxclients',
+            'redis_keyspace_hits_total',
+            'redis_keyspace_misses_total',
+            'redis_errors_total{err="ERR"}',
+            'redis_net_input_bytes_total',
+            'redis_net_output_bytes_total',
+            'redis_commands_total{cmd="get"}',
+            'redis_commands_duration_seconds_total{cmd="set"}',
             'redis_commands_failed_calls_total{cmd="incr"}',
           ]);
         }

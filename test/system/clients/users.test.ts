@@ -79,7 +79,8 @@ describe('a cluster with passwords', function () {
     expect(await clientAt(cluster.ports.port).mget('a', 'b', 'c')).to.deep.equal(['1', '1', '1']);
     const connect = ['--connect', `${HOST}:${cluster.ports.port}`];
     const ours = new Program('piazza-client', [
-      ...[...connect, '--json'],
+      ...connect,
+      '--json',
       '--password-file',
       join(dir, 'password'),
       'get',

@@ -104,8 +104,14 @@ class FakeSlave {
 function viewOf(owners: readonly FakeSlave[], count: number, dead: readonly FakeSlave[] = []): View {
   const store = storeId('0'.repeat(32));
   const records = [...new Set([...owners, ...dead])].map((slave): SlaveRecord => ({
-    ...{ id: slave.id, store, boot: { count: 1, nonce: slave.nonce }, host: '127.0.0.1', port: slave.port },
-    ...{ peerPort: 1, pid: 1, stage: dead.includes(slave) ? 'dead' : 'alive' },
+    id: slave.id,
+    store,
+    boot: { count: 1, nonce: slave.nonce },
+    host: '127.0.0.1',
+    port: slave.port,
+    peerPort: 1,
+    pid: 1,
+    stage: dead.includes(slave) ? 'dead' : 'alive',
   }));
   return {
     clusterId: 'c',

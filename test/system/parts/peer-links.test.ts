@@ -72,8 +72,14 @@ class Way {
 }
 
 const recordOf = (name: Name, peerPort: number): SlaveRecord => ({
-  ...{ id: slaveId(name), store: STORES[name], boot: { count: 1, nonce: `nonce-${name}` } },
-  ...{ host: HOST, port: 1, peerPort, pid: 1, stage: 'alive' },
+  id: slaveId(name),
+  store: STORES[name],
+  boot: { count: 1, nonce: `nonce-${name}` },
+  host: HOST,
+  port: 1,
+  peerPort,
+  pid: 1,
+  stage: 'alive',
 });
 
 describe('links between slaves', function () {
@@ -89,7 +95,10 @@ describe('links between slaves', function () {
     way = new Way((await b.links.listen(HOST, 0)).port);
     const slaves = [recordOf('a', 1), recordOf('b', await way.open())];
     view = {
-      ...{ clusterId: 'c', epoch: epoch(1), settings, configurations: [] },
+      clusterId: 'c',
+      epoch: epoch(1),
+      settings,
+      configurations: [],
       slaves: new Map(slaves.map((record) => [record.id, record])),
     };
     for (const { links } of [b, a]) links.follow(view);

@@ -213,13 +213,11 @@ const others: readonly (readonly string[])[] = [
         ({ key, type, database }) => `${key.toString()}: ${type} ${database}`,
       );
       expect(found).to.have.members([
-        ...[
-          'a: string 0',
-          'b: set 3',
-          'mylib: function library 0',
-          'stream: stream 0',
-          'long stream: stream 0',
-        ],
+        'a: string 0',
+        'b: set 3',
+        'mylib: function library 0',
+        'stream: stream 0',
+        'long stream: stream 0',
       ]);
       const file = join(folder, 'dump.rdb');
       writeFileSync(file, dump);

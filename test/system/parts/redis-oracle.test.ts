@@ -103,10 +103,17 @@ const command = (...words: readonly string[]): readonly Buffer[] => words.map((w
 
 /** Their answers look different in RESP3. */
 const SHAPED = [
-  ...[command('SET', 'x{s}', 'ohmytext'), command('SET', 'y{s}', 'mynewtext')],
+  command('SET', 'x{s}', 'ohmytext'),
+  command('SET', 'y{s}', 'mynewtext'),
   command('LCS', 'x{s}', 'y{s}', 'IDX', 'WITHMATCHLEN'),
-  ...[command('MULTI'), command('LCS', 'x{s}', 'y{s}', 'IDX'), command('GET', 'none{s}'), command('EXEC')],
-  ...[command('MULTI'), command('PING'), command('LCS', 'x{s}', 'y{s}', 'IDX'), command('EXEC')],
+  command('MULTI'),
+  command('LCS', 'x{s}', 'y{s}', 'IDX'),
+  command('GET', 'none{s}'),
+  command('EXEC'),
+  command('MULTI'),
+  command('PING'),
+  command('LCS', 'x{s}', 'y{s}', 'IDX'),
+  command('EXEC'),
 ];
 
 /**
@@ -234,9 +241,15 @@ const name = 'the commands beside a real Redis';
       const looks = ['a', 'b', 'c'].map((name) => command('OBJECT', 'ENCODING', name));
       await expectSame(new Model(), [
         command('HSET', 'a', 'f', 'x'.repeat(64)),
-        ...[command('HSET', 'b', 'x'.repeat(64), ''), command('HSET', 'c', ...fields), ...looks],
-        ...[command('HSET', 'a', 'f', 'x'.repeat(65)), command('HSETNX', 'b', 'x'.repeat(65), '')],
-        ...[command('HINCRBY', 'c', 'another', '1'), ...looks, command('HDEL', 'c', '1', '2'), ...looks],
+        command('HSET', 'b', 'x'.repeat(64), ''),
+        command('HSET', 'c', ...fields),
+        ...looks,
+        command('HSET', 'a', 'f', 'x'.repeat(65)),
+        command('HSETNX', 'b', 'x'.repeat(65), ''),
+        command('HINCRBY', 'c', 'another', '1'),
+        ...looks,
+        command('HDEL', 'c', '1', '2'),
+        ...looks,
       ]);
     });
 

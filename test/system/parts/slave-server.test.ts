@@ -118,12 +118,28 @@ describe('a slave server', function () {
   it('keeps the order of a connection, and refuses what it cannot do whole', async () => {
     const { port } = await lonely();
     const replies = await wire(port).ask(
-      ...['SET a 1', 'GET a', 'INCR a', 'GET a', 'MSET {t}x 1 {t}y 2', 'MGET {t}y {t}x', 'DBSIZE'],
-      ...['MSET x 1 y 2', 'CLUSTER KEYSLOT a', 'PIAZZA STATUS', 'NOSUCH', 'QUIT', 'SET after quit'],
+      'SET a 1',
+      'GET a',
+      'INCR a',
+      'GET a',
+      'MSET {t}x 1 {t}y 2',
+      'MGET {t}y {t}x',
+      'DBSIZE',
+      'MSET x 1 y 2',
+      'CLUSTER KEYSLOT a',
+      'PIAZZA STATUS',
+      'NOSUCH',
+      'QUIT',
+      'SET after quit',
     );
     expect(replies.slice(0, 7)).to.deep.equal([
-      ...['+OK\r\n', '$1\r\n1\r\n', ':2\r\n', '$1\r\n2\r\n', '+OK\r\n'],
-      ...['*2\r\n$1\r\n2\r\n$1\r\n1\r\n', ':3\r\n'],
+      '+OK\r\n',
+      '$1\r\n1\r\n',
+      ':2\r\n',
+      '$1\r\n2\r\n',
+      '+OK\r\n',
+      '*2\r\n$1\r\n2\r\n$1\r\n1\r\n',
+      ':3\r\n',
     ]);
     expect(replies[7]).to.match(/^-CROSSSLOT /);
     expect(replies[8]).to.equal(`:${slotOf('a')}\r\n`);
@@ -240,7 +256,9 @@ describe('a slave server', function () {
       const { ports } = await pair();
       const closed = await new Promise<string>((resolve, reject) => {
         dialLink({
-          ...{ host, port: ports[0].peerPort, timeoutMs: 1_000 },
+          host,
+          port: ports[0].peerPort,
+          timeoutMs: 1_000,
           handler: (link) => {
             link.send(Buffer.from('what is this'));
             return { frames: () => undefined, closed: (_, why) => resolve(why) };

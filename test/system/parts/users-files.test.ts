@@ -49,15 +49,15 @@ describe('the files with passwords and users', () => {
     expect(usersAtStart({}, known)).to.equal(undefined);
     writeFileSync(usersFile, 'user b on');
     expect(usersAtStart({ usersFile }, known)).to.deep.equal({
-      ...{ ...known, version: 4, lines: ['user b on resetchannels -@all', DEFAULT] },
+      ...known,
+      version: 4,
+      lines: ['user b on resetchannels -@all', DEFAULT],
     });
     writeFileSync(passwordFile, ' one \r\n\nvoilà\n', PRIVATE);
     expect(usersAtStart({ passwordFile }, known)).to.deep.equal({
-      ...{
-        ...known,
-        version: 4,
-        lines: [APP, `user default on ${hashOf('one')} ${hashOf('voilà')} ~* &* +@all`],
-      },
+      ...known,
+      version: 4,
+      lines: [APP, `user default on ${hashOf('one')} ${hashOf('voilà')} ~* &* +@all`],
     });
   });
 
@@ -131,7 +131,9 @@ describe('the files with passwords and users', () => {
     await readFile(passwordFile);
     writeFileSync(passwordFile, 'two\none', PRIVATE);
     expect(await order).to.deep.equal({
-      ...{ kind: 'set', name: 'default', words: ['on', 'resetpass', hashOf('two'), hashOf('one')] },
+      kind: 'set',
+      name: 'default',
+      words: ['on', 'resetpass', hashOf('two'), hashOf('one')],
     });
   });
 });

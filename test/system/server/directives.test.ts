@@ -43,28 +43,26 @@ describe('piazza-server with a redis.conf', () => {
       at('locked.key'),
     ]);
     const lines = [
-      ...[
-        `dir ${dir}`,
-        `bind ${first} -203.0.113.9 ${second}`,
-        'port 6379',
-        'databases 3',
-        'pidfile redis.pid',
-      ],
-      ...['unixsocket redis.sock', 'unixsocketperm 770', 'logfile redis.log', 'notify-keyspace-events ""'],
-      ...[
-        'requirepass sesame',
-        'user reader on >sesame ~* +get',
-        'masterauth sesame',
-        'maxmemory 1mb',
-        'hz 20',
-      ],
-      ...[
-        `tls-port ${tlsPort}`,
-        'tls-cert-file server.crt',
-        'tls-key-file locked.key',
-        'tls-key-file-pass sesame',
-      ],
-      ...['tls-ca-cert-file authority.crt', 'tls-protocols TLSv1.3'],
+      `dir ${dir}`,
+      `bind ${first} -203.0.113.9 ${second}`,
+      'port 6379',
+      'databases 3',
+      'pidfile redis.pid',
+      'unixsocket redis.sock',
+      'unixsocketperm 770',
+      'logfile redis.log',
+      'notify-keyspace-events ""',
+      'requirepass sesame',
+      'user reader on >sesame ~* +get',
+      'masterauth sesame',
+      'maxmemory 1mb',
+      'hz 20',
+      `tls-port ${tlsPort}`,
+      'tls-cert-file server.crt',
+      'tls-key-file locked.key',
+      'tls-key-file-pass sesame',
+      'tls-ca-cert-file authority.crt',
+      'tls-protocols TLSv1.3',
     ];
     writeFileSync(at('redis.conf'), lines.join('\n'));
     program = new Program('piazza-server', [at('redis.conf'), '--port', `${port}`, '--save', '60', '1']);

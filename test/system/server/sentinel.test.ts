@@ -42,20 +42,29 @@ const libraries: Readonly<Record<string, Played>> = {
       'SENTINEL MASTERS',
       ['INFO replication', /^\$0$/],
       ['INFO server', /redis_mode:sentinel/],
-      ...['PING', ADDRESS, 'SENTINEL REPLICAS shop', 'SENTINEL SENTINELS shop'],
+      'PING',
+      ADDRESS,
+      'SENTINEL REPLICAS shop',
+      'SENTINEL SENTINELS shop',
     ],
     master: [
       `AUTH ${PASSWORD}`,
       ['HELLO 3', /mode \$10 standalone \$4 role \$6 master/],
-      ...['CLIENT SETNAME host(SE.Redis)', ...LIBRARY, 'CLIENT ID', 'CONFIG GET replica-read-only'],
+      'CLIENT SETNAME host(SE.Redis)',
+      ...LIBRARY,
+      'CLIENT ID',
+      'CONFIG GET replica-read-only',
       ['CONFIG GET databases', /\$2 16$/],
       ['SENTINEL MASTERS', REFUSED],
       ['INFO replication', /role:master/],
       ['INFO server', /redis_mode:standalone/],
       ['CLUSTER NODES', REFUSED],
-      ...['GET __Booksleeve_TieBreak', 'ECHO id'],
+      'GET __Booksleeve_TieBreak',
+      'ECHO id',
       ['ROLE', /^\*3 \$6 master/],
-      ...['MGET a b', 'SELECT 1', 'SUBSCRIBE __Booksleeve_MasterChanged'],
+      'MGET a b',
+      'SELECT 1',
+      'SUBSCRIBE __Booksleeve_MasterChanged',
     ],
     listens: 'SUBSCRIBE +switch-master',
   },
@@ -77,7 +86,8 @@ const libraries: Readonly<Record<string, Played>> = {
   },
   Redisson: {
     sentinel: [
-      ...['PING', ADDRESS],
+      'PING',
+      ADDRESS,
       ['SENTINEL SLAVES shop', /flags \$5 slave .* master-link-status \$2 ok /],
       ['SENTINEL SENTINELS shop', TWO],
     ],
@@ -161,17 +171,39 @@ describe('the Sentinels of three machines', () => {
     const absent = async (): Promise<string> => `mymaster ${HOST} ${await freePort()}`;
     const real = await startSentinel([
       `sentinel monitor ${await absent()} 1`,
-      ...[`sentinel known-replica ${await absent()}`, `sentinel known-replica ${await absent()}`],
+      `sentinel known-replica ${await absent()}`,
+      `sentinel known-replica ${await absent()}`,
       `sentinel known-sentinel ${await absent()} ${'a'.repeat(40)}`,
       `sentinel known-sentinel ${await absent()} ${'b'.repeat(40)}`,
     ]);
     const about = ['GET-MASTER-ADDR-BY-NAME', 'MASTER', 'REPLICAS', 'SLAVES', 'SENTINELS', 'CKQUORUM'];
     const lines = [
-      ...['AUTH any', 'AUTH default any', 'AUTH nobody any', 'HELLO 4', 'PING', 'PING word', 'ROLE'],
-      ...['INFO sentinel', 'CLIENT ID', 'CLIENT SETNAME me', 'CLIENT GETNAME', 'GET a', 'SELECT 0', 'ECHO a'],
-      ...['SENTINEL', 'SENTINEL NOSUCH', 'SENTINEL MASTER', 'SENTINEL MYID', 'SENTINEL MASTERS'],
+      'AUTH any',
+      'AUTH default any',
+      'AUTH nobody any',
+      'HELLO 4',
+      'PING',
+      'PING word',
+      'ROLE',
+      'INFO sentinel',
+      'CLIENT ID',
+      'CLIENT SETNAME me',
+      'CLIENT GETNAME',
+      'GET a',
+      'SELECT 0',
+      'ECHO a',
+      'SENTINEL',
+      'SENTINEL NOSUCH',
+      'SENTINEL MASTER',
+      'SENTINEL MYID',
+      'SENTINEL MASTERS',
       ...about.map((word) => `SENTINEL ${word} mymaster`),
-      ...['SUBSCRIBE a', 'PSUBSCRIBE b*', 'PING', 'ROLE', 'UNSUBSCRIBE', 'PUNSUBSCRIBE'],
+      'SUBSCRIBE a',
+      'PSUBSCRIBE b*',
+      'PING',
+      'ROLE',
+      'UNSUBSCRIBE',
+      'PUNSUBSCRIBE',
     ];
     try {
       for (const hello of ['HELLO 2', 'HELLO 3']) {
@@ -187,7 +219,10 @@ describe('the Sentinels of three machines', () => {
   it('name replicas that are slaves and answer reads', async () => {
     await play(master, [`AUTH ${PASSWORD}`, 'SET copied yes']);
     const reader = new Redis({
-      ...{ sentinels: [sentinelOf(master)], name: 'any', role: 'slave', password: PASSWORD },
+      sentinels: [sentinelOf(master)],
+      name: 'any',
+      role: 'slave',
+      password: PASSWORD,
       retryStrategy: () => undefined,
     });
     try {

@@ -162,7 +162,8 @@ function valuesIn(
   );
   if (typeof parts === 'string') return parts;
   return parts.map((value, index) => ({
-    ...{ value, isCollection: true },
+    value,
+    isCollection: true,
     ...(index < parts.length - 1 ? { goesOn: true } : {}),
     ...(index > 0 ? { isRest: true } : {}),
   }));

@@ -148,8 +148,16 @@ function slaveTable(status: Status, paint: Paint): string {
   if (slaves.length === 0) return 'no slaves\n';
   const more = slaveColumns(status);
   const head = [
-    ...['SLAVE', ...more.map((column) => column.head), 'STATE', 'ADDRESS'],
-    ...['PID', 'OWN', 'KEYS', 'PREVIOUS', 'KEYS', ''],
+    'SLAVE',
+    ...more.map((column) => column.head),
+    'STATE',
+    'ADDRESS',
+    'PID',
+    'OWN',
+    'KEYS',
+    'PREVIOUS',
+    'KEYS',
+    '',
   ];
   const rows = slaves.map((slave) => [
     slave.id,

@@ -17,8 +17,14 @@ const TYPES: Readonly<Record<string, string>> = {
 
 /** Also proves that the pages ask no other host for anything. */
 const POLICY = [
-  ...["default-src 'none'", "script-src 'self'", "worker-src 'self'", "style-src 'self'"],
-  ...["connect-src 'self'", 'img-src data:', "frame-ancestors 'none'", "base-uri 'none'"],
+  "default-src 'none'",
+  "script-src 'self'",
+  "worker-src 'self'",
+  "style-src 'self'",
+  "connect-src 'self'",
+  'img-src data:',
+  "frame-ancestors 'none'",
+  "base-uri 'none'",
 ].join('; ');
 
 /** By path. The page at `/` is the dashboard for browsers, and `otherwise` for everybody else. */

@@ -93,7 +93,9 @@ export class Live {
     if (this.#recording.needsPicture(at)) this.#recording.begin(this.#picture(at), at);
     if (change === undefined && traffic === undefined) return;
     const message = jsonOf({
-      ...{ kind: 'change', at, ...change },
+      kind: 'change',
+      at,
+      ...change,
       ...(traffic === undefined ? {} : { traffic }),
     });
     this.#recording.add(message);

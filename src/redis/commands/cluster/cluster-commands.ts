@@ -146,7 +146,10 @@ interface ClientNode {
 }
 
 const masterOf = (record: SlaveRecord): ClientNode => ({
-  ...{ record, role: 'master', id: nodeIdOfSlave(record.id), port: record.port },
+  record,
+  role: 'master',
+  id: nodeIdOfSlave(record.id),
+  port: record.port,
 });
 
 /** Undefined if the slave has no port for reads. */

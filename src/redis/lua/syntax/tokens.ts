@@ -10,8 +10,27 @@ import { numberIn } from '../numbers.ts';
 export class SyntaxFaultError extends Error {}
 
 const KEYWORDS: ReadonlySet<string> = new Set([
-  ...['and', 'break', 'do', 'else', 'elseif', 'end', 'false', 'for', 'function', 'if', 'in', 'local', 'nil'],
-  ...['not', 'or', 'repeat', 'return', 'then', 'true', 'until', 'while'],
+  'and',
+  'break',
+  'do',
+  'else',
+  'elseif',
+  'end',
+  'false',
+  'for',
+  'function',
+  'if',
+  'in',
+  'local',
+  'nil',
+  'not',
+  'or',
+  'repeat',
+  'return',
+  'then',
+  'true',
+  'until',
+  'while',
 ]);
 
 const SYMBOL = /\.\.\.|\.\.|==|~=|<=|>=|[-+*/%^#<>=(){}[\];:,.]/y;

@@ -32,7 +32,8 @@ function contextOf(rules: TlsRules): SecureContextOptions {
   // What follows `!` could never be added again, and such lists often have `!PSK`.
   const older = protocols.includes('1.2') ? [ciphers.replaceAll('!', '-')] : [];
   return {
-    ...{ minVersion: MIN_VERSION, maxVersion: protocols.includes('1.3') ? 'TLSv1.3' : 'TLSv1.2' },
+    minVersion: MIN_VERSION,
+    maxVersion: protocols.includes('1.3') ? 'TLSv1.3' : 'TLSv1.2',
     ciphers: [ciphersuites, ...older, '-PSK', SECRET_CIPHER, '!aNULL'].join(':'),
     // With a ticket, somebody could come back whose secret or certificate is no longer accepted.
     secureOptions: constants.SSL_OP_NO_TICKET,
@@ -67,8 +68,11 @@ export class ClientTls implements Encryption {
     this.#context = contextOf(tlsRules);
     const mustProve = ca !== undefined;
     this.#server = createServer({
-      ...{ ...secret.listening, ...this.#context, handshakeTimeout: HANDSHAKE_MS_MAX },
-      ...{ requestCert: mustProve, rejectUnauthorized: mustProve },
+      ...secret.listening,
+      ...this.#context,
+      handshakeTimeout: HANDSHAKE_MS_MAX,
+      requestCert: mustProve,
+      rejectUnauthorized: mustProve,
     });
     const complaints = new SeldomLine(log);
     const hint = cert === undefined ? '; this server has no --tls-cert' : '';
@@ -127,7 +131,9 @@ const withoutProof = (
   { cert, key }: Certificate,
   { passphrase }: SecureContextOptions,
 ): SecureContextOptions => ({
-  ...{ cert, key, passphrase },
+  cert,
+  key,
+  passphrase,
   minVersion: MIN_VERSION,
 });
 

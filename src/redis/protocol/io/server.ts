@@ -147,7 +147,8 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
   const clients = new Clients({ ...respLimits, connectionsMax: clientsMaxOf(files), ...limits }, options);
   const sockets = await socketsOf(wish);
   const manner = {
-    ...{ backlog: BACKLOG, keepAliveMs: KEEP_ALIVE_MS },
+    backlog: BACKLOG,
+    keepAliveMs: KEEP_ALIVE_MS,
     onRefused: (why: string) => clients.onRefused(why),
   };
   const acceptor = (tls: Encryption | undefined, isForReads: boolean) => (socket: PlainSocket) => {

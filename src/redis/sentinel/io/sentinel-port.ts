@@ -48,19 +48,28 @@ export async function serveSentinel(options: SentinelPortOptions): Promise<Senti
   const [refusals, hangUps] = [new SeldomLine(log), new SeldomLine(log)];
   // As in Redis, a Sentinel without a password is open to other machines, too: it has nothing but addresses.
   const accounts = new Accounts({
-    ...{ passwords, isProtected: false },
+    passwords,
+    isProtected: false,
     onRefused: (who) => refusals.warn(`wrong password at the Sentinel port: ${who}`),
   });
   accounts.replace(password === undefined ? openUsers : usersWith(password));
   const process = new ProcessInfo({ version: packageVersion(), role: 'sentinel' });
   const desk = new SentinelDesk({
-    ...{ names, topology, accounts, clock: idleClock },
+    names,
+    topology,
+    accounts,
+    clock: idleClock,
     info: (commands) => infoSections(process.facts(server, commands), []),
     warn: (text) => hangUps.warn(text),
   });
   const server: RespServer = await serveResp({
-    ...{ host, port, sockets, encryption, log },
-    ...{ handler: desk, limits: LIMITS },
+    host,
+    port,
+    sockets,
+    encryption,
+    log,
+    handler: desk,
+    limits: LIMITS,
   });
   return { port: server.port, close: () => server.close(), refresh: () => desk.refresh() };
 }

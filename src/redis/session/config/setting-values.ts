@@ -25,8 +25,14 @@ export const integer =
   };
 
 const UNITS: Readonly<Record<string, bigint>> = {
-  ...{ '': 1n, b: 1n, k: 1_000n, kb: 1n << 10n, m: 1_000_000n, mb: 1n << 20n },
-  ...{ g: 1_000_000_000n, gb: 1n << 30n },
+  '': 1n,
+  b: 1n,
+  k: 1_000n,
+  kb: 1n << 10n,
+  m: 1_000_000n,
+  mb: 1n << 20n,
+  g: 1_000_000_000n,
+  gb: 1n << 30n,
 };
 
 /** Bytes, such as `100mb`. As in Redis, no digits are 0. */

@@ -96,8 +96,14 @@ export const idle: readonly Idle[] = [
 const UINT_MAX = 2 ** 32 - 1;
 const SYNCS = oneOf('everysec', 'always', 'no');
 const POLICIES = [
-  ...['volatile-lru', 'volatile-lfu', 'volatile-random', 'volatile-ttl'],
-  ...['allkeys-lru', 'allkeys-lfu', 'allkeys-random', 'noeviction'],
+  'volatile-lru',
+  'volatile-lfu',
+  'volatile-random',
+  'volatile-ttl',
+  'allkeys-lru',
+  'allkeys-lfu',
+  'allkeys-random',
+  'noeviction',
 ];
 
 const NO_EVICTION = 'no key is ever evicted: give keys a time to live instead, with EXPIRE';

@@ -39,7 +39,11 @@ const finderAt = commands.map(({ name }) => finders[name]);
 
 /** After these errors, too, a command has not been run. */
 const NOT_RUN: ReadonlySet<string> = new Set([
-  ...['MOVED', 'CROSSSLOT', 'NOAUTH', 'NOPERM', 'DENIED'],
+  'MOVED',
+  'CROSSSLOT',
+  'NOAUTH',
+  'NOPERM',
+  'DENIED',
   ...Object.entries(faults).flatMap(([code, { definite }]) => (definite ? [code] : [])),
 ]);
 
@@ -138,7 +142,10 @@ export class CommandFigures {
 
   #fieldOf(name: string, place: number): readonly InfoField[] {
     const [calls = 0, tookMs = 0, rejected = 0, failed = 0] = [
-      ...[this.#calls[place], this.#tookMs[place], this.#rejected[place], this.#failed[place]],
+      this.#calls[place],
+      this.#tookMs[place],
+      this.#rejected[place],
+      this.#failed[place],
     ];
     if (calls + rejected === 0) return [];
     const usec = Math.round(tookMs * 1_000);

@@ -35,8 +35,12 @@ const count: Finder = {
 };
 
 export const finders: Readonly<Record<string, Finder>> = {
-  ...{ get: value, getex: value, getdel: value, getset: value },
-  ...{ mget: values, exists: count },
+  get: value,
+  getex: value,
+  getdel: value,
+  getset: value,
+  mget: values,
+  exists: count,
 };
 
 /** How many values there are in `*2 $1 a $-1`. */

@@ -16,8 +16,12 @@ type Clients = Pick<RespServer, 'port' | 'sockets' | 'connectionsMax' | 'accepte
 
 /** Before the server listens. */
 const NO_CLIENTS = {
-  ...{ port: 0, sockets: '', connectionsMax: 0 },
-  ...{ accepted: 0, rejected: 0, traffic: { read: 0, written: 0 } },
+  port: 0,
+  sockets: '',
+  connectionsMax: 0,
+  accepted: 0,
+  rejected: 0,
+  traffic: { read: 0, written: 0 },
 };
 
 /** What is counted since the start, or in each second. */

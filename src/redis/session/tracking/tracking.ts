@@ -225,7 +225,11 @@ export class Tracking {
     // Without a prefix, the client is told of all keys.
     const given = mode === 'bcast' && options.prefixes.length === 0 ? [''] : options.prefixes;
     this.#add({
-      ...{ client, target, isNextSpecial: false, gathered: undefined, ...options },
+      client,
+      target,
+      isNextSpecial: false,
+      gathered: undefined,
+      ...options,
       lastRead: client.nextAnswer,
       prefixes: [...new Set([...known, ...given])],
     });

@@ -117,10 +117,26 @@ export const watchWeightOf = ({ length }: Key): number => 1 + (length >> 11);
 
 /** Commands that cannot be part of a transaction, because they change what the connection receives, or every server. */
 const APART: ReadonlySet<string> = new Set([
-  ...['hello', 'client|kill', 'client|reply', 'client|tracking', 'client|caching', 'monitor'],
-  ...['acl|setuser', 'acl|deluser', 'acl|load', 'acl|save'],
-  ...['function|load', 'function|delete', 'function|flush', 'function|restore'],
-  ...['subscribe', 'psubscribe', 'ssubscribe', 'unsubscribe', 'punsubscribe', 'sunsubscribe'],
+  'hello',
+  'client|kill',
+  'client|reply',
+  'client|tracking',
+  'client|caching',
+  'monitor',
+  'acl|setuser',
+  'acl|deluser',
+  'acl|load',
+  'acl|save',
+  'function|load',
+  'function|delete',
+  'function|flush',
+  'function|restore',
+  'subscribe',
+  'psubscribe',
+  'ssubscribe',
+  'unsubscribe',
+  'punsubscribe',
+  'sunsubscribe',
 ]);
 
 const NOTHING: readonly Queued[] = [];

@@ -255,8 +255,16 @@ export class Snapshots {
     const name = `${state.config.nonce}-${this.#count}`;
     const times = { openedAt: now, usedAt: now };
     const snapshot: Snapshot = {
-      ...{ name, backup, link, size: partitions.length, parts: undefined, store: undefined, ...times },
-      ...{ held: undefined, why: undefined, isExact: false },
+      name,
+      backup,
+      link,
+      size: partitions.length,
+      parts: undefined,
+      store: undefined,
+      ...times,
+      held: undefined,
+      why: undefined,
+      isExact: false,
     };
     this.#open.set(name, snapshot);
     this.#host.whenSure((since) => {

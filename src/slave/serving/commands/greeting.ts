@@ -43,8 +43,21 @@ export function senderIn([id, start, word]: readonly Buffer[]): Sender | undefin
 
 /** What only servers say, besides their greetings. */
 const FOR_SERVERS: ReadonlySet<string> = new Set([
-  ...['again', 'as', 'changes', 'databases', 'deliver', 'heard', 'keyspart', 'resume'],
-  ...['part', 'scanpart', 'script', 'snapshot', 'three', 'transact', 'watch'],
+  'again',
+  'as',
+  'changes',
+  'databases',
+  'deliver',
+  'heard',
+  'keyspart',
+  'resume',
+  'part',
+  'scanpart',
+  'script',
+  'snapshot',
+  'three',
+  'transact',
+  'watch',
 ]);
 
 export const isForServers = (word: Buffer): boolean =>

@@ -180,11 +180,16 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
       tellUse: (now) => this.data.tellUse(now),
       whenSure: (then) => this.data.whenSure(then),
       commandCount: () => this.desk.commandCount,
-      ...{ now: () => host.now(), wall: () => host.wall(), isAwake: () => host.isAwake() },
+      now: () => host.now(),
+      wall: () => host.wall(),
+      isAwake: () => host.isAwake(),
     });
     this.#transactions = new Transactions(host.state, this.data, options.printOf);
     this.local = new LocalClients({
-      ...{ host, data: this.data, transactions: this.#transactions, allowFlush: options.allowFlush },
+      host,
+      data: this.data,
+      transactions: this.#transactions,
+      allowFlush: options.allowFlush,
       listen: () => this.#listen(),
     });
   }

@@ -12,8 +12,11 @@ export function reporting(state: State, trace: Trace, partition: Partition, now:
   return (reply: Reply) => {
     if (reply instanceof Failure) return reply;
     const span = {
-      ...{ by: state.host.self.slave, partition, epoch: state.replicas[partition]?.configuration.epoch },
-      ...{ tookMs: rounded(now() - trace.since), marks: trace.marks },
+      by: state.host.self.slave,
+      partition,
+      epoch: state.replicas[partition]?.configuration.epoch,
+      tookMs: rounded(now() - trace.since),
+      marks: trace.marks,
     };
     return [reply, encodeSpans([span])];
   };

@@ -194,7 +194,14 @@ describe('backup', () => {
     const { world } = worldOf(slaves);
     expect((await told(world, 'backup', 'f')).err.at(-1)).to.match(/^40 keys in \d+ bytes$/);
     expect(slaves.said.filter((line) => /OPEN|CLOSE/.test(line))).to.deep.equal([
-      ...['OPEN 0', 'CLOSE 0', 'OPEN 1', 'CLOSE 1', 'OPEN 2', 'CLOSE 2', 'OPEN 3', 'CLOSE 3'],
+      'OPEN 0',
+      'CLOSE 0',
+      'OPEN 1',
+      'CLOSE 1',
+      'OPEN 2',
+      'CLOSE 2',
+      'OPEN 3',
+      'CLOSE 3',
     ]);
   });
 
@@ -301,7 +308,8 @@ describe('backup', () => {
     const connect = () => Promise.resolve({ ...slaves.cluster, command });
     const { status, err } = await told(Object.assign(refusing.world, { connect }), 'backup', 'f');
     expect([status, ...err.slice(0, 2)]).to.deep.equal([
-      ...[0, 'the backup is without users: may not see them'],
+      0,
+      'the backup is without users: may not see them',
       'the backup is without functions: may not see them',
     ]);
     expect(refusing.files.get('f private')?.toString('latin1')).not.to.contain('piazza-users');
@@ -393,10 +401,15 @@ describe('backup', () => {
       });
     const { status: exit, err } = await told(
       Object.assign(world, { connect }),
-      ...['backup', 'f', '--without-lost'],
+      'backup',
+      'f',
+      '--without-lost',
     );
     expect([exit, err.at(-1), opened.length, files.size]).to.deep.equal([
-      ...[1, 'the backup lacks 1 lost partition, until these return: s3', 2, 1],
+      1,
+      'the backup lacks 1 lost partition, until these return: s3',
+      2,
+      1,
     ]);
   });
 

@@ -74,7 +74,9 @@ describe('drain', () => {
       drain: () => Promise.reject(new RefusedError('ERR', 'it is the last one')),
     });
     expect(await told(stringWorld(cluster), 'drain', 's2')).to.deep.equal({
-      ...{ status: 1, out: '', err: ['ERR it is the last one'] },
+      status: 1,
+      out: '',
+      err: ['ERR it is the last one'],
     });
   });
 

@@ -6,7 +6,11 @@ import type { ClusterEvent } from '../../../../src/common/message/admin.ts';
 import { mapCluster, stringWorld, told } from '../string-world.ts';
 
 const event = (number: number, more: Partial<ClusterEvent> = {}): ClusterEvent => ({
-  ...{ number, at: 1_000 + number, level: 'info', kind: 'heard', text: `event ${number}` },
+  number,
+  at: 1_000 + number,
+  level: 'info',
+  kind: 'heard',
+  text: `event ${number}`,
   ...more,
 });
 

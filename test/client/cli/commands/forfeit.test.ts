@@ -58,7 +58,10 @@ describe('forfeit', () => {
     it(`takes ${JSON.stringify(word)} for no partition`, async () => {
       const { status: ended, err } = await told(
         stringWorld(mapCluster()),
-        ...['forfeit', '1', word, '--yes-lose-data'],
+        'forfeit',
+        '1',
+        word,
+        '--yes-lose-data',
       );
       expect(ended).to.equal(2);
       expect(err[0]).to.contain('a partition is a number from 0 to 16383');
@@ -74,7 +77,9 @@ describe('forget', () => {
     });
     const cluster = mapCluster({ forget: () => Promise.reject(new RefusedError('ERR', 's2 is alive')) });
     expect(await told(stringWorld(cluster), 'forget', 's2')).to.deep.equal({
-      ...{ status: 1, out: '', err: ['ERR s2 is alive'] },
+      status: 1,
+      out: '',
+      err: ['ERR s2 is alive'],
     });
   });
 });

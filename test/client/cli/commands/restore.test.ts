@@ -112,7 +112,8 @@ describe('restore', () => {
     });
     const { status, err } = await restored(dump, there, ['--users']);
     expect([status, err]).to.deep.equal([
-      ...[0, ['restored 1 key; 0 refused', 'added 1 user; 1 kept as they were']],
+      0,
+      ['restored 1 key; 0 refused', 'added 1 user; 1 kept as they were'],
     ]);
     const setUser = 'ACL SETUSER app on #22 ~app:* -@all +get';
     expect(asked).to.deep.equal(['DBSIZE', 'DBSIZE', 'SET a 1', 'ACL USERS', setUser]);
@@ -129,12 +130,15 @@ describe('restore', () => {
     });
     const refused = await restored(dump, refusing, ['--users']);
     expect([refused.status, refused.err.slice(1)]).to.deep.equal([
-      ...[1, ['stopped at user app: run it again with --merge keep to add the rest', 'NOPERM may not']],
+      1,
+      ['stopped at user app: run it again with --merge keep to add the rest', 'NOPERM may not'],
     ]);
 
     const without = await restored(two, cluster(), ['--users']);
     expect([without.status, without.text, without.err]).to.deep.equal([
-      ...[1, '', ['f has no users, so --users is of no use; nothing was restored']],
+      1,
+      '',
+      ['f has no users, so --users is of no use; nothing was restored'],
     ]);
   });
 
@@ -146,7 +150,8 @@ describe('restore', () => {
     expect(JSON.parse(counted.out)).to.deep.equal({ keys: 2, libraries: 0 });
     const cut = await restored(two.subarray(0, 15), nowhere, ['--check']);
     expect([cut.status, cut.err]).to.deep.equal([
-      ...[1, ['f is cut off or damaged: it ends in the middle, after 15 bytes']],
+      1,
+      ['f is cut off or damaged: it ends in the middle, after 15 bytes'],
     ]);
     expect(nowhere.table.size).to.equal(0);
   });
@@ -163,27 +168,38 @@ describe('restore', () => {
   it('counts and names what cannot be stored, and leaves it out if it may', async () => {
     const stream = [0, 0, 0, 0, 0];
     const dump = dumpOf(
-      ...[0, 'a', '1', 1, 'jobs', 1, 'x', 15, 'mails', ...stream, 15, 'events', ...stream],
-      ...[
-        245,
-        '#!lua name=lib\nx',
-        254,
-        0x41,
-        0x2c,
-        0,
-        'k'.repeat(70),
-        '1',
-        0,
-        'far',
-        '2',
-        0,
-        'further',
-        '3',
-      ],
+      0,
+      'a',
+      '1',
+      1,
+      'jobs',
+      1,
+      'x',
+      15,
+      'mails',
+      ...stream,
+      15,
+      'events',
+      ...stream,
+      245,
+      '#!lua name=lib\nx',
+      254,
+      0x41,
+      0x2c,
+      0,
+      'k'.repeat(70),
+      '1',
+      0,
+      'far',
+      '2',
+      0,
+      'further',
+      '3',
     );
     const { status, err, text } = await restored(dump);
     expect([status, text, err]).to.deep.equal([
-      ...[1, ''],
+      1,
+      '',
       [
         'f has 2 streams, 1 function library that cannot be loaded, 3 keys of missing databases: ' +
           `"mails", "events", "lib" (Error compiling function: user_function:2: '=' expected near '<eof>'), "${'k'.repeat(60)}"…, "far", "further"` +
@@ -293,7 +309,8 @@ describe('restore', () => {
       });
       const { status, err } = await restored(dump, refusing);
       expect([status, asked, err]).to.deep.equal([
-        ...[1, []],
+        1,
+        [],
         [
           'the functions were answered with "Function one already exists" (--match \'*\' leaves them out); no key was restored',
         ],
@@ -370,10 +387,10 @@ describe('restore', () => {
       });
     const full = await restored(two, failing(new RefusedError('NOSPACE', 'full')));
     expect([full.status, full.err]).to.deep.equal([
-      ...[1, ['restored 1 key; 1 refused'].concat(
+      1, ['restored 1 key; 1 refused'].concat(
         'stopped: "b" was not acknowledged; run it again with --merge replace to restore the rest',
         'NOSPACE full',
-      )],
+      ),
     ]); // prettier-ignore
     const open = await restored(two, failing(new UncertainError('no answer')), ['--merge', 'keep']);
     expect([open.status, open.err[0]]).to.deep.equal([4, 'restored 1 key; 0 refused']);
@@ -386,10 +403,8 @@ describe('restore', () => {
     const keepSource = () => Promise.resolve({ bytes: 30, read, close: () => Promise.resolve() });
     const { status, err } = await restored(two, cluster(), [], { keepSource });
     expect([status, err[1]]).to.deep.equal([
-      ...[
-        1,
-        'stopped: f has changed since it was checked; run it again with --merge replace to restore the rest',
-      ],
+      1,
+      'stopped: f has changed since it was checked; run it again with --merge replace to restore the rest',
     ]);
   });
 

@@ -65,9 +65,19 @@ describe('the store of the tables', () => {
     const range: Change = { kind: 'delete-range', from: Buffer.from('a'), to: Buffer.from('z') };
     await Promise.all([desk.commit(put('x')), desk.commit(range, put('b')), desk.commit(put('y'))]);
     expect(desk.did.filter((line) => line !== 'the log is on disk')).to.deep.equal([
-      ...['transaction', 'put x', 'done'],
-      ...['transaction', 'remove a', 'remove b', 'remove c', 'transaction', 'put b', 'done'],
-      ...['transaction', 'put y', 'done'],
+      'transaction',
+      'put x',
+      'done',
+      'transaction',
+      'remove a',
+      'remove b',
+      'remove c',
+      'transaction',
+      'put b',
+      'done',
+      'transaction',
+      'put y',
+      'done',
     ]);
   });
 

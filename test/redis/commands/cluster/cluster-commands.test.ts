@@ -29,8 +29,14 @@ import { bulkText } from '../fake-session.ts';
 const storeOf = (number: number) => storeId(String(number).repeat(32));
 
 const slave = (number: number, stage: Stage = 'alive'): SlaveRecord => ({
-  ...{ id: slaveId(`s${number}`), store: storeOf(number), boot: { count: 1, nonce: 'x' }, stage },
-  ...{ host: '10.0.0.1', port: 7000 + number, peerPort: 17000 + number, pid: number },
+  id: slaveId(`s${number}`),
+  store: storeOf(number),
+  boot: { count: 1, nonce: 'x' },
+  stage,
+  host: '10.0.0.1',
+  port: 7000 + number,
+  peerPort: 17000 + number,
+  pid: number,
   readPort: 8000 + number,
 });
 
@@ -44,8 +50,15 @@ const configuration = (number: number, ...members: readonly number[]): Configura
 });
 
 const settings: ClusterSettings = {
-  ...{ partitions: 4, replicas: 2, minCopies: 1, tokens: 1, replication: 'successor' },
-  ...{ heartbeatMs: 200, windowMs: 600, promiseMs: 500, requestTimeoutMs: 3000 },
+  partitions: 4,
+  replicas: 2,
+  minCopies: 1,
+  tokens: 1,
+  replication: 'successor',
+  heartbeatMs: 200,
+  windowMs: 600,
+  promiseMs: 500,
+  requestTimeoutMs: 3000,
 };
 
 function viewOf(slaves: readonly SlaveRecord[], configurations: readonly Configuration[]): View {

@@ -12,8 +12,14 @@ import { settings } from '../../../support/fakes/gateway-world.ts';
 const store = storeId('0'.repeat(32));
 
 const slave = (number: number): SlaveRecord => ({
-  ...{ id: slaveId(`s${number}`), store, boot: { count: 1, nonce: 'x' }, stage: 'alive' },
-  ...{ host: '10.0.0.1', port: 7000 + number, peerPort: 17000 + number, pid: number },
+  id: slaveId(`s${number}`),
+  store,
+  boot: { count: 1, nonce: 'x' },
+  stage: 'alive',
+  host: '10.0.0.1',
+  port: 7000 + number,
+  peerPort: 17000 + number,
+  pid: number,
 });
 
 const heldBy = (...members: readonly number[]): Configuration => ({
@@ -23,7 +29,10 @@ const heldBy = (...members: readonly number[]): Configuration => ({
 });
 
 const viewOf = (...configurations: readonly Configuration[]): View => ({
-  ...{ clusterId: 'c', epoch: epoch(1), settings, configurations },
+  clusterId: 'c',
+  epoch: epoch(1),
+  settings,
+  configurations,
   slaves: new Map([1, 2, 3].map((number) => [slaveId(`s${number}`), slave(number)])),
 });
 

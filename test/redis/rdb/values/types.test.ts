@@ -71,8 +71,21 @@ const told = (found: Collection | undefined): unknown =>
 
 /** Around every limit at which a form changes. */
 const texts = [
-  ...['', 'a', 'é', '007', '-0', '1.5', 'x'.repeat(63), 'x'.repeat(64), 'x'.repeat(252), 'x'.repeat(254)],
-  ...['y'.repeat(4_095), 'y'.repeat(4_096), 'z'.repeat(16_383), 'z'.repeat(16_384), 'z'.repeat(70_000)],
+  '',
+  'a',
+  'é',
+  '007',
+  '-0',
+  '1.5',
+  'x'.repeat(63),
+  'x'.repeat(64),
+  'x'.repeat(252),
+  'x'.repeat(254),
+  'y'.repeat(4_095),
+  'y'.repeat(4_096),
+  'z'.repeat(16_383),
+  'z'.repeat(16_384),
+  'z'.repeat(70_000),
 ];
 const integers = [0n, 12n, 13n, 127n, 128n, 4_095n, 4_096n, 2n ** 15n, 2n ** 23n, 2n ** 31n, 2n ** 53n]
   .flatMap((value) => [value - 1n, value, value + 1n])
@@ -173,7 +186,7 @@ describe('a reader of dumps, about collections,', () => {
       'v'.repeat(1_000),
     );
     expect(recordsIn(dump, 100).map(({ key, value }) => [key.toString(), value !== undefined])).to.deep.equal([
-      ...[['long', false], ['fits', true]],
+      ['long', false], ['fits', true],
     ]); // prettier-ignore
   });
 

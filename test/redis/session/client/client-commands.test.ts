@@ -9,8 +9,14 @@ describe('CLIENT', () => {
     const session = fakeSession();
     const talk = ['ID', 'GETNAME', 'SETNAME me', 'GETNAME', 'SETNAME é', 'GETNAME', "SETNAME ''", 'GETNAME'];
     expect(talk.map((line) => wireOf(`CLIENT ${line}`, session))).to.deep.equal([
-      ...[':7', '$-1', '+OK', '$2 me'],
-      ...['-ERR Client names cannot contain spaces, newlines or special characters.', '$2 me', '+OK', '$-1'],
+      ':7',
+      '$-1',
+      '+OK',
+      '$2 me',
+      '-ERR Client names cannot contain spaces, newlines or special characters.',
+      '$2 me',
+      '+OK',
+      '$-1',
     ]);
   });
 
@@ -91,7 +97,10 @@ describe('CLIENT', () => {
     const told: string[] = [];
     const wait = (): void =>
       around.waits.begin({
-        ...{ client: other, keys: [key('jobs')], group: 'list', timeoutMs: 0 },
+        client: other,
+        keys: [key('jobs')],
+        group: 'list',
+        timeoutMs: 0,
         ask: (hear) => hear('nothing'),
         probe: (hear) => hear(true),
         end: (ending) => void told.push(ending),

@@ -34,7 +34,13 @@ describe('the line of a client', () => {
     const session = { ...fakeSession(), inputBytes: 70, outputBytes: 500 };
     const standing = { ...surroundingsOf().standingOf(session), queued: 1, queuedBytes: 20, keptBytes: 30 };
     expect(fieldsIn(lineOf(session, standing, 4_500))).to.include({
-      ...{ age: '3', idle: '1', qbuf: '40', 'multi-mem': '20', oll: '1', omem: '500', 'tot-mem': '570' },
+      age: '3',
+      idle: '1',
+      qbuf: '40',
+      'multi-mem': '20',
+      oll: '1',
+      omem: '500',
+      'tot-mem': '570',
       events: 'rw',
     });
     expect(fieldsIn(lineOf(session, standing, 0)), 'the clock was set back').to.include({

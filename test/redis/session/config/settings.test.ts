@@ -77,7 +77,8 @@ describe('the settings of a server', () => {
   it('have second names', () => {
     expect(set('hash-max-ziplist-entries', '5')).to.equal('OK');
     expect(get('hash-max-*-entries')).to.deep.equal({
-      ...{ 'hash-max-listpack-entries': '5', 'hash-max-ziplist-entries': '5' },
+      'hash-max-listpack-entries': '5',
+      'hash-max-ziplist-entries': '5',
     });
   });
 

@@ -30,13 +30,17 @@ describe('the figures of commands', () => {
     note('NONESUCH a 1', new Failure("ERR unknown command 'NONESUCH'"));
     note('GET a', fault('TRYAGAIN'));
     expect(found()).to.deep.equal({
-      ...{ keyspace_hits: 0, keyspace_misses: 0, total_error_replies: 6 },
+      keyspace_hits: 0,
+      keyspace_misses: 0,
+      total_error_replies: 6,
       cmdstat_set: 'calls=2,usec=3000,usec_per_call=1500.00,rejected_calls=2,failed_calls=1',
       cmdstat_incr: 'calls=1,usec=0,usec_per_call=0.00,rejected_calls=0,failed_calls=1',
       cmdstat_get: 'calls=0,usec=0,usec_per_call=0.00,rejected_calls=1,failed_calls=0',
       'cmdstat_client|id': 'calls=1,usec=500,usec_per_call=500.00,rejected_calls=0,failed_calls=0',
       cmdstat_piazza: 'calls=1,usec=0,usec_per_call=0.00,rejected_calls=0,failed_calls=0',
-      ...{ errorstat_ERR: 'count=3', errorstat_MOVED: 'count=1', errorstat_TRYAGAIN: 'count=1' },
+      errorstat_ERR: 'count=3',
+      errorstat_MOVED: 'count=1',
+      errorstat_TRYAGAIN: 'count=1',
       errorstat_UNCERTAIN: 'count=1',
     });
   });

@@ -9,17 +9,22 @@ import {
 } from '../../../../src/redis/session/info/info.ts';
 
 const facts: ProcessFacts = {
-  ...{
-    version: '0.1.0',
-    role: 'slave',
-    pid: 42,
-    port: 7001,
-    uptimeMs: 90_000_500,
-    sockets: 'epoll',
-  },
-  ...{ clientsMax: 10_000, connectionsReceived: 5, connectionsRejected: 0 },
-  ...{ commandsProcessed: 99, commandsPerSecond: 7, system: 'Linux 6.1 x64', runId: 'a'.repeat(40) },
-  ...{ wallMs: 5_000, traffic: { read: 10, written: 20 }, trafficPerSecond: { read: 1_536, written: 0 } },
+  version: '0.1.0',
+  role: 'slave',
+  pid: 42,
+  port: 7001,
+  uptimeMs: 90_000_500,
+  sockets: 'epoll',
+  clientsMax: 10_000,
+  connectionsReceived: 5,
+  connectionsRejected: 0,
+  commandsProcessed: 99,
+  commandsPerSecond: 7,
+  system: 'Linux 6.1 x64',
+  runId: 'a'.repeat(40),
+  wallMs: 5_000,
+  traffic: { read: 10, written: 20 },
+  trafficPerSecond: { read: 1_536, written: 0 },
   memory: { used: 3 << 20, resident: 6 << 20, peak: 7 << 20, ofMachine: 2 ** 34 },
   processor: { user: 1.5, system: 0.25 },
 };
@@ -28,8 +33,14 @@ describe('INFO', () => {
   it('has the words by which clients decide', () => {
     const lines = renderInfo(infoSections(facts, []), []).split('\r\n');
     expect(lines).to.include.members([
-      ...['redis_version:7.0.15', 'redis_mode:cluster', 'cluster_enabled:1', 'role:master'],
-      ...['piazza_version:0.1.0', 'piazza_role:slave', 'uptime_in_seconds:90000', 'uptime_in_days:1'],
+      'redis_version:7.0.15',
+      'redis_mode:cluster',
+      'cluster_enabled:1',
+      'role:master',
+      'piazza_version:0.1.0',
+      'piazza_role:slave',
+      'uptime_in_seconds:90000',
+      'uptime_in_days:1',
     ]);
   });
 
@@ -37,17 +48,31 @@ describe('INFO', () => {
     const text = renderInfo(infoSections(facts, [keyspaceSection([[0, { keys: 12, expiring: 5 }]])]), []);
     const found = new Map([...text.matchAll(/^(\w+):(.*)\r$/gm)].map(([, name, value]) => [name, value]));
     expect(Object.fromEntries(found)).to.include({
-      ...{
-        db0: 'keys=12,expires=5,avg_ttl=0',
-        maxclients: '10000',
-      },
-      ...{ used_memory: '3145728', used_memory_human: '3.00M', used_memory_rss: '6291456', maxmemory: '0' },
-      ...{ used_memory_peak_human: '7.00M', total_system_memory_human: '16.00G', maxmemory_human: '0B' },
-      ...{ maxmemory_policy: 'noeviction', mem_fragmentation_ratio: '2.00' },
-      ...{ used_cpu_sys: '0.250000', used_cpu_user: '1.500000', uptime_in_seconds: '90000', role: 'master' },
-      ...{ total_connections_received: '5', total_commands_processed: '99', instantaneous_ops_per_sec: '7' },
-      ...{ total_net_input_bytes: '10', total_net_output_bytes: '20', instantaneous_input_kbps: '1.50' },
-      ...{ rejected_connections: '0', evicted_keys: '0', redis_mode: 'cluster', process_id: '42' },
+      db0: 'keys=12,expires=5,avg_ttl=0',
+      maxclients: '10000',
+      used_memory: '3145728',
+      used_memory_human: '3.00M',
+      used_memory_rss: '6291456',
+      maxmemory: '0',
+      used_memory_peak_human: '7.00M',
+      total_system_memory_human: '16.00G',
+      maxmemory_human: '0B',
+      maxmemory_policy: 'noeviction',
+      mem_fragmentation_ratio: '2.00',
+      used_cpu_sys: '0.250000',
+      used_cpu_user: '1.500000',
+      uptime_in_seconds: '90000',
+      role: 'master',
+      total_connections_received: '5',
+      total_commands_processed: '99',
+      instantaneous_ops_per_sec: '7',
+      total_net_input_bytes: '10',
+      total_net_output_bytes: '20',
+      instantaneous_input_kbps: '1.50',
+      rejected_connections: '0',
+      evicted_keys: '0',
+      redis_mode: 'cluster',
+      process_id: '42',
     });
     expect(renderInfo(infoSections(facts, [keyspaceSection([])]), ['keyspace'])).to.equal('# Keyspace\r\n');
   });

@@ -18,7 +18,8 @@ class Client {
 
   constructor(id: number, protocol: 2 | 3) {
     this.session = {
-      ...{ ...fakeSession(id), protocol },
+      ...fakeSession(id),
+      protocol,
       push: (bytes) => this.#heard.push(textOf(bytes)),
       pushFirst: (bytes, behind) => {
         this.#heard.push(textOf(bytes));

@@ -15,8 +15,12 @@ const place = (number: number, seq: number) => ({ epoch: epoch(number), seq });
 /** Another member asks for support under this epoch. */
 function stand(bench: SlaveBench, from: string, number: number, more: Partial<CandidacyItem> = {}): void {
   const item = {
-    ...{ partition: P, epoch: epoch(number), isTrial: false, released: epoch(0) },
-    ...{ end: place(number, 1_000), ...more },
+    partition: P,
+    epoch: epoch(number),
+    isTrial: false,
+    released: epoch(0),
+    end: place(number, 1_000),
+    ...more,
   };
   bench.from(from, { kind: 'candidacy', items: [item] });
 }

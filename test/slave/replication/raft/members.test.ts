@@ -142,7 +142,9 @@ describe('members that govern themselves', () => {
     });
     group.at('a').persist();
     expect([replica.configuration, replica.fence, replica.standing.candidacy]).to.deep.equal([
-      ...[before, before.epoch, undefined],
+      before,
+      before.epoch,
+      undefined,
     ]);
   });
 

@@ -44,7 +44,9 @@ describe('commands at a slave', () => {
     };
     slave = new SlaveCommands(host, {
       ...deskOptionsOf(new HandClock()),
-      ...{ allowFlush: true, isAlone: () => isAlone, printOf: (entry) => entry?.value.toString() ?? '' },
+      allowFlush: true,
+      isAlone: () => isAlone,
+      printOf: (entry) => entry?.value.toString() ?? '',
     });
     client = new DeskClient(slave.desk);
   });
@@ -75,7 +77,10 @@ describe('commands at a slave', () => {
 
   it('wait behind FLUSHALL until it is done', () => {
     expect(say(client, `SET ${K1} x`, 'FLUSHALL', `GET ${K1}`, 'DBSIZE')).to.deep.equal([
-      ...['+OK', '+OK', '$-1', ':0'],
+      '+OK',
+      '+OK',
+      '$-1',
+      ':0',
     ]);
   });
 
@@ -84,7 +89,9 @@ describe('commands at a slave', () => {
     const call = `EVALSHA a 1 ${K1}`;
     const other = new DeskClient(slave.desk, { id: 8 });
     expect(say(client, `PIAZZA SCRIPT a return'ours'`, call, `PIAZZA THREE ${call}`)).to.deep.equal([
-      ...['+OK', '$4 ours', '$4 ours'],
+      '+OK',
+      '$4 ours',
+      '$4 ours',
     ]);
     expect(say(client, `PIAZZA TRANSACT ${slot} 0 4 ${call}`)).to.deep.equal(['*1 $4 ours']);
     expect(say(client, `PIAZZA SCRIPT b return(`, `EVALSHA b 1 ${K1}`)[1]).to.match(/^-ERR Error compiling/);
@@ -97,7 +104,11 @@ describe('commands at a slave', () => {
     say(client, `WATCH ${K1}`);
     say(other, `SET ${K1} theirs`);
     expect(say(client, 'MULTI', `SET ${K1} ours`, 'PING', 'EXEC', `GET ${K1}`)).to.deep.equal([
-      ...['+OK', '+QUEUED', '+QUEUED', '*-1', '$6 theirs'],
+      '+OK',
+      '+QUEUED',
+      '+QUEUED',
+      '*-1',
+      '$6 theirs',
     ]);
   });
 
@@ -112,17 +123,20 @@ describe('commands at a slave', () => {
     expect([moved, queued].map((line) => line?.split(' ')[0])).to.deep.equal(['-MOVED', '-MOVED']);
     expect(end).to.match(/^-EXECABORT/);
     expect(say(reader, `PIAZZA TRANSACT ${K1}`, `GET ${K1}`)).to.deep.equal([
-      ...[
-        '-ERR slaves do not support this command: send it to the gateway, on the coordination server',
-        '$-1',
-      ],
+      '-ERR slaves do not support this command: send it to the gateway, on the coordination server',
+      '$-1',
     ]);
   });
 
   it('of servers are refused to everybody else', () => {
     const stranger = new DeskClient(slave.desk, { id: 8, isFromServer: false });
     const theirs = [
-      ...['GATEWAY 0123456789abcdef 1', 'reader', 'RELAY', 'AGAIN 1', 'SCANPART 0  9', 'deliver'],
+      'GATEWAY 0123456789abcdef 1',
+      'reader',
+      'RELAY',
+      'AGAIN 1',
+      'SCANPART 0  9',
+      'deliver',
       'SNAPSHOT OPEN 0 0123456789abcdef',
     ];
     const answers = say(stranger, ...theirs.map((words) => `PIAZZA ${words}`));
@@ -207,11 +221,10 @@ describe('commands at a slave', () => {
     expect(say(client, incr(1), incr(1), incr(2), incr(2))).to.deep.equal([':1', ':1', ':2', ':2']);
     const refusals = say(
       client,
-      ...['PIAZZA ONCE x 1 1 SET a 1', 'PIAZZA ONCE 0123456789abcdef 1 1'],
-      ...[
-        `PIAZZA ONCE 0123456789abcdef 3 ${until} GET ${K1}`,
-        `PIAZZA ONCE 0123456789abcdef 3 1 SET ${K1} x`,
-      ],
+      'PIAZZA ONCE x 1 1 SET a 1',
+      'PIAZZA ONCE 0123456789abcdef 1 1',
+      `PIAZZA ONCE 0123456789abcdef 3 ${until} GET ${K1}`,
+      `PIAZZA ONCE 0123456789abcdef 3 1 SET ${K1} x`,
     );
     expect(refusals.map((text) => text.replace(/\d{13}/, 'NOW'))).to.deep.equal([
       '-ERR use PIAZZA ONCE writer number until command: the writer has 16 hex digits, the others are whole numbers',
@@ -242,20 +255,24 @@ describe('commands at a slave', () => {
     expect(
       say(
         client,
-        ...[
-          `HSET ${K1} f v`,
-          `SET ${K2} x`,
-          `GET ${K1}`,
-          `TYPE ${K1}`,
-          'SCAN 0 TYPE hash',
-          'PIAZZA SCANPART 0  9',
-        ],
+        `HSET ${K1} f v`,
+        `SET ${K2} x`,
+        `GET ${K1}`,
+        `TYPE ${K1}`,
+        'SCAN 0 TYPE hash',
+        'PIAZZA SCANPART 0  9',
         ...['hash', 'string', 'zset'].map((type) => `PIAZZA KEYSPART 0 ${slot} 10 * TYPE ${type}`),
       ),
     ).to.deep.equal([
-      ...[':1', '+OK', '-WRONGTYPE Operation against a key holding the wrong kind of value', '+hash'],
-      ...['*2 $1 0 *1 $1 f', '*2 $0  *6 $1 f *1 $6 \u0001\0\u0001f\u0001v :0 $1 g $1 x :0'],
-      ...['*3 $-1 :2 *1 $1 f', '*3 $-1 :2 *1 $1 g', '*3 $-1 :2 *0'],
+      ':1',
+      '+OK',
+      '-WRONGTYPE Operation against a key holding the wrong kind of value',
+      '+hash',
+      '*2 $1 0 *1 $1 f',
+      '*2 $0  *6 $1 f *1 $6 \u0001\0\u0001f\u0001v :0 $1 g $1 x :0',
+      '*3 $-1 :2 *1 $1 f',
+      '*3 $-1 :2 *1 $1 g',
+      '*3 $-1 :2 *0',
     ]);
   });
 
@@ -390,7 +407,8 @@ describe('commands at a slave', () => {
     bench.state.view = view && { ...view, level: 1 };
     expect(say(client, `HSET ${K1} f v`, `HDEL ${K1} f`, 'SCAN 0 TYPE hash')).to.deep.equal([
       '-ERR there are only strings until all servers of the cluster run the new version: upgrade the others first',
-      ...[':0', '*2 $1 0 *0'],
+      ':0',
+      '*2 $1 0 *0',
     ]);
   });
 
