@@ -8,7 +8,7 @@
 import { defineConfig, globalIgnores } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
-const roles = ['server', 'coordination', 'slave', 'client', 'dashboard'];
+const roles = ['server', 'coordination', 'slave', 'client', 'dashboard', 'testing'];
 
 /** From below: a room may use those before it. Two roles never use each other. */
 const floors = ['common', 'redis', 'gateway'];
@@ -19,7 +19,7 @@ function closedTo(room) {
   if (room === 'server') return ['dashboard'];
   const others = roles.filter((other) => other !== room);
   if (floors.includes(room)) return [...floors.slice(floors.indexOf(room) + 1), ...others];
-  return ['client', 'dashboard'].includes(room) ? ['gateway', ...others] : others;
+  return ['client', 'dashboard', 'testing'].includes(room) ? ['gateway', ...others] : others;
 }
 
 /** The doors to the world. Everywhere else in src nothing happens except thinking. */

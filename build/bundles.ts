@@ -12,13 +12,15 @@ import { copyFile, mkdir, readFile } from 'node:fs/promises';
 
 import { build } from 'esbuild';
 
-import { programOptions } from './programs.ts';
+import { commonJsOptions, programOptions } from './programs.ts';
 import { forBrowsers, worldOptions } from './world.ts';
 
 const TARGET = 'dist/dashboard';
 
 await mkdir(TARGET, { recursive: true });
-await Promise.all([build(programOptions('dist')), build(worldOptions(TARGET))]);
+await Promise.all(
+  [programOptions('dist'), commonJsOptions('dist'), worldOptions(TARGET)].map((one) => build(one)),
+);
 const world = await readFile(`${TARGET}/world.js`);
 await Promise.all([
   ...['index.html', 'lab.html'].map((name) => copyFile(`src/dashboard/page/${name}`, `${TARGET}/${name}`)),

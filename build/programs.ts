@@ -1,6 +1,6 @@
 /**
  * How the programs and the library are bundled: dist/{server,coordination,slave,client}/main.js and dist/client/index.js, each
- * one file.
+ * one file. So is dist/testing.
  *
  * A program has some 300 modules. Loading them one by one takes Node longer than all the rest of a start. Packages from
  * npm stay outside.
@@ -17,6 +17,8 @@ const ENTRIES = [
   'slave/main',
   'client/main',
   'client/index',
+  'testing/main',
+  'testing/io/start',
   'slave/io/heartbeat-worker',
   'server/io/coordination-worker',
 ];
@@ -55,4 +57,14 @@ export const programOptions = (
   outbase: 'src',
   outdir,
   plugins: [ownAddresses(texts)],
+});
+
+/** `piazza/testing` once more as CommonJS, since Jest loads modules by itself and cannot `require` an ES module. */
+export const commonJsOptions = (outdir: string): BuildOptions => ({
+  ...programOptions(outdir),
+  format: 'cjs',
+  entryPoints: ['src/testing/io/start.ts'],
+  outExtension: { '.js': '.cjs' },
+  define: { 'import.meta.url': 'OWN_URL' },
+  banner: { js: `'use strict';\nconst OWN_URL = require('node:url').pathToFileURL(__filename).href;` },
 });

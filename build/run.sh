@@ -11,6 +11,7 @@ set -eu
 
 build_programs() {
   tsc -p tsconfig.build.json
+  cp dist/testing/io/start.d.ts dist/testing/io/start.d.cts
   node --import tsx build/bundles.ts
   chmod +x dist/*/main.js
 }

@@ -30,7 +30,7 @@ const prose = [
   ...['docs', 'src', 'test'].flatMap((folder) => filesBelow(folder, '.md')),
 ];
 
-const roles = ['server', 'coordination', 'slave', 'client', 'dashboard'] as const;
+const roles = ['server', 'coordination', 'slave', 'client', 'dashboard', 'testing'] as const;
 
 const programs = Object.values(packageJson.bin).map((path) => path.replace(/^dist(.*)\.js$/, 'src$1.ts'));
 
@@ -38,6 +38,7 @@ const programs = Object.values(packageJson.bin).map((path) => path.replace(/^dis
 const doors = [
   ...programs,
   'src/client/index.ts',
+  'src/testing/io/start.ts',
   'src/dashboard/io/main.tsx',
   'src/dashboard/lab/io/main.tsx',
 ];

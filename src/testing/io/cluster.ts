@@ -1,0 +1,146 @@
+/**
+ * Three machines on one address, behind a proxy that leads every new connection to the master, as a load balancer would.
+ *
+ * Machines must know each other's ports in advance, so the system cannot choose them. A cluster takes a block of ten ports, and
+ * with it those 10,000 higher. The proxy listens at the first one all the time, which keeps other clusters out of the block.
+ */
+import { randomInt } from 'node:crypto';
+import { connect, createServer, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { setTimeout as pause } from 'node:timers/promises';
+
+import { listen } from '../../common/io/listen.ts';
+import { codeOf, messageOf } from '../../common/util/thrown.ts';
+import { HOST } from '../plan.ts';
+import { PATIENCE_MS, type Place, type Server, type Servers } from './servers.ts';
+
+/** All ports stay below 32,768, where those begin that systems give to outgoing connections. */
+const FIRST_PORT = 20_000;
+const BLOCKS = 275;
+const BLOCK_PORTS = 10;
+
+const LOOK_MS = 20;
+
+/** A server that is silent for so long is asked again. */
+const ANSWER_MS_MAX = 5_000;
+
+export class Cluster {
+  readonly port: number;
+  readonly #servers: Servers;
+  readonly #places: readonly Place[];
+  readonly #alive = new Map<Place, Server>();
+  readonly #proxy = createServer({ allowHalfOpen: true, noDelay: true }, (client) => this.#forward(client));
+  /** Undefined while there is none. Then new connections wait. */
+  #master: Place | undefined;
+  readonly #waiting = new Set<Socket>();
+
+  /** Tries the next block if another program has a port of this one. */
+  static async start(servers: Servers): Promise<Cluster> {
+    const first = randomInt(BLOCKS);
+    for (let tried = 0; ; tried += 1) {
+      const cluster = new Cluster(servers, FIRST_PORT + ((first + tried) % BLOCKS) * BLOCK_PORTS);
+      try {
+        await listen(cluster.#proxy, { host: HOST, port: cluster.port });
+        cluster.#lead(await cluster.#complete());
+        return cluster;
+      } catch (error) {
+        if (!cluster.#isPortTaken(error) || tried === BLOCKS - 1) throw error;
+        await servers.reset(cluster.#places);
+        cluster.#alive.clear();
+        cluster.#proxy.close();
+      }
+    }
+  }
+
+  private constructor(servers: Servers, port: number) {
+    this.#servers = servers;
+    this.port = port;
+    // A machine needs the ports 10,000 above its own and the next two.
+    this.#places = [1, 4, 7].map((offset, at) => ({
+      name: `machine-${at + 1}`,
+      port: port + offset,
+      sentinelPort: port + offset + 1,
+      httpPort: port + offset + 2,
+    }));
+  }
+
+  async killMaster(): Promise<void> {
+    const master = await this.#complete();
+    this.#master = undefined;
+    await this.#alive.get(master)?.kill();
+    this.#alive.delete(master);
+    this.#lead(await this.#masterWhen('/readyz'));
+  }
+
+  /** Starts the machines that do not run. Resolves with the master when any one may be lost. */
+  async #complete(): Promise<Place> {
+    for (const place of this.#places)
+      if (!this.#alive.has(place)) this.#alive.set(place, this.#servers.start(place, this.#places));
+    await Promise.all([...this.#alive.values()].map(({ ready }) => ready));
+    return this.#masterWhen('/safez');
+  }
+
+  /** Waits until all living machines pass this probe, and name the same one of them. */
+  async #masterWhen(probe: string): Promise<Place> {
+    const living = [...this.#alive.keys()];
+    for (const end = performance.now() + PATIENCE_MS; ; await pause(LOOK_MS)) {
+      try {
+        await Promise.all(living.map((place) => pass(place, probe)));
+        const named = await Promise.all(living.map(masterPortAt));
+        const master = living.find(({ port }) => named.every((one) => one === port));
+        if (master !== undefined) return master;
+        throw new Error(`the machines name the ports ${named.join(', ')} as the master`);
+      } catch (error) {
+        if (performance.now() < end) continue;
+        const why = `Piazza was not ready within ${PATIENCE_MS} ms: ${messageOf(error)}`;
+        throw new Error(why, { cause: error });
+      }
+    }
+  }
+
+  /** A port that the test has named in its options is no reason to try another block. */
+  #isPortTaken(error: unknown): boolean {
+    const taken = Number(/port (\d+) is already in use/.exec(messageOf(error))?.[1]);
+    const offset = (taken - this.port) % 10_000;
+    return codeOf(error) === 'EADDRINUSE' || (offset >= 0 && offset < BLOCK_PORTS);
+  }
+
+  #lead(master: Place): void {
+    this.#master = master;
+    for (const client of this.#waiting) this.#join(client, master);
+    this.#waiting.clear();
+  }
+
+  #forward(client: Socket): void {
+    client.on('error', () => client.destroy()).once('close', () => this.#waiting.delete(client));
+    if (this.#master === undefined) this.#waiting.add(client);
+    else this.#join(client, this.#master);
+  }
+
+  #join(client: Socket, { port }: Place): void {
+    const server = connect({ host: HOST, port, noDelay: true });
+    server.on('error', () => client.destroy());
+    client.once('close', () => server.destroy());
+    client.pipe(server).pipe(client);
+  }
+}
+
+/** Rejects with the reason if the machine does not pass. */
+async function pass({ httpPort }: Place, probe: string): Promise<void> {
+  const answer = await ask(httpPort, `GET ${probe} HTTP/1.0\r\nHost: ${HOST}\r\n\r\n`);
+  if (!/^\S+ 200 /.test(answer)) throw new Error(`${probe} says: ${answer.split('\r\n\r\n').at(-1) ?? ''}`);
+}
+
+async function masterPortAt({ sentinelPort }: Place): Promise<number> {
+  const answer = await ask(sentinelPort, 'SENTINEL MASTERS\r\nQUIT\r\n');
+  const port = /\r\nport\r\n\$\d+\r\n(\d+)\r\n/.exec(answer)?.[1];
+  if (port === undefined) throw new Error(`Sentinel names no master: ${answer.trim()}`);
+  return Number(port);
+}
+
+/** The request must make the server close the connection. */
+function ask(port: number, request: string): Promise<string> {
+  const socket = connect({ host: HOST, port, signal: AbortSignal.timeout(ANSWER_MS_MAX) });
+  socket.write(request);
+  return text(socket);
+}

@@ -1,0 +1,123 @@
+/** The processes of `piazza-server` that a supervisor has started. They end by themselves if the supervisor is killed. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { PARENT_FD_VARIABLE } from '../../common/io/process.ts';
+import { HOST, type Plan } from '../plan.ts';
+
+const PROGRAM = fileURLToPath(new URL('../../server/main.js', import.meta.url));
+
+/** Any wait takes a second or two. This leaves room for a machine that runs many test suites at once. */
+export const PATIENCE_MS = 60_000;
+
+/** So much of the end of a log is kept, to explain a failure. */
+const LOG_CHARACTERS_MAX = 2_000;
+
+export interface Place {
+  /** Of its directory. */
+  readonly name: string;
+  /** For each port, 0 lets the system choose. */
+  readonly port: number;
+  readonly sentinelPort: number;
+  readonly httpPort: number;
+}
+
+export interface Server {
+  /** Resolves with the port for clients. */
+  readonly ready: Promise<number>;
+  kill(): Promise<void>;
+}
+
+export class Servers {
+  readonly #plan: Plan;
+  readonly #onCrash: (error: Error) => void;
+  readonly #running = new Set<Server>();
+  readonly #secret = randomBytes(32).toString('base64');
+  #isClosed = false;
+
+  /** `onCrash`: a server has failed after it was ready. */
+  constructor(plan: Plan, onCrash: (error: Error) => void) {
+    this.#plan = plan;
+    this.#onCrash = onCrash;
+  }
+
+  /** `all`: the machines of its cluster, if there are several. */
+  start(place: Place, all?: readonly Place[]): Server {
+    if (this.#isClosed) throw new Error('Piazza was stopped');
+    const child = spawn(process.execPath, [PROGRAM, ...this.#argsOf(place, all)], {
+      stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+      env: { ...process.env, [PARENT_FD_VARIABLE]: '3' },
+    });
+    const server = watched(child, this.#onCrash);
+    this.#running.add(server);
+    child.once('close', () => this.#running.delete(server));
+    return server;
+  }
+
+  /** Kills all servers, and forgets their data. */
+  async reset(places: readonly Place[]): Promise<void> {
+    await Promise.all([...this.#running].map((server) => server.kill()));
+    for (const { name } of places) rmSync(join(this.#plan.dir, name), { recursive: true, force: true });
+  }
+
+  /** Kills all servers, and starts no more. */
+  close(): Promise<void> {
+    this.#isClosed = true;
+    return this.reset([]);
+  }
+
+  /** Of an option that is given twice, the last one counts. */
+  #argsOf({ name, port, sentinelPort, httpPort }: Place, all: readonly Place[] | undefined): string[] {
+    const { dir, args } = this.#plan;
+    const fixed: Record<string, string | number> = {
+      bind: HOST,
+      port,
+      'sentinel-port': sentinelPort,
+      'http-port': httpPort,
+      dir: join(dir, name),
+      durability: 'os',
+      daemonize: 'no',
+    };
+    if (all !== undefined) {
+      const secretFile = join(dir, `${name}.secret`);
+      writeFileSync(secretFile, this.#secret, { mode: 0o600 });
+      fixed['secret-file'] = secretFile;
+      fixed['servers'] = all.map((one) => `${HOST}:${one.port}`).join(',');
+    }
+    return [...args, ...Object.entries(fixed).flatMap(([option, value]) => [`--${option}`, `${value}`])];
+  }
+}
+
+function watched(child: ChildProcess, onCrash: (error: Error) => void): Server {
+  let log = '';
+  let printed = '';
+  let isReady = false;
+  const failure = (what: string): Error => new Error(`piazza-server ${what}:\n${log.trim()}`);
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+    log = (log + text).slice(-LOG_CHARACTERS_MAX);
+  });
+  const closed = new Promise((resolve) => child.once('close', resolve));
+  const ready = new Promise<number>((resolve, reject) => {
+    setTimeout(() => reject(failure(`was not ready within ${PATIENCE_MS} ms`)), PATIENCE_MS);
+    child.stdout?.setEncoding('utf8').on('data', (text: string) => {
+      printed = (printed + text).slice(-LOG_CHARACTERS_MAX);
+      const port = /^ready port=(\d+) /m.exec(printed)?.[1];
+      if (port === undefined) return;
+      isReady = true;
+      resolve(Number(port));
+    });
+    child.on('error', reject).once('close', (status, signal) => {
+      const how = signal ?? `status ${status ?? 0}`;
+      if (!isReady) reject(failure(`did not start (${how})`));
+      else if (!child.killed && status !== 0) onCrash(failure(`has crashed (${how})`));
+    });
+  });
+  const kill = async (): Promise<void> => {
+    child.kill('SIGKILL');
+    await closed;
+  };
+  return { ready, kill };
+}
