@@ -19,6 +19,7 @@ import {
 import { dumpOf, textsIn } from '../scripting/library-dump.ts';
 import { helpOf, isFlushMode, notBusy } from './scripting.ts';
 import type { SessionCommand } from './session.ts';
+import { ArgumentParser } from '../commands/parse/argument-parser.ts';
 
 /** FUNCTION, which is no name for a constant. */
 export const functions: SessionCommand = (args, _, { libraries }) => {
@@ -33,14 +34,13 @@ export const functions: SessionCommand = (args, _, { libraries }) => {
 /** `[LIBRARYNAME pattern] [WITHCODE]`, each once and in any order */
 export function listOf({ all }: Libraries, options: readonly Buffer[]): Reply {
   let [pattern, hasCode]: [string | undefined, boolean] = [undefined, false];
-  for (let index = 0; index < options.length; index += 1) {
-    const option = options[index] ?? EMPTY;
-    if (!hasCode && isWord(option, 'withcode')) hasCode = true;
-    else if (pattern === undefined && isWord(option, 'libraryname')) {
-      index += 1;
-      pattern = options[index]?.toString('latin1');
-      if (pattern === undefined) return noLibraryName;
-    } else return echoing(`ERR Unknown argument ${textOf(option)}`);
+  const parser = new ArgumentParser(options);
+  while (parser.hasMore) {
+    if (!hasCode && parser.take('withcode')) hasCode = true;
+    else if (pattern === undefined && parser.take('libraryname')) {
+      if (parser.remaining === 0) return noLibraryName;
+      pattern = parser.text();
+    } else return echoing(`ERR Unknown argument ${textOf(parser.bytes())}`);
   }
   const shown = [...all.values()].filter(({ name }) => pattern === undefined || matchesGlob(pattern, name));
   return shown.map((library) => described(library, hasCode));

@@ -24,6 +24,7 @@ import { script } from './scripting.ts';
 import { latency, role, time } from './server-commands.ts';
 import type { Entrance, Session, SessionCommand, Surroundings } from './session.ts';
 import { standaloneInfo } from './standalone.ts';
+import { ArgumentParser } from '../commands/parse/argument-parser.ts';
 
 export type { Session, SessionCommand, Surroundings } from './session.ts';
 
@@ -153,23 +154,15 @@ interface HelloOptions {
 function helloOptionsOf(args: readonly Buffer[]): HelloOptions | Failure {
   let name: Buffer | undefined;
   let login: readonly Buffer[] | undefined;
-  let index = 2;
-  while (index < args.length) {
-    const option = args[index] ?? EMPTY;
-    const argument = args[index + 1];
-    if (isWord(option, 'auth') && index + 2 < args.length) {
-      login = args.slice(index + 1, index + 3);
-      index += 3;
-    } else if (isWord(option, 'setname') && argument !== undefined) {
-      const failure = checkName(argument);
-      if (failure) return failure;
-      name = argument;
-      index += 2;
-    } else {
-      return echoing(`ERR Syntax error in HELLO option '${textOf(option)}'`);
-    }
+  const parser = new ArgumentParser(args, 2);
+  while (parser.hasMore) {
+    if (parser.take('auth', 2)) login = parser.several(2);
+    else if (parser.take('setname', 1)) {
+      name = parser.bytes();
+      parser.check(checkName(name));
+    } else return echoing(`ERR Syntax error in HELLO option '${textOf(parser.bytes())}'`);
   }
-  return { name, login };
+  return parser.finish({ name, login });
 }
 
 const greeting = (session: Session, surroundings: Surroundings): Reply =>

@@ -2,11 +2,9 @@
  * The arguments of SCAN: `cursor [MATCH pattern] [COUNT count] [TYPE type]`. Those of HSCAN, SSCAN and ZSCAN are the same, but
  * have no type.
  */
-import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../errors.ts';
-import { integerOf } from './integer.ts';
-import { isWord } from './word.ts';
+import { ArgumentParser } from './argument-parser.ts';
 
 export interface ScanOptions {
   readonly cursor: bigint;
@@ -31,21 +29,16 @@ export const scanOptionsOf = (args: readonly Buffer[]): ScanOptions | Failure =>
 export const elementScanOptionsOf = (words: readonly Buffer[]): ScanOptions | Failure =>
   optionsOf(words, false);
 
-function optionsOf([cursor = EMPTY, ...words]: readonly Buffer[], hasTypes: boolean): ScanOptions | Failure {
-  const text = cursor.toString('latin1');
-  if (!/^\d{1,20}$/.test(text)) return invalidCursor;
+function optionsOf(words: readonly Buffer[], hasTypes: boolean): ScanOptions | Failure {
+  const parser = new ArgumentParser(words);
+  const cursor = parser.text();
+  if (!/^\d{1,20}$/.test(cursor)) return invalidCursor;
   let [count, match, type]: [number, string, string | undefined] = [COUNT, '*', undefined];
-  for (let index = 0; index < words.length; index += 2) {
-    const [word = EMPTY, value] = [words[index], words[index + 1]];
-    if (value === undefined) return syntaxError;
-    if (isWord(word, 'match')) match = value.toString('latin1');
-    else if (hasTypes && isWord(word, 'type')) type = value.toString('latin1').toLowerCase();
-    else if (isWord(word, 'count')) {
-      const wanted = integerOf(value);
-      if (wanted === undefined) return notAnInteger;
-      if (wanted < 1) return syntaxError;
-      count = Math.min(COUNT_MAX, Number(wanted));
-    } else return syntaxError;
+  while (parser.hasMore) {
+    if (parser.take('match', 1)) match = parser.text();
+    else if (hasTypes && parser.take('type', 1)) type = parser.text().toLowerCase();
+    else if (parser.take('count', 1)) count = parser.atLeast(1, syntaxError, notAnInteger);
+    else parser.fail();
   }
-  return { cursor: BigInt(text), count, match, type };
+  return parser.finish({ cursor: BigInt(cursor), count: Math.min(COUNT_MAX, count), match, type });
 }

@@ -4,6 +4,7 @@ import { clientTypeOf } from './client-type.ts';
 import { echoing, syntaxError, textOf } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import type { Session, Surroundings } from '../session.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const noSuchClient = new Failure('ERR No such client');
 const badId = new Failure('ERR client-id should be greater than 0');
@@ -44,11 +45,11 @@ export function killClients([, , ...words]: readonly Buffer[], self: Session, ar
     return killed(around.sessions(), self, [isMeant]) > 0 ? OK : noSuchClient;
   }
   const wanted = new Map<string, Test>([['skipme', (session) => session.id !== self.id]]);
-  for (let index = 0; index < words.length; index += 2) {
-    const name = textOf(words[index]).toLowerCase();
-    const value = words[index + 1];
-    if (value === undefined || !Object.hasOwn(tests, name)) return syntaxError;
-    const test = tests[name]?.(value, self, around) ?? syntaxError;
+  const parser = new ArgumentParser(words);
+  while (parser.hasMore) {
+    const name = textOf(parser.bytes()).toLowerCase();
+    if (parser.remaining === 0 || !Object.hasOwn(tests, name)) return syntaxError;
+    const test = tests[name]?.(parser.bytes(), self, around) ?? syntaxError;
     if (test instanceof Failure) return test;
     wanted.set(name, test);
   }

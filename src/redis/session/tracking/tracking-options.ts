@@ -1,9 +1,7 @@
 /** The options of `CLIENT TRACKING ON …`, checked in the same order as in Redis, with the same errors. */
-import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure } from '../../../common/reply.ts';
-import { echoing, notAnInteger, syntaxError } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/parse/integer.ts';
-import { isWord } from '../../commands/parse/word.ts';
+import { echoing } from '../../commands/errors.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 /**
  * Which reads are tracked:
@@ -34,31 +32,19 @@ export function trackingOptionsOf(
   const switches = new Set<Switch>();
   const prefixes: string[] = [];
   let redirect = 0;
-  for (let index = 0; index < words.length; index += 1) {
-    const word = words[index] ?? EMPTY;
-    const value = words[index + 1];
-    const found = SWITCHES.find((name) => isWord(word, name));
-    if (found !== undefined) {
-      switches.add(found);
-      continue;
-    }
-    index += 1;
-    if (value === undefined) return syntaxError;
-    if (isWord(word, 'prefix')) prefixes.push(value.toString('latin1'));
-    else if (isWord(word, 'redirect')) {
-      const id = redirect === 0 ? targetOf(value, exists) : onlyOne;
-      if (id instanceof Failure) return id;
-      redirect = id;
-    } else return syntaxError;
+  const parser = new ArgumentParser(words);
+  while (parser.hasMore) {
+    const found = parser.takeOneOf(SWITCHES);
+    if (found !== undefined) switches.add(found);
+    else if (parser.take('prefix', 1)) prefixes.push(parser.text());
+    else if (parser.take('redirect', 1)) {
+      if (redirect !== 0) return onlyOne;
+      redirect = parser.integer();
+      if (!exists(redirect)) parser.fail(noSuchClient);
+    } else parser.fail();
   }
-  const mode = modeOf(switches, prefixes);
+  const mode = parser.finish(modeOf(switches, prefixes));
   return mode instanceof Failure ? mode : { mode, prefixes, redirect, isNoLoop: switches.has('noloop') };
-}
-
-function targetOf(value: Buffer, exists: (id: number) => boolean): number | Failure {
-  const id = integerOf(value);
-  if (id === undefined) return notAnInteger;
-  return exists(Number(id)) ? Number(id) : noSuchClient;
 }
 
 function modeOf(switches: ReadonlySet<Switch>, prefixes: readonly string[]): TrackingMode | Failure {

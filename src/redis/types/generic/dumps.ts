@@ -7,20 +7,24 @@ import { isIntact, payloadOf, valueIn } from '../../rdb/payload.ts';
 import { isLacking } from '../../rdb/values/types.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, OK } from '../../../common/reply.ts';
-import { notAnInteger, syntaxError, tooLarge } from '../../commands/errors.ts';
+import { notAnInteger, tooLarge } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Entry, NEVER, type Read, type Write } from '../../keyspace/draft.ts';
 import { anyInstantOf, FORMS } from './expiry-time.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const busyKey = new Failure('BUSYKEY Target key name already exists.');
 const badTtl = new Failure('ERR Invalid TTL value, must be >= 0');
 const badPayload = new Failure('ERR DUMP payload version or checksum are wrong');
 const badFormat = new Failure('ERR Bad data format');
+const badIdleTime = new Failure('ERR Invalid IDLETIME value, must be >= 0');
+const badFrequency = new Failure('ERR Invalid FREQ value, must be >= 0 and <= 255');
 const notStored = (type: string): Failure =>
   new Failure(`ERR this ${type} cannot be restored: Piazza has no such type`);
+
+const FREQUENCY_MAX = 255;
 
 const dump: Read = (args, data) => {
   const entry = data.whole(key(argument(args, 1)));
@@ -31,13 +35,13 @@ const restore: Write = (args, draft) => {
   const options = optionsOf(args.slice(4));
   if (options instanceof Failure) return options;
   const name = key(argument(args, 1));
-  if (!options.has('replace') && draft.entry(name) !== undefined) return busyKey;
+  if (!options.replaces && draft.entry(name) !== undefined) return busyKey;
   const ttl = integerOf(argument(args, 2));
   if (ttl === undefined) return notAnInteger;
   if (ttl < 0) return badTtl;
   const found = restored(argument(args, 3));
   if (found instanceof Failure) return found;
-  const form = options.has('absttl') ? FORMS.pxat : FORMS.px;
+  const form = options.isAbsolute ? FORMS.pxat : FORMS.px;
   const expiresAt =
     ttl === 0 ? NEVER : anyInstantOf(argument(args, 2), { form, time: draft, command: 'restore' });
   if (expiresAt instanceof Failure) return expiresAt;
@@ -45,40 +49,27 @@ const restore: Write = (args, draft) => {
   return OK;
 };
 
-/** How often a value was used, and when. That is not recorded, so these numbers are only checked. */
-const uses = {
-  idletime: {
-    other: 'freq',
-    most: Infinity,
-    failure: new Failure('ERR Invalid IDLETIME value, must be >= 0'),
-  },
-  freq: {
-    other: 'idletime',
-    most: 255,
-    failure: new Failure('ERR Invalid FREQ value, must be >= 0 and <= 255'),
-  },
-} as const;
+interface Options {
+  readonly replaces: boolean;
+  readonly isAbsolute: boolean;
+}
 
-type Option = 'replace' | 'absttl' | keyof typeof uses;
-const OPTIONS: readonly Option[] = ['replace', 'absttl', 'idletime', 'freq'];
-
-/** `[REPLACE] [ABSTTL] [IDLETIME seconds | FREQ frequency]`, in any order. */
-function optionsOf(words: readonly Buffer[]): ReadonlySet<Option> | Failure {
-  const options = new Set<Option>();
-  for (let index = 0; index < words.length; index += 1) {
-    const option = OPTIONS.find((name) => isWord(argument(words, index), name));
-    if (option === undefined) return syntaxError;
-    options.add(option);
-    if (option === 'replace' || option === 'absttl') continue;
-    const { other, most, failure } = uses[option];
-    index += 1;
-    const word = words[index];
-    if (word === undefined || options.has(other)) return syntaxError;
-    const number = integerOf(word);
-    if (number === undefined) return notAnInteger;
-    if (number < 0 || number > most) return failure;
+/** `[REPLACE] [ABSTTL] [IDLETIME seconds | FREQ frequency]`, in any order. Accesses are not recorded, so the last two are only checked. */
+function optionsOf(words: readonly Buffer[]): Options | Failure {
+  const parser = new ArgumentParser(words);
+  let [replaces, isAbsolute, hasIdleTime, hasFrequency] = [false, false, false, false];
+  while (parser.hasMore) {
+    if (parser.take('replace')) replaces = true;
+    else if (parser.take('absttl')) isAbsolute = true;
+    else if (!hasFrequency && parser.take('idletime', 1)) {
+      hasIdleTime = true;
+      parser.atLeast(0, badIdleTime, notAnInteger);
+    } else if (!hasIdleTime && parser.take('freq', 1)) {
+      hasFrequency = true;
+      if (parser.atLeast(0, badFrequency, notAnInteger) > FREQUENCY_MAX) parser.fail(badFrequency);
+    } else parser.fail();
   }
-  return options;
+  return parser.finish({ replaces, isAbsolute });
 }
 
 /** What a payload has. */

@@ -7,7 +7,6 @@ import { key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { echoing, textOf } from '../../commands/errors.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/parse/word.ts';
 import { anyInstantOf, FORMS, type TimeForm, toldInstant } from './expiry-time.ts';
 import {
   argument,
@@ -18,6 +17,7 @@ import {
   type Read,
   type Write,
 } from '../../keyspace/draft.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 type Condition = 'nx' | 'xx' | 'gt' | 'lt';
 
@@ -46,9 +46,10 @@ const pexpireat = expiringCommand('pexpireat', FORMS.pxat);
 function conditionsOf(args: readonly Buffer[]): ReadonlySet<Condition> | Failure {
   if (args.length === 3) return NO_CONDITIONS;
   const conditions = new Set<Condition>();
-  for (const word of args.slice(3)) {
-    const condition = CONDITIONS.find((name) => isWord(word, name));
-    if (condition === undefined) return echoing(`ERR Unsupported option ${textOf(word)}`);
+  const parser = new ArgumentParser(args, 3);
+  while (parser.hasMore) {
+    const condition = parser.takeOneOf(CONDITIONS);
+    if (condition === undefined) return echoing(`ERR Unsupported option ${textOf(parser.bytes())}`);
     conditions.add(condition);
   }
   if (conditions.has('nx') && conditions.size > 1) return nxWithOthers;

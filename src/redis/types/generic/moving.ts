@@ -5,10 +5,9 @@
 import { key, type Key, keyElsewhere } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { databaseFrom, DATABASES_PRESET } from '../../commands/database.ts';
-import { syntaxError } from '../../commands/errors.ts';
 import { type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Draft, type Write } from '../../keyspace/draft.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const noSuchKey = new Failure('ERR no such key');
 const sameKey = new Failure('ERR source and destination objects are the same');
@@ -71,17 +70,14 @@ interface CopyOptions {
 function copyOptionsOf(options: readonly Buffer[], draft: Draft): CopyOptions | Failure {
   let replaces = false;
   let { database } = draft;
-  for (let index = 0; index < options.length; index += 1) {
-    const option = argument(options, index);
-    if (isWord(option, 'replace')) replaces = true;
-    else if (isWord(option, 'db') && index + 1 < options.length) {
-      index += 1;
-      const named = databaseFrom(argument(options, index), draft.databases ?? DATABASES_PRESET);
-      if (named instanceof Failure) return named;
-      database = named;
-    } else return syntaxError;
+  const parser = new ArgumentParser(options);
+  while (parser.hasMore) {
+    if (parser.take('replace')) replaces = true;
+    else if (parser.take('db', 1))
+      database = parser.check(databaseFrom(parser.bytes(), draft.databases ?? DATABASES_PRESET)) ?? database;
+    else parser.fail();
   }
-  return { replaces, database };
+  return parser.finish({ replaces, database });
 }
 
 export const moving: readonly Row[] = [

@@ -7,7 +7,6 @@
 import { isOutgrown } from '../collection.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
@@ -15,6 +14,7 @@ import { argument, type Data, type Entry, type Read } from '../../keyspace/draft
 import { typeOf } from '../../keyspace/entry.ts';
 import { isLargeEntry, largeIn } from '../../keyspace/pages/large.ts';
 import { bytesOfElement } from '../../keyspace/packed.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const noFrequencies = new Failure(
   'ERR An LFU maxmemory policy is not selected, access frequency not tracked. ' +
@@ -53,10 +53,10 @@ const object: Read = (args, data) => {
 
 /** `MEMORY USAGE key [SAMPLES count]`: the bytes in the store of one slave. */
 const memory: Read = (args, data) => {
-  if (args.length > 3) {
-    if (args.length !== 5 || !isWord(argument(args, 3), 'samples')) return syntaxError;
-    if (integerOf(argument(args, 4)) === undefined) return notAnInteger;
-  }
+  const parser = new ArgumentParser(args, 3);
+  if (parser.remaining === 2 && parser.take('samples')) parser.integer();
+  const failure = parser.finish(undefined);
+  if (failure !== undefined) return failure;
   const name = argument(args, 2);
   const found = data.entry(key(name));
   return found && name.length + bytesIn(found, data) + RECORD_BYTES;

@@ -5,10 +5,9 @@
  * or what its user may read, looks here, too. Each option may come again: GET adds a pattern, and of the others the last one counts.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { Failure } from '../../../common/reply.ts';
-import { notAnInteger, syntaxError } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/parse/integer.ts';
+import type { Failure } from '../../../common/reply.ts';
 import { isWord } from '../../commands/parse/word.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 export interface SortOptions {
   /** The pattern of `BY`. Undefined: elements are sorted by themselves. */
@@ -25,58 +24,45 @@ export interface SortOptions {
   readonly destination?: Buffer;
 }
 
-interface Option {
-  readonly word: string;
-  /** How many words belong to it. */
-  readonly values: number;
-  readonly read: (value: Buffer, next: Buffer) => Partial<SortOptions> | Failure;
-}
-
-const limitOf: Option['read'] = (first, most) => {
-  const [offset, count] = [integerOf(first), integerOf(most)];
-  if (offset === undefined || count === undefined) return notAnInteger;
-  return { offset: Number(offset), count: Number(count) };
-};
-
-const GET: Option = { word: 'get', values: 1, read: () => ({}) };
-const STORE: Option = { word: 'store', values: 1, read: (destination) => ({ destination }) };
-
-const OPTIONS: readonly Option[] = [
-  { word: 'asc', values: 0, read: () => ({ isDescending: false }) },
-  { word: 'desc', values: 0, read: () => ({ isDescending: true }) },
-  { word: 'alpha', values: 0, read: () => ({ isByText: true }) },
-  { word: 'limit', values: 2, read: limitOf },
-  { word: 'by', values: 1, read: (by) => (by.includes('*') ? { by } : { keepsOrder: true }) },
-  ...[GET, STORE],
-];
+type Parsed = { -readonly [Name in keyof SortOptions]: SortOptions[Name] };
 
 /** `args` begins with the command's name. SORT_RO does not store. */
-export function sortOptionsOf([name = EMPTY, , ...words]: readonly Buffer[]): SortOptions | Failure {
+export function sortOptionsOf(args: readonly Buffer[]): SortOptions | Failure {
+  const mayStore = !isWord(args[0] ?? EMPTY, 'sort_ro');
   const gets: Buffer[] = [];
-  let options: SortOptions = { gets, offset: 0, count: -1 };
-  let at = 0;
-  while (at < words.length) {
-    const [word = EMPTY, value = EMPTY, next = EMPTY] = words.slice(at, at + 3);
-    const option = OPTIONS.find((one) => isWord(word, one.word));
-    if (option === undefined || at + option.values >= words.length) return syntaxError;
-    if (option === STORE && isWord(name, 'sort_ro')) return syntaxError;
-    const read = option.read(value, next);
-    if (read instanceof Failure) return read;
-    if (option === GET) gets.push(value);
-    else options = { ...options, ...read };
-    at += 1 + option.values;
+  const options: Parsed = { gets, offset: 0, count: -1 };
+  const parser = new ArgumentParser(args, 2);
+  while (parser.hasMore) {
+    if (parser.take('asc')) options.isDescending = false;
+    else if (parser.take('desc')) options.isDescending = true;
+    else if (parser.take('alpha')) options.isByText = true;
+    else if (parser.take('limit', 2)) [options.offset, options.count] = [parser.integer(), parser.integer()];
+    else if (parser.take('by', 1)) sortBy(parser.bytes(), options);
+    else if (parser.take('get', 1)) gets.push(parser.bytes());
+    else if (mayStore && parser.take('store', 1)) options.destination = parser.bytes();
+    else parser.fail();
   }
-  return options;
+  return parser.finish(options);
+}
+
+function sortBy(pattern: Buffer, options: Parsed): void {
+  if (pattern.includes('*')) options.by = pattern;
+  else options.keepsOrder = true;
 }
 
 /** The key that SORT would write, whatever is wrong with its other words. */
-export function destinationIn([, , ...words]: readonly Buffer[]): Buffer | undefined {
+export function destinationIn(args: readonly Buffer[]): Buffer | undefined {
   let found: Buffer | undefined;
-  for (let at = 0; at < words.length; at += 1) {
-    const word = words[at] ?? EMPTY;
+  const parser = new ArgumentParser(args, 2);
+  while (parser.hasMore) {
     // As in Redis, what follows it may be an option again.
-    if (isWord(word, STORE.word)) found = words[at + 1] ?? found;
-    else at += OPTIONS.find((option) => isWord(word, option.word))?.values ?? 0;
+    if (parser.take('store', 1)) found = args[args.length - parser.remaining];
+    else if (parser.take('limit')) parser.several(2);
+    else {
+      // The pattern of BY or GET is skipped with its option.
+      parser.takeOneOf(['by', 'get']);
+      parser.bytes();
+    }
   }
   return found;
 }

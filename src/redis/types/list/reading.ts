@@ -1,16 +1,15 @@
 /** The commands that read lists. */
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { notAnInteger, syntaxError } from '../../commands/errors.ts';
+import { notAnInteger } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row } from '../../commands/row.ts';
-import { isWord } from '../../commands/parse/word.ts';
-import { countOf } from '../../commands/parse/count.ts';
 import { argument, type Data, type Read } from '../../keyspace/draft.ts';
 import { boundsOf } from '../../keyspace/pages/items.ts';
 import { listed } from '../answer-part.ts';
 import { List } from './list.ts';
 import { placesOf, type Search } from './search.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const noRank = new Failure(
   "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... " +
@@ -56,29 +55,20 @@ const lpos: Read = (args, data) => {
   return options.count === undefined ? places[0] : places;
 };
 
-type PositionOptions = Omit<Search, 'count'> & Partial<Pick<Search, 'count'>>;
+/** Without a count, the answer is one place and no list. */
+type PositionOptions = Omit<Search, 'count'> & { readonly count: number | undefined };
 
 function searchOf(words: readonly Buffer[]): PositionOptions | Failure {
-  let options: PositionOptions = { rank: 1 };
-  for (let index = 0; index < words.length; index += 2) {
-    const option = optionOf(argument(words, index), words[index + 1]);
-    if (option instanceof Failure) return option;
-    options = { ...options, ...option };
+  let [rank, count, lengthMax]: [number, number | undefined, number] = [1, undefined, 0];
+  const parser = new ArgumentParser(words);
+  while (parser.hasMore) {
+    if (parser.take('rank', 1)) rank = parser.integer();
+    else if (parser.take('count', 1)) count = parser.atLeast(0, negativeCount);
+    else if (parser.take('maxlen', 1)) lengthMax = parser.atLeast(0, negativeLength);
+    else parser.fail();
+    if (rank === 0) parser.fail(noRank);
   }
-  return options;
-}
-
-function optionOf(word: Buffer, value: Buffer | undefined): Partial<Search> | Failure {
-  if (value === undefined) return syntaxError;
-  if (isWord(word, 'rank')) {
-    const rank = integerOf(value);
-    if (rank === undefined) return notAnInteger;
-    return rank === 0 ? noRank : { rank: Number(rank) };
-  }
-  const number = countOf(value, 0);
-  if (isWord(word, 'count')) return number === undefined ? negativeCount : { count: number };
-  if (!isWord(word, 'maxlen')) return syntaxError;
-  return number === undefined ? negativeLength : { lengthMax: number };
+  return parser.finish({ rank, count, lengthMax });
 }
 
 export const listReading: readonly Row[] = [

@@ -4,11 +4,12 @@ import { Failure, NO_LIST } from '../../../common/reply.ts';
 import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { type EventNamer, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { countOf, noKeys, notPositive } from '../../commands/parse/count.ts';
+import { countOf, notPositive } from '../../commands/parse/count.ts';
 import { argument, type Write } from '../../keyspace/draft.ts';
 import { type End, List } from './list.ts';
+import { multiPopOf } from '../../commands/parse/multi-pop.ts';
 
-const noCount = new Failure('ERR count should be greater than 0');
+const ENDS = ['left', 'right'] as const;
 
 const popped = { left: 'lpop', right: 'rpop' } as const;
 const pushed = { left: 'lpush', right: 'rpush' } as const;
@@ -33,30 +34,9 @@ const popFrom =
     return count === 0 ? [] : list.pop(end, count);
   };
 
-interface Popping {
-  readonly names: readonly Buffer[];
-  readonly end: End;
-  readonly count: number;
-}
-
-/** `LMPOP number key … LEFT|RIGHT [COUNT count]` */
-function poppingOf(args: readonly Buffer[]): Popping | Failure {
-  const keys = countOf(argument(args, 1), 1);
-  if (keys === undefined) return noKeys;
-  const [where, word, number, ...more] = args.slice(2 + keys);
-  const end = endOf(where);
-  if (end === undefined) return syntaxError;
-  const names = args.slice(2, 2 + keys);
-  if (word === undefined) return { names, end, count: 1 };
-  if (number === undefined || !isWord(word, 'count')) return syntaxError;
-  const count = countOf(number, 1);
-  if (count === undefined) return noCount;
-  return more.length > 0 ? syntaxError : { names, end, count };
-}
-
-/** Only from the first list that is there. */
+/** `LMPOP numkeys key … LEFT|RIGHT [COUNT count]`: only from the first list that is there. */
 export const lmpop: Write = (args, draft) => {
-  const popping = poppingOf(args);
+  const popping = multiPopOf(args, ENDS);
   if (popping instanceof Failure) return popping;
   const { names, end, count } = popping;
   for (const name of names) {

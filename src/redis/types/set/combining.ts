@@ -1,14 +1,13 @@
 /** Differences, intersections and unions of sets, to read or to store them. */
 import { key } from '../../../common/ids.ts';
 import { Failure, Members } from '../../../common/reply.ts';
-import { syntaxError } from '../../commands/errors.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/parse/word.ts';
 import { countOf, noKeys } from '../../commands/parse/count.ts';
 import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
 import { Distinct } from '../distinct.ts';
 import { Gathering } from '../gathering.ts';
 import { collectionOfMembers, MemberSet } from './member-set.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const tooManyKeys = new Failure("ERR Number of keys can't be greater than number of args");
 const negativeLimit = new Failure("ERR LIMIT can't be negative");
@@ -81,15 +80,10 @@ const sintercard: Read = (args, data) => {
 
 /** Redis takes the word more than once. */
 function limitOf(words: readonly Buffer[]): number | Failure {
+  const parser = new ArgumentParser(words);
   let limit = 0;
-  for (let index = 0; index < words.length; index += 2) {
-    const value = words[index + 1];
-    if (value === undefined || !isWord(argument(words, index), 'limit')) return syntaxError;
-    const given = countOf(value, 0);
-    if (given === undefined) return negativeLimit;
-    limit = given;
-  }
-  return limit === 0 ? Infinity : limit;
+  while (parser.take('limit', 1)) limit = parser.atLeast(0, negativeLimit);
+  return parser.finish(limit === 0 ? Infinity : limit);
 }
 
 export const setCombining: readonly Row[] = [

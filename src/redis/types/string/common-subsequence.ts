@@ -10,12 +10,10 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, Pairs, type Reply } from '../../../common/reply.ts';
-import { notAnInteger, syntaxError } from '../../commands/errors.ts';
-import { integerOf } from '../../commands/parse/integer.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row } from '../../commands/row.ts';
-import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Read } from '../../keyspace/draft.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 /**
  * A cell has four bytes, so the table may be as large as the largest value. Filling it takes some ten milliseconds,
@@ -58,20 +56,20 @@ const lcs: Read = (args, data) => {
 
 function optionsOf(words: readonly Buffer[]): Options | Failure {
   let [length, places, withLengths, leastLength] = [false, false, false, 0];
-  for (let index = 0; index < words.length; index += 1) {
-    const word = argument(words, index);
-    if (isWord(word, 'idx')) places = true;
-    else if (isWord(word, 'len')) length = true;
-    else if (isWord(word, 'withmatchlen')) withLengths = true;
-    else if (isWord(word, 'minmatchlen') && index + 1 < words.length) {
-      index += 1;
-      const least = integerOf(argument(words, index));
-      if (least === undefined) return notAnInteger;
-      leastLength = Number(least);
-    } else return syntaxError;
+  const parser = new ArgumentParser(words);
+  while (parser.hasMore) {
+    if (parser.take('idx')) places = true;
+    else if (parser.take('len')) length = true;
+    else if (parser.take('withmatchlen')) withLengths = true;
+    else if (parser.take('minmatchlen', 1)) leastLength = parser.integer();
+    else parser.fail();
   }
-  if (length && places) return lengthAndPlaces;
-  return { wants: length ? 'length' : places ? 'places' : 'text', leastLength, withLengths };
+  if (length && places) parser.fail(lengthAndPlaces);
+  return parser.finish<Options>({
+    wants: length ? 'length' : places ? 'places' : 'text',
+    leastLength,
+    withLengths,
+  });
 }
 
 /**

@@ -45,7 +45,7 @@ function setWithOptions(args: readonly Buffer[], options: Options, draft: Draft)
   const existing = options.get ? draft.get(name) : draft.entry(name);
   const before = options.get ? existing?.value : undefined;
   if (!conditionHolds(options, existing)) return before;
-  draft.set(name, argument(args, 2), options.expiry === 'keep' ? existing?.expiresAt : instant);
+  draft.set(name, argument(args, 2), options.expiry === 'keepttl' ? existing?.expiresAt : instant);
   return options.get ? before : OK;
 }
 

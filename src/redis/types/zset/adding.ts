@@ -4,10 +4,10 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import { doubleOf } from '../../commands/parse/double.ts';
 import { notAFloat, syntaxError } from '../../commands/errors.ts';
 import { type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/parse/word.ts';
-import { argument, type Draft, type Write } from '../../keyspace/draft.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
 import { scoreAnswer, setOf } from './answers.ts';
 import type { Scored } from './sorted-set.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const OPTIONS = ['nx', 'xx', 'gt', 'lt', 'ch', 'incr'] as const;
 type Option = (typeof OPTIONS)[number];
@@ -18,25 +18,23 @@ const onlyOne = new Failure('ERR INCR option supports a single increment-element
 const notANumber = new Failure('ERR resulting score is not a number (NaN)');
 
 /** `ZADD key [NX | XX] [GT | LT] [CH] [INCR] score member …` */
-const zadd: Write = (args, draft) => add(args, draft, optionsOf(args));
+const zadd: Write = (args, draft) => add(args, draft, false);
 
 /** Redis takes the options of ZADD here too. */
-const zincrby: Write = (args, draft) => add(args, draft, [...optionsOf(args), 'incr']);
+const zincrby: Write = (args, draft) => add(args, draft, true);
 
-/** In their order, and with repetitions. */
-function optionsOf(args: readonly Buffer[]): readonly Option[] {
-  const options: Option[] = [];
-  for (const word of args.slice(2)) {
-    const option = OPTIONS.find((name) => isWord(word, name));
-    if (option === undefined) break;
-    options.push(option);
-  }
+function optionsOf(parser: ArgumentParser): Set<Option> {
+  const options = new Set<Option>();
+  for (let option = parser.takeOneOf(OPTIONS); option !== undefined; option = parser.takeOneOf(OPTIONS))
+    options.add(option);
   return options;
 }
 
-function add(args: readonly Buffer[], draft: Draft, listed: readonly Option[]): Reply {
-  const options = new Set(listed);
-  const pairs = pairsIn(args.slice(2 + optionsOf(args).length), options);
+function add(args: readonly Buffer[], draft: Draft, isIncrement: boolean): Reply {
+  const parser = new ArgumentParser(args, 2);
+  const options = optionsOf(parser);
+  if (isIncrement) options.add('incr');
+  const pairs = pairsIn(parser, options);
   if (pairs instanceof Failure) return pairs;
   const set = setOf(args, draft);
   const { size } = set;
@@ -56,17 +54,18 @@ function add(args: readonly Buffer[], draft: Draft, listed: readonly Option[]): 
   return options.has('ch') ? changed : set.size - size;
 }
 
-function pairsIn(words: readonly Buffer[], options: ReadonlySet<Option>): readonly Scored[] | Failure {
-  if (words.length === 0 || words.length % 2 === 1) return syntaxError;
+function pairsIn(parser: ArgumentParser, options: ReadonlySet<Option>): readonly Scored[] | Failure {
+  const { remaining } = parser;
+  if (remaining === 0 || remaining % 2 === 1) return syntaxError;
   if (options.has('nx') && options.has('xx')) return newAndKnown;
   if (['nx', 'gt', 'lt'].filter((name) => options.has(name as Option)).length > 1) return contradictory;
-  if (options.has('incr') && words.length > 2) return onlyOne;
+  if (options.has('incr') && remaining > 2) return onlyOne;
   const pairs: Scored[] = [];
-  for (let index = 0; index < words.length; index += 2) {
+  while (parser.hasMore) {
     noteProgress();
-    const score = doubleOf(argument(words, index));
+    const score = doubleOf(parser.bytes());
     if (score === undefined) return notAFloat;
-    pairs.push({ score, member: argument(words, index + 1) });
+    pairs.push({ score, member: parser.bytes() });
   }
   return pairs;
 }
@@ -79,7 +78,7 @@ function isAllowed(options: ReadonlySet<Option>, known: number | undefined, scor
 
 export const sortedSetAdding: readonly Row[] = [
   write('zadd', zadd, 'Add members to a sorted set, or change their scores', {
-    event: (args) => (optionsOf(args).includes('incr') ? 'zincr' : 'zadd'),
+    event: (args) => (optionsOf(new ArgumentParser(args, 2)).has('incr') ? 'zincr' : 'zadd'),
     shaped: true,
   }),
   write('zincrby', zincrby, 'Add to the score of a member', { event: 'zincr', shaped: true }),

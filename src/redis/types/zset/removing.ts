@@ -4,13 +4,14 @@ import { Failure, NO_LIST } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { type EventNamer, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { countOf, noKeys, notPositive } from '../../commands/parse/count.ts';
+import { countOf, notPositive } from '../../commands/parse/count.ts';
 import { argument, type Write } from '../../keyspace/draft.ts';
 import { answerOf, rowOf, setOf } from './answers.ts';
 import { type By, rangeOf } from './ranges.ts';
 import { type Scored, SortedSet } from './sorted-set.ts';
+import { multiPopOf } from '../../commands/parse/multi-pop.ts';
 
-const noCount = new Failure('ERR count should be greater than 0');
+const ENDS = ['min', 'max'] as const;
 
 const zrem: Write = (args, draft) => {
   const set = setOf(args, draft);
@@ -49,26 +50,15 @@ const popper =
 
 /** `ZMPOP number key … MIN | MAX [COUNT count]`: from the first of these keys that has any. */
 export const zmpop: Write = (args, draft) => {
-  const keys = countOf(argument(args, 1), 1);
-  if (keys === undefined) return noKeys;
-  const [end, ...options] = args.slice(2 + keys);
-  if (end === undefined || !(isWord(end, 'min') || isWord(end, 'max'))) return syntaxError;
-  const wanted = countIn(options);
-  if (wanted instanceof Failure) return wanted;
-  for (const name of args.slice(2, 2 + keys)) {
+  const popping = multiPopOf(args, ENDS);
+  if (popping instanceof Failure) return popping;
+  const { names, end, count } = popping;
+  for (const name of names) {
     const set = draft.open(key(name), SortedSet);
-    if (set.size > 0) return [name, popped(set, wanted, isWord(end, 'max')).map(rowOf)];
+    if (set.size > 0) return [name, popped(set, count, end === 'max').map(rowOf)];
   }
   return NO_LIST;
 };
-
-function countIn([word, count, ...more]: readonly Buffer[]): number | Failure {
-  if (word === undefined) return 1;
-  if (count === undefined || !isWord(word, 'count')) return syntaxError;
-  const wanted = countOf(count, 1);
-  if (wanted === undefined) return noCount;
-  return more.length > 0 ? syntaxError : wanted;
-}
 
 export const zmpopEvent: EventNamer = (args) =>
   isWord(argument(args, 2 + Number(args[1])), 'max') ? 'zpopmax' : 'zpopmin';

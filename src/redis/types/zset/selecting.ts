@@ -1,16 +1,14 @@
 /** ZRANGE and its relatives, which read members in their order, and ZRANGESTORE. */
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { notAnInteger, syntaxError } from '../../commands/errors.ts';
-import { type Integer, integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
 import { answerOf } from './answers.ts';
 import { listed } from '../answer-part.ts';
 import { type By, rangeOf, type Stretch } from './ranges.ts';
 import { SortedSet } from './sorted-set.ts';
 import { store } from './storing.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const limitOfRanks = new Failure(
   'ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX',
@@ -28,9 +26,9 @@ interface Options {
   by: By | undefined;
   isReversed: boolean | undefined;
   hasScores: boolean;
-  offset: Integer;
+  offset: number;
   /** -1: all. */
-  count: Integer;
+  count: number;
 }
 
 interface Selection extends Stretch {
@@ -52,32 +50,23 @@ function select(words: readonly Buffer[], data: Data, form: Form): Selection | F
 
 function optionsOf(words: readonly Buffer[], { by, isReversed, isStored }: Form): Options | Failure {
   const options: Options = { by, isReversed, hasScores: false, offset: 0, count: -1 };
-  for (let index = 0; index < words.length; index += 1) {
-    const word = argument(words, index);
-    if (isStored !== true && isWord(word, 'withscores')) options.hasScores = true;
-    else if (isWord(word, 'limit') && index + 2 < words.length) {
-      const [offset, count] = [integerOf(argument(words, index + 1)), integerOf(argument(words, index + 2))];
-      if (offset === undefined || count === undefined) return notAnInteger;
-      Object.assign(options, { offset, count });
-      index += 2;
-    } else if (!isKind(word, options)) return syntaxError;
+  const parser = new ArgumentParser(words);
+  while (parser.hasMore) {
+    if (isStored !== true && parser.take('withscores')) options.hasScores = true;
+    else if (parser.take('limit', 2)) [options.offset, options.count] = [parser.integer(), parser.integer()];
+    // The kind of range is given once: by the command's name, or by an option.
+    else if (options.isReversed === undefined && parser.take('rev')) options.isReversed = true;
+    else if (options.by === undefined && parser.take('bylex')) options.by = 'member';
+    else if (options.by === undefined && parser.take('byscore')) options.by = 'score';
+    else parser.fail();
   }
-  return options;
-}
-
-/** Takes a word that says what kind of range it is, unless the command or another word has said so. */
-function isKind(word: Buffer, options: Options): boolean {
-  if (options.isReversed === undefined && isWord(word, 'rev')) options.isReversed = true;
-  else if (options.by === undefined && isWord(word, 'bylex')) options.by = 'member';
-  else if (options.by === undefined && isWord(word, 'byscore')) options.by = 'score';
-  else return false;
-  return true;
+  return parser.finish(options);
 }
 
 /** An offset below 0 leaves nothing, and a count below 0 everything. */
 function limited(found: Stretch, { offset, count }: Options): Stretch {
-  const from = offset < 0 ? found.to : Math.min(found.to, found.from + Number(offset));
-  return { ...found, from, to: count < 0 ? found.to : Math.min(found.to, from + Number(count)) };
+  const from = offset < 0 ? found.to : Math.min(found.to, found.from + offset);
+  return { ...found, from, to: count < 0 ? found.to : Math.min(found.to, from + count) };
 }
 
 const reader =
