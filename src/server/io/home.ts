@@ -5,7 +5,7 @@
  *     secret          only without `--servers` and `--secret-file`: keeps strangers from the ports between its parts
  *     coordination/   slave/
  */
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -14,16 +14,18 @@ import type { Address } from '../../common/address.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import { isName } from '../../common/ids.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
-import type { Machine } from '../parts.ts';
+import { type Machine, serversOf } from '../parts.ts';
 
 const HOST_CHARACTERS_MAX = 40;
+const HASH_DIGITS = 8;
 
 /** Makes what is missing. Throws with a message for the user if it cannot. */
 export function settle(config: ServerConfig, entry: Address | undefined): Machine {
   const home = resolve(config.dir, 'piazza-server');
   try {
     mkdirSync(home, { recursive: true, mode: 0o700 });
-    const id = kept(join(home, 'id'), () => nameOf(entry ?? { host: hostname(), port: config.port }));
+    const own = entry ?? { host: hostname(), port: config.port };
+    const id = kept(join(home, 'id'), () => uniqueNameOf(own, serversOf(config)));
     if (!isName(id)) throw new Error('its file id does not hold the name of a slave');
     if (entry !== undefined || config.secretFile !== undefined)
       return { id, home, entry, secretFile: config.secretFile };
@@ -35,6 +37,13 @@ export function settle(config: ServerConfig, entry: Address | undefined): Machin
       cause: error,
     });
   }
+}
+
+/** Long names may differ only in what is cut off, as those of the pods of a StatefulSet do. */
+function uniqueNameOf(own: Address, servers: readonly Address[]): string {
+  const name = nameOf(own);
+  if (!servers.some((other) => other.host !== own.host && nameOf(other) === name)) return name;
+  return `${name}-${createHash('sha256').update(own.host).digest('hex').slice(0, HASH_DIGITS)}`;
 }
 
 const nameOf = ({ host, port }: Address): string =>
