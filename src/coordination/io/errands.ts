@@ -6,6 +6,7 @@
  *     FUNCTIONS change   the same for the libraries of functions
  *     DUMP change        the same for the stage of a dump
  *     PROBE kind store   whether that server's machine is `ready`, or `safe` (`probes.ts`)
+ *     PAGE …             a page of its HTTP port (`web/proxied-pages.ts`)
  *     CROSSSLOT command client   for the events
  */
 import { dumpLoad } from '../../common/dump-load.ts';

@@ -5,6 +5,7 @@ import type { TlsRules } from '../../../common/config/tls-settings.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { keepingText } from '../../../common/text/keeping-text.ts';
 import { bindPort, type Bound } from '../../../common/io/ports.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Gateway } from '../../../gateway/io/port.ts';
 import type { Accounts } from '../../../redis/users/accounts.ts';
 import type { State } from '../../state.ts';
@@ -15,7 +16,9 @@ import { type Happenings, serverMetrics } from '../server-metrics.ts';
 import type { Leading } from '../standby.ts';
 import { dashboardRoutes } from './dashboard.ts';
 import { Live } from './live.ts';
-import { type HttpOptions, serveHttp } from './server.ts';
+import { ProxiedPages } from './proxied-pages.ts';
+import { proxyTo } from './proxy.ts';
+import { type HttpOptions, type Route, routeAmong, serveHttp } from './server.ts';
 import { statusPages } from './status-pages.ts';
 import { refusalOf } from './visitors.ts';
 
@@ -28,16 +31,27 @@ interface Sources {
   readonly happenings: Happenings;
   readonly links: () => LinkCounters;
   readonly gateway: () => Gateway;
+  /** Where that listens. */
+  readonly gatewayHost: string;
   readonly state: () => State;
   /** Another server that leads, and has the newest figures. */
   readonly leader: () => Leading | undefined;
+  readonly ask: (leader: Leading, words: readonly Buffer[]) => Promise<Reply | undefined>;
+}
+
+export interface Pages {
+  readonly bound: Bound;
+  readonly live: Live;
+  readonly proxied: ProxiedPages;
 }
 
 export async function bindPages(
   config: CoordinationConfig & { readonly tlsRules?: TlsRules },
-  { observer, listener, secret, accounts, certify, happenings, links, gateway, state, leader }: Sources,
-): Promise<{ readonly bound: Bound; readonly live: Live }> {
-  const { host, httpPort, httpWrites, httpName: names = [] } = config;
+  sources: Sources,
+): Promise<Pages> {
+  const { observer, listener, secret, accounts, certify, happenings, links, state, leader } = sources;
+  const { gateway, gatewayHost } = sources;
+  const { host, httpPort, httpWrites } = config;
   const metrics = serverMetrics({
     happenings,
     status: () => (leader() === undefined ? observer.status() : undefined),
@@ -60,22 +74,41 @@ export async function bindPages(
   });
   const { pages, orders } = dashboardRoutes({
     ...{ live, secret, text: () => observer.page() },
-    at: () => ({ host: dialHost(host), port: gateway().port }),
+    at: () => ({ host: dialHost(gatewayHost), port: gateway().port }),
     mayWrite: () => httpWrites === 'yes' || (httpWrites === 'auto' && (isLoopback(host) || !accounts.isOpen)),
   });
+  const all = new Map([...status, ...pages]);
+  const proxied = new ProxiedPages(routeAmong(all));
   // The dashboard would show the data to those whom the permissions of the Unix socket keep out.
   if (httpPort === 0 && config.tlsRules?.isForServersOnly === true)
-    return { bound: { port: 0, close: () => Promise.resolve() }, live };
+    return { bound: { port: 0, close: () => Promise.resolve() }, live, proxied };
   const bound = await bindPort({ host, port: httpPort, option: '--http-port' }, (port) =>
     serveHttp({
-      ...{ host, port, certify, names, orders },
+      ...{ host, port, certify, names: namesOf(config), orders },
       refusalOf: (request) => refusalOf(accounts, request),
-      pages: new Map([...status, ...pages]),
-      elsewhere: () => {
-        const other = leader();
-        return other && { host: other.host, port: other.httpPort };
-      },
+      pages: all,
+      proxy: () => proxyOf(sources),
     }),
   );
-  return { bound, live };
+  return { bound, live, proxied };
 }
+
+const GONE = new Failure('ERR another coordination server leads now: try again');
+
+function proxyOf({ leader, ask, certify }: Sources): Route | undefined {
+  const first = leader();
+  if (first === undefined) return undefined;
+  return proxyTo({
+    address: { host: first.host, port: first.httpPort },
+    isSecure: certify !== undefined,
+    // A question over a link that has ended would wait for ever.
+    ask: (words) => (leader()?.server === first.server ? ask(first, words) : Promise.resolve(GONE)),
+  });
+}
+
+/** The names by which the servers know each other are the operator's own, too. */
+const namesOf = ({ httpName = [], advertise, coordination }: CoordinationConfig): readonly string[] => [
+  ...httpName,
+  ...(advertise === undefined ? [] : [advertise]),
+  ...coordination.map(({ host }) => host),
+];

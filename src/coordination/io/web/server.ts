@@ -7,7 +7,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer, type Server as SecureServer } from 'node:https';
 
-import { type Address, formatAddress, hostIn, isLoopback } from '../../../common/address.ts';
 import { listen } from '../../../common/io/listen.ts';
 import type { Bound } from '../../../common/io/ports.ts';
 import { WaitingRoom } from '../../../common/io/waiting-room.ts';
@@ -44,8 +43,8 @@ export interface HttpOptions {
   readonly names: readonly string[];
   /** Why this visitor gets no answer; undefined if it may have one. Probes and metrics are for everybody. */
   readonly refusalOf?: (request: IncomingMessage) => Refused | undefined;
-  /** Where these pages are instead: at the coordination server that leads. */
-  readonly elsewhere?: () => Address | undefined;
+  /** What answers in place of these pages, while another coordination server leads. */
+  readonly proxy?: () => Route | undefined;
   /** By path. They answer GET and HEAD. */
   readonly pages: ReadonlyMap<string, Route>;
   /** By path. They answer POST. */
@@ -82,30 +81,27 @@ const PROBES: readonly string[] = ['/healthz', '/readyz', '/safez'];
 const FOR_ALL: readonly string[] = [...PROBES, '/metrics'];
 
 function routeOf(options: HttpOptions, request: IncomingMessage): Route {
-  const { method, url = '/', headers } = request;
-  const [path = '/'] = url.split('?', 1);
+  const { method, headers } = request;
+  const path = pathOf(request);
   const why = PROBES.includes(path) ? undefined : misdirection(headers, options.names);
   if (why !== undefined) return (_, response) => sendText(response, 421, why);
   if (FOR_ALL.includes(path)) return routeAt(path, method, options);
   const refused = options.refusalOf?.(request);
   if (refused !== undefined) return turnAway(refused);
-  const elsewhere = options.elsewhere?.();
-  return elsewhere === undefined
-    ? routeAt(path, method, options)
-    : sendTo(elsewhere, options.certify !== undefined);
+  // Orders go to our own gateway, as those of any client.
+  const proxy = isReading(method) ? options.proxy?.() : undefined;
+  return proxy ?? routeAt(path, method, options);
 }
 
-const sendTo =
-  ({ host, port }: Address, isSecure: boolean): Route =>
-  ({ url = '/', headers }, response) => {
-    // It is on this machine, which has another name for whoever asks.
-    const at = isLoopback(host) ? hostIn(headers.host ?? '') || (headers.host ?? host) : host;
-    response.setHeader(
-      'location',
-      `${isSecure ? 'https' : 'http'}://${formatAddress({ host: at, port })}${url}`,
-    );
-    sendText(response, 307, 'another coordination server leads, and has this page');
-  };
+const isReading = (method: string | undefined): boolean => method === 'GET' || method === 'HEAD';
+
+const pathOf = ({ url = '/' }: IncomingMessage): string => url.split('?', 1)[0] ?? '/';
+
+/** Answers with one of these pages, whoever asks. */
+export const routeAmong =
+  (pages: HttpOptions['pages']): Route =>
+  (request, response) =>
+    routeAt(pathOf(request), request.method, { pages })(request, response);
 
 const turnAway =
   ({ status, why }: Refused): Route =>
@@ -116,11 +112,15 @@ const turnAway =
     sendText(response, status, why);
   };
 
-function routeAt(path: string, method: string | undefined, { pages, orders }: HttpOptions): Route {
+function routeAt(
+  path: string,
+  method: string | undefined,
+  { pages, orders }: Pick<HttpOptions, 'pages' | 'orders'>,
+): Route {
   const page = pages.get(path);
   const order = orders?.get(path);
   if (method === 'POST' && order !== undefined) return order;
-  if ((method === 'GET' || method === 'HEAD') && page !== undefined) return page;
+  if (isReading(method) && page !== undefined) return page;
   const allowed = [...(page === undefined ? [] : ['GET', 'HEAD']), ...(order === undefined ? [] : ['POST'])];
   return allowed.length === 0 ? notFound : notAllowed(allowed);
 }

@@ -1,0 +1,130 @@
+/**
+ * The leader's pages, as its standbys ask for them (`proxy.ts`). They have checked who the visitor is.
+ *
+ *     PAGE open request   the head of the answer, with an id
+ *     PAGE read id        the next part of the body, as soon as there is one; an empty one is the end
+ *     PAGE close id
+ *
+ * Each request goes to an HTTP server that listens nowhere, so the routes are those of the HTTP port.
+ */
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import {
+  createServer,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  request,
+  type Server,
+} from 'node:http';
+import { duplexPair } from 'node:stream';
+
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
+import type { Route } from './server.ts';
+
+export const PAGE = 'PAGE';
+
+/** Half of them may be streams of the dashboard. More are refused. */
+const OPEN_MAX = 64;
+
+/** The link also carries the journal, which must not wait behind a large page. */
+const PART_BYTES_MAX = 64 * 1024;
+
+/** A page of which nothing is read for this long is closed: its standby may have died. */
+const IDLE_MS_MAX = 30_000;
+
+/** These concern one connection. A request for a page has no body. */
+const HOP_BY_HOP = ['connection', 'keep-alive', 'transfer-encoding', 'upgrade', 'expect', 'trailer'];
+
+export interface PageRequest {
+  readonly method: string;
+  readonly url: string;
+  readonly headers: IncomingHttpHeaders;
+}
+
+export interface PageHead {
+  readonly id: string;
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+}
+
+interface OpenPage {
+  readonly idle: NodeJS.Timeout;
+  readonly destroy: () => void;
+  parts?: AsyncGenerator<Buffer, undefined>;
+}
+
+export class ProxiedPages {
+  readonly #server: Server;
+  readonly #open = new Map<string, OpenPage>();
+
+  constructor(route: Route) {
+    this.#server = createServer((asked, response) => void route(asked, response));
+  }
+
+  /** The words are those after `PAGE`. */
+  async answer([verb, subject = '']: readonly string[]): Promise<Reply | undefined> {
+    const id = verb === 'open' ? randomUUID() : subject;
+    try {
+      if (verb === 'open') return await this.#begin(id, JSON.parse(subject) as PageRequest); // Node checks each field.
+      if (verb === 'read') return await this.#read(id);
+    } catch (error) {
+      this.#close(id);
+      return new Failure(`ERR the coordination server that leads cannot send this page: ${messageOf(error)}`);
+    }
+    if (verb !== 'close') return undefined;
+    this.#close(id);
+    return OK;
+  }
+
+  async #begin(id: string, { method, url: path, headers }: PageRequest): Promise<Reply> {
+    if (this.#open.size >= OPEN_MAX) throw new Error('too many are open');
+    const [near, far] = duplexPair();
+    const idle = setTimeout(() => this.#close(id), IDLE_MS_MAX).unref();
+    const page: OpenPage = { idle, destroy: () => [near, far].forEach((end) => end.destroy()) };
+    this.#open.set(id, page);
+    // Unlike those of a socket, one end does not notice that the other is gone.
+    far.once('close', () => near.push(null)); // eslint-disable-line no-restricted-syntax -- Node's own sign for the end.
+    this.#server.emit('connection', far);
+    const asked = request({
+      method,
+      path,
+      headers: without([...HOP_BY_HOP, 'content-length'], headers),
+      createConnection: () => near,
+    });
+    // A later error also ends the body, and is reported when that is read.
+    asked.on('error', () => undefined).end();
+    const [answer] = (await once(asked, 'response')) as [IncomingMessage]; // As Node declares it.
+    page.parts = partsOf(answer);
+    const head: PageHead = {
+      id,
+      status: answer.statusCode ?? 500,
+      headers: without(HOP_BY_HOP, answer.headers),
+    };
+    return Buffer.from(JSON.stringify(head));
+  }
+
+  async #read(id: string): Promise<Reply> {
+    const page = this.#open.get(id);
+    if (page?.parts === undefined) throw new Error('it is closed');
+    page.idle.refresh();
+    const { value } = await page.parts.next();
+    return value ?? EMPTY;
+  }
+
+  #close(id: string): void {
+    const page = this.#open.get(id);
+    this.#open.delete(id);
+    clearTimeout(page?.idle);
+    page?.destroy();
+  }
+}
+
+async function* partsOf(body: AsyncIterable<Buffer>): AsyncGenerator<Buffer, undefined> {
+  for await (const chunk of body)
+    for (let at = 0; at < chunk.length; at += PART_BYTES_MAX) yield chunk.subarray(at, at + PART_BYTES_MAX);
+}
+
+const without = (names: readonly string[], headers: IncomingHttpHeaders): IncomingHttpHeaders =>
+  Object.fromEntries(Object.entries(headers).filter(([name]) => !names.includes(name)));

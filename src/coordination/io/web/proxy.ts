@@ -1,0 +1,68 @@
+/**
+ * A standby is a proxy for the leader's pages, so that a forwarded port or a load balancer works at every server.
+ *
+ *     browser ─► standby: TLS, Host, log-in ── PAGE open request ──► leader (`proxied-pages.ts`) ─► status, headers
+ *                                           ── PAGE read id ───────►                             ─► next part, or the end
+ *
+ * It asks over the link between the two servers. So the leader's HTTP port need not be reachable, and the secret protects what is
+ * sent. The leader answers from its own pages and never passes a request on, so there is no loop. The next part is asked for when
+ * the visitor has taken the last.
+ */
+import type { ServerResponse } from 'node:http';
+import { pipeline } from 'node:stream/promises';
+
+import { type Address, formatAddress, hostIn, isLoopback } from '../../../common/address.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { PAGE, type PageHead, type PageRequest } from './proxied-pages.ts';
+import { type Route, sendText } from './server.ts';
+
+export interface Upstream {
+  /** Undefined: the leader is of a version that does not know the question. */
+  readonly ask: (words: readonly Buffer[]) => Promise<Reply | undefined>;
+  /** Its HTTP port, to which visitors are redirected then. */
+  readonly address: Address;
+  readonly isSecure: boolean;
+}
+
+export const proxyTo =
+  (leader: Upstream): Route =>
+  async (request, response) => {
+    const { method = 'GET', url = '/', headers } = request;
+    const opened = await ask(leader, 'open', JSON.stringify({ method, url, headers } satisfies PageRequest));
+    if (opened === undefined) return redirectTo(leader)(request, response);
+    if (opened instanceof Failure) return sendText(response, 503, opened.text.replace(/^ERR /, ''));
+    const head = JSON.parse((opened as Buffer).toString()) as PageHead; // As `ProxiedPages` answers.
+    await relay(leader, head, response);
+  };
+
+const ask = (leader: Upstream, ...words: readonly string[]): Promise<Reply | undefined> =>
+  leader.ask([PAGE, ...words].map((word) => Buffer.from(word)));
+
+async function relay(leader: Upstream, { id, status, headers }: PageHead, response: ServerResponse) {
+  const close = (): void => void ask(leader, 'close', id);
+  if (response.destroyed) return close();
+  response.once('close', close).writeHead(status, headers);
+  // The visitor or the leader has gone. The connection is cut, so a part of a page is never taken for all of it.
+  await pipeline(partsOf(leader, id), response).catch(() => response.destroy());
+}
+
+async function* partsOf(leader: Upstream, id: string): AsyncGenerator<Buffer> {
+  for (;;) {
+    const part = await ask(leader, 'read', id);
+    if (!(part instanceof Buffer)) throw new Error('the leader has not sent the rest');
+    if (part.length === 0) return;
+    yield part;
+  }
+}
+
+const redirectTo =
+  ({ address: { host, port }, isSecure }: Upstream): Route =>
+  ({ url = '/', headers }, response) => {
+    // It is on this machine, which has another name for whoever asks.
+    const at = isLoopback(host) ? hostIn(headers.host ?? '') || (headers.host ?? host) : host;
+    response.setHeader(
+      'location',
+      `${isSecure ? 'https' : 'http'}://${formatAddress({ host: at, port })}${url}`,
+    );
+    sendText(response, 307, 'another coordination server leads, and has this page');
+  };

@@ -1,0 +1,84 @@
+/** The two halves of the proxy for the leader's pages, joined by a function instead of a link. */
+import { randomBytes } from 'node:crypto';
+import type { ServerResponse } from 'node:http';
+
+import { expect } from 'chai';
+
+import type { Bound } from '../../../src/common/io/ports.ts';
+import { Failure } from '../../../src/common/reply.ts';
+import { ProxiedPages } from '../../../src/coordination/io/web/proxied-pages.ts';
+import { proxyTo, type Upstream } from '../../../src/coordination/io/web/proxy.ts';
+import { type Route, routeAmong, send, serveHttp } from '../../../src/coordination/io/web/server.ts';
+import { until } from '../../support/processes/program.ts';
+
+const LARGE = randomBytes(4 << 20);
+
+describe('the proxy for the pages of the leader', () => {
+  const streams = new Set<ServerResponse>();
+  const stream: Route = (_, response) => {
+    streams.add(response.on('close', () => streams.delete(response)));
+    response.write('first');
+  };
+  const pages = new Map<string, Route>([
+    ['/large', (_, response) => send(response, 200, 'application/octet-stream', LARGE)],
+    ['/stream', stream],
+  ]);
+  const leader = new ProxiedPages(routeAmong(pages));
+  let ask: Upstream['ask'];
+  let standby: Bound;
+
+  const get = (path: string, init: RequestInit = {}): Promise<Response> =>
+    fetch(`http://127.0.0.1:${standby.port}${path}`, { redirect: 'manual', ...init });
+
+  before(async () => {
+    const address = { host: '10.0.0.1', port: 6459 };
+    const proxy = (): Route => proxyTo({ address, isSecure: false, ask: (words) => ask(words) });
+    standby = await serveHttp({ host: '127.0.0.1', port: 0, names: [], pages: new Map(), proxy });
+  });
+
+  beforeEach(() => (ask = (words) => leader.answer(words.slice(1).map(String))));
+
+  after(() => standby.close());
+
+  it('brings a large page unchanged, and only its head for HEAD', async () => {
+    expect(LARGE.equals(Buffer.from(await (await get('/large')).arrayBuffer()))).to.equal(true);
+    const head = await get('/large', { method: 'HEAD' });
+    expect([head.headers.get('content-length'), await head.text()]).to.deep.equal([`${LARGE.length}`, '']);
+  });
+
+  it('brings the status of a page that is not there', async () => {
+    expect((await get('/nothing')).status).to.equal(404);
+  });
+
+  it('refuses more streams than the leader has room for, and closes those whose visitors leave', async () => {
+    const leaving = new AbortController();
+    const opened = await Promise.all(
+      Array.from({ length: 65 }, () => get('/stream', { signal: leaving.signal })),
+    );
+    expect(opened.filter(({ status }) => status === 503)).to.have.length(1);
+    leaving.abort();
+    await until('no streams', () => streams.size === 0);
+    expect((await get('/nothing')).status).to.equal(404);
+  });
+
+  for (const [how, outcome] of [
+    ['end', 'firstlast'],
+    ['destroy', 'cut'],
+  ] as const)
+    it(`tells the visitor whether a stream was whole, after ${how}() at the leader`, async () => {
+      const response = await get('/stream');
+      for (const open of streams) open.write('last', () => open[how]());
+      expect(await response.text().catch(() => 'cut')).to.equal(outcome);
+    });
+
+  it('answers 503 when the leader is gone', async () => {
+    ask = () => Promise.resolve(new Failure('ERR it is gone'));
+    const response = await get('/large');
+    expect([response.status, await response.text()]).to.deep.equal([503, 'it is gone\n']);
+  });
+
+  it('redirects to a leader of the release before', async () => {
+    ask = () => Promise.resolve(undefined);
+    expect((await get('/large?a')).headers.get('location')).to.equal('http://10.0.0.1:6459/large?a');
+  });
+});
