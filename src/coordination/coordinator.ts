@@ -181,6 +181,8 @@ const hearing: Hearing = {
   'grow-dropped': (state, _slave, { partition, epoch, why }) => onGrowDropped(state, partition, epoch, why),
   unfit: (state, _slave, { partition, epoch, slave }) => onUnfit(state, partition, epoch, slave),
   report: onReport,
+  // Nothing is decided by it (`io/roster.ts`).
+  usage: () => undefined,
   vetoing: (state, slave, { isOn }) => onVetoing(state, slave, isOn),
   'users-heard': (state, slave, { version }) => onUsersHeard(state, slave, version),
   'login-refused': (state, slave, { who }) => noteRefusedLogin(state, slave, who),

@@ -77,6 +77,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     planAgainFrom: now,
     health: 'unavailable',
     chronicle: chronicleOf(journal.events),
+    lastBackupAt: journal.lastBackupAt ?? 0,
     sums: noSums(),
     copied: newSum(),
     answered: newSum(),

@@ -5,6 +5,7 @@
  *     p │ u16        a partition: its configuration, and its intention, if there is one (N1)
  *     s │ id         a slave: its store, its last start, its addresses
  *     e │ u48        an event, by its number; only the newest are kept
+ *     b              when the last backup finished; earlier versions copy this record without reading it
  *     h              the secret from which the keys of heartbeats are derived
  *     u              the users, as lines of a users file, the libraries of functions, and how often they have changed
  *
@@ -43,6 +44,8 @@ export interface Journal {
   readonly heartbeatSecret?: string;
   /** Undefined if there have never been any but `default`, without a password. */
   readonly users?: UsersRecord;
+  /** In milliseconds since 1970. Undefined if there has been none. */
+  readonly lastBackupAt?: number;
 }
 
 export interface UsersRecord {
@@ -75,6 +78,7 @@ const slaveKey = (id: SlaveId): Buffer => Buffer.from(`s${id}`);
 
 const SECRET_KEY = Buffer.from('h');
 const USERS_KEY = Buffer.from('u');
+const BACKUP_KEY = Buffer.from('b');
 
 const EVENT_MARK = 0x65;
 const EVENT_KEY_BYTES = 7;
@@ -153,6 +157,7 @@ export function readJournal(store: OrderedStore): Journal | undefined {
     .map(({ value }) => unseal(value, 'an event in the journal') as ClusterEvent);
   const secret = store.get(SECRET_KEY);
   const users = store.get(USERS_KEY);
+  const backup = store.get(BACKUP_KEY);
   return {
     ...head,
     slaves,
@@ -161,6 +166,7 @@ export function readJournal(store: OrderedStore): Journal | undefined {
     events,
     ...(secret && { heartbeatSecret: unseal(secret, 'the secret for heartbeats') as string }),
     ...(users && { users: unseal(users, 'the users') as UsersRecord }),
+    ...(backup && { lastBackupAt: unseal(backup, 'the time of the last backup') as number }),
   };
 }
 
@@ -188,6 +194,8 @@ export const usersChange = (record: UsersRecord): Change => ({
   key: USERS_KEY,
   value: seal(record),
 });
+
+export const backupChange = (at: number): Change => ({ kind: 'put', key: BACKUP_KEY, value: seal(at) });
 
 export const partitionChange = (partition: Partition, record: PartitionRecord): Change => ({
   kind: 'put',

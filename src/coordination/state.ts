@@ -285,6 +285,8 @@ export interface State {
   /** As last reported in the log. */
   health: ClusterState;
   readonly chronicle: Chronicle;
+  /** As it is durable, in milliseconds since 1970; 0: never. */
+  lastBackupAt: number;
   /** Events that are still being counted together before they are reported as one. */
   readonly sums: Sums;
   /** The bytes copied since the current healing began. */

@@ -8,6 +8,7 @@ import { checksum } from '../common/util/checksum.ts';
 import { Deque } from '../common/util/deque.ts';
 import { epoch, type Epoch, type Partition, type SlaveId, type StoreId } from '../common/ids.ts';
 import type { AdoptedConfiguration, FromSlave, ToSlave } from '../common/message/control.ts';
+import { emptyHistogram } from '../common/histogram.ts';
 import { NO_WRITES } from '../common/message/trace.ts';
 import type { KeyChange } from '../common/key-change.ts';
 import { prng } from '../common/util/prng.ts';
@@ -253,7 +254,7 @@ export function init(config: Config, tables: TableStore, { now, wall }: Timed): 
     heldBytes: 0,
     pace: newPace(config.copyRate, now, config.copyPart),
     copiedBytes: 0,
-    samples: { times: NO_WRITES, next: now },
+    samples: { times: NO_WRITES, durations: emptyHistogram(), next: now },
     released: new Set(),
     news: undefined,
     expiredKeys: 0,

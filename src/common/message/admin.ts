@@ -21,7 +21,7 @@
  * a partition is lost, the scan fails: an export must not leave out keys silently.
  *
  * A backup reads snapshots of the slaves with `PIAZZA SNAPSHOT`, which is between programs of this version and may change
- * (`slave/serving/backup/snapshots.ts`).
+ * (`slave/serving/backup/snapshots.ts`). When it is complete, it tells the leader with `PIAZZA SNAPSHOT DONE`.
  *
  * Only the gateway takes the commands of operators. `+OK` means that the work has been accepted and goes on in the
  * background, where the status and the events show its progress. `-ERR` gives the reason why nothing was done:
@@ -437,5 +437,7 @@ export const admin = {
   rescue: 'RESCUE',
   yesGone: 'YES-THE-OTHERS-ARE-GONE',
   scan: 'SCAN',
+  snapshot: 'SNAPSHOT',
+  done: 'DONE',
   once: 'ONCE',
 } as const;

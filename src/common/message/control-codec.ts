@@ -38,6 +38,7 @@ import type { Boot, ClusterSettings, Configuration, Member, SlaveRecord, WireVie
 import { writeTimes } from './trace.ts';
 import { databaseCounts } from './database-count.ts';
 import { uncertainCounts } from './uncertain-count.ts';
+import { type UsageReport, usageReport } from './usage.ts';
 import type {
   AdoptedConfiguration,
   FenceAnswer,
@@ -188,7 +189,7 @@ const fromServer = union<FromServer>({
     meshName: optional(phrase),
     ...serverPorts,
   },
-  hears: { isLed: flag, users: count },
+  hears: { isLed: flag, users: count, report: optional(record<UsageReport>(usageReport)) },
   published: { words },
   errand: { number: count, by: phrase, words },
 });
@@ -237,6 +238,7 @@ const fromSlave = union<FromSlave>({
     writeTimes,
     uncertain: optional(uncertainCounts),
   },
+  usage: usageReport,
   vetoing: { isOn: flag },
   'users-heard': { version: count },
   'login-refused': { who: phrase },
@@ -340,6 +342,7 @@ const TYPES = {
   drain: FROM_SERVER,
   'drain-refused': FROM_SERVER,
   drained: FROM_SERVER,
+  usage: TO_SERVER,
 } as const satisfies Record<FromSlave['kind'] | FromServer['kind'], typeof TO_SERVER> &
   Record<ToSlave['kind'] | ToServer['kind'], typeof FROM_SERVER>;
 

@@ -16,6 +16,7 @@ import type { WriteTimes } from './trace.ts';
 import type { CrossSlot } from './cross-slot.ts';
 import type { DatabaseCount } from './database-count.ts';
 import type { UncertainCount } from './uncertain-count.ts';
+import type { UsageReport } from './usage.ts';
 
 /** The lines of all users together. They are sent to each slave in one message. */
 export const USERS_BYTES_MAX = 8 * 1024 * 1024;
@@ -169,6 +170,7 @@ export type FromSlave =
   /** No log can bring this member in sync. It must be left out, and everything copied to it again. */
   | { readonly kind: 'unfit'; readonly partition: Partition; readonly epoch: Epoch; readonly slave: SlaveId }
   | SlaveReport
+  | ({ readonly kind: 'usage' } & UsageReport)
   /** Whether the slave votes against all writes from now on, as an operator has ordered. */
   | { readonly kind: 'vetoing'; readonly isOn: boolean }
   /** A client has tried to log in with a wrong password. Sent once a second at most. */

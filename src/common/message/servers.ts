@@ -10,6 +10,7 @@ import type { Address } from '../address.ts';
 import type { Partition, SlaveId, StoreId } from '../ids.ts';
 import type { WireView } from '../view.ts';
 import type { KeeperClaim, Program } from './control.ts';
+import type { UsageReport } from './usage.ts';
 
 /** How often each says that it is there, and how long it may be silent. A machine that is gone closes no connection. */
 export const SIGN_EVERY_MS = 2_000;
@@ -48,7 +49,13 @@ export interface Attendance extends ServerPorts {
 export type FromServer =
   | Attendance
   /** Whether it hears a leader, or leads (J9), and by which version of the users it goes (S1). */
-  | { readonly kind: 'hears'; readonly isLed: boolean; readonly users: number }
+  | {
+      readonly kind: 'hears';
+      readonly isLed: boolean;
+      readonly users: number;
+      /** Left out where a slave beside it reports for the process. */
+      readonly report?: UsageReport | undefined;
+    }
   /** A client has published this. A character stands for each byte. */
   | { readonly kind: 'published'; readonly words: readonly string[] }
   /** What a client wants from the leader: the words of a command, with a character for each byte. `by`: who that is. */

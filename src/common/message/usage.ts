@@ -26,6 +26,7 @@ export interface Usage {
   readonly memoryLimitBytes: number;
   /** Connected now. Other servers do not count. */
   readonly clients: number;
+  /** As `total_commands_processed` in INFO: at a slave also those that gateways have forwarded. */
   readonly commands: number;
   /** Error replies to its clients, by code, as in INFO errorstats. The most frequent one is first. */
   readonly errors: readonly NamedCount[];
@@ -44,6 +45,12 @@ export interface Usage {
   readonly writeDurations?: Histogram | undefined;
   /** How far its wall clock is ahead of the leader's; negative if it is behind. The leader adds this. */
   readonly clockOffsetMs?: number | undefined;
+}
+
+export interface UsageReport {
+  readonly usage: Usage;
+  /** When it was sent, in milliseconds since 1970 by the sender's clock. */
+  readonly wallMs: number;
 }
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
@@ -66,3 +73,5 @@ export const usage = record<Usage>({
   writeDurations: optional(histogram),
   clockOffsetMs: optional(number(-Number.MAX_VALUE, Number.MAX_VALUE)),
 });
+
+export const usageReport = { usage, wallMs: number(-Number.MAX_VALUE, Number.MAX_VALUE) };

@@ -10,7 +10,7 @@ import { randomBytes } from 'node:crypto';
 
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
-import { now } from '../../common/io/clock.ts';
+import { now, wallNow } from '../../common/io/clock.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { Log } from '../../common/io/log.ts';
 import { LEVEL, levelOf } from '../../common/level.ts';
@@ -22,6 +22,7 @@ import type { Keeper } from '../../common/journal/keeper.ts';
 import { areMajority } from '../../common/journal/votes.ts';
 import { attendanceClaim } from '../../common/message/claims.ts';
 import type { Attendance, FromServer, ServerPorts } from '../../common/message/servers.ts';
+import type { Usage } from '../../common/message/usage.ts';
 import { PROTOCOL } from '../../common/wire/protocol.ts';
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
 import { meshNameOfGateway } from '../../gateway/io/mesh-links.ts';
@@ -48,6 +49,7 @@ export interface ColleaguesOptions {
   readonly clusterId: () => string | undefined;
   readonly level: () => number;
   readonly ports: () => ServerPorts;
+  readonly usage: () => Usage | undefined;
   /** One of them has asked our keeper. */
   readonly asked: () => void;
   /** One of them is gone. */
@@ -179,7 +181,13 @@ export class Colleagues {
   }
 
   #sign(): FromServer {
-    return { kind: 'hears', isLed: this.#isLed, users: this.#users };
+    const usage = this.#options.usage();
+    return {
+      kind: 'hears',
+      isLed: this.#isLed,
+      users: this.#users,
+      report: usage && { usage, wallMs: wallNow() },
+    };
   }
 
   /** Clients of all others hear it. */

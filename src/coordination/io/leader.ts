@@ -30,6 +30,7 @@ import {
   type ServerPorts,
   SIGN_EVERY_MS,
 } from '../../common/message/servers.ts';
+import type { Usage } from '../../common/message/usage.ts';
 import type { InfoSection } from '../../redis/session/info/info.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
@@ -74,6 +75,8 @@ export interface LeaderOptions {
   readonly beside: SlaveId | undefined;
   readonly links: () => ControlLinks;
   readonly ports: () => ServerPorts;
+  /** Of this process. Undefined if the slave beside it reports that, or before its ports are open. */
+  readonly usage?: () => Usage | undefined;
   /** Called when the coordinator has begun. */
   readonly begun: () => void;
   /** Another server leads, and has told us this. */
@@ -153,6 +156,7 @@ export class Leader {
     this.#colleagues = new Colleagues({
       ...{ own, keeper, servers: config.coordination, place, address, beside: options.beside },
       ...{ secret, log, links, ports, errand, published, info },
+      usage: () => options.usage?.(),
       leadership: () => this.#leadership,
       clusterId: () => clusterIn(directory.store),
       level: () => levelIn(directory.store),
@@ -182,6 +186,7 @@ export class Leader {
       address: () => addressOf({ ...config, ...ports() }, this.#colleagues.company.place),
       isOwnHost: (host) => ownHosts.has(host) || isLoopback(host),
       listed: () => this.#colleagues.listed,
+      usage: () => options.usage?.(),
     });
   }
 
@@ -334,6 +339,7 @@ export class Leader {
   }
 
   heard(link: LinkId, message: FromSlave): void {
+    if (message.kind === 'usage') return this.roster.reported(link, message);
     if (message.kind === 'register') {
       const machine = this.#options.links().machineOf(link);
       this.#leadership.registered(link, { registration: message, machine }, now());
@@ -349,6 +355,7 @@ export class Leader {
 
   attended(link: LinkId, message: FromServer): void {
     this.#colleagues.attended(link, message);
+    if (message.kind === 'hears' && message.report !== undefined) this.roster.reported(link, message.report);
     if (message.kind !== 'attend') return;
     this.roster.attended(link, message);
     this.#noteServers();

@@ -8,6 +8,7 @@ import { textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
 import { keyRangesOf } from '../../redis/commands/cluster/key-ranges.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
+import { slaveId } from '../../common/ids.ts';
 import { admin, type Keeping, type SlaveStatus, type Status } from '../../common/message/admin.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { packageVersion } from '../../common/io/version.ts';
@@ -54,15 +55,19 @@ export class Observer {
     // Waiting times grow even if nothing changes.
     const waiting = waitingOf(this.#runner.state);
     const coordination = { pid: process.pid, uptimeMs, version: this.#version };
-    return { ...status, waiting, coordination, journal: this.#leader.keeping, ...this.#machines() };
+    return { ...status, waiting, coordination, journal: this.#leader.keeping, ...this.#machines(status) };
   }
 
   /** Unlike a probe, this asks nobody: a status must come at once, also if a machine is silent. */
-  #machines(): Pick<Status, 'machines' | 'safety'> {
+  #machines({ slaves }: Status): Pick<Status, 'slaves' | 'machines' | 'safety'> {
     const { state } = this.#runner;
     const contacts = this.#leader.roster.contacts(state);
     const why = this.#leader.isLeading ? whyNotSafe(state, contacts) : 'no coordination server leads';
     return {
+      slaves: slaves.map((slave) => {
+        const usage = slave.state === 'dead' ? undefined : contacts.slaves.get(slaveId(slave.id))?.usage;
+        return usage === undefined ? slave : { ...slave, usage };
+      }),
       machines: machinesOf(state.view, contacts).map(machineStatusOf),
       safety: why === undefined ? { isSafe: true } : { isSafe: false, why },
     };

@@ -6,12 +6,16 @@
  */
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
+import { machineClock, now } from '../../common/io/clock.ts';
+import { packageVersion } from '../../common/io/version.ts';
 import type { Answer, Question } from '../../common/journal/keeper.ts';
 import type { Attendance } from '../../common/message/servers.ts';
+import type { Usage, UsageReport } from '../../common/message/usage.ts';
 import type { View } from '../../common/view.ts';
 import { HERE } from '../leading/candidates.ts';
 import type { Leadership } from '../leading/leadership.ts';
 import type { Contact, Contacts, ServerContact } from '../reporting/machines.ts';
+import { Usages } from '../reporting/usages.ts';
 import type { LinkId, State } from '../state.ts';
 import type { ControlLinks } from './control-links.ts';
 import type { ListedServer } from './other-servers.ts';
@@ -31,6 +35,8 @@ interface RosterOptions {
   readonly leadership: Leadership;
   readonly links: () => ControlLinks;
   readonly listed: () => readonly ListedServer[];
+  /** Of this process. */
+  readonly usage: () => Usage | undefined;
 }
 
 /** A server as it was when it last attended. */
@@ -38,6 +44,7 @@ interface Seen {
   readonly link: LinkId;
   readonly address: string;
   readonly host: string;
+  readonly version: string;
   readonly beside: SlaveId | undefined;
 }
 
@@ -45,6 +52,8 @@ const ABSENT = { keeper: undefined, isHeard: false, isUpToDate: false } as const
 
 export class Roster {
   readonly #options: RosterOptions;
+  readonly #version = packageVersion();
+  readonly #usages = new Usages();
   readonly #seen = new Map<StoreId, Seen>();
   /** The last question that was answered on each link. */
   readonly #answers = new Map<LinkId, Omit<Asked, 'kind'>>();
@@ -57,12 +66,12 @@ export class Roster {
     return this.#options.own;
   }
 
-  attended(link: LinkId, { keeper: { store }, peerPort, beside }: Attendance): void {
+  attended(link: LinkId, { keeper: { store }, peerPort, beside, program: { version } }: Attendance): void {
     if (store === this.own) return;
     const links = this.#options.links();
     const address = formatAddress({ host: links.addressOf(link) ?? '', port: peerPort });
     this.#seen.delete(store);
-    this.#seen.set(store, { link, address, host: this.#hostAt(links.machineOf(link)), beside });
+    this.#seen.set(store, { link, address, host: this.#hostAt(links.machineOf(link)), beside, version });
     const [oldest] = this.#seen.keys();
     if (oldest !== undefined && this.#seen.size > REMEMBERED_MAX) this.#seen.delete(oldest);
   }
@@ -72,7 +81,12 @@ export class Roster {
     if (answer.kind === 'is-sure' && answer.number > 0) this.#answers.set(link, answer);
   }
 
+  reported(link: LinkId, report: UsageReport): void {
+    this.#usages.heard(link, report, { now: now(), wall: machineClock.wall() });
+  }
+
   closed(link: LinkId): void {
+    this.#usages.closed(link);
     this.#answers.delete(link);
   }
 
@@ -103,11 +117,15 @@ export class Roster {
   #self(question: Asked | undefined): ServerContact {
     const { own, beside, leadership } = this.#options;
     const address = this.#options.address();
+    // A probe looks every few milliseconds, and does not need it.
+    const usage = question === undefined ? this.#options.usage() : undefined;
     return {
+      usage: usage && { ...usage, clockOffsetMs: 0 },
       address: formatAddress(address),
       state: leadership.leading.isLeading ? 'leads' : 'standby',
       beside,
       host: address.host,
+      version: this.#version,
       keeper: own,
       isHeard: true,
       isUpToDate: this.#isUpToDate(own, question),
@@ -117,16 +135,18 @@ export class Roster {
   /** Those that attend, by their names in the list if they have one, and those of the list that do not. */
   #others(view: View, question: Asked | undefined): readonly ServerContact[] {
     const missing = new Set(this.#options.listed());
-    const attending = [...this.#seen].flatMap(([store, { link, address, beside }]): ServerContact[] => {
-      const contact = this.#contactAt(link, question);
-      if (contact === undefined) return [];
-      const entries = [...missing].filter(
-        (one) => one.store === store || formatAddress(one.address) === address,
-      );
-      for (const entry of entries) missing.delete(entry);
-      const name = entries[0] === undefined ? address : formatAddress(entries[0].address);
-      return [{ ...contact, address: name, state: 'standby', beside }];
-    });
+    const attending = [...this.#seen].flatMap(
+      ([store, { link, address, beside, version }]): ServerContact[] => {
+        const contact = this.#contactAt(link, question);
+        if (contact === undefined) return [];
+        const entries = [...missing].filter(
+          (one) => one.store === store || formatAddress(one.address) === address,
+        );
+        for (const entry of entries) missing.delete(entry);
+        const name = entries[0] === undefined ? address : formatAddress(entries[0].address);
+        return [{ ...contact, address: name, state: 'standby', beside, version }];
+      },
+    );
     return [...attending, ...[...missing].map((listed) => this.#down(listed, view))];
   }
 
@@ -152,6 +172,7 @@ export class Roster {
     return {
       host: this.#hostAt(caller.machine),
       keeper,
+      usage: this.#usages.of(link, now()),
       isHeard: question === undefined || (answer?.term === question.term && answer.number >= question.number),
       isUpToDate: keeper !== undefined && this.#isUpToDate(keeper, question),
     };

@@ -32,6 +32,7 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   'grow-dropped': one,
   unfit: one,
   report: none,
+  usage: none,
   vetoing: none,
   'users-heard': none,
   'login-refused': none,

@@ -31,6 +31,7 @@ import {
 } from '../state.ts';
 import { finishUpgrade } from './upgrade.ts';
 import { librariesText, noteRefusedLogin, orderUsers, usersText } from './users.ts';
+import { noteBackup } from '../reporting/backups.ts';
 import { noteCrossSlot } from '../reporting/cross-slots.ts';
 import { orderVeto } from './veto.ts';
 
@@ -72,6 +73,8 @@ function textOf(order: Order): string {
       return `forfeit ${partitionsText(order.partitions.length)}`;
     case 'upgrade':
       return 'finish the upgrade';
+    case 'backup-done':
+      return 'a backup has finished';
     case 'veto':
       return `veto ${order.slave} ${order.isOn ? 'on' : 'off'}`;
     case 'drain':
@@ -88,6 +91,8 @@ function carryOut(state: State, order: Exclude<Order, SharedOrder | { kind: 'vet
       return drain(state, order.slave);
     case 'forget':
       return forget(state, order.slave);
+    case 'backup-done':
+      return noteBackup(state);
     case 'forfeit':
       return forfeitLost(state, order.partitions);
     default:

@@ -6,6 +6,7 @@
  *     VETO id ON|OFF
  *     FORFEIT partition [partition …] YES-LOSE-DATA
  *     UPGRADE FINISH
+ *     SNAPSHOT DONE
  *
  * Only the syntax is checked here. The coordinator checks whether the slave exists and whether the partitions are lost.
  */
@@ -28,13 +29,16 @@ export function orderOf(words: readonly Buffer[], partitions: number): Order | F
     case admin.forfeit:
       return forfeitOf(rest, partitions);
     case admin.upgrade:
-      return rest.length === 1 && rest[0]?.toUpperCase() === admin.finish
-        ? { kind: 'upgrade' }
-        : wrongArity('piazza|upgrade');
+      return isOnly(admin.finish, rest) ? { kind: 'upgrade' } : wrongArity('piazza|upgrade');
+    case admin.snapshot:
+      return isOnly(admin.done, rest) ? { kind: 'backup-done' } : wrongArity('piazza|snapshot');
     default:
       return undefined;
   }
 }
+
+const isOnly = (word: string, words: readonly string[]): boolean =>
+  words.length === 1 && words[0]?.toUpperCase() === word;
 
 function aboutSlave(kind: 'drain' | 'forget', [id, ...more]: readonly string[]): Order | Failure {
   if (id === undefined || more.length > 0) return wrongArity(`piazza|${kind}`);

@@ -17,6 +17,8 @@ export type Order =
   | { readonly kind: 'forfeit'; readonly partitions: readonly Partition[] }
   /** All servers are upgraded, and nobody wants to go back. */
   | { readonly kind: 'upgrade' }
+  /** A complete backup has just finished. */
+  | { readonly kind: 'backup-done' }
   | SharedOrder;
 
 /** What all servers go by. */

@@ -7,6 +7,7 @@
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import type { List } from '../../common/journal/votes.ts';
 import type { MachineStatus, ServerStatus } from '../../common/message/admin.ts';
+import type { Usage } from '../../common/message/usage.ts';
 import type { View } from '../../common/view.ts';
 
 /** What a coordination server knows of a program: of itself, of another one, or of a slave. */
@@ -19,6 +20,7 @@ export interface Contact {
   readonly isHeard: boolean;
   /** Its directory has every change of the journal. */
   readonly isUpToDate: boolean;
+  readonly usage?: Usage | undefined;
 }
 
 export interface ServerContact extends Contact, ServerStatus {
@@ -70,8 +72,16 @@ export function machinesOf(view: View, { servers, slaves }: Contacts): readonly 
   return machines.sort((a, b) => compareNames(a.address, b.address));
 }
 
+const serverStatusOf = ({ address, state, version, beside, usage }: ServerContact): ServerStatus => ({
+  address,
+  state,
+  ...(version !== undefined && { version }),
+  ...(beside !== undefined && { slave: beside }),
+  ...(usage && { usage }),
+});
+
 export const machineStatusOf = ({ address, servers, slaves }: Machine): MachineStatus => ({
   address,
-  servers: servers.map((server) => ({ address: server.address, state: server.state })),
+  servers: servers.map(serverStatusOf),
   slaves: [...slaves].sort(compareNames),
 });

@@ -123,6 +123,8 @@ export function statusOf(state: State): Status {
     healing: healingOf(state),
     waiting: waitingOf(state),
     level: levelOf(view),
+    keys: keysOf(state, held),
+    lastBackupAt: state.lastBackupAt,
     ...(levelOf(view) < LEVEL && isFounded(view) && { upgrading: laggardsOf(state) }),
     ...(lost.size === 0 ? {} : { lost: [...lost].map(([partition, slaves]) => ({ partition, slaves })) }),
   };
@@ -163,6 +165,18 @@ function heldOf({ slaves, configurations }: View): ReadonlyMap<SlaveId, Held> {
     });
   }
   return held;
+}
+
+/** Undefined unless the reports fit the view. Otherwise a partition would be left out, or counted at two owners. */
+function keysOf({ view, sessions }: State, held: ReadonlyMap<SlaveId, Held>): number | undefined {
+  let [keys, partitions] = [0, 0];
+  for (const [id, { own }] of held) {
+    const report = sessions.get(id)?.report;
+    if (report?.ownPartitions !== own) continue;
+    keys += report.ownKeys;
+    partitions += own;
+  }
+  return partitions === view.settings.partitions ? keys : undefined;
 }
 
 function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, previous: 0 }): SlaveStatus {

@@ -471,7 +471,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     // Without arguments: the time by which its `until` counts.
     if (isWord(word, 'once') && args.length === 2) return connection.reply(clock.wall());
     if (isWord(word, 'once')) return this.#passOn(connection, args, numberedCommandIn(args.slice(2)));
-    if (isWord(word, 'snapshot'))
+    if (isWord(word, 'snapshot') && !isWord(args[2] ?? word, 'done'))
       return this.#forward(connection, routeSnapshot(this.#tickets.next, args, partitions));
     if (!isWord(word, 'scan')) return this.#host.admin(connection, word, args);
     if (args.length !== 4) return connection.reply(wrongArity('piazza|scan'));

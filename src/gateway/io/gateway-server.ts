@@ -177,6 +177,10 @@ class GatewayServer implements Gateway {
     };
   }
 
+  get desk(): Gateway['desk'] {
+    return this.#commands.desk;
+  }
+
   get counters(): GatewayCounters {
     const waiting = waitingOf(this.#runner.state);
     return {

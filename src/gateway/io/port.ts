@@ -3,6 +3,7 @@ import type { Accounts } from '../../redis/users/accounts.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import type { Uncertainty } from '../../common/fault.ts';
+import type { CountingDesk } from '../../redis/session/info/client-usage.ts';
 import type { InfoSection } from '../../redis/session/info/info.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -133,6 +134,7 @@ export interface Gateway {
   /** Serves connections. */
   readonly handler: RespHandler;
   readonly counters: GatewayCounters;
+  readonly desk: CountingDesk;
   /** How long forwarded commands took. Whoever shows them clears them. */
   readonly latencies: Latencies;
   /** Delivers a message to its clients. */

@@ -32,6 +32,7 @@ import {
 import { Sentinel } from '../../redis/sentinel/sentinel.ts';
 import { slaveTopologyOf } from '../../redis/sentinel/topology.ts';
 import type { UncertainCount } from '../../common/message/uncertain-count.ts';
+import { type ClientUsage, clientUsageOf } from '../../redis/session/info/client-usage.ts';
 import { type InfoSection, infoSections } from '../../redis/session/info/info.ts';
 import { type ClusterSettings, isFounded, type View } from '../../common/view.ts';
 import { askTheGateway, SlaveCommands, type SlaveOptions } from '../serving/commands/slave-commands.ts';
@@ -259,6 +260,16 @@ export class ClientServer {
   /** How often clients were told that the outcome of a write is not known, since the start. */
   get uncertain(): readonly UncertainCount[] {
     return Array.from(this.#uncertain.counts, ([cause, count]) => ({ cause, count }));
+  }
+
+  get usage(): ClientUsage {
+    const { desk } = this.commands;
+    return this.#gateway === undefined ? clientUsageOf(desk) : clientUsageOf(this.#gateway.desk, desk);
+  }
+
+  /** Undefined if it has no gateway. */
+  get counters(): Gateway['counters'] | undefined {
+    return this.#gateway?.counters;
   }
 
   #noteUncertain(what: Uncertainty): void {

@@ -4,6 +4,7 @@
  * Some are traced because their client asked for it, and some to know how long writes take. A partition traces few at a
  * time. The others are done all the same, and only their way is not recorded.
  */
+import { type Histogram, observe } from '../../common/histogram.ts';
 import { type Mark, rounded, type WriteTimes } from '../../common/message/trace.ts';
 import { after, type Instant } from '../../common/time.ts';
 
@@ -26,6 +27,8 @@ export interface Traced {
 /** How long writes take, from a few of them. */
 export interface Samples {
   times: WriteTimes;
+  /** Until they were committed. */
+  readonly durations: Histogram;
   /** When the next write is measured. */
   next: Instant;
 }
@@ -64,8 +67,11 @@ export function noteHeld(traced: readonly Traced[], what: string, upTo: number, 
 /** The log is committed up to here. */
 export function noteCommitted(traced: Traced[], upTo: number, { now, samples }: Measured): void {
   noteHeld(traced, 'committed', upTo, now);
-  for (const { trace, seq, isSample } of traced)
-    if (isSample && seq <= upTo) samples.times = withTimesOf(samples.times, trace, now);
+  for (const { trace, seq, isSample } of traced) {
+    if (!isSample || seq > upTo) continue;
+    samples.times = withTimesOf(samples.times, trace, now);
+    observe(samples.durations, now - trace.since);
+  }
   const left = traced.filter(({ seq }) => seq > upTo);
   traced.splice(0, traced.length, ...left);
 }

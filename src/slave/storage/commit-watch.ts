@@ -4,6 +4,7 @@
  * Clients wait for every commit of the log. How long one may take depends on everything that the disk has to write,
  * including the tables. Large values take their time, and that is no reason to declare a slave dead.
  */
+import { emptyHistogram, observe } from '../../common/histogram.ts';
 import { Deque } from '../../common/util/deque.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
@@ -25,6 +26,8 @@ const USUAL_CHANGES = 16_384;
 export class CommitWatch {
   /** Until when a large commit may keep clients waiting, here or at the copies. The slave counts as busy so long (B2). */
   largeUntil = LONG_AGO;
+  /** How long commits of the log took. */
+  readonly durations = emptyHistogram();
   /** When each commit of the log that is under way was handed to the store. */
   readonly #since = new Deque<Instant>();
   #bytes = 0;
@@ -41,7 +44,7 @@ export class CommitWatch {
   /** The oldest commit of this store is durable. */
   done(store: StoreName, bytes: number, now: Instant): void {
     if (store === 'tables' && this.isHeldUp) this.#freedAt = now;
-    if (store === 'log') this.#since.shift();
+    if (store === 'log') observe(this.durations, now - (this.#since.shift() ?? now));
     this.#bytes -= bytes;
   }
 

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { emptyHistogram } from '../../../src/common/histogram.ts';
 import { NO_WRITES } from '../../../src/common/message/trace.ts';
 import { instant } from '../../../src/common/time.ts';
 import {
@@ -16,7 +17,7 @@ describe('a traced write', () => {
   let traced: Traced[];
 
   beforeEach(() => {
-    samples = { times: NO_WRITES, next: instant(0) };
+    samples = { times: NO_WRITES, durations: emptyHistogram(), next: instant(0) };
     traced = [];
   });
 

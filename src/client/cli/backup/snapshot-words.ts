@@ -8,14 +8,14 @@ import { type Reply, Simple } from '../../../common/reply.ts';
 import { key } from '../../../common/ids.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
 import { slotOf } from '../../../common/slot.ts';
-import { AnswerError, RefusedError } from '../../errors.ts';
+import { AnswerError, PiazzaError, RefusedError } from '../../errors.ts';
 import { recordsOf } from '../../scan-page.ts';
 import type { Words } from '../../words.ts';
 import type { Context } from '../commands/command.ts';
 import { Patience } from './patience.ts';
 import { Throttle } from './throttle.ts';
 
-const SNAPSHOT = [admin.word, 'SNAPSHOT'] as const;
+const SNAPSHOT = [admin.word, admin.snapshot] as const;
 
 /** For words whose answer does not matter. */
 const TELL_MS = 1_000;
@@ -122,6 +122,18 @@ export class SnapshotWords {
       if (!(error instanceof RefusedError) || !UNKNOWN.test(error.message)) throw error;
       throw new RefusedError('ERR', `a server is too old for this backup: upgrade all servers first`);
     }
+  }
+}
+
+/** Tells the cluster that a complete backup has finished. The backup is good even if that fails. */
+export async function reportDone({ cluster, call, world }: Context): Promise<void> {
+  try {
+    await cluster.command([...SNAPSHOT, admin.done], { ...call, purpose: 'read' });
+  } catch (error) {
+    if (!(error instanceof PiazzaError)) throw error;
+    // Servers of earlier versions keep no time of the last backup.
+    if (error instanceof RefusedError && UNKNOWN.test(error.message)) return;
+    world.complain(`the backup is complete, but the cluster may not have recorded that: ${error.message}`);
   }
 }
 

@@ -18,7 +18,7 @@ import { LostPartitions } from '../backup/lost-partitions.ts';
 import { Progress } from '../format/progress.ts';
 import { plainWord } from '../shield.ts';
 import { TornSnapshot } from '../backup/snapshot-pages.ts';
-import { SnapshotWords } from '../backup/snapshot-words.ts';
+import { reportDone, SnapshotWords } from '../backup/snapshot-words.ts';
 import { type Finding, Snapshots } from '../backup/snapshots.ts';
 import { exit } from '../world.ts';
 import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';
@@ -69,6 +69,7 @@ export const backup: Command = (parser, run) =>
         const lost = new LostPartitions(context, mayMiss);
         const made = await make(context, path, lost, { isExact, rate: rateOf(rate) });
         const tookMs = Math.round(world.monotonicMs() - begunMs);
+        if (lost.count === 0) await reportDone(context);
         const missing = lost.count === 0 ? {} : { missing: { partitions: lost.count, slaves: lost.slaves } };
         // With `-`, standard output carries only the data.
         if (json && path !== STDOUT) await printJson(context, { ...made, tookMs, ...missing });

@@ -195,6 +195,10 @@ export class DiskStore implements DurableStore {
     return this.#failure !== undefined || this.#closed ? 0 : this.#lmdb.reusableBytes;
   }
 
+  get tablesBytes(): number | undefined {
+    return this.#failure !== undefined || this.#closed ? undefined : this.#lmdb.tablesBytes;
+  }
+
   /** The size of the files. */
   get sizeBytes(): number {
     return this.#treeBytes + this.#log.sizeBytes;

@@ -6,6 +6,8 @@ export interface DurableStore extends OrderedStore {
   readonly tables: TableStore;
   /** The unused space inside its files, which the tables take before they grow. Left out: it has no files. */
   readonly reusableBytes?: number;
+  /** What the tables take in its files. Undefined: it has none, or cannot read them any more. */
+  readonly tablesBytes?: number | undefined;
   /** Resolves when all commits are done, and the directory is free for the next process. */
   close(): Promise<void>;
 }

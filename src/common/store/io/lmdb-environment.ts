@@ -158,6 +158,10 @@ export class LmdbEnvironment {
     return Math.max(0, file.lastPage + 1 - used) * file.pageSize;
   }
 
+  get tablesBytes(): number {
+    return this.tables.pages * fileStats(this.#root.getStats()).pageSize;
+  }
+
   async close(): Promise<void> {
     this.#roots.close();
     await this.#root.close();

@@ -12,6 +12,7 @@ import { checkCommand } from '../../commands/check.ts';
 import { commandOf, commands, type CommandSpec, subcommandOf } from '../../commands/registry.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { faults } from '../../../common/fault.ts';
+import { NAMES_MAX } from '../../../common/message/usage.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { finders } from './found-keys.ts';
 import type { InfoField, InfoSection } from './info.ts';
@@ -50,6 +51,10 @@ const NOT_RUN: ReadonlySet<string> = new Set([
 /** More kinds of errors than there are. */
 const CODES_MAX = 128;
 
+/** Under this name are counted unknown commands beyond the first few, and what does not look like a name: it may be a value. */
+const OTHER = '(other)';
+const COMMAND_NAME = /^[a-z][a-z0-9._-]{0,31}$/;
+
 const MINUS = 0x2d;
 
 /** Enough to tell one error from another. */
@@ -69,11 +74,22 @@ export class CommandFigures {
   readonly #rejected = new Float64Array(names.length);
   readonly #failed = new Float64Array(names.length);
   readonly #errors = new Map<string, number>();
+  readonly #unknown = new Map<string, number>();
   /** Keys that reads have found, and those that they have not. */
   hits = 0;
   misses = 0;
   /** For a role that draws conclusions from the errors of its clients. */
   onError: ((client: Caller, args: readonly Buffer[], text: string) => void) | undefined;
+
+  /** By code. */
+  get errors(): ReadonlyMap<string, number> {
+    return this.#errors;
+  }
+
+  /** By name. */
+  get unknownCommands(): ReadonlyMap<string, number> {
+    return this.#unknown;
+  }
 
   addCall(place: number): void {
     add(this.#calls, place, 1);
@@ -88,7 +104,7 @@ export class CommandFigures {
     const args = commandIn(said);
     const place = placeOf(args);
     const error = errorIn(reply, raw);
-    if (error !== undefined && !this.#hasRun(place, args, codeOf(error))) return error;
+    if (error !== undefined && !this.#hasRun(place, args, error)) return error;
     if (place === UNKNOWN) return error;
     this.addCall(place);
     this.addTime(place, tookMs);
@@ -109,18 +125,30 @@ export class CommandFigures {
   reset(): void {
     for (const figures of [this.#calls, this.#tookMs, this.#rejected, this.#failed]) figures.fill(0);
     this.#errors.clear();
+    this.#unknown.clear();
     this.hits = 0;
     this.misses = 0;
   }
 
   /** Counts an error. Returns whether the command was run. */
-  #hasRun(place: number, args: readonly Buffer[], code: string): boolean {
+  #hasRun(place: number, args: readonly Buffer[], error: string): boolean {
+    const code = codeOf(error);
     if (this.#errors.has(code) || this.#errors.size < CODES_MAX)
       this.#errors.set(code, (this.#errors.get(code) ?? 0) + 1);
-    if (place === UNKNOWN) return false;
+    if (place === UNKNOWN) {
+      if (error.startsWith('ERR unknown command')) this.#countUnknown(args);
+      return false;
+    }
     const hasRun = !NOT_RUN.has(code) && (place === PIAZZA || !(checkCommand(args) instanceof Failure));
     add(hasRun ? this.#failed : this.#rejected, place, 1);
     return hasRun;
+  }
+
+  #countUnknown([word]: readonly Buffer[]): void {
+    const said = word?.toString('latin1', 0, ERROR_BYTES_READ).toLowerCase() ?? '';
+    const hasPlace = this.#unknown.has(said) || this.#unknown.size < NAMES_MAX - 1;
+    const name = hasPlace && COMMAND_NAME.test(said) ? said : OTHER;
+    this.#unknown.set(name, (this.#unknown.get(name) ?? 0) + 1);
   }
 
   /** The sections for INFO. */

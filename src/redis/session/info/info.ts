@@ -55,6 +55,9 @@ export interface ProcessFacts {
   readonly processor: { readonly user: number; readonly system: number };
 }
 
+/** No key is ever evicted. */
+export const EVICTED_KEYS = 0;
+
 const DAY_SECONDS = 86_400;
 
 /** `db0:…`, in the format that programs expect, for each database with keys. Their mean time to live is not computed. */
@@ -141,7 +144,7 @@ const statsFields = (facts: ProcessFacts): readonly InfoField[] => [
   ['instantaneous_input_kbps', kibibytes(facts.trafficPerSecond.read)],
   ['instantaneous_output_kbps', kibibytes(facts.trafficPerSecond.written)],
   ['rejected_connections', facts.connectionsRejected],
-  ['evicted_keys', 0],
+  ['evicted_keys', EVICTED_KEYS],
 ];
 
 /** As Redis prints them, although it calls them `kbps`. */

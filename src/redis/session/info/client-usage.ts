@@ -1,0 +1,26 @@
+/** What the clients of a process do, as it reports that to the leader. */
+import { NAME_LENGTH_MAX, type NamedCount, NAMES_MAX, type Usage } from '../../../common/message/usage.ts';
+import type { CommandFigures } from './command-figures.ts';
+
+export interface CountingDesk {
+  readonly commandCount: number;
+  readonly figures: CommandFigures;
+  sessions(): Iterable<unknown>;
+}
+
+export type ClientUsage = Pick<Usage, 'clients' | 'commands' | 'errors' | 'unknownCommands'>;
+
+/** `behind`: a second desk in the process, which gets commands from other servers. Their errors are counted there. */
+export function clientUsageOf(desk: CountingDesk, behind?: CountingDesk): ClientUsage {
+  return {
+    clients: [...desk.sessions(), ...(behind?.sessions() ?? [])].length,
+    commands: desk.commandCount + (behind?.commandCount ?? 0),
+    errors: mostFrequent(desk.figures.errors),
+    unknownCommands: mostFrequent(desk.figures.unknownCommands),
+  };
+}
+
+const mostFrequent = (counts: ReadonlyMap<string, number>): readonly NamedCount[] =>
+  Array.from(counts, ([name, count]) => ({ name: name.slice(0, NAME_LENGTH_MAX), count }))
+    .sort((a, b) => b.count - a.count)
+    .slice(0, NAMES_MAX);

@@ -1,0 +1,32 @@
+/** The mean of what a histogram has counted in the last minute. It must be shown the histogram every few seconds. */
+import { countOf, type Histogram } from '../../common/histogram.ts';
+import { after, type Instant } from '../../common/time.ts';
+
+const RECENT_MS = 60_000;
+const SAMPLED_EVERY_MS = 1_000;
+
+interface Sample {
+  readonly at: Instant;
+  readonly count: number;
+  readonly sumMs: number;
+}
+
+export class RecentMean {
+  /** Oldest first. Only the first is older than a minute. */
+  readonly #samples: Sample[];
+
+  constructor(startedAt: Instant) {
+    this.#samples = [{ at: startedAt, count: 0, sumMs: 0 }];
+  }
+
+  /** Undefined if nothing was counted. */
+  of(histogram: Histogram, now: Instant): number | undefined {
+    const samples = this.#samples;
+    const present = { at: now, count: countOf(histogram), sumMs: histogram.sumMs };
+    if (now >= after(samples.at(-1)?.at ?? now, SAMPLED_EVERY_MS)) samples.push(present);
+    while (now >= after(samples[1]?.at ?? now, RECENT_MS)) samples.shift();
+    const [first = present] = samples;
+    const count = present.count - first.count;
+    return count === 0 ? undefined : (present.sumMs - first.sumMs) / count;
+  }
+}

@@ -1,0 +1,57 @@
+/** Collects what a slave reports of its process (`common/message/usage.ts`). Everything is counted elsewhere. */
+import { now, wallNow } from '../../common/io/clock.ts';
+import { resourcesOf } from '../../common/io/resources.ts';
+import { type Usage, USAGE_EVERY_MS, type UsageReport } from '../../common/message/usage.ts';
+import type { DurableStore } from '../../common/store/io/durable-store.ts';
+import { after, LONG_AGO } from '../../common/time.ts';
+import { EVICTED_KEYS } from '../../redis/session/info/info.ts';
+import { RecentMean } from '../control/recent-mean.ts';
+import type { ClientServer } from './client-server.ts';
+import type { MachineRunner } from './machine-runner.ts';
+
+interface Sources {
+  readonly dir: string;
+  readonly store: DurableStore;
+  readonly runner: MachineRunner;
+  readonly clients: ClientServer;
+  readonly control: { tell(message: UsageReport & { readonly kind: 'usage' }): void };
+}
+
+export class UsageMeter {
+  readonly #sources: Sources;
+  readonly #fsync = new RecentMean(now());
+  #reportedAt = LONG_AGO;
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  get usage(): Usage {
+    const { dir, store, runner, clients } = this.#sources;
+    const { expiredKeys, heldBytes, samples } = runner.state.host;
+    const usage = {
+      ...clients.usage,
+      expiredKeys,
+      evictedKeys: EVICTED_KEYS,
+      writeDurations: samples.durations,
+    };
+    const { tablesBytes } = store;
+    if (tablesBytes === undefined) return { ...usage, ...resourcesOf(undefined) };
+    return {
+      ...usage,
+      ...resourcesOf(dir),
+      dataBytes: tablesBytes + heldBytes,
+      fsyncMs: this.#fsync.of(runner.logCommits, now()),
+      fsyncDurations: runner.logCommits,
+    };
+  }
+
+  report(): void {
+    this.#reportedAt = now();
+    this.#sources.control.tell({ kind: 'usage', usage: this.usage, wallMs: wallNow() });
+  }
+
+  reportIfDue(): void {
+    if (now() >= after(this.#reportedAt, USAGE_EVERY_MS)) this.report();
+  }
+}
