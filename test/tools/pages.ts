@@ -1,12 +1,12 @@
 /**
- * The pages, and the part of one, that are printed from tables in the source: so none can say something else than the code.
+ * The pages, and the parts of pages, that are printed from tables in the source: so none can say something else than the code.
  *
  *   npm run docs        writes them; `tidy.test.ts` fails while one differs
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 
 import { faults } from '../../src/common/fault.ts';
-import { compatibilityPage } from './compatibility.ts';
+import { commandRows, differenceRows } from './compatibility.ts';
 import { configPage } from './config-docs.ts';
 
 interface Page {
@@ -14,32 +14,39 @@ interface Page {
   readonly text: () => string;
 }
 
-const GUARANTEES = 'docs/guarantees.md';
+/** The rows of a table, its head first. */
+type Rows = readonly (readonly string[])[];
 
-export const pages: readonly Page[] = [
-  { path: 'docs/commands.md', text: compatibilityPage },
-  { path: 'docs/settings.md', text: configPage },
-  { path: GUARANTEES, text: () => withErrors(readFileSync(GUARANTEES, 'utf8')) },
+const errorRows = (): Rows => [
+  ['code', 'definite', 'advice', 'meaning'],
+  ...Object.entries(faults).map(([code, { definite, advice, text }]) => [
+    `\`${code}\``,
+    definite ? 'yes' : 'no',
+    advice,
+    text,
+  ]),
 ];
 
-const FROM = '<!-- errors: npm run docs writes this table -->\n';
-const TO = '<!-- end -->\n';
+export const pages: readonly Page[] = [
+  pageWithTables('docs/commands.md', { commands: commandRows, differences: differenceRows }),
+  { path: 'docs/settings.md', text: configPage },
+  pageWithTables('docs/guarantees.md', { errors: errorRows }),
+];
 
-/** This page, with the table of errors between its two lines. */
-function withErrors(page: string): string {
-  const from = page.indexOf(FROM);
-  const to = page.indexOf(TO, from);
-  if (from < 0 || to < 0)
-    throw new Error(`${GUARANTEES} needs these two lines, in this order:\n${FROM}${TO}`);
-  return `${page.slice(0, from)}${FROM}\n${errorsTable()}\n${page.slice(to)}`;
+/** A page that is written by hand, but for these tables. Each stands between two comments, the first of which names it. */
+function pageWithTables(path: string, tables: Readonly<Record<string, () => Rows>>): Page {
+  const withTable = (page: string, [name, rows]: [string, () => Rows]): string => {
+    const [opening, closing] = [`<!-- ${name}: npm run docs writes this table -->\n`, '<!-- end -->\n'];
+    const from = page.indexOf(opening);
+    const to = page.indexOf(closing, from);
+    if (from < 0 || to < 0) throw new Error(`${path} needs these two lines, in this order:\n${opening}${closing}`);
+    return `${page.slice(0, from)}${opening}\n${tableOf(rows())}\n${page.slice(to)}`;
+  };
+  return { path, text: () => Object.entries(tables).reduce(withTable, readFileSync(path, 'utf8')) };
 }
 
-function errorsTable(): string {
-  const rows = Object.entries(faults).map(
-    ([code, { definite, advice, text }]) =>
-      `| \`${code}\` | ${definite ? 'yes' : 'no'} | ${advice} | ${text} |\n`,
-  );
-  return ['| code | definite | advice | meaning |\n', '| --- | --- | --- | --- |\n', ...rows].join('');
+function tableOf([head = [], ...body]: Rows): string {
+  return [head, head.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 
 if (process.argv[1] === import.meta.filename) {

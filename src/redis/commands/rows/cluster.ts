@@ -17,6 +17,6 @@ export const cluster: readonly Row[] = [
   command('cluster', 'keyrange_read', 'Show which slaves may be read for which slots, the owner first'),
   command('cluster', 'wait', 'Return the number of copies that every write has', {
     remark:
-      'answers at once with the number of copies that every acknowledged write has: all of them, or with `--replication raft` one less than a majority',
+      'returns at once with the number of followers that have every acknowledged write: all, or with `raft` one less than a quorum',
   }),
 ];

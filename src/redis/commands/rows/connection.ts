@@ -13,7 +13,7 @@ export const connection: readonly Row[] = [
   command('connection', 'auth', 'Log in'),
   command('connection', 'client', 'Commands about connections', {
     remark:
-      '`PAUSE` holds the clients of this server only, and never an `UNPAUSE`; `TRACKING` at the gateway covers every key, at a slave the keys that you read there; `NOLOOP` has no effect ([caches at clients](#caches-at-clients)); `NO-EVICT` changes nothing: no key is ever evicted',
+      '`PAUSE` affects only this server, and never holds an `UNPAUSE`. `TRACKING` covers every key at the gateway, and at a slave the keys read there; `NOLOOP` has no effect ([client-side caching](#client-side-caching)). `NO-EVICT` has no effect: there is no eviction',
     subcommands: {
       id: 'The number of this connection',
       getname: 'The name that this connection was given',

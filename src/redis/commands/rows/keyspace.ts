@@ -29,7 +29,7 @@ export const ring: readonly Row[] = [
     'flushall',
     flushall,
     'Remove all keys; refused unless --allow-flush says yes',
-    'refused unless the server was started with `--allow-flush yes`. At the gateway it deletes all keys, at a slave those that it owns; one after the other. In a transaction or a script it needs `--partitions 1`, and deletes all at once',
+    'needs `--allow-flush yes`. At the gateway it deletes all keys, at a slave those that it owns, and not atomically. In a transaction or a script it needs `--partitions 1`, and is atomic',
   ),
   flush(
     'flushdb',

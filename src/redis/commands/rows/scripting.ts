@@ -15,7 +15,7 @@ export const scripting: readonly Row[] = [
   write('eval', run, 'Run a script', {
     ...writing,
     remark:
-      'an error that ends the script undoes it; all its keys must be in one partition, declared or not; it is undone after 5 s of processor time (`--script-time-limit`), and other clients wait for it instead of hearing `BUSY`; it can call commands on keys, those about all keys that `MULTI` takes, and `TIME`, `PUBLISH`, `SPUBLISH`, `PUBSUB`, `INFO`, `COMMAND`, `SLOWLOG`, `SELECT`, `PING`, `ECHO`. As in Valkey, `redis` is also called `server`',
+      'an error that aborts the script rolls it back, as does exceeding `--script-time-limit` (5 s of CPU time); other clients wait instead of getting `BUSY`. All its keys, declared or not, must be in one partition. It can call commands on keys, the whole-keyspace commands that `MULTI` allows, and `TIME`, `PUBLISH`, `SPUBLISH`, `PUBSUB`, `INFO`, `COMMAND`, `SLOWLOG`, `SELECT`, `PING`, `ECHO`. As in Valkey, `server` is an alias of `redis`',
   }),
   write('evalsha', run, 'Run a script that the server knows', writing),
   read('eval_ro', look, 'Run a script that only reads', { shaped: true }),
@@ -24,7 +24,7 @@ export const scripting: readonly Row[] = [
   read('fcall_ro', look, 'Call a function that only reads', { shaped: true }),
   command('server', 'script', 'Commands about scripts', {
     remark:
-      '`LOAD` and `FLUSH` count at every server. No script can be killed: each ends by itself. A server forgets the oldest scripts if all take more than 64 MiB',
+      '`LOAD` and `FLUSH` apply to every server. `KILL` has no effect: scripts time out. A server evicts its oldest scripts above 64 MiB',
     subcommands: {
       exists: 'Which of these scripts are known',
       flush: 'Forget all scripts',
@@ -34,7 +34,7 @@ export const scripting: readonly Row[] = [
   }),
   command('server', 'function', 'Commands about functions', {
     remark:
-      'a slave passes changes on to the coordination server. Cluster clients send them to every slave, so there it is no error if they are done already. All together have at most 1 MiB and 500 functions. None can be killed: each call ends by itself',
+      'slaves forward changes to the coordination server, and accept repeats, because cluster clients send them to every slave. At most 500 functions and 1 MiB in all. `KILL` has no effect: calls time out',
     subcommands: {
       delete: 'Remove a library',
       dump: 'All libraries in one string',

@@ -13,7 +13,7 @@ export const server: readonly Row[] = [
   }),
   command('server', 'acl', 'A container for Access List Control commands', {
     remark:
-      'users are changed at the gateway, and the change is in force at every server when it is answered. ACL LOAD closes no client whose user is still there. Rules may name any command of Redis 7.0. There are no selectors',
+      'change users at the gateway; changes apply to every server ([differences](security.md#users)). Rules may name any command of Redis 7.0',
     subcommands: {
       load: 'Read the file of users again',
       list: 'All users, as lines of a users file',
@@ -31,7 +31,7 @@ export const server: readonly Row[] = [
   }),
   command('server', 'config', 'Commands about settings', {
     remark:
-      '`SET` takes what changes nothing here, and says why it refuses the rest ([settings of Redis](#settings-of-redis)). `RESETSTAT` sets `commandstats`, `errorstats`, `keyspace_hits` and `keyspace_misses` back to 0, and no other figure. `REWRITE` is refused: settings are given when a server starts',
+      'see [settings of Redis](#settings-of-redis). `RESETSTAT` resets only `commandstats`, `errorstats`, `keyspace_hits` and `keyspace_misses`. `REWRITE` is refused',
     subcommands: {
       get: 'The settings with such names',
       set: 'Change settings',
@@ -41,7 +41,7 @@ export const server: readonly Row[] = [
   }),
   command('server', 'info', 'Figures about this server and the cluster', {
     remark:
-      'has the fields that exporters and dashboards read ([monitoring](#monitoring)). Only slaves count the keys with a time to live, and their mean (`avg_ttl`) is not computed',
+      'see [INFO](#info). Only slaves count keys with a TTL, and `avg_ttl` is not computed',
   }),
   command('server', 'shutdown', 'Stop this machine', {
     remark: 'stops this `piazza-server` as SIGTERM does, whatever its options; the other programs refuse it',
@@ -57,7 +57,7 @@ export const server: readonly Row[] = [
   }),
   command('server', 'slowlog', 'Commands that took long', {
     remark:
-      'commands of this server that took 100 ms or more, from their arrival to their answer, without blocked time',
+      "this server's commands that took 100 ms or more from arrival to reply, excluding time blocked",
     subcommands: {
       get: 'The latest commands that took long',
       len: 'How many of them are remembered',

@@ -6,16 +6,16 @@ import { command, type Row } from '../row.ts';
 export const transactions: readonly Row[] = [
   command('transaction', 'multi', 'Begin a transaction', {
     remark:
-      'takes `KEYS`, `SCAN`, `DBSIZE`, `RANDOMKEY`, `FLUSHDB` and `FLUSHALL` only with `--partitions 1`; nobody else is served meanwhile, and they answer `LIMIT` if they take longer than a script may. It refuses commands that change what the connection receives (`SUBSCRIBE`, `MONITOR`, `HELLO`, `CLIENT TRACKING`, `CLIENT REPLY`, `CLIENT KILL` …)',
+      'allows `KEYS`, `SCAN`, `DBSIZE`, `RANDOMKEY`, `FLUSHDB` and `FLUSHALL` only with `--partitions 1`; they block other clients, and fail with `LIMIT` after `--script-time-limit`. It refuses commands that change what the connection receives (`SUBSCRIBE`, `MONITOR`, `HELLO`, `CLIENT TRACKING`, `CLIENT REPLY`, `CLIENT KILL` …)',
   }),
   command('transaction', 'exec', 'Do all commands of the transaction at once', {
     remark:
-      'all keys of the transaction must be in one partition. It has at most 1,048,576 commands and 256 MiB. If one of them answers `LIMIT`, nothing is done. Every copy has the whole transaction or nothing of it. Commands without keys (`PING`, `PUBLISH`, `CONFIG GET` …) run right after it',
+      'all keys in one partition; at most 1,048,576 commands and 256 MiB. A `LIMIT` error rolls the whole transaction back. It is replicated atomically. Commands without keys (`PING`, `PUBLISH`, `CONFIG GET` …) run right after it',
   }),
   command('transaction', 'discard', 'Give up the transaction'),
   command('transaction', 'watch', 'Do the next transaction only if these keys stay as they are', {
     remark:
-      'at most 10,000 keys for each connection; more are refused. `EXEC` answers nil if a key has another value than at `WATCH`, and always if its partition has changed hands',
+      "at most 10,000 keys per connection. `EXEC` returns nil if a key's value differs from that at `WATCH`, or if its partition has changed owner",
   }),
   command('transaction', 'unwatch', 'Do the next transaction whatever has changed'),
 ];

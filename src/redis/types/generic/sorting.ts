@@ -146,7 +146,7 @@ const sort: Write = (args, draft) => {
 };
 
 const remark =
-  'all keys in one partition, also those that `BY` and `GET` find; this may take three fifths of `--promise`';
+  'all keys in one partition, including those of `BY` and `GET`; it may run for three fifths of `--lease`';
 
 export const sorting: readonly Row[] = [
   write('sort', sort, 'Sort the elements of a list, a set or a sorted set, to read or to store them', {
