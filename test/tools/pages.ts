@@ -39,7 +39,8 @@ function pageWithTables(path: string, tables: Readonly<Record<string, () => Rows
     const [opening, closing] = [`<!-- ${name}: npm run docs writes this table -->\n`, '<!-- end -->\n'];
     const from = page.indexOf(opening);
     const to = page.indexOf(closing, from);
-    if (from < 0 || to < 0) throw new Error(`${path} needs these two lines, in this order:\n${opening}${closing}`);
+    if (from < 0 || to < 0)
+      throw new Error(`${path} needs these two lines, in this order:\n${opening}${closing}`);
     return `${page.slice(0, from)}${opening}\n${tableOf(rows())}\n${page.slice(to)}`;
   };
   return { path, text: () => Object.entries(tables).reduce(withTable, readFileSync(path, 'utf8')) };

@@ -40,8 +40,7 @@ export const server: readonly Row[] = [
     },
   }),
   command('server', 'info', 'Figures about this server and the cluster', {
-    remark:
-      'see [INFO](#info). Only slaves count keys with a TTL, and `avg_ttl` is not computed',
+    remark: 'see [INFO](#info). Only slaves count keys with a TTL, and `avg_ttl` is not computed',
   }),
   command('server', 'shutdown', 'Stop this machine', {
     remark: 'stops this `piazza-server` as SIGTERM does, whatever its options; the other programs refuse it',
@@ -56,8 +55,7 @@ export const server: readonly Row[] = [
     },
   }),
   command('server', 'slowlog', 'Commands that took long', {
-    remark:
-      "this server's commands that took 100 ms or more from arrival to reply, excluding time blocked",
+    remark: "this server's commands that took 100 ms or more from arrival to reply, excluding time blocked",
     subcommands: {
       get: 'The latest commands that took long',
       len: 'How many of them are remembered',
