@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { PiazzaClient } from '../client.ts';
+import { reachOf } from '../io/port-probes.ts';
 import { repliesTo } from '../io/replies.ts';
 import { ReadlineConversation } from './repl/conversation.ts';
 import { PipedConversation } from './repl/piped-conversation.ts';
@@ -54,6 +55,7 @@ export function realWorld(signal: AbortSignal): World {
     sleep,
     connect: (options) => PiazzaClient.connect(options),
     repliesTo,
+    reach: reachOf,
     readText,
     exists: existsSync,
     openSource: (path) =>

@@ -13,6 +13,7 @@ import { type Setting, variableOf } from '../../common/config/setting.ts';
 import { presetText } from '../../common/config/setting-text.ts';
 import { PiazzaError } from '../errors.ts';
 import { commandNames, commands } from './commands/index.ts';
+import { COMPLETIONS_OPTION } from './commands/completion.ts';
 import type { Run } from './commands/command.ts';
 import { withServer } from './default-server.ts';
 import { clusterOf } from './log-in.ts';
@@ -53,8 +54,25 @@ const VALUED: ReadonlySet<string> = new Set(
 );
 
 export async function run(argv: readonly string[], world: World): Promise<ExitStatus> {
+  if (argv[0] === COMPLETIONS_OPTION) return complete(argv.slice(1), world);
   for (const warning of unknownVariables(world.env)) world.complain(`piazza-client: ${warning}`);
   return runCommand(argv, world, (global) => converse(global, world, runCommand));
+}
+
+/** Prints what the last of the words may become. Its parser cannot run a command, whatever the words are. */
+async function complete(words: readonly string[], world: World): Promise<ExitStatus> {
+  // Without candidates, the shell offers files.
+  if (VALUED.has(words.at(-2) ?? '')) return exit.done;
+  const argv = [COMPLETIONS_OPTION, ...words];
+  let printed = '';
+  await parserOf(() => Promise.resolve(), world, argv).parseAsync(argv, {}, (_error, _argv, output) => {
+    printed = output;
+  });
+  const isOption = words.at(-1)?.startsWith('-') === true;
+  // yargs offers options where a file belongs, and `--n` for `-n`.
+  const candidates = printed.split('\n').filter((line) => (isOption ? /^-(?!-\w(:|$))/ : /^\w/).test(line));
+  await world.out(candidates.map((candidate) => `${candidate}\n`).join(''));
+  return exit.done;
 }
 
 /** Runs the command that the words name, or `otherwise` if they name none. */
@@ -104,8 +122,9 @@ function forParser(argv: readonly string[]): readonly string[] {
 /** The positional `words` only catches other commands than ours, so the help must not show it. */
 const withoutWords = (help: string): string => help.replace(/Positionals:\n {2}words .*\n\n/, '');
 
-function parserOf(perform: Run, world: World): Argv<Global> {
-  const parser = yargs()
+/** `argv`: to complete the options of a command, yargs parses these words a second time. */
+function parserOf(perform: Run, world: World, argv: readonly string[] = []): Argv<Global> {
+  const parser = yargs(argv)
     .scriptName('piazza-client')
     .usage(
       '$0 [options] COMMAND\n\nTalk to a Piazza cluster. COMMAND is one of those below, or any Redis command: hset h a b\nWithout a command: an interactive prompt.',

@@ -5,6 +5,7 @@
  */
 import type { Reply } from '../../common/reply.ts';
 import type { ConnectOptions, PiazzaClient } from '../client.ts';
+import type { Probe, Reach } from '../doctor/observations.ts';
 import type { Dial } from '../io/replies.ts';
 import type { Words } from '../words.ts';
 
@@ -115,6 +116,8 @@ export interface World {
   connect(options: ConnectOptions): Promise<Cluster>;
   /** Sends one command over a connection of its own (`io/replies.ts`). */
   repliesTo(words: Words, dial: Dial): AsyncIterable<Reply>;
+  /** Tries a port, for a second or two at most. */
+  reach(probe: Probe): Promise<Reach>;
   /**
    * Reads a small text file. Rejects with a `UsageError` if it cannot, or if the text is not UTF-8. With `latin1`, any bytes will do,
    * and each becomes a character.

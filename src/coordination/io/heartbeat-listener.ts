@@ -3,7 +3,7 @@
  *
  * It decodes heartbeats, passes them on and sends the answers. Datagrams that cannot be decoded are counted, and so are
  * heartbeats that their slaves have not signed. An answer that cannot be sent is dropped: for the slave it is one more
- * lost datagram, and its next heartbeat asks again.
+ * lost datagram, and its next heartbeat asks again. It also replies to the echo of `piazza-client doctor`.
  *
  * Invariants
  *   1. Nothing is passed on after `close`.
@@ -22,6 +22,7 @@ import {
   type Heartbeat,
   type HeartbeatAnswer,
 } from '../../common/wire/datagram.ts';
+import { ECHO_REPLY, ECHO_REQUEST } from '../../common/wire/echo.ts';
 import type { Identity } from '../liveness/heartbeat-tally.ts';
 import type { KeyOf } from './heartbeat-keys.ts';
 
@@ -71,9 +72,16 @@ export async function listenForHeartbeats(options: ListenerOptions): Promise<Hea
   const socket = openUdp(family, isIpv6Only);
   const counts = { arrived: 0, malformed: 0, forged: 0 };
   let isOpen = true;
+  // Node throws at port 0, which a forged datagram can name as its sender.
+  const maySend = ({ port }: Address): boolean =>
+    isOpen && port > 0 && socket.getSendQueueCount() < ANSWERS_WAITING_MAX;
+  const echo = (to: Address): void => {
+    if (maySend(to)) socket.send(ECHO_REPLY, to.port, to.host, () => undefined);
+  };
   socket.on('message', (bytes, from) => {
     if (!isOpen) return;
     counts.arrived += 1;
+    if (bytes.equals(ECHO_REQUEST)) return echo(addressOf(from));
     const heartbeat = decodeHeartbeat(contentOf(bytes));
     if (heartbeat === undefined) counts.malformed += 1;
     else if (!isSignedWith(options.keyOf(heartbeat), bytes)) counts.forged += 1;
@@ -87,7 +95,7 @@ export async function listenForHeartbeats(options: ListenerOptions): Promise<Hea
     malformed: () => counts.malformed,
     forged: () => counts.forged,
     answer: (to, start, answer) => {
-      if (!isOpen || socket.getSendQueueCount() >= ANSWERS_WAITING_MAX) return;
+      if (!maySend(to)) return;
       socket.send(signed(encodeHeartbeatAnswer(answer), options.keyOf(start)), to.port, to.host);
     },
     readOnce: (done) => {

@@ -10,6 +10,7 @@ import { expect } from 'chai';
 import { build } from 'esbuild';
 
 import { programOptions } from '../../../build/programs.ts';
+import { reachOf } from '../../../src/client/io/port-probes.ts';
 import type { Address } from '../../../src/common/address.ts';
 import { slaveId, storeId } from '../../../src/common/ids.ts';
 import { signed } from '../../../src/common/io/signed-datagram.ts';
@@ -96,6 +97,12 @@ describe('heartbeats over UDP', () => {
     sender = undefined;
     await listener.close();
     expect(failures).to.deep.equal([]);
+  });
+
+  it('share their port with the echo of the doctor, which is not malformed', async () => {
+    const { port } = listener;
+    expect(await reachOf({ protocol: 'udp', host: '127.0.0.1', port, address: '' })).to.equal('open');
+    expect([listener.malformed(), heard]).to.deep.equal([0, []]);
   });
 
   it('arrive with rising numbers, from a loop that turns by itself', async () => {

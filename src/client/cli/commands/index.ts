@@ -1,7 +1,9 @@
 /** All commands, in the order in which help lists them. */
 import { backup } from './backup.ts';
 import type { Command } from './command.ts';
+import { completion } from './completion.ts';
 import { remove } from './delete.ts';
+import { doctor } from './doctor.ts';
 import { drain } from './drain.ts';
 import { events } from './events.ts';
 import { exportFile } from './export.ts';
@@ -27,6 +29,7 @@ export const commands: readonly Command[] = [
   remove,
   where,
   status,
+  doctor,
   ring,
   keyrange,
   keyrangeRead,
@@ -42,6 +45,7 @@ export const commands: readonly Command[] = [
   forfeit,
   rescue,
   upgrade,
+  completion,
   notBuilt,
 ];
 
@@ -51,6 +55,7 @@ export const commandNames: readonly string[] = [
   'delete',
   'where',
   'status',
+  'doctor',
   'ring',
   'keyrange',
   'keyrange-read',
@@ -67,5 +72,6 @@ export const commandNames: readonly string[] = [
   'force-quorum',
   'rescue',
   'upgrade',
+  'completion',
   'bench',
 ];

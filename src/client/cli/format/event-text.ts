@@ -4,15 +4,13 @@
  *     12  2026-03-01 14:02:11.250  warn  s2 declared dead: its process has exited
  */
 import type { ClusterEvent } from '../../../common/message/admin.ts';
-import type { Paint } from './paint.ts';
+import { type Paint, printable } from './paint.ts';
 
 const NUMBER_WIDTH = 6;
 
 export function eventText({ number, at, level, text }: ClusterEvent, paint: Paint): string {
   const place = String(number).padStart(NUMBER_WIDTH);
-  // It may contain text from a slave, which must not reach the terminal as an escape sequence.
-  const plain = text.replaceAll(/[\x00-\x1f\x7f]/g, ' ');
-  return `${paint(`${place}  ${localTime(at)}`, 'dim')}  ${level === 'warn' ? paint('warn', 'yellow') : 'info'}  ${plain}`;
+  return `${paint(`${place}  ${localTime(at)}`, 'dim')}  ${level === 'warn' ? paint('warn', 'yellow') : 'info'}  ${printable(text)}`;
 }
 
 export function localTime(ms: number): string {

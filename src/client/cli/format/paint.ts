@@ -14,3 +14,6 @@ export const painter = (on: boolean): Paint => {
       : // Whether there is a terminal was checked before.
         styleText(color, text, { validateStream: false });
 };
+
+/** Text from a server or a client must not reach the terminal as an escape sequence. */
+export const printable = (text: string): string => text.replaceAll(/[\x00-\x1f\x7f-\x9f]/g, ' ');

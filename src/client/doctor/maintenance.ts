@@ -1,0 +1,57 @@
+/** Findings about what an operator has left undone: upgrades and backups. */
+import type { Status } from '../../common/message/admin.ts';
+import { processReportsOf } from '../../common/message/process-reports.ts';
+import { durationText } from '../../common/text/amounts.ts';
+import { upgradeText } from '../../common/text/upgrade-text.ts';
+import { type Finding, listed } from './finding.ts';
+import { nameOf, type Observations } from './observations.ts';
+
+/** A nightly backup, and some time for it to finish. */
+const BACKUP_AGE_MS_MAX = 26 * 3_600_000;
+
+export const maintenanceFindings = (seen: Observations): readonly Finding[] => [
+  ...versions(seen.status),
+  ...backups(seen),
+];
+
+function versions(status: Status): readonly Finding[] {
+  const running = processReportsOf(status).filter(({ isAlive }) => isAlive);
+  const all = [...new Set([status.coordination, ...running].flatMap((one) => one?.version ?? []))];
+  const advice = 'restart the others with the new version, one at a time, each when /safez answers ok';
+  if (all.length > 1) {
+    const whoRuns = (version: string): string =>
+      listed(running.filter((one) => one.version === version).map(nameOf)) || 'the coordination server';
+    const text = `several versions are running: ${all.map((one) => `${one} at ${whoRuns(one)}`).join('; ')}`;
+    return [{ level: 'warning', check: 'versions', text, advice }];
+  }
+  const { upgrading } = status;
+  if (upgrading === undefined) return [];
+  const text = upgradeText(upgrading);
+  return upgrading.length > 0
+    ? [
+        {
+          level: 'warning',
+          check: 'versions',
+          text,
+          advice: 'start those with the new version, or forget them',
+        },
+      ]
+    : [{ level: 'note', check: 'versions', text, advice: 'new features can be used after that' }];
+}
+
+function backups({ status, events, now }: Observations): readonly Finding[] {
+  const { lastBackupAt, slaves, coordination } = status;
+  if (lastBackupAt === undefined || slaves.every(({ own }) => own.keys === 0)) return [];
+  const advice =
+    'replicas do not undo a FLUSHALL: run piazza-client backup FILE every night, and keep the files elsewhere';
+  if (lastBackupAt > 0) {
+    const text = `the last backup was made ${durationText(now - lastBackupAt)} ago`;
+    return now - lastBackupAt > BACKUP_AGE_MS_MAX
+      ? [{ level: 'warning', check: 'backups', text, advice }]
+      : [];
+  }
+  // A new cluster has not seen its first night.
+  const ageMs = Math.max(now - (events[0]?.at ?? now), coordination?.uptimeMs ?? 0);
+  const level = ageMs > BACKUP_AGE_MS_MAX ? 'warning' : 'note';
+  return [{ level, check: 'backups', text: 'no backup has been made', advice }];
+}

@@ -1,0 +1,97 @@
+/** Findings about what each process reports of its machine: disk, fsync, memory and clock. */
+import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
+import { bytesText, durationText } from '../../common/text/amounts.ts';
+import { type Finding, listed } from './finding.ts';
+import { nameOf, type Observations } from './observations.ts';
+
+const MIB = 1_048_576;
+
+/** A tenth of a large disk is plenty for little data. So more than this is only wanted up to the size of the data. */
+const FREE_SHARE_MIN = 0.1;
+const PLENTY_BYTES = 5_120 * MIB;
+/** Twice the least reserve, at which a slave refuses writes. */
+const FREE_BYTES_MIN = 256 * MIB;
+
+/** Several times what a spinning disk takes. */
+const FSYNC_MS_MAX = 100;
+
+const MEMORY_SHARE_MAX = 0.9;
+
+/** NTP keeps clocks far closer, and an offset is not measured more exactly on a busy network. */
+const CLOCK_OFFSET_MS_MAX = 1_000;
+
+export function resourceFindings({ status }: Observations): readonly Finding[] {
+  if (status.journal?.trouble !== undefined) return [];
+  const living = processReportsOf(status).filter(({ isAlive }) => isAlive);
+  return [
+    ...living.flatMap((report) => [disk(report), fsync(report), memory(report)].flatMap((one) => one ?? [])),
+    ...clocks(living),
+    ...unreported(living),
+  ];
+}
+
+function disk(report: ProcessReport): Finding | undefined {
+  const { disk: space, dataBytes = 0 } = report.usage ?? {};
+  const free = space && `${bytesText(space.freeBytes)} of ${bytesText(space.totalBytes)} free`;
+  const advice = 'free space on that disk, enlarge it, or delete keys';
+  if (report.slave?.space === 'low') {
+    const text = `${nameOf(report)} refuses writes with NOSPACE: its disk ${free ? `has ${free}` : 'is almost full'}`;
+    return { level: 'error', check: 'disk', text, advice };
+  }
+  if (space === undefined) return undefined;
+  const wanted = Math.min(FREE_SHARE_MIN * space.totalBytes, Math.max(PLENTY_BYTES, dataBytes));
+  if (space.freeBytes >= Math.max(FREE_BYTES_MIN, wanted)) return undefined;
+  const text = `the disk of ${nameOf(report)} has only ${free ?? ''}`;
+  return { level: 'warning', check: 'disk', text, advice };
+}
+
+function fsync(report: ProcessReport): Finding | undefined {
+  const { fsyncMs = 0 } = report.usage ?? {};
+  if (fsyncMs < FSYNC_MS_MAX) return undefined;
+  return {
+    level: 'warning',
+    check: 'fsync',
+    text: `fsync takes ${Math.round(fsyncMs)} ms at ${nameOf(report)}, on average over the last minute`,
+    advice: 'writes wait for it: move --dir to a faster disk, or away from other programs that write',
+  };
+}
+
+function memory(report: ProcessReport): Finding | undefined {
+  const { memoryBytes = 0, memoryLimitBytes = 0 } = report.usage ?? {};
+  if (memoryLimitBytes === 0 || memoryBytes < MEMORY_SHARE_MAX * memoryLimitBytes) return undefined;
+  return {
+    level: 'warning',
+    check: 'memory',
+    text: `${nameOf(report)} uses ${bytesText(memoryBytes)} of the ${bytesText(memoryLimitBytes)} of memory that it may`,
+    advice: 'give it more memory, before the system kills it',
+  };
+}
+
+/** Offsets are from the leader's clock, which may be the wrong one. So each is compared with the median. */
+function clocks(living: readonly ProcessReport[]): readonly Finding[] {
+  const offsetOf = ({ server, usage }: ProcessReport): number | undefined =>
+    server?.state === 'leads' ? 0 : usage?.clockOffsetMs;
+  const offsets = living.flatMap((report) => offsetOf(report) ?? []).sort((a, b) => a - b);
+  const median = offsets[Math.floor(offsets.length / 2)] ?? 0;
+  return living.flatMap((report) => {
+    const aheadMs = (offsetOf(report) ?? median) - median;
+    if (Math.abs(aheadMs) < CLOCK_OFFSET_MS_MAX) return [];
+    const far = durationText(Math.round(Math.abs(aheadMs) / 1_000) * 1_000);
+    return {
+      level: 'warning',
+      check: 'clocks',
+      text: `the clock of ${nameOf(report)} is ${far} ${aheadMs > 0 ? 'ahead of' : 'behind'} the others`,
+      advice:
+        'run NTP (chrony, systemd-timesyncd) on all machines: times of expiry and ids of streams come from their clocks',
+    };
+  });
+}
+
+/** Silence must not pass for health. */
+function unreported(living: readonly ProcessReport[]): readonly Finding[] {
+  const names = living.filter(({ usage }) => usage === undefined).map(nameOf);
+  if (names.length === 0) return [];
+  const text = `disk, clock and errors were not checked at ${listed(names)}`;
+  const advice = 'servers of an earlier version do not report them, and others not in their first seconds';
+  return [{ level: 'note', check: 'reports', text, advice }];
+}

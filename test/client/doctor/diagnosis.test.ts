@@ -1,0 +1,193 @@
+import { expect } from 'chai';
+
+import { diagnose } from '../../../src/client/doctor/diagnosis.ts';
+import { GIB, HOUR_MS, NOW, observationsOf, type Scene } from './scenes.ts';
+
+const linesOf = (scene: Scene): readonly string[] =>
+  diagnose(observationsOf(scene)).map(
+    ({ level, check, text, advice }) => `${level} ${check}: ${text} → ${advice}`,
+  );
+
+const DOWN = { slave: { state: 'dead', usage: undefined }, server: { state: 'down' } } as const;
+const unsafe = (why: string) => ({ safety: { isSafe: false, why } });
+const disk = (totalGib: number, freeGib: number) => ({
+  totalBytes: totalGib * GIB,
+  freeBytes: freeGib * GIB,
+});
+const errors = (name: string, count: number) => ({ usage: { errors: [{ name, count }] } });
+const death = { kind: 'declared-dead', slave: 'b', why: 'its process has exited' };
+const everyPort = (protocol: string, port: number) =>
+  Object.fromEntries(['a', 'b', 'c'].map((host) => [`${protocol} ${host}:${port}`, 'silent' as const]));
+
+const harmless: Readonly<Record<string, Scene>> = {
+  'a healthy cluster': {},
+  'an empty cluster without a backup': {
+    status: { lastBackupAt: 0 },
+    ...Object.fromEntries(['a', 'b', 'c'].map((id) => [id, { slave: { own: { partitions: 1, keys: 0 } } }])),
+  },
+  'a large disk that is nearly full of other things': { b: { usage: { disk: disk(1_000, 40) } } },
+  'ports between servers that a firewall hides from here': {
+    reaches: { ...everyPort('tcp', 16_379), ...everyPort('udp', 16_379) },
+  },
+  'redirections and scripts that are sent again': { a: errors('MOVED', 5_000), b: errors('NOSCRIPT', 5_000) },
+  'a few errors': { a: errors('WRONGTYPE', 99) },
+  'deaths long ago': { events: [1, 2, 3].map(() => ({ ...death, at: NOW - 2 * HOUR_MS })) },
+  'a refusal that was mended': {
+    events: [
+      { kind: 'refused', slave: 'd' },
+      { kind: 'registered', slave: 'd' },
+    ],
+  },
+};
+
+/** Each with all that is found. */
+const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
+  'a lost quorum, and nothing that a leader would have to know': [
+    { b: DOWN, status: { journal: { keepers: [], away: 2, critical: [], trouble: '1 of 3 votes' } } },
+    /^error quorum: 1 of 3 votes → .*force-quorum/,
+  ],
+  'a machine that is down': [
+    { b: DOWN, status: { state: 'degraded', ...unsafe('…') }, reaches: { 'tcp b:6379': 'refused' } },
+    /^error machines: machine b:6379 is down → nothing listens.*forget b$/,
+    /^warning replicas: some keys have fewer copies/,
+  ],
+  'a machine that is silent': [{ b: DOWN, reaches: { 'tcp b:6379': 'silent' } }, /is down → .*network/],
+  'a machine that runs, but is cut off': [
+    { b: DOWN },
+    /^error machines: machine b:6379 runs, but.* → read its log/,
+  ],
+  'heartbeats that do not arrive': [
+    {
+      b: { slave: { state: 'dead' } },
+      events: [{ ...death, text: 'b declared dead: no heartbeat has arrived since it registered' }],
+    },
+    /^error udp: machine b:6379 runs, but .*no heartbeat.* → allow UDP/,
+  ],
+  'a newcomer that was refused': [
+    { events: [{ kind: 'refused', slave: 'd', text: 'd refused: its data belongs to another cluster' }] },
+    /^warning machines: .*d refused: its data belongs/,
+  ],
+  'a slave that dies again and again': [
+    { events: [death, death, death] },
+    /^warning machines: slave b was declared dead 3 times.*process has exited/,
+  ],
+  'lost partitions': [
+    { status: { state: 'unavailable', lost: [0, 1].map((partition) => ({ partition, slaves: ['b'] })) } },
+    /^error replicas: no live slave has the keys of 2 partitions → start one of those that had them: b\./,
+  ],
+  'a cluster that has not begun': [{ status: { state: 'unavailable' } }, /^error replicas: .*no keys yet/],
+  'copies that are being made': [
+    { status: { state: 'healing', healing: { partitions: 1 } } },
+    /^warning replicas: 1 partition is being copied/,
+  ],
+  'machines of which none may be lost': [
+    { status: unsafe('no majority') },
+    /^warning replicas: not safe.*no majority/,
+  ],
+  'one machine, as a note': [
+    { status: { machines: [], ...unsafe('one machine') } },
+    /^note replicas: not safe/,
+  ],
+  'slaves that cannot reach each other': [
+    { status: unsafe('slave a cannot reach b') },
+    /^error ports: .*a cannot reach b/,
+  ],
+  'a closed port for clients': [
+    { reaches: { 'tcp c:6379': 'silent' } },
+    /^warning ports: machine c:6379 is alive, but its port for clients, c:6379, does not answer/,
+  ],
+  'a closed port of a standby': [
+    { reaches: { 'tcp c:16379': 'refused', 'udp c:16379': 'silent' } },
+    /^warning ports: .*other servers, c:16379, refuses/,
+  ],
+  'a cluster behind a proxy, as a note': [
+    { reaches: everyPort('tcp', 6_379) },
+    /^note ports: none of the addresses/,
+  ],
+  'UDP that does not reach a standby': [
+    { reaches: { 'udp c:16379': 'silent' } },
+    /^warning udp: machine c:6379 answers at c:16379 by TCP, but not by UDP/,
+  ],
+  'several versions': [
+    { c: { slave: { version: '1.1.0' } } },
+    /^warning versions: .*1\.0\.0 at machine a:6379, machine b:6379; 1\.1\.0 at machine c:6379/,
+  ],
+  'an upgrade that waits': [{ status: { upgrading: ['d'] } }, /^warning versions: .*waits for d/],
+  'an earlier version, which says nothing and knows no echo': [
+    { c: { slave: { usage: undefined } }, reaches: { 'udp c:16379': 'silent' } },
+    /^note reports: .*not checked at machine c:6379/,
+  ],
+  'a wrong clock': [
+    { b: { usage: { clockOffsetMs: -4_990 } } },
+    /^warning clocks: the clock of machine b:6379 is 5 s behind/,
+  ],
+  'a wrong clock of the leader': [
+    { b: { usage: { clockOffsetMs: -90_000 } }, c: { usage: { clockOffsetMs: -90_003 } } },
+    /^warning clocks: the clock of machine a:6379 is 1 min 30 s ahead/,
+  ],
+  'a disk that fills': [
+    { b: { usage: { disk: disk(100, 4) } } },
+    /^warning disk: .*b:6379 has only 4.0 GiB of 100/,
+  ],
+  'a large disk that its data fills': [
+    { b: { usage: { disk: disk(1_000, 90), dataBytes: 900 * GIB } } },
+    /^warning disk: /,
+  ],
+  'a full disk': [
+    { b: { slave: { space: 'low' }, usage: { disk: disk(100, 0.5) } } },
+    /^error disk: machine b:6379 refuses writes with NOSPACE: its disk has 512.0 MiB/,
+  ],
+  'a slow fsync': [
+    { c: { usage: { fsyncMs: 230.4 } } },
+    /^warning fsync: fsync takes 230 ms at machine c:6379/,
+  ],
+  'memory at its limit': [
+    { c: { usage: { memoryBytes: 0.95 * GIB } } },
+    /^warning memory: machine c:6379 uses/,
+  ],
+  'an old backup': [{ status: { lastBackupAt: NOW - 30 * HOUR_MS } }, /^warning backups: .*30 h 0 min ago/],
+  'no backup after a day': [
+    { status: { lastBackupAt: 0 }, events: [{ at: NOW - 30 * HOUR_MS }] },
+    /^warning backups: no backup/,
+  ],
+  'no backup on the first day, as a note': [{ status: { lastBackupAt: 0 } }, /^note backups: no backup/],
+  'CROSSSLOT at several machines': [
+    {
+      a: errors('CROSSSLOT', 200),
+      b: errors('CROSSSLOT', 3),
+      events: [{ kind: 'cross-slot', text: 'CROSSSLOT: MSET of 10.0.0.9:4000 was refused, because …' }],
+    },
+    /^warning crossslot: 203 commands were refused with CROSSSLOT, such as MSET of 10.0.0.9:4000 → .*\{tag\}/,
+  ],
+  'unknown commands, and not again as ERR': [
+    {
+      a: { usage: { unknownCommands: [{ name: 'json.get', count: 1 }] } },
+      b: {
+        usage: {
+          errors: [{ name: 'ERR', count: 900 }],
+          unknownCommands: [{ name: 'ft.search', count: 900 }],
+        },
+      },
+    },
+    /^warning unknown-commands: .*ft.search \(900\), json.get \(1\)/,
+  ],
+  'frequent errors, and rare ones as a note': [
+    { a: errors('WRONGTYPE', 100), b: errors('NOAUTH', 600) },
+    /^warning errors: clients got NOAUTH 600 times, in 30000 commands → .*password/,
+    /^note errors: clients got WRONGTYPE/,
+  ],
+};
+
+describe('the diagnosis', () => {
+  for (const [name, scene] of Object.entries(harmless))
+    it(`says nothing about ${name}`, () => {
+      expect(linesOf(scene)).to.deep.equal([]);
+    });
+
+  for (const [name, [scene, ...patterns]] of Object.entries(faults))
+    it(`finds ${name}`, () => {
+      const lines = linesOf(scene);
+      expect(lines, lines.join('\n')).to.have.length(patterns.length);
+      patterns.forEach((pattern, at) => expect(lines[at]).to.match(pattern));
+    });
+});

@@ -1,0 +1,89 @@
+/** A healthy cluster of three machines as the doctor sees it, in which a test plants a fault. */
+import {
+  type Observations,
+  probeName,
+  probesOf,
+  type Reach,
+} from '../../../src/client/doctor/observations.ts';
+import type { ClusterEvent, ServerStatus, SlaveStatus, Status } from '../../../src/common/message/admin.ts';
+import type { Usage } from '../../../src/common/message/usage.ts';
+
+export const GIB = 1_024 ** 3;
+export const HOUR_MS = 3_600_000;
+export const NOW = 1_000 * HOUR_MS;
+
+const USAGE: Usage = {
+  memoryBytes: GIB / 8,
+  memoryLimitBytes: GIB,
+  clients: 3,
+  commands: 10_000,
+  errors: [],
+  unknownCommands: [],
+  disk: { totalBytes: 100 * GIB, freeBytes: 50 * GIB },
+  dataBytes: GIB,
+  fsyncMs: 8,
+  clockOffsetMs: 0,
+};
+
+interface MachineChange {
+  readonly usage?: Partial<Usage>;
+  readonly slave?: Partial<SlaveStatus>;
+  readonly server?: Partial<ServerStatus>;
+}
+
+/** The machine `a` leads. */
+export interface Scene {
+  readonly a?: MachineChange;
+  readonly b?: MachineChange;
+  readonly c?: MachineChange;
+  readonly status?: Partial<Status>;
+  readonly events?: readonly Partial<ClusterEvent>[];
+  /** All other ports are open. */
+  readonly reaches?: Readonly<Record<string, Reach>>;
+}
+
+const NAMES = ['a', 'b', 'c'] as const;
+
+export const statusOf = (scene: Scene = {}): Status => ({
+  epoch: 4,
+  replication: 'successor',
+  replicas: 3,
+  partitions: 1,
+  state: 'healthy',
+  slaves: NAMES.map((id) => ({
+    id,
+    pid: 1,
+    address: `${id}:6379`,
+    peerAddress: `${id}:16380`,
+    state: 'alive',
+    version: '1.0.0',
+    own: { partitions: 1, keys: 5 },
+    previous: { partitions: 0, keys: 0 },
+    usage: { ...USAGE, ...scene[id]?.usage },
+    ...scene[id]?.slave,
+  })),
+  machines: NAMES.map((id) => ({
+    address: `${id}:6379`,
+    servers: [
+      { address: `${id}:16379`, state: id === 'a' ? 'leads' : 'standby', slave: id, ...scene[id]?.server },
+    ],
+    slaves: [id],
+  })),
+  healing: { partitions: 0 },
+  coordination: { pid: 1, uptimeMs: HOUR_MS, version: '1.0.0' },
+  safety: { isSafe: true },
+  lastBackupAt: NOW - 23 * HOUR_MS,
+  ...scene.status,
+});
+
+export function observationsOf(scene: Scene): Observations {
+  const status = statusOf(scene);
+  const names = probesOf(status, false).map(({ protocol, address }) => probeName(protocol, address));
+  const event = { at: NOW - 60_000, level: 'warn', kind: 'started', text: '' } as const;
+  return {
+    status,
+    events: (scene.events ?? []).map((one, at) => ({ number: at + 1, ...event, ...one })),
+    reaches: new Map(names.map((name) => [name, scene.reaches?.[name] ?? 'open'])),
+    now: NOW,
+  };
+}
