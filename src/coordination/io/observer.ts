@@ -5,6 +5,7 @@
  * because dashboards and tests ask many times a second. It changes nothing itself; operators' orders are passed on.
  */
 import { textOf, wrongArity } from '../../redis/commands/errors.ts';
+import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
 import { type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
 import { keyRangesOf } from '../../redis/commands/cluster/key-ranges.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
@@ -90,33 +91,36 @@ export class Observer {
   admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
     const first = textOf(args[0]);
     if (first === PROBE) return this.#probes.answer(args.slice(1).map((word) => textOf(word)));
-    if (first !== CROSS_SLOT) return this.#piazza(args, by);
+    if (first !== CROSS_SLOT) {
+      const row = piazzaSubcommandOf(textOf(args[1]));
+      return isHandledAt(row, 'leader') ? this.#piazza(row.name, args, by) : undefined;
+    }
     this.#runner.feed({ kind: 'cross-slot', command: textOf(args[1]), client: textOf(args[2]) });
     return OK;
   }
 
-  #piazza(args: readonly Buffer[], by: string): Reply | Promise<Reply> | undefined {
+  #piazza(name: NameAt<'leader'>, args: readonly Buffer[], by: string): Reply | Promise<Reply> {
     const { view } = this.#runner.state;
-    const name = textOf(args[1]).toUpperCase();
+    const words = args.slice(2).map((word) => textOf(word));
     switch (name) {
-      case admin.status:
+      case 'status':
         return alone(args, () => jsonOf(this.status()));
-      case admin.where: {
+      case 'where': {
         const [, , key, ...more] = args;
         return key === undefined || more.length > 0 ? wrongArity('piazza|where') : jsonOf(whereOf(view, key));
       }
-      case admin.keyRange:
+      case 'keyrange':
         return alone(args, () => this.#keyRange.at(view));
-      case admin.keyRangeRead:
+      case 'keyrange_read':
         return alone(args, () => this.#keyRangeRead.at(view));
-      case admin.ring:
+      case 'ring':
         return alone(args, () => this.#ring.at(view));
-      case admin.events:
-        return this.#events(args.slice(2).map((word) => textOf(word)));
-      case admin.rescue:
-        return this.#rescue(args.slice(2).map((word) => textOf(word)));
+      case 'events':
+        return this.#events(words);
+      case 'rescue':
+        return this.#rescue(words);
       default:
-        return this.#order(orderOf(args.slice(1), view.settings.partitions), by);
+        return this.#order(orderOf(name, words, view.settings.partitions), by);
     }
   }
 
@@ -136,8 +140,8 @@ export class Observer {
     return refusal === undefined ? OK : new Failure(`ERR ${refusal}`);
   }
 
-  #order(order: Order | Failure | undefined, by: string): Reply | Promise<Reply> | undefined {
-    if (order === undefined || order instanceof Failure) return order;
+  #order(order: Order | Failure, by: string): Reply | Promise<Reply> {
+    if (order instanceof Failure) return order;
     return this.#runner
       .order(order, by)
       .then((refusal) => (refusal === undefined ? OK : new Failure(`ERR ${refusal}`)));

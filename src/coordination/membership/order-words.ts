@@ -1,39 +1,30 @@
 /**
- * Parses an operator's order.
- *
- *     DRAIN id
- *     FORGET id
- *     VETO id ON|OFF
- *     FORFEIT partition [partition …] YES-LOSE-DATA
- *     UPGRADE FINISH
- *     SNAPSHOT DONE
+ * Parses an operator's order, such as `PIAZZA DRAIN id`.
  *
  * Only the syntax is checked here. The coordinator checks whether the slave exists and whether the partitions are lost.
  */
-import { textOf, wrongArity } from '../../redis/commands/errors.ts';
+import { wrongArity } from '../../redis/commands/errors.ts';
 import { isName, partition, type Partition, slaveId } from '../../common/ids.ts';
 import { admin } from '../../common/message/admin.ts';
 import { Failure } from '../../common/reply.ts';
 import type { Order } from './order.ts';
 
-/** Parses the words after `PIAZZA`. Undefined if they are not an order. */
-export function orderOf(words: readonly Buffer[], partitions: number): Order | Failure | undefined {
-  const [name, ...rest] = words.map((word) => textOf(word));
-  switch (name?.toUpperCase()) {
-    case admin.drain:
-      return aboutSlave('drain', rest);
-    case admin.forget:
-      return aboutSlave('forget', rest);
-    case admin.veto:
-      return vetoOf(rest);
-    case admin.forfeit:
-      return forfeitOf(rest, partitions);
-    case admin.upgrade:
-      return isOnly(admin.finish, rest) ? { kind: 'upgrade' } : wrongArity('piazza|upgrade');
-    case admin.snapshot:
-      return isOnly(admin.done, rest) ? { kind: 'backup-done' } : wrongArity('piazza|snapshot');
-    default:
-      return undefined;
+export type OrderName = 'drain' | 'forget' | 'veto' | 'forfeit' | 'upgrade' | 'snapshot';
+
+/** `words`: what follows the name. */
+export function orderOf(name: OrderName, words: readonly string[], partitions: number): Order | Failure {
+  switch (name) {
+    case 'drain':
+    case 'forget':
+      return aboutSlave(name, words);
+    case 'veto':
+      return vetoOf(words);
+    case 'forfeit':
+      return forfeitOf(words, partitions);
+    case 'upgrade':
+      return isOnly(admin.finish, words) ? { kind: 'upgrade' } : wrongArity('piazza|upgrade');
+    case 'snapshot':
+      return isOnly(admin.done, words) ? { kind: 'backup-done' } : wrongArity('piazza|snapshot');
   }
 }
 

@@ -11,12 +11,14 @@
  */
 import { keysOf } from '../../redis/commands/check.ts';
 import { databasesOf } from '../../redis/commands/database.ts';
+import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
 import { isFlush } from '../../redis/types/generic/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../../redis/commands/errand.ts';
 import { viewCommand } from '../../redis/commands/cluster/cluster-commands.ts';
 import { crossSlot, noView, textOf, wrongArity } from '../../redis/commands/errors.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { causeOf, fault, type UncertainReason } from '../../common/fault.ts';
 import { type Feature, levelHas, levelOf, supports } from '../../common/level.ts';
 import { Numbered } from '../../common/util/numbered.ts';
@@ -466,18 +468,31 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
 
   onPiazza({ connection, way }: GatewayClient, word: Buffer, args: readonly Buffer[]): void {
     if (way?.mustWaitToForward() === true) return;
-    const { partitions, clock } = this.#options;
-    if (isWord(word, 'trace')) return this.#passOn(connection, args, tracedCommandIn(args.slice(2), clock));
-    // Without arguments: the time by which its `until` counts.
-    if (isWord(word, 'once') && args.length === 2) return connection.reply(clock.wall());
-    if (isWord(word, 'once')) return this.#passOn(connection, args, numberedCommandIn(args.slice(2)));
-    if (isWord(word, 'snapshot') && !isWord(args[2] ?? word, 'done'))
-      return this.#forward(connection, routeSnapshot(this.#tickets.next, args, partitions));
-    if (!isWord(word, 'scan')) return this.#host.admin(connection, word, args);
-    if (args.length !== 4) return connection.reply(wrongArity('piazza|scan'));
-    const texts = [textOf(args[2]), textOf(args[3])] as const;
-    this.#forward(connection, routeScan(this.#tickets.next, texts, partitions));
+    const row = piazzaSubcommandOf(word);
+    if (isHandledAt(row, 'gateway')) this.#piazza[row.name](connection, args);
+    else this.#host.admin(connection, word, args);
   }
+
+  readonly #piazza: Record<NameAt<'gateway'>, (connection: Connection, args: readonly Buffer[]) => void> = {
+    trace: (connection, args) =>
+      this.#passOn(connection, args, tracedCommandIn(args.slice(2), this.#options.clock)),
+    once: (connection, args) => {
+      // Without arguments: the time by which its `until` counts.
+      if (args.length === 2) connection.reply(this.#options.clock.wall());
+      else this.#passOn(connection, args, numberedCommandIn(args.slice(2)));
+    },
+    snapshot: (connection, args) => {
+      const [, word = EMPTY, step = EMPTY] = args;
+      // The leader notes that a backup is complete.
+      if (isWord(step, 'done')) this.#host.admin(connection, word, args);
+      else this.#forward(connection, routeSnapshot(this.#tickets.next, args, this.#options.partitions));
+    },
+    scan: (connection, args) => {
+      if (args.length !== 4) return connection.reply(wrongArity('piazza|scan'));
+      const texts = [textOf(args[2]), textOf(args[3])] as const;
+      this.#forward(connection, routeScan(this.#tickets.next, texts, this.#options.partitions));
+    },
+  };
 }
 
 /** In either version. */

@@ -2,6 +2,7 @@
  * Decides at the front desk whether a client may do what it asks for, and makes it wait if its machine has tried too many
  * wrong passwords. The rules are in `redis/users`.
  */
+import { piazzaSubcommandOf } from '../commands/piazza/subcommands.ts';
 import type { Accounts } from '../users/accounts.ts';
 import type { User } from '../users/rights.ts';
 import { SERVER } from '../users/user.ts';
@@ -22,9 +23,6 @@ interface Guest {
   readonly connection: Session & Patient;
   readonly transaction: Transaction;
 }
-
-/** With these words a server says that it is one. Whether that is true is checked elsewhere. */
-const GREETINGS = ['gateway', 'reader', 'relay'] as const;
 
 const loading = new Failure('LOADING Redis is loading the dataset in memory');
 
@@ -88,7 +86,8 @@ export class Doorkeeper {
   refusalOfOurs(guest: Guest, word: Buffer, args: readonly Buffer[]): Failure | undefined {
     const { user } = guest.connection;
     const isFree = user?.mayDoAll === true && !this.#accounts.isLoading;
-    if (isFree || GREETINGS.some((greeting) => isWord(word, greeting))) return undefined;
+    // Whether a greeting does come from a server is checked where it is handled.
+    if (isFree || piazzaSubcommandOf(word)?.isGreeting === true) return undefined;
     if (user === undefined) return this.#accounts.whyNobody();
     const carried = carriedBy(word, args);
     if (carried === undefined)

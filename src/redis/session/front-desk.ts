@@ -11,6 +11,7 @@
  *   1. Each command is answered, deferred or held back before the next one of the same client is looked at.
  *   2. A command that is held back has had no effect, and is later handled again from the start.
  */
+import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../commands/piazza/subcommands.ts';
 import type { Accounts } from '../users/accounts.ts';
 import { maySee } from '../users/rights.ts';
 import { SERVER } from '../users/user.ts';
@@ -77,6 +78,10 @@ export class FrontDesk<C extends Client> implements Surroundings {
   readonly #resting: RestingClients;
   #commands = 0;
   #watches = 0;
+
+  readonly #piazza: Record<NameAt<'session'>, (client: C, args: readonly Buffer[]) => void> = {
+    in: (client, args) => this.#runElsewhere(client, args),
+  };
 
   constructor(role: RoleCommands<C>, options: DeskOptions) {
     const { version, configuration, clock, random, accounts, scripts } = options;
@@ -315,7 +320,8 @@ export class FrontDesk<C extends Client> implements Surroundings {
       return refuse(client, this.#doorkeeper.refusalOfAbsent(client, args) ?? failure);
     connection.lastCommand = 'piazza';
     if (word === undefined) return connection.reply(wrongArity('piazza'));
-    if (isWord(word, 'in')) return this.#runElsewhere(client, args);
+    const row = piazzaSubcommandOf(word);
+    if (isHandledAt(row, 'session')) return this.#piazza[row.name](client, args);
     if (isMeshGreeting(args)) return this.#greet(client, args);
     const denial = client.isServer ? undefined : this.#doorkeeper.refusalOfOurs(client, word, args);
     if (denial === undefined) this.#role.onPiazza(client, word, args);

@@ -2,6 +2,7 @@
 import { foundBy } from '../commands/check.ts';
 import type { KeySearch } from '../commands/facts.ts';
 import { matchesExactly } from '../commands/glob.ts';
+import { piazzaSubcommands } from '../commands/piazza/subcommands.ts';
 import { type CommandSpec, nameOf, specIn } from '../commands/registry.ts';
 import { sortOptionsOf } from '../types/generic/sort-options.ts';
 import { isWord } from '../commands/parse/word.ts';
@@ -22,8 +23,7 @@ const ON_ALL_KEYS: ReadonlySet<string> = new Set([
   'flushall',
   'flushdb',
   'monitor',
-  'piazza|scan',
-  'piazza|snapshot',
+  ...piazzaSubcommands.filter((row) => row.needsAllKeys).map(({ name }) => `piazza|${name}`),
 ]);
 
 /** `args` begins with the command's name and has passed `checkCommand`. */

@@ -1,10 +1,9 @@
 /**
  * What a user can be allowed to do, by name: commands (`get`), subcommands (`client|kill`), and what Piazza adds
  * (`piazza|drain`), each with its categories.
- *
- * `PIAZZA` is not in the registry, because `COMMAND` lists only what Redis has, too.
  */
 import { facts } from '../commands/facts.ts';
+import { piazzaSubcommands } from '../commands/piazza/subcommands.ts';
 import { commands } from '../commands/registry.ts';
 
 /** All categories of Redis, in its order. Some have no commands here, but rules written for Redis may name them. */
@@ -32,29 +31,6 @@ export const CATEGORIES = [
   'scripting',
 ] as const;
 
-const ASKING = ['slow'] as const;
-const EVERYTHING = ['keyspace', 'read', 'slow', 'dangerous'] as const;
-const ORDERING = ['admin', 'slow', 'dangerous'] as const;
-
-/** The words after `PIAZZA`. Those before a command (`TRACE GET k`) need no permission; the command does. */
-const ours: Readonly<Record<string, readonly string[]>> = {
-  piazza: ASKING,
-  'piazza|status': ASKING,
-  'piazza|where': ASKING,
-  'piazza|ring': ASKING,
-  'piazza|events': ASKING,
-  'piazza|keyrange': ASKING,
-  'piazza|keyrange_read': ASKING,
-  'piazza|scan': EVERYTHING,
-  'piazza|snapshot': EVERYTHING,
-  'piazza|drain': ORDERING,
-  'piazza|forget': ORDERING,
-  'piazza|veto': ORDERING,
-  'piazza|forfeit': ORDERING,
-  'piazza|rescue': ORDERING,
-  'piazza|upgrade': ORDERING,
-};
-
 const present: ReadonlySet<string> = new Set(
   commands.flatMap(({ name, subcommands = [] }) => [name, ...subcommands.map((spec) => spec.name)]),
 );
@@ -70,7 +46,10 @@ export const powers: ReadonlyMap<string, readonly string[]> = new Map([
   ...[...facts.values()].map(
     ({ name, categories }) => [name, categories.map((category) => category.slice(1))] as const,
   ),
-  ...Object.entries(ours),
+  ['piazza', ['slow']],
+  ...piazzaSubcommands.flatMap(({ name, categories }) =>
+    categories ? [[`piazza|${name}`, categories] as const] : [],
+  ),
 ]);
 
 /** Names by what they are found by. */

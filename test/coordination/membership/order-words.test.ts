@@ -1,13 +1,12 @@
 import { expect } from 'chai';
 
 import { Failure } from '../../../src/common/reply.ts';
-import { orderOf } from '../../../src/coordination/membership/order-words.ts';
+import { type OrderName, orderOf } from '../../../src/coordination/membership/order-words.ts';
 
-const orderIn = (text: string) =>
-  orderOf(
-    text.split(' ').map((word) => Buffer.from(word)),
-    256,
-  );
+function orderIn(text: string) {
+  const [name = '', ...words] = text.split(' ');
+  return orderOf(name.toLowerCase() as OrderName, words, 256);
+}
 
 describe("an operator's words", () => {
   it('are an order, in capitals or not', () => {
@@ -16,11 +15,6 @@ describe("an operator's words", () => {
     expect(orderIn('veto s1 on')).to.deep.equal({ kind: 'veto', slave: 's1', isOn: true });
     expect(orderIn('VETO s1 OFF')).to.deep.equal({ kind: 'veto', slave: 's1', isOn: false });
     expect(orderIn('forfeit 3 0 3 yes-lose-data')).to.deep.equal({ kind: 'forfeit', partitions: [3, 0] });
-  });
-
-  it('are none where they are no order', () => {
-    expect(orderIn('STATUS')).to.equal(undefined);
-    expect(orderOf([], 256)).to.equal(undefined);
   });
 
   for (const text of [

@@ -1,9 +1,9 @@
 /**
  * What the command line knows about Redis commands: which may be sent again, which need a connection of their own, and
- * which the prompt can complete. Most of it comes from the command registry. `PIAZZA` is not in there, since its meaning depends on
- * the subcommand.
+ * which the prompt can complete. Most of it comes from the command registry, and from the table of `PIAZZA`.
  */
 import { facts } from '../../../redis/commands/facts.ts';
+import { piazzaSubcommandOf } from '../../../redis/commands/piazza/subcommands.ts';
 import { commandOf, commands, subcommandOf } from '../../../redis/commands/registry.ts';
 
 /** Their replies go on until the user has had enough. */
@@ -16,23 +16,12 @@ const NOT_HERE: ReadonlySet<string> = new Set([
   ...ENDLESS, 'HELLO', 'SYNC', 'PSYNC', 'RESET', 'MULTI', 'WATCH', 'READONLY', 'READWRITE', 'SELECT', 'AUTH',
 ]); // prettier-ignore
 
-/** The subcommands of `PIAZZA` that only ask. All others are orders. */
-const ASKED: ReadonlySet<string> = new Set([
-  'STATUS',
-  'WHERE',
-  'KEYRANGE',
-  'KEYRANGE_READ',
-  'RING',
-  'EVENTS',
-  'SCAN',
-]);
-
 /** Commands with one of these flags may do something twice if they are sent twice. */
 const ORDERS: readonly string[] = ['write', 'admin', 'pubsub'];
 
 /** Whether the command may be sent again when it is not known whether it was carried out. */
 export function isRead([first = '', second = '']: readonly string[]): boolean {
-  if (first.toUpperCase() === 'PIAZZA') return ASKED.has(second.toUpperCase());
+  if (first.toUpperCase() === 'PIAZZA') return piazzaSubcommandOf(second)?.isIdempotent === true;
   const command = commandOf(Buffer.from(first));
   const spec = command && (subcommandOf(command, Buffer.from(second)) ?? command);
   // A script may write, although Redis does not give it that flag.
@@ -47,7 +36,7 @@ export const isEndless = ([first = '']: readonly string[]): boolean => ENDLESS.i
 
 /** Whether it matters in which database the command runs. */
 export function isInDatabase([first = '', second = '']: readonly string[]): boolean {
-  if (first.toUpperCase() === 'PIAZZA') return ['TRACE', 'SCAN', 'ONCE'].includes(second.toUpperCase());
+  if (first.toUpperCase() === 'PIAZZA') return piazzaSubcommandOf(second)?.usesDatabase === true;
   const kind = commandOf(Buffer.from(first))?.kind;
   return kind === 'read' || kind === 'write' || kind === 'ring';
 }

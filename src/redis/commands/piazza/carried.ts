@@ -1,16 +1,10 @@
 /** The `PIAZZA` commands that carry another command. */
 import { isWord } from '../parse/word.ts';
-
-/** Where the command begins in `PIAZZA IN database command`, `PIAZZA TRACE command` and `PIAZZA ONCE writer number until command`. */
-const CARRIERS = [
-  ['in', 3],
-  ['trace', 2],
-  ['once', 5],
-] as const;
+import { piazzaSubcommandOf } from './subcommands.ts';
 
 /** The command that `PIAZZA word …` carries; undefined if that word carries none. */
 export function carriedBy(word: Buffer, args: readonly Buffer[]): readonly Buffer[] | undefined {
-  const [, from] = CARRIERS.find(([carrier]) => isWord(word, carrier)) ?? [];
+  const from = piazzaSubcommandOf(word)?.wrapsFrom;
   return from === undefined ? undefined : args.slice(from);
 }
 

@@ -2,24 +2,16 @@
 import { Failure } from '../../../common/reply.ts';
 import { textOf } from '../../../redis/commands/errors.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
+import { piazzaSubcommandOf } from '../../../redis/commands/piazza/subcommands.ts';
 import type { WriterId } from '../../log/account-lines.ts';
 import type { Sender } from '../link-order.ts';
 
-/**
- * - `gateway`: for clients' commands, whose order must survive a failover (`link-order.ts`)
- * - `reader`: for reads that copies may answer
- * - `relay`: for published messages
- */
-const GREETINGS = ['gateway', 'reader', 'relay'] as const;
-
-export type Greeting = (typeof GREETINGS)[number];
-
-/** The greeting in `PIAZZA word`; undefined if this is another word. */
-export const greetingOf = (word: Buffer): Greeting | undefined => GREETINGS.find((one) => isWord(word, one));
-
 /** Whether these are the words of a greeting. */
 export const isGreeting = ([name, word]: readonly Buffer[] = []): boolean =>
-  name !== undefined && word !== undefined && isWord(name, 'piazza') && greetingOf(word) !== undefined;
+  name !== undefined &&
+  word !== undefined &&
+  isWord(name, 'piazza') &&
+  piazzaSubcommandOf(word)?.isGreeting === true;
 
 export const badNumber = new Failure('ERR a write has a number from 0 to 2^48 - 1');
 export const badGreeting = new Failure(
@@ -40,25 +32,3 @@ export function senderIn([id, start, word]: readonly Buffer[]): Sender | undefin
   const writer = Buffer.from(text, 'hex').toString('latin1') as WriterId; // Eight bytes.
   return { writer, start: number, hears: word !== undefined && isWord(word, 'heard') };
 }
-
-/** What only servers say, besides their greetings. */
-const FOR_SERVERS: ReadonlySet<string> = new Set([
-  'again',
-  'as',
-  'changes',
-  'databases',
-  'deliver',
-  'heard',
-  'keyspart',
-  'resume',
-  'part',
-  'scanpart',
-  'script',
-  'snapshot',
-  'three',
-  'transact',
-  'watch',
-]);
-
-export const isForServers = (word: Buffer): boolean =>
-  greetingOf(word) !== undefined || FOR_SERVERS.has(word.toString('latin1').toLowerCase());

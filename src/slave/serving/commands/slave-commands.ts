@@ -3,89 +3,52 @@
  *
  *     commands on keys          ─► `data-commands.ts`; the port for reads refuses writes, with the owner's address
  *     SCAN, DBSIZE, FLUSHALL …  ─► for the partitions that this slave owns
- *     PIAZZA …                  ─► what the gateway says to slaves; clients are told to ask the gateway
- *
- * If the cluster has a secret, gateways show that they know it, and nobody else is heard with these words:
- *
- *     READER                                  this connection is a gateway's, for reads that a copy may answer
- *     GATEWAY id start HEARD                  this connection is a gateway's (E1); the last word: it will send HEARD
- *     RESUME partition number                 the refusals end, and everything comes again, in order (`link-order.ts`)
- *     AGAIN number                            the next command was sent before, with this number
- *     HEARD partition number                  the gateway has the answers to its writes up to this number (E10)
- *     TRANSACT slot …, WATCH number key …     MULTI … EXEC as one command; and the keys that it watches
- *     SCANPART partition after count          a page of keys and values
- *     KEYSPART partition slot count pattern   a page of keys; `TYPE type` may follow
- *     DATABASES partition                     in which databases it has keys
- *     SNAPSHOT word partition …               what partitions held at one moment (`snapshots.ts`)
- *     SCRIPT name text                        commands behind this one name the script (`link-scripts.ts`)
- *     AS user command …                       a command with scripts, which may do what this user may
- *     RELAY, DELIVER, CHANGES ON|OFF          relayed messages, and which keys change
+ *     PIAZZA …                  ─► `piazza-commands.ts`
  *
  * It does not know who may answer for a partition.
  */
 import { supports } from '../../../common/level.ts';
-import { checkCommand } from '../../../redis/commands/check.ts';
 import { tellsOwners, viewCommand } from '../../../redis/commands/cluster/cluster-commands.ts';
 import { databasesOf } from '../../../redis/commands/database.ts';
 import { flushRefusal, isFlush } from '../../../redis/types/generic/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../../../redis/commands/errand.ts';
-import { noView, textOf } from '../../../redis/commands/errors.ts';
-import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
+import { noView } from '../../../redis/commands/errors.ts';
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
-import { numberedWriteIn } from '../../../redis/commands/piazza/once.ts';
-import { tracedSpecOf } from '../../../redis/commands/piazza/traced.ts';
-import { isWord } from '../../../redis/commands/parse/word.ts';
-import { EMPTY } from '../../../common/util/empty.ts';
 import { fault } from '../../../common/fault.ts';
-import { SERVER } from '../../../redis/users/user.ts';
 import { notHere } from '../../../redis/users/change.ts';
-import { type Partition, type Slot, SLOTS } from '../../../common/ids.ts';
+import { type Slot, SLOTS } from '../../../common/ids.ts';
 import type { KeyChange } from '../../../common/key-change.ts';
-import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Input, Output } from '../../../common/wire/in-place.ts';
 import type { Ticket } from '../../../redis/protocol/answer-queue.ts';
 import type { Request } from '../../../redis/protocol/request.ts';
 import { encodeReply } from '../../../redis/protocol/writer.ts';
 import {
-  type DeskConnection,
   type DeskOptions,
   type Finish,
   FrontDesk,
   type RoleCommands,
 } from '../../../redis/session/front-desk.ts';
-import type { Answering } from '../../../redis/session/local-slave.ts';
 import { wordsOfChanges } from '../../../redis/pubsub/relayed.ts';
 import type { OwnerStep } from '../../../redis/session/transactions/transaction.ts';
-import { slotsOf } from '../../../common/slot.ts';
 import type { Instant } from '../../../common/time.ts';
 import { readableOf } from '../../control/registration.ts';
-import { onceOfClient } from '../../log/done-writes.ts';
 import type { SnapshotWish, State } from '../../state.ts';
 import { Client, nobody } from '../client.ts';
 import { DataCommands, type DataHost } from '../data-commands.ts';
 import { flushOwned, KEYS_MAX, runAlone } from './errands.ts';
-import {
-  badGreeting,
-  badNumber,
-  type Greeting,
-  greetingOf,
-  isForServers,
-  numberIn,
-  senderIn,
-} from './greeting.ts';
 import { type ChangeLibraries, passOnLibrariesChange } from './libraries-change.ts';
-import { LinkOrder } from '../link-order.ts';
 import { LocalClients } from '../local-clients.ts';
 import { forgetUnread } from '../long-answers.ts';
 import { PlainReads } from '../fast-path/plain-reads.ts';
 import { PlainWrites } from '../fast-path/plain-writes.ts';
-import { deliverRelayed, Relays } from './relays.ts';
+import { askTheGateway, type Connection, PiazzaCommands, type SlaveClient } from './piazza-commands.ts';
+import { Relays } from './relays.ts';
 import { ScriptMessages } from '../script-messages.ts';
 import { countInSlot, countOwned } from '../scan.ts';
 import type { Fingerprint } from '../transaction.ts';
 import { Snapshots } from '../backup/snapshots.ts';
 import { Transactions } from '../transactions.ts';
-import { lookOf } from './whole-partitions.ts';
 
 export interface Host extends DataHost {
   /** Whether the machine reports which keys change, and what it is to do for a snapshot. */
@@ -106,29 +69,15 @@ export interface SlaveOptions extends DeskOptions {
 }
 
 const cutOff = fault('CLUSTERDOWN', 'this slave is cut off from the cluster: ask another one');
-export const askTheGateway = new Failure(
-  'ERR slaves do not support this command: send it to the gateway, on the coordination server',
-);
-const forServers = new Failure(
-  'ERR only servers of this cluster may send this: they connect with the secret of --secret-file',
-);
 const noFlush = new Failure(
   'ERR this would delete every key that this slave owns: to allow it, start the slave with --allow-flush yes',
 );
-
-type Connection = DeskConnection &
-  Answering & {
-    /** Whether a server of the cluster is at the other end, as far as that can be known. */
-    readonly isFromServer: boolean;
-  };
 
 /** A connection from whose input commands can be taken. */
 interface Taking {
   /** Announces a command that was taken. It is the next one to be answered or deferred. */
   accept(args: readonly Buffer[], size: number): void;
 }
-
-type SlaveClient = Client<Connection>;
 
 export class SlaveCommands implements RoleCommands<SlaveClient> {
   readonly desk: FrontDesk<SlaveClient>;
@@ -146,24 +95,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   readonly #listeners = new Set<Connection>();
   #isListening = false;
   #readable = '';
-
-  /** What gateways, other servers and tools ask, by the word behind `PIAZZA`. */
-  readonly #hearing = new Map<string, (client: SlaveClient, rest: readonly Buffer[]) => void>([
-    ['again', (client, rest) => client.connection.reply(this.#repeat(client, rest))],
-    ['as', (client, rest) => this.#as(client, rest)],
-    ['changes', ({ connection }, rest) => connection.reply(this.#tellChanges(connection, rest))],
-    ['deliver', ({ connection }, rest) => connection.reply(deliverRelayed(rest, this.desk.pubsub))],
-    ['heard', (client, rest) => client.connection.reply(this.#hear(client, rest))],
-    ['once', (client, rest) => this.#once(client, rest)],
-    ['part', ({ connection }, rest) => connection.reply(this.data.partFor(rest))],
-    ['resume', (client, rest) => client.connection.reply(this.#resume(client, rest))],
-    ['script', ({ connection, scripts }, rest) => connection.reply(scripts.hear(rest))],
-    ['snapshot', ({ connection }, rest) => this.snapshots.take(connection, rest)],
-    ['three', (client, rest) => this.#inThree(client, rest)],
-    ['trace', (client, rest) => this.#trace(client, rest)],
-    ['transact', (client, rest) => this.#transact(client, rest)],
-    ['watch', (client, rest) => this.#transactions.watch(client, rest)],
-  ]);
+  readonly #piazza: PiazzaCommands;
 
   constructor(host: Host, options: SlaveOptions) {
     this.#host = host;
@@ -191,6 +123,10 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
       transactions: this.#transactions,
       allowFlush: options.allowFlush,
       listen: () => this.#listen(),
+    });
+    this.#piazza = new PiazzaCommands(host, this, {
+      transactions: this.#transactions,
+      listeners: this.#listeners,
     });
   }
 
@@ -375,136 +311,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     });
   }
 
-  onPiazza(client: SlaveClient, word: Buffer, [, , ...rest]: readonly Buffer[]): void {
-    const { connection } = client;
-    if (!connection.isFromServer && isForServers(word)) return connection.reply(forServers);
-    const greeting = greetingOf(word);
-    if (greeting !== undefined) return this.#greet(client, greeting, rest);
-    const name = word.toString('latin1').toLowerCase();
-    const hear = this.#hearing.get(name);
-    if (hear === undefined) this.#look(client, name, rest);
-    else hear(client, rest);
-  }
-
-  /** Answers with what a look at a whole partition finds. */
-  #look(client: SlaveClient, name: string, args: readonly Buffer[]): void {
-    const { connection } = client;
-    const found = lookOf(this.#state, { name, args, database: connection.database }) ?? askTheGateway;
-    if (found instanceof Failure) return connection.reply(found);
-    const { look, ...place } = found;
-    this.data.ask(client, { args, keys: [], run: { kind: 'look', look }, grows: false, ...place });
-  }
-
-  /** The gateway sends these to the main port. */
-  #transact(client: SlaveClient, words: readonly Buffer[]): void {
-    if (client.connection.isForReads) client.connection.reply(askTheGateway);
-    else this.#transactions.transact(client, words);
-  }
-
-  /** `PIAZZA THREE command …`: the client of the gateway speaks RESP3, and this answer looks different there. */
-  #inThree(client: SlaveClient, words: readonly Buffer[]): void {
-    // The place for the answer remembers it.
-    client.connection.protocol = 3;
-    this.#carry(client, words);
-    client.connection.protocol = 2;
-  }
-
-  /** `PIAZZA AS user command …`: the scripts in it may do only what this user may. */
-  #as(client: SlaveClient, [name = EMPTY, ...words]: readonly Buffer[]): void {
-    const { connection } = client;
-    const user = this.desk.accounts.users.get(name.toString('latin1'));
-    if (user === undefined) return connection.reply(nobodyKnown);
-    connection.user = user;
-    this.#carry(client, words);
-    connection.user = SERVER;
-  }
-
-  #carry(client: SlaveClient, words: readonly Buffer[]): void {
-    const [name = EMPTY, word = EMPTY] = words;
-    const checked = isWord(name, 'piazza') ? undefined : checkCommand(words);
-    if (checked instanceof Failure) client.connection.reply(checked);
-    else if (checked === undefined) this.onPiazza(client, word, words);
-    else this.data.take(client, checked.spec, words);
-  }
-
-  /** `PIAZZA TRACE command …`: does the command, and says where its time went. */
-  #trace(client: SlaveClient, args: readonly Buffer[]): void {
-    const spec = tracedSpecOf(args);
-    const refusal = spec instanceof Failure ? spec : this.refusalOf(client, spec, args);
-    if (spec instanceof Failure || refusal !== undefined) client.connection.reply(refusal);
-    else this.data.take(client, spec, args, { isTraced: true });
-  }
-
-  /** `PIAZZA ONCE writer number until command …`, or without arguments: the time by which `until` counts. */
-  #once(client: SlaveClient, words: readonly Buffer[]): void {
-    if (words.length === 0) return client.connection.reply(this.#host.wall());
-    const write = numberedWriteIn(words);
-    const refusal = write instanceof Failure ? write : this.refusalOf(client, write.spec, write.args);
-    if (write instanceof Failure || refusal !== undefined) return client.connection.reply(refusal);
-    const { spec, args, until } = write;
-    this.data.take(client, spec, args, { own: { once: onceOfClient(write), until } });
-  }
-
-  #greet(client: SlaveClient, greeting: Greeting, rest: readonly Buffer[]): void {
-    const sender = greeting === 'gateway' ? senderIn(rest) : undefined;
-    if (greeting === 'gateway' && sender === undefined) return client.connection.reply(badGreeting);
-    client.isServer = true;
-    client.takesParts = rest.some((one) => isWord(one, 'parts'));
-    client.mayFlush = rest.some((one) => isWord(one, 'flush'));
-    client.connection.user = SERVER;
-    if (client.connection.open !== undefined) client.connection.open.isForMany = true;
-    if (sender !== undefined && this.#state.config.self.store.startsWith(textOf(rest[0])))
-      client.watches = this.local.watches;
-    if (sender !== undefined) client.order ??= new LinkOrder(sender);
-    else if (greeting === 'reader') client.connection.readOnly = true;
-    else this.relays.opened(client.connection, rest);
-    client.connection.reply(OK);
-  }
-
-  #tellChanges(connection: Connection, [word = EMPTY]: readonly Buffer[]): Reply {
-    const isWanted = isWord(word, 'on');
-    if (isWanted) this.#listeners.add(connection);
-    else this.#listeners.delete(connection);
-    return new Simple(isWanted ? 'ON' : 'OFF');
-  }
-
-  /** `PIAZZA RESUME partition number`: the gateway's next write there has a higher number than this. */
-  #resume({ order, connection }: SlaveClient, [index, number]: readonly Buffer[]): Reply {
-    const partition = this.#partitionOf(index);
-    if (partition instanceof Failure) return partition;
-    const from = numberIn(number);
-    if (from === undefined) return badNumber;
-    order?.lane(partition).resume(connection.nextAnswer, from);
-    return OK;
-  }
-
-  /** `PIAZZA AGAIN number`: the next command on this connection is a write that was sent before, with this number. */
-  #repeat({ order, connection }: SlaveClient, [number]: readonly Buffer[]): Reply {
-    const before = numberIn(number);
-    if (before === undefined) return badNumber;
-    order?.repeats(connection.nextAnswer + 1, before);
-    return OK;
-  }
-
-  /**
-   * `PIAZZA HEARD partition number`: the gateway has the answers to its writes up to this number. Nobody waits for what
-   * comes of it. So it cannot be refused, and it does not count in the order of the link.
-   */
-  #hear({ order }: SlaveClient, [index, number]: readonly Buffer[]): Reply {
-    const partition = this.#partitionOf(index);
-    if (partition instanceof Failure) return partition;
-    const upTo = numberIn(number);
-    if (upTo === undefined || order === undefined) return badNumber;
-    const { first: slot } = slotsOf(partition, this.#state.view?.settings.partitions ?? 1);
-    const run = { kind: 'write', write: () => OK } as const;
-    const heard = { by: order.sender, upTo };
-    this.data.write(new Client(nobody), { partition, slot, keys: [], args: [], run, grows: false, heard });
-    return OK;
-  }
-
-  #partitionOf(bytes: Buffer | undefined): Partition | Failure {
-    return partitionIn(bytes, this.#state.view?.settings.partitions);
+  onPiazza(client: SlaveClient, word: Buffer, args: readonly Buffer[]): void {
+    this.#piazza.take(client, word, args);
   }
 }
-
-const nobodyKnown = new Failure('NOPERM there is no such user any more');

@@ -1,4 +1,4 @@
-/** What gateways ask of whole partitions: `PIAZZA SCANPART`, `KEYSPART` and `DATABASES` (`slave-commands.ts`). */
+/** What gateways ask of whole partitions: `PIAZZA SCANPART`, `KEYSPART` and `DATABASES` (`piazza-commands.ts`). */
 import { textOf, wrongArity } from '../../../redis/commands/errors.ts';
 import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { partitionIn, slotIn } from '../../../redis/commands/parse/place-words.ts';
@@ -11,21 +11,19 @@ import type { State } from '../../state.ts';
 import type { Look, Place } from '../request.ts';
 import { badPlace, databasesIn, type KeysPage, keysPageOf, pageOf } from '../scan.ts';
 
-interface Asked {
-  readonly name: string;
+export interface Asked {
+  readonly name: keyof typeof questions;
   /** What follows the name. */
   readonly args: readonly Buffer[];
   readonly database: number;
 }
 
-/** Where to look, and at what. Undefined: it is none of these questions. */
-export function lookOf(state: State, asked: Asked): (Place & { readonly look: Look }) | Failure | undefined {
-  const ask = questions.get(asked.name);
-  if (ask === undefined) return undefined;
+/** Where to look, and at what. */
+export function lookOf(state: State, asked: Asked): (Place & { readonly look: Look }) | Failure {
   const partitions = state.view?.settings.partitions;
   const partition = partitionIn(asked.args[0], partitions);
   if (partition instanceof Failure) return partition;
-  const look = ask(state, partition, asked);
+  const look = questions[asked.name](state, partition, asked);
   if (look instanceof Failure) return look;
   return { partition, slot: slotsOf(partition, partitions ?? 1).first, look };
 }
@@ -70,11 +68,7 @@ function optionsIn(
   return { type: hasExpired ? undefined : textOf(value), hasExpired, after };
 }
 
-const questions: ReadonlyMap<string, Question> = new Map([
-  ['databases', databases],
-  ['scanpart', scanPart],
-  ['keyspart', keysPart],
-]);
+const questions = { databases, scanpart: scanPart, keyspart: keysPart };
 
 const badCount = new Failure('ERR count must be a whole number above 0');
 

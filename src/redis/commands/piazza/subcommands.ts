@@ -1,0 +1,159 @@
+/**
+ * The subcommands of `PIAZZA`, a row each. Dispatch, permissions and the manual follow from the rows. They are not in the
+ * registry, because `COMMAND` lists only what Redis has, too.
+ *
+ * To add one, write its row: the compiler then asks for a handler at each place in `at`. A handler checks its own arguments.
+ */
+
+/**
+ * Who has a handler.
+ *
+ * - `session`: every server alike (`session/front-desk.ts`)
+ * - `gateway`: `gateway/commands/gateway-commands.ts`, which passes on to the leader what it has no handler for
+ * - `leader`: the leading coordination server (`coordination/io/observer.ts`)
+ * - `slave`: `slave/serving/commands/piazza-commands.ts`
+ */
+type Handler = 'session' | 'gateway' | 'leader' | 'slave';
+
+interface Row {
+  /** The arguments after the name. */
+  readonly syntax: string;
+  readonly summary: string;
+  readonly at: readonly Handler[];
+  /** Its ACL categories. Without any, no rule can name it: only a user who may do everything can send it. */
+  readonly categories?: readonly string[];
+  /** It reads keys without naming them, so its user needs access to all. */
+  readonly needsAllKeys?: true;
+  /** The index of the command that it wraps. That command needs the permission, and the wrapper none. */
+  readonly wrapsFrom?: number;
+  /** Slaves take it only from servers: if the cluster has a secret, from those that have shown it. */
+  readonly isInternal?: true;
+  /** With it a server says what its connection is for, before anybody has logged in. */
+  readonly isGreeting?: true;
+  /** A client may send it again when the reply is lost. */
+  readonly isIdempotent?: true;
+  /** The selected database matters. */
+  readonly usesDatabase?: true;
+}
+
+const query = (syntax: string, summary: string) =>
+  ({ syntax, summary, at: ['leader'], categories: ['slow'], isIdempotent: true }) as const;
+
+const order = (syntax: string, summary: string) =>
+  ({ syntax, summary, at: ['leader'], categories: ['admin', 'slow', 'dangerous'] }) as const;
+
+const internal = (syntax: string, summary: string) =>
+  ({ syntax, summary, at: ['slave'], isInternal: true }) as const;
+
+const greeting = (syntax: string, summary: string) =>
+  ({ ...internal(syntax, summary), isGreeting: true }) as const;
+
+const ALL_KEYS = { categories: ['keyspace', 'read', 'slow', 'dangerous'], needsAllKeys: true } as const;
+
+const rows = {
+  status: query('', 'The state of the cluster and its slaves, as JSON'),
+  where: query('key', "The key's slot, partition, owner and replicas, as JSON"),
+  ring: query('', 'The tokens on the ring and the owner of each partition, as JSON'),
+  events: query('[since]', 'The events with a number above that one, as JSON'),
+  keyrange: query('', 'KEYRANGE as JSON'),
+  keyrange_read: query('', 'KEYRANGE_READ as JSON'),
+  scan: {
+    syntax: 'cursor count',
+    summary: 'A page of keys with their values and expiry times',
+    at: ['gateway'],
+    isIdempotent: true,
+    usesDatabase: true,
+    ...ALL_KEYS,
+  },
+  snapshot: {
+    syntax: 'step ...',
+    summary: 'Opens, reads or closes a snapshot, for piazza-client backup',
+    at: ['gateway', 'leader', 'slave'],
+    isInternal: true,
+    ...ALL_KEYS,
+  },
+
+  drain: order('id', "Moves a slave's data to the others, and removes the slave"),
+  forget: order('id', 'Forgets a dead slave that will not return'),
+  veto: order('id ON|OFF', 'With two-phase replication, makes a slave reject writes to its keys'),
+  forfeit: order('partition ... YES-LOSE-DATA', 'Opens lost partitions again, without their data'),
+  rescue: order('YES-THE-OTHERS-ARE-GONE', 'Goes on although the quorum of the journal is lost for good'),
+  upgrade: order('FINISH', 'Finishes a rolling upgrade now: earlier versions are refused from then on'),
+
+  trace: {
+    syntax: 'command ...',
+    summary: 'Runs a command, and says where its time went',
+    at: ['gateway', 'slave'],
+    wrapsFrom: 2,
+    usesDatabase: true,
+  },
+  once: {
+    syntax: 'writer number until command ...',
+    summary: 'Runs a write at most once, however often it is sent',
+    at: ['gateway', 'slave'],
+    wrapsFrom: 5,
+    usesDatabase: true,
+  },
+  in: {
+    syntax: 'database command ...',
+    summary: 'Runs a command on keys in another database',
+    at: ['session'],
+    wrapsFrom: 3,
+  },
+
+  gateway: greeting('id start [HEARD]', "For clients' commands, whose order must survive a failover (E1)"),
+  reader: greeting('', 'For reads that a replica may answer'),
+  relay: greeting('', 'For published messages'),
+  resume: internal('partition number', 'The refusals end, and everything comes again, in order'),
+  again: internal('number', 'The next command was sent before, with this number'),
+  heard: internal('partition number', 'The gateway has the replies to its writes up to this number (E10)'),
+  transact: internal('slot ...', 'MULTI to EXEC as one command'),
+  watch: internal('number key ...', 'The keys that a transaction watches'),
+  three: internal('command ...', 'Answers in RESP3'),
+  as: internal('user command ...', 'Its scripts may do what this user may'),
+  script: internal('[name text]', 'Later commands name this script'),
+  part: internal('name from', 'The next part of a long reply'),
+  scanpart: internal('partition after count', 'A page of keys and values'),
+  keyspart: internal('partition slot count pattern ...', 'A page of keys'),
+  databases: internal('partition [COUNTS]', 'The databases in which the partition has keys'),
+  deliver: internal('...', 'A published message'),
+  changes: internal('ON|OFF', 'Whether the slave reports which keys change'),
+} as const satisfies Readonly<Record<string, Row>>;
+
+type Name = keyof typeof rows;
+
+/** The subcommands for which this place has a handler. */
+export type NameAt<H extends Handler> = {
+  [N in Name]: H extends (typeof rows)[N]['at'][number] ? N : never;
+}[Name];
+
+export interface PiazzaSubcommand<N extends Name = Name> extends Row {
+  readonly name: N;
+}
+
+export const piazzaSubcommands: readonly PiazzaSubcommand[] = Object.entries(rows).map(([name, row]) => ({
+  name: name as Name, // It is a key of the table.
+  ...row,
+}));
+
+const byName = new Map(piazzaSubcommands.map((row) => [row.name.toUpperCase(), row]));
+
+/** Longer than any name. A word of any size can come, and is not copied for this. */
+const WORD_LENGTH_MAX = 32;
+
+/** In any case of letters. */
+export function piazzaSubcommandOf(word: Buffer | string): PiazzaSubcommand | undefined {
+  if (word.length > WORD_LENGTH_MAX) return undefined;
+  return byName.get((typeof word === 'string' ? word : word.toString('latin1')).toUpperCase());
+}
+
+export const isHandledAt = <H extends Handler>(
+  row: PiazzaSubcommand | undefined,
+  place: H,
+): row is PiazzaSubcommand<NameAt<H>> => row?.at.includes(place) === true;
+
+/** Whether clients can send it to the gateway. */
+export const isForClients = ({ at }: PiazzaSubcommand): boolean => at.some((place) => place !== 'slave');
+
+export const usageOf = ({ name, syntax }: PiazzaSubcommand): string =>
+  `${name.toUpperCase()} ${syntax}`.trim();

@@ -1,0 +1,239 @@
+/**
+ * The handlers of `PIAZZA …` at a slave: mostly what gateways say to it. `redis/commands/piazza/subcommands.ts` says what each
+ * means. For any other subcommand a client is told to ask the gateway.
+ */
+import { checkCommand } from '../../../redis/commands/check.ts';
+import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../../redis/commands/piazza/subcommands.ts';
+import { textOf } from '../../../redis/commands/errors.ts';
+import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
+import type { CommandSpec } from '../../../redis/commands/registry.ts';
+import { numberedWriteIn } from '../../../redis/commands/piazza/once.ts';
+import { tracedSpecOf } from '../../../redis/commands/piazza/traced.ts';
+import { isWord } from '../../../redis/commands/parse/word.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { SERVER } from '../../../redis/users/user.ts';
+import type { Partition } from '../../../common/ids.ts';
+import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
+import type { DeskConnection, FrontDesk } from '../../../redis/session/front-desk.ts';
+import type { Answering } from '../../../redis/session/local-slave.ts';
+import { slotsOf } from '../../../common/slot.ts';
+import { onceOfClient } from '../../log/done-writes.ts';
+import type { State } from '../../state.ts';
+import { Client, nobody } from '../client.ts';
+import type { DataCommands, DataHost } from '../data-commands.ts';
+import { badGreeting, badNumber, numberIn, senderIn } from './greeting.ts';
+import { LinkOrder } from '../link-order.ts';
+import type { LocalClients } from '../local-clients.ts';
+import { deliverRelayed, type Relays } from './relays.ts';
+import type { Snapshots } from '../backup/snapshots.ts';
+import type { Transactions } from '../transactions.ts';
+import { type Asked, lookOf } from './whole-partitions.ts';
+
+export const askTheGateway = new Failure(
+  'ERR slaves do not support this command: send it to the gateway, on the coordination server',
+);
+const forServers = new Failure(
+  'ERR only servers of this cluster may send this: they connect with the secret of --secret-file',
+);
+
+export type Connection = DeskConnection &
+  Answering & {
+    /** Whether a server of the cluster is at the other end, as far as that can be known. */
+    readonly isFromServer: boolean;
+  };
+
+export type SlaveClient = Client<Connection>;
+
+/** What the handlers use of `slave-commands.ts`. */
+interface Role {
+  readonly desk: FrontDesk<SlaveClient>;
+  readonly data: DataCommands;
+  readonly snapshots: Snapshots;
+  readonly relays: Relays;
+  readonly local: LocalClients;
+  refusalOf(client: SlaveClient, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined;
+}
+
+interface Shared {
+  readonly transactions: Transactions;
+  /** Links on which changed keys are reported. */
+  readonly listeners: Set<Connection>;
+}
+
+export class PiazzaCommands {
+  readonly #host: DataHost;
+  readonly #state: State;
+  readonly #role: Role;
+  readonly #transactions: Transactions;
+  readonly #listeners: Set<Connection>;
+
+  /** `rest`: what follows the name. */
+  readonly #handlers: Record<NameAt<'slave'>, (client: SlaveClient, rest: readonly Buffer[]) => void> = {
+    again: (client, rest) => client.connection.reply(this.#repeat(client, rest)),
+    as: (client, rest) => this.#as(client, rest),
+    changes: ({ connection }, rest) => connection.reply(this.#tellChanges(connection, rest)),
+    databases: (client, rest) => this.#look(client, 'databases', rest),
+    deliver: ({ connection }, rest) => connection.reply(deliverRelayed(rest, this.#role.desk.pubsub)),
+    gateway: (client, rest) => this.#greet(client, 'gateway', rest),
+    heard: (client, rest) => client.connection.reply(this.#hear(client, rest)),
+    keyspart: (client, rest) => this.#look(client, 'keyspart', rest),
+    once: (client, rest) => this.#once(client, rest),
+    part: ({ connection }, rest) => connection.reply(this.#role.data.partFor(rest)),
+    reader: (client, rest) => this.#greet(client, 'reader', rest),
+    relay: (client, rest) => this.#greet(client, 'relay', rest),
+    resume: (client, rest) => client.connection.reply(this.#resume(client, rest)),
+    scanpart: (client, rest) => this.#look(client, 'scanpart', rest),
+    script: ({ connection, scripts }, rest) => connection.reply(scripts.hear(rest)),
+    snapshot: ({ connection }, rest) => this.#role.snapshots.take(connection, rest),
+    three: (client, rest) => this.#inThree(client, rest),
+    trace: (client, rest) => this.#trace(client, rest),
+    transact: (client, rest) => this.#transact(client, rest),
+    watch: (client, rest) => this.#transactions.watch(client, rest),
+  };
+
+  constructor(host: DataHost, role: Role, { transactions, listeners }: Shared) {
+    this.#host = host;
+    this.#state = host.state;
+    this.#role = role;
+    this.#transactions = transactions;
+    this.#listeners = listeners;
+  }
+
+  take(client: SlaveClient, word: Buffer, [, , ...rest]: readonly Buffer[]): void {
+    const { connection } = client;
+    const row = piazzaSubcommandOf(word);
+    if (!isHandledAt(row, 'slave')) return connection.reply(askTheGateway);
+    if (row.isInternal === true && !connection.isFromServer) return connection.reply(forServers);
+    this.#handlers[row.name](client, rest);
+  }
+
+  /** Answers with what a look at a whole partition finds. */
+  #look(client: SlaveClient, name: Asked['name'], args: readonly Buffer[]): void {
+    const { connection } = client;
+    const found = lookOf(this.#state, { name, args, database: connection.database });
+    if (found instanceof Failure) return connection.reply(found);
+    const { look, ...place } = found;
+    this.#role.data.ask(client, { args, keys: [], run: { kind: 'look', look }, grows: false, ...place });
+  }
+
+  /** The gateway sends these to the main port. */
+  #transact(client: SlaveClient, words: readonly Buffer[]): void {
+    if (client.connection.isForReads) client.connection.reply(askTheGateway);
+    else this.#transactions.transact(client, words);
+  }
+
+  /** `PIAZZA THREE command …`: the client of the gateway speaks RESP3, and this answer looks different there. */
+  #inThree(client: SlaveClient, words: readonly Buffer[]): void {
+    // The place for the answer remembers it.
+    client.connection.protocol = 3;
+    this.#carry(client, words);
+    client.connection.protocol = 2;
+  }
+
+  /** `PIAZZA AS user command …`: the scripts in it may do only what this user may. */
+  #as(client: SlaveClient, [name = EMPTY, ...words]: readonly Buffer[]): void {
+    const { connection } = client;
+    const user = this.#role.desk.accounts.users.get(name.toString('latin1'));
+    if (user === undefined) return connection.reply(nobodyKnown);
+    connection.user = user;
+    this.#carry(client, words);
+    connection.user = SERVER;
+  }
+
+  #carry(client: SlaveClient, words: readonly Buffer[]): void {
+    const [name = EMPTY, word = EMPTY] = words;
+    const checked = isWord(name, 'piazza') ? undefined : checkCommand(words);
+    if (checked instanceof Failure) client.connection.reply(checked);
+    else if (checked === undefined) this.take(client, word, words);
+    else this.#role.data.take(client, checked.spec, words);
+  }
+
+  /** `PIAZZA TRACE command …`: does the command, and says where its time went. */
+  #trace(client: SlaveClient, args: readonly Buffer[]): void {
+    const spec = tracedSpecOf(args);
+    const refusal = spec instanceof Failure ? spec : this.#role.refusalOf(client, spec, args);
+    if (spec instanceof Failure || refusal !== undefined) client.connection.reply(refusal);
+    else this.#role.data.take(client, spec, args, { isTraced: true });
+  }
+
+  /** `PIAZZA ONCE writer number until command …`, or without arguments: the time by which `until` counts. */
+  #once(client: SlaveClient, words: readonly Buffer[]): void {
+    if (words.length === 0) return client.connection.reply(this.#host.wall());
+    const write = numberedWriteIn(words);
+    const refusal = write instanceof Failure ? write : this.#role.refusalOf(client, write.spec, write.args);
+    if (write instanceof Failure || refusal !== undefined) return client.connection.reply(refusal);
+    const { spec, args, until } = write;
+    this.#role.data.take(client, spec, args, { own: { once: onceOfClient(write), until } });
+  }
+
+  #greet(client: SlaveClient, greeting: 'gateway' | 'reader' | 'relay', rest: readonly Buffer[]): void {
+    const sender = greeting === 'gateway' ? senderIn(rest) : undefined;
+    if (greeting === 'gateway' && sender === undefined) return client.connection.reply(badGreeting);
+    client.isServer = true;
+    client.takesParts = rest.some((one) => isWord(one, 'parts'));
+    client.mayFlush = rest.some((one) => isWord(one, 'flush'));
+    client.connection.user = SERVER;
+    if (client.connection.open !== undefined) client.connection.open.isForMany = true;
+    if (sender !== undefined && this.#state.config.self.store.startsWith(textOf(rest[0])))
+      client.watches = this.#role.local.watches;
+    if (sender !== undefined) client.order ??= new LinkOrder(sender);
+    else if (greeting === 'reader') client.connection.readOnly = true;
+    else this.#role.relays.opened(client.connection, rest);
+    client.connection.reply(OK);
+  }
+
+  #tellChanges(connection: Connection, [word = EMPTY]: readonly Buffer[]): Reply {
+    const isWanted = isWord(word, 'on');
+    if (isWanted) this.#listeners.add(connection);
+    else this.#listeners.delete(connection);
+    return new Simple(isWanted ? 'ON' : 'OFF');
+  }
+
+  /** `PIAZZA RESUME partition number`: the gateway's next write there has a higher number than this. */
+  #resume({ order, connection }: SlaveClient, [index, number]: readonly Buffer[]): Reply {
+    const partition = this.#partitionOf(index);
+    if (partition instanceof Failure) return partition;
+    const from = numberIn(number);
+    if (from === undefined) return badNumber;
+    order?.lane(partition).resume(connection.nextAnswer, from);
+    return OK;
+  }
+
+  /** `PIAZZA AGAIN number`: the next command on this connection is a write that was sent before, with this number. */
+  #repeat({ order, connection }: SlaveClient, [number]: readonly Buffer[]): Reply {
+    const before = numberIn(number);
+    if (before === undefined) return badNumber;
+    order?.repeats(connection.nextAnswer + 1, before);
+    return OK;
+  }
+
+  /**
+   * `PIAZZA HEARD partition number`: the gateway has the answers to its writes up to this number. Nobody waits for what
+   * comes of it. So it cannot be refused, and it does not count in the order of the link.
+   */
+  #hear({ order }: SlaveClient, [index, number]: readonly Buffer[]): Reply {
+    const partition = this.#partitionOf(index);
+    if (partition instanceof Failure) return partition;
+    const upTo = numberIn(number);
+    if (upTo === undefined || order === undefined) return badNumber;
+    const { first: slot } = slotsOf(partition, this.#state.view?.settings.partitions ?? 1);
+    const run = { kind: 'write', write: () => OK } as const;
+    const heard = { by: order.sender, upTo };
+    this.#role.data.write(new Client(nobody), {
+      partition,
+      slot,
+      keys: [],
+      args: [],
+      run,
+      grows: false,
+      heard,
+    });
+    return OK;
+  }
+
+  #partitionOf(bytes: Buffer | undefined): Partition | Failure {
+    return partitionIn(bytes, this.#state.view?.settings.partitions);
+  }
+}
+
+const nobodyKnown = new Failure('NOPERM there is no such user any more');
