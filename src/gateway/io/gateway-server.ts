@@ -287,5 +287,5 @@ function unknownWord(word: Buffer): Failure {
   const shown = textOf(word)
     .slice(0, 128)
     .replace(/[\r\n]/g, ' ');
-  return new Failure(`ERR unknown subcommand '${shown}'. Try PIAZZA STATUS.`);
+  return new Failure(`ERR unknown subcommand '${shown}'. Try PIAZZA HELP.`);
 }

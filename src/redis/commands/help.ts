@@ -1,5 +1,6 @@
-/** The HELP subcommands of OBJECT and MEMORY. They name no key, so any node can answer them. */
+/** The HELP subcommands of OBJECT, MEMORY and PIAZZA. They name no key, so any node can answer them. */
 import { type Reply, Simple } from '../../common/reply.ts';
+import { isForClients, piazzaSubcommands, usageOf } from './piazza/subcommands.ts';
 import type { CommandSpec } from './registry.ts';
 import { isWord } from './parse/word.ts';
 
@@ -32,3 +33,8 @@ const helps: ReadonlyMap<string, Reply> = new Map(
 /** The help text; undefined if the command does not ask for help. */
 export const helpOf = ({ name, subcommands }: CommandSpec, args: readonly Buffer[]): Reply | undefined =>
   subcommands !== undefined && args[1] !== undefined && isWord(args[1], 'help') ? helps.get(name) : undefined;
+
+export const piazzaHelp: Reply = [
+  'PIAZZA <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+  ...piazzaSubcommands.filter(isForClients).flatMap((row) => [usageOf(row), `    ${row.summary}.`]),
+].map((line) => new Simple(line));

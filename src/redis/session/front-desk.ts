@@ -20,7 +20,7 @@ import { databaseFrom } from '../commands/database.ts';
 import { carriedIn, notInside, selectionOf } from '../commands/piazza/elsewhere.ts';
 import { type Around, type Errand, errandOf } from '../commands/errand.ts';
 import { wrongArity } from '../commands/errors.ts';
-import { helpOf } from '../commands/help.ts';
+import { helpOf, piazzaHelp } from '../commands/help.ts';
 import { type CommandSpec, nameOf } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { ScanBook } from '../commands/scan-book.ts';
@@ -80,6 +80,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   #watches = 0;
 
   readonly #piazza: Record<NameAt<'session'>, (client: C, args: readonly Buffer[]) => void> = {
+    help: (client, args) => client.connection.reply(this.#help(client, args)),
     in: (client, args) => this.#runElsewhere(client, args),
   };
 
@@ -326,6 +327,11 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const denial = client.isServer ? undefined : this.#doorkeeper.refusalOfOurs(client, word, args);
     if (denial === undefined) this.#role.onPiazza(client, word, args);
     else connection.reply(denial);
+  }
+
+  #help({ connection }: C, args: readonly Buffer[]): Reply {
+    if (connection.user === undefined) return this.accounts.whyNobody();
+    return args.length === 2 ? piazzaHelp : wrongArity('piazza|help');
   }
 
   #greet(client: C, args: readonly Buffer[]): void {

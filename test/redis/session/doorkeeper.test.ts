@@ -90,6 +90,12 @@ describe('what a client says to PIAZZA', () => {
     };
     for (const [line, answer] of Object.entries(table)) expect(app.say(line), line).to.deep.equal([answer]);
   });
+
+  it('needs a log-in for HELP, but no permission', () => {
+    const { app } = scene('+get');
+    expect(app.say('PIAZZA HELP')[0]).to.include('+PIAZZA <subcommand>');
+    expect(new GuardedDesk(usersFrom([LOCKED])).connect().say('PIAZZA HELP')).to.deep.equal([NOAUTH]);
+  });
 });
 
 describe('a client whose user changes', () => {

@@ -149,6 +149,16 @@ describe('the front desk', () => {
     expect(desk.commandCount).to.equal(table.length + 1);
   });
 
+  it('answers PIAZZA HELP itself, with what clients can send', () => {
+    const [help] = client.say('piazza help');
+    expect(help).to.match(/^\*\d+ \+PIAZZA <subcommand>/);
+    expect(help).to.include('+RESCUE YES-THE-OTHERS-ARE-GONE').and.not.to.include('SCANPART');
+    expect(role.heard()).to.deep.equal(['batch']);
+    expect(client.say('PIAZZA HELP me')).to.deep.equal([
+      "-ERR wrong number of arguments for 'piazza|help' command",
+    ]);
+  });
+
   it('takes a batch in its order, up to the end of the connection', () => {
     expect(client.say('SET a 1', 'PING', 'GET a', 'QUIT', 'SET a 2')).to.deep.equal([
       '+OK',

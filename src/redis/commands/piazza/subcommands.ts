@@ -1,5 +1,5 @@
 /**
- * The subcommands of `PIAZZA`, a row each. Dispatch, permissions and the manual follow from the rows. They are not in the
+ * The subcommands of `PIAZZA`, a row each. Dispatch, permissions, `PIAZZA HELP` and the manual follow from the rows. They are not in the
  * registry, because `COMMAND` lists only what Redis has, too.
  *
  * To add one, write its row: the compiler then asks for a handler at each place in `at`. A handler checks its own arguments.
@@ -20,7 +20,7 @@ interface Row {
   readonly syntax: string;
   readonly summary: string;
   readonly at: readonly Handler[];
-  /** Its ACL categories. Without any, no rule can name it: only a user who may do everything can send it. */
+  /** Its ACL categories. Without any, no rule can name it, so a user who may not do everything is refused. */
   readonly categories?: readonly string[];
   /** It reads keys without naming them, so its user needs access to all. */
   readonly needsAllKeys?: true;
@@ -100,6 +100,8 @@ const rows = {
     at: ['session'],
     wrapsFrom: 3,
   },
+  // Any user may ask: servers of an earlier version could not read a rule that names it.
+  help: { syntax: '', summary: 'Prints this list', at: ['session'], isIdempotent: true },
 
   gateway: greeting('id start [HEARD]', "For clients' commands, whose order must survive a failover (E1)"),
   reader: greeting('', 'For reads that a replica may answer'),
