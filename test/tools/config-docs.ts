@@ -5,7 +5,7 @@
  */
 import { programs } from '../../src/common/config/schema.ts';
 import { groups, optionOf, type Setting } from '../../src/common/config/setting.ts';
-import { described, presetText } from '../../src/common/config/setting-text.ts';
+import { described, NO_DEFAULT, presetText } from '../../src/common/config/setting-text.ts';
 import { PORT_MAX } from '../../src/common/address.ts';
 
 const HEAD = `# Settings
@@ -18,6 +18,8 @@ A setting can come from four places. The first of them that has it wins:
 2. the environment, with the option's name in capitals behind \`PIAZZA_\`: \`PIAZZA_PEER_PORT=17000\`
 3. a JSON file that \`--config FILE\` or \`PIAZZA_CONFIG\` names: \`{ "peer-port": 17000 }\`
 4. the default
+
+An option's second name ("also …") works in all these places.
 
 To change a setting, restart the server with the new value. Only \`--partitions\` and \`--replication\` cannot change after the
 cluster was created.
@@ -89,7 +91,7 @@ const written = (text: string): string =>
     .replaceAll(/docs\/([a-z]+\.md)/g, '[$&]($1)');
 
 function row(setting: Setting): string {
-  const preset = setting.preset === undefined ? '' : `\`${presetText(setting)}\``;
+  const preset = presetText(setting) === NO_DEFAULT ? '' : `\`${presetText(setting)}\``;
   const what = `${written(described(setting))}.${limitsOf(setting)}<br>${written(setting.why)}`;
   return `| \`${optionOf(setting)}\` | ${preset} | ${what} |`;
 }

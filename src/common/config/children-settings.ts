@@ -10,7 +10,7 @@ export const childrenSettings = {
     min: 0,
     max: 64,
     what: 'also start this many slaves on this machine, named s1, s2, … on the next ports; they stop with this program',
-    why: 'For a laptop or a test. Start the slaves yourself if they should keep running without the coordination server.',
+    why: 'For development and tests.',
   },
   slavePorts: {
     kind: 'text',
@@ -29,7 +29,7 @@ export const childrenSettings = {
     min: 0,
     max: 3_600_000,
     unit: 'ms',
-    what: 'ms to wait before one of these slaves is started again after it has died',
-    why: 'To watch what a cluster does meanwhile.',
+    what: 'ms before a slave of --with-slaves is restarted after a crash',
+    why: 'To watch a failover.',
   },
 } as const satisfies Settings;

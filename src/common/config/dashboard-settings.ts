@@ -8,8 +8,8 @@ export const dashboardSettings = {
     group: 'Network',
     choices: ['auto', 'yes', 'no'],
     preset: 'auto',
-    what: 'whether the dashboard may change values and drain slaves; with auto, only if there is a password or no other machine can reach it',
-    why: 'With a password, the dashboard can do what its visitor may do as a client.',
+    what: 'whether the dashboard may change values and drain slaves; auto: only with a password, or on a loopback address',
+    why: 'With a password, a visitor has the rights of their ACL user.',
   },
   httpName: {
     kind: 'hosts',
@@ -17,7 +17,7 @@ export const dashboardSettings = {
     option: 'http-name',
     group: 'Network',
     max: 16,
-    what: 'host name with a dot at which browsers and Prometheus reach the HTTP port; repeat the option if there are several',
-    why: 'Other names with a dot are refused. Otherwise a web page could give this server a name of its own, and read and change data through the browser of whoever visits it.',
+    what: 'host name with a dot at which browsers and Prometheus reach the HTTP port; may be repeated',
+    why: 'Other names with a dot are refused, against DNS rebinding.',
   },
 } as const satisfies Settings;

@@ -6,5 +6,5 @@ export const hostSetting = {
   group: 'Network',
   preset: '127.0.0.1',
   what: 'address to listen on',
-  why: 'Only this machine can connect by default. With another address the server needs a --secret-file, and clients of other machines a password: see --protected-mode.',
+  why: 'Other addresses need a --secret-file, and remote clients a password: see --protected-mode.',
 } as const;

@@ -1,4 +1,4 @@
-/** Where the coordination server's journal is kept. */
+/** Where the metadata log (the coordination server's journal) is kept. */
 import type { Settings } from './setting.ts';
 
 export const journalSettings = {
@@ -8,8 +8,8 @@ export const journalSettings = {
     option: 'dir',
     group: 'Storage',
     preset: './piazza-data/coordination',
-    what: 'directory of the journal, which records the slaves and partitions of the cluster',
-    why: 'In the directory where the program is started. If it is lost, start the server with an empty one: others have copies.',
+    what: 'directory of the metadata log, which records the slaves and partitions of the cluster',
+    why: 'If it is lost, start with an empty one: the other voters have the log.',
   },
   coordination: {
     kind: 'addresses',
@@ -18,7 +18,7 @@ export const journalSettings = {
     preset: [],
     max: 16,
     what: 'HOST:PEER_PORT of all coordination servers, in the same order at each; repeat the option',
-    why: 'Each is a gateway for clients, and one leads. If it dies, another one does. Only the first one begins a new cluster, when a majority of them is there.',
+    why: 'Each is a gateway. One is the leader, the others are standbys. Only the first bootstraps a new cluster, once a majority is up.',
   },
   keepers: {
     kind: 'integer-or-all',
@@ -28,7 +28,7 @@ export const journalSettings = {
     preset: 'all',
     min: 1,
     max: 5,
-    what: 'how many directories keep the journal, that of this server included; all: up to 5',
-    why: 'Those of other coordination servers come first, then slaves, on different machines if possible. A majority is enough to go on. With 1, the cluster is lost with this directory.',
+    what: 'how many voters store the metadata log (journal), this server included; all: up to 5',
+    why: 'Coordination servers come first, then slaves, on different machines if possible. A majority is a quorum. With 1, losing this directory loses the cluster.',
   },
 } as const satisfies Settings;

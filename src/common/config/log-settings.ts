@@ -15,7 +15,7 @@ export const logSettings = {
     group: 'Logs',
     choices: ['debug', 'info', 'warn', 'error'],
     preset: 'info',
-    what: 'lowest level of the log lines that are written',
-    why: 'info reports every change in the cluster, and no single command.',
+    what: 'lowest log level that is written',
+    why: 'info logs every change in the cluster, but no commands.',
   },
 } as const;

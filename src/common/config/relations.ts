@@ -91,14 +91,14 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
     kind: 'complaint',
     holds: ({ windowMs, heartbeatMs }) => windowMs >= HEARTBEATS_PER_WINDOW_MIN * heartbeatMs,
     otherwise: ({ windowMs, heartbeatMs }) =>
-      `--failure-timeout ${windowMs} is too short for three heartbeats, so lost datagrams would look like deaths: ` +
+      `--failure-timeout ${windowMs} is too short for three heartbeats, so lost datagrams would look like failures: ` +
       `with --heartbeat ${heartbeatMs}, choose ${HEARTBEATS_PER_WINDOW_MIN * heartbeatMs} or more`,
   },
   {
     kind: 'complaint',
     holds: ({ windowMs, promiseMs }) => promiseMs < LEASE_RENEWALS * windowMs,
     otherwise: ({ windowMs, promiseMs }) =>
-      `--lease ${promiseMs} is too long: leases are renewed every third of it, and a slave without one for a window counts as cut off: ` +
+      `--lease ${promiseMs} is too long: leases are renewed every third of it, and a slave without one for the failure timeout counts as cut off: ` +
       `with --failure-timeout ${windowMs}, choose less than ${LEASE_RENEWALS * windowMs}`,
   },
   {
@@ -117,14 +117,14 @@ const coordinationRelations: readonly Relation<CoordinationConfig>[] = [
     holds: ({ replication, replicas }) =>
       !traits[replication].isMajorityEnough || isMajorityPossible(replicas),
     otherwise: ({ replication, replicas }) =>
-      `--replication ${replication} does not work with --replicas ${replicas}: a majority of the copies must be able to go on: ` +
+      `--replication ${replication} does not work with --replicas ${replicas}: a quorum must survive the loss of a replica: ` +
       `choose from ${COPIES.least} to ${COPIES.most}`,
   },
   {
     kind: 'warning',
     holds: ({ replication, replicas }) => !traits[replication].isMajorityEnough || Number(replicas) % 2 === 1,
     otherwise: ({ replicas }) =>
-      `--replicas ${replicas} survives no more deaths than ${Number(replicas) - 1} copies, since a majority must be left`,
+      `--replicas ${replicas} survives no more failures than ${Number(replicas) - 1} replicas, since a quorum is a majority`,
   },
   {
     kind: 'complaint',

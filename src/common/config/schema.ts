@@ -36,7 +36,7 @@ export interface Program {
 export const programs: { readonly [Name in ProgramName]: Program & { readonly name: Name } } = {
   'piazza-server': {
     name: 'piazza-server',
-    summary: 'Stands where a Redis stood. On three machines, any of them may die, and nothing is lost.',
+    summary: 'A drop-in replacement for redis-server. On three machines, any one may fail without data loss.',
     settings: serverSettings,
     examples: [
       ['piazza-server', 'one machine, at port 6379'],
@@ -45,7 +45,7 @@ export const programs: { readonly [Name in ProgramName]: Program & { readonly na
   },
   'coordination-server': {
     name: 'coordination-server',
-    summary: 'Runs a cluster of slaves, repairs it, and serves any Redis client.',
+    summary: 'Manages a cluster of slaves (failover, rebalancing), and is a proxy for any Redis client.',
     settings: coordinationSettings,
     examples: [
       ['coordination-server --with-slaves 3', 'a whole cluster on this machine'],
@@ -55,7 +55,7 @@ export const programs: { readonly [Name in ProgramName]: Program & { readonly na
   },
   'slave-server': {
     name: 'slave-server',
-    summary: 'Stores keys: those that it owns, and copies of those of other slaves.',
+    summary: 'Stores keys: the partitions that it owns, and replicas of others.',
     settings: slaveSettings,
     examples: [
       ['slave-server --id s1', 'joins the cluster on this machine'],

@@ -8,8 +8,8 @@ export const secretSettings = {
     isOptional: true,
     option: 'secret-file',
     group: 'Network',
-    what: 'file with the secret that all servers of a cluster share; only servers that know it can join, and connections between servers are encrypted',
-    why: 'It needs no certificates, only the same file on each machine. docs/security.md shows how to make one, and how to change it while the cluster runs.',
+    what: 'file with the secret that all servers of a cluster share; it authenticates and encrypts their connections',
+    why: 'docs/security.md shows how to create and rotate it.',
   },
   protectedMode: {
     kind: 'choice',
@@ -17,7 +17,7 @@ export const secretSettings = {
     group: 'Network',
     choices: ['yes', 'no'],
     preset: 'yes',
-    what: 'whether to refuse to start where other machines can reach this server and there is no --secret-file, and to turn away their clients as long as there is no password',
-    why: 'Without a secret, whoever reaches the peer port can join the cluster and is given its data. Without a password, whoever reaches the ports for clients can read and change it.',
+    what: 'whether to refuse a non-loopback address without --secret-file, and remote clients without a password',
+    why: 'Otherwise anyone who reaches the ports can join the cluster, or read and change its data.',
   },
 } as const satisfies Settings;

@@ -13,11 +13,13 @@ function withValues(setting: Setting): string {
   return `${setting.what}: ${listed(setting.choices)}`;
 }
 
+export const NO_DEFAULT = 'none';
+
 /** The default as users see it: `7000`, `port + 10000`, `./piazza-data/ID`. */
 export function presetText({ preset, ...setting }: Setting): string {
-  if (preset === undefined) return 'none';
+  if (preset === undefined) return NO_DEFAULT;
   if (typeof preset !== 'object') return `${preset}${unitOf(setting)}`;
-  return isDerived(preset) ? derivedText(preset) : preset.join(', ');
+  return isDerived(preset) ? derivedText(preset) : preset.join(', ') || NO_DEFAULT;
 }
 
 const isDerived = (preset: Derived | readonly string[]): preset is Derived => 'derive' in preset;

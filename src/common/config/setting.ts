@@ -8,7 +8,7 @@ import type { Address } from '../address.ts';
 
 export const groups = [
   'Network',
-  'Copies',
+  'Replication',
   'Liveness',
   'Storage',
   'Slaves',

@@ -8,7 +8,7 @@ export const socketsSettings = {
     group: 'Advanced',
     choices: ['auto', 'net'],
     preset: 'auto',
-    what: "how to talk to clients: the fastest way that works on this machine, or always with Node's own sockets",
-    why: 'On Linux, calling the system directly takes less processor time. The field multiplexing_api of INFO tells which way is in use.',
+    what: "socket layer for clients: the fastest on this machine, or Node's own",
+    why: 'On Linux, epoll takes less CPU time. `multiplexing_api` in INFO shows which is in use.',
   },
 } as const satisfies Settings;

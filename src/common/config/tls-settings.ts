@@ -21,8 +21,8 @@ export const tlsSettings = {
     isOptional: true,
     option: 'tls-cert',
     group: 'Network',
-    what: 'file with the certificate that clients are shown, in PEM; connections with clients are then encrypted',
-    why: 'It must be valid for the names and addresses at which clients reach this server. It is read again when the file changes, and no connection is lost. It needs --secret-file, since the same data also travels between servers.',
+    what: 'server certificate file (PEM); enables TLS for clients',
+    why: 'It must be valid for the names that clients use, and is reloaded when the file changes. It needs --secret-file.',
   },
   tlsKey: {
     kind: 'text',
@@ -30,8 +30,8 @@ export const tlsSettings = {
     isOptional: true,
     option: 'tls-key',
     group: 'Network',
-    what: 'file with the private key of --tls-cert, in PEM',
-    why: 'Only the user of this server should be able to read it.',
+    what: 'private key file (PEM) of --tls-cert',
+    why: "Only the server's user should be able to read it.",
   },
   tlsClientCa: {
     kind: 'text',
@@ -39,8 +39,8 @@ export const tlsSettings = {
     isOptional: true,
     option: 'tls-client-ca',
     group: 'Network',
-    what: 'file with the authority that must have signed the certificates of clients, in PEM',
-    why: 'Clients need no certificate by default. With this file, those without one are refused.',
+    what: 'CA certificate file (PEM) to verify clients with (mutual TLS)',
+    why: 'Clients without a certificate are then refused.',
   },
   tlsOnly: {
     kind: 'choice',
@@ -48,7 +48,7 @@ export const tlsSettings = {
     group: 'Network',
     choices: ['yes', 'no'],
     preset: 'yes',
-    what: 'whether clients that do not use TLS are refused, if there is a --tls-cert',
-    why: 'A client that was forgotten would go on sending everything in plain text, and nobody would notice. no is for the time in which clients are changed over, since each port takes both.',
+    what: 'whether clients without TLS are refused, if there is a --tls-cert',
+    why: 'With no, each port accepts both, for a migration.',
   },
 } as const satisfies Settings;

@@ -18,7 +18,7 @@ export const usersSettings = {
     option: 'password-file',
     group: 'Network',
     what: 'file with the password of clients; if it has several lines, each is a valid password',
-    why: 'Most clusters need no more than this: it is the password of the user `default`. The file is read again when it changes, so the password can be replaced without an error at any client. The cluster remembers it: to have no password again, run `ACL SETUSER default nopass`.',
+    why: 'It is the password of the user `default`, reloaded when the file changes. The cluster remembers it: to remove it, run `ACL SETUSER default nopass`.',
   },
   usersFile: {
     kind: 'text',
@@ -26,7 +26,7 @@ export const usersSettings = {
     isOptional: true,
     option: 'users-file',
     group: 'Network',
-    what: 'file with users and what each may do, in the format of the ACL files of Redis',
-    why: 'It is read at the start and on `ACL LOAD`, and replaces all users. Without it, users that `ACL SETUSER` has made are kept.',
+    what: 'ACL file, in the format of Redis',
+    why: 'It is read at the start and on `ACL LOAD`, and replaces all users. Without it, users of `ACL SETUSER` are kept.',
   },
 } as const satisfies Settings;
