@@ -8,7 +8,7 @@
  * Redis knows nothing of this, and Piazza numbers no command that concerns several slots. Such commands are sent as they
  * are, and after silence their outcome is not known. This file knows neither connections nor clocks.
  */
-import { notNumbered } from '../redis/commands/piazza/once.ts';
+import { isNotNumbered } from '../redis/commands/piazza/once.ts';
 import type { Reply } from '../common/reply.ts';
 import type { Words } from './words.ts';
 
@@ -53,7 +53,7 @@ export class Numbering {
     const time = /^NOTONCE (\d+) /.exec(refusal)?.[1];
     if (time !== undefined) this.learn(Number(time), now);
     // Any other reason may be over soon.
-    if (refusal === notNumbered.text) this.#plain.add(nameOf(words));
+    if (isNotNumbered(refusal)) this.#plain.add(nameOf(words));
     return time !== undefined;
   }
 

@@ -28,7 +28,7 @@ export const faults = {
   NOREPLICAS: {
     definite: true,
     advice: 'try again soon',
-    text: refused('fewer slaves hold this partition than --min-copies requires'),
+    text: refused('this partition has fewer replicas than --min-replicas requires'),
   },
   UNCERTAIN: {
     definite: false,
@@ -38,7 +38,7 @@ export const faults = {
   TRYAGAIN: {
     definite: true,
     advice: 'try again soon',
-    text: refused('the partition is changing hands'),
+    text: refused('a failover or leadership transfer of the partition is in progress'),
   },
   NOSPACE: {
     definite: true,
@@ -53,7 +53,7 @@ export const faults = {
   NOTONCE: {
     definite: true,
     advice: 'give up',
-    text: refused('this write cannot be numbered'),
+    text: refused('this write cannot be made idempotent'),
   },
   LIMIT: {
     definite: true,
@@ -76,11 +76,11 @@ export const fault = (code: Exclude<FaultCode, 'UNCERTAIN'>, cause?: string): Fa
  * and may change.
  */
 export const uncertainCauses = {
-  'copy-slow': 'a copy did not confirm it in time',
-  'copy-silent': 'a copy stopped responding before it had confirmed it',
+  'copy-slow': 'a replica did not acknowledge it in time',
+  'copy-silent': 'a replica stopped responding before it had acknowledged it',
   'disk-slow': "the owner's disk did not confirm it in time",
-  'changed-hands': 'the partition changed hands before every copy had confirmed it',
-  'slave-stopped': 'the slave stopped serving before every copy had confirmed it',
+  'changed-hands': 'the partition was reconfigured before every replica had acknowledged it',
+  'slave-stopped': 'the slave stopped serving before every replica had acknowledged it',
   'slave-silent': 'the slave did not answer in time',
   'connection-lost': 'the connection to the slave broke before it answered',
   'gateway-stopped': 'the gateway stopped before the slave answered',

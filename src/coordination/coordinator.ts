@@ -200,7 +200,7 @@ const hearing: Hearing = {
 
 function onOutdated(state: State, slave: SlaveId, { partition, epoch }: Of<'outdated'>): void {
   if (epoch <= state.lastNumber || !mayHold(state, slave, partition)) return;
-  const why = `${slave} knows epoch ${epoch}, but this journal ends at ${state.lastNumber}: it is an old copy. ${OTHER_COPIES}`;
+  const why = `${slave} knows epoch ${epoch}, but this metadata log ends at ${state.lastNumber}: it is stale. ${OTHER_COPIES}`;
   state.effects.push({ kind: 'stop', why });
 }
 
@@ -330,7 +330,7 @@ function buryUnheard(state: State, slave: SlaveId, why: 'window' | 'stuck' | 're
   const reasons = {
     window: state.newcomers.unheard.has(slave)
       ? 'no heartbeat has arrived since it registered'
-      : 'no heartbeat for a whole window',
+      : 'no heartbeat within the failure timeout',
     stuck: 'it sends heartbeats, but its main loop or its disk is stuck',
     refused: 'its process has exited',
   };

@@ -116,7 +116,7 @@ function awaitSlaves(state: State, { silent }: Journal): void {
 
 function startText({ server, lastNumber }: Journal): string {
   const who = server === undefined ? 'the coordination server has started' : `${server} leads`;
-  return `${who}; its journal ends at epoch ${lastNumber}`;
+  return `${who}; its metadata log ends at epoch ${lastNumber}`;
 }
 
 function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {

@@ -66,7 +66,7 @@ interface PartitionRecord {
 
 /** What to do when the journal in the coordination server's directory cannot be used. */
 export const OTHER_COPIES =
-  'Start with an empty directory if slaves have copies of the journal; otherwise restore its newest good copy';
+  'Start this server with an empty directory, and it recovers the metadata log from the other voters. If there are none, restore a backup into a new cluster. Never put an old version of the directory back';
 
 /** A version that does not know the level must not lead. */
 const formatOf = (level: number): number => level + 1;
@@ -128,7 +128,7 @@ function headIn(store: OrderedStore): Head | undefined {
     start = 0,
     format = 1,
     ...head
-  } = unseal(bytes, 'the head of the journal') as Omit<Head, 'start' | 'level'> &
+  } = unseal(bytes, 'the head of the metadata log') as Omit<Head, 'start' | 'level'> &
     Partial<Pick<Head, 'start'>> & { format?: number };
   return { ...head, start, level: format - 1 };
 }
@@ -145,16 +145,16 @@ export function readJournal(store: OrderedStore): Journal | undefined {
     const { configuration, intention } =
       record === undefined
         ? { configuration: UNFOUNDED, intention: undefined }
-        : (unseal(record, `partition ${index} in the journal`) as PartitionRecord);
+        : (unseal(record, `partition ${index} in the metadata log`) as PartitionRecord);
     configurations.push(configuration);
     if (intention !== undefined) intentions.push([index as Partition, intention]); // Below `partitions`.
   }
   const slaves = store
     .range(Buffer.from('s'), Buffer.from('t'), LIMIT)
-    .map(({ key, value }) => unseal(value, `slave ${key.toString()} in the journal`) as SlaveRecord);
+    .map(({ key, value }) => unseal(value, `slave ${key.toString()} in the metadata log`) as SlaveRecord);
   const events = store
     .range(Buffer.from('e'), Buffer.from('f'), LIMIT)
-    .map(({ value }) => unseal(value, 'an event in the journal') as ClusterEvent);
+    .map(({ value }) => unseal(value, 'an event in the metadata log') as ClusterEvent);
   const secret = store.get(SECRET_KEY);
   const users = store.get(USERS_KEY);
   const backup = store.get(BACKUP_KEY);

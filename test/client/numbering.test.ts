@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { Numbering } from '../../src/client/numbering.ts';
+import { notNumbered } from '../../src/redis/commands/piazza/once.ts';
 
 const NOW = 1_000_000;
 
@@ -46,10 +47,16 @@ describe('the numbering of writes', () => {
     const numbering = begun();
     expect(numbering.isPlain(['PIAZZA', 'DRAIN', 's1'])).to.equal(true);
     expect(numbering.isPlain(['mset', 'a', '1'])).to.equal(false);
-    const refusal = 'NOTONCE only writes to keys in one slot can be numbered; nothing was done';
-    expect(numbering.mayGoOn(refusal, [Buffer.from('MSET'), 'a', '1'], NOW)).to.equal(false);
+    expect(numbering.mayGoOn(notNumbered.text, [Buffer.from('MSET'), 'a', '1'], NOW)).to.equal(false);
     expect(numbering.isPlain(['mset', 'a', '1'])).to.equal(true);
     numbering.learn(undefined, NOW);
     expect(numbering.isPlain(['SET', 'a', '1'])).to.equal(true);
+  });
+
+  it('understands that refusal in the words of an earlier release', () => {
+    const numbering = begun();
+    const refusal = 'NOTONCE only writes to keys in one slot can be numbered; nothing was done';
+    numbering.mayGoOn(refusal, ['MSET', 'a', '1'], NOW);
+    expect(numbering.isPlain(['mset', 'a', '1'])).to.equal(true);
   });
 });

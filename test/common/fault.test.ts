@@ -40,7 +40,8 @@ describe('an unknown outcome', () => {
     for (const cause of causes) {
       expect(causeOf(BEFORE[cause]), BEFORE[cause]).to.equal(cause);
       expect(withCause(BEFORE[cause])).to.match(new RegExp(`^UNCERTAIN ${cause} the outcome`));
-      expect(withCause(uncertain(cause).text), 'only once').to.equal(withCause(BEFORE[cause]));
+      expect(withCause(withCause(BEFORE[cause])), 'only once').to.equal(withCause(BEFORE[cause]));
+      expect(withCause(uncertain(cause).text)).to.match(new RegExp(`^UNCERTAIN ${cause} the outcome`));
     }
   });
 

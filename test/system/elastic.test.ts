@@ -80,7 +80,7 @@ describe('an elastic cluster under load', function () {
     await cluster.reach('unavailable', ({ state }) => state === 'unavailable');
     const refused = await order(cluster, 'forget', 's1');
     expect(refused.status).to.equal(1);
-    expect(refused.errors).to.contain('may hold the last copy');
+    expect(refused.errors).to.contain('may hold the last replica');
     expect(await order(cluster, 'drain', 's3')).to.include({ status: 1 });
     const { lost = [] } = await cluster.status();
     const gone = lost.map(({ partition }) => String(partition));

@@ -112,7 +112,9 @@ export class Keeper {
     this.#disk = disk;
     const bytes = disk.get(MARK_KEY);
     this.#record =
-      bytes === undefined ? { ...NOTHING, ...before } : (unseal(bytes, 'the mark of this keeper') as Record);
+      bytes === undefined
+        ? { ...NOTHING, ...before }
+        : (unseal(bytes, 'the hard state of this voter') as Record);
     this.#durable = this.#record;
   }
 

@@ -78,7 +78,9 @@ export function findLog(segments: readonly Segment[], letter: string | undefined
     const chain = chainTo(last, byNumber, letter);
     if (chain !== undefined) return read(chain, letter);
     if (last.isBehindFlush)
-      throw new StoreFailure(`commit ${last.after} is missing from the log, although later ones are there`);
+      throw new StoreFailure(
+        `commit ${last.after} is missing from the write-ahead log, although later ones are there`,
+      );
   }
   return undefined;
 }

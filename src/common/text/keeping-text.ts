@@ -7,7 +7,7 @@ export const serverName = (address?: string): string =>
 
 export function keepingText({ leader, keepers, away, critical, hasMachines, trouble }: Keeping): string {
   const leads = leader === undefined ? '' : `${leader} leads; `;
-  const here = `the journal is kept by ${listed(keepers)}`;
+  const here = `the metadata log is kept by ${listed(keepers)}`;
   const gone = away === 0 ? '' : ` and ${away} more that cannot be reached`;
   const what = hasMachines === true ? 'machine' : 'directory';
   const warning = critical.length === 0 ? '' : `; do not lose the ${what} of ${listed(critical, 'or')} now`;

@@ -63,6 +63,6 @@ export function orderErrandIn([kind, json]: readonly Buffer[]): SharedOrder | un
 
 /** Why the leader has not done it. If it is of an earlier version, it does not know what is meant. */
 export function refusalIn(reply: Reply | undefined): Refusal {
-  if (reply === undefined) return 'the coordination server that leads does not know this: upgrade it first';
+  if (reply === undefined) return 'the leading coordination server does not support this: upgrade it first';
   return reply instanceof Failure ? reply.text.replace(/^ERR /, '') : undefined;
 }

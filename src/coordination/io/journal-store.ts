@@ -131,7 +131,7 @@ function openStore(
         ),
       onFailure: ({ message }) =>
         onFailure(
-          `${message}: the coordination server cannot run without its journal. Check the disk of ${dir}, then start it again`,
+          `${message}: the coordination server cannot run without its metadata log. Check the disk of ${dir}, then start it again`,
         ),
     });
   } catch (error) {
@@ -145,7 +145,7 @@ export function journalIn(store: OrderedStore, dir: string): Journal | undefined
     const journal = readJournal(store);
     if (journal === undefined && !isEmpty(store)) {
       throw new JournalError(
-        `${dir} holds something other than the journal of a cluster: choose another directory with --dir`,
+        `${dir} holds something other than the metadata log of a cluster: choose another directory with --dir`,
       );
     }
     return journal;
@@ -163,7 +163,7 @@ const isEmpty = (store: OrderedStore): boolean =>
 /** Turns an error of the store into one that says what to do. Other errors are returned as they are. */
 function readable(error: unknown, dir: string): unknown {
   if (error instanceof LaterFormat)
-    return new JournalError(`the journal in ${dir} ${error.message}`, { cause: error });
+    return new JournalError(`the metadata log in ${dir} ${error.message}`, { cause: error });
   if (error instanceof BrokenStore)
     return new JournalError(damagedText(error.message, dir), { cause: error });
   if (!(error instanceof StoreFailure)) return error;
@@ -177,7 +177,7 @@ function adviceOf({ message, reason }: StoreFailure, dir: string): string {
 }
 
 const damagedText = (what: string, dir: string): string =>
-  `the journal in ${dir} is damaged (${what}). ${OTHER_COPIES}`;
+  `the metadata log in ${dir} is damaged (${what}). ${OTHER_COPIES}`;
 
 function replicationOf({ replication }: CoordinationConfig): Replication {
   const found = REPLICATIONS.find((name) => name === replication);

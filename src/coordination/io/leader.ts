@@ -310,7 +310,7 @@ export class Leader {
     const why =
       server === undefined
         ? (trouble ?? 'the coordination server is starting')
-        : `this coordination server stands by: ${server} leads`;
+        : `this coordination server is a standby: ${server} leads`;
     for (const link of this.#leadership.waitingInVain(after(now(), -ANSWER_MS), now()))
       this.#options.links().send(link, { kind: 'refused', why, isFinal: false, leader: server });
   }
@@ -438,7 +438,7 @@ export class Leader {
   rescue(): string | undefined {
     const refusal = this.#leadership.rescue(now());
     if (refusal !== undefined) return refusal;
-    this.#options.log.warn('an operator says that the other directories with the journal are gone for good');
+    this.#options.log.warn('an operator forces a new metadata quorum: the other voters are gone for good');
     this.#rest();
     return undefined;
   }
@@ -457,8 +457,8 @@ export class Leader {
     const { clusterId, heartbeatSecret } = this.#journal;
     const dir = resolve(config.dir);
     const isOther = source === 'others';
-    log.info(`${source === 'nobody' ? 'a new cluster' : 'the cluster'} ${clusterId}, journal in ${dir}`);
-    if (isOther) log.warn(`${dir} had no journal, or not all of it: other directories had it`);
+    log.info(`${source === 'nobody' ? 'a new cluster' : 'the cluster'} ${clusterId}, metadata log in ${dir}`);
+    if (isOther) log.warn(`${dir} had no metadata log, or not all of it: it was recovered from other voters`);
     this.#keyOf = heartbeatKeys(heartbeatSecret);
     const server = this.#leadership.name;
     runner.begin({ ...this.#journal, silent: this.#silentSlave, ...(server && { server }) }, isOther);

@@ -134,7 +134,7 @@ export class Observer {
   #rescue(words: readonly string[]): Reply {
     if (words.length !== 1 || words[0]?.toUpperCase() !== admin.yesGone)
       return new Failure(
-        `ERR whoever else keeps the journal must never come back: to confirm, add ${admin.yesGone} at the end`,
+        `ERR the missing voters of the metadata log must never come back: to confirm, add ${admin.yesGone} at the end`,
       );
     const refusal = this.#leader.rescue();
     return refusal === undefined ? OK : new Failure(`ERR ${refusal}`);

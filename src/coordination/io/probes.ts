@@ -98,7 +98,7 @@ export class Probes {
     const words = [PROBE, probe, this.#leader.roster.own].map((word) => Buffer.from(word));
     const asked = this.#leader.ask(leader, words, 'a probe').then((reply) => ({ reply }));
     const answer = await inTime(asked, LEADER_MS_MAX);
-    if (answer === undefined) return 'unavailable: the coordination server that leads does not answer';
+    if (answer === undefined) return 'unavailable: the leading coordination server does not answer';
     if (answer.reply === undefined) return whyNotWithEarlier(probe, this.#leader.elsewhere ?? leader);
     return answer.reply instanceof Failure ? answer.reply.text.replace(/^ERR /, '') : undefined;
   }
@@ -106,6 +106,6 @@ export class Probes {
 
 /** A leader of an earlier version knows no probes, but its standbys must be ready while a cluster is upgraded. */
 function whyNotWithEarlier(probe: Probe, { view, lost }: Leading): Verdict {
-  if (lost.size > 0 || !isFounded(view)) return 'unavailable: some partitions have no live full copy';
-  return probe === 'ready' ? undefined : 'the coordination server that leads cannot tell: upgrade it first';
+  if (lost.size > 0 || !isFounded(view)) return 'unavailable: some partitions have no live, complete replica';
+  return probe === 'ready' ? undefined : 'the leading coordination server cannot tell: upgrade it first';
 }

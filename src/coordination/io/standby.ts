@@ -17,7 +17,7 @@ import { decodeReply } from '../../redis/protocol/scanner.ts';
 /** Clients wait for their answers, so there are no more than these. */
 const ERRANDS_MAX = 1_000;
 
-const LOST = new Failure('ERR the coordination server that leads is gone: try again soon');
+const LOST = new Failure('ERR the leading coordination server is gone: try again soon');
 
 /** A server that leads, as far as we know. */
 export interface Leading extends ServerPorts {
@@ -120,7 +120,7 @@ export class Standby {
   /** Lets the leader do what a client wants. Undefined: there is no such command. */
   async ask({ server }: Leading, words: readonly Buffer[], by: string): Promise<Reply | undefined> {
     if (this.#errands.size >= ERRANDS_MAX)
-      return new Failure('ERR too many questions to the leader: try again');
+      return new Failure('ERR too many requests are waiting for the leader: try again');
     const number = (this.#lastErrand += 1);
     const done = new Promise<Reply | undefined>((answer) => this.#errands.set(number, { server, answer }));
     const texts = words.map((word) => word.toString('latin1'));

@@ -48,16 +48,16 @@ interface Company {
 /** What a cluster without a leader waits for; undefined: it is about to have one. */
 export function troubleOf({ lists, isHere, members, servers }: Company): string | undefined {
   if (lists.length === 0 && members.length > 0)
-    return `our directory has no journal, and none of ${members.join(', ')} has that of their cluster: start its other slaves`;
+    return `our directory has no metadata log, and none of ${members.join(', ')} has that of their cluster: start its other slaves`;
   if (lists.length === 0)
     return servers.here * 2 > servers.all
       ? undefined
-      : `there is no cluster yet: the first coordination server begins one when most of the ${servers.all} are there`;
+      : `there is no cluster yet: the first coordination server bootstraps one when a majority of the ${servers.all} is up`;
   // While keepers change there are two lists, and each needs a majority of its own.
   const short = lists.find((list) => !areMajority([list], isHere));
   if (short === undefined) return undefined;
   return (
-    `the cluster cannot change: ${short.filter(isHere).length} of ${short.length} votes on its journal are here, and it takes a majority. ` +
+    `the metadata log has no quorum: ${short.filter(isHere).length} of ${short.length} votes are reachable, and it takes a majority. ` +
     'Start the servers that are missing'
   );
 }

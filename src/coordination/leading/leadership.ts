@@ -286,9 +286,9 @@ export class Leadership {
 
   /** Returns why not. */
   rescue(now: Instant): string | undefined {
-    if (this.trouble === undefined)
-      return 'a majority of the keepers of the journal is here, so nobody needs to be rescued';
-    if (!this.#options.own.mark.isWhole && this.#greeted.size === 0) return 'nobody here has a journal';
+    if (this.trouble === undefined) return 'the metadata log has a quorum, so none needs to be forced';
+    if (!this.#options.own.mark.isWhole && this.#greeted.size === 0)
+      return 'no reachable server has a metadata log';
     this.#leading.rescue(now);
     return undefined;
   }

@@ -116,24 +116,23 @@ function drain(state: State, slave: SlaveId): Refusal {
   changeStage(state, slave, 'asked');
   journalRecord(state, slave);
   sendTo(state, slave, { kind: 'drain' });
-  const text = `${slave} is leaving: it hands over ${partitionsText(heldBy(state, slave))} first`;
+  const text = `${slave} is leaving: it moves ${partitionsText(heldBy(state, slave))} to other slaves first`;
   note(state, 'draining', text, { slave });
   return undefined;
 }
 
 function refusalToDrain(state: State, { id, stage }: SlaveRecord): Refusal {
-  if (stage === 'dead')
-    return `${id} is dead and cannot hand anything over. If it will not return, forget it`;
+  if (stage === 'dead') return `${id} is dead and cannot be drained. If it will not return, forget it`;
   const lost = [...state.lost].filter(([, slaves]) => slaves.includes(id)).length;
   if (lost > 0)
-    return `${id} may hold the last copy of ${partitionsText(lost)}: bring back the other slaves that held them first`;
+    return `${id} may hold the last replica of ${partitionsText(lost)}: bring back the other slaves that held them first`;
   const staying = [...state.view.slaves.values()].filter(
     (other) => other.id !== id && other.stage !== 'dead' && other.stage !== 'draining',
   ).length;
-  if (staying === 0) return `${id} is the only slave left: there is no other to hand over to`;
+  if (staying === 0) return `${id} is the only slave left: there is no other to move its data to`;
   const { minCopies } = settingsOf(state);
   if (staying < minCopies)
-    return `--min-copies ${minCopies} needs ${minCopies} slaves for every write, and without ${id} only ${staying} would be left`;
+    return `--min-replicas ${minCopies} needs ${minCopies} slaves for every write, and without ${id} only ${staying} would be left`;
   return undefined;
 }
 
@@ -151,7 +150,7 @@ export function partIfEmpty(state: State, { id }: SlaveRecord): void {
   if (state.parting.has(id) || holdersNow(state).has(id)) return;
   part(state, id, () => {
     sendTo(state, id, { kind: 'drained' });
-    note(state, 'drained', `${id} has handed everything over and left`, { slave: id });
+    note(state, 'drained', `${id} is drained and has left`, { slave: id });
   });
 }
 
@@ -161,7 +160,7 @@ function forget(state: State, slave: SlaveId): Refusal {
   if (record === undefined) return `there is no slave ${slave}`;
   if (record.stage !== 'dead') return `${slave} is ${record.stage}, not dead: drain it instead`;
   if (holdersNow(state).has(slave))
-    return `${slave} may hold the last copy of ${partitionsText(Math.max(heldBy(state, slave), 1))}: start it again, or forfeit what is lost first`;
+    return `${slave} may hold the last replica of ${partitionsText(Math.max(heldBy(state, slave), 1))}: start it again, or forfeit what is lost first`;
   if (!state.parting.has(slave))
     part(state, slave, () => {
       note(state, 'forgotten', `${slave} is forgotten`, { slave });

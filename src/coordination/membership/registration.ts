@@ -64,7 +64,7 @@ export function onRegister(state: State, link: LinkId, message: Registration): v
   if (isAhead && isOldCopy(state, message)) {
     state.effects.push({
       kind: 'stop',
-      why: `${message.slave} knows epoch ${message.epoch}, but this journal ends at ${state.lastNumber}: it is an old copy. ${OTHER_COPIES}`,
+      why: `${message.slave} knows epoch ${message.epoch}, but this metadata log ends at ${state.lastNumber}: it is stale. ${OTHER_COPIES}`,
     });
     return;
   }
@@ -183,7 +183,7 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
   if (state.parting.has(message.slave)) return { why: 'it is still leaving the cluster', isFinal: false };
   if (message.clusterId !== undefined && message.clusterId !== state.view.clusterId) {
     return {
-      why: `its data belongs to another cluster (${message.clusterId}): choose an empty directory with --dir`,
+      why: `its data belongs to another cluster (${message.clusterId}): check --coordination. If the coordination server has lost its directory, do not empty this one: see docs/operating.md. For a new slave, choose another directory with --dir`,
       isFinal: true,
     };
   }
@@ -195,7 +195,7 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
   }
   if (message.durability === 'os' && traitsOf(state).isSelfGoverned) {
     return {
-      why: `with --replication ${settingsOf(state).replication}, a slave must not forget whom it has elected: start it with --durability fsync`,
+      why: `with --replication ${settingsOf(state).replication}, a slave must not forget its vote: start it with --durability fsync`,
       isFinal: true,
     };
   }
@@ -227,7 +227,7 @@ function refusalOfBoot(known: SlaveRecord, { boot }: Registration): Refusal | un
   const isReconnection = boot.count === known.boot.count && boot.nonce === known.boot.nonce;
   if (isReconnection || boot.count > known.boot.count) return undefined;
   return {
-    why: 'its directory is a restored old copy, which may lack newer writes: choose an empty directory with --dir',
+    why: 'its directory was restored from an old version, which may lack newer writes: choose an empty directory with --dir',
     isFinal: true,
   };
 }

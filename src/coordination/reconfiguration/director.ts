@@ -153,7 +153,7 @@ function noteLost(state: State, steps: readonly Step[]): void {
       `no live slave has all data of ${partitionsText(lost.size)}; these could bring it back: ${slaves.join(', ')}`,
       { level: 'warn' },
     );
-  else note(state, 'found-again', 'every partition has a live full copy again');
+  else note(state, 'found-again', 'every partition has a live, complete replica again');
   // The gateway refuses commands for lost partitions at once instead of letting them wait.
   state.effects.push({ kind: 'view-changed', view: state.view, unavailable: new Set(lost.keys()) });
 }

@@ -29,7 +29,7 @@ export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): s
     (beside === undefined ? undefined : whyAbsent(state, contacts, beside)) ??
     (areMajority(contacts.lists, (keeper) => voters.has(keeper))
       ? undefined
-      : 'unavailable: the coordination server that leads hears no majority of the votes on the journal')
+      : 'unavailable: the leading coordination server has no quorum of the metadata log')
   );
 }
 
@@ -58,7 +58,7 @@ function whyNoSecond(state: State, machines: readonly Machine[]): string | undef
   const hasOneCopy = wantedCopies(state) === 1 || state.view.slaves.size === 1;
   const reasons = [
     ...(machines.length === 1 ? ['everything runs on one machine'] : []),
-    ...(hasOneCopy ? ['there is no second copy of any key'] : []),
+    ...(hasOneCopy ? ['no key has a second replica'] : []),
   ];
   return reasons.join(', and ') || undefined;
 }
@@ -94,7 +94,7 @@ function whyBehind({ view, sessions }: State, slave: SlaveId): string | undefine
   const report = sessions.get(slave)?.report;
   if (report === undefined) return `slave ${slave} has not reported yet what it holds`;
   const { outOfSync = 0 } = report;
-  return outOfSync === 0 ? undefined : `slave ${slave} is not in sync for ${partitionsText(outOfSync)}`;
+  return outOfSync === 0 ? undefined : `slave ${slave} has not caught up on ${partitionsText(outOfSync)}`;
 }
 
 function whyIncomplete(state: State, slave: SlaveId): string | undefined {
@@ -115,7 +115,7 @@ function whyUnsettled(state: State): string | undefined {
   const closed = configurations.filter((configuration, index) => !isOpen(state, configuration, index)).length;
   if (closed > 0) return `${counted(closed, 'partition is', 'partitions are')} changing owner or members`;
   const short = configurations.filter((one, index) => holdersOf(state, one, index).length < wanted).length;
-  if (short > 0) return `${counted(short, 'partition has', 'partitions have')} fewer than ${wanted} copies`;
+  if (short > 0) return `${counted(short, 'partition has', 'partitions have')} fewer than ${wanted} replicas`;
   return undefined;
 }
 
@@ -156,7 +156,7 @@ function lackOfSlaves(state: State, { slaves }: Machine): string | undefined {
     (slave) => isAlive(state, slave) && !slaves.includes(slave),
   );
   return left.length < settingsOf(state).minCopies
-    ? 'too few slaves would be left for --min-copies'
+    ? 'too few slaves would be left for --min-replicas'
     : undefined;
 }
 
@@ -169,7 +169,7 @@ function lackOfLeader({ servers, slaves, lists }: Contacts, machine: Machine): s
   );
   return areMajority(lists, (keeper) => voters.has(keeper))
     ? undefined
-    : 'the journal would have no majority of its votes';
+    : 'the metadata log would have no quorum';
 }
 
 /** The likely cause of whatever is the matter. */

@@ -32,7 +32,7 @@ export function statusPage(status: Status): string {
     journal,
     upgrading,
   } = status;
-  const copies = replicas === 'all' ? 'a copy on every slave' : `${replicas} copies of each key`;
+  const copies = replicas === 'all' ? 'a replica on every slave' : `${replicas} replicas of each key`;
   const safety = safetyText(status);
   const machines = columns(machineRows(status));
   const lines = [
@@ -41,7 +41,7 @@ export function statusPage(status: Status): string {
     ...(safety === undefined ? [] : [safety]),
     ...(healing.partitions === 0
       ? []
-      : [`${healing.partitions} partitions are changing hands or waiting for a copy`]),
+      : [`${healing.partitions} partitions are changing their owner or waiting for a replica`]),
     ...lostLines(lost),
     ...(journal === undefined ? [] : [keepingText(journal)]),
     ...(upgrading === undefined ? [] : [upgradeText(upgrading)]),

@@ -34,10 +34,10 @@ import { laggardsOf } from '../membership/upgrade.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
 
 const MEANING: Readonly<Record<ClusterState, string>> = {
-  healthy: 'every partition has all its copies',
-  healing: 'all data is available; missing copies are being made',
-  degraded: 'all data is available, but there are too few slaves to make all copies',
-  unavailable: 'some partitions have no live full copy',
+  healthy: 'every partition has all its replicas',
+  healing: 'all data is available; missing replicas are being rebuilt',
+  degraded: 'all data is available, but there are too few slaves for all replicas',
+  unavailable: 'some partitions have no live, complete replica',
 };
 
 /** What the state means for clients now. */

@@ -142,11 +142,11 @@ function textOf({ kind, partitions, bySlave, why }: Sum): string {
   const shares = [...bySlave].sort().map(([slave, share]) => `${slave} ${share}`);
   switch (kind) {
     case 'fenced':
-      return `${count} ${partitions === 1 ? 'is' : 'are'} failing over to the remaining copies (epoch ${why})`;
+      return `${count} ${partitions === 1 ? 'is' : 'are'} failing over to the remaining replicas (epoch ${why})`;
     case 'promoted':
       return `${count} failed over to new owners: ${shares.join(', ')}`;
     case 'handed-over':
-      return `${count} handed over to new owners: ${shares.join(', ')}`;
+      return `leadership of ${count} transferred to new owners: ${shares.join(', ')}`;
     case 'not-copied':
       return `${count} could not be copied yet (${shares.join(', ')}): ${why}`;
     default:

@@ -32,7 +32,7 @@ export const tooMany = fault(
 export const wrongType = new Failure('WRONGTYPE Operation against a key holding the wrong kind of value');
 
 export const onlyStrings = new Failure(
-  'ERR there are only strings until all servers of the cluster run the new version: upgrade the others first',
+  'ERR hashes, lists and sets need a finished upgrade: upgrade all servers of the cluster first',
 );
 
 export const noView = fault('CLUSTERDOWN', 'this server does not know the cluster yet');

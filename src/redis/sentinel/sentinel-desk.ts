@@ -195,7 +195,7 @@ export class SentinelDesk {
   }
 
   #hangUp(connection: Connection): void {
-    this.#options.warn('this Sentinel hears no leader, so it hangs up on its clients: they ask another one');
+    this.#options.warn('this Sentinel hears no leader, so it disconnects its clients: they ask another one');
     connection.closeAfterReplies();
   }
 

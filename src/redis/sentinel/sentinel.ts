@@ -40,7 +40,7 @@ const unknown = new Failure('IDONTKNOW this server hears no leader of its cluste
 const noQuorum = new Failure('NOQUORUM this server hears no leader of its cluster');
 
 const noFailover = new Failure(
-  'ERR the master changes only when its server stops or dies. To move it, stop that server with SIGTERM: it hands over first',
+  'ERR the master changes only when its server stops or dies. To move it, stop that server with SIGTERM: it transfers leadership first',
 );
 
 export interface SentinelOptions {

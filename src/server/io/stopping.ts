@@ -41,6 +41,6 @@ async function stepDown({ coordination, slave, boundMs, log }: Stopped): Promise
   for (const end = now() + boundMs; now() < end; await pause(LOOK_MS))
     if (slave.hasSteppedDown || !(await coordination.isDispensable())) return;
   log.warn(
-    `stopping without a hand-over, which took longer than ${boundMs} ms: the others fail over instead`,
+    `stopping without a leadership transfer, which took longer than ${boundMs} ms: the others fail over instead`,
   );
 }

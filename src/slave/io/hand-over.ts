@@ -30,9 +30,9 @@ export class HandOver {
   async finish(): Promise<boolean> {
     const { boundMs, ask, mayAsk, log } = this.#options;
     if (this.#isDrained || boundMs === 0 || !mayAsk()) return this.#isDrained;
-    log.info(`handing over all data before stopping, for at most ${boundMs} ms`);
+    log.info(`draining before stopping: moving all data to other slaves, for at most ${boundMs} ms`);
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(() => this.#giveUp(`the hand-over took longer than ${boundMs} ms`), boundMs);
+      const timer = setTimeout(() => this.#giveUp(`the drain took longer than ${boundMs} ms`), boundMs);
       this.#settle = () => {
         // From here on the link may close. That is a part of the end, and needs no warning.
         this.#settle = undefined;
@@ -62,7 +62,7 @@ export class HandOver {
   #giveUp(why: string): void {
     if (this.#settle === undefined) return;
     this.#options.log.warn(
-      `stopping before everything is handed over; the data stays in this slave's directory: ${why}`,
+      `stopping before the drain is complete; the data stays in this slave's directory: ${why}`,
     );
     this.#settle();
   }

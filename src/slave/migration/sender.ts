@@ -299,7 +299,7 @@ export function onDropGrow(replica: Replica, epoch: Grow['epoch'], host: Host): 
   // The larger configuration is on its way to the disk and cannot be taken back. The answer will be `grown`.
   if (grow?.epoch === epoch && grow.stage === 'adopting') return;
   if (grow?.epoch === epoch) dropGrow(replica, host);
-  tellDropped(replica, epoch, 'the copy was cancelled', host);
+  tellDropped(replica, epoch, 'the full sync was cancelled', host);
 }
 
 /** The coordination server then forgets the number, so the order must not be carried out if it comes again (G3). */

@@ -54,7 +54,7 @@ export interface Oath {
 }
 
 /** @throws BrokenStore when the checksum does not match. */
-export const decodeOath = (bytes: Buffer): Oath => unseal(bytes, 'the record of an epoch') as Oath;
+export const decodeOath = (bytes: Buffer): Oath => unseal(bytes, 'the hard state of a replica') as Oath;
 
 type Sworn = Omit<Oath, 'incarnation' | 'floor' | 'replaced'>;
 

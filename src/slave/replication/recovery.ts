@@ -58,7 +58,7 @@ function readLog(state: State, store: OrderedStore): readonly LogItem[] {
   for (const { key, value } of records(store, logSpan)) {
     const items = decodeItems(value);
     if (items === undefined)
-      throw new BrokenStore(`record ${indexOfLog(key)} of the log does not match its checksum`);
+      throw new BrokenStore(`record ${indexOfLog(key)} of the write-ahead log does not match its checksum`);
     for (const item of items) found.push(item);
     noteRecord(state.records, indexOfLog(key), value);
   }
@@ -98,7 +98,9 @@ function recallItem(state: State, item: LogItem, unbegun: ReadonlySet<Replica>):
   const replica = state.replicas[index];
   // A replica's first commit contains its oath. So a partition without an oath was never here.
   if (replica === undefined)
-    throw new BrokenStore(`the log has entries of partition ${index}, which this store never joined`);
+    throw new BrokenStore(
+      `the write-ahead log has entries of partition ${index}, which this store never joined`,
+    );
   // Its log continues a snapshot of which nothing has arrived.
   if (unbegun.has(replica)) return;
   if (item.kind === 'entry') recallEntry(replica, item.entry);
@@ -117,7 +119,9 @@ function recallEntry(replica: Replica, entry: Entry): void {
     log.cutAfter(entry.seq - 1);
   }
   if (!log.isNext(entry))
-    throw new BrokenStore(`the log of partition ${replica.partition} has a gap before ${entry.seq}`);
+    throw new BrokenStore(
+      `the write-ahead log of partition ${replica.partition} has a gap before ${entry.seq}`,
+    );
   log.append(entry);
 }
 
@@ -125,10 +129,14 @@ function recallEntry(replica: Replica, entry: Entry): void {
 function startFromLogAndTable(replica: Replica, state: State): void {
   const { log, table } = replica;
   if (log.end.seq < table.filled.seq) {
-    throw new BrokenStore(`the log of partition ${replica.partition} ends before the data in its table`);
+    throw new BrokenStore(
+      `the write-ahead log of partition ${replica.partition} ends before the data in its table`,
+    );
   }
   if (log.epochAt(table.filled.seq) !== table.filled.epoch) {
-    throw new BrokenStore(`the log of partition ${replica.partition} does not match the data in its table`);
+    throw new BrokenStore(
+      `the write-ahead log of partition ${replica.partition} does not match the data in its table`,
+    );
   }
   replica.durable = log.end.seq;
   replica.committed = replica.committedTold = table.filled.seq;

@@ -38,7 +38,7 @@ const OF_CLIENTS: Kinds = ['clients', 'longClients'];
 const KINDS = [...OF_GATEWAYS, ...OF_CLIENTS];
 
 const notHeard = fault('TRYAGAIN', 'too many answers to writes of this gateway have not arrived yet');
-const noRoom = fault('NOTONCE', 'too many answers are kept for clients that number their writes');
+const noRoom = fault('NOTONCE', 'the reply cache for idempotent writes is full');
 const tooLong = fault('LIMIT', 'a write answers with at most 256 MiB');
 
 /** Whether the answer tells what is not in the data any more. `GETEX` usually leaves the value where it was. */

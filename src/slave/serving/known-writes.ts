@@ -9,7 +9,10 @@ import type { Stamp } from '../../common/time.ts';
 import { type DoneWrites, LOST, NEW, type Verdict } from '../log/done-writes.ts';
 import type { Own, Request } from './request.ts';
 
-const tooManyWriters = fault('NOTONCE', 'too many clients number their writes to this partition');
+const tooManyWriters = fault(
+  'NOTONCE',
+  'the dedup table of this partition is full: too many clients send idempotent writes',
+);
 
 /** Whether the write is to be done, or what it was answered before. The gateway may have numbered it, and its client. */
 export function judge(doneWrites: DoneWrites, { once, own }: Request, now: Stamp): Verdict {

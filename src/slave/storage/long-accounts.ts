@@ -66,7 +66,9 @@ export function recoverLongAccounts(store: OrderedStore, table: Accounts): void 
   // What a partition keeps is limited (`serving/kept-answers.ts`).
   for (const { value } of store.range(from, to, { records: Infinity, bytes: Infinity })) {
     if (value.length < CHECKSUM_BYTES || checksum(value.subarray(CHECKSUM_BYTES)) !== value.readUInt32BE(0))
-      throw new BrokenStore(`an account of partition ${table.partition} does not match its checksum`);
+      throw new BrokenStore(
+        `a dedup table entry of partition ${table.partition} does not match its checksum`,
+      );
     table.doneWrites.take(value, CHECKSUM_BYTES, value.length, table.stamp);
   }
   table.longAccounts = versionsOf(table.doneWrites.longAccounts);

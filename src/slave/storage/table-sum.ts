@@ -41,7 +41,7 @@ export function encodeSum(sum: TableSum, accounts = EMPTY): Buffer {
 /** @throws BrokenStore when the checksum does not match. */
 export function decodeSum(bytes: Buffer): TableSum {
   if (bytes.length < SUM_BYTES || checksum(bytes.subarray(4)) !== bytes.readUInt32BE(0)) {
-    throw new BrokenStore('the sum of a table does not match its checksum');
+    throw new BrokenStore('the checkpoint record of a table does not match its checksum');
   }
   return {
     filled: { epoch: epoch(bytes.readUIntBE(4, 6)), seq: bytes.readUIntBE(10, 6) },

@@ -11,7 +11,7 @@ describe('the log of unknown outcomes', () => {
     for (let count = 0; count < 3; count += 1) log.note({ cause: 'copy-slow', partition: count, epoch: 31 });
     log.note({ cause: 'partial' });
     expect(lines).to.deep.equal([
-      'UNCERTAIN copy-slow, partition 17, epoch 31: a copy did not confirm it in time',
+      'UNCERTAIN copy-slow, partition 17, epoch 31: a replica did not acknowledge it in time',
       'UNCERTAIN partial, several partitions: only some of its keys may have been changed',
     ]);
     expect([...log.counts]).to.deep.equal([

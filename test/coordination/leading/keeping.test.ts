@@ -28,14 +28,14 @@ describe('what must not be lost now', () => {
     const status = keeping('PPQab', { P: '1', a: '1', Q: '2', b: '2' });
     expect(status.critical).to.deep.equal(['P']);
     expect(keepingText(status)).to.equal(
-      'the journal is kept by P, Q, a and b; do not lose the machine of P now',
+      'the metadata log is kept by P, Q, a and b; do not lose the machine of P now',
     );
   });
 
   it('is a directory, if there is only one machine', () => {
     const status = keeping('PPa', { P: '', a: '' });
     expect(keepingText(status)).to.equal(
-      'the journal is kept by P and a; do not lose the directory of P now',
+      'the metadata log is kept by P and a; do not lose the directory of P now',
     );
   });
 });

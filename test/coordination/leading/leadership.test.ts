@@ -152,7 +152,7 @@ describe('a coordination server without a journal', () => {
     bench.look(0, 60_000);
     expect(bench.sources).to.deep.equal([]);
     expect(bench.leadership.keeping.trouble).to.include(
-      'our directory has no journal, and none of a has that of their cluster',
+      'our directory has no metadata log, and none of a has that of their cluster',
     );
     // It hangs up now and then, and comes back.
     bench.leadership.closed(link, instant(60_000));
@@ -179,7 +179,7 @@ describe('a coordination server without a journal', () => {
       typeof OtherServers
     >[0]);
     const bench = new Bench(undefined, { company: () => others.company });
-    expect(bench.leadership.trouble).to.include('most of the 3 are there');
+    expect(bench.leadership.trouble).to.include('a majority of the 3 is up');
   });
 
   it('goes on with the journal of its slaves when a majority of the keepers is here', () => {

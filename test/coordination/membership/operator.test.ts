@@ -76,7 +76,7 @@ describe('an order to drain', () => {
 
   it('is turned down where too few would stay for a write', () => {
     const { bench, copy } = cast('ab', { ...ONE, minCopies: 2 });
-    expect(drain(bench, copy)).to.contain('--min-copies 2');
+    expect(drain(bench, copy)).to.contain('--min-replicas 2');
     expect(bench.sent(copy, 'drain')).to.deep.equal([]);
   });
 
@@ -89,7 +89,7 @@ describe('an order to drain', () => {
     const { bench, copy, other } = lost();
     registerEmpty(bench, copy);
     bench.wait(100);
-    expect(drain(bench, copy)).to.contain(`${copy} may hold the last copy of 1 partition`);
+    expect(drain(bench, copy)).to.contain(`${copy} may hold the last replica of 1 partition`);
     expect(drain(bench, other)).to.equal('taken');
   });
 });
@@ -121,7 +121,7 @@ describe('a draining slave', () => {
     drain(bench, other);
     bench.tick();
     bench.persist();
-    expect(bench.of('event').filter(({ text }) => text.includes('and left'))).to.have.length(1);
+    expect(bench.of('event').filter(({ text }) => text.includes('has left'))).to.have.length(1);
   });
 
   it('is gone from the view, and everybody hears so', () => {
@@ -242,7 +242,7 @@ describe('an order to forget', () => {
 
   it('is turned down for a slave that could bring something back', () => {
     const { bench, copy } = lost();
-    expect(forget(bench, copy)).to.contain(`${copy} may hold the last copy of 1 partition`);
+    expect(forget(bench, copy)).to.contain(`${copy} may hold the last replica of 1 partition`);
     bench.persist();
     expect(isKnown(bench, copy)).to.equal(true);
   });
@@ -252,14 +252,14 @@ describe('an order to forget', () => {
     bench.kill(owner);
     bench.wait(100);
     expect(bench.state.intentions.size).to.equal(0);
-    expect(forget(bench, owner)).to.contain(`${owner} may hold the last copy of 1 partition`);
+    expect(forget(bench, owner)).to.contain(`${owner} may hold the last replica of 1 partition`);
   });
 
   it('is turned down for a slave that may have been made a member without anybody’s hearing of it', () => {
     const { bench, owner, other } = growing();
     expect(bench.lastSent(owner, 'grow').members.at(-1)).to.deep.equal(member(other));
     bench.kill(other);
-    expect(forget(bench, other)).to.contain('may hold the last copy of 1 partition');
+    expect(forget(bench, other)).to.contain('may hold the last replica of 1 partition');
   });
 });
 

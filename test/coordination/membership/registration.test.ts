@@ -183,7 +183,7 @@ describe('a slave that may forget what it has written', () => {
     bench.register('a', { durability: 'os' });
     expect(bench.lastSent('a', 'refused')).to.deep.equal({
       kind: 'refused',
-      why: 'with --replication raft, a slave must not forget whom it has elected: start it with --durability fsync',
+      why: 'with --replication raft, a slave must not forget its vote: start it with --durability fsync',
       isFinal: true,
     });
   });

@@ -89,12 +89,12 @@ describe('whether it is safe to lose a machine', () => {
 
   it('is never so with one machine, or with one copy', () => {
     expect(safe(cluster('a', { replicas: 1 }).bench, { servers: 'a' })).to.equal(
-      'everything runs on one machine, and there is no second copy of any key',
+      'everything runs on one machine, and no key has a second replica',
     );
     expect(safe(cluster().bench, { servers: 'a', hostOf: () => 'host' })).to.equal(
       'everything runs on one machine',
     );
-    expect(safe(cluster('abc', { replicas: 1 }).bench)).to.equal('there is no second copy of any key');
+    expect(safe(cluster('abc', { replicas: 1 }).bench)).to.equal('no key has a second replica');
   });
 
   it('is not so while anybody does not answer, although nobody has been declared dead', () => {
@@ -116,7 +116,7 @@ describe('whether it is safe to lose a machine', () => {
     bench.persist();
     expect(safe(bench, {}, copy)).to.equal(`slave ${copy} has not reported yet what it holds`);
     report(bench, copy, { outOfSync: 1 });
-    expect(safe(bench, {}, copy)).to.equal(`slave ${copy} is not in sync for 1 partition`);
+    expect(safe(bench, {}, copy)).to.equal(`slave ${copy} has not caught up on 1 partition`);
     report(bench, copy);
     obey(bench);
     expect(safe(bench, {}, copy)).to.equal('ok');
@@ -138,7 +138,7 @@ describe('whether it is safe to lose a machine', () => {
     bench.kill(copy);
     obey(bench);
     expect(safe(bench, { down: copy.toUpperCase() }, owner)).to.equal(
-      `1 partition has fewer than 3 copies (down: coordination server ${copy}:1, slave ${copy})`,
+      `1 partition has fewer than 3 replicas (down: coordination server ${copy}:1, slave ${copy})`,
     );
     bench.reboot(copy);
     bench.register(copy);
@@ -146,7 +146,7 @@ describe('whether it is safe to lose a machine', () => {
     bench.wait(100);
     report(bench, copy);
     expect(safe(bench, {}, copy)).to.equal(`slave ${copy} still lacks 1 partition`);
-    expect(safe(bench, {}, owner)).to.equal('1 partition has fewer than 3 copies');
+    expect(safe(bench, {}, owner)).to.equal('1 partition has fewer than 3 replicas');
     obey(bench);
     expect([safe(bench, {}, copy), safe(bench, {}, owner)]).to.deep.equal(['ok', 'ok']);
   });
@@ -168,7 +168,7 @@ describe('whether it is safe to lose a machine', () => {
   it('is not so with raft if a majority of the members is on one machine', () => {
     const hostOf = (name: string): string => (name === 'c' ? 'b' : name);
     const { bench } = cluster();
-    expect(safe(bench, { hostOf, votes: 'A' }, 'b')).to.match(/^without machine a, the journal/);
+    expect(safe(bench, { hostOf, votes: 'A' }, 'b')).to.match(/^without machine a, the metadata log/);
     const raft = { ...bench.state.view.settings, replication: 'raft' } as const;
     bench.state.view = { ...bench.state.view, settings: raft };
     expect(safe(bench, { hostOf, votes: 'B' })).to.equal('without machine b, 1 partition would be lost');
@@ -176,7 +176,7 @@ describe('whether it is safe to lose a machine', () => {
 
   it('is not so if writes would be refused for good', () => {
     expect(safe(cluster('abc', { minCopies: 3 }).bench)).to.match(
-      /too few slaves would be left for --min-copies$/,
+      /too few slaves would be left for --min-replicas$/,
     );
   });
 
@@ -194,9 +194,7 @@ describe('whether it is safe to lose a machine', () => {
   ];
   for (const [what, circumstances] of votes)
     it(`is not so if ${what}`, () => {
-      expect(safe(cluster().bench, circumstances)).to.contain(
-        'the journal would have no majority of its votes',
-      );
+      expect(safe(cluster().bench, circumstances)).to.contain('the metadata log would have no quorum');
     });
 });
 
@@ -219,9 +217,11 @@ describe('whether a machine is ready', () => {
 
   it('is not so if the leader hears no majority, or a partition is lost', () => {
     const { bench } = cluster();
-    expect(ready(bench, { silent: 'BC' })).to.match(/^unavailable: .* no majority/);
+    expect(ready(bench, { silent: 'BC' })).to.match(/^unavailable: .* no quorum/);
     for (const name of 'abc') bench.kill(name);
     bench.wait(100);
-    expect(ready(bench, { hostOf: apart })).to.equal('unavailable: some partitions have no live full copy');
+    expect(ready(bench, { hostOf: apart })).to.equal(
+      'unavailable: some partitions have no live, complete replica',
+    );
   });
 });

@@ -82,7 +82,7 @@ describe('the health of a cluster', () => {
     const { bench } = founded('ab');
     bench.wait(500);
     expect(bench.of('event').filter(({ text }) => text.includes('the cluster is'))).to.deep.equal([]);
-    expect(meaningOf(statusOf(bench.state))).to.include('all its copies');
+    expect(meaningOf(statusOf(bench.state))).to.include('all its replicas');
   });
 });
 

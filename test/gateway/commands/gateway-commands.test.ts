@@ -200,7 +200,7 @@ describe('commands at the gateway', () => {
       .and.to.include('INCR');
     answer(0, ':1\r\n');
     expect(client.heard()).to.deep.equal([':1']);
-    const refused = '-NOTONCE only writes to keys in one slot can be numbered; nothing was done';
+    const refused = '-NOTONCE only writes to keys in one partition can be made idempotent; nothing was done';
     expect(client.say(`${numbered} DEL a b c d`, `${numbered} PING`)).to.deep.equal([refused, refused]);
   });
 

@@ -117,7 +117,7 @@ describe('a key with a hash', () => {
     const model = new Model();
     model.hasEarlier = true;
     expect(textOf(model.answer([Buffer.from('HSET'), H, F, V]))).to.match(
-      /^ERR there are only strings until/,
+      /^ERR hashes, lists and sets need a finished upgrade/,
     );
     expect(model.effects).to.deep.equal([]);
   });

@@ -32,7 +32,7 @@ function scene(options: Partial<HandOverOptions> = {}): Scene {
 }
 
 const givenUp = (lines: readonly string[]): readonly string[] =>
-  lines.filter((line) => line.startsWith('stopping before everything is handed over'));
+  lines.filter((line) => line.startsWith('stopping before the drain is complete'));
 
 describe('a hand-over before the end', () => {
   it('is asked for, and over when everything is handed over', async () => {
@@ -50,7 +50,7 @@ describe('a hand-over before the end', () => {
     handOver.stays('it is the last slave');
     expect(await end).to.equal(false);
     expect(givenUp(lines)).to.deep.equal([
-      "stopping before everything is handed over; the data stays in this slave's directory: it is the last slave",
+      "stopping before the drain is complete; the data stays in this slave's directory: it is the last slave",
     ]);
   });
 

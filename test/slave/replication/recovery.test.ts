@@ -217,9 +217,9 @@ describe('a slave that comes back', () => {
     [
       'a record of the log is damaged',
       (disk) => disk.put(logKey(1), Buffer.alloc(60)),
-      /record 1 of the log/,
+      /record 1 of the write-ahead log/,
     ],
-    ['its oath is damaged', (disk) => disk.put(swornKey(P), Buffer.alloc(60)), /record of an epoch/],
+    ['its oath is damaged', (disk) => disk.put(swornKey(P), Buffer.alloc(60)), /hard state of a replica/],
   ];
   for (const [what, damage, message] of broken) {
     it(`stops when ${what} (I5)`, () => {

@@ -80,6 +80,6 @@ describe('an account with a long answer', () => {
 
   it('is noticed when it is damaged', () => {
     commit(stored().map((key) => ({ kind: 'put', key, value: JOB })));
-    expect(() => recoverTable(store, P, 0)).to.throw(BrokenStore, /an account of partition 0/);
+    expect(() => recoverTable(store, P, 0)).to.throw(BrokenStore, /a dedup table entry of partition 0/);
   });
 });

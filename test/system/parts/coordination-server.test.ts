@@ -177,7 +177,7 @@ describe('the coordination server', function () {
     await s1.die();
     void s1.join(peerPort, { epoch: epoch(1_000_000) }).catch(() => undefined);
     expect((await server.ended).status).to.equal(1);
-    expect(server.errors.at(-1)).to.match(/this journal ends at \d+: it is an old copy/);
+    expect(server.errors.at(-1)).to.match(/this metadata log ends at \d+: it is stale/);
     // Nobody answers it any more: its waiting ends here.
     s1.heard.push({ kind: 'refused', why: 'the server is gone', isFinal: true });
   });
@@ -216,7 +216,7 @@ describe('the coordination server', function () {
     await slave('s1').join(peerPort);
     await until(isHealthy(status));
     expect((await page('/readyz')).status).to.equal(200);
-    expect((await page('/')).text).to.match(/^healthy: every partition has all its copies\n/);
+    expect((await page('/')).text).to.match(/^healthy: every partition has all its replicas\n/);
     expect((await status()).coordination?.pid).to.be.a('number');
     const { text } = await page('/metrics');
     expect(text).to.match(/piazza_slaves\{stage="alive"\} 1\n/);
@@ -285,7 +285,7 @@ describe('the coordination server', function () {
       await put(join(dir, 'coordination'), 'i', 'the identity of a store');
       await expectRefusal(
         spawned(),
-        /holds something other than the journal of a cluster: choose another directory/,
+        /holds something other than the metadata log of a cluster: choose another directory/,
       );
     });
 
@@ -293,7 +293,7 @@ describe('the coordination server', function () {
       await put(join(dir, 'coordination'), 'm', 'not what was sealed');
       await expectRefusal(
         spawned(),
-        /is damaged \(the head of the journal does not match its checksum\)\. Start with an empty directory if slaves have copies/,
+        /is damaged \(the head of the metadata log does not match its checksum\)\. Start this server with an empty directory, .* Never put an old version/,
       );
     });
 

@@ -126,7 +126,7 @@ describe('three machines with a ring', () => {
     ]);
     await until('unavailable', async () => (await statusAt(last)).state === 'unavailable');
     const text = statusText(await statusAt(last), (plain) => plain);
-    expect(text).to.match(/^unavailable {2}no coordination server can lead/);
+    expect(text).to.match(/^unavailable {2}the metadata log has no quorum/);
     expect(text.match(/^[\d.:]+ +down /gm)).to.have.length(2);
   });
 });

@@ -103,5 +103,5 @@ export class BackupOutput {
 const tornInPipe = (): RefusedError =>
   new RefusedError(
     'TRYAGAIN',
-    'data changed hands while it was read, and a pipe cannot take back what it has: begin again, or write to a file',
+    'a partition changed its owner while it was read, and a pipe cannot take back what it has: begin again, or write to a file',
   );

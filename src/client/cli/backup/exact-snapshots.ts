@@ -132,7 +132,7 @@ export class ExactSnapshots {
     if (answer === undefined) return undefined;
     return answer.startsWith(NO)
       ? answer.slice(NO.length)
-      : `${this.#shares[place]?.owner ?? ''} has handed partitions over`;
+      : `${this.#shares[place]?.owner ?? ''} has transferred partitions to another owner`;
   }
 
   async *#pages({ partitions, name }: Share): AsyncGenerator<readonly KeyRecord[], undefined> {

@@ -103,7 +103,7 @@ export class Snapshots {
 const tornTooOften = (index: number): RefusedError =>
   new RefusedError(
     'TRYAGAIN',
-    `partition ${index} changed hands or its snapshot ended while it was read, ${TRIES} times: begin again`,
+    `partition ${index} changed its owner or its snapshot ended while it was read, ${TRIES} times: begin again`,
   );
 
 /** Partitions by their owner, not too many together. Those without an owner are left out. `owners`: of all partitions. */

@@ -117,7 +117,7 @@ async function make(context: Context, path: string, lost: LostPartitions, wish: 
       if (!mayBeginAnew) throw error;
       // In a pipe, a second dump would follow a part of the first.
       if (sink.truncate === undefined || tries === TRIES)
-        throw new RefusedError('TRYAGAIN', 'data changed hands while it was read: begin again');
+        throw new RefusedError('TRYAGAIN', 'a partition changed its owner while it was read: begin again');
     }
   }
 }

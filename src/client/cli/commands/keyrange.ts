@@ -22,13 +22,13 @@ export const keyrange: Command = (parser, run) =>
 export const keyrangeRead: Command = (parser, run) =>
   parser.command(
     'keyrange-read',
-    'Show which slaves may be read for which slots',
+    'Show which replicas serve reads for which slots',
     (args) => args,
     (global) => run(global, (context) => print(context, true)),
   );
 
 function rangeText(ranges: readonly KeyRange[], copies: boolean): string {
-  const head = ['slots', 'partitions', 'owner', 'address', ...(copies ? ['copies'] : [])];
+  const head = ['slots', 'partitions', 'owner', 'address', ...(copies ? ['replicas'] : [])];
   const rows = ranges.map((range) => [
     `${range.firstSlot}-${range.lastSlot}`,
     String(range.partitions),

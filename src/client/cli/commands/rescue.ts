@@ -9,11 +9,11 @@ export const rescue: Command = (parser, run) =>
     (args) =>
       args.option('yes-the-others-are-gone', {
         type: 'boolean',
-        describe: 'confirm that none of the missing slaves will ever come back with its directory',
+        describe: 'confirm that none of the missing voters will ever come back with its directory',
       }),
     ({ 'yes-the-others-are-gone': areGone, ...global }) =>
       run(global, async (context) => {
-        const why = 'if one of the missing slaves comes back, there are two clusters';
+        const why = 'if one of the missing voters comes back, there are two clusters (split brain)';
         if (areGone !== true) return unconfirmed(context, why, 'force-quorum --yes-the-others-are-gone');
         await context.cluster.rescue({ ...context.call, othersAreGone: true });
         if (context.json) await printJson(context, { rescued: true });

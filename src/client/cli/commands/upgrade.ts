@@ -5,7 +5,7 @@ import { type Command, printJson, unconfirmed } from './command.ts';
 export const upgrade: Command = (parser, run) =>
   parser.command(
     'upgrade',
-    'Finish an upgrade when all servers have the new version',
+    'Finish a rolling upgrade: raise the feature version once all servers run the new release',
     (args) =>
       args.option('finish', {
         type: 'boolean',

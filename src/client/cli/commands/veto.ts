@@ -6,7 +6,7 @@ import { type Command, printJson } from './command.ts';
 export const veto: Command = (parser, run) =>
   parser.command(
     'veto <id> <state>',
-    'Make a slave refuse all writes of the cluster, or allow them again (two-phase)',
+    'Make a slave refuse writes to the keys that it holds, or allow them again (two-phase)',
     (args) =>
       args
         .positional('id', { type: 'string', demandOption: true, describe: "the slave's id" })

@@ -7,7 +7,7 @@ import { type Command, printJson } from './command.ts';
 export const where: Command = (parser, run) =>
   parser.command(
     'where <key>',
-    'Show where a key is stored: slot, partition, owner, copies',
+    'Show where a key is stored: slot, partition, owner, replicas',
     (args) => args.positional('key', { type: 'string', demandOption: true, describe: 'the key' }),
     ({ key, ...global }) =>
       run(global, async (context) => {
@@ -22,7 +22,7 @@ export const where: Command = (parser, run) =>
           ['partition', String(place.partition)],
           ['epoch', String(place.epoch)],
           ['owner', place.owner ?? 'no slave can answer for it right now'],
-          ['copies', place.copies.join(', ') || 'none'],
+          ['replicas', place.copies.join(', ') || 'none'],
         ];
         await context.world.out(columns(rows));
         return exit.done;

@@ -55,8 +55,8 @@ export function statusText(status: Status, paint: Paint, progress?: string): str
   const { epoch, replication, replicas, partitions, state, upgrading } = status;
   const copies =
     replicas === 'all'
-      ? 'a copy on every slave'
-      : counted(replicas, 'copy of each key', 'copies of each key');
+      ? 'a replica on every slave'
+      : counted(replicas, 'replica of each key', 'replicas of each key');
   const lines = [
     `${paint(state, STATE_COLORS[state])}  ${meaningOf(status)}`,
     paint(
@@ -76,8 +76,8 @@ export function statusText(status: Status, paint: Paint, progress?: string): str
 /** Within its rejoin grace, a dead slave is waited for. */
 function copiesText({ healing, slaves }: Status): string {
   const isWaiting = slaves.some(({ state }) => state === 'dead') && (healing.copiedBytes ?? 0) === 0;
-  const copies = `copies of ${counted(healing.partitions, 'partition', 'partitions')}`;
-  return isWaiting ? `${copies} are missing` : `${copies} are being made or moved`;
+  const copies = `replicas of ${counted(healing.partitions, 'partition', 'partitions')}`;
+  return isWaiting ? `${copies} are missing` : `${copies} are being rebuilt or rebalanced`;
 }
 
 /** What the state means for users of the cluster right now. */
@@ -87,15 +87,15 @@ export function meaningOf(status: Status): string {
     case 'healthy':
       return slaves.length === 0
         ? 'no slave has joined yet, so there is nothing to serve'
-        : 'every key has all its copies';
+        : 'every key has all its replicas';
     case 'healing':
       return waitingText(waiting, partitions) ?? `all data is available; ${copiesText(status)}`;
     case 'degraded':
-      return 'all data is available, but there are too few slaves to make all copies: start another slave';
+      return 'all data is available, but there are too few slaves for all replicas: start another slave';
     case 'unavailable':
       if (lost === undefined) return absenceText(status);
       return (
-        `${counted(lost.length, 'partition has', 'partitions have')} no live full copy: ${lost.length === 1 ? 'its' : 'their'} keys can be ` +
+        `${counted(lost.length, 'partition has', 'partitions have')} no live, complete replica: ${lost.length === 1 ? 'its' : 'their'} keys can be ` +
         'neither read nor written until one of the slaves listed here returns'
       );
     default:
@@ -107,7 +107,7 @@ export function meaningOf(status: Status): string {
 function absenceText({ journal, slaves }: Status): string {
   if (journal?.trouble === undefined || slaves.length === 0)
     return 'the cluster is starting: it is waiting for its slaves';
-  return 'no coordination server can lead, because too many machines are down or cut off';
+  return 'the metadata log has no quorum, because too many machines are down or cut off';
 }
 
 function safetyLines(status: Status, paint: Paint): readonly string[] {
@@ -178,7 +178,7 @@ function slaveTable(status: Status, paint: Paint): string {
 function noteOf(slave: SlaveStatus, paint: Paint): string {
   const { space, lag, durability, state, own, previous } = slave;
   const notes = [
-    ...(state === 'draining' ? [`${leftText(own.partitions + previous.partitions)} to hand over`] : []),
+    ...(state === 'draining' ? [`${leftText(own.partitions + previous.partitions)} to move`] : []),
     ...(space === 'low' ? [paint('low on disk space', 'red')] : []),
     ...(lag !== undefined && lag >= 100 ? [paint(`event loop ${Math.round(lag)} ms late`, 'yellow')] : []),
     ...(durability === 'os' ? ['not fsynced'] : []),

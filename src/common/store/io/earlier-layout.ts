@@ -111,7 +111,9 @@ export class EarlierLayout {
       if (commit.sequence === wanted) later.push(commit);
       // After a power failure, a journal written with 'os' may have gaps. It then ends at the first one.
       if (commit.sequence <= wanted || !mark.isFlushed) continue;
-      throw new StoreFailure(`commit ${wanted} is missing from the journal, although later ones are there`);
+      throw new StoreFailure(
+        `commit ${wanted} is missing from the write-ahead log, although later ones are there`,
+      );
     }
     return later;
   }
@@ -133,7 +135,7 @@ export class EarlierLayout {
     const bytes = this.#lmdb.earlier.meta.get(MARK_KEY);
     if (bytes === undefined) return undefined;
     if (bytes.length !== MARK_BYTES || checksum(bytes.subarray(4)) !== bytes.readUInt32BE(0))
-      throw new StoreFailure('the record that ties the database to its journal is damaged');
+      throw new StoreFailure('the record that ties the database to its write-ahead log is damaged');
     return { isFlushed: bytes[4] === 1, applied: bytes.readDoubleBE(5), generation: bytes.subarray(13) };
   }
 }

@@ -29,7 +29,11 @@ const badNumbers = new Failure(
   'ERR use PIAZZA ONCE writer number until command: the writer has 16 hex digits, the others are whole numbers',
 );
 
-export const notNumbered = fault('NOTONCE', 'only writes to keys in one slot can be numbered');
+export const notNumbered = fault('NOTONCE', 'only writes to keys in one partition can be made idempotent');
+
+/** Servers of earlier releases end the sentence otherwise. */
+export const isNotNumbered = (error: string): boolean =>
+  error.startsWith('NOTONCE only writes to keys in one ');
 
 /** What follows `PIAZZA ONCE`, or why it is refused. */
 export function numberedWriteIn([writer, number, until, ...args]: readonly Buffer[]):

@@ -122,7 +122,7 @@ export const fixed: readonly Fixed[] = [
   ['maxclients', `${CLIENTS_MAX}`, integer(1, UINT_MAX), 'it follows from the limit of open files'],
   ['timeout', '0', int, 'idle clients are never closed: use CLIENT KILL instead'],
   ['proto-max-bulk-len', `${VALUE_BYTES_MAX}`, size(1 << 20), 'the largest value is always the same'],
-  ['min-replicas-to-write', '0', int, 'start the coordination server with --min-copies instead'],
+  ['min-replicas-to-write', '0', int, 'start the coordination server with --min-replicas instead'],
   ['cluster-require-full-coverage', 'no', yesOrNo, 'keys are served whenever their own partition can be'],
   ['slowlog-log-slower-than', `${SLOWER_THAN_MS * 1_000}`, integer(-1, INTEGER_MAX), SLOW],
   ['slowlog-max-len', `${ENTRIES_MAX}`, integer(), SLOW],

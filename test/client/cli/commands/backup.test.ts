@@ -245,7 +245,7 @@ describe('backup', () => {
         const { world, piped, opened } = worldOf(slaves);
         const { status, err } = await told(world, 'backup', 'pipe', ...more);
         expect([status, opened]).to.deep.equal([1, ['pipe']]);
-        expect(err.at(-1)).to.match(/^TRYAGAIN data changed hands while it was read.*begin again/);
+        expect(err.at(-1)).to.match(/^TRYAGAIN a partition changed its owner while it was read.*begin again/);
         expect(() => read(Buffer.concat(piped))).to.throw('is cut off');
       });
     }
@@ -256,7 +256,7 @@ describe('backup', () => {
     const { world, files } = worldOf(slaves);
     const { status, err } = await told(world, 'backup', 'f');
     expect([status, files.size]).to.deep.equal([1, 0]);
-    expect(err.at(-1)).to.match(/^TRYAGAIN partition 0 changed hands .* 5 times/);
+    expect(err.at(-1)).to.match(/^TRYAGAIN partition 0 changed its owner .* 5 times/);
   });
 
   it('keeps its snapshot open while a slow pipe takes what was held', async () => {

@@ -8,11 +8,11 @@ const plain = painter(false);
 
 describe('the status page', () => {
   it('begins with the state and what it means', () => {
-    expect(statusText(status, plain).split('\n')[0]).to.equal('healthy  every key has all its copies');
+    expect(statusText(status, plain).split('\n')[0]).to.equal('healthy  every key has all its replicas');
     const lost = [{ partition: 17, slaves: ['s2', 's4'] }];
     const page = statusText({ ...status, state: 'unavailable', lost }, plain);
     expect(page)
-      .to.match(/^unavailable {2}1 partition has no live full copy/)
+      .to.match(/^unavailable {2}1 partition has no live, complete replica/)
       .and.contain('partition 17, held by s2, s4');
     expect(statusText({ ...status, state: 'healing', healing: { partitions: 3 } }, plain)).to.contain(
       '3 partitions',
@@ -47,7 +47,7 @@ describe('the status page', () => {
 
   it('says of a slave that drains how much is left', () => {
     const slaves = status.slaves.map((slave) => ({ ...slave, state: 'draining' }) as const);
-    expect(statusText({ ...status, slaves }, plain)).to.match(/1199 +256 partitions to hand over$/m);
+    expect(statusText({ ...status, slaves }, plain)).to.match(/1199 +256 partitions to move$/m);
   });
 
   it('tells zones when any slave has one', () => {

@@ -229,7 +229,7 @@ describe('commands at a slave', () => {
     expect(refusals.map((text) => text.replace(/\d{13}/, 'NOW'))).to.deep.equal([
       '-ERR use PIAZZA ONCE writer number until command: the writer has 16 hex digits, the others are whole numbers',
       "-ERR wrong number of arguments for 'piazza|once' command",
-      '-NOTONCE only writes to keys in one slot can be numbered; nothing was done',
+      '-NOTONCE only writes to keys in one partition can be made idempotent; nothing was done',
       '-NOTONCE NOW is the time of its partition, and its time is over; nothing was done',
     ]);
   });
@@ -406,7 +406,7 @@ describe('commands at a slave', () => {
     const { view } = bench.state;
     bench.state.view = view && { ...view, level: 1 };
     expect(say(client, `HSET ${K1} f v`, `HDEL ${K1} f`, 'SCAN 0 TYPE hash')).to.deep.equal([
-      '-ERR there are only strings until all servers of the cluster run the new version: upgrade the others first',
+      '-ERR hashes, lists and sets need a finished upgrade: upgrade all servers of the cluster first',
       ':0',
       '*2 $1 0 *0',
     ]);
