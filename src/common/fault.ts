@@ -161,3 +161,9 @@ export type Refusal = 'CLUSTERDOWN' | 'TRYAGAIN' | 'MOVED' | 'NOREPLICAS';
  */
 export const refusalIn = (error: string): Refusal | undefined =>
   REFUSAL.exec(error)?.[0] as Refusal | undefined; // The pattern matches only these words.
+
+/** The cause of a CLUSTERDOWN error after which no retry helps. Servers of all versions know it by its start, which must stay. */
+export const lostPartitionCause = (partition: number): string =>
+  `partition ${partition} is lost: no live slave has all of its data`;
+
+export const isLostPartition = (error: string): boolean => /^CLUSTERDOWN partition \d+ is lost\b/.test(error);

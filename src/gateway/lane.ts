@@ -26,7 +26,7 @@
 import { extended } from '../common/busy.ts';
 import type { Deque } from '../common/util/deque.ts';
 import { EMPTY } from '../common/util/empty.ts';
-import { type UncertainCause, uncertainCauses } from '../common/fault.ts';
+import { lostPartitionCause, type UncertainCause, uncertainCauses } from '../common/fault.ts';
 import { invariant } from '../common/invariant.ts';
 import { after, type Instant, later } from '../common/time.ts';
 import { ownerOf } from '../common/view.ts';
@@ -100,7 +100,7 @@ export function giveUp(state: State, forward: Forward): void {
 }
 
 export const lostPartition = (partition: number): Buffer =>
-  failure('CLUSTERDOWN', `partition ${partition} is lost: no live slave has all of its data`);
+  failure('CLUSTERDOWN', lostPartitionCause(partition));
 
 const unservedText = (lane: Lane | undefined): string | undefined =>
   lane === undefined ? undefined : `no slave can answer for partition ${lane.partition} right now`;

@@ -32,7 +32,7 @@ export class Transacted {
     this.#commands += 1;
     const args = words.map((word) => Buffer.from(word));
     const spec = args[0] && commandOf(args[0]);
-    const keys = spec === undefined || spec.waits ? [] : keysOf(spec, args);
+    const keys = spec === undefined || spec.blocks !== undefined ? [] : keysOf(spec, args);
     if (this.#commands % SHARE !== 0 || keys.length === 0) {
       this.#expected.push('answer');
       return [words];

@@ -9,8 +9,8 @@
  *
  * The owner only ever does what LPOP would, as a write like any other: so no element is lost or given twice, whatever dies
  * (protocol, E1 to E10). The server that has the client's connection does the waiting. It hears of changed keys when they are
- * committed, as for clients that cache. Those who wait at another server are asked for at the same time, and may be faster.
- * This file knows no commands and no replies: `blocking.ts` does.
+ * committed, as for client-side caching. Clients blocked at another server are asked for at the same time, and may be faster.
+ * This file knows no commands and no replies: `blocking-command.ts` does.
  *
  * Invariants
  *   1. A client is blocked only after an owner has found nothing for it since it came. No other is told that its time is over.
@@ -33,23 +33,27 @@ export type Finding = 'answer' | 'nothing' | 'other-type' | 'refused';
 /** `answered`: by the reply to its last question. `dismissed`: it gets no answer, and its connection ends. */
 export type Ending = 'answered' | 'timeout' | 'unblocked' | 'dismissed';
 
-export interface Wish {
+type Group = string | object;
+
+export interface BlockedRequest {
   /** Whose it is. */
   readonly client: object;
   readonly keys: readonly Key[];
-  /** Lists or sorted sets. Who wants the same finds the same keys empty. */
-  readonly group: string;
+  /** Requests of one group compete for the same elements, so they find the same keys empty. */
+  readonly group: Group;
   /** 0: for ever. */
   readonly timeoutMs: number;
-  /** Asks the owner once; `only`: a blocked client asks for this key alone, since another may be of another type by now. */
-  ask(hear: (finding: Finding) => void, only?: Key): void;
+  /** Whether a key may be ready after these keyspace events. */
+  readonly isWokenBy: (events: readonly string[]) => boolean;
+  /** Asks the owner once. `ready`: the key for which a blocked client was woken. */
+  ask(hear: (finding: Finding) => void, ready?: Key): void;
   /** Asks whether any of its keys exists, and takes nothing. `isEmpty` is undefined if the owner did not say. */
   probe(hear: (isEmpty: boolean | undefined) => void): void;
   end(ending: Ending): void;
 }
 
 interface Waiter {
-  readonly wish: Wish;
+  readonly request: BlockedRequest;
   readonly queues: readonly Queue[];
   /** Whether the owner has found nothing for it. Until then it is a newcomer. */
   isBlocked: boolean;
@@ -63,9 +67,10 @@ interface Waiter {
   stopClock: () => void;
 }
 
-/** Those who want the same kind of thing from one key. */
+/** The clients of one group at one key. */
 interface Queue {
   readonly key: Key;
+  readonly isWokenBy: BlockedRequest['isWokenBy'];
   /** In the order in which they came. */
   readonly waiters: Set<Waiter>;
   /** How many of them are blocked. */
@@ -91,17 +96,10 @@ const ROUND_MAX = 1_024;
 /** Timers of Node end at once if they are set for longer: that is 24 days. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-/** After these changes a key has less than before, or the same. */
-const BRINGS_NOTHING: ReadonlySet<string> = new Set([
-  ...['del', 'expired', 'expire', 'persist', 'rename_from', 'move_from'],
-  ...['lpop', 'rpop', 'lrem', 'lset', 'ltrim', 'zpopmin', 'zpopmax'],
-  ...['zrem', 'zremrangebyrank', 'zremrangebyscore', 'zremrangebylex'],
-]);
-
-export class Waits {
+export class BlockedClients {
   readonly #clock: Pick<Clock, 'after'>;
-  /** By group and key. */
-  readonly #queues = new Map<string, KeyMap<Queue>>();
+  /** By key and group. */
+  readonly #queues = new KeyMap<Map<Group, Queue>>();
   readonly #waiters = new Map<object, Waiter>();
 
   constructor(clock: Pick<Clock, 'after'>) {
@@ -113,10 +111,10 @@ export class Waits {
   }
 
   /** A client sends one command at a time that waits. */
-  begin(wish: Wish): void {
+  begin(request: BlockedRequest): void {
     const waiter: Waiter = {
-      wish,
-      queues: [...KeyMap.of(wish.keys).keys()].map((key) => this.#queueOf(wish.group, key)),
+      request,
+      queues: [...KeyMap.of(request.keys).keys()].map((key) => this.#queueOf(request, key)),
       isBlocked: false,
       isAsking: false,
       isRefused: false,
@@ -124,9 +122,9 @@ export class Waits {
       ending: undefined,
       stopClock: () => undefined,
     };
-    this.#waiters.set(wish.client, waiter);
+    this.#waiters.set(request.client, waiter);
     for (const queue of waiter.queues) queue.waiters.add(waiter);
-    if (wish.timeoutMs > 0) this.#setClock(waiter, wish.timeoutMs);
+    if (request.timeoutMs > 0) this.#setClock(waiter, request.timeoutMs);
     this.#enter(waiter);
   }
 
@@ -135,10 +133,8 @@ export class Waits {
     const woken: Queue[] = [];
     for (const { key, events } of changes) {
       noteProgress();
-      if (events.every((event) => BRINGS_NOTHING.has(event))) continue;
-      for (const queues of this.#queues.values()) {
-        const queue = queues.get(key);
-        if (queue === undefined) continue;
+      for (const queue of this.#queues.get(key)?.values() ?? []) {
+        if (!queue.isWokenBy(events)) continue;
         queue.due += 1;
         woken.push(queue);
       }
@@ -148,7 +144,8 @@ export class Waits {
 
   /** Changes may have been missed. */
   wakeAll(): void {
-    for (const queues of this.#queues.values()) for (const queue of [...queues.values()]) this.#wake(queue);
+    for (const queue of [...this.#queues.values()].flatMap((queues) => [...queues.values()]))
+      this.#wake(queue);
   }
 
   /** `CLIENT UNBLOCK`: returns whether the client was waiting. `isError`: it is told so. */
@@ -176,11 +173,12 @@ export class Waits {
     if (waiter !== undefined) this.#leave(waiter, undefined);
   }
 
-  #queueOf(group: string, key: Key): Queue {
+  #queueOf({ group, isWokenBy }: BlockedRequest, key: Key): Queue {
     noteProgress();
-    const queues = this.#queues.get(group) ?? new KeyMap<Queue>();
-    const queue: Queue = queues.get(key) ?? {
+    const queues = this.#queues.get(key) ?? new Map<Group, Queue>();
+    const queue: Queue = queues.get(group) ?? {
       key,
+      isWokenBy,
       waiters: new Set(),
       blocked: 0,
       due: 0,
@@ -188,19 +186,25 @@ export class Waits {
       isInRound: false,
       undecided: new Map(),
     };
-    queues.set(key, queue);
-    this.#queues.set(group, queues);
+    queues.set(group, queue);
+    this.#queues.set(key, queues);
     return queue;
   }
 
+  #dropQueue(group: Group, key: Key): void {
+    const queues = this.#queues.get(key);
+    queues?.delete(group);
+    if (queues?.size === 0) this.#queues.delete(key);
+  }
+
   #isHere(waiter: Waiter): boolean {
-    return this.#waiters.get(waiter.wish.client) === waiter;
+    return this.#waiters.get(waiter.request.client) === waiter;
   }
 
   /** A newcomer must not take what has come for blocked clients, though this server may not have heard of it yet. */
   #enter(waiter: Waiter): void {
     if (!waiter.queues.some(hasBlocked)) return this.#askFirst(waiter);
-    waiter.wish.probe((isEmpty) => {
+    waiter.request.probe((isEmpty) => {
       if (!this.#isHere(waiter)) return;
       if (isEmpty === true) return this.#block(waiter);
       const taken = waiter.queues.filter(hasBlocked);
@@ -213,7 +217,7 @@ export class Waits {
   /** A newcomer asks for all its keys, in their order. */
   #askFirst(waiter: Waiter): void {
     waiter.isAsking = true;
-    waiter.wish.ask((finding) => {
+    waiter.request.ask((finding) => {
       waiter.isAsking = false;
       if (!this.#isHere(waiter)) return;
       if (finding === 'answer' || finding === 'other-type') this.#leave(waiter, 'answered');
@@ -257,7 +261,7 @@ export class Waits {
     const findings: Finding[] = [];
     for (const waiter of round) waiter.isAsking = true;
     for (const waiter of round) {
-      waiter.wish.ask((finding) => {
+      waiter.request.ask((finding) => {
         findings.push(finding);
         this.#onFinding(waiter, finding);
         if (findings.length === round.length) this.#onRoundOver(queue, round, findings);
@@ -332,17 +336,17 @@ export class Waits {
   }
 
   #leave(waiter: Waiter, ending: Ending | undefined): void {
-    const { wish, queues } = waiter;
+    const { request, queues } = waiter;
     waiter.stopClock();
-    this.#waiters.delete(wish.client);
+    this.#waiters.delete(request.client);
     for (const queue of queues) {
       noteProgress();
       queue.waiters.delete(waiter);
       queue.undecided.delete(waiter);
       if (waiter.isBlocked) queue.blocked -= 1;
-      if (queue.waiters.size === 0) this.#queues.get(wish.group)?.delete(queue.key);
+      if (queue.waiters.size === 0) this.#dropQueue(request.group, queue.key);
     }
-    if (ending !== undefined) wish.end(ending);
+    if (ending !== undefined) request.end(ending);
     for (const queue of queues)
       if (waiter.isBlocked && queue.blocked === 0) this.#decide(queue, 'answer', Infinity);
   }

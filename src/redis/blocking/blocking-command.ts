@@ -1,21 +1,22 @@
 /**
- * A blocking command, such as BLPOP: what is sent to the owner for it, what the replies mean, and what its client is told in
- * the end. `waits.ts` decides when.
+ * A client's blocking command: what is sent to the owner for it, what the replies mean, and what the client is told in the end.
+ * The command's row says how (`rule.ts`), and `blocked-clients.ts` decides when.
  */
-import { EMPTY } from '../../common/util/empty.ts';
-import { refusalIn } from '../../common/fault.ts';
-import { type Key, keyBytes, keysIn } from '../../common/ids.ts';
+import { isLostPartition, refusalIn } from '../../common/fault.ts';
+import { type Key, keysIn } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
-import { keysOf, withOneKey } from '../commands/check.ts';
-import { Draft, nowhere } from '../keyspace/draft.ts';
-import { commandOf, type CommandSpec, runOf } from '../commands/registry.ts';
-import { timeoutIn } from './timeout.ts';
-import { stamp } from '../../common/time.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { keysOf } from '../commands/check.ts';
+import { inDatabase } from '../commands/database.ts';
+import { isWrongType } from '../commands/errors.ts';
+import { commandOf, type CommandSpec } from '../commands/registry.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
+import { type Request, requestOf } from '../protocol/request.ts';
 import { decodeReply } from '../protocol/scanner.ts';
 import type { Patient } from '../session/client/client-pause.ts';
-import type { Ending, Finding, Waits, Wish } from './blocked-clients.ts';
+import type { BlockedClients, BlockedRequest, Ending, Finding } from './blocked-clients.ts';
+import type { BlockingRule, Query } from './rule.ts';
 
 export interface BlockingClient extends Patient {
   database: number;
@@ -31,88 +32,113 @@ interface Command {
   readonly args: readonly Buffer[];
 }
 
-/** Sends a command to the owner of its keys, behind everything that the client has sent before. */
-type Send = (command: Command, ticket: Ticket) => void;
-
-interface Way {
-  readonly send: Send;
-  /** Refuses what has not left for the owner yet, as during a failover. */
-  withdraw(): void;
+/** The slave or the gateway: how its clients reach the owners of keys. */
+export interface Router<C> {
+  /** Sends a command behind everything that the client has sent before. The answer goes to this ticket. */
+  ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
+  /** Refuses those of the client's commands that have not left for an owner yet. Left out where none wait for that. */
+  withdraw?(client: C): void;
 }
+
+type Send = (command: Command, ticket: Ticket) => void;
 
 const unblocked = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 
-/** Answers the command, or lets it wait, with the client's later commands. */
-export function block(client: BlockingClient, { spec, args }: Command, waits: Waits, way: Way): void {
-  const run = runOf(spec);
-  invariant(run?.kind === 'write', 'blocking commands are writes');
-  // What is wrong with the words shows without any key.
-  const checked = run.write(args, new Draft(nowhere(stamp(0))));
-  const timeoutMs = checked instanceof Failure ? checked : timeoutIn(args);
-  if (timeoutMs instanceof Failure) return client.reply(timeoutMs);
+/** Whether the command may block with these arguments, or is refused for them. */
+export const mayBlock = ({ blocks }: CommandSpec, args: readonly Buffer[]): boolean =>
+  blocks?.timeout(args) !== undefined;
+
+/** Answers the command, or blocks the client with its later commands. Returns false, and does nothing, if it is no blocking call. */
+export function block<C extends { readonly connection: BlockingClient }>(
+  client: C,
+  { spec, args }: Command,
+  blocked: BlockedClients,
+  router: Router<C>,
+): boolean {
+  const { connection } = client;
+  const { database } = connection;
+  const rule = spec.blocks;
+  const timeoutMs = rule?.timeout(args);
+  if (rule === undefined || timeoutMs === undefined) return false;
+  if (timeoutMs instanceof Failure) {
+    connection.reply(timeoutMs);
+    return true;
+  }
+  // The command may have named its database, which is not the client's when it retries.
+  const send: Send = (sent, ticket) =>
+    inDatabase(connection, database, () => router.ask(client, sent.spec, requestOf(sent.args), ticket));
   // The bytes of a request are gone after this turn.
   const command = { spec, args: args.map((arg) => Buffer.from(arg)) };
-  waits.begin(new Blocking(client, command, timeoutMs, way.send));
-  if (!waits.isWaiting(client)) return;
+  blocked.begin(new BlockingCommand(connection, command, { rule, timeoutMs, send }));
+  if (!blocked.isWaiting(connection)) return true;
   // Not before now: the connection may be about to end, and then says so at once.
-  client.holdBack((hasHungUp) => {
-    waits.dismiss(client);
-    // Its question is open. If that took an element much later, nobody might be there to get it.
-    if (hasHungUp && waits.isWaiting(client)) way.withdraw();
+  connection.holdBack((hasHungUp) => {
+    blocked.dismiss(connection);
+    // An attempt is in flight. If that took an element much later, nobody might be there to get it.
+    if (hasHungUp && blocked.isWaiting(connection)) router.withdraw?.(client);
   });
+  return true;
 }
 
-class Blocking implements Wish {
+interface Setup {
+  readonly rule: BlockingRule;
+  readonly timeoutMs: number;
+  readonly send: Send;
+}
+
+const always = (): boolean => true;
+
+class BlockingCommand implements BlockedRequest {
   readonly client: BlockingClient;
   readonly keys: readonly Key[];
-  readonly group: string;
+  readonly group: string | object;
   readonly timeoutMs: number;
-  readonly #command: Command;
-  /** The key to which what comes is moved. */
-  readonly #destination: Key | undefined;
+  readonly isWokenBy: BlockedRequest['isWokenBy'];
+  readonly #spec: CommandSpec;
+  readonly #rule: BlockingRule;
+  /** Also those on which it does not block. */
+  readonly #allKeys: readonly Key[];
   readonly #send: Send;
   readonly #ticket: Ticket;
-  /** Gives the client the reply to its last question. */
+  #args: readonly Buffer[];
+  /** Undefined when it has succeeded. */
+  #resolve: BlockingRule['resolve'];
+  /** Gives the client the reply to its last attempt. */
   #tell: () => void = () => undefined;
 
-  constructor(client: BlockingClient, command: Command, timeoutMs: number, send: Send) {
-    const { spec, args } = command;
-    const keys = keysIn(client.database, keysOf(spec, args));
-    const isMove = spec.keys.length > 1;
+  constructor(client: BlockingClient, { spec, args }: Command, { rule, timeoutMs, send }: Setup) {
+    this.#allKeys = keysIn(client.database, keysOf(spec, args));
     this.client = client;
-    this.keys = isMove ? keys.slice(0, 1) : keys;
-    this.group = spec.group;
+    this.keys = rule.keys?.(this.#allKeys) ?? this.#allKeys;
+    // Alone in its queue, a client is woken by every change, and is behind nobody.
+    this.group = rule.wakes === 'all' ? this : (rule.queue?.(args) ?? spec.group);
     this.timeoutMs = timeoutMs;
-    this.#command = command;
-    this.#destination = isMove ? keys[1] : undefined;
+    this.isWokenBy = rule.isWokenBy ?? always;
+    this.#spec = spec;
+    this.#rule = rule;
     this.#send = send;
     this.#ticket = client.defer();
+    this.#args = args;
+    this.#resolve = rule.resolve;
   }
 
-  ask(hear: (finding: Finding) => void, only?: Key): void {
-    const { spec, args } = this.#command;
-    const onReply = (reply: Reply, tell: () => void): void => {
-      this.#tell = tell;
-      const finding = findingOf(reply);
-      if (finding === 'other-type' && only !== undefined) this.#findOtherType(only, hear);
-      else hear(finding);
-    };
+  ask(hear: (finding: Finding) => void, ready?: Key): void {
     this.client.restartClock?.();
-    this.#send(
-      { spec, args: only !== undefined && this.keys.length > 1 ? withOneKey(spec, args, only) : args },
-      {
-        answer: (reply) => onReply(reply, () => this.#ticket.answer(reply)),
-        answerRaw: (raw) => onReply(errorIn(raw) ?? raw, () => this.#ticket.answerRaw(raw)),
-      },
-    );
+    if (this.#resolve === undefined) return this.#attempt(hear, ready);
+    this.#resolve(this.#args, this.#query, (resolved) => {
+      if (resolved instanceof Failure) {
+        this.#tell = () => this.#ticket.answer(resolved);
+        return hear(findingOf(resolved));
+      }
+      [this.#args, this.#resolve] = [resolved, undefined];
+      this.#attempt(hear, ready);
+    });
   }
 
   probe(hear: (isEmpty: boolean | undefined) => void): void {
-    const destination = this.#destination;
-    // A destination must be in the same partition, but may exist. So the source counts twice.
-    const keys = destination === undefined ? this.keys : [...this.keys, ...this.keys, destination];
-    const countMax = destination === undefined ? 0 : 1;
-    this.#read('exists', keys, (count) => hear(typeof count === 'number' ? count <= countMax : undefined));
+    const { probe } = this.#rule;
+    if (probe === undefined || this.#resolve !== undefined) hear(undefined);
+    else probe(this.#allKeys, this.#query, hear);
   }
 
   end(ending: Ending): void {
@@ -124,37 +150,43 @@ class Blocking implements Wish {
     if (ending === 'dismissed') this.client.closeAfterReplies();
   }
 
-  /** A blocked client waits on if its key has become something else, but hears that an element cannot be moved. */
-  #findOtherType(source: Key, hear: (finding: Finding) => void): void {
-    const destination = this.#destination;
-    if (destination === undefined) return hear('other-type');
-    this.#read('llen', [source], (length) => {
-      if (length === 0 || findingOf(length) === 'other-type') return hear('other-type');
-      this.#read('llen', [destination], (reply) =>
-        hear(findingOf(reply) === 'other-type' ? 'answer' : 'refused'),
-      );
-    });
+  #attempt(hear: (finding: Finding) => void, ready: Key | undefined): void {
+    const { retry, onWrongType } = this.#rule;
+    const onReply = (reply: Reply, tell: () => void): void => {
+      this.#tell = tell;
+      const finding = findingOf(reply);
+      if (finding !== 'other-type' || ready === undefined) hear(finding);
+      else if (onWrongType === undefined) hear('answer');
+      else onWrongType(this.#allKeys, this.#query, hear);
+    };
+    const args = ready === undefined || retry === undefined ? this.#args : retry(this.#args, ready);
+    this.#send(
+      { spec: this.#spec, args },
+      {
+        answer: (reply) => onReply(reply, () => this.#ticket.answer(reply)),
+        answerRaw: (raw) => onReply(errorIn(raw) ?? raw, () => this.#ticket.answerRaw(raw)),
+      },
+    );
   }
 
-  #read(name: string, keys: readonly Key[], hear: (reply: Reply) => void): void {
+  readonly #query: Query = (name, args, hear) => {
     const word = Buffer.from(name);
     const spec = commandOf(word);
     invariant(spec !== undefined, `${name} is a command`);
     // Keys of several partitions are refused, as for the command itself.
     this.#send(
-      { spec: { ...spec, splits: undefined }, args: [word, ...keys.map(keyBytes)] },
+      { spec: { ...spec, splits: undefined }, args: [word, ...args] },
       { answer: hear, answerRaw: (raw) => hear(decodeReply(raw)) },
     );
-  }
+  };
 }
 
 function findingOf(reply: Reply): Finding {
   if (reply === undefined || reply === NO_LIST) return 'nothing';
   if (!(reply instanceof Failure)) return 'answer';
-  const { text } = reply;
-  if (text.startsWith('WRONGTYPE ')) return 'other-type';
-  const refusal = refusalIn(text);
-  return refusal === undefined || refusal === 'MOVED' || text.includes(' is lost') ? 'answer' : 'refused';
+  if (isWrongType(reply)) return 'other-type';
+  const refusal = refusalIn(reply.text);
+  return refusal === undefined || refusal === 'MOVED' || isLostPartition(reply.text) ? 'answer' : 'refused';
 }
 
 const MINUS = 0x2d;

@@ -1,102 +1,148 @@
 /**
- * BLPOP and its relatives, as far as they do not wait: each does what another command does, at once.
+ * The rows of BLPOP and its relatives. At the owner each does what another command does, at once:
  *
  *     BLPOP a b 5               LMPOP 2 a b LEFT           [a, [x]] ─► [a, x]
  *     BLMPOP 5 2 a b LEFT       LMPOP 2 a b LEFT
  *     BLMOVE a b LEFT RIGHT 5   LMOVE a b LEFT RIGHT
  *
- * The server that has the client's connection does the waiting (`blocking/blocked-clients.ts`). In transactions and scripts nobody waits.
+ * In transactions and scripts they do not block.
  */
-import { EMPTY } from '../../common/util/empty.ts';
+import { keyBytes } from '../../common/ids.ts';
 import { Failure, isList, type Reply } from '../../common/reply.ts';
+import { stamp } from '../../common/time.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { isWrongType } from '../commands/errors.ts';
 import { type EventNamer, type Row, write } from '../commands/row.ts';
-import { timeoutIn } from './timeout.ts';
 import { Draft, nowhere, type Write } from '../keyspace/draft.ts';
 import { lmove, lmoveEvent, lmpop, lmpopEvent } from '../types/list/taking.ts';
 import { zmpop, zmpopEvent } from '../types/zset/removing.ts';
+import type { BlockingRule } from './rule.ts';
+import { timeoutOf } from './timeout.ts';
 
-type Words = readonly Buffer[];
+type Args = readonly Buffer[];
 
-/** The words of the command that does not wait. */
-type Saying = (args: Words) => Words;
-
-const popping =
-  (end: string): Saying =>
-  ([name = EMPTY, ...args]) => [
-    ...[name, Buffer.from(`${args.length - 1}`)],
-    ...[...args.slice(0, -1), Buffer.from(end)],
-  ];
-
-const withoutFirst: Saying = ([name = EMPTY, , ...args]) => [name, ...args];
-const withoutLast: Saying = (args) => args.slice(0, -1);
-
-interface Doing {
+/** The command that does the same without blocking. */
+interface Pop {
   readonly run: Write;
   readonly event: EventNamer;
-  readonly says: Saying;
 }
 
-const lists = { run: lmpop, event: lmpopEvent };
-const sortedSets = { run: zmpop, event: zmpopEvent };
-const moving = { run: lmove, event: lmoveEvent, says: withoutLast };
+const LMPOP: Pop = { run: lmpop, event: lmpopEvent };
+const ZMPOP: Pop = { run: zmpop, event: zmpopEvent };
+const LMOVE: Pop = { run: lmove, event: lmoveEvent };
 
-const waiter = (name: string, { run, event, says }: Doing, summary: string, isFlat = false): Row => {
-  const taking: Write = (args, draft) => {
-    // What is wrong with the other words is said first, and that the key has another type last.
-    const words = says(args);
-    const failure = [run(words, new Draft(nowhere(draft.now))), timeoutIn(args)].find(isFailure);
-    if (failure !== undefined) return failure;
-    const reply = run(words, draft);
+/** Where a blocking command has its keys and its timeout. */
+interface Syntax {
+  /** The arguments of the command that does not block. */
+  readonly plain: (args: Args) => Args;
+  /** Below 0: counted from the end. */
+  readonly timeoutAt: number;
+  /** Whether the one element that was taken stands beside its key in the reply. */
+  readonly isFlat: boolean;
+  readonly rule: Omit<BlockingRule, 'timeout' | 'wakes'>;
+}
+
+const ONE = Buffer.from('1');
+
+/** A blocked client retries with the ready key alone, since another may be of another type by now. */
+const onAnyKey = (retry: NonNullable<BlockingRule['retry']>): Syntax['rule'] => ({
+  retry,
+  probe: (keys, query, hear) =>
+    query('exists', keys.map(keyBytes), (count) => hear(typeof count === 'number' ? count === 0 : undefined)),
+  onWrongType: (_keys, _query, hear) => hear('other-type'),
+});
+
+/** `key … timeout` */
+const single = (end: string): Syntax => ({
+  plain: ([name = EMPTY, ...args]) => [
+    name,
+    Buffer.from(`${args.length - 1}`),
+    ...args.slice(0, -1),
+    Buffer.from(end),
+  ],
+  timeoutAt: -1,
+  isFlat: true,
+  rule: onAnyKey((args, ready) => [args[0] ?? EMPTY, keyBytes(ready), args.at(-1) ?? EMPTY]),
+});
+
+/** `timeout numkeys key … end [COUNT count]` */
+const multiple: Syntax = {
+  plain: ([name = EMPTY, , ...args]) => [name, ...args],
+  timeoutAt: 1,
+  isFlat: false,
+  rule: onAnyKey((args, ready) => [
+    ...args.slice(0, 2),
+    ONE,
+    keyBytes(ready),
+    ...args.slice(3 + Number(args[2])),
+  ]),
+};
+
+/** `source destination … timeout` */
+const moving: Syntax = {
+  plain: (args) => args.slice(0, -1),
+  timeoutAt: -1,
+  isFlat: false,
+  rule: {
+    keys: (keys) => keys.slice(0, 1),
+    // The destination must be in the same partition, but may exist. So the source counts twice.
+    probe: (keys, query, hear) =>
+      query('exists', [...keys.slice(0, 1), ...keys].map(keyBytes), (count) =>
+        hear(typeof count === 'number' ? count <= 1 : undefined),
+      ),
+    // A client stays blocked if its source has become something else, but hears that an element cannot be moved.
+    onWrongType(keys, query, hear) {
+      const [source = EMPTY, destination = EMPTY] = keys.map(keyBytes);
+      query('llen', [source], (length) => {
+        if (length === 0 || isWrongType(length)) return hear('other-type');
+        query('llen', [destination], (reply) => hear(isWrongType(reply) ? 'answer' : 'refused'));
+      });
+    },
+  },
+};
+
+/** After these events a key has less than before, or the same. */
+const ADDS_NOTHING: ReadonlySet<string> = new Set(
+  `del expired expire persist rename_from move_from lpop rpop lrem lset ltrim
+   zpopmin zpopmax zrem zremrangebyrank zremrangebyscore zremrangebylex`.split(/\s+/),
+);
+
+export const mayAddElements = (events: readonly string[]): boolean =>
+  !events.every((event) => ADDS_NOTHING.has(event));
+
+function blocking(name: string, { run, event }: Pop, syntax: Syntax, summary: string): Row {
+  const { plain, timeoutAt, isFlat, rule } = syntax;
+  // What is wrong with the other arguments shows without any key, and is said first. WRONGTYPE comes last.
+  const timeout = (args: Args): number | Failure => {
+    const checked = run(plain(args), new Draft(nowhere(stamp(0))));
+    return checked instanceof Failure ? checked : timeoutOf(args.at(timeoutAt));
+  };
+  const attempt: Write = (args, draft) => {
+    const checked = timeout(args);
+    if (checked instanceof Failure) return checked;
+    const reply = run(plain(args), draft);
     return isFlat ? flat(reply) : reply;
   };
-  return write(name, taking, summary, {
-    event: (args, key) => event(says(args), key),
+  return write(name, attempt, summary, {
+    blocks: { timeout, wakes: 'first', isWokenBy: mayAddElements, ...rule },
+    event: (args, key) => event(plain(args), key),
     takes: true,
     shaped: run === zmpop,
     remark:
       'who waits longest is served first by each server; all keys in one partition; an error, not nil, if no owner has answered by the timeout',
   });
-};
+}
 
-const isFailure = (reply: Reply): reply is Failure => reply instanceof Failure;
-
-/** The one element that was taken stands beside its key. */
 const flat = (reply: Reply): Reply =>
   isList(reply) ? [reply[0], ...(isList(reply[1]) ? reply[1].flat() : [])] : reply;
 
-const whole = { says: withoutFirst };
-
-export const waiting: readonly Row[] = [
-  waiter(
-    'blpop',
-    { ...lists, says: popping('LEFT') },
-    'Wait for an element, and take it from the left',
-    true,
-  ),
-  waiter(
-    'brpop',
-    { ...lists, says: popping('RIGHT') },
-    'Wait for an element, and take it from the right',
-    true,
-  ),
-  waiter('blmpop', { ...lists, ...whole }, 'Wait for elements of the first of several lists that has any'),
-  waiter('blmove', moving, 'Wait for an element, and move it to another list'),
-  waiter('brpoplpush', moving, 'Wait for an element, and move it to the left end of another list'),
-  waiter(
-    'bzpopmin',
-    { ...sortedSets, says: popping('MIN') },
-    'Wait for the member with the lowest score',
-    true,
-  ),
-  waiter(
-    'bzpopmax',
-    { ...sortedSets, says: popping('MAX') },
-    'Wait for the member with the highest score',
-    true,
-  ),
-  waiter(
-    'bzmpop',
-    { ...sortedSets, ...whole },
-    'Wait for members of the first of several sorted sets that has any',
-  ),
+export const blockingPops: readonly Row[] = [
+  blocking('blpop', LMPOP, single('LEFT'), 'Wait for an element, and take it from the left'),
+  blocking('brpop', LMPOP, single('RIGHT'), 'Wait for an element, and take it from the right'),
+  blocking('blmpop', LMPOP, multiple, 'Wait for elements of the first of several lists that has any'),
+  blocking('blmove', LMOVE, moving, 'Wait for an element, and move it to another list'),
+  blocking('brpoplpush', LMOVE, moving, 'Wait for an element, and move it to the left end of another list'),
+  blocking('bzpopmin', ZMPOP, single('MIN'), 'Wait for the member with the lowest score'),
+  blocking('bzpopmax', ZMPOP, single('MAX'), 'Wait for the member with the highest score'),
+  blocking('bzmpop', ZMPOP, multiple, 'Wait for members of the first of several sorted sets that has any'),
 ];

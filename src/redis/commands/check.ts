@@ -6,7 +6,7 @@
  * The arguments are those that the client sent, beginning with the command's name.
  */
 import { EMPTY } from '../../common/util/empty.ts';
-import { type Key, key, keyBytes, type Slot } from '../../common/ids.ts';
+import { type Key, key, type Slot } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Failure } from '../../common/reply.ts';
 import { areTogether, slotOf } from '../../common/slot.ts';
@@ -75,16 +75,6 @@ function wordsOfKeys(spec: CommandSpec, args: readonly Buffer[]): readonly Buffe
   if (search !== undefined && keys.length === 1) return foundBy(search, args);
   return keys.flatMap((each) => foundBy(each, args));
 }
-
-/** The same command about one of its keys alone, for those that name them in a row: `BLPOP a b 5` becomes `BLPOP b 5`. */
-export function withOneKey(spec: CommandSpec, args: readonly Buffer[], only: Key): readonly Buffer[] {
-  const { from = 1, isCounted = false } = spec.keys[0] ?? {};
-  const count = isCounted ? [ONE] : [];
-  const behind = from + count.length + wordsOfKeys(spec, args).length;
-  return [...args.slice(0, from), ...count, keyBytes(only), ...args.slice(behind)];
-}
-
-const ONE = Buffer.from('1');
 
 /** The arguments that are keys. Those that are missing, or whose number makes no sense, are for the function to refuse. */
 export function foundBy(search: KeySearch, args: readonly Buffer[]): readonly Buffer[] {

@@ -31,3 +31,11 @@ export function databaseFrom(argument: Buffer, count: number | undefined): numbe
   if (count === NOT_YET) return notYet;
   return index > 0 && index < count ? Number(index) : outOfRange;
 }
+
+/** Lets it happen as if the client had selected that database. */
+export function inDatabase(connection: { database: number }, database: number, happen: () => void): void {
+  const own = connection.database;
+  connection.database = database;
+  happen();
+  connection.database = own;
+}

@@ -6,7 +6,7 @@
  * blanks. Otherwise an argument could end the error's line and forge another reply.
  */
 import { fault } from '../../common/fault.ts';
-import { Failure } from '../../common/reply.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
 import { ELEMENTS_MAX } from './limits.ts';
 
 export const syntaxError = new Failure('ERR syntax error');
@@ -30,6 +30,9 @@ export const tooMany = fault(
 );
 
 export const wrongType = new Failure('WRONGTYPE Operation against a key holding the wrong kind of value');
+
+export const isWrongType = (reply: Reply): boolean =>
+  reply instanceof Failure && reply.text.startsWith('WRONGTYPE ');
 
 export const onlyStrings = new Failure(
   'ERR hashes, lists and sets need a finished upgrade: upgrade all servers of the cluster first',

@@ -16,6 +16,7 @@ import { type Facts, facts } from './facts.ts';
 import type { CommandKind, EventName, Row, Run } from './row.ts';
 import { table } from './table.ts';
 import { isWord } from './parse/word.ts';
+import type { BlockingRule } from '../blocking/rule.ts';
 
 export type { Run } from './row.ts';
 
@@ -39,8 +40,8 @@ export interface CommandSpec extends Facts {
   readonly shaped: boolean;
   /** Whether its answer comes in parts if it is long. */
   readonly lists: boolean;
-  /** Whether its client can wait until there is something for it. */
-  readonly waits: boolean;
+  /** Undefined unless it may block its client. */
+  readonly blocks: BlockingRule | undefined;
   /** Undefined unless the command is a container, such as CLIENT. */
   readonly subcommands: readonly CommandSpec[] | undefined;
 }
@@ -109,11 +110,10 @@ function specOf(row: Row, index: number): CommandSpec {
 /** Sets every field, even if it is undefined: objects of the same shape are read faster. */
 function described(row: Row, index: number, subcommands?: readonly CommandSpec[]): CommandSpec {
   const { name, kind, summary, remark, event = 'set', deletion = 'del', splits } = row;
-  const { shaped = false, lists = false } = row;
+  const { shaped = false, lists = false, blocks } = row;
   const found = facts.get(name);
   invariant(found !== undefined, `facts.ts knows ${name}`);
   const grows = row.grows ?? found.flags.includes('denyoom');
-  const waits = found.flags.includes('blocking');
   return {
     ...found,
     index,
@@ -126,7 +126,7 @@ function described(row: Row, index: number, subcommands?: readonly CommandSpec[]
     splits,
     shaped,
     lists,
-    waits,
+    blocks,
     subcommands,
   };
 }

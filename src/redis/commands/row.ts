@@ -9,6 +9,7 @@
  */
 import type { Key } from '../../common/ids.ts';
 import type { Read, Write } from '../keyspace/draft.ts';
+import type { BlockingRule } from '../blocking/rule.ts';
 
 /**
  * `read` and `write` work on a partition's data. `connection` needs only the client's connection, `cluster` the view,
@@ -34,6 +35,8 @@ interface Reading extends Remarks {
   readonly lists?: boolean;
   /** Its answer looks different in RESP3, and not only if it is null: it has a map, a set, a double, or a null among others. */
   readonly shaped?: boolean;
+  /** It may block its client. */
+  readonly blocks?: BlockingRule;
 }
 
 /**

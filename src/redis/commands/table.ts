@@ -23,7 +23,7 @@ import { sortedSetSelecting } from '../types/zset/selecting.ts';
 import { sorting } from '../types/generic/sorting.ts';
 import { strings } from '../types/string/strings.ts';
 import { values } from '../types/string/values.ts';
-import { waiting } from '../blocking/pops.ts';
+import { blockingPops } from '../blocking/pops.ts';
 import type { Row } from './row.ts';
 import { cluster } from './rows/cluster.ts';
 import { connection } from './rows/connection.ts';
@@ -52,7 +52,7 @@ export const table: readonly Row[] = [
   ...sortedSetReading,
   ...sortedSetSelecting,
   ...sortedSetCombining,
-  ...waiting,
+  ...blockingPops,
   ...keys,
   ...expiry,
   ...moving,

@@ -32,7 +32,8 @@ import { pubsubReply } from './pubsub-command.ts';
 import type { Session, Standing } from '../session/session.ts';
 import { Tracking } from '../session/tracking/tracking.ts';
 import { answerOfAll, type Queued, type Transaction } from '../session/transactions/transaction.ts';
-import { Waits } from '../blocking/blocked-clients.ts';
+import { BlockedClients } from '../blocking/blocked-clients.ts';
+import { mayBlock } from '../blocking/blocking-command.ts';
 
 /** A client's connection, to which messages can be sent. */
 export interface Spectator extends Session, Publisher {
@@ -81,20 +82,20 @@ export class Audience implements Subscribers {
     this.#channels.namesOf(client, 'channel').has(channel),
   );
   readonly publishers: Publishers;
-  readonly waits: Waits;
+  readonly blocked: BlockedClients;
   readonly #monitors = new Set<Session>();
   readonly #around: Around;
 
   constructor(around: Around) {
     this.#around = around;
-    this.waits = new Waits(around);
+    this.blocked = new BlockedClients(around);
     this.publishers = new Publishers(around.pubsub);
     around.pubsub.desks.add(this);
   }
 
   /** Whether any client of this process wants to know about changes of keys. */
   get wantsChanges(): boolean {
-    return this.tracking.isFollowed || this.#channels.keyEvents > 0 || this.waits.size > 0;
+    return this.tracking.isFollowed || this.#channels.keyEvents > 0 || this.blocked.size > 0;
   }
 
   /** Whether any client of this process wants to know of reads: it monitors them, or tracks what it has read. */
@@ -192,7 +193,7 @@ export class Audience implements Subscribers {
    * concern those who have read the key here: the owner has told of it already, and they may have read it again.
    */
   changed(changes: readonly KeyChange[], areCopiesRead = true): void {
-    this.waits.changed(changes);
+    this.blocked.changed(changes);
     if (this.tracking.isFollowed) {
       const fromCopies = areCopiesRead ? [] : changes.filter(({ events }) => events.length === 0);
       const others = fromCopies.length === 0 ? changes : changes.filter(({ events }) => events.length > 0);
@@ -219,7 +220,7 @@ export class Audience implements Subscribers {
   /** Changes may have been missed. */
   missed(): void {
     this.tracking.forgetAll();
-    this.waits.wakeAll();
+    this.blocked.wakeAll();
   }
 
   /** Whether the user may receive all that this client receives without asking. */
@@ -258,7 +259,7 @@ export class Audience implements Subscribers {
       patterns: countOf('pattern'),
       shardChannels: countOf('shard'),
       isMonitor: this.#monitors.has(client),
-      isWaiting: this.waits.isWaiting(client),
+      isWaiting: this.blocked.isWaiting(client),
       tracking: this.tracking.marksOf(client),
       redirect: this.tracking.redirectionOf(client),
     };
@@ -331,8 +332,9 @@ export class Audience implements Subscribers {
 }
 
 /** Whether the client will hear of changed keys, or waits for them. These must be on their way before it is answered. */
-export function asksForChanges({ name, waits }: CommandSpec, args: readonly Buffer[]): boolean {
-  if (waits) return true;
+export function asksForChanges(spec: CommandSpec, args: readonly Buffer[]): boolean {
+  if (mayBlock(spec, args)) return true;
+  const { name } = spec;
   if (name === 'client') return isWord(args[1] ?? EMPTY, 'tracking') && isWord(args[2] ?? EMPTY, 'on');
   const kind = name === 'subscribe' || name === 'psubscribe' ? JOINING[name] : undefined;
   return kind !== undefined && args.slice(1).some((word) => isAboutKeys(kind, word.toString('latin1')));

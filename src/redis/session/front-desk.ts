@@ -16,7 +16,7 @@ import type { Accounts } from '../users/accounts.ts';
 import { maySee } from '../users/rights.ts';
 import { SERVER } from '../users/user.ts';
 import { checkCommand } from '../commands/check.ts';
-import { databaseFrom } from '../commands/database.ts';
+import { databaseFrom, inDatabase } from '../commands/database.ts';
 import { carriedIn, notInside, selectionOf } from '../commands/piazza/elsewhere.ts';
 import { type Around, type Errand, errandOf } from '../commands/errand.ts';
 import { wrongArity } from '../commands/errors.ts';
@@ -27,7 +27,7 @@ import { ScanBook } from '../commands/scan-book.ts';
 import { DATABASES_MAX, type Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
-import { type Request, requestOf } from '../protocol/request.ts';
+import type { Request } from '../protocol/request.ts';
 import { Draft, nowhere } from '../keyspace/draft.ts';
 import { AcceptedLink, isMeshGreeting } from '../pubsub/accepted-link.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
@@ -49,14 +49,14 @@ import { isLibrariesChange } from './functions.ts';
 import { replyInScript } from './in-scripts.ts';
 import type { InfoSection } from './info/info.ts';
 import { RestingClients } from './resting-clients.ts';
-import type { Client, DeskConnection, DeskOptions, Finish, RoleCommands } from './role.ts';
+import type { Client, DeskOptions, Finish, RoleCommands } from './role.ts';
 import type { Session, Standing, Surroundings } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './config/settings.ts';
 import { shutdown } from './shutdown.ts';
 import { SlowLog } from './info/slow-log.ts';
 import type { Standalone } from './standalone.ts';
-import { type OwnerStep, type Queued } from './transactions/transaction.ts';
+import type { OwnerStep, Queued } from './transactions/transaction.ts';
 
 export type { Client, DeskConnection, DeskOptions, Finish, RoleCommands } from './role.ts';
 
@@ -123,8 +123,8 @@ export class FrontDesk<C extends Client> implements Surroundings {
     return this.audience.tracking;
   }
 
-  get waits(): Audience['waits'] {
-    return this.audience.waits;
+  get blocked(): Audience['blocked'] {
+    return this.audience.blocked;
   }
 
   get databases(): number | undefined {
@@ -137,7 +137,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
 
   info(): readonly InfoSection[] {
     const connected = ['connected_clients', [...this.sessions()].length] as const;
-    const blocked = ['blocked_clients', this.waits.size + this.pause.waiting.size] as const;
+    const blocked = ['blocked_clients', this.blocked.size + this.pause.waiting.size] as const;
     const clients: InfoSection = ['Clients', [connected, blocked]];
     const loading: InfoSection = ['Persistence', [['loading', Number(this.accounts.isLoading)]]];
     return this.#options.info(this.#commands, [
@@ -280,7 +280,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     client?.link?.closed();
     this.audience.publishers.closed(connection);
     this.audience.forget(connection);
-    this.waits.forget(connection);
+    this.blocked.forget(connection);
     this.pause.forget(connection);
     this.#resting.forget(connection);
     this.#doorkeeper.forget(connection);
@@ -420,8 +420,9 @@ export class FrontDesk<C extends Client> implements Surroundings {
     switch (spec.kind) {
       case 'read':
       case 'write': {
-        // The clients of a gateway wait there.
-        if (spec.waits && !client.isServer) return this.#block(client, { spec, args });
+        // The clients of a gateway are blocked there.
+        const mayBlock = spec.blocks !== undefined && !client.isServer;
+        if (mayBlock && block(client, { spec, args }, this.blocked, this.#role)) return;
         const help = helpOf(spec, args);
         return help === undefined ? this.#role.onKeys(client, spec, request) : connection.reply(help);
       }
@@ -452,17 +453,6 @@ export class FrontDesk<C extends Client> implements Surroundings {
     client.connection.reply(reply);
   }
 
-  #block(client: C, command: Queued): void {
-    const { connection } = client;
-    const { database } = connection;
-    block(connection, command, this.waits, {
-      // The command may have named its database, which is not the client's when it asks again.
-      send: ({ spec, args }, ticket) =>
-        inDatabase(connection, database, () => this.#role.ask(client, spec, requestOf(args), ticket)),
-      withdraw: () => this.#role.withdraw?.(client),
-    });
-  }
-
   /** The reply to a command that needs no key. */
   #replyTo(client: C, { spec, args }: Queued): Reply {
     const { connection } = client;
@@ -471,14 +461,6 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const answer = sessionCommandOf(spec);
     return answer === undefined ? helpOf(spec, args) : answer(args, connection, this);
   }
-}
-
-/** Lets it happen as if the client had selected that database. */
-function inDatabase(connection: DeskConnection, database: number, happen: () => void): void {
-  const own = connection.database;
-  connection.database = database;
-  happen();
-  connection.database = own;
 }
 
 const isListed = ({ connection, isServer }: Client): boolean => !isServer && !connection.isClosing;

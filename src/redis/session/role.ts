@@ -3,7 +3,6 @@ import type { Slot } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import type { CommandSpec } from '../commands/registry.ts';
-import type { Ticket } from '../protocol/answer-queue.ts';
 import type { Request } from '../protocol/request.ts';
 import type { AcceptedLink, LinkConnection } from '../pubsub/accepted-link.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
@@ -11,7 +10,7 @@ import type { Interpreter } from '../scripting/interpreter.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
 import type { Accounts } from '../users/accounts.ts';
 import type { Spectator } from '../pubsub/audience.ts';
-import type { BlockingClient } from '../blocking/blocking-command.ts';
+import type { BlockingClient, Router } from '../blocking/blocking-command.ts';
 import type { CommandFigures } from './info/command-figures.ts';
 import type { InfoSection } from './info/info.ts';
 import type { Settings } from './config/settings.ts';
@@ -48,7 +47,7 @@ export type Finish = (theirs: Reply) => Reply;
 /**
  * What the slave and the gateway do differently. Methods that return nothing must reply, defer or hold back themselves.
  */
-export interface RoleCommands<C extends Client> {
+export interface RoleCommands<C extends Client> extends Router<C> {
   clientOf(connection: C['connection']): C;
   /** How many databases there are (`commands/database.ts`); undefined if that is not known yet. */
   databases(): number | undefined;
@@ -67,10 +66,6 @@ export interface RoleCommands<C extends Client> {
 
   /** Commands on keys. */
   onKeys(client: C, spec: CommandSpec, request: Request): void;
-  /** The same behind everything that the client has sent before. The answer goes to this ticket. */
-  ask(client: C, spec: CommandSpec, request: Request, ticket: Ticket): void;
-  /** Refuses those of the client's commands that have not left for an owner yet. Left out where none wait for that. */
-  withdraw?(client: C): void;
   /** Commands on all keys, such as SCAN and FLUSHALL. */
   onAllKeys(client: C, spec: CommandSpec, args: readonly Buffer[]): void;
   onTransaction(client: C, step: OwnerStep, finish: Finish | undefined): void;

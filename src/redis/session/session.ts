@@ -17,7 +17,7 @@ import type { Settings } from './config/settings.ts';
 import type { SlowLog } from './info/slow-log.ts';
 import type { Standalone } from './standalone.ts';
 import type { Tracking } from './tracking/tracking.ts';
-import type { Waits } from '../blocking/blocked-clients.ts';
+import type { BlockedClients } from '../blocking/blocked-clients.ts';
 
 /** The connection of a client, as far as commands can see and change it. */
 export interface Session extends Listener, Guest {
@@ -100,7 +100,7 @@ export interface Surroundings {
   readonly slowLog: SlowLog;
   readonly pause: ClientPause;
   readonly tracking: Tracking;
-  readonly waits: Waits;
+  readonly blocked: BlockedClients;
   readonly accounts: Accounts;
   readonly scripts: ScriptBook;
   readonly libraries: Libraries;

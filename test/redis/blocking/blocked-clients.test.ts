@@ -3,12 +3,13 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { type Key, key } from '../../../src/common/ids.ts';
-import { type Finding, Waits } from '../../../src/redis/blocking/blocked-clients.ts';
+import { BlockedClients, type Finding } from '../../../src/redis/blocking/blocked-clients.ts';
 import { HandClock } from '../../support/fakes/hand-clock.ts';
+import { mayAddElements } from '../../../src/redis/blocking/pops.ts';
 
 class Scene {
   readonly clock = new HandClock();
-  readonly waits = new Waits(this.clock);
+  readonly blocked = new BlockedClients(this.clock);
   /** What the owner has: so many elements, or a string. */
   readonly data = new Map<Key, number | 'string'>();
   /** Whether the owner refuses everything. */
@@ -35,10 +36,11 @@ class Scene {
     };
     const isEmpty = (): boolean | undefined =>
       this.isDown ? undefined : !keys.some((name) => this.data.has(name));
-    this.waits.begin({
+    this.blocked.begin({
       client: this.client(who),
       keys,
       group,
+      isWokenBy: mayAddElements,
       timeoutMs,
       ask: (hear, only) => void this.asking.push({ who, answer: answerTo(hear, only) }),
       probe: (hear) => void this.asking.push({ who: `${who}?`, answer: () => hear(isEmpty()) }),
@@ -74,7 +76,7 @@ class Scene {
   }
 
   report(name: string, event = 'rpush'): void {
-    this.waits.changed([{ key: key(name), events: [event] }]);
+    this.blocked.changed([{ key: key(name), events: [event] }]);
   }
 
   push(name: string, count = 1): void {
@@ -99,7 +101,7 @@ describe('clients of a list that has elements', () => {
     scene.add('jobs', 10);
     for (const who of ['ann', 'bob', 'cid']) scene.wait(who, 'jobs');
     expect(scene.settle()).to.deep.equal(['ann bob cid']);
-    expect([scene.told, scene.waits.size]).to.deep.equal([['ann jobs', 'bob jobs', 'cid jobs'], 0]);
+    expect([scene.told, scene.blocked.size]).to.deep.equal([['ann jobs', 'bob jobs', 'cid jobs'], 0]);
   });
 
   it('get one although their time is over before the owner answers', () => {
@@ -120,7 +122,7 @@ describe('clients of a list that has elements', () => {
       scene.add('jobs', 2);
       scene.wait('cid', names);
       scene.settle();
-      expect([scene.told, scene.waits.size], names).to.deep.equal([['ann jobs', 'bob jobs'], 1]);
+      expect([scene.told, scene.blocked.size], names).to.deep.equal([['ann jobs', 'bob jobs'], 1]);
     }
   });
 
@@ -246,8 +248,8 @@ describe('blocked clients', () => {
     const scene = new Scene();
     scene.block('jobs', 'ann', 'bob', 'cid', 'dan');
     scene.push('jobs', 2);
-    for (const who of ['ann', 'bob']) scene.waits.dismiss(scene.client(who));
-    scene.waits.forget(scene.client('cid'));
+    for (const who of ['ann', 'bob']) scene.blocked.dismiss(scene.client(who));
+    scene.blocked.forget(scene.client('cid'));
     scene.settle();
     expect(scene.told).to.deep.equal(['bob dismissed', 'ann jobs', 'dan jobs']);
   });
@@ -256,7 +258,7 @@ describe('blocked clients', () => {
     const scene = new Scene();
     scene.block('jobs', 'ann');
     scene.block('mail', 'bob');
-    scene.waits.wakeAll();
+    scene.blocked.wakeAll();
     expect(scene.settle()).to.deep.equal(['ann bob']);
   });
 
@@ -285,7 +287,7 @@ function attack(events: readonly (readonly [string, string, number])[]): void {
     answer: (_, place) => scene.asking.splice(place % scene.asking.length, 1)[0]?.answer(),
     ring: () => scene.clock.timers.length > 0 && scene.clock.ring(),
     report: () => unreported.splice(0, 1).forEach((name) => scene.report(name)),
-    dismiss: (_, place) => scene.waits.dismiss(scene.client(`w${place}`)),
+    dismiss: (_, place) => scene.blocked.dismiss(scene.client(`w${place}`)),
     down: (_, chance) => (scene.isDown = chance < 3),
     add: (name, count) => {
       scene.add(name, count);
@@ -300,7 +302,7 @@ function attack(events: readonly (readonly [string, string, number])[]): void {
 
   const left = [...scene.data.values()].reduce((sum: number, count) => sum + Number(count), 0);
   expect(scene.told.filter((line) => / [ab]$/.test(line))).to.have.length(added - left);
-  const waiting = wishes.filter((_, place) => scene.waits.isWaiting(scene.client(`w${place}`)));
+  const waiting = wishes.filter((_, place) => scene.blocked.isWaiting(scene.client(`w${place}`)));
   expect(scene.told).to.have.length(wishes.length - waiting.length);
   for (const { names, timeoutMs } of waiting) {
     expect(timeoutMs).to.equal(0);

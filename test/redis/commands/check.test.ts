@@ -1,7 +1,7 @@
 /** What is wrong with a command before anybody looks at data. */
 import { expect } from 'chai';
 
-import { checkCommand, keysOf, slotOfKeys, withOneKey } from '../../../src/redis/commands/check.ts';
+import { checkCommand, keysOf, slotOfKeys } from '../../../src/redis/commands/check.ts';
 import { facts } from '../../../src/redis/commands/facts.ts';
 import { commands } from '../../../src/redis/commands/registry.ts';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
@@ -115,20 +115,6 @@ describe('keysOf', () => {
       const [name = '', ...words] = line.split(' ');
       const spec = { ...commands[0], subcommands: undefined, ...facts.get(name.toLowerCase()) };
       expect(keysOf(spec, args(name, ...words)).join(' ')).to.equal(expected);
-    });
-});
-
-describe('withOneKey', () => {
-  for (const [words, said] of [
-    ['BLPOP a b 5', 'BLPOP b 5'],
-    ['BLMPOP 5 3 a b c LEFT COUNT 2', 'BLMPOP 5 1 b LEFT COUNT 2'],
-    ['BZPOPMIN b 0', 'BZPOPMIN b 0'],
-  ] as const)
-    it(`makes ${said} of ${words}`, () => {
-      const given = args(...words.split(' '));
-      const checked = checkCommand(given);
-      const made = checked instanceof Failure ? [] : withOneKey(checked.spec, given, key(Buffer.from('b')));
-      expect(made.join(' ')).to.equal(said);
     });
 });
 

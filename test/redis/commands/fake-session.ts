@@ -13,7 +13,7 @@ import { CommandFigures } from '../../../src/redis/session/info/command-figures.
 import { Settings } from '../../../src/redis/session/config/settings.ts';
 import { SlowLog } from '../../../src/redis/session/info/slow-log.ts';
 import { Tracking } from '../../../src/redis/session/tracking/tracking.ts';
-import { Waits } from '../../../src/redis/blocking/blocked-clients.ts';
+import { BlockedClients } from '../../../src/redis/blocking/blocked-clients.ts';
 import { noLibraries } from '../../../src/redis/scripting/libraries.ts';
 import { ScriptBook } from '../../../src/redis/scripting/script-book.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
@@ -82,7 +82,7 @@ export const surroundingsOf = (...sessions: readonly Session[]): Surroundings =>
   slowLog: new SlowLog(),
   pause: new ClientPause({ now: () => 0, after: () => undefined }, interpreter()),
   tracking: new Tracking(() => false),
-  waits: new Waits({ after: () => () => undefined }),
+  blocked: new BlockedClients({ after: () => () => undefined }),
   accounts: openAccounts(),
   scripts: new ScriptBook(),
   libraries: noLibraries,

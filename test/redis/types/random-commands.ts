@@ -126,10 +126,10 @@ export type Makers = Readonly<Record<string, () => Args>>;
  * OBJECT, MEMORY and DUMP tell how a value is kept, which is not as in Redis. Scripts have texts of their own, and a real Redis
  * would wait.
  */
-const isCompared = ({ name, kind, group, subcommands, waits }: CommandSpec): boolean =>
+const isCompared = ({ name, kind, group, subcommands, blocks }: CommandSpec): boolean =>
   ['read', 'write'].includes(kind) &&
   subcommands === undefined &&
-  !(waits || group === 'scripting' || name === 'dump');
+  !(blocks !== undefined || group === 'scripting' || name === 'dump');
 
 const plainMakers = (draw: Draw): Makers =>
   Object.fromEntries(commands.filter(isCompared).map((spec) => [spec.name, () => plainArgs(spec, draw)]));

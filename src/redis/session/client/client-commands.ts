@@ -94,7 +94,7 @@ function unblock(args: readonly Buffer[], _: Session, around: Surroundings): Rep
   const id = integerOf(number);
   if (id === undefined) return notAnInteger;
   const session = around.sessionOf(Number(id));
-  return session !== undefined && around.waits.unblock(session, isError) ? 1 : 0;
+  return session !== undefined && around.blocked.unblock(session, isError) ? 1 : 0;
 }
 
 const lineOf = (session: Session, around: Surroundings): string =>

@@ -191,8 +191,8 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   review(): void {
     this.snapshots.review();
     forgetUnread(this.#state, this.#host.now());
-    const { tracking, waits } = this.desk;
-    if (!tracking.isFollowed && waits.size === 0) return;
+    const { tracking, blocked } = this.desk;
+    if (!tracking.isFollowed && blocked.size === 0) return;
     const readable = readableOf(this.#state, this.#host.now());
     if (readable !== this.#readable) this.desk.audience.missed();
     this.#readable = readable;

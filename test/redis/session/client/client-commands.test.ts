@@ -96,10 +96,11 @@ describe('CLIENT', () => {
     const around = surroundingsOf(self, other);
     const told: string[] = [];
     const wait = (): void =>
-      around.waits.begin({
+      around.blocked.begin({
         client: other,
         keys: [key('jobs')],
         group: 'list',
+        isWokenBy: () => true,
         timeoutMs: 0,
         ask: (hear) => hear('nothing'),
         probe: (hear) => hear(true),
