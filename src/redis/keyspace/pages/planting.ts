@@ -28,7 +28,7 @@ import {
   treesOf,
 } from './large.ts';
 import type { Pages } from './open-pages.ts';
-import { memberIn, rankOf, scoreAt, scoreIn } from './ranks.ts';
+import { memberIn, rankOf, scoreAt, scoreIn } from '../../types/zset/ranks.ts';
 
 /** Nothing is written before it is saved. */
 export function planted(type: CollectionType, record: Packed, pages: Pages): Large {

@@ -17,7 +17,7 @@ import {
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
-import { inOrder } from './order.ts';
+import { inOrder } from '../../types/zset/record-order.ts';
 import { isOutgrown } from './outgrown.ts';
 import { hasTwice } from './twice.ts';
 

@@ -6,13 +6,13 @@ import type { Family } from '../opening.ts';
 import { nonsense, readString } from '../strings.ts';
 import { arrays } from './array.ts';
 import type { Encodings, Read, Skip } from './encoding.ts';
-import { expiringHashesOfRedis, expiringHashesOfValkey, smallHashesOfRedis } from './expiring-hash.ts';
-import { hashes } from './hash.ts';
+import { expiringHashesOfRedis, expiringHashesOfValkey, smallHashesOfRedis } from '../../types/hash/rdb-expiring.ts';
+import { hashes } from '../../types/hash/rdb.ts';
 import { Items } from './items.ts';
-import { lists } from './list.ts';
+import { lists } from '../../types/list/rdb.ts';
 import { moduleValues } from './module.ts';
-import { sets } from './set.ts';
-import { sortedSets } from './sorted-set.ts';
+import { sets } from '../../types/set/rdb.ts';
+import { sortedSets } from '../../types/zset/rdb.ts';
 import { streams, streamsOfRedis } from './stream.ts';
 
 const LACKING = [

@@ -14,7 +14,7 @@ import {
   type Scan,
 } from '../../keyspace/pages/items.ts';
 import { nameIn, namedKey, ranksOf } from '../../keyspace/pages/large.ts';
-import { memberIn, rankOf, rankWith, scoreAt, scoreIn } from '../../keyspace/pages/ranks.ts';
+import { memberIn, rankOf, rankWith, scoreAt, scoreIn } from './ranks.ts';
 import { removeRanks } from './trimming.ts';
 
 export interface Scored {

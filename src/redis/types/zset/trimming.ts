@@ -6,7 +6,7 @@ import { encodeCollection } from '../collection.ts';
 import { packedIn } from '../../keyspace/held.ts';
 import { type Large, namedKey, ranksOf } from '../../keyspace/pages/large.ts';
 import { byName, wholeOf } from '../../keyspace/pages/planting.ts';
-import { memberIn } from '../../keyspace/pages/ranks.ts';
+import { memberIn } from './ranks.ts';
 import type { Tree } from '../../keyspace/pages/tree.ts';
 
 /** Those that stay are gathered in memory, and written again. Long ones have pages of their own, which would not change. */

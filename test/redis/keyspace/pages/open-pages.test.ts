@@ -9,7 +9,7 @@ import { abandonment, pageKey } from '../../../../src/redis/keyspace/pages/draft
 import { rootsAt } from '../../../../src/redis/keyspace/pages/large.ts';
 import { emptyPage, insertBranch } from '../../../../src/redis/keyspace/pages/page.ts';
 import { partOfEntry } from '../../../../src/redis/keyspace/pages/planting.ts';
-import { rankOf } from '../../../../src/redis/keyspace/pages/ranks.ts';
+import { rankOf } from '../../../../src/redis/types/zset/ranks.ts';
 import { argsOf, expectTalk, Model, textOf } from '../../types/model.ts';
 
 const Z = key(Buffer.from('z'));

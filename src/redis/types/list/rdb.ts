@@ -1,10 +1,10 @@
 /** Lists in a dump. */
-import type { Arrivals, Reading } from '../arrivals.ts';
-import { listpack } from '../packed/listpack.ts';
-import { ziplist } from '../packed/ziplist.ts';
-import { nonsense, readLength } from '../strings.ts';
-import { type Encodings, many, packed, text, texts } from './encoding.ts';
-import type { Items } from './items.ts';
+import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
+import { listpack } from '../../rdb/packed/listpack.ts';
+import { ziplist } from '../../rdb/packed/ziplist.ts';
+import { nonsense, readLength } from '../../rdb/strings.ts';
+import { type Encodings, many, packed, text, texts } from '../../rdb/values/encoding.ts';
+import type { Items } from '../../rdb/values/items.ts';
 
 /** Nodes of Redis 7.0 and later: a large item of its own, or a listpack. */
 const nodes = new Map([

@@ -1,7 +1,7 @@
 /** Scores as bytes that have the same order. Before a member, they say where it is in its sorted set. */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
-import type { Packed } from '../packed.ts';
+import type { Packed } from '../../keyspace/packed.ts';
 
 const SCORE_BYTES = 8;
 

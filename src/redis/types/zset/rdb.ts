@@ -1,11 +1,11 @@
 /** Sorted sets in a dump: each member, and then its score. */
-import { SCORE_BYTES } from '../../types/collection.ts';
-import type { Arrivals, Reading } from '../arrivals.ts';
-import { listpack } from '../packed/listpack.ts';
-import { ziplist } from '../packed/ziplist.ts';
-import { readLength, SHORT } from '../strings.ts';
-import { type Encodings, many, packed, row, text } from './encoding.ts';
-import type { Items } from './items.ts';
+import { SCORE_BYTES } from '../collection.ts';
+import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
+import { listpack } from '../../rdb/packed/listpack.ts';
+import { ziplist } from '../../rdb/packed/ziplist.ts';
+import { readLength, SHORT } from '../../rdb/strings.ts';
+import { type Encodings, many, packed, row, text } from '../../rdb/values/encoding.ts';
+import type { Items } from '../../rdb/values/items.ts';
 
 /** Lengths of a score that stand for a number without digits. */
 const WORDS: ReadonlyMap<number, number> = new Map([

@@ -2,11 +2,11 @@
  * Hashes whose fields may expire, from Redis 7.4 and Valkey 9. Piazza has no times on fields, and without its time a field would
  * stay for ever. So such a hash is only read over, unless none of its fields has a time any more.
  */
-import { listpack } from '../packed/listpack.ts';
-import type { Unpack } from '../packed/unpack.ts';
-import { skipString } from '../strings.ts';
-import { type Encodings, fixed, many, packed, type Read, row, type Skip, skipLength } from './encoding.ts';
-import type { Items } from './items.ts';
+import { listpack } from '../../rdb/packed/listpack.ts';
+import type { Unpack } from '../../rdb/packed/unpack.ts';
+import { skipString } from '../../rdb/strings.ts';
+import { type Encodings, fixed, many, packed, type Read, row, type Skip, skipLength } from '../../rdb/values/encoding.ts';
+import type { Items } from '../../rdb/values/items.ts';
 
 const time = fixed(8);
 

@@ -1,0 +1,13 @@
+/** Hashes in a dump: fields and values in turn. */
+import { listpack } from '../../rdb/packed/listpack.ts';
+import { ziplist } from '../../rdb/packed/ziplist.ts';
+import { zipmap } from '../../rdb/packed/zipmap.ts';
+import { type Encodings, packed, texts } from '../../rdb/values/encoding.ts';
+
+export const hashes: Encodings = [
+  [4, texts(2)],
+  [9, packed(zipmap)],
+  [13, packed(ziplist)],
+  // From Redis 7.0.
+  [16, packed(listpack)],
+];
