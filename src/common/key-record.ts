@@ -2,7 +2,7 @@
 export interface KeyRecord {
   readonly key: Buffer;
   readonly value: Buffer;
-  /** Whether the value is the record of a collection (`collection.ts`), and no string. */
+  /** Whether the value is the record of a collection (`redis/keyspace/record.ts`), and no string. */
   readonly isCollection?: boolean;
   /** Whether more of this collection is in the next record. */
   readonly goesOn?: boolean;

@@ -18,10 +18,10 @@
  * Invariants
  *   1. A command that fails has changed nothing: it checks first.
  *   2. No effect puts a value that has already expired. It deletes the key instead, or there is no effect.
- *   3. No effect puts an empty collection.
+ *   3. No effect puts an empty collection, unless its type has `keepsEmpty`.
  */
 import { addAll } from '../../common/util/add-to.ts';
-import { type Collection, encodeCollection, typeOfCollection } from '../types/collection.ts';
+import { type Collection, encodeCollection } from '../types/collection.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
@@ -42,16 +42,9 @@ import { removePage, type Under } from './pages/draft-pages.ts';
 import { isLarge, isLargeEntry, largeIn, rootsOf } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
-import { copyOf, wholeOf } from './pages/planting.ts';
-import {
-  ELSEWHERE,
-  ONLY_SHORT_KEYS,
-  ONLY_STRINGS,
-  SPREAD,
-  TOO_LONG,
-  TOO_MUCH,
-  WRONG_TYPE,
-} from './refusal.ts';
+import { asRecord, copyOf } from './pages/whole-collection.ts';
+import { ELSEWHERE, ONLY_SHORT_KEYS, ONLY_STRINGS, SPREAD, TOO_LONG, TOO_MUCH, WRONG_TYPE } from './refusal.ts';
+import { typeNamed, typeOfRecord } from '../types/table.ts';
 
 export type { Effect, Entry } from './entry.ts';
 
@@ -297,7 +290,7 @@ export class Draft implements Data, Ground {
   whole(name: Key): Entry | undefined {
     const found = this.entry(name);
     if (found === undefined || !isLargeEntry(found)) return found;
-    return { ...found, value: encodeCollection(wholeOf(largeIn(found.value, this.pages))) };
+    return { ...found, value: asRecord(largeIn(found.value, this.pages)) };
   }
 
   /** What a second key can hold beside this one. */
@@ -385,7 +378,7 @@ export class Draft implements Data, Ground {
   /** Replaces whatever is there. */
   store(name: Key, collection: Collection): void {
     this.delete(name);
-    if (collection.texts.length === 0) return;
+    if (collection.texts.length === 0 && !typeNamed(collection.type).keepsEmpty) return;
     this.put(name, { value: encodeCollection(collection), isCollection: true, expiresAt: NEVER });
   }
 
@@ -491,7 +484,7 @@ export class Draft implements Data, Ground {
 
   /** What the key of a collection is to hold. */
   #stored(record: Buffer): Buffer {
-    const type = typeOfCollection(record);
+    const type = typeOfRecord(record);
     // A short record is what it would become again.
     const isShort = record.length <= Math.min(this.recordBytes, RECORD_BYTES_MAX);
     if (type === undefined || isShort || isLarge(record)) return record;

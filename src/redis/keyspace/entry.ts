@@ -2,10 +2,11 @@
 import { typeOfCollection } from '../types/collection.ts';
 import type { Key } from '../../common/ids.ts';
 import type { KeyMap } from '../../common/util/key-map.ts';
+import type { RecordForm } from './record.ts';
 
 export interface Entry {
   readonly value: Buffer;
-  /** Whether the value is the record of a collection (`redis/types/collection.ts`), and no string. */
+  /** Whether the value is the record of a collection (`keyspace/record.ts`), and no string. */
   readonly isCollection: boolean;
   /** The stamp at which the entry expires; 0: never. */
   readonly expiresAt: number;
@@ -40,3 +41,6 @@ export interface AllKeys {
 /** As TYPE says it. */
 export const typeOf = ({ isCollection, value }: Pick<Entry, 'isCollection' | 'value'>): string =>
   isCollection ? (typeOfCollection(value) ?? 'unknown') : 'string';
+
+export const isOfType = (entry: Entry | undefined, { code }: RecordForm): boolean =>
+  entry?.isCollection === true && entry.value[0] === code;

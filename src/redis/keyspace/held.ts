@@ -1,30 +1,23 @@
 /**
- * How an open collection is stored: as one record (`redis/types/collection.ts`), or on pages.
+ * How an open collection is stored: as one record (`keyspace/record.ts`), or on pages.
  *
  *     record ── grows too long ──► pages
  *
  * It never goes back, unless the cluster has no pages yet: then they exist only in memory, while a command works on them.
  */
-import {
-  type CollectionType,
-  HEAD_BYTES,
-  encodeCollection,
-  isKnown,
-  isOutgrown,
-  putHead,
-  SCORE_BYTES,
-} from '../types/collection.ts';
+import { hasKnownForm, HEAD_BYTES, isOutgrown, putHead } from './record.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 import { roomFor } from '../../common/util/short-copy.ts';
 import { tooLarge, tooMany } from '../commands/errors.ts';
 import { ELEMENTS_MAX, RECORD_BYTES_MAX, VALUE_BYTES_MAX } from '../commands/limits.ts';
-import { type Layout, Packed } from './packed.ts';
-import { isLarge, type Large, largeIn, rootsOf, save } from './pages/large.ts';
+import { Packed } from './packed.ts';
+import { isLarge, type Large, largeIn, planted, rootsOf, save } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
-import { planted, wholeOf } from './pages/planting.ts';
 import { DAMAGED, Refusal } from './refusal.ts';
+import type { TypeDescriptor } from '../types/descriptor.ts';
+import { asRecord } from './pages/whole-collection.ts';
 
 /** Where collections are kept. */
 export interface Keeping {
@@ -34,13 +27,6 @@ export interface Keeping {
   /** A collection was moved to pages that begin here. */
   notePlanted(roots: readonly PageId[]): void;
 }
-
-const LAYOUTS: Readonly<Record<CollectionType, Layout>> = {
-  hash: { headBytes: HEAD_BYTES, fixedBytes: 0, width: 2 },
-  list: { headBytes: HEAD_BYTES, fixedBytes: 0, width: 1 },
-  set: { headBytes: HEAD_BYTES, fixedBytes: 0, width: 1 },
-  zset: { headBytes: HEAD_BYTES, fixedBytes: SCORE_BYTES, width: 1 },
-};
 
 /** More are kept on pages, however short they are. */
 const RECORD_ELEMENTS_MAX = 1_024;
@@ -55,10 +41,11 @@ const TOO_LARGE = new Refusal(tooLarge);
 const TOO_MANY = new Refusal(tooMany);
 
 export class Held {
-  readonly type: CollectionType;
+  readonly type: TypeDescriptor;
   /** Grows with each change, by about its bytes. */
   changes = 0;
   readonly #keeping: Keeping;
+  readonly #wasStored: boolean;
   #form: Packed | Large;
   /** Whether its pages are stored, and not only in memory. */
   #hasPages = false;
@@ -68,9 +55,10 @@ export class Held {
    * Without a record it is empty.
    * @throws Refusal if it is damaged.
    */
-  constructor(type: CollectionType, record: Buffer | undefined, keeping: Keeping) {
+  constructor(type: TypeDescriptor, record: Buffer | undefined, keeping: Keeping) {
     this.type = type;
     this.#keeping = keeping;
+    this.#wasStored = record !== undefined;
     this.#hasPages = record !== undefined && isLarge(record);
     this.#form = record && this.#hasPages ? largeIn(record, keeping.pages) : packedIn(type, record);
   }
@@ -82,6 +70,11 @@ export class Held {
 
   get size(): number {
     return (this.#form instanceof Packed ? this.#form : this.#form.elements).size;
+  }
+
+  /** Whether its key is to exist. */
+  get exists(): boolean {
+    return this.size > 0 || (this.type.keepsEmpty && (this.#wasStored || this.changes > 0));
   }
 
   /** To search it, or to change it. */
@@ -104,18 +97,18 @@ export class Held {
   }
 
   /**
-   * Writes its pages, and returns what its key is to hold if it has elements. Stored pages are also written if it has none:
+   * Writes its pages, and returns what its key is to hold if it exists. Stored pages are also written if it does not:
    * whoever removes them later reads them.
    * @throws Refusal if it must be one record, and is too large for that.
    */
   save(): Buffer {
-    if (this.size === 0 && !this.#hasPages) return EMPTY;
+    if (!this.exists && !this.#hasPages) return EMPTY;
     const { recordBytes } = this.#keeping;
     if (recordBytes < Infinity) this.#plantAbove(recordBytes);
     const form = this.#form;
     if (form instanceof Packed) return this.#checked(form.encoded());
     if (this.#hasPages) return save(form);
-    if (recordBytes === Infinity) return this.#checked(encodeCollection(wholeOf(form)));
+    if (recordBytes === Infinity) return this.#checked(asRecord(form));
     const record = save(form);
     this.#hasPages = true;
     this.#keeping.notePlanted(rootsOf(record));
@@ -126,27 +119,27 @@ export class Held {
   #plantAbove(bytesMax: number): void {
     const form = this.#form;
     if (!(form instanceof Packed)) return;
-    const bytes = form.length - HEAD_BYTES - form.size * LAYOUTS[this.type].width;
+    const bytes = form.length - HEAD_BYTES - form.size * this.type.layout.width;
     if (bytes > bytesMax || form.size > RECORD_ELEMENTS_MAX)
       this.#form = planted(this.type, form, this.#keeping.pages);
   }
 
   #checked(record: Buffer): Buffer {
-    if (this.size * LAYOUTS[this.type].width > ELEMENTS_MAX) throw TOO_MANY;
+    if (this.size * this.type.layout.width > ELEMENTS_MAX) throw TOO_MANY;
     if (record.length > VALUE_BYTES_MAX) throw TOO_LARGE;
     return record;
   }
 }
 
 /** @throws Refusal if the record is damaged. */
-export function packedIn(type: CollectionType, record: Buffer | undefined): Packed {
+export function packedIn(type: TypeDescriptor, record: Buffer | undefined): Packed {
   if (record === undefined) {
     const head = roomFor(HEAD_BYTES);
     putHead(head, type, false);
-    return Packed.empty(head, LAYOUTS[type]);
+    return Packed.empty(head, type.layout);
   }
-  invariant(isKnown(record), 'only known collections are stored');
-  const packed = Packed.of(record, LAYOUTS[type]);
+  invariant(hasKnownForm(record), 'only known collections are stored');
+  const packed = Packed.of(record, type.layout);
   if (packed === undefined) throw DAMAGED;
   return packed;
 }

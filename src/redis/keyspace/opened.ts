@@ -34,7 +34,7 @@ export interface Borrowed {
 export const borrowed = (open: Open): Borrowed => ({
   open,
   changes: open.held.changes,
-  wasThere: open.held.size > 0,
+  wasThere: open.held.exists,
 });
 
 /** Beyond these, everything is written and closed between two commands. Open collections take several times their bytes. */
@@ -85,7 +85,7 @@ export class Opened implements Keeping {
     const { key, held, expiresAt, isThere } = open;
     if (open.written === held.changes) return;
     open.written = held.changes;
-    open.isThere = held.size > 0;
+    open.isThere = held.exists;
     const value = held.save();
     if (open.isThere) this.#under.add({ kind: 'put', key, value, isCollection: true, expiresAt });
     else if (isThere) this.#under.add({ kind: 'delete', key, isEmptied: true });
@@ -105,7 +105,7 @@ export class Opened implements Keeping {
     const { key, held, expiresAt } = open;
     if (held.changes === changes) return undefined;
     this.#unwrittenBytes += held.changes - changes;
-    if (held.size > 0) return { kind: 'put', key, value: EMPTY, isCollection: true, expiresAt };
+    if (held.exists) return { kind: 'put', key, value: EMPTY, isCollection: true, expiresAt };
     // The next collection at this key is a new one: it does not expire, and has no pages.
     this.write(key);
     this.forget(key);

@@ -4,22 +4,14 @@
  *
  *     head │ fixed bytes, text … │ fixed bytes, text … │ …
  *
- * Texts are written as in `redis/types/collection.ts`. It does not know what the head and the fixed bytes mean.
+ * Texts are written as in `keyspace/record.ts`. It does not know what the head and the fixed bytes mean.
  *
  * Invariants
  *   1. Bytes that anybody else may have are never changed: the first change makes a copy.
  */
-import { putText, textBytes } from '../types/collection.ts';
+import { type Layout, putText, textBytes } from './record.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { copyOfPart, roomFor } from '../../common/util/short-copy.ts';
-
-export interface Layout {
-  readonly headBytes: number;
-  /** Before the texts of each element. */
-  readonly fixedBytes: number;
-  /** How many texts an element has: one or two. */
-  readonly width: number;
-}
 
 /** The texts of one element. */
 export type Element = readonly Buffer[];
@@ -155,6 +147,10 @@ export class Packed {
 
   elementAt(place: number): Element {
     return this.#layout.width === 1 ? [this.textAt(place)] : [this.textAt(place), this.valueAt(place)];
+  }
+
+  *elements(): Iterable<Element> {
+    for (let place = 0; place < this.size; place += 1) yield this.elementAt(place);
   }
 
   /** As `Buffer.compare` of the first text of this element, and `text`. */

@@ -2,7 +2,7 @@
  * The first bytes of a dump: `REDIS` and the version of its format in four digits, or `VALKEY` and three. If they are others, they often tell what the
  * file is instead.
  */
-import { DumpError, damaged } from './dump-error.ts';
+import { damaged, DumpError } from './dump-error.ts';
 
 export const OPENING_BYTES = 9;
 

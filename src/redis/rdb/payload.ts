@@ -8,7 +8,7 @@ import { Arrivals, type Reading } from './arrivals.ts';
 import { Crc64 } from './crc64.ts';
 import { DumpError } from './dump-error.ts';
 import { formatOf, isLater, VERSIONS } from './opening.ts';
-import { putValue, typeNumberOf, type Value, valueBytesMax } from './plain.ts';
+import { putValue, typeNumberOf, type Value, valueBytesMax } from './value-writer.ts';
 import { KEY_METADATA, skipKeyMetadata } from './values/module.ts';
 import { type DumpValue, isType, readValue } from './values/types.ts';
 

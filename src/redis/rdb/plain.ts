@@ -2,42 +2,29 @@
  * Writes texts and values in their plain forms, which every Redis loads:
  *
  *     text         length │ bytes
- *     hash         how many │ field, value …
- *     list, set    how many │ text …
- *     sorted set   how many │ member, f64 score …
+ *     collection   how many │ element …
  *
- * A length below 64 takes one byte, one below 16,384 two, and any other five. Scores have their lowest byte first.
+ * A length below 64 takes one byte, one below 16,384 two, and any other five.
  *
  * A collection comes as its record, and goes from there into the dump without an object for each item: there may be millions.
  */
-import {
-  type CollectionType,
-  HEAD_BYTES,
-  SCORE_BYTES,
-  textAt,
-  typeOfCollection,
-} from '../types/collection.ts';
+import { HEAD_BYTES, type Layout, textAt } from '../keyspace/record.ts';
 import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 
-export interface Value {
-  readonly value: Buffer;
-  /** Whether it is the record of a collection, and no string. */
-  readonly isCollection?: boolean;
+/** Writes the records of one collection type. */
+export interface RdbWriter {
+  /** The number of the encoding, which stands before the key. */
+  readonly numberOf: (record: Buffer) => number;
+  /** How much room it needs at most. */
+  readonly bytesMax: (record: Buffer) => number;
+  /** Returns the place behind it. */
+  readonly put: (bytes: Buffer, at: number, record: Buffer) => number;
 }
-
-const STRING = 0;
-const TYPES: Readonly<Record<CollectionType, number>> = { list: 1, set: 2, hash: 4, zset: 5 };
 
 const [SHORT, MIDDLE] = [0x40, 0x4000];
 const [IN_TWO_BYTES, IN_FIVE_BYTES] = [0x40, 0x80];
-
-/** What stands before the key. */
-export function typeNumberOf({ value, isCollection = false }: Value): number {
-  const type = isCollection ? typeOfCollection(value) : undefined;
-  return type === undefined ? STRING : TYPES[type];
-}
 
 const LONG_BYTES = 5;
 const lengthBytes = (length: number): number => (length < SHORT ? 1 : length < MIDDLE ? 2 : LONG_BYTES);
@@ -70,21 +57,22 @@ export function textOf(text: Buffer): Buffer {
   return bytes;
 }
 
-/** How much room a value needs at most. Only lengths can take more than in a record: one byte in 65, or less. */
-export const valueBytesMax = ({ value: { length } }: Value): number => length + (length >> 6) + LONG_BYTES;
+/** How much room a string or a record needs at most. Only lengths can take more than in a record: one byte in 65, or less. */
+export const plainBytesMax = ({ length }: Buffer): number => length + (length >> 6) + LONG_BYTES;
 
-/** Returns the place behind it. */
-export function putValue(bytes: Buffer, from: number, { value, isCollection = false }: Value): number {
-  if (!isCollection) return putText(bytes, from, value);
-  const type = typeOfCollection(value);
-  const put = type === 'zset' ? putMembers : putTexts;
-  const { at, count } = put(bytes, from + LONG_BYTES, value);
-  // It is known only now, so it takes the longest form.
-  putLongLength(bytes, from, type === 'hash' ? count / 2 : count);
-  return at;
-}
+/** `put` writes the elements, and counts their texts. */
+export const plainWriter = (number: number, { width }: Layout, put = putTexts): RdbWriter => ({
+  numberOf: () => number,
+  bytesMax: plainBytesMax,
+  put(bytes, from, record) {
+    const { at, count } = put(bytes, from + LONG_BYTES, record);
+    // It is known only now, so it takes the longest form.
+    putLongLength(bytes, from, count / width);
+    return at;
+  },
+});
 
-interface Put {
+export interface Put {
   /** The place behind them. */
   readonly at: number;
   readonly count: number;
@@ -109,19 +97,7 @@ function putTexts(bytes: Buffer, from: number, record: Buffer): Put {
   return { at, count };
 }
 
-function putMembers(bytes: Buffer, from: number, record: Buffer): Put {
-  const place = { at: HEAD_BYTES };
-  let [at, count] = [from, 0];
-  while (place.at < record.length) {
-    const score = record.readDoubleBE(place.at);
-    place.at += SCORE_BYTES;
-    at = bytes.writeDoubleLE(score, putText(bytes, at, wholeTextAt(record, place)));
-    count += 1;
-  }
-  return { at, count };
-}
-
-function wholeTextAt(record: Buffer, place: { at: number }): Buffer {
+export function wholeTextAt(record: Buffer, place: { at: number }): Buffer {
   noteProgress();
   const text = textAt(record, place);
   invariant(text !== undefined, 'a record is whole');

@@ -8,7 +8,8 @@
 import type { KeyRecord } from '../../common/key-record.ts';
 import { roomFor } from '../../common/util/short-copy.ts';
 import { Crc64 } from './crc64.ts';
-import { lengthOf, putText, putValue, textBytes, textOf, typeNumberOf, valueBytesMax } from './plain.ts';
+import { lengthOf, putText, textBytes, textOf } from './plain.ts';
+import { putValue, typeNumberOf, valueBytesMax } from './value-writer.ts';
 
 const [MAGIC, MAGIC_WITH_FUNCTIONS] = [Buffer.from('REDIS0009'), Buffer.from('REDIS0010')];
 const OPCODE = { functions: 0xf5, aux: 0xfa, expiryMs: 0xfc, selectDb: 0xfe, end: 0xff } as const;

@@ -42,7 +42,7 @@ import { countKeys, lookup, snapshotPart, storedRange, type Table } from '../sto
 import { toldInstant } from '../../redis/types/generic/expiry-time.ts';
 import { isPast, type Time } from '../../redis/keyspace/draft.ts';
 import { type Committed, typeOf } from '../../redis/keyspace/entry.ts';
-import { type EntryPart, partOfEntry } from '../../redis/keyspace/pages/planting.ts';
+import { type EntryPart, partOfEntry } from '../../redis/keyspace/pages/whole-collection.ts';
 
 /** The most keys in one page. More would hold up all other clients. */
 export const PAGE_KEYS_MAX = 10_000;

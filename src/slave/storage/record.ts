@@ -1,6 +1,6 @@
 /**
  * A record in a table: `u32 checksum │ f64 expires at (0: never) │ value`. The time has the sign bit, also if it is 0, when the
- * value is that of a collection (`redis/types/collection.ts`). Before the value of a long key stands `u16 length │ rest of its name`
+ * value is that of a collection (`redis/keyspace/record.ts`). Before the value of a long key stands `u16 length │ rest of its name`
  * (`log/store-layout.ts`).
  *
  * The checksum covers the key, too, so that a record under a wrong key is noticed. The pages of the store have no

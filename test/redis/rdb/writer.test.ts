@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
-import { type CollectionType, encodeCollection } from '../../../src/redis/types/collection.ts';
+import { encodeCollection } from '../../../src/redis/types/collection.ts';
+import type { CollectionType } from '../../../src/redis/types/table.ts';
 import { Crc64 } from '../../../src/redis/rdb/crc64.ts';
 import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
 import type { KeyRecord } from '../../../src/common/key-record.ts';

@@ -15,7 +15,8 @@
  * Other programs write such lines, too. What can only mean one thing is read: a number stands for its digits, and a comma may
  * follow the object, as in an array with an object on each line.
  */
-import { type Collection, type CollectionType, isCollectionType } from '../../../redis/types/collection.ts';
+import type { Collection } from '../../../redis/types/collection.ts';
+import { type CollectionType, isCollectionType, typeNamed } from '../../../redis/types/table.ts';
 import { Items } from '../../../redis/rdb/values/items.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
 import { isUtf8 } from '../../../common/io/plain-text.ts';
@@ -172,14 +173,16 @@ function valuesIn(
 /** The records of a collection, as it is restored from a dump. Each text may also be what is wrong with it. */
 function partsOf(type: CollectionType, texts: readonly (Buffer | string)[]): readonly Buffer[] | string {
   const parts: (Buffer | string)[] = [];
-  const items = new Items(type, VALUE_BYTES_MAX, {
+  const form = typeNamed(type);
+  const hasScores = form.layout.fixedBytes > 0;
+  const items = new Items(form, VALUE_BYTES_MAX, {
     textsMax: ELEMENTS_MAX,
     take: (part) => parts.push(part),
   });
   for (const [index, text] of texts.entries()) {
     if (typeof text === 'string') return text;
     if (text.length > VALUE_BYTES_MAX) return 'has a text of more than 16 MiB';
-    if (type === 'zset' && index % 2 === 1) items.addScore(doubleOf(text) ?? NaN);
+    if (hasScores && index % 2 === 1) items.addScore(doubleOf(text) ?? NaN);
     else items.add(text);
   }
   parts.push(items.count === 0 ? 'nothing' : items.toRecord());

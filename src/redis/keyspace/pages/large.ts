@@ -1,35 +1,22 @@
 /**
  * A collection that is too large for one record. Its key holds only this:
  *
- *     u8 type │ u8 form │ u32 elements │ u32 version │ u64 root │ sorted sets: u64 root of the ranks
+ *     u8 type │ u8 form │ u32 elements │ u32 version │ u64 root │ [u64 root of the index]
  *
- * The type is that of `redis/types/collection.ts`, and so is the form, whose lowest bit is set here. The elements are on pages
- * (`tree.ts`), each as one or two texts:
- *
- *     list          value                                         in their order
- *     hash          u32 CRC-32 of the field and the field; value
- *     set           u32 CRC-32 of the member and the member
- *     sorted set    u32 CRC-32 of the member and the member; u64 score
- *     its ranks     u64 score and the member
- *
- * So the cursor of HSCAN and its relatives is a checksum, which any server understands, also after a failover. Each change makes
- * a new version: whoever watches the key, or reads it at a copy, need look at this record alone.
+ * The type and the form are those of a record (`../record.ts`), but the lowest bit of the form is set. The elements are on pages
+ * (`tree.ts`), as their type says. Each change makes a new version: whoever watches the key, or reads it at a replica, need look at
+ * this record alone.
  */
-import { checksum } from '../../../common/util/checksum.ts';
-import {
-  type Collection,
-  type CollectionType,
-  HEAD_BYTES,
-  isOutgrown,
-  putHead,
-  typeOfCollection,
-} from '../../types/collection.ts';
-import { putBytes, putText, roomFor } from '../../../common/util/short-copy.ts';
+import { HEAD_BYTES, isOutgrown, putHead } from '../record.ts';
+import { putText, roomFor } from '../../../common/util/short-copy.ts';
 import type { Entry } from '../entry.ts';
-import type { Element } from '../packed.ts';
 import type { Pages } from './open-pages.ts';
 import { PAGE_ID_BYTES, type PageId } from './page.ts';
-import { type Form, Tree } from './tree.ts';
+import { Tree } from './tree.ts';
+import type { TypeDescriptor } from '../../types/descriptor.ts';
+import { typeOfRecord } from '../../types/table.ts';
+import type { Packed } from '../packed.ts';
+import { DAMAGED } from '../refusal.ts';
 
 const ON_PAGES = 1;
 
@@ -38,17 +25,6 @@ const VERSION_AT = SIZE_AT + 4;
 const ROOTS_AT = VERSION_AT + 4;
 
 const VERSIONS = 2 ** 32;
-
-const FORMS: Readonly<Record<CollectionType, Form>> = {
-  list: { width: 1, isSorted: false },
-  set: { width: 1, isSorted: true },
-  hash: { width: 2, isSorted: true },
-  zset: { width: 2, isSorted: true },
-};
-
-const RANKS: Form = { width: 1, isSorted: true };
-
-const CHECKSUM_BYTES = 4;
 
 export const isLarge = (record: Buffer): boolean => ((record[1] ?? 0) & ON_PAGES) > 0;
 
@@ -68,60 +44,51 @@ export function rootsOf(record: Buffer): readonly PageId[] {
   return roots;
 }
 
-/** The first text of an element with this name. */
-export function namedKey(name: Buffer): Buffer {
-  const bytes = roomFor(CHECKSUM_BYTES + name.length);
-  bytes.writeUInt32BE(checksum(name));
-  putBytes(bytes, CHECKSUM_BYTES, name);
-  return bytes;
-}
-
-export const nameIn = (key: Buffer): Buffer => key.subarray(CHECKSUM_BYTES);
-
 export interface Large {
-  readonly type: CollectionType;
+  readonly type: TypeDescriptor;
   isOutgrown: boolean;
   readonly elements: Tree;
-  /** Of a sorted set. */
-  readonly ranks: Tree | undefined;
+  readonly index: Tree | undefined;
   readonly version: number;
 }
 
 /** @throws Refusal if it is damaged. */
 export function largeIn(record: Buffer, pages: Pages): Large {
-  const type = typeOfCollection(record) ?? 'list';
-  const [root = '', ranksRoot] = rootsOf(record);
+  const type = typeOfRecord(record);
+  if (type === undefined) throw DAMAGED;
+  const form = type.pages;
+  const [root = '', indexRoot] = rootsOf(record);
   const size = sizeOfLarge(record);
-  const ranks = ranksRoot === undefined ? undefined : new Tree(pages, RANKS, ranksRoot, size);
+  const index = form.index && indexRoot !== undefined ? new Tree(pages, form.index, indexRoot, size) : undefined;
   // The keys of other trees begin with a checksum, so their lows are short.
-  ranks?.checkHeight();
+  index?.checkHeight();
   return {
     type,
     isOutgrown: isOutgrown(record),
-    elements: new Tree(pages, FORMS[type], root, size),
-    ranks,
+    elements: new Tree(pages, form.elements, root, size),
+    index,
     version: record.readUInt32BE(VERSION_AT),
   };
 }
 
-/** The tree that has the elements in the order in which they are shown. */
-export const ranksOf = ({ elements, ranks }: Large): Tree => ranks ?? elements;
+/** The tree that has the elements in the order of a record. */
+export const listedTreeOf = ({ type, elements, index }: Large): Tree =>
+  type.pages.isListedByIndex ? (index ?? elements) : elements;
 
-/** `elements`, and the ranks of a sorted set, must be in their order. */
-export const newLarge = (
-  { type, isOutgrown }: Pick<Collection, 'type' | 'isOutgrown'>,
-  pages: Pages,
-  { elements, ranks }: { readonly elements: Iterable<Element>; readonly ranks?: Iterable<Element> },
-): Large => ({
-  type,
-  isOutgrown,
-  elements: Tree.plant(pages, FORMS[type], elements),
-  ranks: ranks && Tree.plant(pages, RANKS, ranks),
-  version: 0,
-});
+/** Moves a record to pages. Nothing is written before it is saved. */
+export function planted(type: TypeDescriptor, record: Packed, pages: Pages): Large {
+  const { elements, index } = type.pages;
+  return {
+    type,
+    isOutgrown: isOutgrown(record.bytes),
+    elements: Tree.plant(pages, elements, elements.elementsOf(record)),
+    index: index && Tree.plant(pages, index, index.elementsOf(record)),
+    version: 0,
+  };
+}
 
-export const treesOf = ({ elements, ranks }: Large): readonly Tree[] =>
-  ranks === undefined ? [elements] : [elements, ranks];
+export const treesOf = ({ elements, index }: Large): readonly Tree[] =>
+  index === undefined ? [elements] : [elements, index];
 
 /** Writes its pages, and returns what its key is to hold. */
 export function save(large: Large): Buffer {

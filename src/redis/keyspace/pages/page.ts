@@ -4,12 +4,13 @@
  *     u8 0 │ text …                                          elements, each as many texts as the tree says
  *     u8 height │ u64 id, u32 elements below it, text low …  branches: other pages, which are this much lower
  *
- * Texts are written as in `redis/types/collection.ts`. No key in a page lies below its `low`, and every key in the page before it does.
+ * Texts are written as in `keyspace/record.ts`. No key in a page lies below its `low`, and every key in the page before it does.
  * That of the first page says nothing.
  */
 import { invariant } from '../../../common/invariant.ts';
 import { putText } from '../../../common/util/short-copy.ts';
-import { type Layout, Packed } from '../packed.ts';
+import { Packed } from '../packed.ts';
+import type { Layout } from '../record.ts';
 
 /** Eight characters, one for each byte. */
 export type PageId = string;

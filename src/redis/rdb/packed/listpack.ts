@@ -8,7 +8,7 @@
  *     10nnnnnn             n bytes follow        11110000 u32       so many bytes follow
  *     110nnnnn nnnnnnnn    the integer n         11110001 and up    an integer of 2, 3, 4 or 8 bytes follows
  */
-import { digitsOf, takeInteger, packed, type Place, takeText } from './unpack.ts';
+import { digitsOf, packed, type Place, takeInteger, takeText } from './unpack.ts';
 
 const HEAD_BYTES = 6;
 

@@ -10,7 +10,7 @@
  *
  * The lengths of texts have their highest byte first, and all other numbers their lowest.
  */
-import { digitsOf, takeInteger, packed, takeText } from './unpack.ts';
+import { digitsOf, packed, takeInteger, takeText } from './unpack.ts';
 
 const HEAD_BYTES = 10;
 

@@ -6,7 +6,7 @@
  *
  * A length is a byte below 254, or 254 and four bytes, the lowest first.
  */
-import { unpackFrom, type Place, takeText, type Unpack } from './unpack.ts';
+import { type Place, takeText, type Unpack, unpackFrom } from './unpack.ts';
 
 const HEAD_BYTES = 1;
 const LONG = 254;

@@ -1,7 +1,7 @@
 /**
  * How the values of one type are written: for each number that can stand before a key, what reads the value.
  *
- * Every type has its own file beside this one. What is only read over adds no items.
+ * A type that Piazza stores has them in `rdb.ts` of its folder, and the others beside this file. What is only read over adds no items.
  */
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { damaged } from '../dump-error.ts';

@@ -1,24 +1,14 @@
 /**
- * Makes the record of a collection (`redis/types/collection.ts`) while its items are read from a dump.
+ * Makes the record of a collection (`keyspace/record.ts`) while its items are read from a dump.
  *
  * There may be millions of items, and an object for each would fill the memory, and hold up a slave for seconds. So they are written
  * into the record at once. If they are more than a record may have, they are given away in several records, each with whole elements.
  * Where nobody takes these, they are forgotten, whatever the dump still has.
  */
-import {
-  type CollectionType,
-  HEAD_BYTES,
-  lengthAt,
-  putHead,
-  putText,
-  SCORE_BYTES,
-  textBytes,
-} from '../../types/collection.ts';
+import { HEAD_BYTES, lengthAt, putHead, putText, type RecordForm, textAt, textBytes } from '../../keyspace/record.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';
-import { inOrder } from '../../types/zset/record-order.ts';
-import { isOutgrown } from './outgrown.ts';
 import { hasTwice } from './twice.ts';
 
 const FIRST_BYTES = 256;
@@ -38,7 +28,7 @@ export interface Parts {
 }
 
 export class Items {
-  readonly #type: CollectionType;
+  readonly #type: RecordForm;
   readonly #bytesMax: number;
   readonly #parts: Parts | undefined;
   #bytes = roomFor(FIRST_BYTES);
@@ -52,7 +42,7 @@ export class Items {
   #hasTimes = false;
 
   /** `bytesMax`: of the record. With `parts` it is that of a text, and only a single element makes a larger record. */
-  constructor(type: CollectionType, bytesMax: number, parts?: Parts) {
+  constructor(type: RecordForm, bytesMax: number, parts?: Parts) {
     this.#type = type;
     this.#bytesMax = bytesMax;
     this.#parts = parts;
@@ -103,7 +93,7 @@ export class Items {
 
   add(text: Buffer): void {
     noteProgress();
-    const scoreBytes = this.#type === 'zset' ? SCORE_BYTES : 0;
+    const scoreBytes = this.#type.layout.fixedBytes;
     this.#giveAway(scoreBytes + textBytes(text));
     const from = this.#end + scoreBytes;
     if (!this.#hasRoom(from + textBytes(text))) return;
@@ -130,14 +120,15 @@ export class Items {
   /** The record, or what no Redis has in such a collection. Only if there are not too many. */
   toRecord(): Buffer | string {
     const [type, count] = [this.#type, this.#count];
-    if (type === 'hash' && count % 2 === 1) return 'a field without a value';
-    if (type === 'zset' && this.#scored < count) return 'a member without a score';
+    const { layout } = type;
+    if (count % layout.width > 0) return 'a field without a value';
+    if (layout.fixedBytes > 0 && this.#scored < count) return 'a member without a score';
     if (this.#hasOddScore) return 'a score that is no number';
     putHead(this.#bytes, type, false);
     const record = this.#bytes.subarray(0, this.#end);
-    if (hasTwice(record, type, count)) return 'the same item twice';
-    if (isOutgrown(record, type, count)) putHead(record, type, true);
-    return type === 'zset' ? inOrder(record) : record;
+    if (type.isUnique && hasTwice(record, layout, count)) return 'the same item twice';
+    if (hasOutgrown(record, type, count / layout.width)) putHead(record, type, true);
+    return type.inOrder?.(record) ?? record;
   }
 
   /** Gives the elements away that are whole, if another text of so many bytes would be too much with them. */
@@ -146,7 +137,7 @@ export class Items {
     if (parts === undefined || this.#isOver) return;
     if (this.#end + bytes <= this.#bytesMax && this.#count < parts.textsMax) return;
     // A field stays with its value.
-    const kept = this.#type === 'hash' ? this.#count % 2 : 0;
+    const kept = this.#count % this.#type.layout.width;
     if (this.#count === kept) return;
     const rest = Buffer.from(this.#bytes.subarray(kept === 0 ? this.#end : this.#placeOfLast(), this.#end));
     this.#end -= rest.length;
@@ -176,4 +167,15 @@ export class Items {
     this.#bytes = room;
     return true;
   }
+}
+
+/** A large collection has outgrown the compact encoding with its first text, so few are looked at. */
+function hasOutgrown(record: Buffer, { layout, outgrows }: RecordForm, size: number): boolean {
+  if (outgrows === undefined) return false;
+  const place = { at: HEAD_BYTES };
+  for (let index = 0; place.at < record.length; index += 1) {
+    if (index % layout.width === 0) place.at += layout.fixedBytes;
+    if (outgrows(size, textAt(record, place) ?? EMPTY)) return true;
+  }
+  return false;
 }

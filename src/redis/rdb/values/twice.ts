@@ -2,19 +2,18 @@
  * Finds out whether a field or a member comes twice, without an object for each: numbers that follow from their bytes are put into a
  * table, and only texts with the same number are compared.
  */
-import { type CollectionType, HEAD_BYTES, lengthAt, SCORE_BYTES } from '../../types/collection.ts';
+import { HEAD_BYTES, type Layout, lengthAt } from '../../keyspace/record.ts';
 import { noteProgress } from '../../../common/progress.ts';
 
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
 /** `count`: of all texts in the record. */
-export function hasTwice(record: Buffer, type: CollectionType, count: number): boolean {
-  if (type === 'list') return false;
+export function hasTwice(record: Buffer, layout: Layout, count: number): boolean {
   // Open addressing, at most half full; 0 is a free place.
   const sums = new Uint32Array(2 * count + 1);
   const alike = new Set<number>();
-  eachName(record, type, (from, to) => {
+  eachName(record, layout, (from, to) => {
     const sum = sumOf(record, from, to);
     let at = sum % sums.length;
     while (sums[at] !== 0 && sums[at] !== sum) at = (at + 1) % sums.length;
@@ -24,7 +23,7 @@ export function hasTwice(record: Buffer, type: CollectionType, count: number): b
   if (alike.size === 0) return false;
   const names = new Set<string>();
   let compared = 0;
-  eachName(record, type, (from, to) => {
+  eachName(record, layout, (from, to) => {
     if (!alike.has(sumOf(record, from, to))) return;
     names.add(record.toString('latin1', from, to));
     compared += 1;
@@ -33,13 +32,14 @@ export function hasTwice(record: Buffer, type: CollectionType, count: number): b
 }
 
 /** Calls back for each field or member, with its place in the record. */
-function eachName(record: Buffer, type: CollectionType, visit: (from: number, to: number) => void): void {
+function eachName(record: Buffer, { fixedBytes, width }: Layout, visit: (from: number, to: number) => void): void {
   const place = { at: HEAD_BYTES };
   for (let index = 0; place.at < record.length; index += 1) {
     noteProgress();
-    if (type === 'zset') place.at += SCORE_BYTES;
+    const isFirst = index % width === 0;
+    if (isFirst) place.at += fixedBytes;
     const length = lengthAt(record, place) ?? 0;
-    if (type !== 'hash' || index % 2 === 0) visit(place.at, place.at + length);
+    if (isFirst) visit(place.at, place.at + length);
     place.at += length;
   }
 }

@@ -1,19 +1,16 @@
 /** Reads a value of any type. Those that Piazza lacks are read over, and named. */
-import type { CollectionType } from '../../types/collection.ts';
+import { COLLECTION_TYPES, type CollectionType } from '../../types/table.ts';
 import type { Arrivals, Reading } from '../arrivals.ts';
 import { damaged } from '../dump-error.ts';
 import type { Family } from '../opening.ts';
 import { nonsense, readString } from '../strings.ts';
 import { arrays } from './array.ts';
 import type { Encodings, Read, Skip } from './encoding.ts';
-import { expiringHashesOfRedis, expiringHashesOfValkey, smallHashesOfRedis } from '../../types/hash/rdb-expiring.ts';
-import { hashes } from '../../types/hash/rdb.ts';
+import { expiringHashesOfRedis, expiringHashesOfValkey } from '../../types/hash/rdb-expiring.ts';
 import { Items } from './items.ts';
-import { lists } from '../../types/list/rdb.ts';
 import { moduleValues } from './module.ts';
-import { sets } from '../../types/set/rdb.ts';
-import { sortedSets } from '../../types/zset/rdb.ts';
 import { streams, streamsOfRedis } from './stream.ts';
+import type { TypeDescriptor } from '../../types/descriptor.ts';
 
 const LACKING = [
   'stream',
@@ -31,7 +28,7 @@ export const isLacking = (type: string): type is LackingType => LACKING.some((on
 export interface DumpValue {
   readonly type: 'string' | CollectionType | LackingType;
   /**
-   * A string, or the record of a collection (`redis/types/collection.ts`). Undefined for what is only read over, and for what is larger
+   * A string, or the record of a collection (`keyspace/record.ts`). Undefined for what is only read over, and for what is larger
    * than Piazza takes.
    */
   readonly value: Buffer | undefined;
@@ -46,22 +43,17 @@ const byNumber = <Type, Way>(
 ): ReadonlyMap<number, readonly [Type, Way]> =>
   new Map(types.flatMap(([type, ways]) => ways.map(([number, way]) => [number, [type, way]] as const)));
 
-const COLLECTIONS = [
-  ['list', lists],
-  ['set', sets],
-  ['zset', sortedSets],
-  ['hash', hashes],
-] as const;
-
 const OTHERS = [
   ['stream', streams],
   ['module value', moduleValues],
 ] as const;
 
-const collections = {
-  redis: byNumber<CollectionType, Read>(...COLLECTIONS, ['hash', smallHashesOfRedis]),
-  valkey: byNumber<CollectionType, Read>(...COLLECTIONS),
-};
+type Descriptor = TypeDescriptor<CollectionType>;
+
+const collectionsOf = (family: Family): ReadonlyMap<number, readonly [Descriptor, Read]> =>
+  byNumber<Descriptor, Read>(...COLLECTION_TYPES.map((type) => [type, type.rdb.readers[family]] as const));
+
+const collections = { redis: collectionsOf('redis'), valkey: collectionsOf('valkey') };
 
 const others = {
   redis: byNumber<LackingType, Skip>(
@@ -104,18 +96,19 @@ export function* readValue(number: number, bytes: Arrivals, limits: Limits): Rea
 }
 
 function* readCollection(
-  [type, read]: readonly [CollectionType, Read],
+  [descriptor, read]: readonly [Descriptor, Read],
   bytes: Arrivals,
   { bytesMax, textsMax = Infinity, take }: Limits,
 ): Reading<DumpValue | undefined> {
+  const type = descriptor.name;
   const valueOf = (record: Buffer | string): DumpValue => {
     if (typeof record !== 'string') return { type, value: record, isCollection: true };
     throw damaged(`is damaged: the ${type} that ends at byte ${bytes.place} has ${record}`);
   };
   const parts = take && { textsMax, take: (record: Buffer | string) => take(valueOf(record)) };
-  const items = new Items(type, bytesMax, parts);
+  const items = new Items(descriptor, bytesMax, parts);
   yield* read(bytes, items);
   if (items.hasTimes) return { type: 'hash with expiring fields', value: undefined, isCollection: false };
   if (items.isOver) return { type, value: undefined, isCollection: true };
-  return items.count === 0 ? undefined : valueOf(items.toRecord());
+  return items.count === 0 && !descriptor.keepsEmpty ? undefined : valueOf(items.toRecord());
 }

@@ -7,7 +7,7 @@
  * Redis counts milliseconds in 64 bits and refuses what does not fit. A stamp is a double, which is exact up to the
  * year 287,396. Later instants are stored as that last exact one; nobody will live to see the difference.
  */
-import { type Failure } from '../../../common/reply.ts';
+import type { Failure } from '../../../common/reply.ts';
 import { invalidExpire, notAnInteger } from '../../commands/errors.ts';
 import { type Integer, INTEGER_MAX, INTEGER_MIN, integerOf } from '../../commands/parse/integer.ts';
 import { NEVER, type Time } from '../../keyspace/draft.ts';

@@ -7,12 +7,11 @@
  *
  * Without a star they find nothing, and so they do where something of another type is.
  */
-import { valueOfField } from '../collection.ts';
+import { Hash, valueOfField } from '../hash/hash.ts';
 import type { Key } from '../../../common/ids.ts';
 import type { Data } from '../../keyspace/draft.ts';
 import { nameOf } from '../../keyspace/elements.ts';
-import { typeOf } from '../../keyspace/entry.ts';
-import { Hash } from '../hash/hash.ts';
+import { isOfType } from '../../keyspace/entry.ts';
 import { isLarge } from '../../keyspace/pages/large.ts';
 
 /** @throws Refusal if the key is in another partition. */
@@ -52,6 +51,6 @@ const fieldAt =
   (field: Buffer, data: Data): Look =>
   (name) => {
     const found = data.beside(name);
-    if (found === undefined || typeOf(found) !== Hash.type) return undefined;
+    if (found === undefined || !isOfType(found, Hash.type)) return undefined;
     return isLarge(found.value) ? data.open(name, Hash).get(field) : valueOfField(found.value, field);
   };

@@ -13,7 +13,7 @@ import { read, type Row, write } from '../../commands/row.ts';
 import { type SortOptions, sortOptionsOf } from './sort-options.ts';
 import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
 import { nameOf } from '../../keyspace/elements.ts';
-import { typeOf } from '../../keyspace/entry.ts';
+import { isOfType } from '../../keyspace/entry.ts';
 import { Gathering } from '../gathering.ts';
 import { List } from '../list/list.ts';
 import type { Items } from '../../keyspace/pages/items.ts';
@@ -34,13 +34,12 @@ interface Sortable extends Pick<Items<Buffer>, 'length' | 'slice'> {
 /** @throws Refusal if there is something that has no elements to sort. */
 function elementsAt(name: Key, data: Data): Sortable {
   const found = data.entry(name);
-  const type = found && typeOf(found);
-  if (type === SortedSet.type) {
+  if (isOfType(found, SortedSet.type)) {
     const { members } = data.open(name, SortedSet);
     const slice: Sortable['slice'] = (...ends) => members.slice(...ends).map(({ member }) => member);
     return { hasOrder: true, length: members.length, slice };
   }
-  const hasOrder = type !== MemberSet.type;
+  const hasOrder = !isOfType(found, MemberSet.type);
   const items = hasOrder ? data.open(name, List).texts : data.open(name, MemberSet).members;
   return { hasOrder, length: items.length, slice: (...ends) => items.slice(...ends) };
 }
@@ -141,7 +140,7 @@ const sort: Write = (args, draft) => {
   const texts = answerTo(args, options, draft);
   if (options.destination === undefined) return texts;
   const stored = texts.map((text) => text ?? EMPTY);
-  draft.store(key(options.destination), { type: List.type, isOutgrown: false, texts: stored, scores: [] });
+  draft.store(key(options.destination), { type: List.type.name, isOutgrown: false, texts: stored, scores: [] });
   return texts.length;
 };
 

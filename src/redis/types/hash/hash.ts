@@ -1,28 +1,19 @@
 /** A hash as commands see it. In a record its fields are in the order in which they came, as in a small hash of Redis. */
-import { type Elements, LISTPACK_BYTES_MAX } from '../../keyspace/elements.ts';
+import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
-import {
-  asOnePage,
-  type ItemAt,
-  type Items,
-  ItemsOn,
-  type Part,
-  partOn,
-  type Scan,
-} from '../../keyspace/pages/items.ts';
-import { nameIn, namedKey } from '../../keyspace/pages/large.ts';
+import { asOnePage, type ItemAt, type Items, ItemsOn, type Part, partOn, type Scan } from '../../keyspace/pages/items.ts';
+import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
+import { HEAD_BYTES, lengthAt } from '../../keyspace/record.ts';
+import { hashType, outgrows } from './type.ts';
 
 export type Field = readonly [field: Buffer, value: Buffer];
-
-/** Above this, or with a longer text, Redis would keep it as a hash table. */
-const LISTPACK_FIELDS_MAX = 512;
 
 const inRecord: ItemAt<Field> = (record, place) => [record.textAt(place), record.valueAt(place)];
 const onPage: ItemAt<Field> = (page, place) => [nameIn(page.textAt(place)), page.valueAt(place)];
 
 export class Hash implements Elements {
-  static readonly type = 'hash';
+  static readonly type = hashType;
   readonly #held: Held;
 
   constructor(held: Held) {
@@ -62,8 +53,7 @@ export class Hash implements Elements {
       if (place < 0) form.put(form.size, form.size, [field, value]);
       else form.put(place, place + 1, [field, value]);
     } else form.elements.put([namedKey(field), value]);
-    const isLong = Math.max(field.length, value.length) > LISTPACK_BYTES_MAX;
-    if (isLong || this.size > LISTPACK_FIELDS_MAX) this.#held.outgrow();
+    if (outgrows(this.size, field.length > value.length ? field : value)) this.#held.outgrow();
     this.#held.noteChange(field.length + value.length);
   }
 
@@ -74,4 +64,19 @@ export class Hash implements Elements {
     if (wasThere) this.#held.noteChange();
     return wasThere;
   }
+}
+
+/** The value of a field, in the record of a hash. It makes no other part of it, so the record must be whole. */
+export function valueOfField(bytes: Buffer, field: Buffer): Buffer | undefined {
+  const place = { at: HEAD_BYTES };
+  while (place.at < bytes.length) {
+    const length = lengthAt(bytes, place) ?? 0;
+    const from = place.at;
+    place.at += length;
+    const isIt = length === field.length && bytes.compare(field, 0, length, from, place.at) === 0;
+    const valueLength = lengthAt(bytes, place) ?? 0;
+    if (isIt) return bytes.subarray(place.at, place.at + valueLength);
+    place.at += valueLength;
+  }
+  return undefined;
 }

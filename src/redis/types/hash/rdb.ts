@@ -3,11 +3,20 @@ import { listpack } from '../../rdb/packed/listpack.ts';
 import { ziplist } from '../../rdb/packed/ziplist.ts';
 import { zipmap } from '../../rdb/packed/zipmap.ts';
 import { type Encodings, packed, texts } from '../../rdb/values/encoding.ts';
+import { PAIRS } from '../../keyspace/record.ts';
+import { plainWriter } from '../../rdb/plain.ts';
+import type { RdbForm } from '../descriptor.ts';
+import { smallHashesOfRedis } from './rdb-expiring.ts';
 
-export const hashes: Encodings = [
+const readers: Encodings = [
   [4, texts(2)],
   [9, packed(zipmap)],
   [13, packed(ziplist)],
   // From Redis 7.0.
   [16, packed(listpack)],
 ];
+
+export const hashRdb: RdbForm = {
+  readers: { redis: [...readers, ...smallHashesOfRedis], valkey: readers },
+  writer: plainWriter(4, PAIRS),
+};

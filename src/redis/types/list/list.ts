@@ -2,21 +2,15 @@
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
-import {
-  asOnePage,
-  boundsOf,
-  type ItemAt,
-  type Items,
-  ItemsOn,
-  type Visited,
-} from '../../keyspace/pages/items.ts';
+import { asOnePage, boundsOf, type ItemAt, type Items, ItemsOn, type Visited } from '../../keyspace/pages/items.ts';
+import { listType } from './type.ts';
 
 export type End = 'left' | 'right';
 
 const textAt: ItemAt<Buffer> = (elements, place) => elements.textAt(place);
 
 export class List implements Elements {
-  static readonly type = 'list';
+  static readonly type = listType;
   readonly #held: Held;
 
   constructor(held: Held) {

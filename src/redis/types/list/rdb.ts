@@ -5,6 +5,9 @@ import { ziplist } from '../../rdb/packed/ziplist.ts';
 import { nonsense, readLength } from '../../rdb/strings.ts';
 import { type Encodings, many, packed, text, texts } from '../../rdb/values/encoding.ts';
 import type { Items } from '../../rdb/values/items.ts';
+import { TEXTS } from '../../keyspace/record.ts';
+import { plainWriter } from '../../rdb/plain.ts';
+import type { RdbForm } from '../descriptor.ts';
 
 /** Nodes of Redis 7.0 and later: a large item of its own, or a listpack. */
 const nodes = new Map([
@@ -18,9 +21,14 @@ function* readNode(bytes: Arrivals, items: Items): Reading<void> {
   yield* read(bytes, items);
 }
 
-export const lists: Encodings = [
+const readers: Encodings = [
   [1, texts(1)],
   [10, packed(ziplist)],
   [14, many(packed(ziplist))],
   [18, many(readNode)],
 ];
+
+export const listRdb: RdbForm = {
+  readers: { redis: readers, valkey: readers },
+  writer: plainWriter(1, TEXTS),
+};

@@ -1,29 +1,15 @@
 /** A set as commands see it. In a record its members are in the order in which they came. */
 import type { Collection } from '../collection.ts';
-import { integerOf } from '../../commands/parse/integer.ts';
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
-import {
-  asOnePage,
-  type ItemAt,
-  type Items,
-  ItemsOn,
-  type Part,
-  partOn,
-  type Scan,
-} from '../../keyspace/pages/items.ts';
-import { nameIn, namedKey } from '../../keyspace/pages/large.ts';
-
-/** With more members, or with one that is no integer, Redis would keep it as a hash table. */
-const INTSET_MEMBERS_MAX = 512;
-
-const outgrows = (size: number, member: Buffer): boolean =>
-  size > INTSET_MEMBERS_MAX || integerOf(member) === undefined;
+import { asOnePage, type ItemAt, type Items, ItemsOn, type Part, partOn, type Scan } from '../../keyspace/pages/items.ts';
+import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
+import { outgrows, setType } from './type.ts';
 
 /** A new set. No member may come twice. */
 export const collectionOfMembers = (members: readonly Buffer[]): Collection => ({
-  type: MemberSet.type,
+  type: setType.name,
   isOutgrown: members.some((member) => outgrows(members.length, member)),
   texts: members,
   scores: [],
@@ -33,7 +19,7 @@ const inRecord: ItemAt<Buffer> = (record, place) => record.textAt(place);
 const onPage: ItemAt<Buffer> = (page, place) => nameIn(page.textAt(place));
 
 export class MemberSet implements Elements {
-  static readonly type = 'set';
+  static readonly type = setType;
   readonly #held: Held;
 
   constructor(held: Held) {

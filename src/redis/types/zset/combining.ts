@@ -7,18 +7,10 @@ import { notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
-import { typeOf } from '../../keyspace/entry.ts';
+import { isOfType } from '../../keyspace/entry.ts';
 import { MemberSet } from '../set/member-set.ts';
 import { answerOf } from './answers.ts';
-import {
-  type Combine,
-  difference,
-  eachInAll,
-  intersection,
-  type Operand,
-  type Source,
-  union,
-} from './combination.ts';
+import { type Combine, difference, eachInAll, intersection, type Operand, type Source, union } from './combination.ts';
 import { type CombinationOptions, combinationOptionsOf, type OptionName } from './combination-options.ts';
 import { SortedSet } from './sorted-set.ts';
 import { store } from './storing.ts';
@@ -55,8 +47,7 @@ function askedIn(
 
 /** @throws Refusal if there is something that is no set. */
 function operandAt(name: Key, data: Data): Operand {
-  const found = data.entry(name);
-  if (found === undefined || typeOf(found) !== 'set') return data.open(name, SortedSet);
+  if (!isOfType(data.entry(name), MemberSet.type)) return data.open(name, SortedSet);
   const set = data.open(name, MemberSet);
   return {
     size: set.size,

@@ -7,7 +7,7 @@ import { Failure } from '../../../common/reply.ts';
 import { endOf } from '../../commands/parse/double.ts';
 import { notAnInteger } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
-import { type Items, boundsOf } from '../../keyspace/pages/items.ts';
+import { boundsOf, type Items } from '../../keyspace/pages/items.ts';
 import { countOf, type Scored, type SortedSet } from './sorted-set.ts';
 
 export type By = 'rank' | 'score' | 'member';

@@ -1,11 +1,13 @@
 /** Sorted sets in a dump: each member, and then its score. */
-import { SCORE_BYTES } from '../collection.ts';
+import { HEAD_BYTES, SCORE_BYTES, SCORED_TEXTS } from '../../keyspace/record.ts';
 import type { Arrivals, Reading } from '../../rdb/arrivals.ts';
 import { listpack } from '../../rdb/packed/listpack.ts';
 import { ziplist } from '../../rdb/packed/ziplist.ts';
 import { readLength, SHORT } from '../../rdb/strings.ts';
 import { type Encodings, many, packed, row, text } from '../../rdb/values/encoding.ts';
 import type { Items } from '../../rdb/values/items.ts';
+import { plainWriter, type Put, putText, wholeTextAt } from '../../rdb/plain.ts';
+import type { RdbForm } from '../descriptor.ts';
 
 /** Lengths of a score that stand for a number without digits. */
 const WORDS: ReadonlyMap<number, number> = new Map([
@@ -65,10 +67,28 @@ function scoreOf(digits: Buffer): number {
   return word === '-inf' ? -Infinity : Number(word);
 }
 
-export const sortedSets: Encodings = [
+/** Scores have their lowest byte first. */
+function putMembers(bytes: Buffer, from: number, record: Buffer): Put {
+  const place = { at: HEAD_BYTES };
+  let [at, count] = [from, 0];
+  while (place.at < record.length) {
+    const score = record.readDoubleBE(place.at);
+    place.at += SCORE_BYTES;
+    at = bytes.writeDoubleLE(score, putText(bytes, at, wholeTextAt(record, place)));
+    count += 1;
+  }
+  return { at, count };
+}
+
+const readers: Encodings = [
   [3, many(row(text, scoreText))],
   [5, members],
   [12, packed(ziplist, addPairs)],
   // From Redis 7.0.
   [17, packed(listpack, addPairs)],
 ];
+
+export const sortedSetRdb: RdbForm = {
+  readers: { redis: readers, valkey: readers },
+  writer: plainWriter(5, SCORED_TEXTS, putMembers),
+};

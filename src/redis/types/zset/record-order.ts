@@ -1,5 +1,5 @@
 /** Puts the members of a sorted set in order: by score, and those with the same one by their bytes. */
-import { HEAD_BYTES, lengthAt, SCORE_BYTES, textAt } from '../collection.ts';
+import { HEAD_BYTES, lengthAt, SCORE_BYTES, textAt } from '../../keyspace/record.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';

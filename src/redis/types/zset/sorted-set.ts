@@ -1,33 +1,21 @@
 /** A sorted set as commands see it: its members by score, and those with the same score by their bytes. */
 import type { Collection } from '../collection.ts';
 import { noteProgress } from '../../../common/progress.ts';
-import { type Elements, LISTPACK_BYTES_MAX } from '../../keyspace/elements.ts';
+import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { countWhile, Packed } from '../../keyspace/packed.ts';
-import {
-  asOnePage,
-  type ItemAt,
-  type Items,
-  ItemsOn,
-  type Part,
-  partOn,
-  type Scan,
-} from '../../keyspace/pages/items.ts';
-import { nameIn, namedKey, ranksOf } from '../../keyspace/pages/large.ts';
+import { asOnePage, type ItemAt, type Items, ItemsOn, type Part, partOn, type Scan } from '../../keyspace/pages/items.ts';
+import { listedTreeOf } from '../../keyspace/pages/large.ts';
+import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
 import { memberIn, rankOf, rankWith, scoreAt, scoreIn } from './ranks.ts';
 import { removeRanks } from './trimming.ts';
+import { outgrows, sortedSetType } from './type.ts';
 
 export interface Scored {
   readonly member: Buffer;
   /** Not NaN. */
   readonly score: number;
 }
-
-/** Above this, or with a longer text, Redis would keep it as a skip list. */
-const LISTPACK_MEMBERS_MAX = 128;
-
-const outgrows = (size: number, member: Buffer): boolean =>
-  size > LISTPACK_MEMBERS_MAX || member.length > LISTPACK_BYTES_MAX;
 
 /** A new sorted set. The members must be in their order. */
 export function collectionOfScored(members: readonly Scored[]): Collection {
@@ -40,7 +28,7 @@ export function collectionOfScored(members: readonly Scored[]): Collection {
     scores.push(score + 0);
   }
   const isOutgrown = texts.some((member) => outgrows(texts.length, member));
-  return { type: SortedSet.type, isOutgrown, texts, scores };
+  return { type: sortedSetType.name, isOutgrown, texts, scores };
 }
 
 const inRecord: ItemAt<Scored> = (record, place) => ({
@@ -59,7 +47,7 @@ const byName: ItemAt<Scored> = (page, place) => ({
 });
 
 export class SortedSet implements Elements {
-  static readonly type = 'zset';
+  static readonly type = sortedSetType;
   readonly #held: Held;
 
   constructor(held: Held) {
@@ -74,7 +62,7 @@ export class SortedSet implements Elements {
     const { form } = this.#held;
     return form instanceof Packed
       ? new ItemsOn(asOnePage(form), inRecord)
-      : new ItemsOn(ranksOf(form), byRank);
+      : new ItemsOn(listedTreeOf(form), byRank);
   }
 
   /** Some members, by and by all of them. */
@@ -103,7 +91,7 @@ export class SortedSet implements Elements {
       return place < 0 ? undefined : place;
     }
     const score = form.elements.get(namedKey(member));
-    return score && ranksOf(form).placeOf(rankWith(score, member));
+    return score && listedTreeOf(form).placeOf(rankWith(score, member));
   }
 
   /** How many members have a lower score than this one, or with `isIncluded` also the same. */
@@ -116,7 +104,7 @@ export class SortedSet implements Elements {
     const rank = rankOf(score);
     // That of the next higher score: none lies between the two.
     if (isIncluded) rank.writeBigUInt64BE(rank.readBigUInt64BE() + 1n);
-    return ranksOf(form).placeOf(rank);
+    return listedTreeOf(form).placeOf(rank);
   }
 
   /** Returns whether this changes anything. */
@@ -128,8 +116,8 @@ export class SortedSet implements Elements {
       const bytes = rankOf(score);
       const known = form.elements.swap(namedKey(member), bytes);
       if (known?.equals(bytes) === true) return false;
-      if (known !== undefined) ranksOf(form).delete(rankWith(known, member));
-      ranksOf(form).put([rankWith(bytes, member)]);
+      if (known !== undefined) listedTreeOf(form).delete(rankWith(known, member));
+      listedTreeOf(form).put([rankWith(bytes, member)]);
     }
     if (outgrows(this.size, member)) this.#held.outgrow();
     this.#held.noteChange(2 * member.length);
@@ -145,7 +133,7 @@ export class SortedSet implements Elements {
       const name = namedKey(member);
       const known = form.elements.get(name);
       if (known === undefined) return false;
-      ranksOf(form).delete(rankWith(known, member));
+      listedTreeOf(form).delete(rankWith(known, member));
       form.elements.delete(name);
     }
     this.#held.noteChange();

@@ -2,12 +2,12 @@
  * Removes a range of a sorted set on pages. In the tree of ranks that is one cut, but in the tree of names these members are
  * everywhere. So either each is deleted there, or that tree is made anew of those that stay: the fewer of the two decide the cost.
  */
-import { encodeCollection } from '../collection.ts';
 import { packedIn } from '../../keyspace/held.ts';
-import { type Large, namedKey, ranksOf } from '../../keyspace/pages/large.ts';
-import { byName, wholeOf } from '../../keyspace/pages/planting.ts';
+import { type Large, listedTreeOf } from '../../keyspace/pages/large.ts';
+import { namedKey } from '../../keyspace/pages/names.ts';
 import { memberIn } from './ranks.ts';
 import type { Tree } from '../../keyspace/pages/tree.ts';
+import { asRecord } from '../../keyspace/pages/whole-collection.ts';
 
 /** Those that stay are gathered in memory, and written again. Long ones have pages of their own, which would not change. */
 const KEPT_MAX = 1 << 22;
@@ -16,12 +16,12 @@ const MEMBER_BYTES_MAX = 512;
 
 export function removeRanks(large: Large, from: number, to: number): void {
   const { elements } = large;
-  const ranks = ranksOf(large);
+  const ranks = listedTreeOf(large);
   if (areFewKept(ranks, from, to)) {
     ranks.cut(from, to);
-    const kept = packedIn('zset', encodeCollection(wholeOf(large, 0, ranks.size)));
+    const kept = packedIn(large.type, asRecord(large, 0, ranks.size));
     elements.cut(0, elements.size);
-    return elements.append(byName('zset', kept));
+    return elements.append(large.type.pages.elements.elementsOf(kept));
   }
   ranks.visit({ from, to }, (page, first, last) => {
     for (let place = first; place < last; place += 1) elements.delete(namedKey(memberIn(page.textAt(place))));

@@ -2,7 +2,8 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { parseRecord, recordText } from '../../../../src/client/cli/backup/record.ts';
-import { type CollectionType, decodeCollection } from '../../../../src/redis/types/collection.ts';
+import { decodeCollection } from '../../../../src/redis/types/collection.ts';
+import { type CollectionType, typeNamed } from '../../../../src/redis/types/table.ts';
 import { Items } from '../../../../src/redis/rdb/values/items.ts';
 
 const bytes = fc.uint8Array({ maxLength: 40 }).map((array) => Buffer.from(array));
@@ -45,7 +46,7 @@ describe('a record', () => {
           selector: ([name]) => name.toString('hex'),
         }),
         (type, all) => {
-          const items = new Items(type, 1 << 20);
+          const items = new Items(typeNamed(type), 1 << 20);
           for (const [name, value, number] of all) {
             items.add(name);
             if (type === 'hash') items.add(value);

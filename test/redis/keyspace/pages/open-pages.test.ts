@@ -8,7 +8,7 @@ import { Draft } from '../../../../src/redis/keyspace/draft.ts';
 import { abandonment, pageKey } from '../../../../src/redis/keyspace/pages/draft-pages.ts';
 import { rootsAt } from '../../../../src/redis/keyspace/pages/large.ts';
 import { emptyPage, insertBranch } from '../../../../src/redis/keyspace/pages/page.ts';
-import { partOfEntry } from '../../../../src/redis/keyspace/pages/planting.ts';
+import { partOfEntry } from '../../../../src/redis/keyspace/pages/whole-collection.ts';
 import { rankOf } from '../../../../src/redis/types/zset/ranks.ts';
 import { argsOf, expectTalk, Model, textOf } from '../../types/model.ts';
 

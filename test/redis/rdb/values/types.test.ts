@@ -2,11 +2,8 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import {
-  type Collection,
-  type CollectionType,
-  decodeCollection,
-} from '../../../../src/redis/types/collection.ts';
+import { type Collection, decodeCollection } from '../../../../src/redis/types/collection.ts';
+import type { CollectionType } from '../../../../src/redis/types/table.ts';
 import { DumpError } from '../../../../src/redis/rdb/dump-error.ts';
 import { hash32 } from '../../../../src/common/util/hash.ts';
 import { bytesOf, dumpOf, lengthOf, type Part, recordsIn } from '../dump-bytes.ts';

@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { isOutgrown } from '../../../../src/redis/types/collection.ts';
+import { isOutgrown } from '../../../../src/redis/keyspace/record.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { Draft, nowhere } from '../../../../src/redis/keyspace/draft.ts';
 import { Held } from '../../../../src/redis/keyspace/held.ts';
@@ -10,7 +10,7 @@ import { type Scored, SortedSet } from '../../../../src/redis/types/zset/sorted-
 
 function opened(record?: Buffer): { readonly held: Held; readonly set: SortedSet } {
   const { pages } = new Draft(nowhere(stamp(0)));
-  const held = new Held('zset', record, { pages, recordBytes: Infinity, notePlanted: () => {} });
+  const held = new Held(SortedSet.type, record, { pages, recordBytes: Infinity, notePlanted: () => {} });
   return { held, set: new SortedSet(held) };
 }
 

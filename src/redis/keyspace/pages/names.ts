@@ -1,0 +1,41 @@
+/**
+ * Trees whose elements are found by a name, as the fields of a hash are. The first text of each is `u32 CRC-32 of the name │ name`.
+ *
+ * So the cursor of HSCAN and its relatives is a checksum, which any server understands, also after a failover.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import { checksum } from '../../../common/util/checksum.ts';
+import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
+import type { Element, Packed } from '../packed.ts';
+
+const CHECKSUM_BYTES = 4;
+
+/** The first text of an element with this name. */
+export function namedKey(name: Buffer): Buffer {
+  const bytes = roomFor(CHECKSUM_BYTES + name.length);
+  bytes.writeUInt32BE(checksum(name));
+  putBytes(bytes, CHECKSUM_BYTES, name);
+  return bytes;
+}
+
+export const nameIn = (key: Buffer): Buffer => key.subarray(CHECKSUM_BYTES);
+
+/** The elements of a record as such a tree has them. `valueAt`: the second text of each, if they have one. */
+export function* byName(record: Packed, valueAt?: (place: number) => Buffer): Iterable<Element> {
+  // Numbers are compared faster than the keys that begin with them.
+  const sums = new Uint32Array(record.size);
+  const places: number[] = [];
+  for (let place = 0; place < record.size; place += 1) {
+    noteProgress();
+    sums[place] = checksum(record.textAt(place));
+    places.push(place);
+  }
+  places.sort((one, other) => {
+    noteProgress();
+    return (sums[one] ?? 0) - (sums[other] ?? 0) || record.compareAt(one, record.textAt(other));
+  });
+  for (const place of places) {
+    const name = namedKey(record.textAt(place));
+    yield valueAt === undefined ? [name] : [name, valueAt(place)];
+  }
+}

@@ -1,0 +1,84 @@
+/** Reads or copies all of a large collection, or a part of it. */
+import type { Key } from '../../../common/ids.ts';
+import { invariant } from '../../../common/invariant.ts';
+import { prng } from '../../../common/util/prng.ts';
+import type { Failure } from '../../../common/reply.ts';
+import type { Entry } from '../entry.ts';
+import { bytesOfElement } from '../packed.ts';
+import { Refusal, TOO_MUCH } from '../refusal.ts';
+import { pagesOf } from './draft-pages.ts';
+import { isHeavier, ItemsOn } from './items.ts';
+import { isLargeEntry, type Large, largeIn, listedTreeOf, recordOf, treesOf } from './large.ts';
+import type { Pages } from './open-pages.ts';
+import { encodeRecord } from '../record.ts';
+
+/**
+ * Some of its elements, as a record has them; by default all of them.
+ * @throws Refusal if no answer could hold them.
+ */
+export function asRecord(large: Large, from = 0, to = large.elements.size): Buffer {
+  const { type } = large;
+  const { decode } = type.pages;
+  const texts: Buffer[] = [];
+  const scores: number[] = [];
+  new ItemsOn(listedTreeOf(large), (page, place) => decode(page, place, texts, scores)).slice(from, to);
+  return encodeRecord(type, large.isOutgrown, { texts, scores });
+}
+
+/**
+ * Writes all its pages once more, and returns what the key of the copy is to hold.
+ * @throws Refusal if they have more bytes than this.
+ */
+export function copyOf(large: Large, pages: Pages, bytesMax: number): Buffer {
+  const trees = treesOf(large);
+  if (isHeavier(large.elements, { from: 0, to: large.elements.size }, bytesMax / trees.length))
+    throw TOO_MUCH;
+  let bytesLeft = bytesMax;
+  const write: Pages['write'] = (id, bytes) => {
+    bytesLeft -= bytes.length;
+    if (bytesLeft < 0) throw TOO_MUCH;
+    pages.write(id, bytes);
+  };
+  return recordOf(
+    large,
+    trees.map((tree) => tree.copyTo({ write, fresh: () => pages.fresh() })),
+  );
+}
+
+/** So many elements are weighed together. */
+const RUN = 16;
+
+export interface EntryPart {
+  readonly entry: Entry;
+  /** The element with which the next part begins; 0: this was the last one. */
+  readonly next: number;
+}
+
+/** What a key holds from this element on, up to about so many bytes. `find`: what is below a key. */
+export function partOfEntry(...asked: Parameters<typeof wholePartOf>): EntryPart | Failure {
+  try {
+    return wholePartOf(...asked);
+  } catch (error) {
+    if (error instanceof Refusal) return error.failure;
+    throw error;
+  }
+}
+
+function wholePartOf(
+  entry: Entry,
+  { from, bytes }: { readonly from: number; readonly bytes: number },
+  find: (key: Key) => Entry | undefined,
+): EntryPart {
+  if (!isLargeEntry(entry)) return { entry, next: 0 };
+  const pages = pagesOf({ find, random: prng(0), add: () => invariant(false, 'it is only read') });
+  const large = largeIn(entry.value, pages);
+  const { size } = large.elements;
+  let to = from;
+  for (let left = bytes; left > 0 && to < size;) {
+    const run = listedTreeOf(large).slice(to, Math.min(size, to + RUN));
+    for (const element of run) left -= bytesOfElement(element);
+    to += run.length;
+  }
+  const value = asRecord(large, from, to);
+  return { entry: { ...entry, value }, next: to < size ? to : 0 };
+}

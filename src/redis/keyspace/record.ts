@@ -1,0 +1,149 @@
+/**
+ * The record of a collection. Larger collections are kept on pages (`pages/large.ts`).
+ *
+ *     u8 type │ u8 form │ element …          element = [f64 score] │ one or two texts
+ *
+ * Each type says what its elements are (`types/descriptor.ts`). A text is its length, seven bits a byte and the lowest first, and
+ * its bytes. Numbers are big-endian. Bit 1 of the form: the collection has outgrown what Redis calls a listpack or an intset, and
+ * never goes back. The other bits are 0: whoever finds one of them set has a record of a later version.
+ */
+import { noteProgress } from '../../common/progress.ts';
+import { putBytes, roomFor } from '../../common/util/short-copy.ts';
+
+export interface Layout {
+  readonly headBytes: number;
+  /** Before the texts of each element. */
+  readonly fixedBytes: number;
+  /** How many texts an element has: one or two. */
+  readonly width: number;
+}
+
+/** What holds for all records of a type. */
+export interface RecordForm {
+  /** Their first byte. It is stored, so it never changes. */
+  readonly code: number;
+  readonly layout: Layout;
+  /** Whether no two elements have the same first text. */
+  readonly isUnique: boolean;
+  /** Whether Redis would leave its compact encoding with so many elements and this text. Undefined: it has only one. */
+  readonly outgrows: ((size: number, text: Buffer) => boolean) | undefined;
+  /** Sorts a record that was built in another order, as from a dump. Undefined: elements stay in the order in which they came. */
+  readonly inOrder: ((record: Buffer) => Buffer) | undefined;
+}
+
+/** The elements of a record, decoded. Commands do not need them so: they search and change bytes (`packed.ts`). */
+export interface Contents {
+  readonly texts: readonly Buffer[];
+  /** One for each element, or none. */
+  readonly scores: readonly number[];
+}
+
+export const HEAD_BYTES = 2;
+const OUTGROWN = 2;
+export const SCORE_BYTES = 8;
+
+/** With a longer text, Redis would not keep a hash or a sorted set as a listpack. */
+export const LISTPACK_BYTES_MAX = 64;
+
+const MORE = 0x80;
+const SEVEN_BITS = 0x7f;
+
+/** No text is longer than 2^28 bytes. */
+const LENGTH_BYTES_MAX = 4;
+
+export const TEXTS: Layout = { headBytes: HEAD_BYTES, fixedBytes: 0, width: 1 };
+export const PAIRS: Layout = { headBytes: HEAD_BYTES, fixedBytes: 0, width: 2 };
+export const SCORED_TEXTS: Layout = { headBytes: HEAD_BYTES, fixedBytes: SCORE_BYTES, width: 1 };
+
+export function encodeRecord(type: RecordForm, isOutgrown: boolean, { texts, scores }: Contents): Buffer {
+  const bytes = roomFor(sizeOf(texts) + SCORE_BYTES * scores.length);
+  let at = putHead(bytes, type, isOutgrown);
+  for (const [index, text] of texts.entries()) {
+    noteProgress();
+    const score = scores[index];
+    if (score !== undefined) at = bytes.writeDoubleBE(score, at);
+    at = putText(bytes, at, text);
+  }
+  return bytes;
+}
+
+/** Returns the place behind it, as all that write do. */
+export function putHead(bytes: Buffer, { code }: RecordForm, isOutgrown: boolean): number {
+  bytes[0] = code;
+  bytes[1] = isOutgrown ? OUTGROWN : 0;
+  return HEAD_BYTES;
+}
+
+/** There must be room for it. */
+export const putText = (bytes: Buffer, at: number, text: Buffer): number =>
+  putBytes(bytes, putLength(bytes, at, text.length), text);
+
+function sizeOf(texts: readonly Buffer[]): number {
+  let bytes = HEAD_BYTES;
+  for (const text of texts) {
+    noteProgress();
+    bytes += textBytes(text);
+  }
+  return bytes;
+}
+
+/** What a text takes in a record. */
+export const textBytes = ({ length }: Buffer): number => lengthBytes(length) + length;
+
+const lengthBytes = (length: number): number =>
+  length < 1 << 7 ? 1 : length < 1 << 14 ? 2 : length < 1 << 21 ? 3 : LENGTH_BYTES_MAX;
+
+function putLength(bytes: Buffer, from: number, length: number): number {
+  let at = from;
+  for (let left = length; ; left >>>= 7) {
+    bytes[at] = left > SEVEN_BITS ? (left & SEVEN_BITS) | MORE : left;
+    at += 1;
+    if (left <= SEVEN_BITS) return at;
+  }
+}
+
+/** Whether it has the mark of its form: see above. */
+export const isOutgrown = (bytes: Buffer): boolean => ((bytes[1] ?? 0) & OUTGROWN) > 0;
+
+/** Whether it is in no form of a later version. */
+export const hasKnownForm = (bytes: Buffer): boolean => bytes[1] === 0 || bytes[1] === OUTGROWN;
+
+/** Texts are parts of `bytes`. Undefined if these are damaged. */
+export function decodeRecord({ fixedBytes, width }: Layout, bytes: Buffer): Contents | undefined {
+  const texts: Buffer[] = [];
+  const scores: number[] = [];
+  const place = { at: HEAD_BYTES };
+  while (place.at < bytes.length) {
+    noteProgress();
+    if (fixedBytes > 0) {
+      if (place.at + SCORE_BYTES > bytes.length) return undefined;
+      scores.push(bytes.readDoubleBE(place.at));
+      place.at += SCORE_BYTES;
+    }
+    const text = textAt(bytes, place);
+    if (text === undefined) return undefined;
+    texts.push(text);
+  }
+  return texts.length % width === 0 ? { texts, scores } : undefined;
+}
+
+/** Moves `place` behind the text. Undefined if there is none. */
+export function textAt(bytes: Buffer, place: { at: number }): Buffer | undefined {
+  const length = lengthAt(bytes, place);
+  if (length === undefined) return undefined;
+  const from = place.at;
+  place.at += length;
+  return place.at > bytes.length ? undefined : bytes.subarray(from, place.at);
+}
+
+/** Moves `place` behind the length, where the text begins. */
+export function lengthAt(bytes: Buffer, place: { at: number }): number | undefined {
+  let length = 0;
+  for (let shift = 0; shift < 7 * LENGTH_BYTES_MAX; shift += 7) {
+    const byte = bytes[place.at] ?? MORE;
+    place.at += 1;
+    length |= (byte & SEVEN_BITS) << shift;
+    if (byte < MORE) return length;
+  }
+  return undefined;
+}

@@ -1,0 +1,57 @@
+/**
+ * What the rest of Piazza needs to know about a collection type. Each type has one in `type.ts` of its folder, and `table.ts`
+ * lists them. Nothing outside that folder asks for a type by its name.
+ *
+ * Descriptors set every field, in this order: objects of the same shape are read faster.
+ */
+import type { Element, Packed } from '../keyspace/packed.ts';
+import type { Form } from '../keyspace/pages/tree.ts';
+import type { Contents, RecordForm } from '../keyspace/record.ts';
+import type { Family } from '../rdb/opening.ts';
+import type { RdbWriter } from '../rdb/plain.ts';
+import type { Encodings } from '../rdb/values/encoding.ts';
+import type { RestoreCommand } from './restore-commands.ts';
+
+export interface TypeDescriptor<Name extends string = string> extends RecordForm {
+  /** As TYPE says it. */
+  readonly name: Name;
+  /** Whether its key stays when the last element has gone. */
+  readonly keepsEmpty: boolean;
+  /** As OBJECT ENCODING says it, before and after it has outgrown the compact one. */
+  readonly encodings: readonly [compact: string, outgrown: string];
+  readonly pages: PagedForm;
+  readonly rdb: RdbForm;
+  readonly restore: RestoreForm;
+}
+
+/** How a large collection is kept: in one B+ tree, and perhaps a second one as an index. */
+export interface PagedForm {
+  readonly elements: TreeForm;
+  readonly index: TreeForm | undefined;
+  /** Whether it is the index that has the elements in the order of a record. */
+  readonly isListedByIndex: boolean;
+  /** How many times each element is stored, for MEMORY USAGE. */
+  readonly copies: number;
+  /** Appends an element of the tree that lists them, as a record has it. */
+  readonly decode: (page: Packed, place: number, texts: Buffer[], scores: number[]) => void;
+}
+
+export interface TreeForm extends Form {
+  /** The elements of this tree for those of a record, in their order. */
+  readonly elementsOf: (record: Packed) => Iterable<Element>;
+}
+
+/** In dump files, and for DUMP and RESTORE. */
+export interface RdbForm {
+  /** Redis and Valkey give the same numbers to different encodings. */
+  readonly readers: Readonly<Record<Family, Encodings>>;
+  readonly writer: RdbWriter;
+}
+
+/** How a client stores a collection that is too large for one RESTORE. */
+export interface RestoreForm {
+  /** The command that counts the elements in the end. */
+  readonly count: string;
+  /** Adds a part of the collection to this key. */
+  readonly commands: (key: Buffer, part: Contents) => Iterable<RestoreCommand>;
+}

@@ -1,0 +1,45 @@
+/** The commands with which a client restores a large collection, a few thousand elements at a time. */
+import { checksum } from '../../common/util/checksum.ts';
+
+export interface RestoreCommand {
+  readonly words: readonly [name: string, ...(Buffer | string)[]];
+  /** How many elements it adds. */
+  readonly added: number;
+}
+
+/** The arguments that add one element. */
+type Element = readonly (Buffer | string)[];
+
+/** Other clients wait while a slave adds so much. */
+const [ELEMENTS_MAX, BYTES_MAX] = [4_096, 1 << 20];
+
+/** `name key element …`, as often as it takes. */
+export function* batchesOf(name: string, key: Buffer, elements: readonly Element[]): Iterable<RestoreCommand> {
+  for (const run of runsOf(elements)) yield { words: [name, key, ...run.flat()], added: run.length };
+}
+
+/** In the order in which slaves keep names (`keyspace/pages/names.ts`). So a command changes few of their pages, and not nearly all. */
+export function inStoredOrder(
+  names: readonly Buffer[],
+  elementAt: (name: Buffer, index: number) => Element,
+): readonly Element[] {
+  const placed = names.map((name, index) => ({ place: checksum(name), element: elementAt(name, index) }));
+  placed.sort((one, other) => one.place - other.place);
+  return placed.map(({ element }) => element);
+}
+
+/** As many elements as go into one command. */
+function* runsOf(elements: readonly Element[]): Generator<readonly Element[]> {
+  let run: Element[] = [];
+  let bytes = 0;
+  for (const element of elements) {
+    const size = element.reduce((sum, { length }) => sum + length, 0);
+    if (run.length > 0 && (run.length >= ELEMENTS_MAX || bytes + size > BYTES_MAX)) {
+      yield run;
+      [run, bytes] = [[], 0];
+    }
+    run.push(element);
+    bytes += size;
+  }
+  yield run;
+}

@@ -1,0 +1,10 @@
+/** A string is stored as its bytes. OBJECT ENCODING says how Redis would keep it. */
+import { integerOf } from '../../commands/parse/integer.ts';
+
+/** Redis stores a text of up to this length together with its object header. */
+const EMBEDDED_BYTES_MAX = 44;
+
+export function encodingOfString(value: Buffer): string {
+  if (integerOf(value) !== undefined) return 'int';
+  return value.length <= EMBEDDED_BYTES_MAX ? 'embstr' : 'raw';
+}

@@ -1,0 +1,29 @@
+/** The table of collection types. Everything that differs between them is in their descriptors (`descriptor.ts`). */
+import { invariant } from '../../common/invariant.ts';
+import type { TypeDescriptor } from './descriptor.ts';
+import { hashType } from './hash/type.ts';
+import { listType } from './list/type.ts';
+import { setType } from './set/type.ts';
+import { sortedSetType } from './zset/type.ts';
+
+export const COLLECTION_TYPES = [hashType, listType, setType, sortedSetType] as const;
+
+export type CollectionType = (typeof COLLECTION_TYPES)[number]['name'];
+
+type Descriptor = TypeDescriptor<CollectionType>;
+
+const byName = new Map<unknown, Descriptor>(COLLECTION_TYPES.map((type) => [type.name, type]));
+
+const byCode = Array.from({ length: 256 }, (_, code) => COLLECTION_TYPES.find((type) => type.code === code));
+
+invariant(
+  COLLECTION_TYPES.every((type) => byCode[type.code] === type && byName.get(type.name) === type),
+  'no two types share a name or a code',
+);
+
+export const isCollectionType = (word: unknown): word is CollectionType => byName.has(word);
+
+export const typeNamed = (name: CollectionType): Descriptor => byName.get(name) as Descriptor; // Each name has one.
+
+/** Undefined if it is a type of a later version. */
+export const typeOfRecord = (record: Buffer): Descriptor | undefined => byCode[record[0] ?? 0];

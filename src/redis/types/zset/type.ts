@@ -1,0 +1,60 @@
+/**
+ * How a sorted set is stored.
+ *
+ *     record   f64 score, member …                    by score, and those with the same one by their bytes
+ *     pages    checksum and member, u64 score …
+ *     index    u64 score and member …                 the ranks (`ranks.ts`), in the order of a record
+ */
+import type { Element, Packed } from '../../keyspace/packed.ts';
+import { byName } from '../../keyspace/pages/names.ts';
+import { LISTPACK_BYTES_MAX, SCORED_TEXTS } from '../../keyspace/record.ts';
+import { doubleText } from '../../lua/numbers.ts';
+import type { TypeDescriptor } from '../descriptor.ts';
+import { batchesOf, inStoredOrder } from '../restore-commands.ts';
+import { memberIn, rankOf, scoreAt, scoreIn } from './ranks.ts';
+import { sortedSetRdb } from './rdb.ts';
+import { inOrder } from './record-order.ts';
+
+/** Above this, or with a longer text, Redis would keep it as a skip list. */
+const LISTPACK_MEMBERS_MAX = 128;
+
+export const outgrows = (size: number, member: Buffer): boolean =>
+  size > LISTPACK_MEMBERS_MAX || member.length > LISTPACK_BYTES_MAX;
+
+function* ranksIn(record: Packed): Iterable<Element> {
+  for (let place = 0; place < record.size; place += 1) yield [rankOf(scoreAt(record, place), record.textAt(place))];
+}
+
+/** JavaScript writes any other number in fewer digits that mean the same, and much faster. */
+const scoreText = (score: number): string =>
+  Number.isFinite(score) && score !== 0 ? String(score) : doubleText(score);
+
+export const sortedSetType: TypeDescriptor<'zset'> = {
+  code: 4,
+  layout: SCORED_TEXTS,
+  isUnique: true,
+  outgrows,
+  inOrder,
+  name: 'zset',
+  keepsEmpty: false,
+  encodings: ['listpack', 'skiplist'],
+  pages: {
+    elements: { width: 2, isSorted: true, elementsOf: (record) => byName(record, (place) => rankOf(scoreAt(record, place))) },
+    index: { width: 1, isSorted: true, elementsOf: ranksIn },
+    isListedByIndex: true,
+    copies: 2,
+    decode(page, place, texts, scores) {
+      const rank = page.textAt(place);
+      texts.push(memberIn(rank));
+      scores.push(scoreIn(rank));
+    },
+  },
+  rdb: sortedSetRdb,
+  restore: {
+    count: 'ZCARD',
+    commands(key, { texts, scores }) {
+      const elements = inStoredOrder(texts, (member, index) => [scoreText(scores[index] ?? 0), member]);
+      return batchesOf('ZADD', key, elements);
+    },
+  },
+};

@@ -1,0 +1,34 @@
+/** The table of types, and what a descriptor decides. */
+import { expect } from 'chai';
+
+import { key } from '../../../src/common/ids.ts';
+import { prng } from '../../../src/common/util/prng.ts';
+import type { Effect } from '../../../src/redis/keyspace/entry.ts';
+import { Opened } from '../../../src/redis/keyspace/opened.ts';
+import { List } from '../../../src/redis/types/list/list.ts';
+import { COLLECTION_TYPES } from '../../../src/redis/types/table.ts';
+
+/** What becomes of a stored list of one element that is popped. */
+function afterLastPop(keepsEmpty: boolean): readonly Effect[] {
+  const effects: Effect[] = [];
+  const stored = { value: Buffer.of(List.type.code, 0, 1, 0x61), isCollection: true, expiresAt: 0 };
+  const opened = new Opened({ random: prng(0), find: () => stored, add: (effect) => effects.push(effect) }, 4_096);
+  const kind = Object.defineProperty(class extends List {}, 'type', { value: { ...List.type, keepsEmpty } });
+  new List(opened.open(key('l'), kind).held).pop('left', 1);
+  opened.writeAll();
+  return effects;
+}
+
+describe('COLLECTION_TYPES', () => {
+  it('keep the codes with which they are stored', () => {
+    const codes = Object.fromEntries(COLLECTION_TYPES.map(({ name, code }) => [name, code]));
+    expect(codes).to.include({ hash: 1, list: 2, set: 3, zset: 4 });
+  });
+
+  it('lose their key with the last element, unless they keep empty collections', () => {
+    expect(afterLastPop(false)).to.deep.equal([{ kind: 'delete', key: 'l', isEmptied: true }]);
+    expect(afterLastPop(true)).to.deep.equal([
+      { kind: 'put', key: 'l', value: Buffer.of(List.type.code, 0), isCollection: true, expiresAt: 0 },
+    ]);
+  });
+});
