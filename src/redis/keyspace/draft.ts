@@ -43,7 +43,15 @@ import { isLarge, isLargeEntry, largeIn, rootsOf } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import { asRecord, copyOf } from './pages/whole-collection.ts';
-import { ELSEWHERE, ONLY_SHORT_KEYS, ONLY_STRINGS, SPREAD, TOO_LONG, TOO_MUCH, WRONG_TYPE } from './refusal.ts';
+import {
+  ELSEWHERE,
+  ONLY_SHORT_KEYS,
+  ONLY_STRINGS,
+  SPREAD,
+  TOO_LONG,
+  TOO_MUCH,
+  WRONG_TYPE,
+} from './refusal.ts';
 import { typeNamed, typeOfRecord } from '../types/table.ts';
 
 export type { Effect, Entry } from './entry.ts';

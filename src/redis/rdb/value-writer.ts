@@ -18,7 +18,8 @@ const writerOf = ({ value, isCollection = false }: Value): RdbWriter | undefined
 export const typeNumberOf = (stored: Value): number => writerOf(stored)?.numberOf(stored.value) ?? STRING;
 
 /** How much room it needs at most. */
-export const valueBytesMax = (stored: Value): number => (writerOf(stored)?.bytesMax ?? plainBytesMax)(stored.value);
+export const valueBytesMax = (stored: Value): number =>
+  (writerOf(stored)?.bytesMax ?? plainBytesMax)(stored.value);
 
 /** Returns the place behind it. */
 export const putValue = (bytes: Buffer, at: number, stored: Value): number =>

@@ -14,7 +14,11 @@ type Element = readonly (Buffer | string)[];
 const [ELEMENTS_MAX, BYTES_MAX] = [4_096, 1 << 20];
 
 /** `name key element …`, as often as it takes. */
-export function* batchesOf(name: string, key: Buffer, elements: readonly Element[]): Iterable<RestoreCommand> {
+export function* batchesOf(
+  name: string,
+  key: Buffer,
+  elements: readonly Element[],
+): Iterable<RestoreCommand> {
   for (const run of runsOf(elements)) yield { words: [name, key, ...run.flat()], added: run.length };
 }
 

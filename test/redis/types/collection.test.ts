@@ -2,7 +2,12 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { type Collection, decodeCollection, encodeCollection, typeOfCollection } from '../../../src/redis/types/collection.ts';
+import {
+  type Collection,
+  decodeCollection,
+  encodeCollection,
+  typeOfCollection,
+} from '../../../src/redis/types/collection.ts';
 import { valueOfField } from '../../../src/redis/types/hash/hash.ts';
 
 const text = fc.uint8Array({ maxLength: 200 }).map((bytes) => Buffer.from(bytes));

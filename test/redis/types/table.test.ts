@@ -12,7 +12,10 @@ import { COLLECTION_TYPES } from '../../../src/redis/types/table.ts';
 function afterLastPop(keepsEmpty: boolean): readonly Effect[] {
   const effects: Effect[] = [];
   const stored = { value: Buffer.of(List.type.code, 0, 1, 0x61), isCollection: true, expiresAt: 0 };
-  const opened = new Opened({ random: prng(0), find: () => stored, add: (effect) => effects.push(effect) }, 4_096);
+  const opened = new Opened(
+    { random: prng(0), find: () => stored, add: (effect) => effects.push(effect) },
+    4_096,
+  );
   const kind = Object.defineProperty(class extends List {}, 'type', { value: { ...List.type, keepsEmpty } });
   new List(opened.open(key('l'), kind).held).pop('left', 1);
   opened.writeAll();

@@ -59,7 +59,8 @@ export function largeIn(record: Buffer, pages: Pages): Large {
   const form = type.pages;
   const [root = '', indexRoot] = rootsOf(record);
   const size = sizeOfLarge(record);
-  const index = form.index && indexRoot !== undefined ? new Tree(pages, form.index, indexRoot, size) : undefined;
+  const index =
+    form.index && indexRoot !== undefined ? new Tree(pages, form.index, indexRoot, size) : undefined;
   // The keys of other trees begin with a checksum, so their lows are short.
   index?.checkHeight();
   return {

@@ -19,7 +19,23 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { bytesOfElement, countWhile, type Element, type Packed } from '../packed.ts';
 import { OpenPages, type Pages } from './open-pages.ts';
-import { type Branch, countAt, countBefore, countIn, HALF_MIN, idAt, insertBranch, isOverfull, isSparse, type Page, PAGE_BYTES_MIN, type PageId, setCount, setId, setLow } from './page.ts';
+import {
+  type Branch,
+  countAt,
+  countBefore,
+  countIn,
+  HALF_MIN,
+  idAt,
+  insertBranch,
+  isOverfull,
+  isSparse,
+  type Page,
+  PAGE_BYTES_MIN,
+  type PageId,
+  setCount,
+  setId,
+  setLow,
+} from './page.ts';
 
 /** What a tree consists of. */
 export interface Form {

@@ -5,7 +5,15 @@
  * into the record at once. If they are more than a record may have, they are given away in several records, each with whole elements.
  * Where nobody takes these, they are forgotten, whatever the dump still has.
  */
-import { HEAD_BYTES, lengthAt, putHead, putText, type RecordForm, textAt, textBytes } from '../../keyspace/record.ts';
+import {
+  HEAD_BYTES,
+  lengthAt,
+  putHead,
+  putText,
+  type RecordForm,
+  textAt,
+  textBytes,
+} from '../../keyspace/record.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { roomFor } from '../../../common/util/short-copy.ts';

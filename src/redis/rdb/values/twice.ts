@@ -32,7 +32,11 @@ export function hasTwice(record: Buffer, layout: Layout, count: number): boolean
 }
 
 /** Calls back for each field or member, with its place in the record. */
-function eachName(record: Buffer, { fixedBytes, width }: Layout, visit: (from: number, to: number) => void): void {
+function eachName(
+  record: Buffer,
+  { fixedBytes, width }: Layout,
+  visit: (from: number, to: number) => void,
+): void {
   const place = { at: HEAD_BYTES };
   for (let index = 0; place.at < record.length; index += 1) {
     noteProgress();

@@ -8,7 +8,15 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import { echoing, textOf } from '../../commands/errors.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { anyInstantOf, FORMS, type TimeForm, toldInstant } from './expiry-time.ts';
-import { argument, type Data, type Draft, type Entry, NEVER, type Read, type Write } from '../../keyspace/draft.ts';
+import {
+  argument,
+  type Data,
+  type Draft,
+  type Entry,
+  NEVER,
+  type Read,
+  type Write,
+} from '../../keyspace/draft.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 type Condition = 'nx' | 'xx' | 'gt' | 'lt';

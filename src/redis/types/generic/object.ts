@@ -58,7 +58,7 @@ function bytesIn(found: Entry, data: Data): number {
   return Math.round((bytes / samples.length) * elements.size * type.pages.copies);
 }
 
-export const looking: readonly Row[] = [
+export const objectCommands: readonly Row[] = [
   read('object', object, 'How a value is stored', {
     remark: '`IDLETIME` is always 0 and `REFCOUNT` 1; the encoding of every number is `int`',
     subcommands: {

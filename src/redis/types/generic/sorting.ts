@@ -140,7 +140,12 @@ const sort: Write = (args, draft) => {
   const texts = answerTo(args, options, draft);
   if (options.destination === undefined) return texts;
   const stored = texts.map((text) => text ?? EMPTY);
-  draft.store(key(options.destination), { type: List.type.name, isOutgrown: false, texts: stored, scores: [] });
+  draft.store(key(options.destination), {
+    type: List.type.name,
+    isOutgrown: false,
+    texts: stored,
+    scores: [],
+  });
   return texts.length;
 };
 

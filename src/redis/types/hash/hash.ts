@@ -2,7 +2,15 @@
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
-import { asOnePage, type ItemAt, type Items, ItemsOn, type Part, partOn, type Scan } from '../../keyspace/pages/items.ts';
+import {
+  asOnePage,
+  type ItemAt,
+  type Items,
+  ItemsOn,
+  type Part,
+  partOn,
+  type Scan,
+} from '../../keyspace/pages/items.ts';
 import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
 import { HEAD_BYTES, lengthAt } from '../../keyspace/record.ts';
 import { hashType, outgrows } from './type.ts';

@@ -5,7 +5,16 @@
 import { listpack } from '../../rdb/packed/listpack.ts';
 import type { Unpack } from '../../rdb/packed/unpack.ts';
 import { skipString } from '../../rdb/strings.ts';
-import { type Encodings, fixed, many, packed, type Read, row, type Skip, skipLength } from '../../rdb/values/encoding.ts';
+import {
+  type Encodings,
+  fixed,
+  many,
+  packed,
+  type Read,
+  row,
+  type Skip,
+  skipLength,
+} from '../../rdb/values/encoding.ts';
 import type { Items } from '../../rdb/values/items.ts';
 
 const time = fixed(8);

@@ -27,7 +27,11 @@ export const hashType: TypeDescriptor<'hash'> = {
   keepsEmpty: false,
   encodings: ['listpack', 'hashtable'],
   pages: {
-    elements: { width: 2, isSorted: true, elementsOf: (record) => byName(record, (place) => record.valueAt(place)) },
+    elements: {
+      width: 2,
+      isSorted: true,
+      elementsOf: (record) => byName(record, (place) => record.valueAt(place)),
+    },
     index: undefined,
     isListedByIndex: false,
     copies: 1,

@@ -2,7 +2,14 @@
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
-import { asOnePage, boundsOf, type ItemAt, type Items, ItemsOn, type Visited } from '../../keyspace/pages/items.ts';
+import {
+  asOnePage,
+  boundsOf,
+  type ItemAt,
+  type Items,
+  ItemsOn,
+  type Visited,
+} from '../../keyspace/pages/items.ts';
 import { listType } from './type.ts';
 
 export type End = 'left' | 'right';

@@ -3,7 +3,15 @@ import type { Collection } from '../collection.ts';
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
-import { asOnePage, type ItemAt, type Items, ItemsOn, type Part, partOn, type Scan } from '../../keyspace/pages/items.ts';
+import {
+  asOnePage,
+  type ItemAt,
+  type Items,
+  ItemsOn,
+  type Part,
+  partOn,
+  type Scan,
+} from '../../keyspace/pages/items.ts';
 import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
 import { outgrows, setType } from './type.ts';
 

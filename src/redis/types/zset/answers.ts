@@ -1,9 +1,9 @@
-/** How the commands on sorted sets find their set, and how they show members. */
-import { key } from '../../../common/ids.ts';
+/** How the commands on sorted sets find their set, and how they show or store members. */
+import { key, type Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Double, type Reply, Rows } from '../../../common/reply.ts';
-import { argument, type Data } from '../../keyspace/draft.ts';
-import { type Scored, SortedSet } from './sorted-set.ts';
+import { argument, type Data, type Draft } from '../../keyspace/draft.ts';
+import { collectionOfScored, type Scored, SortedSet } from './sorted-set.ts';
 
 /** That whose key is the first argument. */
 export const setOf = (args: readonly Buffer[], data: Data): SortedSet =>
@@ -19,3 +19,9 @@ export const answerOf = (members: readonly Scored[], hasScores: boolean): Reply 
 
 export const scoreAnswer = (score: number | undefined): Reply =>
   score === undefined ? undefined : new Double(score);
+
+/** For ZUNIONSTORE and its relatives. The members replace whatever is there, and must be in their order. Returns how many they are. */
+export function store(name: Key, members: readonly Scored[], draft: Draft): number {
+  draft.store(name, collectionOfScored(members));
+  return members.length;
+}

@@ -9,11 +9,18 @@ import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
 import { isOfType } from '../../keyspace/entry.ts';
 import { MemberSet } from '../set/member-set.ts';
-import { answerOf } from './answers.ts';
-import { type Combine, difference, eachInAll, intersection, type Operand, type Source, union } from './combination.ts';
+import { answerOf, store } from './answers.ts';
+import {
+  type Combine,
+  difference,
+  eachInAll,
+  intersection,
+  type Operand,
+  type Source,
+  union,
+} from './combination.ts';
 import { type CombinationOptions, combinationOptionsOf, type OptionName } from './combination-options.ts';
 import { SortedSet } from './sorted-set.ts';
-import { store } from './storing.ts';
 
 interface Form {
   /** Of the command. */

@@ -3,11 +3,10 @@ import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
-import { answerOf } from './answers.ts';
+import { answerOf, store } from './answers.ts';
 import { listed } from '../answer-part.ts';
 import { type By, rangeOf, type Stretch } from './ranges.ts';
 import { SortedSet } from './sorted-set.ts';
-import { store } from './storing.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const limitOfRanks = new Failure(

@@ -4,7 +4,15 @@ import { noteProgress } from '../../../common/progress.ts';
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { countWhile, Packed } from '../../keyspace/packed.ts';
-import { asOnePage, type ItemAt, type Items, ItemsOn, type Part, partOn, type Scan } from '../../keyspace/pages/items.ts';
+import {
+  asOnePage,
+  type ItemAt,
+  type Items,
+  ItemsOn,
+  type Part,
+  partOn,
+  type Scan,
+} from '../../keyspace/pages/items.ts';
 import { listedTreeOf } from '../../keyspace/pages/large.ts';
 import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
 import { memberIn, rankOf, rankWith, scoreAt, scoreIn } from './ranks.ts';

@@ -22,7 +22,8 @@ export const outgrows = (size: number, member: Buffer): boolean =>
   size > LISTPACK_MEMBERS_MAX || member.length > LISTPACK_BYTES_MAX;
 
 function* ranksIn(record: Packed): Iterable<Element> {
-  for (let place = 0; place < record.size; place += 1) yield [rankOf(scoreAt(record, place), record.textAt(place))];
+  for (let place = 0; place < record.size; place += 1)
+    yield [rankOf(scoreAt(record, place), record.textAt(place))];
 }
 
 /** JavaScript writes any other number in fewer digits that mean the same, and much faster. */
@@ -39,7 +40,11 @@ export const sortedSetType: TypeDescriptor<'zset'> = {
   keepsEmpty: false,
   encodings: ['listpack', 'skiplist'],
   pages: {
-    elements: { width: 2, isSorted: true, elementsOf: (record) => byName(record, (place) => rankOf(scoreAt(record, place))) },
+    elements: {
+      width: 2,
+      isSorted: true,
+      elementsOf: (record) => byName(record, (place) => rankOf(scoreAt(record, place))),
+    },
     index: { width: 1, isSorted: true, elementsOf: ranksIn },
     isListedByIndex: true,
     copies: 2,

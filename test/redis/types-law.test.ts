@@ -1,10 +1,10 @@
 /** The commands on data against what every outcome promises. */
 import fc from 'fast-check';
 
-import { prng } from '../../../src/common/util/prng.ts';
-import { stamp } from '../../../src/common/time.ts';
-import { Model } from '../types/model.ts';
-import { randomCommands } from '../types/random-commands.ts';
+import { prng } from '../../src/common/util/prng.ts';
+import { stamp } from '../../src/common/time.ts';
+import { Model } from './types/model.ts';
+import { randomCommands } from './types/random-commands.ts';
 
 describe('the commands on data', () => {
   it('keep their promises at any time: the model checks each outcome', () => {

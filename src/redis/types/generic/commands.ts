@@ -1,0 +1,17 @@
+/** The rows of the commands on keys of any type. */
+import type { Row } from '../../commands/row.ts';
+import { dumps } from './dumps.ts';
+import { expiry } from './expiry.ts';
+import { keys } from './keys.ts';
+import { moving } from './moving.ts';
+import { objectCommands } from './object.ts';
+import { sorting } from './sorting.ts';
+
+export const genericCommands: readonly Row[] = [
+  ...keys,
+  ...expiry,
+  ...moving,
+  ...dumps,
+  ...objectCommands,
+  ...sorting,
+];

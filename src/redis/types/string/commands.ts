@@ -1,0 +1,15 @@
+/** The rows of all commands on strings. */
+import type { Row } from '../../commands/row.ts';
+import { bits } from './bits.ts';
+import { commonSubsequence } from './common-subsequence.ts';
+import { counters } from './counters.ts';
+import { strings } from './strings.ts';
+import { values } from './values.ts';
+
+export const stringCommands: readonly Row[] = [
+  ...values,
+  ...strings,
+  ...counters,
+  commonSubsequence,
+  ...bits,
+];

@@ -1,0 +1,15 @@
+/** The rows of all commands on sorted sets. */
+import type { Row } from '../../commands/row.ts';
+import { sortedSetAdding } from './adding.ts';
+import { sortedSetCombining } from './combining.ts';
+import { sortedSetReading } from './reading.ts';
+import { sortedSetRemoving } from './removing.ts';
+import { sortedSetSelecting } from './selecting.ts';
+
+export const sortedSetCommands: readonly Row[] = [
+  ...sortedSetAdding,
+  ...sortedSetRemoving,
+  ...sortedSetReading,
+  ...sortedSetSelecting,
+  ...sortedSetCombining,
+];
