@@ -34,6 +34,7 @@ export interface PictureSettings {
   readonly promiseMs: number;
   /** Where slaves register. */
   readonly peerPort?: number;
+  readonly databases?: number | undefined;
 }
 
 export interface Head {
@@ -80,7 +81,9 @@ export interface Traffic {
   /** Commands per second, answered by all slaves together. */
   readonly commands: number;
   /** How long commands through the gateway took. Left out if there were none. */
-  readonly latency?: { readonly medianMs: number; readonly p99Ms: number };
+  readonly latency?: { readonly medianMs: number; readonly p99Ms: number } | undefined;
+  /** In its place where clients connect to slaves: the mean time until a write was committed. */
+  readonly writeMs?: number | undefined;
   /** Who leads and keeps the journal, and what must not be lost now, in words. */
   readonly journal?: string;
 }

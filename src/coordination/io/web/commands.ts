@@ -1,5 +1,5 @@
 /**
- * Runs the dashboard's commands at the gateway, as those of any other client.
+ * Runs commands at the gateway, as those of any other client.
  *
  *     POST /commands   [["GET", "user:42"], ["PTTL", "user:42"]]   ──►   ["Ada", -1]
  *
@@ -7,22 +7,18 @@
  */
 import type { IncomingMessage } from 'node:http';
 
-import { addAll } from '../../../common/util/add-to.ts';
 import type { Address } from '../../../common/address.ts';
 import { commandOf } from '../../../redis/commands/registry.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
+import { COMMANDS_MAX } from '../../../common/message/console.ts';
 import { Double, Failure, Pairs, Push, type Reply, Simple } from '../../../common/reply.ts';
 import { decodeReply } from '../../../redis/protocol/decoder.ts';
-import { ClientConnection, type ClientOptions } from '../../../redis/protocol/io/client-connection.ts';
-import { encodeCommand } from '../../../redis/protocol/writer.ts';
+import { exchange } from './exchange.ts';
 import { JSON_TYPE, type Route, send, sendText } from './server.ts';
-import { loginOf } from './visitors.ts';
 
 /** A value of a megabyte, in which JSON may need six characters for each byte. */
-const BODY_BYTES_MAX = 8 * 1024 * 1024;
-const COMMANDS_MAX = 1_000;
-const ANSWER_MS_MAX = 10_000;
+export const BODY_BYTES_MAX = 8 * 1024 * 1024;
 
 export interface CommandOptions {
   /** The gateway. */
@@ -42,18 +38,13 @@ export const commandsRoute =
     if (commands === undefined) return sendText(response, 400, 'a list of commands, each a list of strings');
     if (!mayWrite() && !commands.every(isReading))
       return sendText(response, 403, 'this page may not change anything: see --http-writes');
-    // So events show who has given an order.
-    const name = ['CLIENT', 'SETNAME', `browser:${request.socket.remoteAddress ?? ''}`].map((word) =>
-      Buffer.from(word),
-    );
-    const means = { keepAliveMs: 0, tls: secret?.dialling, login: loginOf(request) };
-    const replies = await ask({ ...at(), ...means }, [name, ...commands]);
-    if (typeof replies === 'string') sendText(response, 502, replies);
-    else send(response, 200, JSON_TYPE, JSON.stringify(replies.slice(1).map(jsonOf)));
+    const replies = await exchange(request, { at: at(), secret, commands });
+    if (typeof replies === 'string') sendText(response, 502, `the gateway did not answer: ${replies}`);
+    else send(response, 200, JSON_TYPE, JSON.stringify(replies.map((raw) => jsonOf(decodeReply(raw)))));
   };
 
 /** Undefined if it is too long, or if the client goes away. */
-async function bodyOf(request: IncomingMessage): Promise<string | undefined> {
+export async function bodyOf(request: IncomingMessage): Promise<string | undefined> {
   const parts: Buffer[] = [];
   let size = 0;
   try {
@@ -85,33 +76,6 @@ function commandsIn(body: string): readonly (readonly Buffer[])[] | undefined {
 function isReading([name = EMPTY]: readonly Buffer[]): boolean {
   const spec = commandOf(name);
   return spec?.kind === 'read' || spec?.flags.includes('readonly') === true;
-}
-
-/** Resolves with the replies, or with the reason why there are none. */
-function ask(
-  at: ClientOptions,
-  commands: readonly (readonly Buffer[])[],
-): Promise<readonly Reply[] | string> {
-  return new Promise((resolve) => {
-    const replies: Reply[] = [];
-    const gateway = new ClientConnection(at, {
-      opened: () => gateway.send(Buffer.concat(commands.map((words) => encodeCommand(words)))),
-      replies: (some) => {
-        addAll(
-          replies,
-          some.map((raw) => decodeReply(raw)),
-        );
-        if (replies.length < commands.length) return;
-        resolve(replies);
-        gateway.close('done');
-      },
-      closed: (why) => {
-        clearTimeout(late);
-        resolve(`the gateway did not answer: ${why}`);
-      },
-    });
-    const late = setTimeout(() => gateway.close(`no answer within ${ANSWER_MS_MAX} ms`), ANSWER_MS_MAX);
-  });
 }
 
 /** A reply as a value for JSON. */

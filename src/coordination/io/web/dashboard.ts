@@ -3,16 +3,18 @@
  *
  *    /, /lab, …   the pages             /live        what changes
  *    /commands    see `commands.ts`     /recording   the last minutes
+ *    /console, /servers   see `console.ts`
  *
  * Only its own pages are answered (`origin.ts`).
  */
 import { isFromOtherPage } from './origin.ts';
-import { type CommandOptions, commandsRoute } from './commands.ts';
+import { commandsRoute } from './commands.ts';
+import { type ConsoleOptions, consoleRoute, serversRoute } from './console.ts';
 import { dashboardFiles } from './dashboard-files.ts';
 import type { Live } from './live.ts';
 import { type HttpOptions, type Route, sendText } from './server.ts';
 
-export interface DashboardOptions extends CommandOptions {
+export interface DashboardOptions extends ConsoleOptions {
   readonly live: Live;
   /** What other programs than browsers get at `/`. */
   readonly text: () => string;
@@ -31,7 +33,13 @@ export function dashboardRoutes(options: DashboardOptions): Required<Pick<HttpOp
       isFromOtherPage(request.headers)
         ? sendText(response, 403, 'requests of other web pages are refused')
         : route(request, response);
-  const run = commandsRoute(options);
+  const order = (route: Route): Route =>
+    own((request, response) =>
+      // A form of another page cannot have this type.
+      request.headers['content-type']?.startsWith(JSON_ONLY) === true
+        ? route(request, response)
+        : sendText(response, 415, `send ${JSON_ONLY}`),
+    );
   return {
     pages: new Map([
       ...dashboardFiles(FOLDER, (_, response) => sendText(response, 200, text())),
@@ -39,15 +47,9 @@ export function dashboardRoutes(options: DashboardOptions): Required<Pick<HttpOp
       ['/recording', own(live.recording)],
     ]),
     orders: new Map([
-      [
-        '/commands',
-        own((request, response) =>
-          // A form of another page cannot have this type.
-          request.headers['content-type']?.startsWith(JSON_ONLY) === true
-            ? run(request, response)
-            : sendText(response, 415, `send ${JSON_ONLY}`),
-        ),
-      ],
+      ['/commands', order(commandsRoute(options))],
+      ['/console', order(consoleRoute(options))],
+      ['/servers', order(serversRoute(options))],
     ]),
   };
 }

@@ -13,6 +13,7 @@ import type { Moment, Traffic } from '../../../common/message/picture.ts';
 import { PictureChanges, pictureOf } from '../../reporting/picture.ts';
 import { Recording } from '../../reporting/recording.ts';
 import { perSecond } from '../../reporting/reported-sum.ts';
+import { WriteLatency } from '../../reporting/write-latency.ts';
 import type { State } from '../../state.ts';
 import { JSON_TYPE, type Route, send, sendText } from './server.ts';
 
@@ -31,8 +32,8 @@ export interface Watched {
   readonly state: () => State;
   /** Where slaves register. */
   readonly peerPort: number;
-  /** Counts the time of commands through the gateway. */
-  latencies(): Latencies;
+  /** Counts the time of commands through the gateway. Undefined if no client connects to it. */
+  readonly latencies: (() => Latencies) | undefined;
   /** Who leads and keeps the journal, in words. */
   journal(): string;
 }
@@ -40,6 +41,7 @@ export interface Watched {
 export class Live {
   readonly #watched: Watched;
   readonly #recording = new Recording();
+  readonly #writes = new WriteLatency();
   readonly #streams = new Set<ServerResponse>();
   #timer: NodeJS.Timeout | undefined;
   #changes = new PictureChanges();
@@ -73,6 +75,8 @@ export class Live {
     // What has changed until now is in the picture.
     this.#look();
     this.#streams.add(response);
+    // The recording of a quiet cluster may have none.
+    this.#traffic = '';
     response.write(eventOf(this.#picture(Date.now())));
   };
 
@@ -103,22 +107,24 @@ export class Live {
   }
 
   #picture(at: number): string {
-    const picture = pictureOf(this.#watched.state(), at);
-    const settings = { ...picture.settings, peerPort: this.#watched.peerPort };
+    const state = this.#watched.state();
+    const picture = pictureOf(state, at);
+    const { databases } = state.view.settings;
+    const settings = { ...picture.settings, databases, peerPort: this.#watched.peerPort };
     return jsonOf({ kind: 'picture', ...picture, settings });
   }
 
   /** Undefined while there is none, and was none before. */
   #newTraffic(state: State): Traffic | undefined {
-    const latencies = this.#watched.latencies();
-    const latency = {
-      medianMs: rounded(latencies.quantile(0.5)),
-      p99Ms: rounded(latencies.quantile(0.99)),
+    const latencies = this.#watched.latencies?.();
+    const writeMs = latencies === undefined ? this.#writes.meanMs(state.sessions) : undefined;
+    const traffic = {
+      commands: perSecond(state.answered, state.now),
+      journal: this.#watched.journal(),
+      latency: latencies && latencyOf(latencies),
+      writeMs: writeMs && rounded(writeMs),
     };
-    const commands = perSecond(state.answered, state.now);
-    const journal = this.#watched.journal();
-    const traffic = { commands, journal, ...(latencies.total === 0 ? {} : { latency }) };
-    latencies.clear();
+    latencies?.clear();
     const text = JSON.stringify(traffic);
     if (text === this.#traffic) return undefined;
     this.#traffic = text;
@@ -138,3 +144,8 @@ const jsonOf = (moment: Moment): string => JSON.stringify(moment);
 const eventOf = (message: string): string => `data: ${message}\n\n`;
 
 const rounded = (ms: number): number => Number(ms.toPrecision(2));
+
+const latencyOf = (latencies: Latencies): Traffic['latency'] =>
+  latencies.total === 0
+    ? undefined
+    : { medianMs: rounded(latencies.quantile(0.5)), p99Ms: rounded(latencies.quantile(0.99)) };

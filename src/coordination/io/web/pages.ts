@@ -1,5 +1,5 @@
 /** Opens the HTTP port of a coordination server, with all its pages. */
-import { dialHost, isLoopback } from '../../../common/address.ts';
+import { type Address, dialHost, isLoopback } from '../../../common/address.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
@@ -14,6 +14,7 @@ import type { HeartbeatListener } from '../heartbeat-listener.ts';
 import type { Observer } from '../observer.ts';
 import { type Happenings, serverMetrics } from '../server-metrics.ts';
 import type { Leading } from '../standby.ts';
+import type { Dialled } from './console.ts';
 import { dashboardRoutes } from './dashboard.ts';
 import { Live } from './live.ts';
 import { ProxiedPages } from './proxied-pages.ts';
@@ -33,6 +34,9 @@ interface Sources {
   readonly gateway: () => Gateway;
   /** Where that listens. */
   readonly gatewayHost: string;
+  /** Whether it is part of `piazza-server`, whose clients connect to the slave. */
+  readonly isBeside: boolean;
+  readonly otherGateways: () => readonly Address[];
   readonly state: () => State;
   /** Another server that leads, and has the newest figures. */
   readonly leader: () => Leading | undefined;
@@ -62,7 +66,7 @@ export async function bindPages(
   });
   const live = new Live({
     ...{ state, peerPort: listener.port },
-    latencies: () => gateway().latencies,
+    latencies: sources.isBeside ? undefined : () => gateway().latencies,
     journal: () => keepingText(observer.keeping),
   });
   const status = statusPages({
@@ -75,6 +79,7 @@ export async function bindPages(
   const { pages, orders } = dashboardRoutes({
     ...{ live, secret, text: () => observer.page() },
     at: () => ({ host: dialHost(gatewayHost), port: gateway().port }),
+    servers: () => serversOf(sources, config.advertise),
     mayWrite: () => httpWrites === 'yes' || (httpWrites === 'auto' && (isLoopback(host) || !accounts.isOpen)),
   });
   const all = new Map([...status, ...pages]);
@@ -91,6 +96,16 @@ export async function bindPages(
     }),
   );
   return { bound, live, proxied };
+}
+
+function serversOf(sources: Sources, advertise: string | undefined): readonly Dialled[] {
+  const { isBeside, otherGateways, gateway, gatewayHost, leader, state } = sources;
+  const own = { host: advertise ?? dialHost(gatewayHost), port: gateway().port };
+  const slaves = [...(leader() ?? state()).view.slaves.values()].filter(({ stage }) => stage !== 'dead');
+  return [
+    ...(isBeside ? [] : [own, ...otherGateways()]),
+    ...slaves.map(({ id, host, port }) => ({ host, port, slave: id })),
+  ];
 }
 
 const GONE = new Failure('ERR another coordination server leads now: try again');

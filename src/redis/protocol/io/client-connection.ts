@@ -92,6 +92,10 @@ export class ClientConnection {
     return this.#socket.writableLength + this.#behindBytes;
   }
 
+  get receivedBytes(): number {
+    return this.#socket.bytesRead;
+  }
+
   /** What is long is written in slices, so that it is known whether the server reads it. */
   send(bytes: Buffer): void {
     if (this.#behind === undefined && bytes.length <= SLICE_BYTES) return this.#write(bytes);

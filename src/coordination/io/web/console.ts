@@ -1,0 +1,112 @@
+/**
+ * Runs the commands of the data browser, the slow log and the command line (`common/message/console.ts`).
+ *
+ * If one command of a request is refused, none is sent. The only servers that are dialled are those of the cluster.
+ */
+import type { IncomingMessage } from 'node:http';
+
+import { type Address, formatAddress } from '../../../common/address.ts';
+import { DATABASES_MAX } from '../../../common/ids.ts';
+import {
+  type Answer,
+  type Command,
+  COMMANDS_MAX,
+  type ConsoleRequest,
+  type ConsoleServer,
+  WHOLE_BYTES_MAX,
+} from '../../../common/message/console.ts';
+import { decoderOf } from '../../../common/message/json.ts';
+import { bytesText } from '../../../common/text/amounts.ts';
+import { integer, list, optional, record, REFUSED, type Shape, text } from '../../../common/wire/shape.ts';
+import { splitInline } from '../../../redis/protocol/inline.ts';
+import { BODY_BYTES_MAX, bodyOf, type CommandOptions } from './commands.ts';
+import { refusalOf } from './console-rules.ts';
+import { cutReplies } from './cut-replies.ts';
+import { exchange, TOO_LONG } from './exchange.ts';
+import { JSON_TYPE, type Route, send, sendText } from './server.ts';
+
+/** Enough for the largest element: a field and its value. */
+const REPLY_BYTES_MAX = 40 * 1024 * 1024;
+const DIGESTS_MAX = 1_000;
+
+export interface Dialled extends Address, Pick<ConsoleServer, 'slave'> {}
+
+export interface ConsoleOptions extends CommandOptions {
+  /** All servers that clients connect to. */
+  readonly servers: () => readonly Dialled[];
+}
+
+/** A POST, because a standby passes every GET on to the leader, and must name the servers that it would dial itself. */
+export const serversRoute =
+  ({ servers }: ConsoleOptions): Route =>
+  (_, response) => {
+    const all = servers().map((server) => ({ address: formatAddress(server), slave: server.slave }));
+    send(response, 200, JSON_TYPE, JSON.stringify(all));
+  };
+
+export const consoleRoute =
+  (options: ConsoleOptions): Route =>
+  async (request, response) => {
+    const body = await bodyOf(request);
+    if (body === undefined) return sendText(response, 413, `more than ${BODY_BYTES_MAX} bytes`);
+    const asked = decodeRequest(body);
+    if (asked === undefined)
+      return sendText(response, 400, 'send { commands, database?, server?, cutAt?, whole? }');
+    const outcome = await run(asked, request, options);
+    const answers = typeof outcome === 'string' ? asked.commands.map(() => ({ error: outcome })) : outcome;
+    send(response, 200, JSON_TYPE, JSON.stringify(answers));
+  };
+
+/** A string is the error of every command. */
+async function run(
+  asked: ConsoleRequest,
+  request: IncomingMessage,
+  { at: gateway, servers, secret, mayWrite }: ConsoleOptions,
+): Promise<readonly Answer[] | string> {
+  const { server, database } = asked;
+  const at = server === undefined ? gateway() : servers().find((one) => formatAddress(one) === server);
+  if (at === undefined) return 'ERR this is no running server of the cluster';
+  const commands: (readonly Buffer[])[] = [];
+  for (const command of asked.commands) {
+    const args = argsOf(command);
+    if (typeof args === 'string') return args;
+    const refusal = refusalOf(args, mayWrite());
+    if (refusal !== undefined) return refusal;
+    commands.push(args);
+  }
+  const replies = await exchange(request, { at, secret, commands, database, bytesMax: REPLY_BYTES_MAX });
+  if (replies === TOO_LONG)
+    return `LIMIT the command has run, but its reply exceeds ${bytesText(REPLY_BYTES_MAX)} and is not shown`;
+  if (typeof replies === 'string')
+    return `ERR ${server ?? 'the gateway'} did not answer (${replies}); a write may have been done or not`;
+  return cutReplies(replies, asked);
+}
+
+/** A string is an error. */
+function argsOf(command: Command | string): readonly Buffer[] | string {
+  if (typeof command !== 'string') return command.map((word) => Buffer.from(word, 'latin1'));
+  if (command.includes('\0')) return 'ERR write a zero byte as "\\x00"';
+  const split = splitInline(Buffer.from(command, 'latin1'));
+  if (split.kind === 'broken') return `ERR ${split.why}`;
+  return split.args.length === 0 ? 'ERR the line has no command' : split.args;
+}
+
+/** More words than a body of the largest size should make the leader look at. */
+const WORDS_MAX = 10_000;
+
+const word = text(BODY_BYTES_MAX);
+const words = list(word, WORDS_MAX);
+const command: Shape<Command | string> = (value) => {
+  if (!Array.isArray(value)) return word(value);
+  return value.length === 0 ? REFUSED : words(value);
+};
+
+const decodeRequest = decoderOf(
+  record<ConsoleRequest>({
+    commands: list(command, COMMANDS_MAX),
+    database: optional(integer(0, DATABASES_MAX - 1)),
+    server: optional(word),
+    cutAt: optional(integer(0, WHOLE_BYTES_MAX)),
+    whole: optional(list(word, DIGESTS_MAX)),
+  }),
+);

@@ -1,0 +1,28 @@
+/** The mean time of writes between two looks, from the sums that slaves report. */
+import type { SlaveId } from '../../common/ids.ts';
+import type { WriteTimes } from '../../common/message/trace.ts';
+
+interface Reporting {
+  readonly report: { readonly writeTimes?: WriteTimes | undefined } | undefined;
+}
+
+export class WriteLatency {
+  #before = new Map<SlaveId, WriteTimes>();
+
+  /** Undefined if no write was measured. A slave that is new, or has started again, counts from the next look on. */
+  meanMs(sessions: ReadonlyMap<SlaveId, Reporting>): number | undefined {
+    const now = new Map<SlaveId, WriteTimes>();
+    let [writes, micros] = [0, 0];
+    for (const [id, { report }] of sessions) {
+      const [before, times] = [this.#before.get(id), report?.writeTimes];
+      if (times === undefined) continue;
+      now.set(id, times);
+      if (before === undefined || times.writes < before.writes || times.committedUs < before.committedUs)
+        continue;
+      writes += times.writes - before.writes;
+      micros += times.committedUs - before.committedUs;
+    }
+    this.#before = now;
+    return writes === 0 ? undefined : micros / writes / 1_000;
+  }
+}
