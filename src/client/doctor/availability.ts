@@ -98,7 +98,7 @@ function replicas({ state, lost = [], healing, replicas: wanted, slaves }: Statu
   if (isShort)
     return one(
       'warning',
-      `some keys have fewer copies than they should (--replicas ${wanted})`,
+      `some keys have fewer replicas than they should (--replicas ${wanted})`,
       'start the machines that are down, or add one; stop no other meanwhile',
     );
   return one(

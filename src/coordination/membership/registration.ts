@@ -183,7 +183,7 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
   if (state.parting.has(message.slave)) return { why: 'it is still leaving the cluster', isFinal: false };
   if (message.clusterId !== undefined && message.clusterId !== state.view.clusterId) {
     return {
-      why: `its data belongs to another cluster (${message.clusterId}): check --coordination. If the coordination server has lost its directory, do not empty this one: see docs/operating.md. For a new slave, choose another directory with --dir`,
+      why: `its data belongs to another cluster (${message.clusterId}): check --coordination. If the coordination server has lost its directory, do not empty this one: see docs/troubleshooting.md. For a new slave, choose another directory with --dir`,
       isFinal: true,
     };
   }

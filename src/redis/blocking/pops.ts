@@ -129,7 +129,7 @@ function blocking(name: string, { run, event }: Pop, syntax: Syntax, summary: st
     takes: true,
     shaped: run === zmpop,
     remark:
-      'who waits longest is served first by each server; all keys in one partition; an error, not nil, if no owner has answered by the timeout',
+      'each server serves its blocked clients in the order in which they blocked; all keys in one partition; an error, not nil, if no owner has answered by the timeout',
   });
 }
 
@@ -137,12 +137,12 @@ const flat = (reply: Reply): Reply =>
   isList(reply) ? [reply[0], ...(isList(reply[1]) ? reply[1].flat() : [])] : reply;
 
 export const blockingPops: readonly Row[] = [
-  blocking('blpop', LMPOP, single('LEFT'), 'Wait for an element, and take it from the left'),
-  blocking('brpop', LMPOP, single('RIGHT'), 'Wait for an element, and take it from the right'),
-  blocking('blmpop', LMPOP, multiple, 'Wait for elements of the first of several lists that has any'),
-  blocking('blmove', LMOVE, moving, 'Wait for an element, and move it to another list'),
-  blocking('brpoplpush', LMOVE, moving, 'Wait for an element, and move it to the left end of another list'),
-  blocking('bzpopmin', ZMPOP, single('MIN'), 'Wait for the member with the lowest score'),
-  blocking('bzpopmax', ZMPOP, single('MAX'), 'Wait for the member with the highest score'),
-  blocking('bzmpop', ZMPOP, multiple, 'Wait for members of the first of several sorted sets that has any'),
+  blocking('blpop', LMPOP, single('LEFT'), 'Pop the first element of a list, or block until there is one'),
+  blocking('brpop', LMPOP, single('RIGHT'), 'Pop the last element of a list, or block until there is one'),
+  blocking('blmpop', LMPOP, multiple, 'Pop from the first non-empty list, or block until there is one'),
+  blocking('blmove', LMOVE, moving, 'Move an element to another list, or block until there is one'),
+  blocking('brpoplpush', LMOVE, moving, 'Move the last element to the head of another list, or block until there is one'),
+  blocking('bzpopmin', ZMPOP, single('MIN'), 'Pop the member with the lowest score, or block until there is one'),
+  blocking('bzpopmax', ZMPOP, single('MAX'), 'Pop the member with the highest score, or block until there is one'),
+  blocking('bzmpop', ZMPOP, multiple, 'Pop from the first non-empty sorted set, or block until there is one'),
 ];

@@ -14,7 +14,7 @@ const BYTES_MAX = 512 << 20;
 
 const tooLarge = fault(
   'LIMIT',
-  'long answers take at most 512 MiB together: read this collection in parts, or ask again later',
+  'large replies take at most 512 MiB together: read this collection in parts, or ask again later',
 );
 
 /** A part of an answer. */

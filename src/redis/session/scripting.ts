@@ -34,11 +34,11 @@ export const helpOf = (name: string, lines: readonly string[]): Reply =>
 
 const scriptHelp = helpOf('SCRIPT', [
   'EXISTS <sha1> [<sha1> ...]',
-  '    Return 1 for each script that is known, and 0 for the others.',
+  '    Return 1 for each script in the script cache, and 0 for the others.',
   'FLUSH [ASYNC|SYNC]',
-  '    Forget all scripts.',
+  '    Empty the script cache.',
   'KILL',
   '    Return an error: no command arrives while a script runs.',
   'LOAD <script>',
-  '    Make a script known, and return its name for EVALSHA.',
+  '    Load a script into the script cache, and return its SHA1 digest.',
 ]);

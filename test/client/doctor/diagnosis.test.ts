@@ -49,7 +49,7 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   'a machine that is down': [
     { b: DOWN, status: { state: 'degraded', ...unsafe('…') }, reaches: { 'tcp b:6379': 'refused' } },
     /^error machines: machine b:6379 is down → nothing listens.*forget b$/,
-    /^warning replicas: some keys have fewer copies/,
+    /^warning replicas: some keys have fewer replicas/,
   ],
   'a machine that is silent': [{ b: DOWN, reaches: { 'tcp b:6379': 'silent' } }, /is down → .*network/],
   'a machine that runs, but is cut off': [

@@ -71,7 +71,7 @@ export class ProxiedPages {
       if (verb === 'read') return await this.#read(id);
     } catch (error) {
       this.#close(id);
-      return new Failure(`ERR the coordination server that leads cannot send this page: ${messageOf(error)}`);
+      return new Failure(`ERR the leading coordination server cannot send this page: ${messageOf(error)}`);
     }
     if (verb !== 'close') return undefined;
     this.#close(id);

@@ -17,19 +17,19 @@ export const scripting: readonly Row[] = [
     remark:
       'an error that aborts the script rolls it back, as does exceeding `--script-time-limit` (5 s of CPU time); other clients wait instead of getting `BUSY`. All its keys, declared or not, must be in one partition. It can call commands on keys, the whole-keyspace commands that `MULTI` allows, and `TIME`, `PUBLISH`, `SPUBLISH`, `PUBSUB`, `INFO`, `COMMAND`, `SLOWLOG`, `SELECT`, `PING`, `ECHO`. As in Valkey, `server` is an alias of `redis`',
   }),
-  write('evalsha', run, 'Run a script that the server knows', writing),
-  read('eval_ro', look, 'Run a script that only reads', { shaped: true }),
-  read('evalsha_ro', look, 'Run a script that only reads, and that the server knows', { shaped: true }),
+  write('evalsha', run, 'Run a cached script by its SHA1 digest', writing),
+  read('eval_ro', look, 'Run a read-only script', { shaped: true }),
+  read('evalsha_ro', look, 'Run a cached read-only script by its SHA1 digest', { shaped: true }),
   write('fcall', run, 'Call a function', writing),
-  read('fcall_ro', look, 'Call a function that only reads', { shaped: true }),
+  read('fcall_ro', look, 'Call a read-only function', { shaped: true }),
   command('server', 'script', 'Commands about scripts', {
     remark:
       '`LOAD` and `FLUSH` apply to every server. `KILL` has no effect: scripts time out. A server evicts its oldest scripts above 64 MiB',
     subcommands: {
-      exists: 'Which of these scripts are known',
-      flush: 'Forget all scripts',
+      exists: 'Which of these scripts are in the script cache',
+      flush: 'Empty the script cache',
       kill: 'Always an error: no command arrives while a script runs',
-      load: 'Make a script known',
+      load: 'Load a script into the script cache',
     },
   }),
   command('server', 'function', 'Commands about functions', {
@@ -37,12 +37,12 @@ export const scripting: readonly Row[] = [
       'slaves forward changes to the coordination server, and accept repeats, because cluster clients send them to every slave. At most 500 functions and 1 MiB in all. `KILL` has no effect: calls time out',
     subcommands: {
       delete: 'Remove a library',
-      dump: 'All libraries in one string',
+      dump: 'Serialize all function libraries',
       flush: 'Remove all libraries',
       kill: 'Always an error: no command arrives while a function runs',
       list: 'The libraries with their functions',
       load: 'Add a library, or replace it',
-      restore: 'Add the libraries of such a string',
+      restore: 'Restore function libraries from a FUNCTION DUMP payload',
       stats: 'How many libraries and functions there are',
     },
   }),

@@ -2,7 +2,7 @@
 import { command, type Row } from '../row.ts';
 
 export const server: readonly Row[] = [
-  command('server', 'command', 'What this server says of each of its commands', {
+  command('server', 'command', 'Details of all commands', {
     subcommands: {
       count: 'How many commands there are',
       docs: 'A description of each command',
@@ -15,17 +15,17 @@ export const server: readonly Row[] = [
     remark:
       'change users at the gateway; changes apply to every server ([differences](security.md#users)). Rules may name any command of Redis 7.0',
     subcommands: {
-      load: 'Read the file of users again',
-      list: 'All users, as lines of a users file',
-      genpass: 'Make a password that nobody can guess',
+      load: 'Reload the ACL file',
+      list: 'All users with their rules, in the format of an ACL file',
+      genpass: 'Generate a random password',
       cat: 'The categories of commands, or the commands of one',
-      save: 'Write the file of users',
+      save: 'Save the users to the ACL file',
       users: 'The names of all users',
       whoami: 'The user of this connection',
-      dryrun: 'Whether a user may do a command, without doing it',
-      setuser: 'Make a user, or change what one may do',
-      getuser: 'What a user may do',
-      log: 'Who was refused what',
+      dryrun: 'Check whether a user may run a command, without running it',
+      setuser: 'Create a user, or change its ACL rules',
+      getuser: 'The ACL rules of a user',
+      log: 'The recent ACL denials and failed logins',
       deluser: 'Remove users',
     },
   }),
@@ -33,20 +33,20 @@ export const server: readonly Row[] = [
     remark:
       'see [settings of Redis](#settings-of-redis). `RESETSTAT` resets only `commandstats`, `errorstats`, `keyspace_hits` and `keyspace_misses`. `REWRITE` is refused',
     subcommands: {
-      get: 'The settings with such names',
+      get: 'The settings that match a pattern',
       set: 'Change settings',
-      resetstat: 'Begin to count anew what INFO counts',
+      resetstat: 'Reset the statistics of INFO',
       rewrite: 'Refused: settings are given when a server starts',
     },
   }),
-  command('server', 'info', 'Figures about this server and the cluster', {
+  command('server', 'info', 'Statistics about this server and the cluster', {
     remark: 'see [INFO](#info). Only slaves count keys with a TTL, and `avg_ttl` is not computed',
   }),
   command('server', 'shutdown', 'Stop this machine', {
     remark: 'stops this `piazza-server` as SIGTERM does, whatever its options; the other programs refuse it',
   }),
   command('server', 'time', 'What time it is at this server'),
-  command('server', 'latency', 'Commands about what took long', {
+  command('server', 'latency', 'Commands about latency monitoring', {
     remark: 'always empty: nothing is monitored',
     subcommands: {
       history: 'Nothing is monitored: no samples',
@@ -54,19 +54,19 @@ export const server: readonly Row[] = [
       reset: 'Reset nothing',
     },
   }),
-  command('server', 'slowlog', 'Commands that took long', {
+  command('server', 'slowlog', 'Commands about the slow log', {
     remark: "this server's commands that took 100 ms or more from arrival to reply, excluding time blocked",
     subcommands: {
-      get: 'The latest commands that took long',
-      len: 'How many of them are remembered',
-      reset: 'Forget them',
+      get: 'The latest entries of the slow log',
+      len: 'The number of entries in the slow log',
+      reset: 'Empty the slow log',
     },
   }),
 ];
 
 /** How clients find a server, and make sure that it is the right one. */
 export const discovery: readonly Row[] = [
-  command('server', 'role', 'Whether this server is the first or a copy'),
+  command('server', 'role', 'The replication role of this server'),
   command('server', 'sentinel', 'A container for Sentinel commands', {
     remark: 'at a [Sentinel](clients.md#with-redis-sentinel); `FAILOVER` is refused',
     subcommands: {

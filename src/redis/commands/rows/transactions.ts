@@ -8,14 +8,14 @@ export const transactions: readonly Row[] = [
     remark:
       'allows `KEYS`, `SCAN`, `DBSIZE`, `RANDOMKEY`, `FLUSHDB` and `FLUSHALL` only with `--partitions 1`; they block other clients, and fail with `LIMIT` after `--script-time-limit`. It refuses commands that change what the connection receives (`SUBSCRIBE`, `MONITOR`, `HELLO`, `CLIENT TRACKING`, `CLIENT REPLY`, `CLIENT KILL` …)',
   }),
-  command('transaction', 'exec', 'Do all commands of the transaction at once', {
+  command('transaction', 'exec', 'Run the queued commands atomically', {
     remark:
       'all keys in one partition; at most 1,048,576 commands and 256 MiB. A `LIMIT` error rolls the whole transaction back. It is replicated atomically. Commands without keys (`PING`, `PUBLISH`, `CONFIG GET` …) run right after it',
   }),
-  command('transaction', 'discard', 'Give up the transaction'),
-  command('transaction', 'watch', 'Do the next transaction only if these keys stay as they are', {
+  command('transaction', 'discard', 'Discard the transaction'),
+  command('transaction', 'watch', 'Abort the next transaction if one of these keys changes', {
     remark:
       "at most 10,000 keys per connection. `EXEC` returns nil if a key's value differs from that at `WATCH`, or if its partition has changed owner",
   }),
-  command('transaction', 'unwatch', 'Do the next transaction whatever has changed'),
+  command('transaction', 'unwatch', 'Stop watching all keys'),
 ];

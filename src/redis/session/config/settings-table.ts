@@ -109,7 +109,7 @@ const POLICIES = [
 const NO_EVICTION = 'no key is ever evicted: give keys a time to live instead, with EXPIRE';
 const SLOW = `SLOWLOG always has the last ${ENTRIES_MAX} commands that took ${SLOWER_THAN_MS} ms or more`;
 
-const TRACKED = 'beyond that, clients are told to forget everything';
+const TRACKED = 'beyond that, all client-side caches are invalidated';
 
 /** These are always so. Other values are refused, and the reason says what to use instead. */
 export const fixed: readonly Fixed[] = [

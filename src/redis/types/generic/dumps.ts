@@ -83,8 +83,8 @@ function restored(payload: Buffer): Pick<Entry, 'value' | 'isCollection'> | Fail
 }
 
 export const dumps: readonly Row[] = [
-  read('dump', dump, 'Get a value in the format of a dump'),
-  write('restore', restore, 'Make a key of what DUMP has answered', {
+  read('dump', dump, 'Serialize a value in the RDB format'),
+  write('restore', restore, 'Create a key from a DUMP payload', {
     event: 'restore',
   }),
 ];

@@ -125,5 +125,5 @@ export const expiry: readonly Row[] = [
   read('pttl', pttl, 'In how many milliseconds a key expires'),
   read('expiretime', expiretime, 'When a key expires, in seconds'),
   read('pexpiretime', pexpiretime, 'When a key expires, in milliseconds'),
-  write('persist', persist, 'Let a key stay for ever', { event: 'persist' }),
+  write('persist', persist, 'Remove the expiry of a key', { event: 'persist' }),
 ];

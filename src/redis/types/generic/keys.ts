@@ -31,8 +31,8 @@ const del: Write = (args, draft) => {
 
 export const keys: readonly Row[] = [
   write('del', del, 'Delete keys', { splits: 'sum' }),
-  write('unlink', del, 'Delete a key; the room is given back later', { splits: 'sum' }),
+  write('unlink', del, 'Delete keys; the space is reclaimed later', { splits: 'sum' }),
   read('exists', exists, 'How many of these keys exist', { splits: 'sum' }),
-  read('type', type, 'What kind of value a key has'),
+  read('type', type, 'The type of a key'),
   read('touch', exists, 'Count the keys that exist, as if they were used', { splits: 'sum' }),
 ];

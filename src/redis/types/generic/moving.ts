@@ -81,12 +81,12 @@ function copyOptionsOf(options: readonly Buffer[], draft: Draft): CopyOptions | 
 }
 
 export const moving: readonly Row[] = [
-  write('rename', rename, 'Give a value another key', {
+  write('rename', rename, 'Rename a key', {
     event: 'rename_to',
     deletion: 'rename_from',
     remark: 'both keys in one partition',
   }),
-  write('renamenx', renamenx, 'Give a value another key, unless that one exists', {
+  write('renamenx', renamenx, 'Rename a key, unless the new name exists', {
     event: 'rename_to',
     deletion: 'rename_from',
     remark: 'both keys in one partition',
@@ -95,7 +95,7 @@ export const moving: readonly Row[] = [
     event: 'copy_to',
     remark: 'both keys in one partition',
   }),
-  write('move', move, 'Take a key to another database, unless it is there', {
+  write('move', move, 'Move a key to another database, unless it exists there', {
     event: 'move_to',
     deletion: 'move_from',
   }),

@@ -70,6 +70,6 @@ export const objectCommands: readonly Row[] = [
   }),
   read('memory', memory, 'Commands about memory', {
     remark: '`USAGE` is an estimate',
-    subcommands: { usage: 'How much room a key takes, roughly' },
+    subcommands: { usage: 'Estimate the memory usage of a key' },
   }),
 ];

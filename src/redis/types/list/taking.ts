@@ -76,12 +76,12 @@ export const lmoveEvent: EventNamer = (args, name) => {
 };
 
 export const listTaking: readonly Row[] = [
-  write('lpop', popFrom('left'), 'Take elements from the left end of a list', { event: 'lpop', takes: true }),
-  write('rpop', popFrom('right'), 'Take elements from the right end of a list', {
+  write('lpop', popFrom('left'), 'Pop elements from the head of a list', { event: 'lpop', takes: true }),
+  write('rpop', popFrom('right'), 'Pop elements from the tail of a list', {
     event: 'rpop',
     takes: true,
   }),
-  write('lmpop', lmpop, 'Take elements from the first of several lists that exists', {
+  write('lmpop', lmpop, 'Pop elements from the first non-empty list', {
     event: lmpopEvent,
     takes: true,
   }),

@@ -87,10 +87,10 @@ function limitOf(words: readonly Buffer[]): number | Failure {
 }
 
 export const setCombining: readonly Row[] = [
-  read('sdiff', reading(difference), 'The members of the first set that no other one has', { shaped: true }),
-  read('sinter', reading(intersection), 'The members that all of several sets have', { shaped: true }),
-  read('sunion', reading(union), 'The members of several sets', { shaped: true }),
-  read('sintercard', sintercard, 'How many members all of several sets have'),
+  read('sdiff', reading(difference), 'The difference of sets', { shaped: true }),
+  read('sinter', reading(intersection), 'The intersection of sets', { shaped: true }),
+  read('sunion', reading(union), 'The union of sets', { shaped: true }),
+  read('sintercard', sintercard, 'The size of the intersection of sets'),
   write('sdiffstore', storing(difference), 'Store what SDIFF answers', { event: 'sdiffstore' }),
   write('sinterstore', storing(intersection), 'Store what SINTER answers', { event: 'sinterstore' }),
   write('sunionstore', storing(union), 'Store what SUNION answers', { event: 'sunionstore' }),

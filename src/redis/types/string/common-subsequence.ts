@@ -128,7 +128,7 @@ function placesOf({ inA, inB, size }: Piece, { withLengths }: Options): Reply {
   return withLengths ? [...places, size] : places;
 }
 
-export const commonSubsequence: Row = read('lcs', lcs, 'What two values have in common, in the same order', {
+export const commonSubsequence: Row = read('lcs', lcs, 'The longest common subsequence of two strings', {
   remark: 'for two values of up to about 2,000 bytes; longer ones are refused',
   shaped: true,
 });

@@ -57,9 +57,9 @@ const incrbyfloat: Write = (args, draft) => {
 export const counters: readonly Row[] = [
   write('incr', incr, 'Add 1 to a number', { event: 'incrby' }),
   write('decr', decr, 'Subtract 1 from a number', { event: 'incrby' }),
-  write('incrby', incrby, 'Add to a number', { event: 'incrby' }),
-  write('decrby', decrby, 'Subtract from a number', { event: 'incrby' }),
-  write('incrbyfloat', incrbyfloat, 'Add to a number with decimals', {
+  write('incrby', incrby, 'Increment an integer', { event: 'incrby' }),
+  write('decrby', decrby, 'Decrement an integer', { event: 'incrby' }),
+  write('incrbyfloat', incrbyfloat, 'Increment a number by a float', {
     event: 'incrbyfloat',
   }),
 ];

@@ -101,18 +101,18 @@ function pair(name: string, form: Omit<Form, 'name'>, summary: string): readonly
 }
 
 export const sortedSetCombining: readonly Row[] = [
-  ...pair('zunion', { combine: union, accepted: WEIGHED }, 'The members of several sorted sets'),
+  ...pair('zunion', { combine: union, accepted: WEIGHED }, 'The union of sorted sets'),
   ...pair(
     'zinter',
     { combine: intersection, accepted: WEIGHED },
-    'The members that several sorted sets share',
+    'The intersection of sorted sets',
   ),
   ...pair(
     'zdiff',
     { combine: difference, accepted: [] },
-    'The members of a sorted set that others do not have',
+    'The difference of sorted sets',
   ),
-  read('zintercard', zintercard, 'How many members several sorted sets share', {
+  read('zintercard', zintercard, 'The size of the intersection of sorted sets', {
     remark: 'all keys in one partition',
   }),
 ];

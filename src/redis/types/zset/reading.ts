@@ -64,10 +64,10 @@ export const sortedSetReading: readonly Row[] = [
   read('zcard', zcard, 'How many members a sorted set has'),
   read('zscore', zscore, 'The score of a member', shaped),
   read('zmscore', zmscore, 'The scores of several members', shaped),
-  read('zrank', zrank, 'How many members are before this one'),
-  read('zrevrank', zrevrank, 'How many members are behind this one'),
+  read('zrank', zrank, 'The rank of a member, from the lowest score'),
+  read('zrevrank', zrevrank, 'The rank of a member, from the highest score'),
   read('zcount', counter('score'), 'How many members have a score in a range'),
   read('zlexcount', counter('member'), 'How many members have a name in a range'),
   read('zrandmember', zrandmember, 'Random members of a sorted set', shaped),
-  read('zscan', zscan, 'The members of a sorted set that match'),
+  read('zscan', zscan, 'Iterate over the members of a sorted set with a cursor'),
 ];

@@ -74,13 +74,13 @@ export const sortedSetRemoving: readonly Row[] = [
   write('zremrangebylex', rangeRemover('member'), 'Remove members whose names are in a range', {
     event: 'zremrangebylex',
   }),
-  write('zpopmin', popper(false), 'Take the members with the lowest scores', {
+  write('zpopmin', popper(false), 'Pop the members with the lowest scores', {
     ...{ event: 'zpopmin', takes: true, shaped: true },
   }),
-  write('zpopmax', popper(true), 'Take the members with the highest scores', {
+  write('zpopmax', popper(true), 'Pop the members with the highest scores', {
     ...{ event: 'zpopmax', takes: true, shaped: true },
   }),
-  write('zmpop', zmpop, 'Take members of the first of several sorted sets that has any', {
+  write('zmpop', zmpop, 'Pop members of the first non-empty sorted set', {
     event: zmpopEvent,
     ...{ takes: true, shaped: true, remark: 'all keys in one partition' },
   }),

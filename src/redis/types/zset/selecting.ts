@@ -95,11 +95,11 @@ export const sortedSetSelecting: readonly Row[] = [
   read(
     'zrevrangebyscore',
     reader({ ...backwards, by: 'score' }),
-    'The same, the highest score first',
+    'Members whose scores are in a range, the highest first',
     shaped,
   ),
   read('zrangebylex', reader({ ...forwards, by: 'member' }), 'Members whose names are in a range', lists),
-  read('zrevrangebylex', reader({ ...backwards, by: 'member' }), 'The same, the last name first', lists),
+  read('zrevrangebylex', reader({ ...backwards, by: 'member' }), 'Members whose names are in a range, the last first', lists),
   write('zrangestore', zrangestore, 'Copy a part of a sorted set to another key', {
     event: 'zrangestore',
     remark: 'both keys in one partition',
