@@ -1,6 +1,6 @@
 /**
- * Numbers for writes. A server recognises a numbered write when it comes again, so it takes effect once, however often
- * the client has to send it (`PIAZZA ONCE`, protocol O1 to O3).
+ * Idempotent retries, by sequence numbers for writes. A server recognises a numbered write when it comes again, so it takes
+ * effect once, however often the client has to send it (`PIAZZA ONCE`, protocol O1 to O3).
  *
  *     SET k v  ─►  PIAZZA ONCE 8a…f1 7 1766239200000 SET k v
  *                              writer, number, until when it may be done

@@ -1,5 +1,5 @@
 /**
- * The journal: what must be durable before anyone is told of it, as records of an ordered store.
+ * The metadata log (journal): what must be durable before anyone is told of it, as records of an ordered store.
  *
  *     m              the format, which tells the level of the cluster, its id, settings, the last number given out, stores whose disk failed
  *     p │ u16        a partition: its configuration, and its intention, if there is one (N1)

@@ -1,5 +1,6 @@
 /**
- * Whether what clients saw could have happened one operation after the other, each between its ends.
+ * The linearizability checker (judge): whether what clients saw could have happened one operation after the other, each
+ * between its ends.
  *
  *     history ──keys──► objects ──search──► possible | impossible | undecided
  *

@@ -1,5 +1,5 @@
 /**
- * A planted bug: one rule of the protocol left out, on purpose, as a change of the product's own text.
+ * A mutation test (planted bug): one rule of the protocol left out, on purpose, as a change of the product's own text.
  *
  * The simulator is worth what it finds. Each of these is a mistake that a good programmer could make, and each must
  * be found out; the product itself holds no switch for any of them.

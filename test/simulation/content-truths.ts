@@ -1,5 +1,5 @@
 /**
- * Truths about what stores hold, whoever has to read it one day.
+ * Invariants (truths) about what stores hold, whoever has to read it one day.
  *
  *     one content        tables of one partition that are filled up to the same entry hold the same
  *     members are whole  who is in a list that an owner grew holds, durably, everything that is committed there

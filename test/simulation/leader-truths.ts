@@ -1,6 +1,6 @@
 /**
- * Truths about the coordination servers that lead, one after the other, and sometimes two at a time: one that was replaced
- * may not know it yet.
+ * Invariants (truths) about the coordination servers that lead, one after the other, and sometimes two at a time: one that
+ * was replaced may not know it yet.
  *
  *     one for each term     no term has two leaders
  *     nothing is forgotten  who begins to lead knows all that was ever announced, whoever announces it, and when

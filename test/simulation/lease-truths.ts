@@ -1,5 +1,5 @@
 /**
- * Truths about promises, held against those who gave them: what a slave counts on, somebody has sworn, and in the
+ * Invariants (truths) about leases, held against those who gave them: what a slave counts on, somebody has sworn, and in the
  * giver's own time it still runs.
  *
  *     an authority counts on nothing      that a member did not promise, nor for longer than it did

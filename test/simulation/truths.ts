@@ -1,5 +1,5 @@
 /**
- * Truths about the whole that must hold after every event, whatever clients happen to see.
+ * Invariants (truths) about the whole that must hold after every event, whatever clients happen to see.
  *
  *     one authority        no two slaves may answer for a partition at the same time
  *     one history          what one replica calls committed, all others that commit there commit too

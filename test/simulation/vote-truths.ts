@@ -1,6 +1,6 @@
 /**
- * The truth about votes: a value that an owner logs was agreed to by every member, under the epoch in which it was
- * logged.
+ * The invariant (truth) about votes: a value that an owner logs was agreed to by every member, under the epoch in which it
+ * was logged.
  *
  * It is held against what the members really sent, not against what the owner believes that they said. A member that
  * lacks space still agrees to writes that need none, such as EXPIRE, so only a veto counts as a no here.

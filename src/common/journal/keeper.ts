@@ -1,5 +1,5 @@
 /**
- * A keeper: a directory with a copy of the coordination server's journal, and a vote on who may change it.
+ * A voter (keeper): a directory with a replica of the metadata log (journal), and a vote on who may change it.
  *
  *     leader   change 8, made on top of 7 ──►   keeper at 7: takes it, and says so when its disk has it
  *              change 9, made on top of 8 ──►   keeper at 7: lacks something, and is sent the whole journal (J2)

@@ -1,5 +1,6 @@
 /**
- * Encodes what coordination servers and the keepers of their journal say to each other, as frames, and decodes them.
+ * Encodes what coordination servers and the voters (keepers) of their metadata log say to each other, as frames, and decodes
+ * them.
  *
  *     u8 type 34 │ u8 version 1 │ u32 length │ MessagePack: a map of the message's fields │ a commit, if it has changes
  *

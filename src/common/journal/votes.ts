@@ -1,5 +1,5 @@
 /**
- * Who keeps the journal of the coordination server, and what a majority of them is.
+ * The voters (keepers) of the metadata log (journal), and what a quorum of them is.
  *
  *     lists  [P P a b c]              five votes, of which P has two: any three are a majority
  *     lists  [P a d] [P a b]          while the keepers change: a majority of each list is needed (J6)

@@ -1,5 +1,6 @@
 /**
- * What coordination servers tell each other. Each opens a link to the peer port of all others, and attends them there:
+ * What coordination servers tell each other. Each opens a link to the peer port of all others, and follows (attends) them
+ * there:
  *
  *     one that stands by ── attend, hears, errand ──► the leader
  *                        ◄── attended, leads, view, lost, users, done, and questions to its keeper ──

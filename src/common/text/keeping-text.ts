@@ -1,4 +1,4 @@
-/** Who keeps the journal of the coordination server, in words for people. */
+/** The voters of the metadata log (journal), in words for people. */
 import type { Keeping } from '../message/admin.ts';
 
 /** How the coordination server and its directory are called. `address`: where it is, if there are several. */

@@ -1,6 +1,6 @@
 /**
- * The other coordination servers that attend this one. While it leads, they are told all that their gateways need, and bring
- * what their clients want from the leader.
+ * The standbys: other coordination servers that follow (attend) this one. While it leads, they are told all that their
+ * gateways need, and bring what their clients want from the leader.
  */
 import { formatAddress, plainHost } from '../../common/address.ts';
 import { now } from '../../common/io/clock.ts';

@@ -1,5 +1,5 @@
 /**
- * The other coordination servers, as this one meets them:
+ * The other coordination servers (colleagues), leader or standbys, as this one meets them:
  *
  *     their link to us ─► Attendants    what we tell them while we lead
  *     our link to them ─► Standby       what they tell us while they do

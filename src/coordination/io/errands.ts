@@ -1,5 +1,5 @@
 /**
- * What a client of one coordination server wants from the one that leads, as words:
+ * Requests (errands) that a standby forwards to the leader for its clients, as words:
  *
  *     PIAZZA …           as the client has sent it
  *     USERS change       a change of the users, as JSON

@@ -1,5 +1,5 @@
 /**
- * Opens the directory of the journal, and makes from what is there the journal of this start.
+ * Opens the directory of the metadata log (journal), and makes from what is there the journal of this start.
  *
  *     directory ─► store ─┬─ a journal       its cluster, with the settings of this start
  *                         ├─ empty           others may have the journal; if nobody has, a new cluster

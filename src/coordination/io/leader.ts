@@ -1,5 +1,5 @@
 /**
- * Leads the cluster when it should: finds the journal, and moves the coordinator with it.
+ * Drives the leader election: finds the metadata log (journal), and moves the coordinator with it.
  *
  *     slaves register ─► `leading/leadership.ts` ─► the journal of this start is durable ─► the coordinator begins
  *     servers attend

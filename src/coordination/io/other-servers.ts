@@ -1,5 +1,5 @@
 /**
- * The links that this coordination server opens to all others, to attend them (`message/servers.ts`).
+ * The links that this coordination server opens to all others, to follow (attend) them (`message/servers.ts`).
  *
  *     dialling ─► attend ─► attended, with the name of its directory ─┬─ ours: this is our own address
  *        ▲                                                            └─ another: it stays, and each says now and then

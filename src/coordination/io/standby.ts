@@ -1,5 +1,5 @@
 /**
- * What a server that stands by knows from the leader, and asks it for its clients.
+ * What a standby knows from the leader, and asks it for its clients.
  *
  * Several may say that they lead, because one was replaced and has not heard of it. The highest term counts.
  */

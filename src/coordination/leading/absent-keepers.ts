@@ -1,5 +1,6 @@
 /**
- * Which keepers that are away keep their vote: those of coordination servers, while fewer are here than the list names (J15).
+ * Which unreachable voters (keepers) keep their vote: those of coordination servers, while fewer are here than the list
+ * names (J15).
  *
  * The journal names directories, and not what runs in them. So a server remembers who has left it. Of a keeper that was
  * away when it started it knows nothing, and takes it for a coordination server unless all missing ones are accounted for.

@@ -1,4 +1,4 @@
-/** Who has called this server and could keep the journal, or does: slaves, and other coordination servers. */
+/** The connected slaves and coordination servers that are voters of the metadata log (journal), or could be. */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { keepersOf, type List } from '../../common/journal/votes.ts';
 import type { KeeperClaim, Program, Registration } from '../../common/message/control.ts';

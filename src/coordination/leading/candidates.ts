@@ -1,4 +1,4 @@
-/** Which directories could keep the journal: our own, those of other servers, and those of slaves that are alive. */
+/** Which directories could be voters of the metadata log: our own, those of other servers, and those of slaves that are alive. */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { keepersOf, type List } from '../../common/journal/votes.ts';
 import type { View } from '../../common/view.ts';

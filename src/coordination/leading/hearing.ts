@@ -1,5 +1,5 @@
 /**
- * Whether a coordination server hears a leader, and when it may stand itself (J9).
+ * The election timer: whether a coordination server hears a leader, and when it may become a candidate (J9).
  *
  *     led ──(a silent window, or the link has ended)──► free ──(its turn among the servers)──► may stand
  *

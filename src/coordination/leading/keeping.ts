@@ -1,4 +1,4 @@
-/** Who keeps the journal, for people: what the cluster must not lose now, and what a change of it waits for. */
+/** The status of the metadata quorum: its voters (keepers), which must not be lost now, and what it waits for. */
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { areMajority, keepersOf, type List } from '../../common/journal/votes.ts';
 import type { Keeping } from '../../common/message/admin.ts';

@@ -1,5 +1,5 @@
 /**
- * Leads the cluster as soon as it should: connects `leading.ts` with the slaves and servers that keep the journal.
+ * A node in the leader election: connects `leading.ts` with the voters (keepers) of the metadata log (journal).
  *
  *     slaves register, ─► their keepers ─► a majority is here, ─► the newest journal ─► `leads`
  *     servers attend       │                and hears no leader

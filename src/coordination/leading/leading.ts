@@ -1,5 +1,5 @@
 /**
- * How a coordination server comes to lead, and who keeps the journal while it does.
+ * Leader election: how a coordination server comes to lead, and who the voters (keepers) of the metadata log are meanwhile.
  *
  *     looking ──(a majority of the keepers is here)──► asking ──(it supports us)──► fetching ──► leading
  *        │                                               └─(too late)─► looking      the newest journal

@@ -1,5 +1,5 @@
 /**
- * Changes who keeps the journal, one keeper at a time (J6).
+ * Membership change of the metadata log (reseating): one voter (keeper) at a time, by joint consensus (J6).
  *
  *     [P a b] ─► [P a c] [P a b] ─► [P a c] ─► b is released
  *                 both majorities

@@ -1,6 +1,6 @@
 /**
- * Which directories keep the journal: at most five, on different machines and in different zones if possible, and those of
- * coordination servers before those of slaves.
+ * Which directories are the voters (seats) of the metadata log: at most five, on different machines and in different zones
+ * if possible, and those of coordination servers before those of slaves.
  *
  *     one machine      a, b and c are all directories that there are, beside that of the coordination server, P
  *     three and more   each machine has one of them

@@ -1,5 +1,6 @@
 /**
- * Writes the journal: each change goes to the disks of all keepers, and is done when a majority of the votes has it (J1).
+ * Replicates the metadata log (journal): each change goes to the disks of all voters (keepers), and is committed when a
+ * quorum has it (J1).
  *
  *     commit ─► change 8 ─┬─► own disk ─┐
  *                         ├─► keeper a ─┼─► majority: done, in order

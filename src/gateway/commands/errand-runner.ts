@@ -1,6 +1,6 @@
 /**
- * Runs errands at the gateway (`redis/commands/errand.ts`). Their questions go through the machine like clients'
- * commands.
+ * Runs scatter-gather commands (errands, `redis/commands/errand.ts`) at the gateway. Their questions go through the machine
+ * like clients' commands.
  */
 import type { Errand } from '../../redis/commands/errand.ts';
 import type { Reply } from '../../common/reply.ts';

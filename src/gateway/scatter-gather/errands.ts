@@ -1,4 +1,4 @@
-/** Errands at the gateway: turns their questions into commands for slaves, and adds FLUSHALL. */
+/** Scatter-gather commands (errands) at the gateway: turns their questions into commands for slaves, and adds FLUSHALL. */
 import { carrying } from '../../redis/commands/piazza/elsewhere.ts';
 import { flushRefusal } from '../../redis/types/generic/flush.ts';
 import { type Errand, flush, type Question } from '../../redis/commands/errand.ts';

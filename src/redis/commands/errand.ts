@@ -1,5 +1,6 @@
 /**
- * Errands: commands that need several questions for a single reply. These are SCAN, KEYS, RANDOMKEY and FLUSHALL.
+ * Scatter-gather commands (errands): those that need several questions for a single reply. These are SCAN, KEYS, RANDOMKEY
+ * and FLUSHALL.
  *
  *     SCAN 0 ─► keys of partition 0? ─► of partition 1? ─► … ─► [cursor, keys]
  *

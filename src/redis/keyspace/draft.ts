@@ -1,5 +1,5 @@
 /**
- * What a command reads and changes.
+ * The write set (draft) of a command: what it reads and changes.
  *
  *     a command's draft ─► that of its transaction or script ─► uncommitted writes ─► committed ones ─► the store
  *

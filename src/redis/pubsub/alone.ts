@@ -1,4 +1,4 @@
-/** For a front desk that has no other server to tell anything. */
+/** For a dispatcher that has no other server to tell anything. */
 import type { Clock } from '../../common/runner.ts';
 import { ScriptBook } from '../scripting/script-book.ts';
 import { Settings } from '../session/config/settings.ts';

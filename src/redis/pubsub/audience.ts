@@ -1,6 +1,6 @@
 /**
- * Everything that clients receive without asking: messages of channels, changes of keys and, after MONITOR, the
- * commands of other clients.
+ * Subscribers (the audience), and everything that they receive without asking: messages of channels, changes of keys and,
+ * after MONITOR, the commands of other clients.
  *
  *     every command ─► notice ─► clients that monitor               SUBSCRIBE, PUBLISH, PUBSUB, MONITOR … ─► take
  *     every change  ─► changed ─► keyspace notifications, and clients that cache what they read (`tracking.ts`)

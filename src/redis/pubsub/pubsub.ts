@@ -1,5 +1,5 @@
 /**
- * What the front desks of one process share with all other servers: subscribers, messages, scripts, and the setting
+ * What the dispatchers of one process share with all other servers: subscribers, messages, scripts, and the setting
  * `notify-keyspace-events`.
  *
  *     a client or a script ── publish ─┬─► the subscribers of each front desk here

@@ -1,6 +1,6 @@
 /**
- * Slow commands run in slices, with a short rest between them (protocol, B2). In the rest a server reads its sockets: it renews
- * its leases, commits what it has evaluated, and hears of other clients.
+ * A throttle: slow commands run in slices, with a short rest between them (protocol, B2). In the rest a server reads its
+ * sockets: it renews its leases, commits what it has evaluated, and hears of other clients.
  *
  *     slow commands ─► a slice is used up ─► no command begins for a moment ─► those who waited, the last one last
  */

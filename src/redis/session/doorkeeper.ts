@@ -1,6 +1,6 @@
 /**
- * Decides at the front desk whether a client may do what it asks for, and makes it wait if its machine has tried too many
- * wrong passwords. The rules are in `redis/users`.
+ * The ACL check (doorkeeper): decides in the dispatcher whether a client may do what it asks for, and makes it wait if its
+ * machine has tried too many wrong passwords. The rules are in `redis/users`.
  */
 import { piazzaSubcommandOf } from '../commands/piazza/subcommands.ts';
 import type { Accounts } from '../users/accounts.ts';

@@ -1,5 +1,5 @@
 /**
- * The front desk: receives every command of every client, in slaves and in the gateway.
+ * The command dispatcher (front desk): receives every command of every client, in slaves and in the gateway.
  *
  *   command ─► known? ─► allowed? ─► paused? ─► audience ─► transaction ─► by kind ─┬─► connection, server, channels: here
  *                └─► PIAZZA …: the role                                             └─► keys, the cluster: the role

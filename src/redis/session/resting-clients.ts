@@ -1,6 +1,6 @@
 /**
- * Clients that wait while their server rests after slow commands (`scripting/rest.ts`). Reads, and scripts that name no key, run
- * as soon as they are received, so no command is received meanwhile.
+ * Backpressure: clients that wait while their server yields (rests) after slow commands (`scripting/rest.ts`). Reads, and
+ * scripts that name no key, run as soon as they are received, so no command is received meanwhile.
  */
 import type { Clock } from '../../common/runner.ts';
 import { type Rest, takeInTurn } from '../scripting/rest.ts';

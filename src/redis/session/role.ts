@@ -1,4 +1,4 @@
-/** What a front desk (`front-desk.ts`) needs of its clients, of its process, and of the slave or the gateway that it works for. */
+/** What a dispatcher (`front-desk.ts`) needs of its clients, of its process, and of the slave or the gateway that it works for. */
 import type { Slot } from '../../common/ids.ts';
 import type { Failure, Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';

@@ -1,7 +1,7 @@
 /**
- * Slows down guessing: after five different wrong passwords from one machine, with less than a minute between them, the
- * next attempt from there comes a second after the last one at the earliest, and then ever later, up to 16 seconds.
- * Clients on this machine never wait, so an operator can always log in.
+ * The login throttle (brake) slows down guessing: after five different wrong passwords from one machine, with less than a
+ * minute between them, the next attempt from there comes a second after the last one at the earliest, and then ever later,
+ * up to 16 seconds. Clients on this machine never wait, so an operator can always log in.
  *
  *     old, old, old, old, old, old …   one guess: a forgotten program, and nobody waits
  *     a, b, c, d, e                    five guesses: whoever comes next from there waits

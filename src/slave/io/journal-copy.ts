@@ -1,5 +1,5 @@
 /**
- * A slave's copy of the coordination server's journal, or the place for one: a store of its own, in a directory beside the
+ * A slave's replica of the metadata log (journal), or the place for one: a store of its own, in a directory beside the
  * data. It always waits for the disk, whatever the slave's `--durability`.
  */
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 /**
- * Accounts as bytes, in a log entry, in a table's sum and in a snapshot. What they mean is in `done-writes.ts`.
+ * Entries of the dedup table (accounts) as bytes, in a log entry, in a table's sum and in a snapshot. What they mean is in
+ * `done-writes.ts`.
  *
  *     account   8 bytes: the writer │ u48 start │ u48 done │ u16 answers │ answer …
  *     answer    u48 number │ u16 length │ RESP2      length 65,535: it was too long to keep

@@ -1,5 +1,6 @@
 /**
- * Done writes: which numbered writes a partition has done, and what they were answered, in an account for each writer.
+ * The dedup table and reply cache: which idempotent (numbered) writes a partition has done, and what they were answered, in
+ * an account for each writer.
  *
  *     gateway   write 7 ──►            the link breaks            write 7 again ──►
  *     account             7 is done: OK                                             OK, and nothing is done (E2)

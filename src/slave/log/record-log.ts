@@ -1,5 +1,6 @@
 /**
- * The log on disk: one record for each turn, with the entries of all partitions that the turn touched.
+ * The write-ahead log on disk, with group commit: one record for each event-loop tick (turn), with the entries of all
+ * partitions that the turn touched.
  *
  * This file keeps count of the records. It drops the oldest one when everything in it is durable in the tables, and
  * when more of the log is kept than returning members need. `recovery.ts` reads the records back.

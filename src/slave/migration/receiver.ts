@@ -1,6 +1,6 @@
 /**
- * Grow, at the learner: it takes in a snapshot and the log beside it. If it was a member before, the log since then may
- * be enough.
+ * Adding a replica (grow), at the learner: it takes in a snapshot and the log beside it. If it was a member before, the log
+ * since then may be enough.
  *
  * Each part of the snapshot names the committed point at which it was read. It is taken only if that point is not
  * behind what the learner has applied; otherwise an older value could replace a newer one. The learner confirms a part

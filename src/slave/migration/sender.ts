@@ -1,5 +1,5 @@
 /**
- * Grow, at the owner: copies a partition to a learner while writes go on (G1 to G3).
+ * Adding a replica (grow), at the owner: copies a partition to a learner while writes go on (G1 to G3).
  *
  *     copy-begin ─► learner wiped ─► parts, one at a time ─┐
  *                    log since the beginning ──────────────┴─► in sync ─► adopt, durably ─► probe all ─► tell

@@ -1,5 +1,5 @@
 /**
- * The receiver's half of replication: a copy stores what its source sends, after it was brought in sync. The source is
+ * The follower's half of replication: a follower (copy) stores what its source sends, once it has caught up. The source is
  * the owner, or the member that the replication protocol names (`protocol.ts`).
  *
  * A learner takes appends from the owner in the same way while its snapshot is being copied. It gives no leases.

@@ -1,5 +1,5 @@
 /**
- * Writing tables to their store, and clearing from it what earlier incarnations left.
+ * Checkpoints (fills): writing memtables to their store, and clearing from it what earlier incarnations left.
  *
  * No client waits for this, because everything that is written here is in the log already. A learner does wait: it
  * confirms a part of its snapshot only when that part is durable (G5).

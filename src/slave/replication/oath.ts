@@ -1,5 +1,6 @@
 /**
- * Oaths: what a replica writes down durably before it speaks of it: its fence, its configuration, and what it learns.
+ * Hard state (oaths): what a replica writes down durably before it speaks of it: its fence, its configuration, and what it
+ * learns.
  *
  *     fence n     from now on no lease, read, write or append under an older epoch (F1, F2, N2)
  *     adopt c     this slave is a member of configuration c; its fence is c's epoch

@@ -1,5 +1,5 @@
 /**
- * Reads a slave's state back from its stores: its oaths, its tables and its log.
+ * Crash recovery: reads a slave's hard state (oaths), its tables and its write-ahead log back from its stores.
  *
  * Everything is checked before it is used (I5): records against their sums, and log entries against those before them.
  * The data is kept, but nothing is served yet. An owner waits for a new epoch (F5), a copy for a probe, and a learner

@@ -1,5 +1,6 @@
 /**
- * A partition's data, as commands find it. Reads begin on what is committed, and writes also on the writes before them.
+ * The read view (ground): a partition's data, as commands find it. Reads begin on what is committed, and writes also on the
+ * writes before them.
  *
  *     draft of a command ─► [uncommitted writes] ─► answer cache ─► committed, in memory ─► store
  */

@@ -1,7 +1,7 @@
 /**
- * Answers that may be all that is left of what they tell: a `GETDEL` takes the value away. A partition keeps them until
- * they have arrived (`log/done-writes.ts`). So a write is refused before it does anything if there is no room for its answer, or
- * if that could not be sent.
+ * Admission to the reply cache, for answers that may be all that is left of what they tell: a `GETDEL` takes the value away.
+ * A partition keeps them until they have arrived (`log/done-writes.ts`). So a write is refused before it does anything if
+ * there is no room for its answer, or if that could not be sent.
  */
 import { supports } from '../../common/level.ts';
 import type { Effect } from '../../redis/keyspace/draft.ts';

@@ -1,6 +1,6 @@
 /**
- * Writes that may have been done before. The gateway numbers its writes, and a client may number its own (`PIAZZA ONCE`).
- * Its partition's accounts tell which of them are done (`log/done-writes.ts`).
+ * Idempotent retries: writes that may have been done before. The gateway numbers its writes, and a client may number its own
+ * (`PIAZZA ONCE`). Its partition's dedup table (accounts) tells which of them are done (`log/done-writes.ts`).
  */
 import { UNTIL_MS_MAX } from '../../redis/commands/piazza/once.ts';
 import { fault } from '../../common/fault.ts';

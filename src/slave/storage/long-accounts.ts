@@ -1,6 +1,6 @@
 /**
- * Accounts with long answers, in the store of the tables. A table's sum has all other accounts, and is written with each fill.
- * These are written only when they have changed, in the same transaction.
+ * Entries of the dedup table (accounts) with long answers, in the store of the tables. A table's sum has all other accounts,
+ * and is written with each fill. These are written only when they have changed, in the same transaction.
  *
  *     the key of the sum │ writer          u32 checksum │ account (`log/account-lines.ts`)
  */

@@ -1,6 +1,6 @@
 /**
- * The sum that is stored with a table, in the same transaction: up to where the table is filled, how many records it
- * has, and a digest of them that does not depend on their order (I5).
+ * The checkpoint record (sum) that is stored with a table, in the same transaction: up to where the table is filled, how
+ * many records it has, and a digest of them that does not depend on their order (I5).
  *
  *     u32 checksum │ u48 epoch │ u48 seq │ f64 stamp │ u48 count │ u32 digest │ u48 incarnation │ accounts
  *

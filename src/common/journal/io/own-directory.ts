@@ -1,5 +1,6 @@
 /**
- * Whose directory of the journal this is: a keeper is known by the id of its store (J5), and proves it with its key.
+ * Whose directory of the metadata log (journal) this is: a voter (keeper) is known by the id of its store (J5), and proves
+ * it with its key.
  *
  *     d │ sealed { store id, its key, start }
  */

@@ -1,5 +1,5 @@
 /**
- * How long whoever reads a backup should rest before the next page, so that clients notice little of it.
+ * The throttle of backups: how long the reader should wait (rest) before the next page, so that clients notice little of it.
  *
  *     a page, 8 ms ─► are clients at work? ─► a rest of 96 ms ─► a page …
  *                                     └─ no ─► the next page at once

@@ -1,7 +1,7 @@
 /**
- * Errands at a slave: commands that look at many partitions (`redis/commands/errand.ts`). The slave answers their
- * questions itself, for the partitions that it owns. A look is answered at once. A deletion goes the way of every
- * write, and takes as long.
+ * Scatter-gather commands (errands) at a slave: those that look at many partitions (`redis/commands/errand.ts`). The slave
+ * answers their questions itself, for the partitions that it owns. A look is answered at once. A deletion goes the way of
+ * every write, and takes as long.
  */
 import { flush, type Errand, type Question } from '../../../redis/commands/errand.ts';
 import { commandOf, runOf } from '../../../redis/commands/registry.ts';
