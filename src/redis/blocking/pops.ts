@@ -141,8 +141,23 @@ export const blockingPops: readonly Row[] = [
   blocking('brpop', LMPOP, single('RIGHT'), 'Pop the last element of a list, or block until there is one'),
   blocking('blmpop', LMPOP, multiple, 'Pop from the first non-empty list, or block until there is one'),
   blocking('blmove', LMOVE, moving, 'Move an element to another list, or block until there is one'),
-  blocking('brpoplpush', LMOVE, moving, 'Move the last element to the head of another list, or block until there is one'),
-  blocking('bzpopmin', ZMPOP, single('MIN'), 'Pop the member with the lowest score, or block until there is one'),
-  blocking('bzpopmax', ZMPOP, single('MAX'), 'Pop the member with the highest score, or block until there is one'),
+  blocking(
+    'brpoplpush',
+    LMOVE,
+    moving,
+    'Move the last element to the head of another list, or block until there is one',
+  ),
+  blocking(
+    'bzpopmin',
+    ZMPOP,
+    single('MIN'),
+    'Pop the member with the lowest score, or block until there is one',
+  ),
+  blocking(
+    'bzpopmax',
+    ZMPOP,
+    single('MAX'),
+    'Pop the member with the highest score, or block until there is one',
+  ),
   blocking('bzmpop', ZMPOP, multiple, 'Pop from the first non-empty sorted set, or block until there is one'),
 ];

@@ -77,7 +77,10 @@ const rows = {
   forget: order('id', 'Forgets a dead slave that will not return'),
   veto: order('id ON|OFF', 'With two-phase replication, makes a slave reject writes to its keys'),
   forfeit: order('partition ... YES-LOSE-DATA', 'Opens lost partitions again, without their data'),
-  rescue: order('YES-THE-OTHERS-ARE-GONE', 'Forces a new metadata quorum after the majority is lost (unsafe)'),
+  rescue: order(
+    'YES-THE-OTHERS-ARE-GONE',
+    'Forces a new metadata quorum after the majority is lost (unsafe)',
+  ),
   upgrade: order('FINISH', 'Finishes a rolling upgrade now: earlier versions are refused from then on'),
 
   trace: {

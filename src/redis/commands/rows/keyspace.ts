@@ -23,7 +23,12 @@ export const ring: readonly Row[] = [
     'Iterate over the keys with a cursor',
     'at the gateway over all keys, at a slave over those that it owns. A cursor stays valid through a failover',
   ),
-  look('keys', keys, 'All keys that match a pattern', 'at most a million keys; at a slave a hundred thousand'),
+  look(
+    'keys',
+    keys,
+    'All keys that match a pattern',
+    'at most a million keys; at a slave a hundred thousand',
+  ),
   look('randomkey', randomkey, 'A random key', 'any key, but not each with the same probability'),
   flush(
     'flushall',

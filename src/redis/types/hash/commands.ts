@@ -138,8 +138,8 @@ export const hashCommands: readonly Row[] = [
   write('hmset', hmset, 'Set fields of a hash, by its earlier name', { event: 'hset' }),
   write('hsetnx', hsetnx, 'Set a field of a hash, unless it exists', { event: 'hset' }),
   write('hdel', hdel, 'Delete fields of a hash', { event: 'hdel' }),
-  write('hincrby', hincrby, 'Add to a number in a hash', { event: 'hincrby' }),
-  write('hincrbyfloat', hincrbyfloat, 'Add to a number with decimals in a hash', { event: 'hincrbyfloat' }),
+  write('hincrby', hincrby, 'Increment a hash field by an integer', { event: 'hincrby' }),
+  write('hincrbyfloat', hincrbyfloat, 'Increment a hash field by a float', { event: 'hincrbyfloat' }),
   read('hget', hget, 'Read a field of a hash'),
   read('hmget', hmget, 'Read several fields of a hash', { shaped: true }),
   read('hgetall', hgetall, 'Read all fields of a hash, with their names', { shaped: true, lists: true }),
@@ -149,5 +149,5 @@ export const hashCommands: readonly Row[] = [
   read('hexists', hexists, 'Whether a hash has a field'),
   read('hstrlen', hstrlen, 'How long a field of a hash is'),
   read('hrandfield', hrandfield, 'Random fields of a hash', { shaped: true }),
-  read('hscan', hscan, 'The fields of a hash that match'),
+  read('hscan', hscan, 'Iterate over the fields of a hash with a cursor'),
 ];

@@ -139,13 +139,13 @@ export const listCommands: readonly Row[] = [
   write('rpushx', pushMoreTo('right'), 'Add elements at the right end of a list that exists', {
     event: 'rpush',
   }),
-  write('lset', lset, 'Replace the element at a place of a list', { event: 'lset' }),
+  write('lset', lset, 'Replace the element at an index of a list', { event: 'lset' }),
   write('linsert', linsert, 'Add an element before or after another one', { event: 'linsert' }),
   write('lrem', lrem, 'Delete elements of a list that are equal to this one', { event: 'lrem' }),
   write('ltrim', ltrim, 'Keep only a part of a list', { event: 'ltrim' }),
   ...listTaking,
   read('llen', llen, 'How many elements a list has'),
-  read('lindex', lindex, 'Read the element at a place of a list'),
+  read('lindex', lindex, 'Read the element at an index of a list'),
   read('lrange', lrange, 'Read a part of a list', { lists: true }),
-  read('lpos', lpos, 'The places of an element in a list'),
+  read('lpos', lpos, 'The indexes of an element in a list'),
 ];

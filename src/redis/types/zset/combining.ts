@@ -102,16 +102,8 @@ function pair(name: string, form: Omit<Form, 'name'>, summary: string): readonly
 
 export const sortedSetCombining: readonly Row[] = [
   ...pair('zunion', { combine: union, accepted: WEIGHED }, 'The union of sorted sets'),
-  ...pair(
-    'zinter',
-    { combine: intersection, accepted: WEIGHED },
-    'The intersection of sorted sets',
-  ),
-  ...pair(
-    'zdiff',
-    { combine: difference, accepted: [] },
-    'The difference of sorted sets',
-  ),
+  ...pair('zinter', { combine: intersection, accepted: WEIGHED }, 'The intersection of sorted sets'),
+  ...pair('zdiff', { combine: difference, accepted: [] }, 'The difference of sorted sets'),
   read('zintercard', zintercard, 'The size of the intersection of sorted sets', {
     remark: 'all keys in one partition',
   }),

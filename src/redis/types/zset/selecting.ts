@@ -99,7 +99,12 @@ export const sortedSetSelecting: readonly Row[] = [
     shaped,
   ),
   read('zrangebylex', reader({ ...forwards, by: 'member' }), 'Members whose names are in a range', lists),
-  read('zrevrangebylex', reader({ ...backwards, by: 'member' }), 'Members whose names are in a range, the last first', lists),
+  read(
+    'zrevrangebylex',
+    reader({ ...backwards, by: 'member' }),
+    'Members whose names are in a range, the last first',
+    lists,
+  ),
   write('zrangestore', zrangestore, 'Copy a part of a sorted set to another key', {
     event: 'zrangestore',
     remark: 'both keys in one partition',
