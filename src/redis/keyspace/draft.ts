@@ -22,7 +22,6 @@
  */
 import { addAll } from '../../common/util/add-to.ts';
 import { type Collection, encodeCollection } from '../types/collection.ts';
-import { EMPTY } from '../../common/util/empty.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
@@ -43,29 +42,12 @@ import { isLarge, isLargeEntry, largeIn, rootsOf } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import { asRecord, copyOf } from './pages/whole-collection.ts';
-import {
-  ELSEWHERE,
-  ONLY_SHORT_KEYS,
-  ONLY_STRINGS,
-  SPREAD,
-  TOO_LONG,
-  TOO_MUCH,
-  WRONG_TYPE,
-} from './refusal.ts';
+import { ELSEWHERE, ONLY_SHORT_KEYS, ONLY_STRINGS, SPREAD, TOO_LONG, TOO_MUCH, WRONG_TYPE } from './refusal.ts';
 import { typeNamed, typeOfRecord } from '../types/table.ts';
+import type { Data } from './data.ts';
+import { isPast, NEVER, type Time } from './time.ts';
 
 export type { Effect, Entry } from './entry.ts';
-
-/** The time at which a command is evaluated. */
-export interface Time {
-  /** The clock of the partition, by which entries expire. */
-  readonly now: Stamp;
-  /**
-   * How far it is ahead of the wall clock, by which clients name instants. It never goes back, so if a clock was wrong once,
-   * it can be ahead for long.
-   */
-  readonly aheadMs: number;
-}
 
 /** Runs the scripts of EVAL and its relatives. `args` begins with the command's name. */
 export interface Scripts {
@@ -99,60 +81,7 @@ export interface Ground extends Time {
   below?(changed: Changed): Committed | undefined;
 }
 
-/** What a command that only reads needs. */
-export interface Data extends Time, Pick<Ground, 'random'> {
-  /**
-   * The string there.
-   * @throws Refusal if it is something else.
-   */
-  get(name: Key): Entry | undefined;
-  /**
-   * The collection there; an empty one if there is nothing.
-   * @throws Refusal if it is something else.
-   */
-  open<T extends Elements>(name: Key, kind: Kind<T>): T;
-  /** Whatever is there, to look at it or to move it. */
-  entry(name: Key): Entry | undefined;
-  /**
-   * The same with all elements of a collection, in one record.
-   * @throws Refusal if no answer could hold them.
-   */
-  whole(name: Key): Entry | undefined;
-  /**
-   * Whatever is at a key that the command does not name, but comes upon.
-   * @throws Refusal if the key is in another partition, or if such keys have taken too long.
-   */
-  beside(name: Key): Entry | undefined;
-  /** @throws Refusal if they are in several partitions. */
-  allKeys(): AllKeys;
-  /** Which part of a long answer is wanted. Undefined: all of it. */
-  readonly answerPart?: AnswerPart | undefined;
-  /** Those to which an entry leads. */
-  readonly pages: Pages;
-  /** Whether a script has called the command. */
-  readonly isInScript: boolean;
-  /** Runs a script that `args` call. */
-  script(args: readonly Buffer[]): Reply;
-}
-
-export type Read = (args: readonly Buffer[], data: Data) => Reply;
 export type Write = (args: readonly Buffer[], draft: Draft) => Reply;
-
-export const NEVER = 0;
-
-/** Smaller differences are taken for none, so that clients read the instants that they have written. */
-const AHEAD_MS_MIN = 100;
-
-export function timeOf(now: Stamp, wall: Stamp): Time {
-  const aheadMs = Math.round(now - wall);
-  return { now, aheadMs: aheadMs < AHEAD_MS_MIN ? 0 : aheadMs };
-}
-
-/** Whether this instant has come. An entry that expires right now has expired. */
-export const isPast = (expiresAt: number, now: Stamp): boolean => expiresAt !== NEVER && expiresAt <= now;
-
-/** An argument that must exist, because the command's arity has been checked. */
-export const argument = (args: readonly Buffer[], index: number): Buffer => args[index] ?? EMPTY;
 
 /** Where there are no keys: for what may need none. */
 export const nowhere = (now: Stamp): Ground => ({

@@ -55,7 +55,7 @@ export const TEXTS: Layout = { headBytes: HEAD_BYTES, fixedBytes: 0, width: 1 };
 export const PAIRS: Layout = { headBytes: HEAD_BYTES, fixedBytes: 0, width: 2 };
 export const SCORED_TEXTS: Layout = { headBytes: HEAD_BYTES, fixedBytes: SCORE_BYTES, width: 1 };
 
-export function encodeRecord(type: RecordForm, isOutgrown: boolean, { texts, scores }: Contents): Buffer {
+export function encodeContents(type: RecordForm, isOutgrown: boolean, { texts, scores }: Contents): Buffer {
   const bytes = roomFor(sizeOf(texts) + SCORE_BYTES * scores.length);
   let at = putHead(bytes, type, isOutgrown);
   for (const [index, text] of texts.entries()) {
@@ -109,7 +109,7 @@ export const isOutgrown = (bytes: Buffer): boolean => ((bytes[1] ?? 0) & OUTGROW
 export const hasKnownForm = (bytes: Buffer): boolean => bytes[1] === 0 || bytes[1] === OUTGROWN;
 
 /** Texts are parts of `bytes`. Undefined if these are damaged. */
-export function decodeRecord({ fixedBytes, width }: Layout, bytes: Buffer): Contents | undefined {
+export function decodeContents({ fixedBytes, width }: Layout, bytes: Buffer): Contents | undefined {
   const texts: Buffer[] = [];
   const scores: number[] = [];
   const place = { at: HEAD_BYTES };

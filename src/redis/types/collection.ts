@@ -1,5 +1,5 @@
 /** A collection of any type, decoded from its record (`keyspace/record.ts`): for backups, exports, and commands that store a result. */
-import { decodeRecord, encodeRecord, hasKnownForm, isOutgrown } from '../keyspace/record.ts';
+import { decodeContents, encodeContents, hasKnownForm, isOutgrown } from '../keyspace/record.ts';
 import { type CollectionType, typeNamed, typeOfRecord } from './table.ts';
 
 export interface Collection {
@@ -13,7 +13,7 @@ export interface Collection {
 }
 
 export const encodeCollection = (collection: Collection): Buffer =>
-  encodeRecord(typeNamed(collection.type), collection.isOutgrown, collection);
+  encodeContents(typeNamed(collection.type), collection.isOutgrown, collection);
 
 /** The type alone; undefined if it is one of a later version. */
 export const typeOfCollection = (bytes: Buffer): CollectionType | undefined => typeOfRecord(bytes)?.name;
@@ -25,6 +25,6 @@ export const isKnown = (bytes: Buffer): boolean => typeOfRecord(bytes) !== undef
 export function decodeCollection(bytes: Buffer): Collection | undefined {
   const type = typeOfRecord(bytes);
   if (type === undefined || !hasKnownForm(bytes)) return undefined;
-  const contents = decodeRecord(type.layout, bytes);
+  const contents = decodeContents(type.layout, bytes);
   return contents && { type: type.name, isOutgrown: isOutgrown(bytes), ...contents };
 }

@@ -12,7 +12,7 @@
  */
 import type { Limits } from '../limits.ts';
 import { type Epoch, epoch, type Partition, type SlaveId } from '../../common/ids.ts';
-import { type Time, timeOf } from '../../redis/keyspace/draft.ts';
+import { type Time, timeOf } from '../../redis/keyspace/time.ts';
 import { Deque } from '../../common/util/deque.ts';
 import { invariant } from '../../common/invariant.ts';
 import { KeyMap } from '../../common/util/key-map.ts';

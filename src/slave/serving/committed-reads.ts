@@ -3,7 +3,8 @@
  *
  * Whoever calls this has made sure that this slave may answer, and does so again afterwards (P4).
  */
-import { Draft, timeOf } from '../../redis/keyspace/draft.ts';
+import { Draft } from '../../redis/keyspace/draft.ts';
+import { timeOf } from '../../redis/keyspace/time.ts';
 import type { Run } from '../../redis/commands/row.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { Reply } from '../../common/reply.ts';

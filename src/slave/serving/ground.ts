@@ -7,7 +7,8 @@
 import { supports } from '../../common/level.ts';
 import { databasesOf } from '../../redis/commands/database.ts';
 import type { Changed, Committed } from '../../redis/keyspace/entry.ts';
-import type { Ground, Scripts, Time } from '../../redis/keyspace/draft.ts';
+import type { Ground, Scripts } from '../../redis/keyspace/draft.ts';
+import type { Time } from '../../redis/keyspace/time.ts';
 import { EARLIER_WRITTEN_BYTES_MAX, WRITTEN_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { SCRIPT_TIME_LIMIT_MS } from '../../common/busy.ts';
 import { isHidden, type Key } from '../../common/ids.ts';

@@ -1,5 +1,5 @@
 /** A client's request as the machine takes it: checked, assigned to a partition, and with a ticket for its answer. */
-import type { Time } from '../../redis/keyspace/draft.ts';
+import type { Time } from '../../redis/keyspace/time.ts';
 import type { User } from '../../redis/users/rights.ts';
 import type { Run } from '../../redis/commands/registry.ts';
 import type { Key, Partition, Slot } from '../../common/ids.ts';

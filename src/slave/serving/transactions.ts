@@ -15,7 +15,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
 import type { Instant } from '../../common/time.ts';
-import type { Read } from '../../redis/keyspace/draft.ts';
+import type { Read } from '../../redis/keyspace/data.ts';
 import type { Client } from './client.ts';
 import type { DataCommands } from './data-commands.ts';
 import { isWorthAsking, refusalOf, WRITE } from './authority.ts';

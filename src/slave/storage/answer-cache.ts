@@ -12,7 +12,7 @@
  * of a table that was wiped have another incarnation, and no longer count.
  */
 import { databaseOf, type Key, type Slot } from '../../common/ids.ts';
-import { NEVER } from '../../redis/keyspace/draft.ts';
+import { NEVER } from '../../redis/keyspace/time.ts';
 import { SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
 import { slotOf } from '../../common/slot.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';

@@ -33,7 +33,7 @@ export const reads: readonly Bug[] = [
     worlds: { kinds: ['wall-slip', 'crash'] },
     edits: [
       {
-        file: 'src/redis/keyspace/draft.ts',
+        file: 'src/redis/keyspace/time.ts',
         find: 'aheadMs: aheadMs < AHEAD_MS_MIN ? 0 : aheadMs',
         replace: 'aheadMs: aheadMs < AHEAD_MS_MIN ? 0 : 0',
       },

@@ -1,7 +1,8 @@
 /** What the compiler refuses in a row, and what a row need not say. */
 import { expect } from 'chai';
 
-import type { Read, Write } from '../../../src/redis/keyspace/draft.ts';
+import type { Write } from '../../../src/redis/keyspace/draft.ts';
+import type { Read } from '../../../src/redis/keyspace/data.ts';
 import { command, read, write } from '../../../src/redis/commands/row.ts';
 
 const reading: Read = () => 1;

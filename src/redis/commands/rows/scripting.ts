@@ -1,5 +1,6 @@
 /** The commands about scripts and functions. Scripts are run by the server that has the data (`scripting/interpreter.ts`). */
-import type { Read, Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/draft.ts';
+import type { Read } from '../../keyspace/data.ts';
 import { command, read, type Row, write } from '../row.ts';
 
 const run: Write = (args, draft) => draft.script(args);

@@ -17,25 +17,11 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
-import { bytesOfElement, countWhile, type Element, type Packed } from '../packed.ts';
+import { bytesOfElement, type Element, type Packed } from '../packed.ts';
 import { OpenPages, type Pages } from './open-pages.ts';
-import {
-  type Branch,
-  countAt,
-  countBefore,
-  countIn,
-  HALF_MIN,
-  idAt,
-  insertBranch,
-  isOverfull,
-  isSparse,
-  type Page,
-  PAGE_BYTES_MIN,
-  type PageId,
-  setCount,
-  setId,
-  setLow,
-} from './page.ts';
+import { countAt, countIn, isOverfull, type Page, PAGE_BYTES_MIN, type PageId, setCount, setId } from './page.ts';
+import { isAt, pathToKey, pathToPlace, placeAt, type Step } from './path.ts';
+import { cutBelow, lower, split } from './rebalancing.ts';
 
 /** What a tree consists of. */
 export interface Form {
@@ -53,13 +39,6 @@ export interface Span {
   readonly from: number;
   readonly to: number;
   readonly isReversed?: boolean;
-}
-
-/** A page on the way to an element, and the place in it. */
-interface Step {
-  readonly page: Page;
-  readonly place: number;
-  readonly above: Step | undefined;
 }
 
 /** Only branches that are longer on average have made a tree so tall that its height overflowed. */
@@ -206,9 +185,9 @@ export class Tree {
   /** Removes the elements between these places. */
   cut(from: number, to: number): void {
     if (from >= to) return;
-    this.#cut(this.#root, from, to);
+    cutBelow(this.#pages, this.#root, from, to);
     this.#size -= to - from;
-    while (this.#root.height > 0 && this.#root.items.size < 2) this.#lower(this.#root);
+    while (this.#root.height > 0 && this.#root.items.size < 2) lower(this.#pages, this.#root);
   }
 
   /** Writes its pages once more, with other ids, and returns that of the root. */
@@ -232,37 +211,6 @@ export class Tree {
 
   get #root(): Page {
     return this.#pages.root(this.root, this.#size);
-  }
-
-  /** To the element with this key, or to the one before which there is room for it. */
-  #byKey(key: Buffer): Step {
-    noteProgress();
-    let above: Step | undefined;
-    let page = this.#root;
-    while (page.height > 0) {
-      above = { page, place: branchFor(page.items, key), above };
-      page = this.#pages.below(page, above.place);
-    }
-    return { page, place: countBelow(page.items, key), above };
-  }
-
-  /** To the element at this place; `isRoom`: to the room before it, so also behind the last one. */
-  #byPlace(index: number, isRoom: boolean): Step {
-    noteProgress();
-    let above: Step | undefined;
-    let page = this.#root;
-    let left = index;
-    while (page.height > 0) {
-      let place = 0;
-      for (const last = page.items.size - 1; place < last; place += 1) {
-        const count = countAt(page.items, place);
-        if (left < count || (isRoom && left === count)) break;
-        left -= count;
-      }
-      above = { page, place, above };
-      page = this.#pages.below(page, place);
-    }
-    return { page, place: left, above };
   }
 
   #visit(page: Page, before: number, span: Span, visit: Visit): boolean {
@@ -293,7 +241,7 @@ export class Tree {
     const { page, place } = step;
     page.items.put(place, isReplaced ? place + 1 : place, element);
     this.#count(step, isReplaced ? 0 : 1);
-    this.#divide(step);
+    split(this.#pages, this.#form.isSorted, step);
   }
 
   /** The page at the end of this way has changed, and has so many elements more, or fewer. */
@@ -307,121 +255,11 @@ export class Tree {
     }
   }
 
-  /** Divides a page that has grown too much at this place. At an end it will go on there, so the others keep a full page. */
-  #divide({ page, place, above }: Step): void {
-    const { height, items } = page;
-    if (!isOverfull(height, items.size, items.length)) return;
-    const least = height === 0 ? 1 : HALF_MIN;
-    const middle = place === items.size - 1 ? items.size - least : place < least ? least : items.size >> 1;
-    const low = this.#lowAt(page, middle);
-    const right = this.#pages.add(height);
-    right.items.append(items, middle);
-    if (height > 0) setLow(right.items, 0, EMPTY);
-    items.cut(middle, items.size);
-    const branch = { id: right.id, count: countIn(right), low };
-    if (above === undefined) return this.#raise(page, branch);
-    setCount(above.page.items, above.place, countIn(page));
-    insertBranch(above.page.items, above.place + 1, branch);
-    this.#pages.change(above.page);
-    this.#divide({ page: above.page, place: above.place + 1, above: above.above });
+  #byKey(key: Buffer): Step {
+    return pathToKey(this.#pages, this.#root, key);
   }
 
-  /** Of a page that is to begin with this item. */
-  #lowAt({ height, items }: Page, place: number): Buffer {
-    if (height > 0) return items.textAt(place);
-    return this.#form.isSorted ? lowBetween(items.textAt(place - 1), items.textAt(place)) : EMPTY;
+  #byPlace(index: number, isRoom: boolean): Step {
+    return pathToPlace(this.#pages, this.#root, index, isRoom);
   }
-
-  /** The root was divided: what it has left goes to a new page below it. */
-  #raise(root: Page, right: Branch): void {
-    const left = this.#pages.add(root.height);
-    left.items = root.items;
-    const { items } = this.#pages.add(root.height + 1, root.id);
-    insertBranch(items, 0, { id: left.id, count: countIn(left), low: EMPTY });
-    insertBranch(items, 1, right);
-  }
-
-  /** Pages of which nothing stays are not read. */
-  #cut(page: Page, from: number, to: number): void {
-    const { height, items } = page;
-    this.#pages.change(page);
-    if (height === 0) return items.cut(from, to);
-    const shorter: number[] = [];
-    for (let place = 0, start = 0; start < to;) {
-      noteProgress();
-      const count = countAt(items, place);
-      const first = Math.max(0, from - start);
-      const last = Math.min(count, to - start);
-      start += count;
-      if (last - first === count) {
-        this.#drop(page, place);
-        continue;
-      }
-      if (first < last) {
-        this.#cut(this.#pages.below(page, place), first, last);
-        setCount(items, place, count - (last - first));
-        shorter.unshift(place);
-      }
-      place += 1;
-    }
-    for (const place of shorter) this.#unite(page, Math.min(place, items.size - 1));
-  }
-
-  #drop({ height, items }: Page, place: number): void {
-    if (height > 1) this.#pages.abandon(idAt(items, place));
-    else this.#pages.delete(idAt(items, place));
-    items.cut(place, place + 1);
-  }
-
-  /** Unites a page that has become small with the one before or behind it. */
-  #unite(above: Page, small: number): void {
-    const branches = above.items;
-    if (branches.size < 2 || !isSparse(this.#pages.below(above, small))) return;
-    const place = Math.max(1, small);
-    const [left, right] = [this.#pages.below(above, place - 1), this.#pages.below(above, place)];
-    const { height, items } = left;
-    const { size } = items;
-    const low = height > 0 ? branches.textAt(place) : EMPTY;
-    if (isOverfull(height, size + right.items.size, items.length + right.items.length + low.length)) return;
-    items.append(right.items, 0);
-    // The low of a first branch says nothing. No key below it is lower than that of its page.
-    if (height > 0) setLow(items, size, low);
-    setCount(branches, place - 1, countIn(left));
-    branches.cut(place, place + 1);
-    this.#pages.change(left);
-    this.#pages.delete(right.id);
-  }
-
-  /** The root takes the place of the only page below it. */
-  #lower(root: Page): void {
-    if (root.items.size === 0) return void this.#pages.add(0, root.id);
-    const only = this.#pages.below(root, 0);
-    this.#pages.add(only.height, root.id).items = only.items;
-    this.#pages.delete(only.id);
-  }
-}
-
-const isAt = ({ page: { items }, place }: Step, key: Buffer): boolean =>
-  place < items.size && items.isAt(place, key);
-
-/** How many elements are before the end of this way. */
-function placeAt({ place, above }: Step): number {
-  let before = place;
-  for (let step = above; step !== undefined; step = step.above)
-    before += countBefore(step.page.items, step.place);
-  return before;
-}
-
-/** The last one whose low is not above the key. */
-const branchFor = (branches: Packed, key: Buffer): number =>
-  countWhile(branches.size - 1, (place) => branches.compareAt(place + 1, key) <= 0);
-
-const countBelow = (elements: Packed, key: Buffer): number =>
-  countWhile(elements.size, (place) => elements.compareAt(place, key) < 0);
-
-/** The shortest text that is above the first one, and not above the second. */
-function lowBetween(last: Buffer, first: Buffer): Buffer {
-  let same = 0;
-  while (same < last.length && last[same] === first[same]) same += 1;
-  return first.subarray(0, same + 1);
 }

@@ -10,7 +10,7 @@ import { pagesOf } from './draft-pages.ts';
 import { isHeavier, ItemsOn } from './items.ts';
 import { isLargeEntry, type Large, largeIn, listedTreeOf, recordOf, treesOf } from './large.ts';
 import type { Pages } from './open-pages.ts';
-import { encodeRecord } from '../record.ts';
+import { encodeContents } from '../record.ts';
 
 /**
  * Some of its elements, as a record has them; by default all of them.
@@ -22,7 +22,7 @@ export function asRecord(large: Large, from = 0, to = large.elements.size): Buff
   const texts: Buffer[] = [];
   const scores: number[] = [];
   new ItemsOn(listedTreeOf(large), (page, place) => decode(page, place, texts, scores)).slice(from, to);
-  return encodeRecord(type, large.isOutgrown, { texts, scores });
+  return encodeContents(type, large.isOutgrown, { texts, scores });
 }
 
 /**

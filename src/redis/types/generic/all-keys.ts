@@ -11,7 +11,8 @@ import { Failure } from '../../../common/reply.ts';
 import { slotOf } from '../../../common/slot.ts';
 import { matchesExactly } from '../../commands/glob.ts';
 import { scanOptionsOf } from '../../commands/parse/scan-options.ts';
-import { argument, type Data, isPast, type Read } from '../../keyspace/draft.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
+import { isPast } from '../../keyspace/time.ts';
 import { type AllKeys, type Entry, typeOf } from '../../keyspace/entry.ts';
 import { TOO_MANY_KEYS } from '../../keyspace/refusal.ts';
 

@@ -11,7 +11,9 @@ import { notAnInteger, tooLarge } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { argument, type Entry, NEVER, type Read, type Write } from '../../keyspace/draft.ts';
+import type { Entry, Write } from '../../keyspace/draft.ts';
+import { argument, type Read } from '../../keyspace/data.ts';
+import { NEVER } from '../../keyspace/time.ts';
 import { anyInstantOf, FORMS } from './expiry-time.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 

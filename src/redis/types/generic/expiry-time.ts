@@ -10,7 +10,7 @@
 import type { Failure } from '../../../common/reply.ts';
 import { invalidExpire, notAnInteger } from '../../commands/errors.ts';
 import { type Integer, INTEGER_MAX, INTEGER_MIN, integerOf } from '../../commands/parse/integer.ts';
-import { NEVER, type Time } from '../../keyspace/draft.ts';
+import { NEVER, type Time } from '../../keyspace/time.ts';
 
 export interface TimeForm {
   readonly unitMs: 1 | 1000;

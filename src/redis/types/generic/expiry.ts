@@ -8,15 +8,9 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import { echoing, textOf } from '../../commands/errors.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { anyInstantOf, FORMS, type TimeForm, toldInstant } from './expiry-time.ts';
-import {
-  argument,
-  type Data,
-  type Draft,
-  type Entry,
-  NEVER,
-  type Read,
-  type Write,
-} from '../../keyspace/draft.ts';
+import type { Draft, Entry, Write } from '../../keyspace/draft.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
+import { NEVER } from '../../keyspace/time.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 type Condition = 'nx' | 'xx' | 'gt' | 'lt';

@@ -2,7 +2,8 @@
 import { key } from '../../../common/ids.ts';
 import { Simple } from '../../../common/reply.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { argument, type Read, type Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/draft.ts';
+import { argument, type Read } from '../../keyspace/data.ts';
 import { typeOf } from '../../keyspace/entry.ts';
 
 const NONE = new Simple('none');

@@ -6,7 +6,8 @@ import { key, type Key, keyElsewhere } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { databaseFrom, DATABASES_PRESET } from '../../commands/database.ts';
 import { type Row, write } from '../../commands/row.ts';
-import { argument, type Draft, type Write } from '../../keyspace/draft.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
+import { argument } from '../../keyspace/data.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const noSuchKey = new Failure('ERR no such key');

@@ -9,7 +9,7 @@
  */
 import { Hash, valueOfField } from '../hash/hash.ts';
 import type { Key } from '../../../common/ids.ts';
-import type { Data } from '../../keyspace/draft.ts';
+import type { Data } from '../../keyspace/data.ts';
 import { nameOf } from '../../keyspace/elements.ts';
 import { isOfType } from '../../keyspace/entry.ts';
 import { isLarge } from '../../keyspace/pages/large.ts';

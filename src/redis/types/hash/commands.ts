@@ -1,18 +1,12 @@
 /** The commands on hashes. */
 import { key } from '../../../common/ids.ts';
 import { Failure, OK, Pairs, type Reply, Rows } from '../../../common/reply.ts';
-import {
-  notAFloat,
-  notAnInteger,
-  sumNotFinite,
-  sumOverflows,
-  syntaxError,
-  wrongArity,
-} from '../../commands/errors.ts';
+import { notAFloat, notAnInteger, sumNotFinite, sumOverflows, syntaxError, wrongArity } from '../../commands/errors.ts';
 import { repliesTo } from '../../commands/reply-size.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { argument, type Data, type Draft, type Read, type Write } from '../../keyspace/draft.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { listed } from '../answer-part.ts';
 import { scanOf } from '../element-scan.ts';
 import { chosenFrom, fitsTwice, oneOf, outOfRange, wantedOf } from '../random-choice.ts';

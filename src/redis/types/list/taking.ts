@@ -5,7 +5,8 @@ import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { type EventNamer, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { countOf, notPositive } from '../../commands/parse/count.ts';
-import { argument, type Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/draft.ts';
+import { argument } from '../../keyspace/data.ts';
 import { type End, List } from './list.ts';
 import { multiPopOf } from '../../commands/parse/multi-pop.ts';
 

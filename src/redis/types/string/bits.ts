@@ -11,7 +11,8 @@ import { type Integer, integerOf } from '../../commands/parse/integer.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { argument, type Read, type Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/draft.ts';
+import { argument, type Read } from '../../keyspace/data.ts';
 
 const badOffset = new Failure('ERR bit offset is not an integer or out of range');
 const badBit = new Failure('ERR bit is not an integer or out of range');

@@ -12,7 +12,7 @@ import { key } from '../../../common/ids.ts';
 import { Failure, Pairs, type Reply } from '../../../common/reply.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row } from '../../commands/row.ts';
-import { argument, type Read } from '../../keyspace/draft.ts';
+import { argument, type Read } from '../../keyspace/data.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 /**

@@ -9,7 +9,8 @@ import { notAFloat, notAnInteger, sumNotFinite, sumOverflows } from '../../comma
 import { add, type Integer, integerOf, negate } from '../../commands/parse/integer.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { addLongDoubles, formatLongDouble, longDoubleOf, ZERO } from './long-double.ts';
-import { argument, type Draft, type Write } from '../../keyspace/draft.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
+import { argument } from '../../keyspace/data.ts';
 
 const decrementOverflow = new Failure('ERR decrement would overflow');
 

@@ -11,7 +11,8 @@ import { notAnInteger, tooLarge } from '../../commands/errors.ts';
 import { type Integer, integerOf } from '../../commands/parse/integer.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { argument, type Read, type Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/draft.ts';
+import { argument, type Read } from '../../keyspace/data.ts';
 
 const offsetOutOfRange = new Failure('ERR offset is out of range');
 

@@ -9,15 +9,9 @@ import { wrongArity } from '../../commands/errors.ts';
 import { repliesTo } from '../../commands/reply-size.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { FORMS, positiveInstantOf, type TimeForm } from '../generic/expiry-time.ts';
-import {
-  argument,
-  type Draft,
-  type Entry,
-  NEVER,
-  type Read,
-  type Time,
-  type Write,
-} from '../../keyspace/draft.ts';
+import type { Draft, Entry, Write } from '../../keyspace/draft.ts';
+import { argument, type Read } from '../../keyspace/data.ts';
+import { NEVER, type Time } from '../../keyspace/time.ts';
 import { getexOptionsOf, type Options, setOptionsOf } from './set-options.ts';
 
 const get: Read = (args, data) => data.get(key(argument(args, 1)))?.value;

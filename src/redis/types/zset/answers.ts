@@ -2,7 +2,8 @@
 import { key, type Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Double, type Reply, Rows } from '../../../common/reply.ts';
-import { argument, type Data, type Draft } from '../../keyspace/draft.ts';
+import type { Draft } from '../../keyspace/draft.ts';
+import { argument, type Data } from '../../keyspace/data.ts';
 import { collectionOfScored, type Scored, SortedSet } from './sorted-set.ts';
 
 /** That whose key is the first argument. */

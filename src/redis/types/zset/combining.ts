@@ -6,19 +6,12 @@ import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/draft.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isOfType } from '../../keyspace/entry.ts';
 import { MemberSet } from '../set/member-set.ts';
 import { answerOf, store } from './answers.ts';
-import {
-  type Combine,
-  difference,
-  eachInAll,
-  intersection,
-  type Operand,
-  type Source,
-  union,
-} from './combination.ts';
+import { type Combine, difference, eachInAll, intersection, type Operand, type Source, union } from './combination.ts';
 import { type CombinationOptions, combinationOptionsOf, type OptionName } from './combination-options.ts';
 import { SortedSet } from './sorted-set.ts';
 

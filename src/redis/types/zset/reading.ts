@@ -4,7 +4,7 @@ import { doubleText } from '../../lua/numbers.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { read, type Row } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { argument, type Read } from '../../keyspace/draft.ts';
+import { argument, type Read } from '../../keyspace/data.ts';
 import { scanOf } from '../element-scan.ts';
 import { chosenFrom, fitsTwice, oneOf, outOfRange, wantedOf } from '../random-choice.ts';
 import { answerOf, scoreAnswer, setOf } from './answers.ts';

@@ -2,7 +2,8 @@
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import { argument, type Data, type Read, type Write } from '../../keyspace/draft.ts';
+import type { Write } from '../../keyspace/draft.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { answerOf, store } from './answers.ts';
 import { listed } from '../answer-part.ts';
 import { type By, rangeOf, type Stretch } from './ranges.ts';

@@ -28,7 +28,7 @@
  */
 import { countOf } from '../../../redis/commands/parse/count.ts';
 import { textOf, wrongArity } from '../../../redis/commands/errors.ts';
-import { type Time, timeOf } from '../../../redis/keyspace/draft.ts';
+import { type Time, timeOf } from '../../../redis/keyspace/time.ts';
 import { KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { partitionIn, slotIn } from '../../../redis/commands/parse/place-words.ts';
 import { isWord } from '../../../redis/commands/parse/word.ts';
@@ -45,7 +45,7 @@ import { ownersTime } from '../committed-reads.ts';
 import type { Answering } from '../../../redis/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { Rests } from './rests.ts';
-import { badPlace, type StoredPart, type StoredPlace, storedPageOf } from '../scan.ts';
+import { badPlace, storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
 
 const SNAPSHOTS_MAX = 2;
 /** Nothing can take the place of one in the middle of a partition, so there must be time to read the largest one slowly. */

@@ -9,7 +9,7 @@
  *
  * Invariant: an answer is the one that `data-commands.ts` would give.
  */
-import { isPast, NEVER } from '../../../redis/keyspace/draft.ts';
+import { isPast, NEVER } from '../../../redis/keyspace/time.ts';
 import { SHORT_KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { commands } from '../../../redis/commands/registry.ts';
 import { EMPTY } from '../../../common/util/empty.ts';

@@ -1,0 +1,54 @@
+/** A command that only reads: a function of its arguments and the data. One that writes gets a draft (`draft.ts`). */
+import type { Key } from '../../common/ids.ts';
+import type { Reply } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import type { Prng } from '../../common/util/prng.ts';
+import type { AnswerPart } from '../types/answer-part.ts';
+import type { Elements, Kind } from './elements.ts';
+import type { AllKeys, Entry } from './entry.ts';
+import type { Pages } from './pages/open-pages.ts';
+import type { Time } from './time.ts';
+
+/** What a command that only reads needs. */
+export interface Data extends Time {
+  /** For commands whose answer is left to chance. */
+  readonly random: Prng;
+  /**
+   * The string there.
+   * @throws Refusal if it is something else.
+   */
+  get(name: Key): Entry | undefined;
+  /**
+   * The collection there; an empty one if there is nothing.
+   * @throws Refusal if it is something else.
+   */
+  open<T extends Elements>(name: Key, kind: Kind<T>): T;
+  /** Whatever is there, to look at it or to move it. */
+  entry(name: Key): Entry | undefined;
+  /**
+   * The same with all elements of a collection, in one record.
+   * @throws Refusal if no answer could hold them.
+   */
+  whole(name: Key): Entry | undefined;
+  /**
+   * Whatever is at a key that the command does not name, but comes upon.
+   * @throws Refusal if the key is in another partition, or if such keys have taken too long.
+   */
+  beside(name: Key): Entry | undefined;
+  /** @throws Refusal if they are in several partitions. */
+  allKeys(): AllKeys;
+  /** Which part of a long answer is wanted. Undefined: all of it. */
+  readonly answerPart?: AnswerPart | undefined;
+  /** Those to which an entry leads. */
+  readonly pages: Pages;
+  /** Whether a script has called the command. */
+  readonly isInScript: boolean;
+  /** Runs a script that `args` call. */
+  script(args: readonly Buffer[]): Reply;
+}
+
+export type Read = (args: readonly Buffer[], data: Data) => Reply;
+
+/** An argument that must exist, because the command's arity has been checked. */
+export const argument = (args: readonly Buffer[], index: number): Buffer => args[index] ?? EMPTY;
+

@@ -1,0 +1,62 @@
+/** The path from the root of a tree (`tree.ts`) down to an element. */
+import { noteProgress } from '../../../common/progress.ts';
+import { countWhile, type Packed } from '../packed.ts';
+import type { OpenPages } from './open-pages.ts';
+import { countAt, countBefore, type Page } from './page.ts';
+
+/** A page on the way to an element, and the place in it. */
+export interface Step {
+  readonly page: Page;
+  readonly place: number;
+  readonly above: Step | undefined;
+}
+
+/** To the element with this key, or to the one before which there is room for it. */
+export function pathToKey(pages: OpenPages, root: Page, key: Buffer): Step {
+  noteProgress();
+  let above: Step | undefined;
+  let page = root;
+  while (page.height > 0) {
+    above = { page, place: branchFor(page.items, key), above };
+    page = pages.below(page, above.place);
+  }
+  return { page, place: countBelow(page.items, key), above };
+}
+
+/** To the element at this place; `isRoom`: to the room before it, so also behind the last one. */
+export function pathToPlace(pages: OpenPages, root: Page, index: number, isRoom: boolean): Step {
+  noteProgress();
+  let above: Step | undefined;
+  let page = root;
+  let left = index;
+  while (page.height > 0) {
+    let place = 0;
+    for (const last = page.items.size - 1; place < last; place += 1) {
+      const count = countAt(page.items, place);
+      if (left < count || (isRoom && left === count)) break;
+      left -= count;
+    }
+    above = { page, place, above };
+    page = pages.below(page, place);
+  }
+  return { page, place: left, above };
+}
+
+export const isAt = ({ page: { items }, place }: Step, key: Buffer): boolean =>
+  place < items.size && items.isAt(place, key);
+
+/** How many elements are before the end of this way. */
+export function placeAt({ place, above }: Step): number {
+  let before = place;
+  for (let step = above; step !== undefined; step = step.above)
+    before += countBefore(step.page.items, step.place);
+  return before;
+}
+
+/** The last one whose low is not above the key. */
+const branchFor = (branches: Packed, key: Buffer): number =>
+  countWhile(branches.size - 1, (place) => branches.compareAt(place + 1, key) <= 0);
+
+const countBelow = (elements: Packed, key: Buffer): number =>
+  countWhile(elements.size, (place) => elements.compareAt(place, key) < 0);
+

@@ -1,0 +1,106 @@
+/** Keeps a tree (`tree.ts`) balanced: splits pages that overflow, and merges those that have become sparse. */
+import { noteProgress } from '../../../common/progress.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import type { OpenPages } from './open-pages.ts';
+import { type Branch, countAt, countIn, HALF_MIN, idAt, insertBranch, isOverfull, isSparse, type Page, setCount, setLow } from './page.ts';
+import type { Step } from './path.ts';
+
+/** Splits a page that has grown too much at this place. At an end it will go on there, so the others keep a full page. */
+export function split(pages: OpenPages, isSorted: boolean, { page, place, above }: Step): void {
+  const { height, items } = page;
+  if (!isOverfull(height, items.size, items.length)) return;
+  const least = height === 0 ? 1 : HALF_MIN;
+  const middle = place === items.size - 1 ? items.size - least : place < least ? least : items.size >> 1;
+  const low = lowAt(isSorted, page, middle);
+  const right = pages.add(height);
+  right.items.append(items, middle);
+  if (height > 0) setLow(right.items, 0, EMPTY);
+  items.cut(middle, items.size);
+  const branch = { id: right.id, count: countIn(right), low };
+  if (above === undefined) return raise(pages, page, branch);
+  setCount(above.page.items, above.place, countIn(page));
+  insertBranch(above.page.items, above.place + 1, branch);
+  pages.change(above.page);
+  split(pages, isSorted, { page: above.page, place: above.place + 1, above: above.above });
+}
+
+/** Of a page that is to begin with this item. */
+function lowAt(isSorted: boolean, { height, items }: Page, place: number): Buffer {
+  if (height > 0) return items.textAt(place);
+  return isSorted ? lowBetween(items.textAt(place - 1), items.textAt(place)) : EMPTY;
+}
+
+/** The root was split: what it has left goes to a new page below it. */
+function raise(pages: OpenPages, root: Page, right: Branch): void {
+  const left = pages.add(root.height);
+  left.items = root.items;
+  const { items } = pages.add(root.height + 1, root.id);
+  insertBranch(items, 0, { id: left.id, count: countIn(left), low: EMPTY });
+  insertBranch(items, 1, right);
+}
+
+/** Removes the elements between these places. Pages of which nothing stays are not read. */
+export function cutBelow(pages: OpenPages, page: Page, from: number, to: number): void {
+  const { height, items } = page;
+  pages.change(page);
+  if (height === 0) return items.cut(from, to);
+  const shorter: number[] = [];
+  for (let place = 0, start = 0; start < to;) {
+    noteProgress();
+    const count = countAt(items, place);
+    const first = Math.max(0, from - start);
+    const last = Math.min(count, to - start);
+    start += count;
+    if (last - first === count) {
+      drop(pages, page, place);
+      continue;
+    }
+    if (first < last) {
+      cutBelow(pages, pages.below(page, place), first, last);
+      setCount(items, place, count - (last - first));
+      shorter.unshift(place);
+    }
+    place += 1;
+  }
+  for (const place of shorter) merge(pages, page, Math.min(place, items.size - 1));
+}
+
+function drop(pages: OpenPages, { height, items }: Page, place: number): void {
+  if (height > 1) pages.abandon(idAt(items, place));
+  else pages.delete(idAt(items, place));
+  items.cut(place, place + 1);
+}
+
+/** Merges a page that has become small with the one before or behind it. */
+function merge(pages: OpenPages, above: Page, small: number): void {
+  const branches = above.items;
+  if (branches.size < 2 || !isSparse(pages.below(above, small))) return;
+  const place = Math.max(1, small);
+  const [left, right] = [pages.below(above, place - 1), pages.below(above, place)];
+  const { height, items } = left;
+  const { size } = items;
+  const low = height > 0 ? branches.textAt(place) : EMPTY;
+  if (isOverfull(height, size + right.items.size, items.length + right.items.length + low.length)) return;
+  items.append(right.items, 0);
+  // The low of a first branch says nothing. No key below it is lower than that of its page.
+  if (height > 0) setLow(items, size, low);
+  setCount(branches, place - 1, countIn(left));
+  branches.cut(place, place + 1);
+  pages.change(left);
+  pages.delete(right.id);
+}
+
+/** The root takes the place of the only page below it. */
+export function lower(pages: OpenPages, root: Page): void {
+  if (root.items.size === 0) return void pages.add(0, root.id);
+  const only = pages.below(root, 0);
+  pages.add(only.height, root.id).items = only.items;
+  pages.delete(only.id);
+}
+
+/** The shortest text that is above the first one, and not above the second. */
+function lowBetween(last: Buffer, first: Buffer): Buffer {
+  let same = 0;
+  while (same < last.length && last[same] === first[same]) same += 1;
+  return first.subarray(0, same + 1);
+}

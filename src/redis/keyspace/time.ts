@@ -1,0 +1,27 @@
+/** The time of a command, and when entries expire. */
+import type { Stamp } from '../../common/time.ts';
+
+/** The time at which a command is evaluated. */
+export interface Time {
+  /** The clock of the partition, by which entries expire. */
+  readonly now: Stamp;
+  /**
+   * How far it is ahead of the wall clock, by which clients name instants. It never goes back, so if a clock was wrong once,
+   * it can be ahead for long.
+   */
+  readonly aheadMs: number;
+}
+
+export const NEVER = 0;
+
+/** Smaller differences are taken for none, so that clients read the instants that they have written. */
+const AHEAD_MS_MIN = 100;
+
+export function timeOf(now: Stamp, wall: Stamp): Time {
+  const aheadMs = Math.round(now - wall);
+  return { now, aheadMs: aheadMs < AHEAD_MS_MIN ? 0 : aheadMs };
+}
+
+/** Whether this instant has come. An entry that expires right now has expired. */
+export const isPast = (expiresAt: number, now: Stamp): boolean => expiresAt !== NEVER && expiresAt <= now;
+
