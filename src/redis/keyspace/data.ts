@@ -51,4 +51,3 @@ export type Read = (args: readonly Buffer[], data: Data) => Reply;
 
 /** An argument that must exist, because the command's arity has been checked. */
 export const argument = (args: readonly Buffer[], index: number): Buffer => args[index] ?? EMPTY;
-

@@ -42,7 +42,15 @@ import { isLarge, isLargeEntry, largeIn, rootsOf } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import { asRecord, copyOf } from './pages/whole-collection.ts';
-import { ELSEWHERE, ONLY_SHORT_KEYS, ONLY_STRINGS, SPREAD, TOO_LONG, TOO_MUCH, WRONG_TYPE } from './refusal.ts';
+import {
+  ELSEWHERE,
+  ONLY_SHORT_KEYS,
+  ONLY_STRINGS,
+  SPREAD,
+  TOO_LONG,
+  TOO_MUCH,
+  WRONG_TYPE,
+} from './refusal.ts';
 import { typeNamed, typeOfRecord } from '../types/table.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, type Time } from './time.ts';
@@ -87,7 +95,8 @@ export type Write = (args: readonly Buffer[], draft: Draft) => Reply;
 export const nowhere = (now: Stamp): Ground => ({
   random: prng(0),
   find: () => undefined,
-  ...{ now, aheadMs: 0 },
+  now,
+  aheadMs: 0,
 });
 
 const NOTHING: readonly never[] = [];

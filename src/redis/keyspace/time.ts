@@ -24,4 +24,3 @@ export function timeOf(now: Stamp, wall: Stamp): Time {
 
 /** Whether this instant has come. An entry that expires right now has expired. */
 export const isPast = (expiresAt: number, now: Stamp): boolean => expiresAt !== NEVER && expiresAt <= now;
-

@@ -8,7 +8,16 @@ import { matchesExactly } from '../../redis/commands/glob.ts';
 import type { Place } from '../../redis/commands/scan-book.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
-import { DATABASES_MAX, type Key, keyBytes, keyIn, nameOf, type Partition, type Slot, slot as slotAt } from '../../common/ids.ts';
+import {
+  DATABASES_MAX,
+  type Key,
+  keyBytes,
+  keyIn,
+  nameOf,
+  type Partition,
+  type Slot,
+  slot as slotAt,
+} from '../../common/ids.ts';
 import { fault } from '../../common/fault.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
@@ -19,7 +28,15 @@ import { isOwnerNow } from './authority.ts';
 import { CLUSTERDOWN } from '../replication/history.ts';
 import { isFenced, type Replica } from '../replication/replica.ts';
 import type { State } from '../state.ts';
-import { DATA_KEY_BYTES_MAX, databaseOfData, databaseSpan, dataKey, dataSpan, slotSpan, type Span } from '../log/store-layout.ts';
+import {
+  DATA_KEY_BYTES_MAX,
+  databaseOfData,
+  databaseSpan,
+  dataKey,
+  dataSpan,
+  slotSpan,
+  type Span,
+} from '../log/store-layout.ts';
 import { decodeRecord, keyOfRecord, type StoredValue } from '../storage/record.ts';
 import { countKeys, lookup, snapshotPart, storedRange, type Table } from '../storage/tables.ts';
 import { toldInstant } from '../../redis/types/generic/expiry-time.ts';

@@ -18,7 +18,9 @@ const LONG_AGO = 1;
 export const abandonment = (id: PageId): Effect => ({
   kind: 'put',
   key: abandonedKey(id),
-  ...{ value: EMPTY, isCollection: false, expiresAt: LONG_AGO },
+  value: EMPTY,
+  isCollection: false,
+  expiresAt: LONG_AGO,
 });
 
 /**

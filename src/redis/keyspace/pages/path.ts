@@ -59,4 +59,3 @@ const branchFor = (branches: Packed, key: Buffer): number =>
 
 const countBelow = (elements: Packed, key: Buffer): number =>
   countWhile(elements.size, (place) => elements.compareAt(place, key) < 0);
-

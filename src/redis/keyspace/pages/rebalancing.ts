@@ -2,7 +2,19 @@
 import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { OpenPages } from './open-pages.ts';
-import { type Branch, countAt, countIn, HALF_MIN, idAt, insertBranch, isOverfull, isSparse, type Page, setCount, setLow } from './page.ts';
+import {
+  type Branch,
+  countAt,
+  countIn,
+  HALF_MIN,
+  idAt,
+  insertBranch,
+  isOverfull,
+  isSparse,
+  type Page,
+  setCount,
+  setLow,
+} from './page.ts';
 import type { Step } from './path.ts';
 
 /** Splits a page that has grown too much at this place. At an end it will go on there, so the others keep a full page. */

@@ -19,7 +19,16 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { bytesOfElement, type Element, type Packed } from '../packed.ts';
 import { OpenPages, type Pages } from './open-pages.ts';
-import { countAt, countIn, isOverfull, type Page, PAGE_BYTES_MIN, type PageId, setCount, setId } from './page.ts';
+import {
+  countAt,
+  countIn,
+  isOverfull,
+  type Page,
+  PAGE_BYTES_MIN,
+  type PageId,
+  setCount,
+  setId,
+} from './page.ts';
 import { isAt, pathToKey, pathToPlace, placeAt, type Step } from './path.ts';
 import { cutBelow, lower, split } from './rebalancing.ts';
 

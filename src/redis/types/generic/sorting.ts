@@ -155,7 +155,9 @@ const remark =
 
 export const sorting: readonly Row[] = [
   write('sort', sort, 'Sort the elements of a list, a set or a sorted set, to read or to store them', {
-    ...{ remark, event: 'sortstore', shaped: true },
+    remark,
+    event: 'sortstore',
+    shaped: true,
   }),
   read('sort_ro', sortReading, 'Sort the elements of a list, a set or a sorted set', {
     remark,

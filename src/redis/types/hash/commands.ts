@@ -1,7 +1,14 @@
 /** The commands on hashes. */
 import { key } from '../../../common/ids.ts';
 import { Failure, OK, Pairs, type Reply, Rows } from '../../../common/reply.ts';
-import { notAFloat, notAnInteger, sumNotFinite, sumOverflows, syntaxError, wrongArity } from '../../commands/errors.ts';
+import {
+  notAFloat,
+  notAnInteger,
+  sumNotFinite,
+  sumOverflows,
+  syntaxError,
+  wrongArity,
+} from '../../commands/errors.ts';
 import { repliesTo } from '../../commands/reply-size.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';

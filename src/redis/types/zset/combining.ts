@@ -11,7 +11,15 @@ import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isOfType } from '../../keyspace/entry.ts';
 import { MemberSet } from '../set/member-set.ts';
 import { answerOf, store } from './answers.ts';
-import { type Combine, difference, eachInAll, intersection, type Operand, type Source, union } from './combination.ts';
+import {
+  type Combine,
+  difference,
+  eachInAll,
+  intersection,
+  type Operand,
+  type Source,
+  union,
+} from './combination.ts';
 import { type CombinationOptions, combinationOptionsOf, type OptionName } from './combination-options.ts';
 import { SortedSet } from './sorted-set.ts';
 

@@ -76,13 +76,19 @@ export const sortedSetRemoving: readonly Row[] = [
     event: 'zremrangebylex',
   }),
   write('zpopmin', popper(false), 'Pop the members with the lowest scores', {
-    ...{ event: 'zpopmin', takes: true, shaped: true },
+    event: 'zpopmin',
+    takes: true,
+    shaped: true,
   }),
   write('zpopmax', popper(true), 'Pop the members with the highest scores', {
-    ...{ event: 'zpopmax', takes: true, shaped: true },
+    event: 'zpopmax',
+    takes: true,
+    shaped: true,
   }),
   write('zmpop', zmpop, 'Pop members of the first non-empty sorted set', {
     event: zmpopEvent,
-    ...{ takes: true, shaped: true, remark: 'all keys in one partition' },
+    takes: true,
+    shaped: true,
+    remark: 'all keys in one partition',
   }),
 ];
