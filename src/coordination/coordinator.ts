@@ -18,47 +18,31 @@ import type { Partition, SlaveId } from '../common/ids.ts';
 import { invariant, unreachable } from '../common/invariant.ts';
 import type { FromSlave, ToSlave } from '../common/message/control.ts';
 import { levelOf } from '../common/level.ts';
-import { ANSWERED_ONE_IN } from '../common/wire/datagram.ts';
 import { after, type Instant, sooner } from '../common/time.ts';
 import type { SlaveRecord, ViewChange } from '../common/view.ts';
 import { changesOf, checkInvariants as checkChronicle, isBehind } from './reporting/event-log.ts';
 import { noteCrossSlot } from './reporting/cross-slots.ts';
-import { closeAllOf } from './reporting/outages.ts';
 import { addReport, restart } from './reporting/reported-sum.ts';
 import { onGrowDropped, onGrown, onUnfit, plan } from './reconfiguration/director.ts';
 import { concludeFences, onFenced } from './reconfiguration/fencing.ts';
 import { onElected } from './reconfiguration/wishes.ts';
 import { letDepartedGo } from './membership/departed.ts';
-import {
-  type Effect as TallyEffect,
-  complaints,
-  hasComplaints,
-  isNewest,
-  quietMsOf,
-  step as stepTally,
-  wakeAt as tallyWakeAt,
-} from './liveness/heartbeat-tally.ts';
+import { hasComplaints, step as stepTally, wakeAt as tallyWakeAt } from './liveness/heartbeat-tally.ts';
 import { onAbsentServers } from './liveness/absent-servers.ts';
-import { hearBusy, quarantineSuspect } from './liveness/busy-slaves.ts';
 import { noteLate, OURSELVES } from './liveness/lateness.ts';
-import { noteDeath, noteStop } from './membership/grace.ts';
 import { isPossible, mayHold } from './membership/credible.ts';
-import { areAllAccountedFor } from './membership/missing.ts';
-import { hearBeat, isOnTrial } from './membership/newcomers.ts';
+import { isOnTrial } from './membership/newcomers.ts';
 import { handOver, onGateway, partIfEmpty } from './membership/operator.ts';
-import { expectHeartbeats, onDialled, onFailed, onRegister } from './membership/registration.ts';
+import { onDialled, onFailed, onRegister } from './membership/registration.ts';
 import { onStepDown, tendStopping } from './membership/stepping-down.ts';
 import { healthOf, newsOf } from './reporting/status.ts';
 import {
   configurationAt,
   type Effect,
   type Input,
-  isAlive,
   type LinkId,
   note,
-  noteSeldom,
   sendTo,
-  settingsOf,
   type State,
   changeStage,
 } from './state.ts';
@@ -68,6 +52,7 @@ import { retarget } from './reconfiguration/target.ts';
 import { lookForLaggards } from './membership/upgrade.ts';
 import { answerThose, noteRefusedLogin, onUsersHeard } from './membership/users.ts';
 import { giveUpVetoes, onVetoing } from './membership/veto.ts';
+import { onLinkClosed, onProbeRefused, onHeartbeat, heed, bury } from './liveness/failure-detection.ts';
 
 export { init } from './first-state.ts';
 export type { Effect, Input, State } from './state.ts';
@@ -156,14 +141,14 @@ function onMessage(state: State, link: LinkId, message: FromSlave): void {
   // The link never registered, or its slave was declared dead.
   if (slave === undefined) return;
   // The kind of the message has chosen the function.
-  const hear = hearing[message.kind] as (state: State, slave: SlaveId, message: FromSlave) => void;
-  hear(state, slave, message);
+  const handle = handlers[message.kind] as (state: State, slave: SlaveId, message: FromSlave) => void;
+  handle(state, slave, message);
 }
 
 type Of<K extends FromSlave['kind']> = Extract<FromSlave, { readonly kind: K }>;
 
 /** What only a slave that has registered may say. */
-type Hearing = {
+type Handlers = {
   readonly [K in Exclude<FromSlave['kind'], 'register'>]: (
     state: State,
     slave: SlaveId,
@@ -171,7 +156,7 @@ type Hearing = {
   ) => void;
 };
 
-const hearing: Hearing = {
+const handlers: Handlers = {
   fenced: (state, slave, { epoch, answers }) => onFenced(state, slave, epoch, answers),
   outdated: onOutdated,
   serving: (state, _slave, { items }) => onServing(state, items),
@@ -237,130 +222,6 @@ function onReport(state: State, slave: SlaveId, report: Of<'report'>): void {
   addReport(state.copied, state.now, session.report?.copiedBytes ?? 0, report.copiedBytes);
   addReport(state.answered, state.now, session.report?.commands ?? 0, report.commands);
   session.report = report;
-}
-
-function onLinkClosed(state: State, link: LinkId): void {
-  state.newcomers.dialled.delete(link);
-  const slave = state.links.get(link);
-  state.links.delete(link);
-  const session = slave === undefined ? undefined : state.sessions.get(slave);
-  if (slave === undefined || session?.link !== link) return;
-  session.link = undefined;
-  heed(state, stepTally(state.tally, { kind: 'link-closed', slave }));
-  const record = state.view.slaves.get(slave);
-  // A refused connection proves that the process is gone. Silence proves nothing, so the window decides.
-  if (record !== undefined) state.effects.push({ kind: 'probe', record });
-}
-
-function onProbeRefused(state: State, { slave, store, nonce }: Input & { kind: 'probe-refused' }): void {
-  const record = state.view.slaves.get(slave);
-  const isSameStart = record?.store === store && record.boot.nonce === nonce;
-  if (!isSameStart || state.sessions.get(slave)?.link !== undefined) return;
-  heed(state, stepTally(state.tally, { kind: 'refused', slave }));
-}
-
-function onHeartbeat(state: State, { heartbeat, from, now }: Input & { kind: 'heartbeat' }): void {
-  if (heartbeat.clusterId !== state.view.clusterId) return;
-  const complained = complaintsText(state);
-  // After its first heartbeat a new slave may be given partitions.
-  if (hearBeat(state.newcomers, heartbeat.slave, heartbeat.bootNonce)) state.graceEnd = now;
-  const { slave, store, bootNonce, sequence } = heartbeat;
-  const beat = { kind: 'beat', now, ...heartbeat } as const;
-  if (isNewest(state.tally, beat)) hearBusy(state, heartbeat);
-  const quietMs = quietMsOf(state.tally, slave, now);
-  const effects = stepTally(state.tally, beat);
-  const isNews = quietMsOf(state.tally, slave, now) === 0;
-  // The thread that sends heartbeats is seldom late, but the main loop is as soon as the machine is busy. So the larger
-  // of the two delays counts.
-  const lateMs = Math.max(quietMs - settingsOf(state).heartbeatMs, heartbeat.loopLagMs);
-  if (isNews) noteLate(state.tally.lateness, slave, lateMs, now);
-  heed(state, effects);
-  if (complaintsText(state) !== complained) state.mustPlan = true;
-  const isStranger = effects.some(({ kind }) => kind === 'stranger');
-  if (!isStranger && sequence % ANSWERED_ONE_IN !== 1) return;
-  const verdict = isStranger ? 'register-afresh' : 'heard';
-  const answer = { clusterId: state.view.clusterId, sequence, verdict } as const;
-  state.effects.push({ kind: 'answer-heartbeat', to: from, start: { slave, store, bootNonce }, answer });
-}
-
-/** Which slaves complain about which, as a text that can be compared. */
-function complaintsText(state: State): string {
-  if (!hasComplaints(state.tally)) return '';
-  const heard = complaints(state.tally, state.now);
-  return [...heard].map(([by, peers]) => `${by}:${[...peers].join(',')}`).join(';');
-}
-
-function heed(state: State, effects: readonly TallyEffect[]): void {
-  for (const effect of effects) {
-    switch (effect.kind) {
-      case 'suspect':
-        changeStage(state, effect.slave, 'silent');
-        noteSuspicion(state, effect.slave);
-        break;
-      case 'back':
-        changeStage(state, effect.slave, 'heard');
-        noteSeldom(state, 'heard', `${effect.slave} is responding again`, { slave: effect.slave });
-        break;
-      case 'dead':
-        buryUnheard(state, effect.slave, effect.why);
-        break;
-      case 'stranger':
-        break;
-      case 'read-socket-first':
-        state.effects.push({ kind: 'read-heartbeats' });
-        break;
-      default:
-        unreachable(effect);
-    }
-  }
-}
-
-function noteSuspicion(state: State, slave: SlaveId): void {
-  const text = `${slave} is suspect: its heartbeats have stopped, or its connection is closed`;
-  noteSeldom(state, 'suspected', text, { slave });
-}
-
-function buryUnheard(state: State, slave: SlaveId, why: 'window' | 'stuck' | 'refused'): void {
-  const session = state.sessions.get(slave);
-  // It sends heartbeats when it is welcomed. That waits for the journal, which may take a while.
-  if (why === 'window' && session?.link !== undefined && !session.isWelcome)
-    return expectHeartbeats(state, session);
-  const silentMs = why === 'refused' ? 0 : settingsOf(state).windowMs;
-  closeAllOf(state, slave, after(state.now, -silentMs));
-  const reasons = {
-    window: state.newcomers.unheard.has(slave)
-      ? 'no heartbeat has arrived since it registered'
-      : 'no heartbeat within the failure timeout',
-    stuck: 'it sends heartbeats, but its main loop or its disk is stuck',
-    refused: 'its process has exited',
-  };
-  bury(state, slave, reasons[why], silentMs);
-  if (state.now < state.planFrom && areAllAccountedFor(state)) state.planFrom = state.now;
-}
-
-/**
- * Declares a slave dead. Its partitions fail over, and if it is heard again, it must register again. `silentMs`: for how
- * long it has not been heard.
- */
-function bury(state: State, slave: SlaveId, why: string, silentMs = 0): void {
-  if (!isAlive(state, slave)) return;
-  changeStage(state, slave, 'died');
-  stepTally(state.tally, { kind: 'withdrawn', slave });
-  sendTo(state, slave, { kind: 'buried' });
-  const link = state.sessions.get(slave)?.link;
-  if (link !== undefined) state.links.delete(link);
-  state.sessions.delete(slave);
-  const stopping = state.stopping.get(slave);
-  state.stopping.delete(slave);
-  (stopping === undefined ? noteDeath : noteStop)(state.grace, slave, state.now);
-  if (stopping === 'released') return;
-  note(state, 'declared-dead', `${slave} declared dead: ${why}`, {
-    level: stopping === undefined ? 'warn' : 'info',
-    slave,
-    why,
-    since: state.wall - silentMs,
-  });
-  quarantineSuspect(state, slave);
 }
 
 function onTick(state: State): void {

@@ -6,17 +6,9 @@
  *
  * Until then the coordinator shows what our own directory knows, and registrations wait, or are sent to the server that leads.
  */
-import { hostname, networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
 
-import {
-  type Address,
-  dialHost,
-  formatAddress,
-  isAnyHost,
-  plainHost,
-  isLoopback,
-} from '../../common/address.ts';
+import { type Address, formatAddress, plainHost, isLoopback } from '../../common/address.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import { now } from '../../common/io/clock.ts';
@@ -38,7 +30,7 @@ import { after, type Instant, later, NEVER, LONG_AGO } from '../../common/time.t
 import type { View } from '../../common/view.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { clusterIn, levelIn, type Journal, type UsersRecord } from '../journal.ts';
-import { isAlone, isWord, Leadership } from '../leading/leadership.ts';
+import { isAlone, needsQuorumCheck, Leadership } from '../leading/leadership.ts';
 import type { Source } from '../leading/leading.ts';
 import type { SharedOrder } from '../membership/order.ts';
 import type { LinkId } from '../state.ts';
@@ -56,6 +48,7 @@ import type { ControlLinks } from './control-links.ts';
 import { Roster } from './roster.ts';
 import type { Leading } from './standby.ts';
 import { StartOptions } from './start-options.ts';
+import { ownHostsOf, placeOf, addressOf } from './own-address.ts';
 
 /** A slave that gets no answer for 5 s tries elsewhere, and does not know why (`slave/io/control-link.ts`). */
 const ANSWER_MS = 4_000;
@@ -91,22 +84,6 @@ export interface LeaderOptions {
   /** What INFO says of the cluster. */
   readonly info: () => readonly InfoSection[];
 }
-
-function ownHostsOf({ host }: CoordinationConfig): ReadonlySet<string> {
-  const own = new Set([host, dialHost(host), hostname()]);
-  if (isAnyHost(host))
-    for (const { address } of Object.values(networkInterfaces()).flatMap((each) => each ?? []))
-      own.add(address);
-  return own;
-}
-
-/** The place of this server among all, as far as its own addresses tell; -1: it is not there. */
-const placeOf = ({ coordination, peerPort }: CoordinationConfig, own: ReadonlySet<string>): number =>
-  coordination.findIndex((server) => server.port === peerPort && own.has(server.host));
-
-/** As the others know it, if they do. */
-const addressOf = ({ coordination, host, peerPort: port }: CoordinationConfig, place: number): Address =>
-  coordination[place] ?? { host: dialHost(host), port };
 
 export class Leader {
   readonly roster: Roster;
@@ -387,7 +364,7 @@ export class Leader {
   tell(link: LinkId, message: ToSlave): void {
     const links = this.#options.links();
     if (message.kind === 'drained') this.#leadership.whenReleased(link, () => links.send(link, message));
-    else if (isWord(message)) this.#leadership.surely(() => links.send(link, message));
+    else if (needsQuorumCheck(message)) this.#leadership.surely(() => links.send(link, message));
     else links.send(link, message);
   }
 

@@ -36,7 +36,7 @@ const FOUNDING_MS = 1_000;
 const PATIENCE_MS = 60_000;
 
 /** What a leader says without a change of the journal. Before that, it must be sure that nobody else leads (J8). */
-export const isWord = (message: ToSlave): boolean =>
+export const needsQuorumCheck = (message: ToSlave): boolean =>
   message.kind === 'confirmed' ||
   message.kind === 'drained' ||
   (message.kind === 'refused' && message.isFinal);

@@ -11,18 +11,15 @@
  */
 import { keysOf } from '../../redis/commands/check.ts';
 import { databasesOf } from '../../redis/commands/database.ts';
-import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
 import { isFlush } from '../../redis/types/generic/flush.ts';
 import { flushedBy, refusalToQueueFlush } from '../../redis/commands/errand.ts';
 import { viewCommand } from '../../redis/commands/cluster/cluster-commands.ts';
-import { crossSlot, noView, textOf, wrongArity } from '../../redis/commands/errors.ts';
+import { crossSlot, noView } from '../../redis/commands/errors.ts';
 import type { CommandSpec } from '../../redis/commands/registry.ts';
-import { isWord } from '../../redis/commands/parse/word.ts';
-import { EMPTY } from '../../common/util/empty.ts';
-import { causeOf, fault, type UncertainReason } from '../../common/fault.ts';
+import { causeOf, fault } from '../../common/fault.ts';
 import { type Feature, levelHas, levelOf, supports } from '../../common/level.ts';
-import { Numbered } from '../../common/util/numbered.ts';
-import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
+import type { Numbered } from '../../common/util/numbered.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
 import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import { type Request, requestOf } from '../../redis/protocol/request.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
@@ -46,28 +43,19 @@ import {
   TRANSACTION_LIMITS,
 } from '../../redis/session/transactions/transaction.ts';
 import type { View } from '../../common/view.ts';
-import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from '../carried.ts';
+import type { PassingOn } from '../carried.ts';
 import { askForLibraries, askForUsers } from './cluster-changes.ts';
 import type { Asker, Work } from '../direct/direct.ts';
 import { type ErrandHost, runErrand } from './errand-runner.ts';
 import { flushOf, KEYS_MAX } from '../scatter-gather/errands.ts';
 import type { GatewayHost } from './gateway-host.ts';
-import { causeIn, codeOf, isError, namingCause } from '../refusal.ts';
 import { CENSUS } from '../scatter-gather/census.ts';
-import {
-  naming,
-  refusalOfEarlier,
-  route,
-  type Routed,
-  routedIn,
-  routeScan,
-  routeSnapshot,
-  routeStep,
-} from '../route.ts';
+import { naming, refusalOfEarlier, route, type Routed, routedIn, routeStep } from '../route.ts';
 import { LongAnswers } from '../long-answers.ts';
 import { allByName, byName, type Known, placeOf } from '../scripts.ts';
+import { type Answer, PendingReplies } from './pending-replies.ts';
+import { PiazzaCommands } from './piazza-commands.ts';
 import { machinesIn, NO_MACHINES } from './standalone.ts';
-import type { Forward } from '../state.ts';
 import { after, type Around, completed, holding, onlyAnswer, withNulls } from './tickets.ts';
 import { Way, type WayHost } from '../direct/way.ts';
 
@@ -77,8 +65,6 @@ interface GatewayClient extends Client {
 }
 
 type Words = readonly (Buffer | string)[];
-
-type Answer = Pick<Forward, 'request' | 'raw' | 'reply'> & Partial<Pick<Forward, 'lane'>>;
 
 export interface GatewayCommandsOptions extends DeskOptions {
   readonly partitions: number;
@@ -91,9 +77,6 @@ export interface GatewayCommandsOptions extends DeskOptions {
 }
 
 const stopping = fault('CLUSTERDOWN', 'the gateway is stopping');
-
-const [BULK, LIST, NULL] = [0x24, 0x2a, 0x5f];
-const NULL_BYTES = '$-1\r\n'.length;
 
 const OF_CLUSTERS: ReadonlySet<string> = new Set(['cluster', 'asking']);
 
@@ -109,11 +92,11 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   readonly desk: FrontDesk<GatewayClient>;
   /** Undefined until the first view arrives. */
   view: View | undefined;
-  /** The number of errors that slaves have answered, by code. */
-  readonly errors = new Map<string, number>();
   readonly #host: GatewayHost;
   readonly #options: GatewayCommandsOptions;
-  readonly #tickets = new Numbered<Ticket>();
+  readonly #piazza: PiazzaCommands;
+  readonly #replies: PendingReplies;
+  readonly #tickets: Numbered<Ticket>;
   /** Commands of the present batch for the machine. */
   #routed: Routed[] = [];
   #isStopping = false;
@@ -123,7 +106,19 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   constructor(host: GatewayHost, options: GatewayCommandsOptions) {
     this.#host = host;
     this.#options = options;
+    this.#replies = new PendingReplies(host);
+    this.#tickets = this.#replies.tickets;
     this.desk = new FrontDesk(this, options);
+    this.#piazza = new PiazzaCommands(
+      {
+        admin: (...call) => host.admin(...call),
+        nextRequest: () => this.#tickets.next,
+        forward: (...call) => this.#forward(...call),
+        onScript: (...call) => this.#onScript(...call),
+        shaped: (...call) => this.#shaped(...call),
+      },
+      options,
+    );
     const direct: WayHost['direct'] = options.local && {
       slave: options.local,
       forward: (asker, work) => this.#again(asker, work),
@@ -146,25 +141,13 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   }
 
   /** The machine's answer to a command. */
-  answer({ request, raw, reply, lane }: Answer): void {
-    const ticket = this.#tickets.take(request);
-    if (ticket === undefined) return;
-    if (raw === undefined) return ticket.answer(reply);
-    if (isError(raw)) return this.#fail(ticket, raw, lane);
-    // It is in RESP2, where null looks different, or in the form for which the slave was asked.
-    if (isNull(raw)) ticket.answer(raw[0] === LIST ? NO_LIST : undefined);
-    else ticket.answerRaw(raw);
+  answer(answer: Answer): void {
+    this.#replies.answer(answer);
   }
 
-  #fail(ticket: Ticket, raw: Buffer, lane: Answer['lane']): void {
-    this.#count(codeOf(raw), causeIn(raw), lane);
-    ticket.answerRaw(namingCause(raw));
-  }
-
-  #count(code: string, cause: UncertainReason | undefined, lane?: Answer['lane']): void {
-    this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
-    if (cause !== undefined)
-      this.#host.uncertain?.({ cause, partition: lane?.partition, epoch: lane?.epoch });
+  /** The number of errors that slaves have answered, by code. */
+  get errors(): ReadonlyMap<string, number> {
+    return this.#replies.errors;
   }
 
   clientOf(connection: Connection): GatewayClient {
@@ -427,7 +410,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
   #flushing(ticket: Ticket): Ticket {
     return after((reply) => {
       const cause = reply instanceof Failure ? causeOf(reply.text) : undefined;
-      if (cause !== undefined) this.#count(`UNCERTAIN ${cause}`, cause);
+      if (cause !== undefined) this.#replies.count(`UNCERTAIN ${cause}`, cause);
       this.desk.tracking.forgetAll();
     }, ticket);
   }
@@ -450,51 +433,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     askForLibraries(this.#host, { connection, args }, this.desk.libraries);
   }
 
-  /** The slave gets the words as they came, in their place among the other commands. */
-  #passOn(connection: Connection, words: readonly Buffer[], carried: Carried | Failure): void {
-    if (carried instanceof Failure) return connection.reply(carried);
-    const { command, split, around } = carried;
-    const { spec, args } = command;
-    if (connection.isForReads && spec.kind === 'write') return connection.reply(readOnlyReplica);
-    if (isScript(spec)) {
-      const head = words.slice(0, words.length - args.length);
-      return this.#onScript(connection, head, command, carried);
-    }
-    const raw = spec.shaped ? this.#shaped(connection, words) : encodeCommand(words);
-    const routed = route(this.#tickets.next, spec, { args, raw }, this.#options.partitions);
-    const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
-    this.#forward(connection, isSplit ? split : routed, [command], around);
-  }
-
   onPiazza({ connection, way }: GatewayClient, word: Buffer, args: readonly Buffer[]): void {
-    if (way?.mustWaitToForward() === true) return;
-    const row = piazzaSubcommandOf(word);
-    if (isHandledAt(row, 'gateway')) this.#piazza[row.name](connection, args);
-    else this.#host.admin(connection, word, args);
+    if (way?.mustWaitToForward() !== true) this.#piazza.take(connection, word, args);
   }
-
-  readonly #piazza: Record<NameAt<'gateway'>, (connection: Connection, args: readonly Buffer[]) => void> = {
-    trace: (connection, args) =>
-      this.#passOn(connection, args, tracedCommandIn(args.slice(2), this.#options.clock)),
-    once: (connection, args) => {
-      // Without arguments: the time by which its `until` counts.
-      if (args.length === 2) connection.reply(this.#options.clock.wall());
-      else this.#passOn(connection, args, numberedCommandIn(args.slice(2)));
-    },
-    snapshot: (connection, args) => {
-      const [, word = EMPTY, step = EMPTY] = args;
-      // The leader notes that a backup is complete.
-      if (isWord(step, 'done')) this.#host.admin(connection, word, args);
-      else this.#forward(connection, routeSnapshot(this.#tickets.next, args, this.#options.partitions));
-    },
-    scan: (connection, args) => {
-      if (args.length !== 4) return connection.reply(wrongArity('piazza|scan'));
-      const texts = [textOf(args[2]), textOf(args[3])] as const;
-      this.#forward(connection, routeScan(this.#tickets.next, texts, this.#options.partitions));
-    },
-  };
 }
-
-/** In either version. */
-const isNull = (raw: Buffer): boolean =>
-  raw[0] === NULL || (raw.length === NULL_BYTES && raw[1] === 0x2d && (raw[0] === BULK || raw[0] === LIST));

@@ -16,7 +16,7 @@ import type { Accounts } from '../users/accounts.ts';
 import { maySee } from '../users/rights.ts';
 import { SERVER } from '../users/user.ts';
 import { checkCommand } from '../commands/check.ts';
-import { databaseFrom, inDatabase } from '../commands/database.ts';
+import { inDatabase } from '../commands/database.ts';
 import { carriedIn, notInside, selectionOf } from '../commands/piazza/elsewhere.ts';
 import { type Around, type Errand, errandOf } from '../commands/errand.ts';
 import { wrongArity } from '../commands/errors.ts';
@@ -24,16 +24,13 @@ import { helpOf, piazzaHelp } from '../commands/help.ts';
 import { type CommandSpec, nameOf } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { ScanBook } from '../commands/scan-book.ts';
-import { DATABASES_MAX, type Key } from '../../common/ids.ts';
+import { DATABASES_MAX } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import type { Request } from '../protocol/request.ts';
-import { Draft, nowhere } from '../keyspace/draft.ts';
 import { AcceptedLink, isMeshGreeting } from '../pubsub/accepted-link.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
 import { isShared, type PubSub } from '../pubsub/pubsub.ts';
-import { withMessagesInOrder } from '../pubsub/transactions.ts';
-import { isScript } from '../scripting/script-words.ts';
 import type { Libraries } from '../scripting/libraries.ts';
 import type { ScriptBook } from '../scripting/script-book.ts';
 import type { Sentinel } from '../sentinel/sentinel.ts';
@@ -49,14 +46,15 @@ import { isLibrariesChange } from './functions.ts';
 import { replyInScript } from './in-scripts.ts';
 import type { InfoSection } from './info/info.ts';
 import { RestingClients } from './resting-clients.ts';
-import type { Client, DeskOptions, Finish, RoleCommands } from './role.ts';
+import type { Client, DeskOptions, RoleCommands } from './role.ts';
 import type { Session, Standing, Surroundings } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './config/settings.ts';
 import { shutdown } from './shutdown.ts';
 import { SlowLog } from './info/slow-log.ts';
 import type { Standalone } from './standalone.ts';
-import type { OwnerStep, Queued } from './transactions/transaction.ts';
+import { Queueing } from './transactions/queueing.ts';
+import type { Queued } from './transactions/transaction.ts';
 
 export type { Client, DeskConnection, DeskOptions, Finish, RoleCommands } from './role.ts';
 
@@ -76,8 +74,8 @@ export class FrontDesk<C extends Client> implements Surroundings {
   readonly #doorkeeper: Doorkeeper;
   readonly #clients = new Map<number, C>();
   readonly #resting: RestingClients;
+  readonly #queueing: Queueing<C>;
   #commands = 0;
-  #watches = 0;
 
   readonly #piazza: Record<NameAt<'session'>, (client: C, args: readonly Buffer[]) => void> = {
     help: (client, args) => client.connection.reply(this.#help(client, args)),
@@ -103,6 +101,10 @@ export class FrontDesk<C extends Client> implements Surroundings {
       pubsub: this.pubsub,
       wantedEvents: () => configuration.wantedEvents,
       after: (ms, then) => clock.after(ms, then),
+    });
+    this.#queueing = new Queueing(role, options, {
+      audience: this.audience,
+      replyTo: (client, command) => this.#replyTo(client, command),
     });
   }
 
@@ -300,7 +302,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const refusal =
       this.audience.notice(connection, spec, args) ?? this.#role.refusalOf?.(client, spec, args);
     if (refusal !== undefined) return refuse(client, refusal);
-    if (!transaction.concerns(spec) || !this.#queue(client, { spec, args }))
+    if (!transaction.concerns(spec) || !this.#queueing.queue(client, { spec, args }))
       this.#answer(client, spec, request);
   }
 
@@ -355,65 +357,6 @@ export class FrontDesk<C extends Client> implements Surroundings {
     inDatabase(connection, carried.database, () => this.#receive(client, carried));
   }
 
-  /** Adds the command to the client's transaction. Returns false if the transaction does not take it. */
-  #queue(client: C, command: Queued): boolean {
-    const { connection, transaction } = client;
-    const { spec, args } = command;
-    const { database } = connection;
-    const keys = transaction.isOpen ? this.#keysWithin(client, command) : undefined;
-    this.#watches += 1;
-    const taken = transaction.take(
-      { spec, args, database, keys, selects: this.#selectedBy(command) },
-      this.#watches,
-      (slot) => this.#role.refusalToQueue?.(slot),
-    );
-    this.#weigh(client);
-    if (taken === undefined) return false;
-    const step = withMessagesInOrder(taken);
-    if (step.kind === 'reply') {
-      connection.reply(step.reply);
-      return true;
-    }
-    const all = step.kind === 'watch' ? undefined : step.all;
-    const finish =
-      step.kind === 'watch'
-        ? (theirs: Reply) => transaction.onWatched(step.watch, theirs)
-        : all && this.audience.finishOf(connection, all, (each) => this.#replyTo(client, each));
-    if (step.kind === 'alone') connection.reply(finish?.([]));
-    else if (finish !== undefined && all?.some(isSelect) === true) this.#finishFirst(client, step, finish);
-    else this.#role.onTransaction(client, step, finish);
-    return true;
-  }
-
-  /** The first keys that a script asks for whose command names none (protocol, L6). */
-  #keysWithin({ connection: { database, user } }: C, command: Queued): readonly Key[] | undefined {
-    if (!isScript(command.spec)) return undefined;
-    const draft = new Draft(nowhere(this.#options.clock.wall()), database, user);
-    return this.#options.scripts.keysOf(command, draft);
-  }
-
-  /** The database that a SELECT names, if there is such a one. */
-  #selectedBy({ spec, args: [, argument] }: Queued): number | undefined {
-    if (!isSelect({ spec }) || argument === undefined) return undefined;
-    const database = databaseFrom(argument, this.databases);
-    return database instanceof Failure ? undefined : database;
-  }
-
-  /** A transaction that selects a database: only its outcome tells in which one the client's later commands run. */
-  #finishFirst(client: C, step: OwnerStep, finish: Finish): void {
-    const { connection } = client;
-    connection.holdBack();
-    this.#role.onTransaction(client, step, (theirs) => {
-      const reply = finish(theirs);
-      connection.letGo();
-      return reply;
-    });
-  }
-
-  #weigh({ connection, transaction }: C): void {
-    connection.keptBytes = transaction.weight + this.audience.weightOf(connection);
-  }
-
   #answer(client: C, spec: CommandSpec, request: Request): void {
     const { connection } = client;
     const { args } = request;
@@ -430,7 +373,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
         return this.#role.onAllKeys(client, spec, args);
       case 'pubsub':
         this.audience.take(connection, spec, args);
-        return this.#weigh(client);
+        return this.#queueing.weigh(client);
       case 'server':
       case 'cluster':
       case 'connection':
@@ -464,8 +407,6 @@ export class FrontDesk<C extends Client> implements Surroundings {
 }
 
 const isListed = ({ connection, isServer }: Client): boolean => !isServer && !connection.isClosing;
-
-const isSelect = ({ spec }: Pick<Queued, 'spec'>): boolean => spec.name === 'select';
 
 /** Refuses a command. If the client is in a transaction, its EXEC will fail. */
 function refuse({ connection, transaction }: Client, failure: Failure): void {

@@ -26,7 +26,7 @@ import { clockOf, growOf, type Host, isFenced, isOpen, type Replica } from '../r
 import type { Grow, Owner } from '../replication/role.ts';
 import type { Member } from '../../common/view.ts';
 import { hasRoom, nextInTurn, noteAnswered, noteSent, transferMsOf, wait } from './pace.ts';
-import { snapshotPart, type SnapshotPart } from '../storage/tables.ts';
+import { snapshotPart, type SnapshotPart } from '../storage/snapshot-part.ts';
 
 /** New writes are held back for at most this long while a learner is nearly level. Then they go on, and are held back again later. */
 const HOLD_BACK_MS = 100;

@@ -15,7 +15,7 @@ import { decodeItems, type Entry, type LogItem } from '../log/entry.ts';
 import { decodeOath, recallOath, release } from './oath.ts';
 import { replicaAt, replicasOf, type State } from '../state.ts';
 import { indexOfLog, logSpan, partitionOfKey, swornSpan } from '../log/store-layout.ts';
-import { recoverTable } from '../storage/tables.ts';
+import { recoverTable } from '../storage/table-recovery.ts';
 
 const PART = { records: 1_024, bytes: 16 << 20 };
 

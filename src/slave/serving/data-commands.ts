@@ -14,8 +14,6 @@
 import { keysOf, slotOfKeys } from '../../redis/commands/check.ts';
 import { type CommandSpec, runOf } from '../../redis/commands/registry.ts';
 import { Draft, nowhere } from '../../redis/keyspace/draft.ts';
-import { countOf } from '../../redis/commands/parse/count.ts';
-import { textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { refusalWithoutKeys } from '../../redis/commands/run.ts';
 import { afterReceipt, Receipt } from '../../redis/pubsub/receipt.ts';
 import { ANYWHERE } from '../../redis/scripting/calls.ts';
@@ -32,15 +30,12 @@ import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
 import { after, type Instant, type Stamp } from '../../common/time.ts';
 import { isWorthAsking, mayReadHere, movedToOwner, readRefusalOf, refusalOf, WRITE } from './authority.ts';
 import { Client, type Handed, nobody } from './client.ts';
-import { partOf, promisedBy } from './long-answers.ts';
-import type { Ticket } from '../../redis/protocol/answer-queue.ts';
-import { encodeReply, type Protocol } from '../../redis/protocol/writer.ts';
-import { Gathering } from '../../redis/session/gathering.ts';
 import { isRefusal, type LinkLane } from './link-order.ts';
 import { CLUSTERDOWN, TRYAGAIN } from '../replication/history.ts';
 import type { Once } from '../log/done-writes.ts';
 import type { Answer, Published } from '../replication/outbox.ts';
 import { hasLapsed, isFenced, isLevelCopy } from '../replication/replica.ts';
+import { ReplyParts } from './reply-parts.ts';
 import type { Own, Place, Request, Wanted } from './request.ts';
 import { readCommitted, readingOf } from './committed-reads.ts';
 import type { ScriptMessages } from './script-messages.ts';
@@ -83,6 +78,7 @@ export class DataCommands {
   onUncertain: (what: Uncertainty) => void = () => undefined;
   /** Undefined where scripts have no subscribers. */
   messages: ScriptMessages | undefined;
+  readonly parts: ReplyParts;
   readonly #host: DataHost;
   readonly #state: State;
   readonly #handed = new Numbered<Handed>();
@@ -91,12 +87,12 @@ export class DataCommands {
   /** When the machine was last told that clients read here. */
   #useToldAt: Instant | undefined;
   #readsAsCopy = 0;
-  readonly #gathering = new Gathering();
   #isStopping = false;
 
   constructor(host: DataHost) {
     this.#host = host;
     this.#state = host.state;
+    this.parts = new ReplyParts(host);
   }
 
   /** Commands that are not answered yet. */
@@ -262,32 +258,9 @@ export class DataCommands {
       client.order.lane(partition).refuse(this.#handed.skip());
     const { connection } = client;
     const told = finish === undefined ? reply : finish(reply);
-    const long = this.#promisedTo(client, told);
+    const long = this.parts.promisedTo(client, told);
     if (long === undefined) connection.reply(told);
-    else this.#giveParts(long, connection.protocol, connection.defer());
-  }
-
-  /** The name of a long answer, if the client needs it in one piece. */
-  #promisedTo({ takesParts }: Client, reply: Reply): string | undefined {
-    return takesParts ? undefined : promisedBy(this.#state, reply);
-  }
-
-  /** Answers `PIAZZA PART name from`. */
-  partFor([name, first]: readonly Buffer[]): Reply {
-    const from = first && countOf(first, 0);
-    if (from === undefined) return wrongArity('piazza|part');
-    const part = partOf(this.#state, textOf(name), from, this.#host.now());
-    return part instanceof Failure ? part : [part.next, part.total, part.list];
-  }
-
-  /** Reads a long answer to its end, a part in each turn. */
-  #giveParts(name: string, protocol: Protocol, response: Ticket): void {
-    this.#gathering.begin((from, hear) => {
-      this.#host.atTurnEnd(() => {
-        const part = partOf(this.#state, name, from, this.#host.now());
-        hear(part instanceof Failure ? part : { ...part, list: encodeReply(part.list, protocol) });
-      });
-    }, response);
+    else this.parts.giveWhole(long, connection.protocol, connection.defer());
   }
 
   #hand(
@@ -409,9 +382,9 @@ export class DataCommands {
     // A gateway asks again, and tells itself what its clients hear in the end.
     if (!client.isServer) this.noteOutcome(reply, partition);
     const told = finish === undefined ? reply : finish(reply);
-    const long = this.#promisedTo(client, told);
+    const long = this.parts.promisedTo(client, told);
     if (long === undefined) response.answer(told);
-    else this.#giveParts(long, protocol, response);
+    else this.parts.giveWhole(long, protocol, response);
     client.pending.remove(line);
     if (client.pending.total > 0 || client.afterwards.length === 0) return;
     const { afterwards } = client;

@@ -38,7 +38,8 @@ import {
   type Span,
 } from '../log/store-layout.ts';
 import { decodeRecord, keyOfRecord, type StoredValue } from '../storage/record.ts';
-import { countKeys, lookup, snapshotPart, storedRange, type Table } from '../storage/tables.ts';
+import { countKeys, lookup, storedRange, type Table } from '../storage/tables.ts';
+import { snapshotPart } from '../storage/snapshot-part.ts';
 import { toldInstant } from '../../redis/types/generic/expiry-time.ts';
 import { isPast, type Time } from '../../redis/keyspace/time.ts';
 import { type Committed, typeOf } from '../../redis/keyspace/entry.ts';

@@ -24,25 +24,16 @@ import { databaseOf, isHidden, type Key, type Partition } from '../../common/ids
 import { invariant } from '../../common/invariant.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { BrokenStore } from '../../common/store/sealed.ts';
-import {
-  type Change,
-  keyAbove,
-  type OrderedStore,
-  type RangeLimit,
-  type StoredRecord,
-} from '../../common/store/ordered-store.ts';
+import type { Change, OrderedStore, RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
 import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
 import type { Effect } from '../../redis/keyspace/draft.ts';
-import { isLargeEntry } from '../../redis/keyspace/pages/large.ts';
 import { Held, Overlay } from './overlay.ts';
 import { PagedKeys } from './paged-keys.ts';
-import { decodeRecord, digestOf, encodeRecord, expiryOf, keyOfRecord, type StoredValue } from './record.ts';
+import { decodeRecord, digestOf, encodeRecord, expiryOf, type StoredValue } from './record.ts';
 import { DoneWrites } from '../log/done-writes.ts';
 import { EffectReader, type Entry, type Written } from '../log/entry.ts';
 import { type Position, START } from '../log/position.ts';
 import {
-  databaseOfData,
   dataKey,
   dataSpan,
   expiryKey,
@@ -52,13 +43,8 @@ import {
   sumKey,
 } from '../log/store-layout.ts';
 import { DatabaseCounts } from '../../common/database-counts.ts';
-import {
-  longAccountsSpan,
-  recoverLongAccounts,
-  type StoredAccounts,
-  storeLongAccounts,
-} from './long-accounts.ts';
-import { decodeSum, encodeSum, SUM_BYTES } from './table-sum.ts';
+import { longAccountsSpan, type StoredAccounts, storeLongAccounts } from './long-accounts.ts';
+import { encodeSum } from './table-sum.ts';
 
 export interface Table {
   readonly partition: Partition;
@@ -337,82 +323,6 @@ export const leftovers = ({ partition }: Table): readonly Change[] => [
   { kind: 'delete', key: sumKey(partition) },
 ];
 
-/** What a part of a snapshot may have. */
-export interface PartLimit extends RangeLimit {
-  /** Only what is in this span: a database. By default everything. */
-  readonly within?: Span;
-}
-
-export interface SnapshotPart {
-  readonly records: readonly { readonly key: Key; readonly stored: StoredValue }[];
-  /** Where to go on. Undefined: this was the last part. */
-  readonly next: Buffer | undefined;
-  /** The key at that place. It may be deleted. */
-  readonly last: Key | undefined;
-}
-
-/**
- * The committed records after `after` (a store key; undefined: from the start), in the store's order, up to about
- * `limit`.
- */
-export function snapshotPart(
-  store: OrderedStore,
-  table: Table,
-  after: Buffer | undefined,
-  limit: PartLimit,
-): SnapshotPart {
-  const span = limit.within ?? dataSpan(table.partition);
-  const from = after === undefined ? span.from : keyAbove(after);
-  const stored = storedRange(store, table, { from, to: span.to }, limit);
-  const isWhole = stored.length < limit.records && sizeOf(stored) < limit.bytes;
-  const end = isWhole ? undefined : stored.at(-1)?.key;
-  const overlaid = table.overlay.within({ from, to: end === undefined ? span.to : keyAbove(end) });
-  return partOf(merged(stored, overlaid), limit, end);
-}
-
-/** Deleted keys count, too: they take as long to pass. `end`: the store has more behind this place. */
-function partOf(found: Iterable<Found>, limit: RangeLimit, end: Buffer | undefined): SnapshotPart {
-  const records: SnapshotPart['records'][number][] = [];
-  let [count, bytes] = [0, 0];
-  for (const { key, stored: value, place } of found) {
-    noteProgress();
-    if (value !== undefined) records.push({ key, stored: value });
-    count += 1;
-    bytes += key.length + (value?.value.length ?? 0);
-    if (count >= limit.records || bytes > limit.bytes || end?.equals(place) === true)
-      return { records, next: place, last: key };
-  }
-  return { records, next: undefined, last: undefined };
-}
-
-interface Found {
-  readonly key: Key;
-  /** Undefined: deleted. */
-  readonly stored: StoredValue | undefined;
-  /** Its key in the store. */
-  readonly place: Buffer;
-}
-
-/** Both are in the order of the store. Where both have a key, the overlay knows better. */
-function* merged(records: readonly StoredRecord[], overlaid: ReturnType<Overlay['within']>): Iterable<Found> {
-  let at = 0;
-  for (const [text, { key, stored }] of overlaid) {
-    const place = Buffer.from(text, 'latin1');
-    for (let record = records[at]; record && record.key.compare(place) <= 0; record = records[(at += 1)])
-      if (!record.key.equals(place)) yield foundIn(record);
-    yield { key, stored, place };
-  }
-  for (const record of records.slice(at)) yield foundIn(record);
-}
-
-function foundIn(record: StoredRecord): Found {
-  const stored = decodeRecord(record.key, record.value);
-  return { key: keyOfRecord(record), stored, place: record.key };
-}
-
-const sizeOf = (records: readonly StoredRecord[]): number =>
-  records.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
-
 /**
  * How many keys a table holds, including those that are not stored yet. Each key that is new since the last count is
  * looked up. Adds to `elsewhere` how many are not in database 0.
@@ -434,74 +344,4 @@ export function countKeys(store: OrderedStore, table: Table, elsewhere?: Databas
     elsewhere?.note(databaseOf(name), more, 0);
   }
   return count;
-}
-
-/**
- * Counts the records in one span of the store, and those with a time to live, and sums up the digests. Each record is
- * checked, and noted if it has pages.
- */
-function sumOf(
-  store: OrderedStore,
-  span: Span,
-  paged: PagedKeys,
-): Pick<Fill, 'count' | 'expiring' | 'elsewhere' | 'digest'> {
-  const elsewhere = new DatabaseCounts();
-  let count = 0;
-  let expiring = 0;
-  let digest = 0;
-  let { from } = span;
-  for (;;) {
-    const part = store.range(from, span.to, { records: 4_096, bytes: 4 << 20 });
-    for (const record of part) {
-      const { key: storeKey, value } = record;
-      const stored = decodeRecord(storeKey, value);
-      if (isLargeEntry(stored)) paged.add(keyOfRecord(record));
-      const hasTime = Number(stored.expiresAt > 0);
-      expiring += hasTime;
-      elsewhere.note(databaseOfData(storeKey), 1, hasTime);
-      digest = (digest + digestOf(value)) >>> 0;
-    }
-    count += part.length;
-    const last = part.at(-1)?.key;
-    if (last === undefined) return { count, expiring, elsewhere, digest };
-    from = keyAbove(last);
-  }
-}
-
-/**
- * Reads a table back when a slave starts, and checks all of it (I5). A table of an earlier incarnation than the oath
- * names is void.
- * @throws BrokenStore when a record or the sum does not match.
- */
-export function recoverTable(store: OrderedStore, index: Partition, incarnation: number): Table {
-  const bytes = store.get(sumKey(index));
-  const table = emptyTable(index, START, incarnation);
-  if (bytes !== undefined) {
-    const sum = decodeSum(bytes);
-    if (sum.incarnation > incarnation)
-      throw new BrokenStore(
-        `the table of partition ${index} belongs to a version of it that this store never recorded`,
-      );
-    if (sum.incarnation < incarnation) {
-      table.hasLeftovers = true;
-      return table;
-    }
-    table.isStored = true;
-    table.applied = table.filled = sum.filled;
-    table.stamp = sum.stamp;
-    table.count = sum.count;
-    table.digest = sum.digest;
-    table.doneWrites.take(bytes, SUM_BYTES, bytes.length, sum.stamp);
-    recoverLongAccounts(store, table);
-  }
-  const { count, expiring, elsewhere, digest } = sumOf(store, dataSpan(index), table.paged);
-  if (table.count !== count || table.digest !== digest) {
-    throw new BrokenStore(
-      `partition ${index} holds ${count} records (digest ${digest}), its sum says ${table.count} (${table.digest})`,
-    );
-  }
-  table.expiring = expiring;
-  table.elsewhere = elsewhere;
-  table.hasPages = elsewhere.hidden.keys > 0;
-  return table;
 }

@@ -31,7 +31,7 @@ export const pages: readonly Bug[] = [
     test: 'test/slave/storage/paged-keys.test.ts',
     edits: [
       {
-        file: 'src/slave/storage/tables.ts',
+        file: 'src/slave/storage/table-recovery.ts',
         find: '      if (isLargeEntry(stored)) paged.add(keyOfRecord(record));\n',
         replace: '',
       },

@@ -3,6 +3,7 @@ import type { Bug } from '../bug.ts';
 import { COPYING, CRASHES } from '../worlds.ts';
 
 const CLAIMS = 'src/common/message/claims.ts';
+const RECOVERY = 'src/slave/storage/table-recovery.ts';
 const TABLES = 'src/slave/storage/tables.ts';
 
 export const stores: readonly Bug[] = [
@@ -53,7 +54,7 @@ export const stores: readonly Bug[] = [
     worlds: { ...CRASHES, kinds: ['flipped-byte'] },
     edits: [
       {
-        file: TABLES,
+        file: RECOVERY,
         find: '  if (table.count !== count || table.digest !== digest) {\n',
         replace: '  if (table.count < 0) {\n',
       },
@@ -94,7 +95,7 @@ export const stores: readonly Bug[] = [
     worlds: { ...CRASHES, kinds: ['crash-behind', 'crash', 'stalled-tables', 'slow-disk'] },
     edits: [
       {
-        file: TABLES,
+        file: RECOVERY,
         find: `    if (sum.incarnation < incarnation) {
       table.hasLeftovers = true;
       return table;

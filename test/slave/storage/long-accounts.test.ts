@@ -9,14 +9,8 @@ import { stamp } from '../../../src/common/time.ts';
 import { type Once, onceOfClient } from '../../../src/slave/log/done-writes.ts';
 import { bytesOf } from '../../../src/slave/storage/commit-watch.ts';
 import { longAccountsSpan } from '../../../src/slave/storage/long-accounts.ts';
-import {
-  emptyTable,
-  fill,
-  filled,
-  leftovers,
-  recoverTable,
-  type Table,
-} from '../../../src/slave/storage/tables.ts';
+import { emptyTable, fill, filled, leftovers, type Table } from '../../../src/slave/storage/tables.ts';
+import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
 import { P } from '../../support/fakes/slave-bench.ts';
 
 const JOB = Buffer.alloc(100_000, 'j');

@@ -4,13 +4,9 @@ import { expect } from 'chai';
 import { key, type Key } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { PagedKeys } from '../../../src/slave/storage/paged-keys.ts';
-import {
-  emptyTable,
-  recoverTable,
-  snapshotPart,
-  type Table,
-  takeIn,
-} from '../../../src/slave/storage/tables.ts';
+import { emptyTable, type Table, takeIn } from '../../../src/slave/storage/tables.ts';
+import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
+import { snapshotPart } from '../../../src/slave/storage/snapshot-part.ts';
 import { P } from '../../support/fakes/slave-bench.ts';
 import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
 

@@ -18,10 +18,10 @@ import {
   filled,
   isDirty,
   lookup,
-  recoverTable,
-  snapshotPart,
   type Table,
 } from '../../../src/slave/storage/tables.ts';
+import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
+import { snapshotPart } from '../../../src/slave/storage/snapshot-part.ts';
 import { entry, put, remove } from '../../support/entries.ts';
 import { P } from '../../support/fakes/slave-bench.ts';
 

@@ -23,12 +23,12 @@ import {
   leftovers,
   lookup,
   nextIncarnation,
-  recoverTable,
-  snapshotPart,
   type Table,
   type Taken,
   takeIn,
 } from '../../../src/slave/storage/tables.ts';
+import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
+import { snapshotPart } from '../../../src/slave/storage/snapshot-part.ts';
 import { encodeSum } from '../../../src/slave/storage/table-sum.ts';
 import { entry, put, remove } from '../../support/entries.ts';
 import { K1, K2, K3, P } from '../../support/fakes/slave-bench.ts';

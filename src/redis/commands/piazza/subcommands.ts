@@ -9,7 +9,7 @@
  * Who has a handler.
  *
  * - `session`: every server alike (`session/front-desk.ts`)
- * - `gateway`: `gateway/commands/gateway-commands.ts`, which passes on to the leader what it has no handler for
+ * - `gateway`: `gateway/commands/piazza-commands.ts`, which passes on to the leader what it has no handler for
  * - `leader`: the leading coordination server (`coordination/io/observer.ts`)
  * - `slave`: `slave/serving/commands/piazza-commands.ts`
  */

@@ -11,7 +11,7 @@
  * `holdings.ts` sees to it that the answers do not fill the memory. Another server's link is simply not read, because
  * whoever is there reads at any time.
  *
- * The handler runs the commands. This file only decides how many of them are taken at a time, and what happens to the
+ * The handler runs the commands. `backpressure.ts` decides how many of them are taken at a time, and this file what happens to the
  * connection if the bytes are not valid.
  *
  * Invariants
@@ -28,31 +28,19 @@ import type { Reply } from '../../../common/reply.ts';
 import type { CommandFigures } from '../../session/info/command-figures.ts';
 import { AnswerQueue, silent, type Ticket, unheard } from '../answer-queue.ts';
 import type { Holder } from '../holdings.ts';
-import { Intake } from '../../../common/wire/intake.ts';
 import type { ClientSocket } from '../../../common/io/sockets/socket.ts';
 import type { Input } from '../../../common/wire/in-place.ts';
 import { copyOfPart } from '../../../common/util/short-copy.ts';
 import { firstRequestIn, WireRequest } from '../request.ts';
 import { failureOf, Inbox, type Offence } from '../inbox.ts';
 import { RespWriter } from '../writer.ts';
+import { Backpressure } from './backpressure.ts';
 import type { Dismiss, Handler } from './handler.ts';
 import { Outlet } from './outlet.ts';
 import { type Arrival, MICROS, micros, Open, type Work } from './shared.ts';
 import type { Surroundings } from './surroundings.ts';
 
 export type RespHandler = Handler<RespConnection>;
-
-/**
- * The most output that late answers to a batch should produce. Their size is not known beforehand, so it is estimated from
- * recent ones.
- */
-const BATCH_OUTPUT_BYTES = 32 * 1024 * 1024;
-
-/**
- * Answers that take longer than this make the connection accept fewer commands at a time. Normally clients wait less;
- * in a failover they wait about this long.
- */
-const LONG_MS = 1_000;
 
 const NO_COMMANDS: WireRequest[] = [];
 const NO_WORDS: readonly Buffer[] = [];
@@ -96,7 +84,7 @@ export class RespConnection implements Holder {
   readonly #writer: RespWriter;
   readonly #outlet: Outlet;
   readonly #answers: AnswerQueue<WireRequest>;
-  readonly #intake: Intake;
+  readonly #backpressure: Backpressure;
   readonly open: Open;
   readonly #work: Work;
   #stage: 'open' | 'closing' | 'closed' = 'open';
@@ -113,8 +101,6 @@ export class RespConnection implements Holder {
   /** How much the handler keeps for this client between its commands, such as those after MULTI. */
   keptBytes = 0;
   #gathered = 0;
-  /** How much was sent unasked and may not have been read yet. */
-  #pushed = 0;
   /** Whether the socket is not read because there is no room for more commands. */
   #stalled = false;
   /** Whether the client has ended its side of the connection. */
@@ -132,7 +118,7 @@ export class RespConnection implements Holder {
     this.#outlet = new Outlet(socket, this.#writer, around);
     this.#answers = new AnswerQueue(this.#writer, (...settled) => this.#onSettling(...settled));
     this.open = new Open(around.budget);
-    this.#intake = new Intake(around.limits.commandsMax, LONG_MS);
+    this.#backpressure = new Backpressure(this.#answers, this.#inbox, this.open, around);
     this.#work = () => this.#onTurn();
   }
 
@@ -404,7 +390,7 @@ export class RespConnection implements Holder {
     if (command.args === NO_WORDS) return;
     const tookMs = ((micros(performance.now()) - command.takenAt) & MICROS) / 1_000;
     this.#around.latencies?.note(tookMs);
-    this.#intake.onAnswered(tookMs, this.#answers.length);
+    this.#backpressure.onAnswered(tookMs);
     this.#time(command, tookMs, reply, raw);
   }
 
@@ -419,11 +405,8 @@ export class RespConnection implements Holder {
 
   /** Hands over one batch. */
   #handOver(): void {
-    // What a stranger sends after AUTH is not read before that has been answered.
     const isStranger = this.user === undefined;
-    const commands = isStranger ? 1 : this.#commandsMax() - this.#answers.length;
-    const bytes = this.open.bytesMax - this.#answers.requestBytes;
-    const next = this.#inbox.take({ commands, bytes }, isStranger);
+    const next = this.#inbox.take(this.#backpressure.batchMax(isStranger), isStranger);
     if ('kind' in next) this.#refuse(next);
     else if (next.length > 0) this.#give(next);
   }
@@ -491,29 +474,11 @@ export class RespConnection implements Holder {
   }
 
   #hasRoom(): boolean {
-    return this.#stage === 'open' && this.#hasServers() && this.#hasReader();
+    return this.#hasServers() && this.#backpressure.hasReader(this.outputBytes, this.#stalled);
   }
 
-  /** Whether servers have answered enough for another command. Once they had not, half of it must be free again. */
   #hasServers(): boolean {
-    const { length, requestBytes } = this.#answers;
-    if (this.#isHeldBack || this.open.isOverBudget(length)) return false;
-    if (length === 0) return true;
-    const share = this.#stalled ? 0.5 : 1;
-    return length < this.#commandsMax() * share && requestBytes < this.open.bytesMax * share;
-  }
-
-  /** Whether the client has read enough for another answer, or cannot be expected to. */
-  #hasReader(): boolean {
-    const { limits, holdings } = this.#around;
-    if (this.outputBytes < limits.outputPauseBytes * (this.#stalled ? 0.5 : 1)) return true;
-    if (this.open.isForMany) return false;
-    return this.#inbox.bytes >= limits.requestBytesMax || !holdings.isRoomy;
-  }
-
-  #commandsMax(): number {
-    const fitting = Math.floor(BATCH_OUTPUT_BYTES / this.#answers.usualAnswerBytes);
-    return Math.max(1, Math.min(this.#intake.size, fitting, this.open.commandsMax));
+    return this.#stage === 'open' && !this.#isHeldBack && this.#backpressure.hasServers(this.#stalled);
   }
 
   #stall(): void {
@@ -541,8 +506,7 @@ export class RespConnection implements Holder {
 
   /** Ends the connection if too much is waiting that the client has not asked for. Returns whether it did. */
   #isFlooded(more: number): boolean {
-    this.#pushed = Math.min(this.#pushed, this.outputBytes) + more;
-    if (this.#pushed <= this.#around.limits.pushedBytesMax) return false;
+    if (this.#backpressure.admitsPush(more, this.outputBytes)) return false;
     this.#around.cut(this, 'it does not read the messages that it has subscribed to');
     return true;
   }

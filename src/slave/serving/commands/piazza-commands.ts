@@ -78,7 +78,7 @@ export class PiazzaCommands {
     heard: (client, rest) => client.connection.reply(this.#hear(client, rest)),
     keyspart: (client, rest) => this.#look(client, 'keyspart', rest),
     once: (client, rest) => this.#once(client, rest),
-    part: ({ connection }, rest) => connection.reply(this.#role.data.partFor(rest)),
+    part: ({ connection }, rest) => connection.reply(this.#role.data.parts.partFor(rest)),
     reader: (client, rest) => this.#greet(client, 'reader', rest),
     relay: (client, rest) => this.#greet(client, 'relay', rest),
     resume: (client, rest) => client.connection.reply(this.#resume(client, rest)),

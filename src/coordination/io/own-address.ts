@@ -1,0 +1,22 @@
+/** Which of the listed coordination servers this one is. */
+import { hostname, networkInterfaces } from 'node:os';
+import { type Address, dialHost, isAnyHost } from '../../common/address.ts';
+import type { CoordinationConfig } from '../../common/config/schema.ts';
+
+export function ownHostsOf({ host }: CoordinationConfig): ReadonlySet<string> {
+  const own = new Set([host, dialHost(host), hostname()]);
+  if (isAnyHost(host))
+    for (const { address } of Object.values(networkInterfaces()).flatMap((each) => each ?? []))
+      own.add(address);
+  return own;
+}
+
+/** The place of this server among all, as far as its own addresses tell; -1: it is not there. */
+export const placeOf = ({ coordination, peerPort }: CoordinationConfig, own: ReadonlySet<string>): number =>
+  coordination.findIndex((server) => server.port === peerPort && own.has(server.host));
+
+/** As the others know it, if they do. */
+export const addressOf = (
+  { coordination, host, peerPort: port }: CoordinationConfig,
+  place: number,
+): Address => coordination[place] ?? { host: dialHost(host), port };

@@ -1,0 +1,49 @@
+/** The commands that wait for a slave's reply. Passes each reply on to its ticket, and counts the errors among them. */
+import type { UncertainReason } from '../../common/fault.ts';
+import { Numbered } from '../../common/util/numbered.ts';
+import { NO_LIST } from '../../common/reply.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import type { GatewayHost } from './gateway-host.ts';
+import { causeIn, codeOf, isError, namingCause } from '../refusal.ts';
+import type { Forward } from '../state.ts';
+
+export type Answer = Pick<Forward, 'request' | 'raw' | 'reply'> & Partial<Pick<Forward, 'lane'>>;
+
+const [BULK, LIST, NULL] = [0x24, 0x2a, 0x5f];
+const NULL_BYTES = '$-1\r\n'.length;
+
+export class PendingReplies {
+  /** The number of errors that slaves have answered, by code. */
+  readonly errors = new Map<string, number>();
+  readonly tickets = new Numbered<Ticket>();
+  readonly #host: Pick<GatewayHost, 'uncertain'>;
+
+  constructor(host: Pick<GatewayHost, 'uncertain'>) {
+    this.#host = host;
+  }
+
+  answer({ request, raw, reply, lane }: Answer): void {
+    const ticket = this.tickets.take(request);
+    if (ticket === undefined) return;
+    if (raw === undefined) return ticket.answer(reply);
+    if (isError(raw)) return this.#fail(ticket, raw, lane);
+    // It is in RESP2, where null looks different, or in the form for which the slave was asked.
+    if (isNull(raw)) ticket.answer(raw[0] === LIST ? NO_LIST : undefined);
+    else ticket.answerRaw(raw);
+  }
+
+  #fail(ticket: Ticket, raw: Buffer, lane: Answer['lane']): void {
+    this.count(codeOf(raw), causeIn(raw), lane);
+    ticket.answerRaw(namingCause(raw));
+  }
+
+  count(code: string, cause: UncertainReason | undefined, lane?: Answer['lane']): void {
+    this.errors.set(code, (this.errors.get(code) ?? 0) + 1);
+    if (cause !== undefined)
+      this.#host.uncertain?.({ cause, partition: lane?.partition, epoch: lane?.epoch });
+  }
+}
+
+/** In either version. */
+const isNull = (raw: Buffer): boolean =>
+  raw[0] === NULL || (raw.length === NULL_BYTES && raw[1] === 0x2d && (raw[0] === BULK || raw[0] === LIST));

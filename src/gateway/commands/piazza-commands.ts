@@ -1,0 +1,86 @@
+/** The handlers of `PIAZZA …` at the gateway (`redis/commands/piazza/subcommands.ts`). The leader gets all others. */
+import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
+import { textOf, wrongArity } from '../../redis/commands/errors.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { Failure } from '../../common/reply.ts';
+import { encodeCommand } from '../../redis/protocol/writer.ts';
+import { isScript } from '../../redis/scripting/script-words.ts';
+import type { DeskConnection as Connection, DeskOptions } from '../../redis/session/front-desk.ts';
+import { readOnlyReplica } from '../../redis/session/standalone.ts';
+import type { Queued } from '../../redis/session/transactions/transaction.ts';
+import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from '../carried.ts';
+import type { GatewayHost } from './gateway-host.ts';
+import { route, type Routed, routeScan, routeSnapshot } from '../route.ts';
+import type { Around } from './tickets.ts';
+
+/** What the handlers use of `gateway-commands.ts`. */
+interface Router extends Pick<GatewayHost, 'admin'> {
+  /** The number that the next forwarded command gets. */
+  nextRequest(): number;
+  forward(connection: Connection, routed: Routed | Failure, done?: readonly Queued[], around?: Around): void;
+  onScript(connection: Connection, head: readonly Buffer[], command: Queued, passing: PassingOn): void;
+  shaped(connection: Connection, words: readonly Buffer[]): Buffer;
+}
+
+type Options = Pick<DeskOptions, 'clock'> & { readonly partitions: number };
+
+export class PiazzaCommands {
+  readonly #router: Router;
+  readonly #options: Options;
+
+  readonly #handlers: Record<NameAt<'gateway'>, (connection: Connection, args: readonly Buffer[]) => void> = {
+    trace: (connection, args) =>
+      this.#passOn(connection, args, tracedCommandIn(args.slice(2), this.#options.clock)),
+    once: (connection, args) => {
+      // Without arguments: the time by which its `until` counts.
+      if (args.length === 2) connection.reply(this.#options.clock.wall());
+      else this.#passOn(connection, args, numberedCommandIn(args.slice(2)));
+    },
+    snapshot: (connection, args) => {
+      const [, word = EMPTY, step = EMPTY] = args;
+      // The leader notes that a backup is complete.
+      if (isWord(step, 'done')) this.#router.admin(connection, word, args);
+      else
+        this.#router.forward(
+          connection,
+          routeSnapshot(this.#router.nextRequest(), args, this.#options.partitions),
+        );
+    },
+    scan: (connection, args) => {
+      if (args.length !== 4) return connection.reply(wrongArity('piazza|scan'));
+      const texts = [textOf(args[2]), textOf(args[3])] as const;
+      this.#router.forward(
+        connection,
+        routeScan(this.#router.nextRequest(), texts, this.#options.partitions),
+      );
+    },
+  };
+
+  constructor(router: Router, options: Options) {
+    this.#router = router;
+    this.#options = options;
+  }
+
+  take(connection: Connection, word: Buffer, args: readonly Buffer[]): void {
+    const row = piazzaSubcommandOf(word);
+    if (isHandledAt(row, 'gateway')) this.#handlers[row.name](connection, args);
+    else this.#router.admin(connection, word, args);
+  }
+
+  /** The slave gets the words as they came, in their place among the other commands. */
+  #passOn(connection: Connection, words: readonly Buffer[], carried: Carried | Failure): void {
+    if (carried instanceof Failure) return connection.reply(carried);
+    const { command, split, around } = carried;
+    const { spec, args } = command;
+    if (connection.isForReads && spec.kind === 'write') return connection.reply(readOnlyReplica);
+    if (isScript(spec)) {
+      const head = words.slice(0, words.length - args.length);
+      return this.#router.onScript(connection, head, command, carried);
+    }
+    const raw = spec.shaped ? this.#router.shaped(connection, words) : encodeCommand(words);
+    const routed = route(this.#router.nextRequest(), spec, { args, raw }, this.#options.partitions);
+    const isSplit = !(routed instanceof Failure) && routed.kind === 'split';
+    this.#router.forward(connection, isSplit ? split : routed, [command], around);
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * How many commands a connection (`connection.ts`) may hand over now. That depends on how many are unanswered, and on how much of
+ * its replies the client has not read. After a stall, half of the room must be free again.
+ */
+import type { AnswerQueue } from '../answer-queue.ts';
+import { Intake } from '../../../common/wire/intake.ts';
+import type { WireRequest } from '../request.ts';
+import type { Inbox } from '../inbox.ts';
+import type { ConnectionLimits, Open } from './shared.ts';
+
+/**
+ * The most output that late answers to a batch should produce. Their size is not known beforehand, so it is estimated from
+ * recent ones.
+ */
+const BATCH_OUTPUT_BYTES = 32 * 1024 * 1024;
+
+/**
+ * Answers that take longer than this make the connection accept fewer commands at a time. Normally clients wait less;
+ * in a failover they wait about this long.
+ */
+const LONG_MS = 1_000;
+
+interface Around {
+  readonly limits: ConnectionLimits;
+  readonly holdings: { readonly isRoomy: boolean };
+}
+
+export class Backpressure {
+  readonly #answers: AnswerQueue<WireRequest>;
+  readonly #inbox: Inbox;
+  readonly #open: Open;
+  readonly #around: Around;
+  readonly #intake: Intake;
+  /** How much was sent unasked and may not have been read yet. */
+  #pushed = 0;
+
+  constructor(answers: AnswerQueue<WireRequest>, inbox: Inbox, open: Open, around: Around) {
+    this.#answers = answers;
+    this.#inbox = inbox;
+    this.#open = open;
+    this.#around = around;
+    this.#intake = new Intake(around.limits.commandsMax, LONG_MS);
+  }
+
+  /** A deferred command was answered after so long. */
+  onAnswered(tookMs: number): void {
+    this.#intake.onAnswered(tookMs, this.#answers.length);
+  }
+
+  /** The most that the next batch may have. What a stranger sends after AUTH is not read before that has been answered. */
+  batchMax(isStranger: boolean): { readonly commands: number; readonly bytes: number } {
+    const commands = isStranger ? 1 : this.#commandsMax() - this.#answers.length;
+    return { commands, bytes: this.#open.bytesMax - this.#answers.requestBytes };
+  }
+
+  /** Whether servers have answered enough for another command. */
+  hasServers(isStalled: boolean): boolean {
+    const { length, requestBytes } = this.#answers;
+    if (this.#open.isOverBudget(length)) return false;
+    if (length === 0) return true;
+    const share = isStalled ? 0.5 : 1;
+    return length < this.#commandsMax() * share && requestBytes < this.#open.bytesMax * share;
+  }
+
+  /** Whether the client has read enough for another answer, or cannot be expected to. */
+  hasReader(outputBytes: number, isStalled: boolean): boolean {
+    const { limits, holdings } = this.#around;
+    if (outputBytes < limits.outputPauseBytes * (isStalled ? 0.5 : 1)) return true;
+    if (this.#open.isForMany) return false;
+    return this.#inbox.bytes >= limits.requestBytesMax || !holdings.isRoomy;
+  }
+
+  /** Counts bytes that the client has not asked for. False: too many of them are waiting. */
+  admitsPush(more: number, outputBytes: number): boolean {
+    this.#pushed = Math.min(this.#pushed, outputBytes) + more;
+    return this.#pushed <= this.#around.limits.pushedBytesMax;
+  }
+
+  #commandsMax(): number {
+    const fitting = Math.floor(BATCH_OUTPUT_BYTES / this.#answers.usualAnswerBytes);
+    return Math.max(1, Math.min(this.#intake.size, fitting, this.#open.commandsMax));
+  }
+}

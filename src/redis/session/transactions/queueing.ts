@@ -1,0 +1,92 @@
+/** Queues the commands of a client's transaction, and hands the steps for the owner to the slave or the gateway. */
+import { databaseFrom } from '../../commands/database.ts';
+import type { Key } from '../../../common/ids.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { Draft, nowhere } from '../../keyspace/draft.ts';
+import { withMessagesInOrder } from '../../pubsub/transactions.ts';
+import { isScript } from '../../scripting/script-words.ts';
+import type { Audience } from '../../pubsub/audience.ts';
+import type { Client, DeskOptions, Finish, RoleCommands } from '../role.ts';
+import type { OwnerStep, Queued } from './transaction.ts';
+
+/** What it uses of `front-desk.ts`. */
+interface Desk<C> {
+  readonly audience: Audience;
+  /** The reply to a command that needs no key. */
+  replyTo(client: C, command: Queued): Reply;
+}
+
+export class Queueing<C extends Client> {
+  readonly #role: RoleCommands<C>;
+  readonly #options: DeskOptions;
+  readonly #desk: Desk<C>;
+  #watches = 0;
+
+  constructor(role: RoleCommands<C>, options: DeskOptions, desk: Desk<C>) {
+    this.#role = role;
+    this.#options = options;
+    this.#desk = desk;
+  }
+
+  /** Adds the command to the client's transaction. Returns false if the transaction does not take it. */
+  queue(client: C, command: Queued): boolean {
+    const { connection, transaction } = client;
+    const { spec, args } = command;
+    const { database } = connection;
+    const keys = transaction.isOpen ? this.#keysWithin(client, command) : undefined;
+    this.#watches += 1;
+    const taken = transaction.take(
+      { spec, args, database, keys, selects: this.#selectedBy(command) },
+      this.#watches,
+      (slot) => this.#role.refusalToQueue?.(slot),
+    );
+    this.weigh(client);
+    if (taken === undefined) return false;
+    const step = withMessagesInOrder(taken);
+    if (step.kind === 'reply') {
+      connection.reply(step.reply);
+      return true;
+    }
+    const all = step.kind === 'watch' ? undefined : step.all;
+    const finish =
+      step.kind === 'watch'
+        ? (theirs: Reply) => transaction.onWatched(step.watch, theirs)
+        : all && this.#desk.audience.finishOf(connection, all, (each) => this.#desk.replyTo(client, each));
+    if (step.kind === 'alone') connection.reply(finish?.([]));
+    else if (finish !== undefined && all?.some(isSelect) === true) this.#finishFirst(client, step, finish);
+    else this.#role.onTransaction(client, step, finish);
+    return true;
+  }
+
+  /** The first keys that a script asks for whose command names none (protocol, L6). */
+  #keysWithin({ connection: { database, user } }: C, command: Queued): readonly Key[] | undefined {
+    if (!isScript(command.spec)) return undefined;
+    const draft = new Draft(nowhere(this.#options.clock.wall()), database, user);
+    return this.#options.scripts.keysOf(command, draft);
+  }
+
+  /** The database that a SELECT names, if there is such a one. */
+  #selectedBy({ spec, args: [, argument] }: Queued): number | undefined {
+    if (!isSelect({ spec }) || argument === undefined) return undefined;
+    const database = databaseFrom(argument, this.#role.databases());
+    return database instanceof Failure ? undefined : database;
+  }
+
+  /** A transaction that selects a database: only its outcome tells in which one the client's later commands run. */
+  #finishFirst(client: C, step: OwnerStep, finish: Finish): void {
+    const { connection } = client;
+    connection.holdBack();
+    this.#role.onTransaction(client, step, (theirs) => {
+      const reply = finish(theirs);
+      connection.letGo();
+      return reply;
+    });
+  }
+
+  /** Notes how much is kept for the client between its commands. */
+  weigh({ connection, transaction }: C): void {
+    connection.keptBytes = transaction.weight + this.#desk.audience.weightOf(connection);
+  }
+}
+
+const isSelect = ({ spec }: Pick<Queued, 'spec'>): boolean => spec.name === 'select';

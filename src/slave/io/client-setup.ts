@@ -1,0 +1,76 @@
+/** Sets up a slave's server for clients from the slave's settings. */
+import { Settings } from '../../redis/session/config/settings.ts';
+import { Accounts } from '../../redis/users/accounts.ts';
+import type { SlaveConfig } from '../../common/config/schema.ts';
+import { SeldomLine } from '../../common/io/seldom-line.ts';
+import { clientsMax } from '../../redis/protocol/io/open-files.ts';
+import { passwords } from '../../redis/users/io/passwords.ts';
+import { clientTlsOf } from '../../redis/protocol/io/client-tls.ts';
+import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
+import type { FromSlave } from '../../common/message/control.ts';
+import type { DurableStore } from '../../common/store/io/durable-store.ts';
+import type { State } from '../state.ts';
+import { ClientServer } from './client-server.ts';
+import type { JournalCopy } from './journal-copy.ts';
+import type { SlaveOptions } from './running-slave.ts';
+import type { Taken } from './store-identity.ts';
+
+/** What a starting slave finds in its directory. */
+export interface Found {
+  readonly store: DurableStore;
+  readonly taken: Taken;
+  readonly state: State;
+  readonly secret: ClusterSecret | undefined;
+  /** Undefined: it has no disk. */
+  readonly journal: JournalCopy | undefined;
+}
+
+/** What that server needs of the rest of the process. */
+interface Wiring extends Pick<
+  ConstructorParameters<typeof ClientServer>[0],
+  'runner' | 'changeLibraries' | 'isAlone' | 'isReached'
+> {
+  readonly tell: (message: FromSlave) => void;
+}
+
+export function clientServerOf(
+  { config, version, log, ending, coordination }: SlaveOptions,
+  { taken, state, secret }: Found,
+  { tell, ...rest }: Wiring,
+): ClientServer {
+  const refusals = new SeldomLine({
+    warn: (who) => tell({ kind: 'login-refused', who }),
+  });
+  return new ClientServer({
+    ...rest,
+    host: config.host,
+    coordination,
+    boots: taken.identity.boots,
+    gateways: coordination === undefined ? config.coordination.length : 0,
+    version,
+    configuration: configurationOf(config),
+    allowFlush: config.allowFlush === 'yes',
+    sockets: config.sockets,
+    encryption: clientTlsOf(secret, config, log),
+    secret,
+    log: log.child('clients'),
+    crossSlot: (news) => tell({ kind: 'cross-slot', ...news }),
+    shutDown: coordination && ((why) => ending.end(why)),
+    sentinelNames: config.sentinelName,
+    scripts: state.config.scripts,
+    accounts: new Accounts({
+      passwords,
+      isProtected: config.protectedMode === 'yes',
+      onRefused: (who) => refusals.warn(who),
+    }),
+  });
+}
+
+/** For CONFIG, with the names of Redis where it has one. */
+const configurationOf = ({ dir, storage, durability }: SlaveConfig): Settings =>
+  new Settings([
+    ['maxclients', `${clientsMax()}`],
+    ['appendonly', storage === 'memory' ? 'no' : 'yes'],
+    ['appendfsync', durability === 'fsync' ? 'always' : 'everysec'],
+    ['dir', dir],
+  ]);

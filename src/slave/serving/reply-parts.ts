@@ -1,0 +1,51 @@
+/** Hands out the parts of long replies (`long-answers.ts`): one by one to a gateway, and joined to everybody else. */
+import { countOf } from '../../redis/commands/parse/count.ts';
+import { textOf, wrongArity } from '../../redis/commands/errors.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
+import type { Instant } from '../../common/time.ts';
+import type { Client } from './client.ts';
+import { partOf, promisedBy } from './long-answers.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import { encodeReply, type Protocol } from '../../redis/protocol/writer.ts';
+import { Gathering } from '../../redis/session/gathering.ts';
+import type { State } from '../state.ts';
+
+interface Host {
+  readonly state: State;
+  atTurnEnd(then: () => void): void;
+  now(): Instant;
+}
+
+export class ReplyParts {
+  readonly #host: Host;
+  readonly #state: State;
+  readonly #gathering = new Gathering();
+
+  constructor(host: Host) {
+    this.#host = host;
+    this.#state = host.state;
+  }
+
+  /** The name of a long answer, if the client needs it in one piece. */
+  promisedTo({ takesParts }: Client, reply: Reply): string | undefined {
+    return takesParts ? undefined : promisedBy(this.#state, reply);
+  }
+
+  /** Answers `PIAZZA PART name from`. */
+  partFor([name, first]: readonly Buffer[]): Reply {
+    const from = first && countOf(first, 0);
+    if (from === undefined) return wrongArity('piazza|part');
+    const part = partOf(this.#state, textOf(name), from, this.#host.now());
+    return part instanceof Failure ? part : [part.next, part.total, part.list];
+  }
+
+  /** Reads a long answer to its end, a part in each turn. */
+  giveWhole(name: string, protocol: Protocol, response: Ticket): void {
+    this.#gathering.begin((from, hear) => {
+      this.#host.atTurnEnd(() => {
+        const part = partOf(this.#state, name, from, this.#host.now());
+        hear(part instanceof Failure ? part : { ...part, list: encodeReply(part.list, protocol) });
+      });
+    }, response);
+  }
+}

@@ -1,0 +1,89 @@
+/** Reads a table in parts, in the order of the store and with what only the overlay has yet: for snapshots and scans. */
+import type { Key } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
+import {
+  keyAbove,
+  type OrderedStore,
+  type RangeLimit,
+  type StoredRecord,
+} from '../../common/store/ordered-store.ts';
+import type { Overlay } from './overlay.ts';
+import { decodeRecord, keyOfRecord, type StoredValue } from './record.ts';
+import { dataSpan, type Span } from '../log/store-layout.ts';
+import { type Table, storedRange } from './tables.ts';
+
+/** What a part of a snapshot may have. */
+export interface PartLimit extends RangeLimit {
+  /** Only what is in this span: a database. By default everything. */
+  readonly within?: Span;
+}
+
+export interface SnapshotPart {
+  readonly records: readonly { readonly key: Key; readonly stored: StoredValue }[];
+  /** Where to go on. Undefined: this was the last part. */
+  readonly next: Buffer | undefined;
+  /** The key at that place. It may be deleted. */
+  readonly last: Key | undefined;
+}
+
+/**
+ * The committed records after `after` (a store key; undefined: from the start), in the store's order, up to about
+ * `limit`.
+ */
+export function snapshotPart(
+  store: OrderedStore,
+  table: Table,
+  after: Buffer | undefined,
+  limit: PartLimit,
+): SnapshotPart {
+  const span = limit.within ?? dataSpan(table.partition);
+  const from = after === undefined ? span.from : keyAbove(after);
+  const stored = storedRange(store, table, { from, to: span.to }, limit);
+  const isWhole = stored.length < limit.records && sizeOf(stored) < limit.bytes;
+  const end = isWhole ? undefined : stored.at(-1)?.key;
+  const overlaid = table.overlay.within({ from, to: end === undefined ? span.to : keyAbove(end) });
+  return partOf(merged(stored, overlaid), limit, end);
+}
+
+/** Deleted keys count, too: they take as long to pass. `end`: the store has more behind this place. */
+function partOf(found: Iterable<Found>, limit: RangeLimit, end: Buffer | undefined): SnapshotPart {
+  const records: SnapshotPart['records'][number][] = [];
+  let [count, bytes] = [0, 0];
+  for (const { key, stored: value, place } of found) {
+    noteProgress();
+    if (value !== undefined) records.push({ key, stored: value });
+    count += 1;
+    bytes += key.length + (value?.value.length ?? 0);
+    if (count >= limit.records || bytes > limit.bytes || end?.equals(place) === true)
+      return { records, next: place, last: key };
+  }
+  return { records, next: undefined, last: undefined };
+}
+
+interface Found {
+  readonly key: Key;
+  /** Undefined: deleted. */
+  readonly stored: StoredValue | undefined;
+  /** Its key in the store. */
+  readonly place: Buffer;
+}
+
+/** Both are in the order of the store. Where both have a key, the overlay knows better. */
+function* merged(records: readonly StoredRecord[], overlaid: ReturnType<Overlay['within']>): Iterable<Found> {
+  let at = 0;
+  for (const [text, { key, stored }] of overlaid) {
+    const place = Buffer.from(text, 'latin1');
+    for (let record = records[at]; record && record.key.compare(place) <= 0; record = records[(at += 1)])
+      if (!record.key.equals(place)) yield foundIn(record);
+    yield { key, stored, place };
+  }
+  for (const record of records.slice(at)) yield foundIn(record);
+}
+
+function foundIn(record: StoredRecord): Found {
+  const stored = decodeRecord(record.key, record.value);
+  return { key: keyOfRecord(record), stored, place: record.key };
+}
+
+const sizeOf = (records: readonly StoredRecord[]): number =>
+  records.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
