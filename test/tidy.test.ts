@@ -333,6 +333,18 @@ describe('the house', () => {
       expect(broken).to.deep.equal([]);
     });
 
+    // Long lines are hard to read in an editor and in a diff. Rows of tables and lines of code cannot be broken.
+    it('have lines of at most 120 characters', () => {
+      const long = prose.flatMap((page) =>
+        textOf(page)
+          .replace(/^```[^]*?^```$|(?<=\n\n)( {4}.*\n)+|^\|.*/gm, '')
+          .split('\n')
+          .filter((line) => line.length > 120)
+          .map((line) => `${page}: ${line}`),
+      );
+      expect(long).to.deep.equal([]);
+    });
+
     // A manual that grows with every change is soon read by nobody. Who adds a page looks first for one to shorten.
     it('are few and short', () => {
       expect(prose.length, 'pages').to.be.at.most(19);

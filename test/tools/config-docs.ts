@@ -21,25 +21,25 @@ A setting can come from four places. The first of them that has it wins:
 
 An option's second name ("also …") works in all these places.
 
-To change a setting, restart the server with the new value. Only \`--partitions\` and \`--replication\` cannot change after the
-cluster was created.
+To change a setting, restart the server with the new value. Only \`--partitions\` and \`--replication\` cannot change
+after the cluster was created.
 
 - **Mistakes:** a program with an invalid value, or an unknown option or key, does not start. It lists all mistakes on
   standard error and exits with status 2. An unknown \`PIAZZA_…\` variable is only a warning.
 - **Several addresses or names:** repeat the option, separate them by commas in a variable, or write a list in the file.
 - **Ports:** 0 lets the system choose. It also chooses if a default such as port + 10000 would be above 65535.
-- **Blanks and quotes** around a value do not matter, except in a password. An empty variable is a mistake: remove it to have
-  the default.
-- **Kubernetes and Docker** set variables such as \`PIAZZA_PORT=tcp://10.96.0.12:7000\` for a service called \`piazza\`. They are
-  ignored.
+- **Blanks and quotes** around a value do not matter, except in a password. An empty variable is a mistake: remove it to
+  have the default.
+- **Kubernetes and Docker** set variables such as \`PIAZZA_PORT=tcp://10.96.0.12:7000\` for a service called \`piazza\`.
+  They are ignored.
 - **Files** may be UTF-8 or UTF-16, with the line ends of any system.
 `;
 
 const REDIS_CONF = `### redis.conf
 
-\`piazza-server [FILE] [-] [--directive value …]\` reads what \`redis-server\` reads; its own options may stand in the file, too.
-\`--help\` lists the directives that it follows. The log lists those without effect, such as \`save\` and \`maxmemory\`. Others, such as
-\`replicaof\`, are refused with their line. Unlike in Redis:
+\`piazza-server [FILE] [-] [--directive value …]\` reads what \`redis-server\` reads; its own options may stand in the
+file, too. \`--help\` lists the directives that it follows. The log lists those without effect, such as \`save\` and
+\`maxmemory\`. Others, such as \`replicaof\`, are refused with their line. Unlike in Redis:
 
 - A password stays when its line is removed; \`requirepass ""\` ends it.
 - With \`daemonize yes\`, the command returns when the server is ready.
@@ -60,6 +60,9 @@ const isShared = (setting: Setting): boolean => coordination.includes(setting) &
 const isOfParts = (setting: Setting): boolean => coordination.includes(setting) || slave.includes(setting);
 const isOwn = (setting: Setting): boolean => !isShared(setting);
 
+/** In lines of at most 120 characters. */
+const wrapped = (paragraph: string): string => paragraph.replace(/(.{1,120})(?: |$)/g, '$1\n');
+
 /** The whole page. */
 export const configPage = (): string =>
   [
@@ -68,7 +71,7 @@ export const configPage = (): string =>
       'piazza-server',
       server.filter((setting) => !isOfParts(setting)),
     ),
-    `It also has these options of the sections below: ${written(server.filter(isOfParts).map(optionOf).join(', '))}.\n`,
+    wrapped(`It also has these options of the sections below: ${written(server.filter(isOfParts).map(optionOf).join(', '))}.`),
     REDIS_CONF,
     section('Both servers', coordination.filter(isShared)),
     section('coordination-server', coordination.filter(isOwn)),
