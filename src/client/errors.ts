@@ -52,7 +52,7 @@ export class RefusedError extends PiazzaError {
 export class UncertainError extends PiazzaError {
   override readonly name = 'UncertainError';
   /**
-   * Why the outcome is not known: the word that servers also log and count. docs/operating.md says what to do about each.
+   * Why the outcome is not known: the word that servers also log and count. docs/troubleshooting.md says what to do about each.
    * `other`: a cause that this version of the library does not know.
    */
   declare readonly reason: UncertainReason;

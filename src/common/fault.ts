@@ -72,7 +72,7 @@ export const fault = (code: Exclude<FaultCode, 'UNCERTAIN'>, cause?: string): Fa
 
 /**
  * Why the outcome of a write can be unknown. The name is the second word of the error, and stands for the same thing in
- * logs, in /metrics and in the client library. docs/operating.md says what to do about each. The sentence is for people
+ * logs, in /metrics and in the client library. docs/troubleshooting.md says what to do about each. The sentence is for people
  * and may change.
  */
 export const uncertainCauses = {

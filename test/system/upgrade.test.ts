@@ -81,7 +81,7 @@ describe('a cluster of several versions', function () {
       await load.readAll();
       expect(load.ledger.violations, load.summary).to.deep.equal([]);
       // Clients of the gateway notice only that it was away. And the gateway does not repeat a read of a slave that stops
-      // if its client has sent more behind it (`UNCERTAIN`, see docs/operating.md).
+      // if its client has sent more behind it (`UNCERTAIN`, see docs/troubleshooting.md).
       const troubles = load.troubles.filter(
         ({ way, atMs, text }) =>
           way === 'cluster' ||

@@ -71,7 +71,9 @@ export const configPage = (): string =>
       'piazza-server',
       server.filter((setting) => !isOfParts(setting)),
     ),
-    wrapped(`It also has these options of the sections below: ${written(server.filter(isOfParts).map(optionOf).join(', '))}.`),
+    wrapped(
+      `It also has these options of the sections below: ${written(server.filter(isOfParts).map(optionOf).join(', '))}.`,
+    ),
     REDIS_CONF,
     section('Both servers', coordination.filter(isShared)),
     section('coordination-server', coordination.filter(isOwn)),

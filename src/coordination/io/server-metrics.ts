@@ -164,7 +164,7 @@ const clusterTable = ({ happenings, status }: Sources): Readonly<Record<string, 
 const writesTable = ({ status }: Sources): Readonly<Record<string, Metric>> => ({
   slave_uncertain_total: {
     kind: 'counter',
-    help: 'How often clients of a slave were told that the outcome of a write is not known, by cause (docs/operating.md)',
+    help: 'How often clients of a slave were told that the outcome of a write is not known, by cause (docs/troubleshooting.md)',
     labels: ['slave', 'cause'],
     readEach: () =>
       (status() ?? NOBODY).slaves.flatMap(({ id, uncertain = [] }) =>
@@ -247,7 +247,7 @@ const trafficTable = ({
   },
   errors_total: {
     kind: 'counter',
-    help: 'Errors that the gateway returned, by code; UNCERTAIN also by cause (docs/operating.md)',
+    help: 'Errors that the gateway returned, by code; UNCERTAIN also by cause (docs/troubleshooting.md)',
     labels: ['code', 'cause'],
     readEach: () => Array.from(gateway().errors, ([error, count]) => [labelsOf(error), count]),
   },
