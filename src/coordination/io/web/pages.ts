@@ -12,7 +12,7 @@ import type { State } from '../../state.ts';
 import type { LinkCounters } from '../control-links.ts';
 import type { HeartbeatListener } from '../heartbeat-listener.ts';
 import type { Observer } from '../observer.ts';
-import { type Happenings, serverMetrics } from '../server-metrics.ts';
+import { type Happenings, serverMetrics } from '../metrics/server-metrics.ts';
 import type { Leading } from '../standby.ts';
 import type { Dialled } from './console.ts';
 import { dashboardRoutes } from './dashboard.ts';

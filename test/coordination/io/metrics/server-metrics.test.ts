@@ -1,11 +1,11 @@
 /** The coordination server's metrics, as Prometheus reads them. */
 import { expect } from 'chai';
 
-import type { Status } from '../../../src/common/message/admin.ts';
-import type { Metrics } from '../../../src/coordination/io/metrics.ts';
-import { Happenings, serverMetrics } from '../../../src/coordination/io/server-metrics.ts';
-import { statusOf } from '../../../src/coordination/reporting/status.ts';
-import { founded } from '../../support/fakes/coordinator-bench.ts';
+import type { Status } from '../../../../src/common/message/admin.ts';
+import type { Metrics } from '../../../../src/coordination/io/metrics/registry.ts';
+import { Happenings, serverMetrics } from '../../../../src/coordination/io/metrics/server-metrics.ts';
+import { statusOf } from '../../../../src/coordination/reporting/status.ts';
+import { founded } from '../../../support/fakes/coordinator-bench.ts';
 
 const metricsOf = (status: Status, errors = new Map<string, number>()): Metrics =>
   serverMetrics({

@@ -1,7 +1,7 @@
 /** A table of metrics, as Prometheus reads it. */
 import { expect } from 'chai';
 
-import { createMetrics } from '../../../src/coordination/io/metrics.ts';
+import { createMetrics } from '../../../../src/coordination/io/metrics/registry.ts';
 
 describe('metrics', () => {
   let accepted = 3;

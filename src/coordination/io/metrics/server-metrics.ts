@@ -4,15 +4,15 @@
  * Events are counted from the machine's effects. An order that is sent again after a reconnection is counted once. The
  * help texts say what each number means.
  */
-import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
-import type { SlaveState, Status } from '../../common/message/admin.ts';
-import type { ToSlave } from '../../common/message/control.ts';
-import { processReportsOf } from '../../common/message/process-reports.ts';
-import type { WriteTimes } from '../../common/message/trace.ts';
-import type { View } from '../../common/view.ts';
-import type { GatewayCounters } from '../../gateway/io/port.ts';
-import { createMetrics, type Figure, type Metric, type Metrics } from './metrics.ts';
-import type { LinkCounters } from './control-links.ts';
+import type { Epoch, Partition, SlaveId } from '../../../common/ids.ts';
+import type { SlaveState, Status } from '../../../common/message/admin.ts';
+import type { ToSlave } from '../../../common/message/control.ts';
+import { processReportsOf } from '../../../common/message/process-reports.ts';
+import type { WriteTimes } from '../../../common/message/trace.ts';
+import type { View } from '../../../common/view.ts';
+import type { GatewayCounters } from '../../../gateway/io/port.ts';
+import { createMetrics, type Figure, type Metric, type Metrics } from './registry.ts';
+import type { LinkCounters } from '../control-links.ts';
 
 /** What has happened since the start. */
 export class Happenings {
