@@ -69,7 +69,7 @@ export interface LeaderOptions {
   readonly links: () => ControlLinks;
   readonly ports: () => ServerPorts;
   /** Of this process. Undefined if the slave beside it reports that, or before its ports are open. */
-  readonly usage?: () => Usage | undefined;
+  readonly usage: () => Usage | undefined;
   /** Called when the coordinator has begun. */
   readonly begun: () => void;
   /** Another server leads, and has told us this. */
@@ -133,7 +133,7 @@ export class Leader {
     this.#colleagues = new Colleagues({
       ...{ own, keeper, servers: config.coordination, place, address, beside: options.beside },
       ...{ secret, log, links, ports, errand, published, info },
-      usage: () => options.usage?.(),
+      usage: options.usage,
       leadership: () => this.#leadership,
       clusterId: () => clusterIn(directory.store),
       level: () => levelIn(directory.store),
@@ -163,7 +163,7 @@ export class Leader {
       address: () => addressOf({ ...config, ...ports() }, this.#colleagues.company.place),
       isOwnHost: (host) => ownHosts.has(host) || isLoopback(host),
       listed: () => this.#colleagues.listed,
-      usage: () => options.usage?.(),
+      usage: options.usage,
     });
   }
 

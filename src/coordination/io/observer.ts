@@ -74,6 +74,12 @@ export class Observer {
     };
   }
 
+  /** Which server leads and is heard by a majority, as far as this one knows. */
+  get leader(): 'here' | 'elsewhere' | 'none' {
+    if (this.#leader.isHeard) return 'here';
+    return this.#leader.heardLeader === undefined ? 'none' : 'elsewhere';
+  }
+
   get keeping(): Keeping {
     return this.#leader.keeping;
   }

@@ -11,6 +11,7 @@ import type { RespHandler, RespLimits, RespServerOptions } from '../../redis/pro
 import type { KeyChange } from '../../common/key-change.ts';
 import type { Latencies } from '../../common/latencies.ts';
 import type { CrossSlot } from '../../common/message/cross-slot.ts';
+import type { Usage } from '../../common/message/usage.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { PubSub } from '../../redis/pubsub/pubsub.ts';
 import type { Interpreter } from '../../redis/scripting/interpreter.ts';
@@ -127,6 +128,14 @@ export interface GatewayCounters {
   readonly clients: number;
   /** Published messages that were not sent to a slave, because it had not taken the earlier ones. */
   readonly messagesMissed: number;
+}
+
+/** Of the process that has a server's port for clients. In `piazza-server` its main thread knows them. */
+export interface OwnFigures {
+  /** Undefined in a coordination server. */
+  readonly slave: SlaveId | undefined;
+  readonly usage: Usage;
+  readonly gateway: GatewayCounters | undefined;
 }
 
 export interface Gateway {

@@ -6,7 +6,7 @@ import { unreachable } from '../../common/invariant.ts';
 import type { Ending } from '../../common/io/process.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
 import type { Reply } from '../../common/reply.ts';
-import type { ClusterFacts, Coordination } from '../../gateway/io/port.ts';
+import type { ClusterFacts, Coordination, OwnFigures } from '../../gateway/io/port.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
@@ -21,6 +21,8 @@ export class CoordinationThread implements Coordination {
   readonly dump: DumpLoad | undefined;
   facts: ClusterFacts;
   onFacts = (): void => undefined;
+  /** Of the slave, once it runs. */
+  figures = (): OwnFigures | undefined => undefined;
   readonly #worker: Worker;
   /** A client waits for each, so there are no more than clients may have open. */
   readonly #calls = new Map<number, (text: string | undefined) => void>();
@@ -85,11 +87,13 @@ export class CoordinationThread implements Coordination {
     return new Promise((resolve) => this.#calls.set(message.number, resolve));
   }
 
-  #hear(message: FromThread & { readonly kind: 'facts' | 'answer' }): void {
+  #hear(message: FromThread & { readonly kind: 'facts' | 'measure' | 'answer' }): void {
     switch (message.kind) {
       case 'facts':
         this.facts = message.facts;
         return this.onFacts();
+      case 'measure':
+        return void this.#call({ kind: 'measured', figures: this.figures() });
       case 'answer':
         this.#calls.get(message.number)?.(message.text);
         this.#calls.delete(message.number);

@@ -11,12 +11,17 @@ import {
   type CoordinationServer,
   startCoordinationServer,
 } from '../../coordination/io/coordination-server.ts';
+import { inTime } from '../../coordination/io/in-time.ts';
+import type { OwnFigures } from '../../gateway/io/port.ts';
 import { encodeReply } from '../../redis/protocol/writer.ts';
 import { logOf } from './log-file.ts';
 import type { Call, FromThread, ThreadData, ToThread } from './thread-messages.ts';
 
 /** How old the facts that the main thread has may be. Nothing depends on them but INFO and how long a client waits for an error. */
 const FACTS_EVERY_MS = 250;
+
+/** If a long command keeps the main thread busy, the metrics come without its figures. */
+const MEASURE_MS_MAX = 2_000;
 
 const { config, beside } = workerData as ThreadData; // As `coordination-thread.ts` has given it.
 const tell = (message: FromThread): void => parentPort?.postMessage(message);
@@ -28,6 +33,18 @@ function fail(line: string): never {
 }
 
 const ending: Ending = { end: fail, fail };
+
+/** The main thread is asked once at a time. It answers with what it has then, so all who wait can share that. */
+let measuring: Promise<OwnFigures | undefined> | undefined;
+let onMeasured: (figures: OwnFigures | undefined) => void = () => undefined;
+
+function figuresBeside(): Promise<OwnFigures | undefined> {
+  measuring ??= new Promise((resolve) => {
+    onMeasured = resolve;
+    tell({ kind: 'measure' });
+  });
+  return inTime(measuring, MEASURE_MS_MAX);
+}
 
 async function answerOf(server: CoordinationServer, call: Call): Promise<string | undefined> {
   const { front } = server;
@@ -45,6 +62,10 @@ async function answerOf(server: CoordinationServer, call: Call): Promise<string 
       return front.changeDump(call.change);
     case 'is-dispensable':
       return server.isDispensable ? 'yes' : 'no';
+    case 'measured':
+      measuring = undefined;
+      onMeasured(call.figures);
+      return undefined;
     case 'stop':
       await server.stop(call.why);
       return undefined;
@@ -71,7 +92,7 @@ function serve(server: CoordinationServer): void {
 
 const log = logOf(config);
 try {
-  serve(await startCoordinationServer(config, { log, ending, beside }));
+  serve(await startCoordinationServer(config, { log, ending, beside, figuresBeside }));
 } catch (error) {
   if (error instanceof Bug) throw error;
   fail(messageOf(error));

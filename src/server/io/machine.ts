@@ -58,6 +58,7 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
     ending,
     coordination,
   });
+  coordination.figures = () => slave.figures;
   const stopping = new AbortController();
   const { signal } = stopping;
   const started = { config: parts.slave, slave, coordination, home, files, signal, log };

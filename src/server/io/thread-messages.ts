@@ -3,7 +3,7 @@ import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
-import type { ClusterFacts } from '../../gateway/io/port.ts';
+import type { ClusterFacts, OwnFigures } from '../../gateway/io/port.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
 import type { Additions } from '../config/setup.ts';
@@ -21,6 +21,8 @@ export type Call =
   | { readonly kind: 'dump'; readonly change: DumpLoad }
   /** The answer is `yes` if the other servers could lead the cluster without this one. */
   | { readonly kind: 'is-dispensable' }
+  /** What `measure` has asked for. */
+  | { readonly kind: 'measured'; readonly figures: OwnFigures | undefined }
   | { readonly kind: 'stop'; readonly why: string };
 
 export interface ToThread {
@@ -37,6 +39,8 @@ export type FromThread =
       readonly dump: DumpLoad | undefined;
     }
   | { readonly kind: 'facts'; readonly facts: ClusterFacts }
+  /** Somebody scrapes the metrics. */
+  | { readonly kind: 'measure' }
   /** A reply in RESP, or why a change was refused. */
   | { readonly kind: 'answer'; readonly number: number; readonly text: string | undefined }
   /** It cannot start, or cannot go on. The line says what to do. */

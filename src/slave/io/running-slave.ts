@@ -2,7 +2,7 @@
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { Ending, Running } from '../../common/io/process.ts';
-import type { Coordination } from '../../gateway/io/port.ts';
+import type { Coordination, OwnFigures } from '../../gateway/io/port.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
 import type { FrontDesk } from '../../redis/session/front-desk.ts';
 
@@ -23,6 +23,7 @@ export interface RunningSlave extends Running {
   readonly served: Promise<void>;
   /** For what only `piazza-server` offers them. */
   readonly clients: Pick<FrontDesk<never>, 'settings' | 'accounts'> & { readonly server: RespServer };
+  readonly figures: OwnFigures | undefined;
   /** Tells the leader at once that no probe may count on this slave any more. */
   announceStop(): void;
   /** Asks that its partitions go on without it. It keeps its data, and serves clients meanwhile. */

@@ -4,6 +4,7 @@ import { resourcesOf } from '../../common/io/resources.ts';
 import { type Usage, USAGE_EVERY_MS, type UsageReport } from '../../common/message/usage.ts';
 import type { DurableStore } from '../../common/store/io/durable-store.ts';
 import { after, LONG_AGO } from '../../common/time.ts';
+import type { OwnFigures } from '../../gateway/io/port.ts';
 import { EVICTED_KEYS } from '../../redis/session/info/info.ts';
 import { RecentMean } from '../control/recent-mean.ts';
 import type { ClientServer } from './client-server.ts';
@@ -26,7 +27,12 @@ export class UsageMeter {
     this.#sources = sources;
   }
 
-  get usage(): Usage {
+  get figures(): OwnFigures {
+    const { runner, clients } = this.#sources;
+    return { slave: runner.state.config.self.slave, usage: this.#usage, gateway: clients.counters };
+  }
+
+  get #usage(): Usage {
     const { dir, store, runner, clients } = this.#sources;
     const { expiredKeys, heldBytes, samples } = runner.state.host;
     const usage = {
@@ -48,7 +54,7 @@ export class UsageMeter {
 
   report(): void {
     this.#reportedAt = now();
-    this.#sources.control.tell({ kind: 'usage', usage: this.usage, wallMs: wallNow() });
+    this.#sources.control.tell({ kind: 'usage', usage: this.#usage, wallMs: wallNow() });
   }
 
   reportIfDue(): void {

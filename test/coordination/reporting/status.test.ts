@@ -15,6 +15,23 @@ import { viewOf } from '../../../src/common/view.ts';
 import { CLUSTER_ID, CoordinatorBench, founded } from '../../support/fakes/coordinator-bench.ts';
 import { configuration, P, SETTINGS, wireView } from '../../support/fakes/slave-bench.ts';
 
+describe('the keys of a cluster', () => {
+  it('are known only while the reports of the owners fit the view', () => {
+    const { bench } = founded('ab');
+    const [owner, copy] = bench.members;
+    const rest = { previousPartitions: 0, previousKeys: 0, isLowOnSpace: false, commands: 0, copiedBytes: 0 };
+    const keysAfter = (slave: string, ownPartitions: number): number | undefined => {
+      bench.says(slave, { kind: 'report', ownPartitions, ownKeys: 5, writeTimes: NO_WRITES, ...rest });
+      return statusOf(bench.state).keys;
+    };
+    expect([keysAfter(copy, 1), keysAfter(owner, 0), keysAfter(owner, 1)]).to.deep.equal([
+      undefined,
+      undefined,
+      5,
+    ]);
+  });
+});
+
 describe('the health of a cluster', () => {
   it('is unavailable before its partitions were ever founded', () => {
     const bench = new CoordinatorBench();

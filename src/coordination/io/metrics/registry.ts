@@ -1,11 +1,14 @@
 /**
- * Metrics for Prometheus, from a table. Each value is read when somebody collects the metrics.
+ * Metrics for Prometheus, from a table. Each value is read when somebody scrapes them, all from one sample.
  *
- * So code that runs often only counts in a plain number. The only metrics defined here are those of the process itself.
+ * So code that runs often only counts in a plain number. What is not known is left out. prom-client would show it as 0, and
+ * cannot show a histogram that another process has counted, so it only adds the metrics of Node.js.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { collectDefaultMetrics, Counter, Gauge, Registry } from 'prom-client';
+import { collectDefaultMetrics, Registry } from 'prom-client';
+
+import { BOUNDS_MS, countOf, type Histogram } from '../../../common/histogram.ts';
 
 const PREFIX = 'piazza_';
 
@@ -16,18 +19,20 @@ const PREFIX = 'piazza_';
 const MEASURED_EVERY_MS = 10;
 const FIRST_TURNS = 5;
 
-interface Spec {
-  readonly kind: 'counter' | 'gauge';
-  /** A sentence for people who read the graph, with the unit if there is one. */
+/** One that is undefined is left out. */
+export type Labels = Readonly<Record<string, string | undefined>>;
+
+/** A value that is undefined is not known. */
+export type Series = readonly [labels: Labels, value: number | Histogram | undefined];
+
+export interface Metric<Sample> {
+  readonly kind: 'counter' | 'gauge' | 'histogram';
+  /** One line. */
   readonly help: string;
+  readonly read: (sample: Sample) => number | undefined | readonly Series[];
 }
 
-export type Metric =
-  /** Undefined: this process does not know. */
-  | (Spec & { readonly read: () => number | undefined })
-  | (Spec & { readonly labels: readonly string[]; readonly readEach: () => readonly Figure[] });
-
-export type Figure = readonly [labels: Readonly<Record<string, string>>, value: number];
+export type Table<Sample> = Readonly<Record<string, Metric<Sample>>>;
 
 export interface Metrics {
   readonly contentType: string;
@@ -35,19 +40,17 @@ export interface Metrics {
   text(): Promise<string>;
 }
 
-/** The metrics of the table, under `piazza_` and their names there, and those of the process and its event loop. */
-export function createMetrics(table: Readonly<Record<string, Metric>>): Metrics {
+/** Adds the metrics of the process and its event loop to those that `collect` has. */
+export function createMetrics(collect: () => Promise<string>): Metrics {
   const registry = new Registry();
   let firstLook: Promise<void> | undefined;
-  for (const [name, metric] of Object.entries(table)) {
-    registry.registerMetric(metric.kind === 'counter' ? counter(name, metric) : gauge(name, metric));
-  }
   return {
     contentType: registry.contentType,
     text: async () => {
       firstLook ??= watchProcess(registry);
       await firstLook;
-      return registry.metrics();
+      const ofNode = withoutFalseTypes(await registry.metrics());
+      return (await collect()) + ofNode;
     },
   };
 }
@@ -58,37 +61,49 @@ async function watchProcess(register: Registry): Promise<void> {
   for (let turn = 0; turn < FIRST_TURNS; turn += 1) await pause(MEASURED_EVERY_MS);
 }
 
-function counter(name: string, metric: Metric): Counter {
-  const made: Counter = new Counter({
-    ...optionsOf(name, metric),
-    collect: () => {
-      made.reset();
-      for (const [labels, value] of figuresOf(metric)) made.inc(labels, value);
-    },
+/** prom-client has gauges that are named like counters. Without a type they keep their names, and pass promtool. */
+const withoutFalseTypes = (text: string): string =>
+  text.replaceAll(/^(# TYPE \w+_total) gauge$/gm, '$1 untyped');
+
+/** Under `piazza_` and their names in the table. */
+export const textOf = <Sample>(table: Table<Sample>, sample: Sample): string =>
+  Object.entries(table)
+    .map(([name, metric]) => familyOf(PREFIX + name, metric, sample))
+    .join('');
+
+function familyOf<Sample>(name: string, { kind, help, read }: Metric<Sample>, sample: Sample): string {
+  const found = read(sample);
+  const all: readonly Series[] = typeof found === 'object' ? found : [[{}, found]];
+  const lines = all.flatMap(([labels, value]) => {
+    if (value === undefined) return [];
+    return typeof value === 'number' ? [lineOf(name, labels, value)] : bucketsOf(name, labels, value);
   });
-  return made;
+  return lines.length === 0 ? '' : `# HELP ${name} ${help}\n# TYPE ${name} ${kind}\n${lines.join('')}\n`;
 }
 
-function gauge(name: string, metric: Metric): Gauge {
-  const made: Gauge = new Gauge({
-    ...optionsOf(name, metric),
-    collect: () => {
-      made.reset();
-      for (const [labels, value] of figuresOf(metric)) made.set(labels, value);
-    },
+function bucketsOf(name: string, labels: Labels, histogram: Histogram): readonly string[] {
+  let upTo = 0;
+  const buckets = histogram.counts.map((count, bucket) => {
+    const boundMs = BOUNDS_MS[bucket];
+    upTo += count;
+    return lineOf(
+      `${name}_bucket`,
+      { ...labels, le: boundMs === undefined ? '+Inf' : `${boundMs / 1_000}` },
+      upTo,
+    );
   });
-  return made;
+  return [
+    ...buckets,
+    lineOf(`${name}_sum`, labels, histogram.sumMs / 1_000),
+    lineOf(`${name}_count`, labels, countOf(histogram)),
+  ];
 }
 
-const optionsOf = (name: string, metric: Metric) => ({
-  name: PREFIX + name,
-  help: metric.help,
-  labelNames: 'labels' in metric ? [...metric.labels] : [],
-  registers: [],
-});
-
-function figuresOf(metric: Metric): readonly Figure[] {
-  if ('labels' in metric) return metric.readEach();
-  const value = metric.read();
-  return value === undefined ? [] : [[{}, value]];
+function lineOf(name: string, labels: Labels, value: number): string {
+  const pairs = Object.entries(labels).flatMap(([label, text]) =>
+    text === undefined ? [] : [`${label}="${escaped(text)}"`],
+  );
+  return `${name}${pairs.length === 0 ? '' : `{${pairs.join(',')}}`} ${value}\n`;
 }
+
+const escaped = (text: string): string => text.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n');

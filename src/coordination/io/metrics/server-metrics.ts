@@ -1,18 +1,21 @@
 /**
- * The coordination server's metrics, as a table.
+ * What a coordination server exports: its own metrics, and those of the cluster while it leads.
  *
- * Events are counted from the machine's effects. An order that is sent again after a reconnection is counted once. The
- * help texts say what each number means.
+ * Invariant: a series is current or absent. A standby, a leader that is cut off and one that was replaced say nothing of the cluster.
+ *
+ * Events are counted from the machine's effects. An order that is sent again after a reconnection is counted once.
  */
 import type { Epoch, Partition, SlaveId } from '../../../common/ids.ts';
-import type { SlaveState, Status } from '../../../common/message/admin.ts';
+import { packageVersion } from '../../../common/io/version.ts';
+import type { Status } from '../../../common/message/admin.ts';
 import type { ToSlave } from '../../../common/message/control.ts';
 import { processReportsOf } from '../../../common/message/process-reports.ts';
-import type { WriteTimes } from '../../../common/message/trace.ts';
 import type { View } from '../../../common/view.ts';
-import type { GatewayCounters } from '../../../gateway/io/port.ts';
-import { createMetrics, type Figure, type Metric, type Metrics } from './registry.ts';
+import type { GatewayCounters, OwnFigures } from '../../../gateway/io/port.ts';
 import type { LinkCounters } from '../control-links.ts';
+import { clusterTable } from './cluster-metrics.ts';
+import { type Process, processTable } from './process-metrics.ts';
+import { createMetrics, type Metrics, type Table, textOf } from './registry.ts';
 
 /** What has happened since the start. */
 export class Happenings {
@@ -58,197 +61,134 @@ function firstTime(known: Map<Partition, Epoch>, partition: Partition, epoch: Ep
 
 export interface Sources {
   readonly happenings: Happenings;
-  /** Undefined: another coordination server leads, and knows it. */
-  readonly status: () => Status | undefined;
+  /** Which server leads and is heard by a majority, as far as this one knows. */
+  readonly leader: () => 'here' | 'elsewhere' | 'none';
+  readonly status: () => Status;
+  /** Undefined if they cannot be had in time. */
+  readonly own: () => Promise<OwnFigures | undefined>;
   readonly links: () => LinkCounters;
   readonly heartbeatsMalformed: () => number;
   readonly heartbeatsForged: () => number;
-  readonly gateway: () => GatewayCounters;
 }
 
-const STAGES: readonly SlaveState[] = ['joining', 'alive', 'suspect', 'dead', 'draining'];
-
-export const serverMetrics = (sources: Sources): Metrics =>
-  createMetrics({ ...clusterTable(sources), ...writesTable(sources), ...trafficTable(sources) });
-
-/** `UNCERTAIN copy-slow` has a cause after its code. Other errors have none. */
-function labelsOf(error: string): Readonly<Record<string, string>> {
-  const [code = '', cause] = error.split(' ');
-  return cause === undefined ? { code } : { code, cause };
+export function serverMetrics(sources: Sources): Metrics {
+  const version = packageVersion();
+  return createMetrics(async () => {
+    const own = await sources.own();
+    // Nothing is awaited from here on, so all that follows is of one instant.
+    const status = sources.leader() === 'here' ? sources.status() : undefined;
+    const processes = [...(own ? [{ ...own, version }] : []), ...(status ? separateSlavesOf(status) : [])];
+    return [
+      textOf(serverTable, sources),
+      status && textOf(clusterTable, status),
+      textOf(processTable, processes),
+      own?.gateway && textOf(gatewayTable, own.gateway),
+    ].join('');
+  });
 }
 
-const NOBODY: Pick<Status, 'slaves'> = { slaves: [] };
+const separateSlavesOf = (status: Status): readonly Process[] =>
+  processReportsOf(status).flatMap(({ server, slave, version, usage }) =>
+    server === undefined && usage !== undefined ? [{ slave: slave?.id, version, usage }] : [],
+  );
 
-const known = (status: Status | undefined, read: (status: Status) => number): number | undefined =>
-  status && read(status);
-
-const measured = ({
-  slaves,
-}: Pick<Status, 'slaves'>): readonly { readonly id: string; readonly times: WriteTimes }[] =>
-  slaves.flatMap(({ id, writeTimes }) => (writeTimes === undefined ? [] : [{ id, times: writeTimes }]));
-
-const clusterTable = ({ happenings, status }: Sources): Readonly<Record<string, Metric>> => ({
-  slaves: {
+const serverTable: Table<Sources> = {
+  leader: {
     kind: 'gauge',
-    help: 'Slaves by state',
-    labels: ['stage'],
-    readEach: () => {
-      const { slaves } = status() ?? NOBODY;
-      return STAGES.map((stage) => [{ stage }, slaves.filter(({ state }) => state === stage).length]);
-    },
+    help: '1 if this server is the leader and has a quorum',
+    read: ({ leader }) => Number(leader() === 'here'),
   },
-  process_up: {
+  has_leader: {
     kind: 'gauge',
-    help: '1 if the leader takes this coordination server or slave to be alive',
-    labels: ['machine', 'server', 'slave'],
-    readEach: () => {
-      const known = status();
-      return (known === undefined ? [] : processReportsOf(known)).map(
-        ({ machine, server, slave, isAlive }) => [
-          { machine, server: server?.address ?? '', slave: slave?.id ?? '' },
-          Number(isAlive),
-        ],
-      );
-    },
+    help: '1 if this server is the leader or hears one',
+    read: ({ leader }) => Number(leader() !== 'none'),
   },
-  partitions: { kind: 'gauge', help: 'Partitions of the cluster', read: () => status()?.partitions },
-  partitions_healing: {
-    kind: 'gauge',
-    help: 'Partitions that are changing hands, waiting for a copy, or not available yet',
-    read: () => status()?.healing.partitions,
+  deaths_total: {
+    kind: 'counter',
+    help: 'Slaves that this server declared dead as the leader',
+    read: ({ happenings }) => happenings.deaths,
   },
-  partitions_waiting: {
-    kind: 'gauge',
-    help: 'Partitions that are unavailable now, because they are lost, not open yet, or their owner is dead',
-    read: () => known(status(), ({ waiting }) => waiting?.partitions ?? 0),
-  },
-  partitions_read_only: {
-    kind: 'gauge',
-    help: 'Partitions that are read-only now',
-    read: () => known(status(), ({ waiting }) => waiting?.readOnly ?? 0),
-  },
-  waiting_seconds: {
-    kind: 'gauge',
-    help: 'How long the longest-waiting partition has been unavailable or read-only',
-    read: () => known(status(), ({ waiting }) => (waiting?.sinceMs ?? 0) / 1_000),
-  },
-  partitions_lost: {
-    kind: 'gauge',
-    help: 'Partitions without a live full copy',
-    read: () => known(status(), ({ lost }) => lost?.length ?? 0),
-  },
-  healthy: {
-    kind: 'gauge',
-    help: '1 if every partition has all its copies',
-    read: () => known(status(), ({ state }) => (state === 'healthy' ? 1 : 0)),
-  },
-  epoch: { kind: 'gauge', help: 'Epoch of the newest configuration', read: () => status()?.epoch },
-  deaths_total: { kind: 'counter', help: 'Slaves that were declared dead', read: () => happenings.deaths },
   fences_total: {
     kind: 'counter',
-    help: 'Fences, one for each partition that changed hands',
-    read: () => happenings.fences,
+    help: 'Fences that this server ordered as the leader, one for each failover or handover of a partition',
+    read: ({ happenings }) => happenings.fences,
   },
   grows_total: {
     kind: 'counter',
-    help: 'Copies of partitions that were started',
-    read: () => happenings.grows,
+    help: 'New replicas of partitions that this server ordered as the leader',
+    read: ({ happenings }) => happenings.grows,
   },
   journal_commits_total: {
     kind: 'counter',
-    help: 'Commits of the journal',
-    read: () => happenings.commits,
+    help: 'Commits of the journal by this server as the leader',
+    read: ({ happenings }) => happenings.commits,
   },
-});
-
-const writesTable = ({ status }: Sources): Readonly<Record<string, Metric>> => ({
-  slave_uncertain_total: {
+  heartbeats_total: {
     kind: 'counter',
-    help: 'How often clients of a slave were told that the outcome of a write is not known, by cause (docs/troubleshooting.md)',
-    labels: ['slave', 'cause'],
-    readEach: () =>
-      (status() ?? NOBODY).slaves.flatMap(({ id, uncertain = [] }) =>
-        uncertain.map(({ cause, count }): Figure => [{ slave: id, cause }, count]),
-      ),
+    help: 'Heartbeats received',
+    read: ({ happenings }) => happenings.heartbeats,
   },
-  writes_measured_total: {
-    kind: 'counter',
-    help: 'Writes whose time was measured by their owner, one every 50 ms at most',
-    labels: ['slave'],
-    readEach: () => measured(status() ?? NOBODY).map(({ id, times }) => [{ slave: id }, times.writes]),
-  },
-  write_seconds_total: {
-    kind: 'counter',
-    help: "How long these writes took together, from their arrival until they were in the owner's log, on its disk, and committed",
-    labels: ['slave', 'until'],
-    readEach: () =>
-      measured(status() ?? NOBODY).flatMap(({ id, times }): readonly Figure[] => [
-        [{ slave: id, until: 'logged' }, times.loggedUs / 1e6],
-        [{ slave: id, until: 'stored' }, times.storedUs / 1e6],
-        [{ slave: id, until: 'committed' }, times.committedUs / 1e6],
-      ]),
-  },
-});
-
-const trafficTable = ({
-  happenings,
-  links,
-  heartbeatsMalformed,
-  heartbeatsForged,
-  gateway,
-}: Sources): Readonly<Record<string, Metric>> => ({
-  heartbeats_total: { kind: 'counter', help: 'Heartbeats received', read: () => happenings.heartbeats },
   heartbeats_malformed_total: {
     kind: 'counter',
     help: 'Invalid datagrams received on the peer port',
-    read: heartbeatsMalformed,
+    read: ({ heartbeatsMalformed }) => heartbeatsMalformed(),
   },
   heartbeats_forged_total: {
     kind: 'counter',
     help: 'Heartbeats that were not signed by the slave that they name',
-    read: heartbeatsForged,
+    read: ({ heartbeatsForged }) => heartbeatsForged(),
   },
-  control_links: { kind: 'gauge', help: 'Open control links', read: () => links().open },
+  control_links: { kind: 'gauge', help: 'Open control links', read: ({ links }) => links().open },
   control_links_unregistered: {
     kind: 'gauge',
     help: 'Open control links without a registered slave',
-    read: () => links().unregistered,
+    read: ({ links }) => links().unregistered,
   },
   control_links_turned_away_total: {
     kind: 'counter',
     help: 'Control links that were refused, or closed because no slave registered in time',
-    read: () => links().turnedAway,
+    read: ({ links }) => links().turnedAway,
   },
   control_frames_malformed_total: {
     kind: 'counter',
     help: 'Invalid messages on control links; each closed its link',
-    read: () => links().malformed,
+    read: ({ links }) => links().malformed,
   },
-  clients: { kind: 'gauge', help: 'Clients of the gateway', read: () => gateway().clients },
+};
+
+const gatewayTable: Table<GatewayCounters> = {
+  clients: {
+    kind: 'gauge',
+    help: "Connections to this server's port for clients",
+    read: ({ clients }) => clients,
+  },
   commands_total: {
     kind: 'counter',
-    help: 'Commands that clients sent to the gateway',
-    read: () => gateway().commands,
+    help: 'Commands that clients sent to this server',
+    read: ({ commands }) => commands,
   },
   commands_waiting: {
     kind: 'gauge',
-    help: 'Commands that the gateway is holding until their partition is available',
-    read: () => gateway().waiting,
+    help: 'Commands that are queued until their partition is available',
+    read: ({ waiting }) => waiting,
   },
   commands_in_flight: {
     kind: 'gauge',
-    help: 'Commands sent to slaves and not answered yet',
-    read: () => gateway().inFlight,
+    help: 'Commands forwarded to slaves and not answered yet',
+    read: ({ inFlight }) => inFlight,
   },
   messages_missed_total: {
     kind: 'counter',
     help: 'Published messages that a slave missed because it was too slow',
-    read: () => gateway().messagesMissed,
+    read: ({ messagesMissed }) => messagesMissed,
   },
   errors_total: {
     kind: 'counter',
-    help: 'Errors that the gateway returned, by code; UNCERTAIN also by cause (docs/troubleshooting.md)',
-    labels: ['code', 'cause'],
-    readEach: () => Array.from(gateway().errors, ([error, count]) => [labelsOf(error), count]),
+    help: 'Errors of forwarded commands, by code; UNCERTAIN also by cause',
+    read: ({ errors }) =>
+      Array.from(errors, ([error, count]) => {
+        const [code, cause] = error.split(' ');
+        return [{ code, cause }, count];
+      }),
   },
-});
+};

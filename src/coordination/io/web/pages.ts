@@ -6,7 +6,7 @@ import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { keepingText } from '../../../common/text/keeping-text.ts';
 import { bindPort, type Bound } from '../../../common/io/ports.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import type { Gateway } from '../../../gateway/io/port.ts';
+import type { Gateway, OwnFigures } from '../../../gateway/io/port.ts';
 import type { Accounts } from '../../../redis/users/accounts.ts';
 import type { State } from '../../state.ts';
 import type { LinkCounters } from '../control-links.ts';
@@ -30,6 +30,7 @@ interface Sources {
   readonly accounts: Accounts;
   readonly certify: HttpOptions['certify'];
   readonly happenings: Happenings;
+  readonly own: () => Promise<OwnFigures | undefined>;
   readonly links: () => LinkCounters;
   readonly gateway: () => Gateway;
   /** Where that listens. */
@@ -53,16 +54,17 @@ export async function bindPages(
   config: CoordinationConfig & { readonly tlsRules?: TlsRules },
   sources: Sources,
 ): Promise<Pages> {
-  const { observer, listener, secret, accounts, certify, happenings, links, state, leader } = sources;
+  const { observer, listener, secret, accounts, certify, happenings, links, state } = sources;
   const { gateway, gatewayHost } = sources;
   const { host, httpPort, httpWrites } = config;
   const metrics = serverMetrics({
     happenings,
-    status: () => (leader() === undefined ? observer.status() : undefined),
+    leader: () => observer.leader,
+    status: () => observer.status(),
     links,
     heartbeatsMalformed: () => listener.malformed(),
     heartbeatsForged: () => listener.forged(),
-    gateway: () => gateway().counters,
+    own: sources.own,
   });
   const live = new Live({
     ...{ state, peerPort: listener.port },

@@ -1,35 +1,50 @@
 /** A table of metrics, as Prometheus reads it. */
 import { expect } from 'chai';
 
-import { createMetrics } from '../../../../src/coordination/io/metrics/registry.ts';
+import { emptyHistogram, observe } from '../../../../src/common/histogram.ts';
+import { createMetrics, type Metric, textOf } from '../../../../src/coordination/io/metrics/registry.ts';
+
+const linesOf = (kind: Metric<void>['kind'], read: Metric<void>['read']): readonly string[] =>
+  textOf({ x: { kind, help: 'Help', read } }, undefined)
+    .split('\n')
+    .filter(Boolean);
 
 describe('metrics', () => {
-  let accepted = 3;
-  let states = ['alive', 'dead'];
-  const metrics = createMetrics({
-    links_total: { kind: 'counter', help: 'Links accepted.', read: () => accepted },
-    slaves: {
-      kind: 'gauge',
-      help: 'Slaves by state.',
-      labels: ['state'],
-      readEach: () => states.map((state) => [{ state }, 3]),
-    },
+  it('have their help, their type and their value', () => {
+    expect(linesOf('counter', () => 0)).to.deep.equal([
+      '# HELP piazza_x Help',
+      '# TYPE piazza_x counter',
+      'piazza_x 0',
+    ]);
   });
 
-  it('are read whenever they are collected', async () => {
-    expect(await metrics.text()).to.match(/^piazza_links_total 3$/m);
-    accepted = 5;
-    states = ['alive'];
-    const text = await metrics.text();
-    expect(text).to.include('# HELP piazza_links_total Links accepted.');
-    expect(text).to.match(/^piazza_links_total 5$/m);
-    expect(text).to.include('piazza_slaves{state="alive"} 3');
-    expect(text).not.to.include('state="dead"');
+  it('are absent, not 0, if they are not known', () => {
+    expect(linesOf('gauge', () => undefined)).to.deep.equal([]);
+    expect(linesOf('gauge', () => [[{ slave: 'a' }, undefined]])).to.deep.equal([]);
+  });
+
+  it('keep any text within its label', () => {
+    const lines = linesOf('gauge', () => [[{ name: 'a"} 1\n\\', absent: undefined }, 2]]);
+    expect(lines.at(-1)).to.equal(String.raw`piazza_x{name="a\"} 1\n\\"} 2`);
+  });
+
+  it('show a histogram with cumulative buckets, in seconds', () => {
+    const histogram = emptyHistogram();
+    for (const ms of [1, 1.5, 9_997.5]) observe(histogram, ms);
+    expect(linesOf('histogram', () => [[{}, histogram]])).to.include.members([
+      'piazza_x_bucket{le="0.0005"} 0',
+      'piazza_x_bucket{le="0.001"} 1',
+      'piazza_x_bucket{le="5"} 2',
+      'piazza_x_bucket{le="+Inf"} 3',
+      'piazza_x_sum 10',
+      'piazza_x_count 3',
+    ]);
   });
 
   it('of the process come along', async () => {
-    const fresh = await createMetrics({}).text();
+    const fresh = await createMetrics(async () => '').text();
     expect(fresh).to.include('piazza_process_cpu_seconds_total');
+    expect(fresh).to.include('# TYPE piazza_nodejs_active_handles_total untyped');
     const lagSeconds = Number(/^piazza_nodejs_eventloop_lag_min_seconds (\S+)$/m.exec(fresh)?.[1]);
     expect(lagSeconds, 'measured before it is told').to.be.below(10);
   });

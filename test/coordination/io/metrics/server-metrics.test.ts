@@ -3,21 +3,64 @@ import { expect } from 'chai';
 
 import type { Status } from '../../../../src/common/message/admin.ts';
 import type { Metrics } from '../../../../src/coordination/io/metrics/registry.ts';
-import { Happenings, serverMetrics } from '../../../../src/coordination/io/metrics/server-metrics.ts';
+import {
+  Happenings,
+  serverMetrics,
+  type Sources,
+} from '../../../../src/coordination/io/metrics/server-metrics.ts';
 import { statusOf } from '../../../../src/coordination/reporting/status.ts';
 import { founded } from '../../../support/fakes/coordinator-bench.ts';
+import { USAGE } from '../../../support/fakes/usage.ts';
 
-const metricsOf = (status: Status, errors = new Map<string, number>()): Metrics =>
+const metricsOf = (
+  status: Status,
+  errors = new Map<string, number>(),
+  more: Partial<Sources> = {},
+): Metrics =>
   serverMetrics({
     happenings: new Happenings(),
+    leader: () => 'here',
     status: () => status,
     links: () => ({ open: 0, unregistered: 0, turnedAway: 0, malformed: 0 }),
     heartbeatsMalformed: () => 0,
     heartbeatsForged: () => 0,
-    gateway: () => ({ commands: 9, errors, waiting: 0, inFlight: 0, clients: 1, messagesMissed: 0 }),
+    own: async () => ({
+      slave: undefined,
+      usage: USAGE,
+      gateway: { commands: 9, errors, waiting: 0, inFlight: 0, clients: 1, messagesMissed: 0 },
+    }),
+    ...more,
   });
 
 describe("the coordination server's metrics", () => {
+  for (const leader of ['elsewhere', 'none'] as const)
+    it(`are only its own if the leader is ${leader}`, async () => {
+      const text = await metricsOf(statusOf(founded('ab').bench.state), undefined, {
+        leader: () => leader,
+      }).text();
+      expect(text).not.to.match(/^piazza_(healthy|slaves|partitions|epoch|waiting|machines|last_backup)/m);
+      expect(text.split('\n')).to.include.members([
+        'piazza_leader 0',
+        `piazza_has_leader ${Number(leader === 'elsewhere')}`,
+        'piazza_connected_clients 2',
+      ]);
+    });
+
+  it('have the usage of separate slaves, but not of other piazza-servers', async () => {
+    const status = statusOf(founded('ab').bench.state);
+    const slaves = status.slaves.map((slave) => ({ ...slave, usage: USAGE }));
+    const servers = [{ address: 'h:1', state: 'standby', slave: 'a' }] as const;
+    const machines = [{ address: 'h', servers, slaves: ['a', 'b'] }];
+    const text = await metricsOf({ ...status, slaves, machines }, undefined, {
+      own: async () => undefined,
+    }).text();
+    expect(text.match(/^piazza_(memory_bytes|clients|process_up).*/gm)).to.deep.equal([
+      'piazza_process_up{machine="h",server="h:1",slave="a"} 1',
+      'piazza_process_up{machine="h",slave="b"} 1',
+      'piazza_memory_bytes{slave="b"} 100000000',
+    ]);
+  });
+
   it('count errors by code, and unknown outcomes by their cause', async () => {
     const status = statusOf(founded('ab').bench.state);
     const errors = new Map([

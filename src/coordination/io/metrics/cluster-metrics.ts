@@ -1,0 +1,115 @@
+/** The metrics of the whole cluster. Only the leader exports them, and only while a majority hears it. */
+import type { SlaveState, Status } from '../../../common/message/admin.ts';
+import { type ProcessReport, processReportsOf } from '../../../common/message/process-reports.ts';
+import type { Labels, Series, Table } from './registry.ts';
+
+const STAGES: readonly SlaveState[] = ['joining', 'alive', 'suspect', 'dead', 'draining'];
+
+const secondsOf = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1_000);
+
+const labelsOf = ({ machine, server, slave }: ProcessReport): Labels => ({
+  machine,
+  server: server?.address,
+  slave: slave?.id,
+});
+
+function machinesOf(status: Status): readonly Series[] {
+  const reports = processReportsOf(status);
+  const all = new Set(reports.map(({ machine }) => machine));
+  const alive = new Set(reports.filter(({ isAlive }) => isAlive).map(({ machine }) => machine));
+  return [
+    [{ state: 'alive' }, alive.size],
+    [{ state: 'down' }, all.size - alive.size],
+  ];
+}
+
+export const clusterTable: Table<Status> = {
+  healthy: {
+    kind: 'gauge',
+    help: '1 if every partition has all its replicas',
+    read: ({ state }) => Number(state === 'healthy'),
+  },
+  safe: {
+    kind: 'gauge',
+    help: '1 if the cluster would keep its quorum and every key if any one machine failed now',
+    read: ({ safety }) => safety && Number(safety.isSafe),
+  },
+  machines: {
+    kind: 'gauge',
+    help: 'Machines by state; one is alive if any of its processes is',
+    read: machinesOf,
+  },
+  process_up: {
+    kind: 'gauge',
+    help: '1 if the leader considers this piazza-server, coordination server or slave alive',
+    read: (status) => processReportsOf(status).map((report) => [labelsOf(report), Number(report.isAlive)]),
+  },
+  clock_offset_seconds: {
+    kind: 'gauge',
+    help: "How far the wall clock of this process is ahead of the leader's",
+    read: (status) =>
+      processReportsOf(status).map((report) => [labelsOf(report), secondsOf(report.usage?.clockOffsetMs)]),
+  },
+  slaves: {
+    kind: 'gauge',
+    help: 'Slaves by state',
+    read: ({ slaves }) =>
+      STAGES.map((stage) => [{ stage }, slaves.filter(({ state }) => state === stage).length]),
+  },
+  keys: { kind: 'gauge', help: 'Keys in all databases, without replicas', read: ({ keys }) => keys },
+  last_backup_timestamp_seconds: {
+    kind: 'gauge',
+    help: 'Unix time at which the last complete backup finished; 0 if there was none',
+    read: ({ lastBackupAt }) => secondsOf(lastBackupAt),
+  },
+  partitions: { kind: 'gauge', help: 'Partitions of the cluster', read: ({ partitions }) => partitions },
+  partitions_healing: {
+    kind: 'gauge',
+    help: 'Partitions that are failing over, being re-replicated, or not available yet',
+    read: ({ healing }) => healing.partitions,
+  },
+  partitions_waiting: {
+    kind: 'gauge',
+    help: 'Partitions that are unavailable, because they are lost, not open yet, or their owner is dead',
+    read: ({ waiting }) => waiting?.partitions,
+  },
+  partitions_read_only: {
+    kind: 'gauge',
+    help: 'Partitions that are read-only',
+    read: ({ waiting }) => waiting?.readOnly,
+  },
+  waiting_seconds: {
+    kind: 'gauge',
+    help: 'How long the longest-waiting partition has been unavailable or read-only',
+    read: ({ waiting }) => secondsOf(waiting?.sinceMs),
+  },
+  partitions_lost: {
+    kind: 'gauge',
+    help: 'Partitions without a live, complete replica',
+    read: ({ lost = [] }) => lost.length,
+  },
+  epoch: { kind: 'gauge', help: 'Epoch of the newest configuration', read: ({ epoch }) => epoch },
+  slave_uncertain_total: {
+    kind: 'counter',
+    help: 'Writes of unknown outcome (UNCERTAIN) that a slave reported to its clients, by cause',
+    read: ({ slaves }) =>
+      slaves.flatMap(({ id, uncertain = [] }) =>
+        uncertain.map(({ cause, count }): Series => [{ slave: id, cause }, count]),
+      ),
+  },
+  writes_measured_total: {
+    kind: 'counter',
+    help: 'Writes that their owner sampled, one every 50 ms at most',
+    read: ({ slaves }) => slaves.map(({ id, writeTimes }) => [{ slave: id }, writeTimes?.writes]),
+  },
+  write_seconds_total: {
+    kind: 'counter',
+    help: "Total time of the sampled writes, from their arrival until they were in the owner's log, on its disk, and committed",
+    read: ({ slaves }) =>
+      slaves.flatMap(({ id: slave, writeTimes: times }): readonly Series[] => [
+        [{ slave, until: 'logged' }, times && times.loggedUs / 1e6],
+        [{ slave, until: 'stored' }, times && times.storedUs / 1e6],
+        [{ slave, until: 'committed' }, times && times.committedUs / 1e6],
+      ]),
+  },
+};
