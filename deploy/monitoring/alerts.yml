@@ -1,0 +1,154 @@
+# Alerting rules for Prometheus. Servers with the same `job` and `namespace` are one cluster.
+# Only the leader exports the metrics of the cluster, so those rules drop `instance`: an alert outlasts a change of leader.
+groups:
+  - name: piazza
+    rules:
+      - alert: PiazzaUnreachable
+        expr: max by (namespace, job) (up{job=~".*piazza.*"}) == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: Prometheus reaches no server of {{ $labels.job }}
+          description: Check that the servers run, and that the scrape job has their HTTP port, by address or by a name in --http-name.
+
+      - alert: PiazzaNoLeader
+        expr: max by (namespace, job) (piazza_has_leader) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.job }} has no leader, so there is no failover'
+          description: Start enough machines for a quorum; if they are gone for good, use piazza-client force-quorum.
+
+      - alert: PiazzaDataUnavailable
+        expr: max by (namespace, job) (piazza_partitions_waiting) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Keys of {{ $labels.job }} can be neither read nor written
+          description: Start the slaves that piazza-client status names, with their directories, before you think of a restore.
+
+      - alert: PiazzaReadOnly
+        expr: max by (namespace, job) (piazza_partitions_read_only) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Keys of {{ $labels.job }} cannot be written
+          description: 'Too few replicas are alive to acknowledge a write: start the missing machines, or add one.'
+
+      - alert: PiazzaProcessDown
+        expr: min by (namespace, job, machine) (piazza_process_up) == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: A server on {{ $labels.machine }} is down
+          description: Start it again; piazza-client events says why it was declared dead.
+
+      - alert: PiazzaNoFaultTolerance
+        expr: min by (namespace, job) (piazza_safe) == 0 and sum by (namespace, job) (piazza_machines) > 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.job }} would not survive the loss of one more machine'
+          description: Stop no machine now; /safez says what is missing.
+
+      - alert: PiazzaUnderReplicated
+        expr: min by (namespace, job) (piazza_healthy) == 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: Partitions of {{ $labels.job }} lack replicas
+          description: If piazza-client status shows no copying, start or add a machine, or free disk space.
+
+      - alert: PiazzaLeaderFlapping
+        expr: sum by (namespace, job) (changes(piazza_leader[30m])) > 10
+        labels: { severity: warning }
+        annotations:
+          summary: The leader of {{ $labels.job }} keeps changing
+          description: Look for packet loss, slow disks or CPU throttling at the servers.
+
+      - alert: PiazzaDiskLow
+        expr: piazza_disk_free_bytes / piazza_disk_size_bytes < 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Less than 10% of the disk of {{ $labels.instance }}{{ with $labels.slave }} ({{ . }}){{ end }} is free
+          description: Enlarge the volume or delete keys before writes are refused with NOSPACE.
+
+      - alert: PiazzaOutOfSpace
+        expr: sum by (namespace, job) (increase(piazza_error_replies_total{code="NOSPACE"}[5m])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.job }} refuses writes because a disk is full'
+          description: Enlarge the volume or delete keys; writes resume by themselves.
+
+      - alert: PiazzaMemoryHigh
+        expr: piazza_memory_bytes / piazza_memory_limit_bytes > 0.9
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }}{{ with $labels.slave }} ({{ . }}){{ end }} uses more than 90% of its memory limit'
+          description: Raise the limit, or look in CLIENT LIST for clients that do not read their replies.
+
+      - alert: PiazzaWritesSlow
+        expr: histogram_quantile(0.9, rate(piazza_write_duration_seconds_bucket[5m])) > 0.5 and rate(piazza_write_duration_seconds_count[5m]) > 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: One in ten writes at {{ $labels.instance }}{{ with $labels.slave }} ({{ . }}){{ end }} takes more than 500 ms
+          description: Put piazza-client trace before a write to see which disk or replica it waits for.
+
+      - alert: PiazzaFsyncSlow
+        expr: histogram_quantile(0.5, rate(piazza_fsync_duration_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Most fsyncs at {{ $labels.instance }}{{ with $labels.slave }} ({{ . }}){{ end }} take more than 100 ms
+          description: 'Every write waits for this disk: give the volume more IOPS, or move other work off it.'
+
+      - alert: PiazzaUncertainWrites
+        expr: sum by (namespace, job) (increase(piazza_error_replies_total{code="UNCERTAIN"}[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Clients of {{ $labels.job }} keep getting UNCERTAIN for writes
+          description: The servers' logs name the cause, mostly a slow disk or a replica that cannot be reached.
+
+      - alert: PiazzaCrossSlotErrors
+        expr: sum by (namespace, job) (increase(piazza_error_replies_total{code="CROSSSLOT"}[15m])) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Commands to {{ $labels.job }} keep failing with CROSSSLOT
+          description: 'piazza-client events names the client: give its keys a common hash tag, or use one partition.'
+
+      - alert: PiazzaClockSkew
+        expr: max by (namespace, job, machine) (abs(piazza_clock_offset_seconds)) > 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The clock of {{ $labels.machine }} differs from the leader's by more than a second
+          description: Run NTP on all machines, or keys expire early or late after a failover.
+
+      - alert: PiazzaMixedVersions
+        expr: count by (namespace, job) (count by (namespace, job, version) (piazza_build_info)) > 1
+        for: 2h
+        labels: { severity: info }
+        annotations:
+          summary: Servers of {{ $labels.job }} run different versions
+          description: Finish the rolling upgrade; piazza-client status shows who is behind.
+
+      - alert: PiazzaBackupOld
+        expr: time() - max by (namespace, job) (piazza_last_backup_timestamp_seconds != 0) > 26 * 3600
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The last backup of {{ $labels.job }} is more than a day old
+          description: Find out why the job that runs piazza-client backup fails.
+
+      - alert: PiazzaNoBackup
+        expr: max by (namespace, job) (piazza_last_backup_timestamp_seconds) == 0
+        for: 1h
+        labels: { severity: info }
+        annotations:
+          summary: '{{ $labels.job }} has never been backed up'
+          description: Run piazza-client backup daily, or drop this rule if the data is only a cache.
