@@ -10,7 +10,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** What this version can. */
-export const LEVEL = 4;
+export const LEVEL = 5;
 
 /** The level that brings each feature. At level 0 one directory keeps the journal. */
 const FEATURE_LEVELS = {
@@ -44,6 +44,14 @@ const FEATURE_LEVELS = {
   'cross-slot-commands': 4,
   /** A flush also finds expired keys, deletes in a whole partition at once, and can be part of a transaction. */
   'partition-flush': 4,
+
+  streams: 5,
+  /** Fields of a hash have expiry times. */
+  'expiring-fields': 5,
+  /** Long strings that are changed in place lie on pages. */
+  'paged-strings': 5,
+  /** Owners delete keys to keep the data below `maxmemory`. */
+  eviction: 5,
 } as const;
 
 export type Feature = keyof typeof FEATURE_LEVELS;

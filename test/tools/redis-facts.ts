@@ -1,19 +1,23 @@
 /**
- * Writes what a real Redis says about all its commands into the source, a line each.
+ * Writes what a real Valkey says about all its commands into the source, a line each, and what a Redis says about a few more.
  *
- *   npm run facts       starts one and writes the file; `redis-oracle.test.ts` fails while it says something else
+ *   npm run facts       starts both and writes the file; `redis-oracle.test.ts` fails while they say something else
  */
 import { writeFileSync } from 'node:fs';
 
 import { Redis } from 'ioredis';
 
 import { HOST } from '../support/processes/cluster-processes.ts';
-import { startRedis } from '../support/processes/real-redis.ts';
+import { type LaterServer, redis8, startServer, valkey9 } from '../support/processes/real-redis.ts';
 
 export const FACTS_FILE = 'src/redis/commands/redis-facts.ts';
 
+/** The commands of Piazza that Valkey lacks. */
+const OF_REDIS = new Set(['delex', 'xackdel', 'xdelex']);
+
 const HEAD = `/**
- * All commands of Redis 7.0, as it describes them itself. \`npm run facts\` writes this file, and \`facts.ts\` reads it.
+ * All commands of Valkey 9.1, and a few of Redis 8.8, as they describe them. \`npm run facts\` writes this file, and
+ * \`facts.ts\` reads it.
  */
 export const redisFacts = \`
 `;
@@ -23,16 +27,21 @@ const entriesOf = (list) => list.flatMap((name, at) => (at % 2 === 0 ? [[name, l
 
 const recordOf = (list) => Object.fromEntries(entriesOf(list));
 
-/** The text of the file, from a Redis that is started for it. */
+/** The text of the file, from servers that are started for it. */
 export async function factsFile(): Promise<string> {
-  const server = await startRedis();
+  const [valkey, redis] = await Promise.all([linesFrom(valkey9(), '9.1'), linesFrom(redis8(), '8.8')]);
+  const lines = [...valkey, ...redis.filter((line) => OF_REDIS.has(line.slice(0, line.indexOf(' '))))];
+  return `${HEAD}${lines.sort().join('\n')}\n\`;\n`;
+}
+
+async function linesFrom({ name, program }: LaterServer, release: string): Promise<string[]> {
+  if (program === undefined) throw new Error(`this needs ${name}: see CONTRIBUTING.md`);
+  const server = await startServer(program);
   const redis = new Redis({ port: server.port, host: HOST });
   try {
-    const version = /redis_version:(\S+)/.exec(await redis.info('server'))?.[1] ?? '';
-    if (!version.startsWith('7.0.')) throw new Error(`this needs Redis 7.0, and here is ${version}`);
-    const docs = docsIn(await redis.call('COMMAND', 'DOCS'));
-    const lines = linesOf(await redis.call('COMMAND'), docs).sort();
-    return `${HEAD}${lines.join('\n')}\n\`;\n`;
+    if (!(await redis.info('server')).includes(`_version:${release}.`))
+      throw new Error(`this needs release ${release} of ${name}`);
+    return linesOf(await redis.call('COMMAND'), docsIn(await redis.call('COMMAND', 'DOCS')));
   } finally {
     redis.disconnect();
     server.stop();

@@ -94,12 +94,27 @@ export function foundBy(search: KeySearch, args: readonly Buffer[]): readonly Bu
 function startOf({ word, from }: KeySearch, args: readonly Buffer[]): number {
   if (word === undefined) return from;
   const wanted = word.toLowerCase();
+  if (STORE_WORDS.includes(wanted)) return storedAt(wanted, from, args);
   if (from > 0) return 1 + args.findIndex((arg, place) => place >= from && isWord(arg, wanted));
   return 1 + args.findLastIndex((arg, place) => place <= args.length + from && isWord(arg, wanted));
 }
 
-function lastOf({ isCounted, last, limit }: KeySearch, start: number, args: readonly Buffer[]): number {
-  if (isCounted) return start + Math.max(0, Number(integerOf(args[start] ?? EMPTY) ?? 0));
+const STORE_WORDS = ['store', 'storedist'];
+
+/** GEORADIUS has one destination: that of its last STORE or STOREDIST. 0 unless the last one is `wanted`. */
+function storedAt(wanted: string, from: number, args: readonly Buffer[]): number {
+  let found = 0;
+  for (let place = from; place < args.length - 1; place += 1) {
+    const word = STORE_WORDS.find((each) => isWord(args[place] ?? EMPTY, each));
+    if (word === undefined) continue;
+    place += 1;
+    found = word === wanted ? place : 0;
+  }
+  return found;
+}
+
+function lastOf({ isCounted, last, step, limit }: KeySearch, start: number, args: readonly Buffer[]): number {
+  if (isCounted) return start + step * Math.max(0, Number(integerOf(args[start] ?? EMPTY) ?? 0));
   if (last >= 0) return start + last;
   return last + (limit === 0 ? args.length : start + Math.floor((args.length - start) / limit));
 }

@@ -52,9 +52,8 @@ export interface Facts {
 /** A shard channel stands where a key would, so that clients find its slot. */
 export const isNoKey = ({ flags }: KeySearch): boolean => flags.includes('not_key');
 
-/** Commands that Redis 7.0 does not have, or only as a Sentinel. A line about a command of Redis replaces what Redis says. */
+/** Commands that Valkey does not have, or only as a Sentinel. A line about a command of Valkey replaces what Valkey says. */
 const ourFacts = `
-client|setinfo 4 connection 7.2.0 noscript loading stale @slow @connection
 keyrange 1 cluster 0.1.0 stale @slow ~nondeterministic_output
 keyrange_read 1 cluster 0.1.0 stale @slow ~nondeterministic_output
 sentinel -2 server 2.8.4 loading stale no_auth @slow

@@ -1,10 +1,11 @@
 /**
- * All commands of Redis 7.0, as it describes them itself. `npm run facts` writes this file, and `facts.ts` reads it.
+ * All commands of Valkey 9.1, and a few of Redis 8.8, as they describe them. `npm run facts` writes this file, and
+ * `facts.ts` reads it.
  */
 export const redisFacts = `
 acl -2 server 6.0.0 @slow
 acl|cat -2 server 6.0.0 noscript loading stale @slow
-acl|deluser -3 server 6.0.0 admin noscript loading stale @admin @slow @dangerous
+acl|deluser -3 server 6.0.0 admin noscript loading stale @admin @slow @dangerous ~request_policy:all_nodes ~response_policy:all_succeeded
 acl|dryrun -4 server 7.0.0 admin noscript loading stale @admin @slow @dangerous
 acl|genpass -2 server 6.0.0 noscript loading stale @slow
 acl|getuser 3 server 6.0.0 admin noscript loading stale @admin @slow @dangerous
@@ -12,8 +13,8 @@ acl|help 2 server 6.0.0 loading stale @slow
 acl|list 2 server 6.0.0 admin noscript loading stale @admin @slow @dangerous
 acl|load 2 server 6.0.0 admin noscript loading stale @admin @slow @dangerous
 acl|log -2 server 6.0.0 admin noscript loading stale @admin @slow @dangerous
-acl|save 2 server 6.0.0 admin noscript loading stale @admin @slow @dangerous
-acl|setuser -3 server 6.0.0 admin noscript loading stale @admin @slow @dangerous
+acl|save 2 server 6.0.0 admin noscript loading stale @admin @slow @dangerous ~request_policy:all_nodes ~response_policy:all_succeeded
+acl|setuser -3 server 6.0.0 admin noscript loading stale @admin @slow @dangerous ~request_policy:all_nodes ~response_policy:all_succeeded
 acl|users 2 server 6.0.0 admin noscript loading stale @admin @slow @dangerous
 acl|whoami 2 server 6.0.0 noscript loading stale @slow
 append 3 string 2.0.0 write denyoom fast @write @string @fast 1=RW,insert
@@ -26,72 +27,89 @@ bitfield -2 bitmap 3.2.0 write denyoom @write @bitmap @slow 1=RW,access,update,v
 bitfield_ro -2 bitmap 6.0.0 readonly fast @read @bitmap @fast 1=RO,access
 bitop -4 bitmap 2.6.0 write denyoom @write @bitmap @slow 2=OW,update 3:-1=RO,access
 bitpos -3 bitmap 2.8.7 readonly @read @bitmap @slow 1=RO,access
-blmove 6 list 6.2.0 write denyoom noscript blocking @write @list @slow @blocking 1=RW,access,delete 2=RW,insert
+blmove 6 list 6.2.0 write denyoom blocking @write @list @slow @blocking 1=RW,access,delete 2=RW,insert
 blmpop -5 list 7.0.0 write blocking movablekeys @write @list @slow @blocking 2:#=RW,access,delete
-blpop -3 list 2.0.0 write noscript blocking @write @list @slow @blocking 1:-2=RW,access,delete
-brpop -3 list 2.0.0 write noscript blocking @write @list @slow @blocking 1:-2=RW,access,delete
-brpoplpush 4 list 2.2.0 write denyoom noscript blocking @write @list @slow @blocking 1=RW,access,delete 2=RW,insert
+blpop -3 list 2.0.0 write blocking @write @list @slow @blocking 1:-2=RW,access,delete
+brpop -3 list 2.0.0 write blocking @write @list @slow @blocking 1:-2=RW,access,delete
+brpoplpush 4 list 2.2.0 write denyoom blocking @write @list @slow @blocking 1=RW,access,delete 2=RW,insert
 bzmpop -5 sorted-set 7.0.0 write blocking movablekeys @write @sortedset @slow @blocking 2:#=RW,access,delete
-bzpopmax -3 sorted-set 5.0.0 write noscript blocking fast @write @sortedset @fast @blocking 1:-2=RW,access,delete
-bzpopmin -3 sorted-set 5.0.0 write noscript blocking fast @write @sortedset @fast @blocking 1:-2=RW,access,delete
+bzpopmax -3 sorted-set 5.0.0 write blocking fast @write @sortedset @fast @blocking 1:-2=RW,access,delete
+bzpopmin -3 sorted-set 5.0.0 write blocking fast @write @sortedset @fast @blocking 1:-2=RW,access,delete
 client -2 connection 2.4.0 @slow
-client|caching 3 connection 6.0.0 noscript loading stale @slow @connection
-client|getname 2 connection 2.6.9 noscript loading stale @slow @connection
-client|getredir 2 connection 6.0.0 noscript loading stale @slow @connection
+client|caching 3 connection 6.0.0 noscript loading stale allow_busy @slow @connection
+client|capa -3 connection 8.0.0 noscript loading stale allow_busy @slow @connection
+client|getname 2 connection 2.6.9 noscript loading stale allow_busy @slow @connection
+client|getredir 2 connection 6.0.0 noscript loading stale allow_busy @slow @connection
 client|help 2 connection 5.0.0 loading stale @slow @connection
-client|id 2 connection 5.0.0 noscript loading stale @slow @connection
+client|id 2 connection 5.0.0 noscript loading stale allow_busy @slow @connection
+client|import-source 3 connection 8.1.0 noscript loading stale @slow @connection
 client|info 2 connection 6.2.0 noscript loading stale @slow @connection ~nondeterministic_output
 client|kill -3 connection 2.4.0 admin noscript loading stale @admin @slow @dangerous @connection
 client|list -2 connection 2.4.0 admin noscript loading stale @admin @slow @dangerous @connection ~nondeterministic_output
-client|no-evict 3 connection 7.0.0 admin noscript loading stale @admin @slow @dangerous @connection
-client|pause -3 connection 2.9.50 admin noscript loading stale @admin @slow @dangerous @connection
-client|reply 3 connection 3.2.0 noscript loading stale @slow @connection
-client|setname 3 connection 2.6.9 noscript loading stale @slow @connection
+client|no-evict 3 connection 7.0.0 admin noscript loading stale allow_busy @admin @slow @dangerous @connection
+client|no-touch 3 connection 7.2.0 noscript loading stale allow_busy @slow @connection
+client|pause -3 connection 3.0.0 admin noscript loading stale @admin @slow @dangerous @connection
+client|reply 3 connection 3.2.0 noscript loading stale no_multi allow_busy @slow @connection
+client|setinfo 4 connection 7.2.0 noscript loading stale allow_busy @slow @connection ~request_policy:all_nodes ~response_policy:all_succeeded
+client|setname 3 connection 2.6.9 noscript loading stale allow_busy @slow @connection ~request_policy:all_nodes ~response_policy:all_succeeded
 client|tracking -3 connection 6.0.0 noscript loading stale @slow @connection
 client|trackinginfo 2 connection 6.2.0 noscript loading stale @slow @connection
 client|unblock -3 connection 5.0.0 admin noscript loading stale @admin @slow @dangerous @connection
 client|unpause 2 connection 6.2.0 admin noscript loading stale @admin @slow @dangerous @connection
 cluster -2 cluster 3.0.0 @slow
+clusterscan -2 cluster 9.1.0 readonly @keyspace @read @slow 1=not_key ~nondeterministic_output ~request_policy:special ~response_policy:special
 cluster|addslots -3 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous
 cluster|addslotsrange -4 cluster 7.0.0 admin stale no_async_loading @admin @slow @dangerous
 cluster|bumpepoch 2 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous ~nondeterministic_output
+cluster|cancelslotmigrations 2 cluster 9.0.0 admin stale no_async_loading @admin @slow @dangerous
 cluster|count-failure-reports 3 cluster 3.0.0 admin stale @admin @slow @dangerous ~nondeterministic_output
 cluster|countkeysinslot 3 cluster 3.0.0 stale @slow
 cluster|delslots -3 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous
 cluster|delslotsrange -4 cluster 7.0.0 admin stale no_async_loading @admin @slow @dangerous
 cluster|failover -2 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous
+cluster|flushslot -3 cluster 9.0.0 write admin no_async_loading @keyspace @write @admin @slow @dangerous
 cluster|flushslots 2 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous
 cluster|forget 3 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous
 cluster|getkeysinslot 4 cluster 3.0.0 stale @slow ~nondeterministic_output
+cluster|getslotmigrations 2 cluster 9.0.0 admin stale no_async_loading @admin @slow @dangerous
 cluster|help 2 cluster 5.0.0 loading stale @slow
-cluster|info 2 cluster 3.0.0 stale @slow ~nondeterministic_output
+cluster|info 2 cluster 3.0.0 loading stale @slow ~nondeterministic_output
 cluster|keyslot 3 cluster 3.0.0 stale @slow
 cluster|links 2 cluster 7.0.0 stale @slow ~nondeterministic_output
 cluster|meet -4 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous
-cluster|myid 2 cluster 3.0.0 stale @slow
-cluster|nodes 2 cluster 3.0.0 stale @slow ~nondeterministic_output
+cluster|migrateslots -4 cluster 9.0.0 admin stale no_async_loading @admin @slow @dangerous
+cluster|myid 2 cluster 3.0.0 loading stale @slow
+cluster|myshardid 2 cluster 7.2.0 loading stale @slow ~nondeterministic_output
+cluster|nodes 2 cluster 3.0.0 loading stale @slow ~nondeterministic_output
 cluster|replicas 3 cluster 5.0.0 admin stale @admin @slow @dangerous ~nondeterministic_output
-cluster|replicate 3 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous
+cluster|replicate -3 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous
 cluster|reset -2 cluster 3.0.0 admin noscript stale @admin @slow @dangerous
 cluster|saveconfig 2 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous
 cluster|set-config-epoch 3 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous
 cluster|setslot -4 cluster 3.0.0 admin stale no_async_loading @admin @slow @dangerous
-cluster|shards 2 cluster 7.0.0 stale @slow ~nondeterministic_output
+cluster|shards 2 cluster 7.0.0 loading stale @slow ~nondeterministic_output
 cluster|slaves 3 cluster 3.0.0 admin stale @admin @slow @dangerous ~nondeterministic_output
-cluster|slots 2 cluster 3.0.0 stale @slow ~nondeterministic_output
+cluster|slot-stats -4 cluster 8.0.0 loading stale @slow ~nondeterministic_output ~request_policy:all_shards
+cluster|slots 2 cluster 3.0.0 loading stale @slow ~nondeterministic_output
+cluster|syncslots -3 cluster 9.0.0 admin stale no_async_loading @admin @slow @dangerous
 command -1 server 2.8.13 loading stale @slow @connection ~nondeterministic_output_order
+commandlog -2 server 8.1.0 @slow
+commandlog|get 4 server 8.1.0 admin loading stale @admin @slow @dangerous ~request_policy:all_nodes ~nondeterministic_output
+commandlog|help 2 server 8.1.0 loading stale @slow
+commandlog|len 3 server 8.1.0 admin loading stale @admin @slow @dangerous ~request_policy:all_nodes ~response_policy:agg_sum ~nondeterministic_output
+commandlog|reset 3 server 8.1.0 admin loading stale @admin @slow @dangerous ~request_policy:all_nodes ~response_policy:all_succeeded
 command|count 2 server 2.8.13 loading stale @slow @connection
 command|docs -2 server 7.0.0 loading stale @slow @connection ~nondeterministic_output_order
-command|getkeys -4 server 2.8.13 loading stale @slow @connection
-command|getkeysandflags -4 server 7.0.0 loading stale @slow @connection
+command|getkeys -3 server 2.8.13 loading stale @slow @connection
+command|getkeysandflags -3 server 7.0.0 loading stale @slow @connection
 command|help 2 server 5.0.0 loading stale @slow @connection
 command|info -2 server 2.8.13 loading stale @slow @connection ~nondeterministic_output_order
 command|list -2 server 7.0.0 loading stale @slow @connection ~nondeterministic_output_order
 config -2 server 2.0.0 @slow
 config|get -3 server 2.0.0 admin noscript loading stale @admin @slow @dangerous
 config|help 2 server 5.0.0 loading stale @slow
-config|resetstat 2 server 2.0.0 admin noscript loading stale @admin @slow @dangerous
-config|rewrite 2 server 2.8.0 admin noscript loading stale @admin @slow @dangerous
+config|resetstat 2 server 2.0.0 admin noscript loading stale @admin @slow @dangerous ~request_policy:all_nodes ~response_policy:all_succeeded
+config|rewrite 2 server 2.8.0 admin noscript loading stale @admin @slow @dangerous ~request_policy:all_nodes ~response_policy:all_succeeded
 config|set -4 server 2.0.0 admin noscript loading stale @admin @slow @dangerous ~request_policy:all_nodes ~response_policy:all_succeeded
 copy -3 generic 6.2.0 write denyoom @keyspace @write @slow 1=RO,access 2=OW,update
 dbsize 1 server 1.0.0 readonly fast @keyspace @read @fast ~request_policy:all_shards ~response_policy:agg_sum
@@ -99,6 +117,8 @@ debug -2 server 1.0.0 admin noscript loading stale @admin @slow @dangerous
 decr 2 string 1.0.0 write denyoom fast @write @string @fast 1=RW,access,update
 decrby 3 string 1.0.0 write denyoom fast @write @string @fast 1=RW,access,update
 del -2 generic 1.0.0 write @keyspace @write @slow 1:-1=RM,delete ~request_policy:multi_shard ~response_policy:agg_sum
+delex -2 string 8.4.0 write fast @write @string @fast 1=RW,delete,variable_flags
+delifeq 3 string 9.0.0 write fast @write @string @fast 1=RM,delete
 discard 1 transactions 2.0.0 noscript loading stale fast allow_busy @fast @transaction
 dump 2 generic 2.6.0 readonly @keyspace @read @slow 1=RO,access ~nondeterministic_output
 echo 2 connection 1.0.0 loading stale fast @fast @connection
@@ -106,7 +126,7 @@ eval -3 scripting 2.6.0 noscript stale skip_monitor no_mandatory_keys movablekey
 eval_ro -3 scripting 7.0.0 readonly noscript stale skip_monitor no_mandatory_keys movablekeys @slow @scripting 2:#=RO,access
 evalsha -3 scripting 2.6.0 noscript stale skip_monitor no_mandatory_keys movablekeys @slow @scripting 2:#=RW,access,update
 evalsha_ro -3 scripting 7.0.0 readonly noscript stale skip_monitor no_mandatory_keys movablekeys @slow @scripting 2:#=RO,access
-exec 1 transactions 1.2.0 noscript loading stale skip_slowlog @slow @transaction
+exec 1 transactions 1.2.0 noscript loading stale skip_commandlog @slow @transaction
 exists -2 generic 1.0.0 readonly fast @keyspace @read @fast 1:-1=RO ~request_policy:multi_shard ~response_policy:agg_sum
 expire -3 generic 1.0.0 write fast @keyspace @write @fast 1=RW,update
 expireat -3 generic 1.2.0 write fast @keyspace @write @fast 1=RW,update
@@ -145,19 +165,31 @@ getset 3 string 1.0.0 write denyoom fast @write @string @fast 1=RW,access,update
 hdel -3 hash 2.0.0 write fast @write @hash @fast 1=RW,delete
 hello -1 connection 6.0.0 noscript loading stale fast no_auth allow_busy @fast @connection
 hexists 3 hash 2.0.0 readonly fast @read @hash @fast 1=RO
+hexpire -6 hash 9.0.0 write fast @write @hash @fast 1=RW,update
+hexpireat -6 hash 9.0.0 write fast @write @hash @fast 1=RW,update
+hexpiretime -5 hash 9.0.0 readonly fast @read @hash @fast 1=RO,access
 hget 3 hash 2.0.0 readonly fast @read @hash @fast 1=RO,access
 hgetall 2 hash 2.0.0 readonly @read @hash @slow 1=RO,access ~nondeterministic_output_order
+hgetdel -5 hash 9.1.0 write fast @write @hash @fast 1=RW,access,delete
+hgetex -5 hash 9.0.0 write fast @write @hash @fast 1=RW,access
 hincrby 4 hash 2.0.0 write denyoom fast @write @hash @fast 1=RW,access,update
 hincrbyfloat 4 hash 2.6.0 write denyoom fast @write @hash @fast 1=RW,access,update
 hkeys 2 hash 2.0.0 readonly @read @hash @slow 1=RO,access ~nondeterministic_output_order
 hlen 2 hash 2.0.0 readonly fast @read @hash @fast 1=RO
 hmget -3 hash 2.0.0 readonly fast @read @hash @fast 1=RO,access
 hmset -4 hash 2.0.0 write denyoom fast @write @hash @fast 1=RW,update
+hpersist -5 hash 9.0.0 write fast @write @hash @fast 1=RW,update
+hpexpire -6 hash 9.0.0 write fast @write @hash @fast 1=RW,update
+hpexpireat -6 hash 9.0.0 write fast @write @hash @fast 1=RW,update
+hpexpiretime -5 hash 9.0.0 readonly fast @read @hash @fast 1=RO,access
+hpttl -5 hash 9.0.0 readonly fast @read @hash @fast 1=RO,access
 hrandfield -2 hash 6.2.0 readonly @read @hash @slow 1=RO,access ~nondeterministic_output
 hscan -3 hash 2.8.0 readonly @read @hash @slow 1=RO,access ~nondeterministic_output
 hset -4 hash 2.0.0 write denyoom fast @write @hash @fast 1=RW,update
+hsetex -6 hash 9.0.0 write denyoom fast @write @hash @fast 1=RW,insert
 hsetnx 4 hash 2.0.0 write denyoom fast @write @hash @fast 1=RW,insert
 hstrlen 3 hash 3.2.0 readonly fast @read @hash @fast 1=RO
+httl -5 hash 9.0.0 readonly fast @read @hash @fast 1=RO,access
 hvals 2 hash 2.0.0 readonly @read @hash @slow 1=RO,access ~nondeterministic_output_order
 incr 2 string 1.0.0 write denyoom fast @write @string @fast 1=RW,access,update
 incrby 3 string 1.0.0 write denyoom fast @write @string @fast 1=RW,access,update
@@ -172,7 +204,7 @@ latency|help 2 server 2.8.13 loading stale @slow
 latency|histogram -2 server 7.0.0 admin noscript loading stale @admin @slow @dangerous ~nondeterministic_output ~request_policy:all_nodes ~response_policy:special
 latency|history 3 server 2.8.13 admin noscript loading stale @admin @slow @dangerous ~nondeterministic_output ~request_policy:all_nodes ~response_policy:special
 latency|latest 2 server 2.8.13 admin noscript loading stale @admin @slow @dangerous ~nondeterministic_output ~request_policy:all_nodes ~response_policy:special
-latency|reset -2 server 2.8.13 admin noscript loading stale @admin @slow @dangerous ~request_policy:all_nodes ~response_policy:all_succeeded
+latency|reset -2 server 2.8.13 admin noscript loading stale @admin @slow @dangerous ~request_policy:all_nodes ~response_policy:agg_sum
 lcs -3 string 7.0.0 readonly @read @string @slow 1:1=RO,access
 lindex 3 list 1.0.0 readonly @read @list @slow 1=RO,access
 linsert 5 list 2.2.0 write denyoom @write @list @slow 1=RW,insert
@@ -191,8 +223,8 @@ ltrim 4 list 1.0.0 write @write @list @slow 1=RW,delete
 memory -2 server 4.0.0 @slow
 memory|doctor 2 server 4.0.0 @slow ~nondeterministic_output ~request_policy:all_shards ~response_policy:special
 memory|help 2 server 4.0.0 loading stale @slow
-memory|malloc-stats 2 server 4.0.0 @slow ~nondeterministic_output ~request_policy:all_shards ~response_policy:special
-memory|purge 2 server 4.0.0 @slow ~request_policy:all_shards ~response_policy:all_succeeded
+memory|malloc-stats 2 server 4.0.0 loading @slow ~nondeterministic_output ~request_policy:all_shards ~response_policy:special
+memory|purge 2 server 4.0.0 loading @slow ~request_policy:all_shards ~response_policy:all_succeeded
 memory|stats 2 server 4.0.0 @slow ~nondeterministic_output ~request_policy:all_shards ~response_policy:special
 memory|usage -3 server 4.0.0 readonly @read @slow 2=RO
 mget -2 string 1.0.0 readonly fast @read @string @fast 1:-1=RO,access ~request_policy:multi_shard
@@ -206,8 +238,9 @@ module|unload 3 server 4.0.0 admin noscript no_async_loading @admin @slow @dange
 monitor 1 server 1.0.0 admin noscript loading stale @admin @slow @dangerous
 move 3 generic 1.0.0 write fast @keyspace @write @fast 1=RW,access,update
 mset -3 string 1.0.1 write denyoom @write @string @slow 1:-1:2=OW,update ~request_policy:multi_shard ~response_policy:all_succeeded
-msetnx -3 string 1.0.1 write denyoom @write @string @slow 1:-1:2=OW,insert ~request_policy:multi_shard ~response_policy:agg_min
-multi 1 transactions 1.2.0 noscript loading stale fast allow_busy @fast @transaction
+msetex -4 string 9.1.0 write denyoom movablekeys @write @string @slow 1:#:2=OW,update ~request_policy:multi_shard ~response_policy:all_succeeded
+msetnx -3 string 1.0.1 write denyoom @write @string @slow 1:-1:2=OW,insert
+multi 1 transactions 1.2.0 noscript loading stale fast no_multi allow_busy @fast @transaction
 object -2 generic 2.2.3 @slow
 object|encoding 3 generic 2.2.3 readonly @keyspace @read @slow 2=RO ~nondeterministic_output
 object|freq 3 generic 4.0.0 readonly @keyspace @read @slow 2=RO ~nondeterministic_output
@@ -238,7 +271,7 @@ pubsub|shardchannels -2 pubsub 7.0.0 pubsub loading stale @pubsub @slow
 pubsub|shardnumsub -2 pubsub 7.0.0 pubsub loading stale @pubsub @slow
 punsubscribe -1 pubsub 2.0.0 pubsub noscript loading stale @pubsub @slow
 quit -1 connection 1.0.0 noscript loading stale fast no_auth allow_busy @fast @connection
-randomkey 1 generic 1.0.0 readonly @keyspace @read @slow ~request_policy:all_shards ~nondeterministic_output
+randomkey 1 generic 1.0.0 readonly @keyspace @read @slow ~request_policy:all_shards ~response_policy:special ~nondeterministic_output
 readonly 1 cluster 3.0.0 loading stale fast @fast @connection
 readwrite 1 cluster 3.0.0 loading stale fast @fast @connection
 rename 3 generic 1.0.0 write @keyspace @write @slow 1=RW,access,delete 2=OW,update
@@ -255,18 +288,19 @@ rpush -3 list 1.0.0 write denyoom fast @write @list @fast 1=RW,insert
 rpushx -3 list 2.2.0 write denyoom fast @write @list @fast 1=RW,insert
 sadd -3 set 1.0.0 write denyoom fast @write @set @fast 1=RW,insert
 save 1 server 1.0.0 admin noscript no_async_loading no_multi @admin @slow @dangerous
-scan -2 generic 2.8.0 readonly @keyspace @read @slow ~nondeterministic_output ~request_policy:special
+scan -2 generic 2.8.0 readonly @keyspace @read @slow ~nondeterministic_output ~request_policy:special ~response_policy:special
 scard 2 set 1.0.0 readonly fast @read @set @fast 1=RO
 script -2 scripting 2.6.0 @slow
-script|debug 3 scripting 3.2.0 noscript @slow @scripting
-script|exists -3 scripting 2.6.0 noscript @slow @scripting ~request_policy:all_shards ~response_policy:agg_logical_and
-script|flush -2 scripting 2.6.0 noscript @slow @scripting ~request_policy:all_nodes ~response_policy:all_succeeded
+script|debug -3 scripting 3.2.0 noscript @slow @scripting
+script|exists -3 scripting 2.6.0 noscript stale @slow @scripting ~request_policy:all_shards ~response_policy:agg_logical_and
+script|flush -2 scripting 2.6.0 noscript stale @slow @scripting ~request_policy:all_nodes ~response_policy:all_succeeded
 script|help 2 scripting 5.0.0 loading stale @slow @scripting
 script|kill 2 scripting 2.6.0 noscript allow_busy @slow @scripting ~request_policy:all_shards ~response_policy:one_succeeded
 script|load 3 scripting 2.6.0 noscript stale @slow @scripting ~request_policy:all_nodes ~response_policy:all_succeeded
+script|show 3 scripting 8.0.0 noscript stale @slow @scripting
 sdiff -2 set 1.0.0 readonly @read @set @slow 1:-1=RO,access ~nondeterministic_output_order
 sdiffstore -3 set 1.0.0 write denyoom @write @set @slow 1=OW,update 2:-1=RO,access
-select 2 connection 1.0.0 loading stale fast @fast @connection
+select 2 connection 1.0.0 loading stale fast allow_busy @fast @connection
 set -3 string 1.0.0 write denyoom @write @string @slow 1=RW,access,update,variable_flags
 setbit 4 bitmap 2.2.0 write denyoom @write @bitmap @slow 1=RW,access,update
 setex 4 string 2.0.0 write denyoom @write @string @slow 1=OW,update
@@ -275,7 +309,7 @@ setrange 4 string 2.2.0 write denyoom @write @string @slow 1=RW,update
 shutdown -1 server 1.0.0 admin noscript loading stale no_multi allow_busy @admin @slow @dangerous
 sinter -2 set 1.0.0 readonly @read @set @slow 1:-1=RO,access ~nondeterministic_output_order
 sintercard -3 set 7.0.0 readonly movablekeys @read @set @slow 1:#=RO,access
-sinterstore -3 set 1.0.0 write denyoom @write @set @slow 1=RW,update 2:-1=RO,access
+sinterstore -3 set 1.0.0 write denyoom @write @set @slow 1=OW,update 2:-1=RO,access
 sismember 3 set 1.0.0 readonly fast @read @set @fast 1=RO
 slaveof 3 server 1.0.0 admin noscript stale no_async_loading @admin @slow @dangerous
 slowlog -2 server 2.2.12 @slow
@@ -309,13 +343,16 @@ type 2 generic 1.0.0 readonly fast @keyspace @read @fast 1=RO
 unlink -2 generic 4.0.0 write fast @keyspace @write @fast 1:-1=RM,delete ~request_policy:multi_shard ~response_policy:agg_sum
 unsubscribe -1 pubsub 2.0.0 pubsub noscript loading stale @pubsub @slow
 unwatch 1 transactions 2.2.0 noscript loading stale fast allow_busy @fast @transaction
-wait 3 generic 3.0.0 noscript @slow @connection ~request_policy:all_shards ~response_policy:agg_min
-watch -2 transactions 2.2.0 noscript loading stale fast allow_busy @fast @transaction 1:-1=RO
+wait 3 generic 3.0.0 blocking @slow @blocking @connection ~request_policy:all_shards ~response_policy:agg_min
+waitaof 4 generic 7.2.0 blocking @slow @blocking @connection ~request_policy:all_shards ~response_policy:agg_min
+watch -2 transactions 2.2.0 noscript loading stale fast no_multi allow_busy @fast @transaction 1:-1=RO
 xack -4 stream 5.0.0 write fast @write @stream @fast 1=RW,update
+xackdel -6 stream 8.2.0 write fast @write @stream @fast 1=RW,update,delete
 xadd -5 stream 5.0.0 write denyoom fast @write @stream @fast 1=RW,update ~nondeterministic_output
 xautoclaim -6 stream 6.2.0 write fast @write @stream @fast 1=RW,delete ~nondeterministic_output
 xclaim -6 stream 5.0.0 write fast @write @stream @fast 1=RW,update ~nondeterministic_output
 xdel -3 stream 5.0.0 write fast @write @stream @fast 1=RW,delete
+xdelex -5 stream 8.2.0 write fast @write @stream @fast 1=RW,delete
 xgroup -2 stream 5.0.0 @slow
 xgroup|create -5 stream 5.0.0 write denyoom @write @stream @slow 2=RW,insert
 xgroup|createconsumer 5 stream 6.2.0 write denyoom @write @stream @slow 2=RW,insert
@@ -355,7 +392,7 @@ zrange -4 sorted-set 1.2.0 readonly @read @sortedset @slow 1=RO,access
 zrangebylex -4 sorted-set 2.8.9 readonly @read @sortedset @slow 1=RO,access
 zrangebyscore -4 sorted-set 1.0.5 readonly @read @sortedset @slow 1=RO,access
 zrangestore -5 sorted-set 6.2.0 write denyoom @write @sortedset @slow 1=OW,update 2=RO,access
-zrank 3 sorted-set 2.0.0 readonly fast @read @sortedset @fast 1=RO,access
+zrank -3 sorted-set 2.0.0 readonly fast @read @sortedset @fast 1=RO,access
 zrem -3 sorted-set 1.2.0 write fast @write @sortedset @fast 1=RW,delete
 zremrangebylex 4 sorted-set 2.8.9 write @write @sortedset @slow 1=RW,delete
 zremrangebyrank 4 sorted-set 2.0.0 write @write @sortedset @slow 1=RW,delete
@@ -363,7 +400,7 @@ zremrangebyscore 4 sorted-set 1.2.0 write @write @sortedset @slow 1=RW,delete
 zrevrange -4 sorted-set 1.2.0 readonly @read @sortedset @slow 1=RO,access
 zrevrangebylex -4 sorted-set 2.8.9 readonly @read @sortedset @slow 1=RO,access
 zrevrangebyscore -4 sorted-set 2.2.0 readonly @read @sortedset @slow 1=RO,access
-zrevrank 3 sorted-set 2.0.0 readonly fast @read @sortedset @fast 1=RO,access
+zrevrank -3 sorted-set 2.0.0 readonly fast @read @sortedset @fast 1=RO,access
 zscan -3 sorted-set 2.8.0 readonly @read @sortedset @slow 1=RO,access ~nondeterministic_output
 zscore 3 sorted-set 1.2.0 readonly fast @read @sortedset @fast 1=RO,access
 zunion -3 sorted-set 6.2.0 readonly movablekeys @read @sortedset @slow 1:#=RO,access

@@ -109,6 +109,10 @@ describe('keysOf', () => {
     'XREAD COUNT 2 a 0': '',
     'XREAD COUNT 2 STREAMS': '',
     'XREAD BLOCK 0 STREAMS a b 0': 'a',
+    'MSETEX 2 a 1 b 2 EX 10': 'a b',
+    'GEORADIUS a 0 0 1 km STORE b STORE c': 'a c',
+    'GEORADIUS a 0 0 1 km STOREDIST b STORE c': 'a c',
+    'GEORADIUSBYMEMBER a m 1 km STORE storedist ASC': 'a storedist',
   };
   for (const [line, expected] of Object.entries(table))
     it(`finds ${expected === '' ? 'none' : expected} in ${line}`, () => {
