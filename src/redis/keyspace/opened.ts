@@ -64,7 +64,7 @@ export class Opened implements Keeping {
   }
 
   /** @throws Refusal if there is something of another type. */
-  open(key: Key, { type }: Kind<Elements>): Open {
+  open(key: Key, { type }: Pick<Kind<Elements>, 'type'>): Open {
     const known = this.#open.get(key);
     if (known?.held.type === type) return known;
     const found = this.#under.find(key);

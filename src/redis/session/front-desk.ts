@@ -362,13 +362,8 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const { args } = request;
     switch (spec.kind) {
       case 'read':
-      case 'write': {
-        // The clients of a gateway are blocked there.
-        const mayBlock = spec.blocks !== undefined && !client.isServer;
-        if (mayBlock && block(client, { spec, args }, this.blocked, this.#role)) return;
-        const help = helpOf(spec, args);
-        return help === undefined ? this.#role.onKeys(client, spec, request) : connection.reply(help);
-      }
+      case 'write':
+        return this.#onKeys(client, spec, request);
       case 'ring':
         return this.#role.onAllKeys(client, spec, args);
       case 'pubsub':
@@ -381,6 +376,16 @@ export class FrontDesk<C extends Client> implements Surroundings {
       case 'transaction':
         return this.#settle(client, { spec, args });
     }
+  }
+
+  #onKeys(client: C, spec: CommandSpec, request: Request): void {
+    const { args } = request;
+    // The clients of a gateway are blocked there.
+    const mayBlock = spec.blocks !== undefined && !client.isServer;
+    if (mayBlock && block(client, { spec, args }, this.blocked, this.#role)) return;
+    const help = helpOf(spec, args);
+    if (help === undefined) this.#role.onKeys(client, spec, request);
+    else client.connection.reply(help);
   }
 
   /** A command that needs no key. The role sees to what all servers must hear of. */

@@ -16,7 +16,7 @@ function afterLastPop(keepsEmpty: boolean): readonly Effect[] {
     { random: prng(0), find: () => stored, add: (effect) => effects.push(effect) },
     4_096,
   );
-  const kind = Object.defineProperty(class extends List {}, 'type', { value: { ...List.type, keepsEmpty } });
+  const kind = { type: { ...List.type, keepsEmpty } };
   new List(opened.open(key('l'), kind).held).pop('left', 1);
   opened.writeAll();
   return effects;
