@@ -9,6 +9,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   writeFileSync,
@@ -36,6 +37,54 @@ const done: 'inserted' | 'updated' = await piazza.put('colour', 'ochre', options
 console.log(done);
 await piazza.close();
 `;
+
+/** The test suite of an application, in TypeScript. Both of its clients must go on after every failover. */
+const suiteWith = (imports: string): string => `
+${imports}
+import { test } from 'node:test';
+
+test('counts', async (context) => {
+  const piazza = await startPiazza({ machines: 3 });
+  const client = new Redis(piazza.url);
+  const other = await createClient({ url: piazza.url }).on('error', () => undefined).connect();
+  context.after(() => {
+    client.disconnect();
+    other.destroy();
+    return piazza.stop();
+  });
+  let losses = 0;
+  client.on('close', () => (losses += 1)).on('error', () => undefined);
+  for (const round of [1, 2]) {
+    await client.incr('count');
+    await piazza.killMaster();
+    const seen = [await client.get('count'), await other.get('count'), losses].join();
+    if (seen !== [round, round, round].join()) throw new Error(seen);
+  }
+});
+`;
+
+/** One suite is an ES module. The other is CommonJS and may not load such a module, as in Jest. */
+async function expectTwoSuitesAtOnce(home: string): Promise<void> {
+  const clients = `const { Redis } = require(process.env.CLIENTS + '/ioredis');
+const { createClient } = require(process.env.CLIENTS + '/redis');`;
+  const start = `import { startPiazza } from 'piazza/testing';`;
+  const ownRequire = `const require = (await import('node:module')).createRequire(import.meta.url);`;
+  writeFileSync(join(home, 'one.mts'), suiteWith([start, ownRequire, clients].join('\n')));
+  writeFileSync(join(home, 'two.cts'), suiteWith([start, clients].join('\n')));
+  // With node16, CommonJS cannot use the types of an ES module either.
+  const types = [...TYPES, '--module', 'node16', '--skipLibCheck', '--typeRoots', resolve('node_modules/@types')];
+  await run(resolve('node_modules/.bin/tsc'), [...types, 'one.mts', 'two.cts'], { cwd: home });
+  const temporary = join(home, 'tmp');
+  mkdirSync(temporary);
+  const env = { ...process.env, TMPDIR: temporary, CLIENTS: resolve('node_modules') };
+  const suites = ['one.mjs', 'two.cjs'].map((file) =>
+    run(process.execPath, ['--no-experimental-require-module', '--test-reporter=tap', file], { cwd: home, env }).catch(
+      (failure: { stdout: string; stderr: string }) => ({ stdout: failure.stdout + failure.stderr }),
+    ),
+  );
+  for (const { stdout } of await Promise.all(suites)) expect(stdout, stdout).to.include('# pass 1\n# fail 0');
+  expect(readdirSync(temporary)).to.deep.equal([]);
+}
 
 const TYPES = ['--strict', '--module', 'nodenext', '--target', 'es2023', '--types', 'node'];
 
@@ -148,4 +197,6 @@ describe('a package that is installed', function () {
       expectStartWithDebianConf(join(dir, way)),
     );
   }
+
+  it('starts clusters for two test suites at once', () => expectTwoSuitesAtOnce(join(dir, 'npm-pack')));
 });
