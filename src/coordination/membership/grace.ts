@@ -17,6 +17,8 @@ export interface Policy {
   readonly rejoinGraceMs: number;
   /** How long a slave must be back before it becomes the owner again of what it owned. */
   readonly handBackGraceMs: number;
+  /** No second slave can come, so none is waited for: a `piazza-server` without `--servers`. */
+  readonly hasOneSlave?: boolean;
 }
 
 export const CALM_POLICY: Policy = { rejoinGraceMs: 0, handBackGraceMs: 10_000 };

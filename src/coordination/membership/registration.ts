@@ -171,7 +171,8 @@ function gather(state: State, slave: SlaveId): void {
   const isFirst = others.every((id) => !state.sessions.has(id));
   if (isFirst) state.gatherBy = after(state.now, GATHERING_WINDOWS_MAX * windowMs);
   if (!isFirst && state.now >= state.planFrom) return;
-  const isComplete = isFounded(state.view) && others.every((id) => state.sessions.has(id));
+  const areAllKnown = isFounded(state.view) || state.grace.policy.hasOneSlave === true;
+  const isComplete = areAllKnown && others.every((id) => state.sessions.has(id));
   const next = after(state.now, windowMs);
   state.planFrom = isComplete ? state.now : next < state.gatherBy ? next : state.gatherBy;
 }

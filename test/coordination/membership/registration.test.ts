@@ -35,6 +35,19 @@ describe('a slave that registers', () => {
     ]);
   });
 
+  it('gets the first partitions without a wait for others only if it is the one slave of its server', () => {
+    const membersWith = (hasOneSlave: boolean): string => {
+      const bench = new CoordinatorBench({ policy: { rejoinGraceMs: 0, handBackGraceMs: 0, hasOneSlave } });
+      bench.register('a');
+      bench.persist();
+      bench.beat('a');
+      bench.wait(100);
+      bench.persist();
+      return bench.members;
+    };
+    expect([membersWith(true), membersWith(false)]).to.deep.equal(['a', '']);
+  });
+
   it('is announced to the others', () => {
     const bench = known();
     bench.register('b');
