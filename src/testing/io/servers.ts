@@ -13,6 +13,9 @@ const PROGRAM = fileURLToPath(new URL('../../server/main.js', import.meta.url));
 /** Any wait takes a second or two. This leaves room for a machine that runs many test suites at once. */
 export const PATIENCE_MS = 60_000;
 
+/** Where test suites take all processors, a server that stalls makes commands wait instead of fail. */
+const DEFAULTS = ['--request-timeout', `${PATIENCE_MS}`];
+
 /** So much of the end of a log is kept, to explain a failure. */
 const LOG_CHARACTERS_MAX = 2_000;
 
@@ -87,7 +90,7 @@ export class Servers {
       fixed['secret-file'] = secretFile;
       fixed['servers'] = all.map((one) => `${HOST}:${one.port}`).join(',');
     }
-    return [...args, ...Object.entries(fixed).flatMap(([option, value]) => [`--${option}`, `${value}`])];
+    return [...DEFAULTS, ...args, ...Object.entries(fixed).flatMap(([option, value]) => [`--${option}`, `${value}`])];
   }
 }
 
