@@ -90,7 +90,11 @@ export class Servers {
       fixed['secret-file'] = secretFile;
       fixed['servers'] = all.map((one) => `${HOST}:${one.port}`).join(',');
     }
-    return [...DEFAULTS, ...args, ...Object.entries(fixed).flatMap(([option, value]) => [`--${option}`, `${value}`])];
+    return [
+      ...DEFAULTS,
+      ...args,
+      ...Object.entries(fixed).flatMap(([option, value]) => [`--${option}`, `${value}`]),
+    ];
   }
 }
 

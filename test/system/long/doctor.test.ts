@@ -71,7 +71,9 @@ describe('the doctor', function () {
     network = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up; echo; read -r _']);
     await once(network.stdout, 'data');
     const prefix = ['nsenter', ...inside()];
-    servers = HOSTS.map((host, at) => new PiazzaServer(host, at === 1 ? [...prefix, ...withClock('b', 0)] : prefix));
+    servers = HOSTS.map(
+      (host, at) => new PiazzaServer(host, at === 1 ? [...prefix, ...withClock('b', 0)] : prefix),
+    );
     disk = SmallDisk.mount(join(servers[2].dir, 'piazza-server'), 320);
     for (const server of servers) server.args = ['--servers', HOSTS.join(','), '--partitions', '2'];
     await Promise.all(servers.map((server) => server.start()));
@@ -127,7 +129,7 @@ describe('the doctor', function () {
     await servers[2].kill();
     await untilFound(
       /^error machines: machine 127.0.0.4:1379 is down.* → nothing listens/,
-      /^warning replicas: some keys have fewer copies/,
+      /^warning replicas: some keys have fewer replicas/,
     );
   });
 

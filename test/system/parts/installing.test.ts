@@ -72,15 +72,23 @@ const { createClient } = require(process.env.CLIENTS + '/redis');`;
   writeFileSync(join(home, 'one.mts'), suiteWith([start, ownRequire, clients].join('\n')));
   writeFileSync(join(home, 'two.cts'), suiteWith([start, clients].join('\n')));
   // With node16, CommonJS cannot use the types of an ES module either.
-  const types = [...TYPES, '--module', 'node16', '--skipLibCheck', '--typeRoots', resolve('node_modules/@types')];
+  const types = [
+    ...TYPES,
+    '--module',
+    'node16',
+    '--skipLibCheck',
+    '--typeRoots',
+    resolve('node_modules/@types'),
+  ];
   await run(resolve('node_modules/.bin/tsc'), [...types, 'one.mts', 'two.cts'], { cwd: home });
   const temporary = join(home, 'tmp');
   mkdirSync(temporary);
   const env = { ...process.env, TMPDIR: temporary, CLIENTS: resolve('node_modules') };
   const suites = ['one.mjs', 'two.cjs'].map((file) =>
-    run(process.execPath, ['--no-experimental-require-module', '--test-reporter=tap', file], { cwd: home, env }).catch(
-      (failure: { stdout: string; stderr: string }) => ({ stdout: failure.stdout + failure.stderr }),
-    ),
+    run(process.execPath, ['--no-experimental-require-module', '--test-reporter=tap', file], {
+      cwd: home,
+      env,
+    }).catch((failure: { stdout: string; stderr: string }) => ({ stdout: failure.stdout + failure.stderr })),
   );
   for (const { stdout } of await Promise.all(suites)) expect(stdout, stdout).to.include('# pass 1\n# fail 0');
   expect(readdirSync(temporary)).to.deep.equal([]);

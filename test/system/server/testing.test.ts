@@ -97,7 +97,9 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
   'tells why it cannot start': async () => {
     const start = (options: string): string => `console.log(await startPiazza(${options}).catch(String));`;
     const said = await outputOf(start('{ machines: 2 }') + start("{ args: ['--databases', 'x'] }"));
-    expect(said).to.include('machines must be 1 or 3, not 2').and.include('--databases x: must be a whole number');
+    expect(said)
+      .to.include('machines must be 1 or 3, not 2')
+      .and.include('--databases x: must be a whole number');
   },
 };
 
