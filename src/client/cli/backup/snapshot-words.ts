@@ -131,8 +131,8 @@ export async function reportDone({ cluster, call, world }: Context): Promise<voi
     await cluster.command([...SNAPSHOT, admin.done], { ...call, purpose: 'read' });
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;
-    // Servers of earlier versions keep no time of the last backup.
-    if (error instanceof RefusedError && UNKNOWN.test(error.message)) return;
+    // Servers of earlier versions keep no time of the last backup. Their gateways expect a partition after the word.
+    if (UNKNOWN.test(error.message) || error.message === 'no such partition') return;
     world.complain(`the backup is complete, but the cluster may not have recorded that: ${error.message}`);
   }
 }

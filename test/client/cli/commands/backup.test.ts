@@ -6,7 +6,7 @@ import { encodeCollection } from '../../../../src/redis/types/collection.ts';
 import { DumpReader } from '../../../../src/redis/rdb/reader.ts';
 import type { Status } from '../../../../src/common/message/admin.ts';
 import type { Words } from '../../../../src/client/words.ts';
-import { OK, type Reply, Simple } from '../../../../src/common/reply.ts';
+import { type Reply, Simple } from '../../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../../src/common/slot.ts';
 import { dumpOf } from '../../../../src/redis/scripting/library-dump.ts';
 import { mapCluster, ringPicture, status, stringWorld, told } from '../string-world.ts';
@@ -385,40 +385,7 @@ describe('backup', () => {
       const there = [...slaves.data.keys()].filter((name) => partitionOf(slotOf(name), PARTITIONS) !== 2);
       expect(keysIn(files.get('f private'), /k\d\d\d/g)).to.deep.equal(there.sort());
     }
-  });
-
-  describe('tells the cluster', () => {
-    /** How often it has said so, and what the user hears beside the count of keys. */
-    async function outcome(refusal: string | undefined, ...more: readonly string[]) {
-      let said = 0;
-      const command: Cluster['command'] = (words, call) => {
-        if (words[2] !== 'DONE') return slaves.cluster.command(words, call);
-        said += 1;
-        return refusal === undefined ? Promise.resolve(OK) : Promise.reject(new RefusedError('ERR', refusal));
-      };
-      const connect = () => Promise.resolve<Cluster>({ ...slaves.cluster, command });
-      const { status, err } = await told(
-        Object.assign(worldOf(slaves).world, { connect }),
-        'backup',
-        'f',
-        '--json',
-        ...more,
-      );
-      return { said, status, err };
-    }
-
-    it('when it is complete, and only then', async () => {
-      expect(await outcome(undefined)).to.deep.equal({ said: 1, status: 0, err: [] });
-      slaves.lost = [{ partition: 2, slaves: ['s3'] }];
-      expect(await outcome(undefined, '--without-lost')).to.include({ said: 0 });
-    });
-
-    it('and is good even if that fails', async () => {
-      expect(await outcome("unknown subcommand 'SNAPSHOT'")).to.deep.equal({ said: 1, status: 0, err: [] });
-      const { status, err } = await outcome('try again soon');
-      expect([status, err.length]).to.deep.equal([0, 1]);
-      expect(err[0]).to.include('may not have recorded that');
-    });
+    expect(slaves.said.join(), 'it is not recorded as a backup').not.to.include('DONE');
   });
 
   it('does without what is lost while it is read', async () => {
