@@ -1,6 +1,6 @@
 /** Which commands the dashboard does not send on. What its user may do is decided by the server that gets them. */
-import { admin } from '../../../common/message/admin.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
+import { piazzaSubcommandOf } from '../../../redis/commands/piazza/subcommands.ts';
 import { commandOf, specIn } from '../../../redis/commands/registry.ts';
 
 const namesIn = (text: string): readonly string[] => text.split(' ');
@@ -29,14 +29,6 @@ const REFUSED: readonly (readonly [names: readonly string[], why: string])[] = [
   ],
 ];
 
-/**
- * The others are what servers say to each other. With a secret, the connection is encrypted as that of a server, and so must
- * never carry the greeting of one.
- */
-const PUBLIC_PIAZZA = [...Object.values(admin), 'TRACE', 'HELP'].map(
-  (word) => `piazza|${word.toLowerCase()}`,
-);
-
 /** These change nothing, though Redis does not flag them `readonly`. */
 const ASKING = [
   ...namesIn('info ping echo time role command slowlog|get slowlog|len config|get client|list acl|whoami'),
@@ -51,8 +43,8 @@ export function refusalOf(args: readonly Buffer[], mayWrite: boolean): string | 
   const name = (first === 'client' || first === 'piazza' ? `${first} ${second}` : first).toUpperCase();
   const [, why] = REFUSED.find(([names]) => isAmong(names)) ?? [];
   if (why !== undefined) return `ERR ${name} ${why}`;
-  if (first === 'piazza' && !isAmong(PUBLIC_PIAZZA)) return `ERR ${name} is not available in the dashboard`;
-  if (blocks(args)) return `ERR ${name} would block: use its non-blocking form, or redis-cli`;
+  if (first === 'piazza' && !isPublic(second)) return `ERR ${name} is not available in the dashboard`;
+  if (blocks(unwrapped(args))) return `ERR ${name} would block: use its non-blocking form, or redis-cli`;
   if (mayWrite || isAmong(ASKING) || isReadOnly(args)) return undefined;
   return 'READONLY this page may not change anything: see --http-writes';
 }
@@ -61,6 +53,20 @@ export function refusalOf(args: readonly Buffer[], mayWrite: boolean): string | 
 const NAME_BYTES_MAX = 32;
 
 const lowerCase = (word: Buffer): string => word.toString('latin1', 0, NAME_BYTES_MAX).toLowerCase();
+
+/** With a secret, the connection is encrypted as that of a server. So it must never carry what only servers may say. */
+function isPublic(word: string): boolean {
+  const subcommand = piazzaSubcommandOf(word);
+  return subcommand !== undefined && subcommand.isInternal !== true;
+}
+
+/** The command inside `PIAZZA IN …` and the like. */
+function unwrapped(args: readonly Buffer[]): readonly Buffer[] {
+  let at = 0;
+  while (lowerCase(args[at] ?? EMPTY) === 'piazza')
+    at += piazzaSubcommandOf(args[at + 1] ?? EMPTY)?.wrapsFrom ?? args.length;
+  return args.slice(at);
+}
 
 function blocks(args: readonly Buffer[]): boolean {
   const [name = EMPTY] = args;
