@@ -74,9 +74,11 @@ export class Film {
     return this.#events.filter((event) => event.at <= at).reverse();
   }
 
-  /** One for each change. The last one holds until `to`. */
+  /** One for each change. Each holds until the next one, and the last one until `to`. */
   samplesIn(from: number, to: number): readonly Sample[] {
-    const samples = this.#samples.filter(({ at }) => at >= from && at <= to);
+    const before = this.#samples.findLast(({ at }) => at < from);
+    const within = this.#samples.filter(({ at }) => at >= from && at <= to);
+    const samples = before === undefined ? within : [{ ...before, at: from }, ...within];
     const last = samples.at(-1);
     return last === undefined ? [] : [...samples, { ...last, at: to }];
   }
@@ -106,7 +108,7 @@ export class Film {
     const start = first.at - FILM_MS;
     while ((this.#reels[1]?.first.at ?? Infinity) <= start) this.#reels.shift();
     this.#windows = this.#windows.filter(({ at }) => at >= start);
-    this.#samples = this.#samples.filter(({ at }) => at >= start);
+    this.#samples = this.#samples.filter((_, index, all) => (all[index + 1]?.at ?? start) >= start);
   }
 
   #change(change: PictureChange, before: Scene): void {

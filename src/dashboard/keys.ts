@@ -58,8 +58,9 @@ export const partitionOfKey = (bytes: string, partitions: number): number =>
   partitionOf(slotOf(bytes), partitions);
 
 /** The pattern for SCAN. What has no `*`, `?` or `[` is the beginning of a key. */
-export const patternOf = (typed: string): string =>
-  isPattern(typed) ? typed : `${typed.replaceAll('\\', '\\\\')}*`;
+export const patternOf = (typed: string): string => (isPattern(typed) ? typed : prefixPattern(typed));
+
+export const prefixPattern = (prefix: string): string => `${prefix.replace(/[\\*?[]/g, '\\$&')}*`;
 
 export const isPattern = (typed: string): boolean => /[*?[]/.test(typed);
 
@@ -75,7 +76,8 @@ export interface Level {
   readonly keys: readonly string[];
 }
 
-const order = new Intl.Collator('en', { numeric: true });
+/** Sorts user:2 before user:10. */
+export const compareKeys = new Intl.Collator('en', { numeric: true }).compare;
 
 /** Sorts keys that begin with `prefix` into folders, by the next colon. A folder of one key is only that key. */
 export function levelOf(keys: readonly string[], prefix: string): Level {
@@ -97,14 +99,14 @@ export function levelOf(keys: readonly string[], prefix: string): Level {
     else folders.push({ prefix: name, keys: group.length });
   }
   return {
-    folders: folders.sort((a, b) => order.compare(a.prefix, b.prefix)),
+    folders: folders.sort((a, b) => compareKeys(a.prefix, b.prefix)),
     keys: inOrder(single),
   };
 }
 
 export const flatLevel = (keys: readonly string[]): Level => ({ folders: [], keys: inOrder(keys) });
 
-const inOrder = (keys: readonly string[]): readonly string[] => [...keys].sort((a, b) => order.compare(a, b));
+const inOrder = (keys: readonly string[]): readonly string[] => [...keys].sort(compareKeys);
 
 /** "never", "in 40 s", "in 3 h". `ttlMs` as PTTL answers. */
 export function expiryText(ttlMs: number): string {

@@ -1,14 +1,23 @@
 /** What the dashboard says about a scene, in sentences for people who see it for the first time. */
 import { bytesText, counted, durationText } from '../common/text/amounts.ts';
 import { SLOTS } from '../common/ids.ts';
+import type { ConsoleServer } from '../common/message/console.ts';
 import { type Counts, isOpen, type Scene } from './scene.ts';
 
 export const grouped = (count: number): string => count.toLocaleString('en-US');
 
+/** "1 key", "2,306 keys" */
+export const amount = (count: number, one: string, many: string): string =>
+  `${grouped(count)} ${count === 1 ? one : many}`;
+
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+export const serverText = ({ address, slave = 'gateway' }: ConsoleServer): string => `${address} (${slave})`;
+
 const MEANING = {
-  healthy: 'Every key has all its copies.',
-  healing: 'Every key is available. Copies are being made.',
-  degraded: 'Every key is available, but there are too few slaves for all copies. Start another one.',
+  healthy: 'Every key has all its replicas.',
+  healing: 'Every key is available. Replicas are being built.',
+  degraded: 'Every key is available, but there are too few slaves for all replicas. Start another one.',
   unavailable: 'Some keys cannot be read or written.',
 };
 
@@ -59,11 +68,11 @@ export function paceText({ head }: Scene, leftMs: number | undefined): string {
 }
 
 export function copiesText({ replicas }: Scene['settings']): string {
-  if (replicas === 0) return 'a copy on every slave';
-  return replicas === 1 ? 'one copy of each' : `${replicas} copies of each`;
+  if (replicas === 0) return 'a replica on every slave';
+  return replicas === 1 ? 'no second replica' : `${replicas} replicas of each`;
 }
 
-/** Where a partition is: "s3 owns it, s2 has a copy." */
+/** Where a partition is: "s3 owns it, s2 is a replica." */
 export function placeText(scene: Scene, partition: number): string {
   const row = scene.rows[partition];
   if (row === undefined) return '';
@@ -71,7 +80,7 @@ export function placeText(scene: Scene, partition: number): string {
   const have =
     copies.length === 0
       ? ''
-      : `, ${listed(copies, 'and')} ${copies.length === 1 ? 'has a copy' : 'have copies'}`;
+      : `, ${listed(copies, 'and')} ${copies.length === 1 ? 'is a replica' : 'are replicas'}`;
   const owns = owner === undefined ? 'No slave holds it yet' : `${owner} owns it${have}`;
   const learns = row.learner === undefined ? '' : `, and it is being copied to ${row.learner}`;
   const trouble = row.phase === 'lost' || row.phase === 'unavailable' ? '. It is unavailable now' : '';

@@ -4,6 +4,7 @@ import { Redis } from 'ioredis';
 import type { Browser, Page } from 'playwright-core';
 
 import { CHROMIUM, openBrowser, openPage, type WatchedPage } from '../support/browser.ts';
+import { faintTexts } from '../support/faint-texts.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { hasTool } from '../support/processes/tools.ts';
 
@@ -65,7 +66,7 @@ describe('the dashboard', function () {
     await card.filter({ hasText: 'its process has exited' }).waitFor();
     expect(performance.now() - killedAt).to.be.below(5_000);
     expect(await stateOf('s3')).to.equal('dead');
-    await card.filter({ hasText: 'All copies restored' }).waitFor();
+    await card.filter({ hasText: 'All replicas restored' }).waitFor();
     await reach('healthy');
     expect(await card.locator('li').allInnerTexts())
       .to.have.length(2)
@@ -155,17 +156,17 @@ describe('the dashboard', function () {
     }
   });
 
-  it('says that a value is a hash, and lets nobody write over it', async () => {
-    await gateway.hset('people:1', 'name', 'Ada');
-    await page.getByRole('searchbox').fill('people:');
-    await page.locator('td', { hasText: /^hash, / }).waitFor();
-    await page.getByRole('button', { name: 'people:1' }).click();
-    await page.getByText('A hash of about').waitFor();
-    expect(await page.getByRole('button', { name: 'Save' }).isDisabled()).to.equal(true);
+  it('lists the coordination server and the slaves, and reads the slow log of each', async () => {
+    await page.getByRole('link', { name: 'Machines' }).click();
+    await page.getByText('3 of 3 processes alive').waitFor();
+    const roles = await page.locator('tbody td:nth-child(2)').allInnerTexts();
+    expect(roles.filter((role) => /^owner of \d+, replica of \d+$/.test(role))).to.have.length(2);
+    await page.getByRole('link', { name: 'Slow log' }).click();
+    await page.getByText('from 3 of 3 servers').waitFor();
   });
 
   it('keeps its picture when the coordination server is gone, and goes on when it is back', async () => {
-    await page.getByRole('link', { name: 'Ring' }).click();
+    await page.getByRole('link', { name: 'Overview' }).click();
     const complaints = [...watched.complaints];
     await cluster.killCoordination();
     await page.getByRole('alert').filter({ hasText: 'Can’t reach the coordination server' }).waitFor();
@@ -175,37 +176,3 @@ describe('the dashboard', function () {
     expect(complaints).to.deep.equal([]);
   });
 });
-
-/** Texts with less contrast than the guidelines for accessibility ask for (WCAG 2.2, 1.4.3). Runs in the page. */
-function faintTexts(): readonly string[] {
-  const CONTRAST_MIN = 4.5;
-  const canvas = document.createElement('canvas').getContext('2d', { willReadFrequently: true });
-  const channels = (colour: string): readonly number[] => {
-    if (canvas === null) return [];
-    canvas.clearRect(0, 0, 1, 1);
-    canvas.fillStyle = colour;
-    canvas.fillRect(0, 0, 1, 1);
-    return [...canvas.getImageData(0, 0, 1, 1).data];
-  };
-  const luminance = (colour: string): number => {
-    const [red = 0, green = 0, blue = 0] = channels(colour).map((value) => {
-      const part = value / 255;
-      return part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4;
-    });
-    return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
-  };
-  const backgroundOf = (element: Element | null): string => {
-    if (element === null) return 'white';
-    const { backgroundColor } = getComputedStyle(element);
-    return channels(backgroundColor)[3] === 255 ? backgroundColor : backgroundOf(element.parentElement);
-  };
-  const hasText = (element: Element): boolean =>
-    [...element.childNodes].some(
-      (node) => node.nodeType === Node.TEXT_NODE && node.textContent?.trim() !== '',
-    );
-  return [...document.body.querySelectorAll('*')].filter(hasText).flatMap((element) => {
-    const [text, behind] = [luminance(getComputedStyle(element).color), luminance(backgroundOf(element))];
-    const contrast = (Math.max(text, behind) + 0.05) / (Math.min(text, behind) + 0.05);
-    return contrast < CONTRAST_MIN ? [`${contrast.toFixed(2)}: ${element.textContent ?? ''}`] : [];
-  });
-}

@@ -59,7 +59,7 @@ describe('the laboratory', function () {
     await page.locator('.breakage li', { hasText: 's3' }).getByRole('button', { name: 'Kill' }).click();
     await page
       .locator('article', { hasText: 's3 died' })
-      .filter({ hasText: 'All copies restored' })
+      .filter({ hasText: 'All replicas restored' })
       .waitFor();
     await shows('healthy');
     const s3 = page.locator('.name', { hasText: 's3' });
@@ -81,7 +81,7 @@ describe('the laboratory', function () {
   }
 
   it('leads through its scenes, however fast the user goes on', async () => {
-    await page.getByRole('button', { name: '6. All copies gone' }).click();
+    await page.getByRole('button', { name: '6. All replicas gone' }).click();
     const next = page.getByRole('button', { name: 'Next' });
     for (const text of ['hello', 'red partitions', 'gets an error']) {
       await page.locator('.caption', { hasText: text }).waitFor();

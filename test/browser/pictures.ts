@@ -12,7 +12,9 @@ import type { Browser, Page } from 'playwright-core';
 
 import { openBrowser, openPage } from '../support/browser.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
+import { removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { pause } from '../support/processes/program.ts';
+import { DataPage } from './data-page.ts';
 import { serveWorldWith } from './planted.ts';
 
 const FOLDER = 'docs/pictures';
@@ -63,7 +65,7 @@ async function ofCluster(browser: Browser): Promise<void> {
     const { page } = await openPage(browser, address, { viewport: SIZE });
     await pause(20_000);
     await cluster.kill('s3');
-    await page.locator('article', { hasText: 'All copies restored' }).waitFor();
+    await page.locator('article', { hasText: 'All replicas restored' }).waitFor();
     await pause(2_000);
     await showAfter(page, 150);
     await take(page, 'unavailable');
@@ -74,6 +76,49 @@ async function ofCluster(browser: Browser): Promise<void> {
     gateway.disconnect();
     await cluster.end();
   }
+}
+
+/** Three machines with the data of a shop. */
+async function ofMachines(browser: Browser): Promise<void> {
+  const servers = await startPiazzaServers(3);
+  const [{ host, port, httpPort }] = servers;
+  const redis = new Redis({ host, port });
+  try {
+    const load = await fill(redis);
+    await fillShop(redis);
+    const { page } = await openPage(browser, `http://${host}:${httpPort}/`, { viewport: SIZE });
+    await pause(100_000);
+    await take(page, 'overview');
+    clearInterval(load);
+    await page.getByRole('link', { name: 'Data' }).click();
+    await new DataPage(page).open('customer:42');
+    await pause(1_000);
+    await take(page, 'data');
+  } finally {
+    redis.disconnect();
+    await removeAll(servers);
+  }
+}
+
+async function fillShop(redis: Redis): Promise<void> {
+  const ids = Array.from({ length: 2_400 }, (_, id) => id);
+  await redis
+    .pipeline()
+    .hset('customer:42', {
+      name: 'Ada Lovelace',
+      email: 'ada@example.com',
+      address: JSON.stringify({ street: 'Via Belenzani 19', city: 'Trento', country: 'IT' }),
+      plan: 'business',
+      orders: 17,
+      since: '2024-03-09',
+      avatar: Buffer.concat([Buffer.from('\x89PNG\r\n\x1a\n', 'latin1'), Buffer.alloc(48_000)]),
+    })
+    .expire('customer:42', 86_400)
+    .rpush('mail:outbox', ...ids.slice(0, 318).map((id) => `welcome ${id}`))
+    .sadd('online', ...ids.slice(0, 1_207))
+    .zadd('bestsellers', ...ids.flatMap((id) => [(id * 37) % 900, `article ${id}`]))
+    .set('lock:invoices', 'worker-3', 'EX', 600)
+    .exec();
 }
 
 /** A run that breaks an invariant, because a rule of the protocol was left out. */
@@ -96,5 +141,6 @@ async function ofLaboratory(browser: Browser): Promise<void> {
 mkdirSync(FOLDER, { recursive: true });
 const browser = await openBrowser();
 await ofCluster(browser);
+await ofMachines(browser);
 await ofLaboratory(browser);
 await browser.close();

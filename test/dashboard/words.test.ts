@@ -11,7 +11,7 @@ const meaning = (scene: Scene): string => {
 
 describe('what the dashboard says', () => {
   it('is what the state means for clients', () => {
-    expect(meaning(sceneWith())).to.equal('healthy: Every key has all its copies.');
+    expect(meaning(sceneWith())).to.equal('healthy: Every key has all its replicas.');
     expect(meaning(sceneWith({ state: 'degraded' }))).to.match(/^degraded: .* too few slaves/);
   });
 
@@ -33,8 +33,8 @@ describe('what the dashboard says', () => {
 
   it('tells where a partition is', () => {
     const scene = sceneWith({ rows: ['0 s1,s2', '0 s1,s2 s1,s3 s3', '2 s3', '5 -'] });
-    expect(placeText(scene, 0)).to.equal('s1 owns it, s2 has a copy.');
-    expect(placeText(scene, 1)).to.equal('s1 owns it, s2 has a copy, and it is being copied to s3.');
+    expect(placeText(scene, 0)).to.equal('s1 owns it, s2 is a replica.');
+    expect(placeText(scene, 1)).to.equal('s1 owns it, s2 is a replica, and it is being copied to s3.');
     expect(placeText(scene, 2)).to.equal('s3 owns it. It is unavailable now.');
     expect(placeText(scene, 3)).to.equal('No slave holds it yet.');
     expect(slotsText(scene, 1)).to.equal('partition 1 (slots 4096 to 8191)');

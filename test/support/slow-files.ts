@@ -64,7 +64,7 @@ export const slowFiles = {
     'upgrade',
     'zones',
   ]),
-  browser: below('browser', ['lab']),
+  browser: below('browser', ['lab', 'machines', 'million']),
   alone: below('system/alone', ['busy-machine']),
 } as const;
 

@@ -4,26 +4,53 @@
  * Whatever was not changed is written back to the byte. So JSON gets line breaks only if taking them out again gives the
  * same bytes.
  */
-import { bytesOf, escaped, textOf, unescaped } from '../keys.ts';
+import { isCut, readableOf, startOf, type Text } from '../answers.ts';
+import { bytesOf, escaped, unescaped } from '../keys.ts';
 
 export interface Draft {
   readonly form: 'text' | 'json' | 'escaped';
   readonly text: string;
 }
 
-export function draftOf(value: string): Draft {
-  const text = textOf(value);
-  if (text === undefined) return { form: 'escaped', text: escaped(value) };
-  const json = /^[[{]/.test(text) ? parsed(text) : undefined;
-  if (json === undefined || JSON.stringify(json) !== text) return { form: 'text', text };
+const STRINGS_AND_BLANKS = /("(?:[^"\\]|\\.)*")|\s+/gs;
+
+export function draftOf(value: Text): Draft {
+  const text = readableOf(value);
+  if (text === undefined) return { form: 'escaped', text: escaped(startOf(value)) };
+  const json = /^[[{]/.test(text) && !isCut(value) ? parsed(text) : undefined;
+  // Indentation grows with the square of the depth, and a great depth exhausts the stack.
+  if (json === undefined || depthOf(text) > DEPTH_MAX || JSON.stringify(json) !== text)
+    return { form: 'text', text };
   return { form: 'json', text: JSON.stringify(json, undefined, 2) };
 }
 
 /** The bytes to be written; undefined if there is a wrong escape. */
 export function valueOf({ form, text }: Draft): string | undefined {
   if (form === 'escaped') return unescaped(text);
-  const json = form === 'json' ? parsed(text) : undefined;
-  return bytesOf(json === undefined ? text : JSON.stringify(json));
+  // Only blanks are taken out: a parser would round a long number that was typed.
+  const isJson = form === 'json' && parsed(text) !== undefined;
+  return bytesOf(isJson ? text.replace(STRINGS_AND_BLANKS, '$1') : text);
+}
+
+/** Throws what to tell the user if there is a wrong escape. */
+export const valuesOf = (drafts: readonly Draft[]): readonly string[] =>
+  drafts.map((draft) => {
+    const value = valueOf(draft);
+    if (value !== undefined) return value;
+    throw new Error(
+      'Binary values take ASCII. After a backslash comes n, r, t, a backslash, or x and two digits.',
+    );
+  });
+
+const DEPTH_MAX = 32;
+
+function depthOf(json: string): number {
+  let [depth, most] = [0, 0];
+  for (const sign of json.replace(STRINGS_AND_BLANKS, '')) {
+    if (sign === '[' || sign === '{') most = Math.max(most, (depth += 1));
+    else if (sign === ']' || sign === '}') depth -= 1;
+  }
+  return most;
 }
 
 function parsed(text: string): unknown {

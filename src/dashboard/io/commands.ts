@@ -1,26 +1,28 @@
-/** Sends commands to the gateway, through the server that this page comes from. */
+/** Sends commands to the cluster, through the server that this page comes from. */
+import type { Answer, Command, ConsoleRequest } from '../../common/message/console.ts';
+import { errorIn } from '../answers.ts';
 
-/** Strings have one character for each byte. */
-export type Answer = string | number | null | { readonly error: string } | readonly Answer[];
+export type Options = Omit<ConsoleRequest, 'commands'>;
+
+export const POST = { method: 'POST', headers: { 'content-type': 'application/json' } };
 
 /** Rejects with an `Error` for the user if the server does not answer. */
-export async function run(commands: readonly (readonly string[])[]): Promise<readonly Answer[]> {
-  const response = await fetch('commands', {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(commands),
-  });
+export async function fetchJson<T>(path: string, init?: RequestInit): Promise<T> {
+  const response = await fetch(path, init);
   const body = await response.text();
   if (!response.ok) throw new Error(body.trim());
-  return JSON.parse(body) as readonly Answer[]; // From our own server.
+  return JSON.parse(body) as T; // From our own server.
 }
 
-export const errorIn = (answer: Answer | undefined): string | undefined =>
-  typeof answer === 'object' && answer !== null && 'error' in answer ? answer.error : undefined;
+export const run = (
+  commands: ConsoleRequest['commands'],
+  options: Options = {},
+): Promise<readonly Answer[]> =>
+  fetchJson('console', { ...POST, body: JSON.stringify({ ...options, commands }) });
 
 /** Runs one command. Rejects with its error. */
-export async function runOne(...words: readonly string[]): Promise<Answer | undefined> {
-  const [answer] = await run([words]);
+export async function runOne(command: Command, options: Options = {}): Promise<Answer> {
+  const [answer = []] = await run([command], options);
   const error = errorIn(answer);
   if (error !== undefined) throw new Error(error);
   return answer;

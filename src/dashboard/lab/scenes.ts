@@ -30,11 +30,11 @@ export const scenes: readonly GuidedScene[] = [
     steps: [
       {
         setup: three('successor', 2),
-        text: 'Three slaves share 128 partitions, and each partition is a column. The outer ring shows its owner, which answers for its keys. The inner ring shows which slave has the copy.',
+        text: 'Three slaves share 128 partitions, and each partition is a column. The outer ring shows its owner, which answers for its keys. The inner ring shows which slave is its replica.',
       },
       {
         acts: [{ kind: 'write' }],
-        text: 'A client writes the key “hello”. Follow the arrows below: the owner sends the write to the copy, and both write it to their disks (squares). The client gets its OK only when both have it.',
+        text: 'A client writes the key “hello”. Follow the arrows below: the owner sends the write to the replica, and both write it to their disks (squares). The client gets its OK only when both have it.',
       },
     ],
   },
@@ -48,15 +48,15 @@ export const scenes: readonly GuidedScene[] = [
       {
         acts: [{ kind: 'crash', slave: 2 }],
         play: { ms: 120, speed: 0.04 },
-        text: 'The columns of s2 are hollow: for a moment nobody can answer for its keys. Where s2 held a copy, the owner still answers reads.',
+        text: 'The columns of s2 are hollow: for a moment nobody can answer for its keys. Where s2 was a replica, the owner still answers reads.',
       },
       {
         play: { ms: 440, speed: 0.15 },
-        text: 'Half a second later the leases of s2 have run out, so no client can get an old value from it. The slaves with the copies become the owners. No data has to move for that.',
+        text: 'Half a second later the leases of s2 have run out, so no client can get an old value from it. Its replicas become the owners. No data has to move for that.',
       },
       {
         play: { ms: 1_500, speed: 0.3 },
-        text: 'Now some keys have one copy too few. The survivors make new ones, and the ring closes.',
+        text: 'Now some keys have one replica too few. The survivors make new ones, and the ring closes.',
       },
     ],
   },
@@ -102,7 +102,7 @@ export const scenes: readonly GuidedScene[] = [
       {
         setup: three('successor', 3),
         acts: [{ kind: 'write' }],
-        text: 'With three copies and --replication successor, the owner sends the write to both copies at once. The client waits for the slowest disk.',
+        text: 'With three replicas and --replication successor, the owner sends the write to both followers at once. The client waits for the slowest disk.',
       },
       {
         setup: three('chain', 3),
@@ -112,7 +112,7 @@ export const scenes: readonly GuidedScene[] = [
     ],
   },
   {
-    title: 'All copies gone',
+    title: 'All replicas gone',
     steps: [
       {
         setup: three('successor', 2),

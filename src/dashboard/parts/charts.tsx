@@ -1,8 +1,9 @@
 /** Commands per second and latency, over the same time as the timeline below them. */
+import { markText, timesIn, topOf } from '../axes.ts';
 import type { Sample } from '../film.ts';
+import { timeOfDay } from '../io/clock.ts';
 import { grouped } from '../words.ts';
 
-const [WIDTH, HEIGHT] = [1_000, 52];
 /** Charts reach at least this high, so that a quiet cluster does not look like a troubled one. */
 const LEAST = { commands: 10, latencyMs: 2 };
 
@@ -12,77 +13,110 @@ export interface ChartsProps {
   readonly to: number;
 }
 
-export function Charts({ samples, from, to }: ChartsProps) {
-  const last = samples.at(-1);
-  const latency = last?.latency;
-  const shown = { samples, from, to };
-  const commands = lineOf((sample) => sample.commands, LEAST.commands, shown);
-  const slowest = Math.max(LEAST.latencyMs, ...samples.map((sample) => sample.latency?.p99Ms ?? 0));
+export function Charts(props: ChartsProps) {
+  const last = props.samples.at(-1);
+  const isOfWrites = props.samples.some(({ writeMs }) => writeMs !== undefined);
+  const latencies: readonly Series[] = isOfWrites
+    ? [{ name: 'filled', valueOf: ({ writeMs }) => writeMs }]
+    : [
+        { name: 'slow', valueOf: ({ latency }) => latency?.p99Ms },
+        { name: 'median', valueOf: ({ latency }) => latency?.medianMs },
+      ];
   return (
     <div class="charts">
-      <Chart
-        title={
-          <>
-            Commands <b>{grouped(last?.commands ?? 0)}</b>/s
-          </>
-        }
-        label="commands per second"
-      >
-        <polygon
-          class="area"
-          points={`${commands.from},${HEIGHT} ${commands.points} ${commands.to},${HEIGHT}`}
-        />
-        <polyline points={commands.points} />
+      <Chart {...props} label="commands per second" least={LEAST.commands} series={COMMANDS}>
+        Commands per second <b>{grouped(last?.commands ?? 0)}</b>
       </Chart>
-      <Chart
-        title={
-          latency === undefined ? (
-            <>Latency at the gateway: no commands</>
-          ) : (
-            <>
-              Latency at the gateway: median <b>{latency.medianMs} ms</b> · p99 <b>{latency.p99Ms} ms</b>
-            </>
-          )
-        }
-        label="latency"
-      >
-        <polyline class="slow" points={lineOf((one) => one.latency?.p99Ms ?? 0, slowest, shown).points} />
-        <polyline points={lineOf((one) => one.latency?.medianMs ?? 0, slowest, shown).points} />
+      <Chart {...props} label="latency in ms" least={LEAST.latencyMs} series={latencies}>
+        <LatencyTitle last={last} isOfWrites={isOfWrites} />
       </Chart>
     </div>
   );
 }
 
-interface ChartProps {
-  readonly title: preact.ComponentChildren;
+const COMMANDS: readonly Series[] = [{ name: 'filled', valueOf: ({ commands }) => commands }];
+
+function LatencyTitle({
+  last,
+  isOfWrites,
+}: {
+  readonly last: Sample | undefined;
+  readonly isOfWrites: boolean;
+}) {
+  if (isOfWrites)
+    return (
+      <>
+        Write latency in ms:{' '}
+        {last?.writeMs === undefined ? (
+          'no writes'
+        ) : (
+          <>
+            mean <b>{last.writeMs}</b>
+          </>
+        )}
+      </>
+    );
+  if (last?.latency === undefined) return <>Latency in ms: nothing measured</>;
+  return (
+    <>
+      Latency at the gateway in ms: median <b>{last.latency.medianMs}</b> · p99 <b>{last.latency.p99Ms}</b>
+    </>
+  );
+}
+
+interface Series {
+  readonly name: 'filled' | 'median' | 'slow';
+  readonly valueOf: (sample: Sample) => number | undefined;
+}
+
+interface ChartProps extends ChartsProps {
   readonly label: string;
+  readonly least: number;
+  readonly series: readonly Series[];
   readonly children: preact.ComponentChildren;
 }
 
-const Chart = ({ title, label, children }: ChartProps) => (
-  <div class="chart">
-    <h2>{title}</h2>
-    <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" role="img" aria-label={label}>
-      {children}
-    </svg>
-  </div>
-);
+/** A time that is nearer to an edge than this, in percent, would be cut off. */
+const EDGE = 6;
 
-interface Line {
-  readonly points: string;
-  readonly from: number;
-  readonly to: number;
-}
-
-function lineOf(
-  valueOf: (sample: Sample) => number,
-  least: number,
-  { samples, from, to }: ChartsProps,
-): Line {
-  const top = Math.max(least, ...samples.map(valueOf));
-  const x = (at: number): number => Math.round((WIDTH * (at - from)) / (to - from));
-  const points = samples.map(
-    (sample) => `${x(sample.at)},${(HEIGHT - 3 - ((HEIGHT - 8) * valueOf(sample)) / top).toFixed(1)}`,
+/** The plot is 100 by 100, and is stretched. Its marks are not in it, so that they keep their shape. */
+function Chart({ samples, from, to, label, least, series, children }: ChartProps) {
+  const top = topOf(
+    Math.max(least, ...series.flatMap(({ valueOf }) => samples.map((one) => valueOf(one) ?? 0))),
   );
-  return { points: points.join(' '), from: x(samples[0]?.at ?? from), to: x(samples.at(-1)?.at ?? from) };
+  const x = (at: number): number => Number(((100 * (at - from)) / (to - from)).toFixed(2));
+  // A sample holds until the next one.
+  const pathOf = ({ valueOf }: Series): string =>
+    `M${x(samples[0]?.at ?? from)} 100` +
+    samples
+      .map((sample) => `H${x(sample.at)}V${(100 - (100 * (valueOf(sample) ?? 0)) / top).toFixed(1)}`)
+      .join('');
+  return (
+    <div class="chart">
+      <h2>{children}</h2>
+      <div class="y-axis">
+        {[top, top / 2, 0].map((value) => (
+          <span key={value}>{markText(value)}</span>
+        ))}
+      </div>
+      <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label={label}>
+        <path class="grid" d="M0 0H100M0 50H100M0 100H100" />
+        {series.map((one) => (
+          <g key={one.name}>
+            {one.name === 'filled' ? <path class="area" d={`${pathOf(one)}V100`} /> : undefined}
+            <path class={one.name} d={pathOf(one)} />
+          </g>
+        ))}
+      </svg>
+      <div class="x-axis">
+        {timesIn(from, to)
+          .filter((at) => x(at) > EDGE && x(at) < 100 - EDGE)
+          .map((at) => (
+            <span key={at} style={{ left: `${x(at)}%` }}>
+              {timeOfDay(at)}
+            </span>
+          ))}
+      </div>
+    </div>
+  );
 }

@@ -48,7 +48,7 @@ export function Incidents({ events, scene, start, onReplay, clock = timeOfDay }:
 export function EventLog({ events, clock = timeOfDay }: EventsProps) {
   return (
     <section>
-      <h2>What happened, and why</h2>
+      <h2>Events</h2>
       <ol class="log">
         {events.slice(0, LINES).map(({ number, at, level, text }) => (
           <li key={number} class={level}>
@@ -87,7 +87,7 @@ function Card({ incident, clock, isCalm, onReplay }: CardProps) {
       <ol>
         {newOwners === undefined && isOver ? undefined : (
           <Step after={newOwners && newOwners.at - since}>
-            {newOwners === undefined ? 'Its keys are getting new owners' : 'New owners for its keys'}
+            {newOwners === undefined ? 'Failover in progress' : 'Failover done'}
             {newOwners === undefined ? undefined : <small>{sharesText(newOwners.shares)}</small>}
           </Step>
         )}
@@ -99,8 +99,8 @@ function Card({ incident, clock, isCalm, onReplay }: CardProps) {
 }
 
 function endText(end: Incident['end'], isOver: boolean): string {
-  if (end === undefined) return isOver ? 'No key was affected' : 'Missing copies are being made';
-  return end.hasAllCopies ? 'All copies restored' : 'Too few slaves are left for all copies';
+  if (end === undefined) return isOver ? 'No key was affected' : 'Missing replicas are being built';
+  return end.hasAllCopies ? 'All replicas restored' : 'Too few slaves are left for all replicas';
 }
 
 /** `after`: how long it took; undefined while it goes on. */

@@ -5,16 +5,21 @@ import { choose, schemeNow } from '../io/theme.ts';
 
 export interface HeaderProps {
   /** The page that is shown; undefined if there are no others. */
-  readonly page: 'ring' | 'data' | 'lab' | undefined;
+  readonly page: Page | undefined;
   readonly onScheme: () => void;
   readonly children?: preact.ComponentChildren;
 }
 
-const PAGES = [
-  { page: 'ring', name: 'Ring', address: './#ring' },
+export const PAGES = [
+  { page: 'ring', name: 'Overview', address: './#ring' },
+  { page: 'machines', name: 'Machines', address: './#machines' },
   { page: 'data', name: 'Data', address: './#data' },
+  { page: 'slowlog', name: 'Slow log', address: './#slowlog' },
+  { page: 'cli', name: 'Command line', address: './#cli' },
   { page: 'lab', name: 'Lab', address: 'lab' },
 ] as const;
+
+export type Page = (typeof PAGES)[number]['page'];
 
 export function Header({ page, onScheme, children }: HeaderProps) {
   const [scheme, setScheme] = useState(schemeNow());

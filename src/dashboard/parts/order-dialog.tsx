@@ -28,7 +28,7 @@ export function OrderDialog({ order: { kind, slave }, scene, onClose }: OrderDia
     event.preventDefault();
     setSent(true);
     try {
-      await runOne('PIAZZA', kind.toUpperCase(), slave);
+      await runOne(['PIAZZA', kind.toUpperCase(), slave]);
       dialog.current?.close();
     } catch (error) {
       refuse(messageOf(error));
@@ -78,6 +78,6 @@ export function drainText(scene: Scene, slave: string): string {
   const isEnough = left >= Math.max(1, settings.replicas);
   return (
     `It hands over ${partitions} partitions (${grouped(all)} keys), leaves the cluster and stops. ${remain}` +
-    (isEnough ? '.' : `, too few for ${settings.replicas} copies of each key.`)
+    (isEnough ? '.' : `, too few for ${settings.replicas} replicas of each key.`)
   );
 }

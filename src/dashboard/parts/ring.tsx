@@ -89,7 +89,7 @@ const Legend = ({ isHollow }: { readonly isHollow: boolean }) => (
       <i class="full" /> Outer ring: owner
     </span>{' '}
     <span>
-      <i class="thin" /> Inner rings: copies
+      <i class="thin" /> Inner rings: replicas
     </span>{' '}
     <span>
       <i class={isHollow ? 'hollow' : 'amber'} /> {isHollow ? 'Hollow' : 'Amber'}: missing

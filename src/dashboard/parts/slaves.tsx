@@ -43,7 +43,7 @@ export function Slaves(props: SlavesProps) {
   const windows = film.windowsUntil(at, WINDOWS);
   const usual = Math.max(1, Math.floor(settings.windowMs / settings.heartbeatMs));
   return (
-    <section class={`slaves ${isLong ? 'long' : ''}`}>
+    <section class={`slaves ${isLong ? 'long' : ''} ${settings.partitions === 1 ? 'single' : ''}`}>
       <h2>
         Slaves{' '}
         <small>
@@ -111,19 +111,21 @@ function Slave(props: SlaveProps) {
         <span class="copies" style={{ width: width(copies), background: hue }} />
       </div>
       <small>
-        own {held.own} · previous {copies}
+        owner {held.own} · replica {copies}
       </small>
       {isOpen ? <Details {...props} /> : undefined}
     </li>
   );
 }
 
-function noteOn({ state, address, backAt, isLowOnSpace }: PictureSlave, at: number): string {
+function noteOn({ id, state, address, backAt, isLowOnSpace }: PictureSlave, at: number): string {
   if (state === 'suspect') return 'silent';
   if (state !== 'alive') return state;
   if (isLowOnSpace === true) return 'its disk is almost full';
   const backIn = Math.ceil(((backAt ?? at) - at) / 1_000);
-  return backIn > 0 ? `owner again in ${backIn} s` : address;
+  if (backIn > 0) return `owner again in ${backIn} s`;
+  // The id of a `piazza-server` is made of its address.
+  return id === address.replace(':', '-') ? '' : address;
 }
 
 function Details({ slave, film, at, onOrder }: SlaveProps) {
@@ -144,7 +146,7 @@ function Details({ slave, film, at, onOrder }: SlaveProps) {
         {isDead ? undefined : <dt>Keys</dt>}
         {isDead ? undefined : (
           <dd>
-            {grouped(ownKeys)} own, {grouped(previousKeys)} copies
+            {grouped(ownKeys)} as owner, {grouped(previousKeys)} as replica
           </dd>
         )}
       </dl>

@@ -24,6 +24,15 @@ describe('a value that is edited', () => {
     expect(draftOf('{"a":10000000000000000001}').form, 'the number would be rounded').to.equal('text');
   });
 
+  it('keeps a long number and the blanks in a string that were typed into JSON', () => {
+    const text = '{\n "a": 10000000000000000001,\n "b": " \\" "\n}';
+    expect(valueOf({ form: 'json', text })).to.equal('{"a":10000000000000000001,"b":" \\" "}');
+  });
+
+  it('is left as it is if it is deeply nested', () => {
+    expect(draftOf('['.repeat(100_000) + ']'.repeat(100_000)).form).to.equal('text');
+  });
+
   it('may be changed from JSON to any text', () => {
     expect(valueOf({ form: 'json', text: '{\n "a": 2\n}' })).to.equal('{"a":2}');
     expect(valueOf({ form: 'json', text: 'no more' })).to.equal('no more');

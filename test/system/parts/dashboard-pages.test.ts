@@ -7,6 +7,7 @@ import { gzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
 
+import type { ConsoleServer } from '../../../src/common/message/console.ts';
 import type { Moment } from '../../../src/common/message/picture.ts';
 import { Program } from '../../support/processes/program.ts';
 
@@ -82,6 +83,47 @@ describe('the pages of the dashboard', () => {
     expect((await run(['PIAZZA', 'DRAIN', 's1'])).status).to.equal(403);
     const read = await run(['STRLEN', 'a'], ['NOSUCH']);
     expect(read.status, 'what it does not know cannot be a read').to.equal(403);
+  });
+
+  describe('at /console', () => {
+    const post = (path: string, body: unknown, headers = {}): Promise<Response> =>
+      fetch(`${address}${path}`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json', ...headers },
+        body: JSON.stringify(body),
+      });
+    const ask = async (body: unknown): Promise<unknown> => (await post('/console', body)).json();
+
+    it('run commands and typed lines in any database, and change nothing if the operator does not want it', async () => {
+      expect(await ask({ commands: [['PING'], 'echo "a\\xff"'], database: 3 })).to.deep.equal([
+        { status: 'PONG' },
+        'a\xff',
+      ]);
+      expect(JSON.stringify(await ask({ commands: ['set a b'] }))).to.match(/READONLY .*--http-writes/);
+    });
+
+    it('run nothing if the database cannot be selected', async () => {
+      expect(await ask({ commands: [['PING']], database: 200 })).to.deep.equal([
+        { error: 'ERR DB index is out of range' },
+      ]);
+    });
+
+    it('reach only the servers of the cluster', async () => {
+      const [{ address: gateway }] = (await (await post('/servers', {})).json()) as readonly ConsoleServer[];
+      expect(await ask({ commands: ['ping'], server: gateway })).to.deep.equal([{ status: 'PONG' }]);
+      expect(await ask({ commands: ['ping'], server: new URL(address).host })).to.deep.equal([
+        { error: 'ERR this is no running server of the cluster' },
+      ]);
+    });
+
+    it('are refused if they come from another page, or make no sense', async () => {
+      for (const path of ['/console', '/servers']) {
+        expect((await post(path, { commands: [] }, { origin: 'http://other.example' })).status).to.equal(403);
+        expect((await post(path, { commands: [] }, { 'content-type': 'text/plain' })).status).to.equal(415);
+      }
+      for (const body of [[], { commands: [[]] }, { commands: [[1]] }, { commands: [], database: -1 }])
+        expect((await post('/console', body)).status, JSON.stringify(body)).to.equal(400);
+    });
   });
 
   it('are told that their commands are too long', async () => {

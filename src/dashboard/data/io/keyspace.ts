@@ -1,10 +1,31 @@
-/** Finds keys, and reads and changes their values, with the commands of any client. */
-import { patternOf } from '../../keys.ts';
-import { type Answer, errorIn, run, runOne } from '../../io/commands.ts';
+/** Finds the keys of a database, and what there is to know of them, with the commands of any client. */
+import { type Answer, type Command, COMMANDS_MAX } from '../../../common/message/console.ts';
+import { errorIn, isPartial, listOf, textsOf, startOf, wordOf } from '../../answers.ts';
+import { type Options, run, runOne } from '../../io/commands.ts';
+import { KINDS } from '../kinds.ts';
 
 /** How many keys are looked at before the list is shown as incomplete. */
 const LOOKED_AT = 20_000;
-const PER_COMMAND = 1_000;
+export const PER_SCAN = 1_000;
+
+export interface Counted {
+  readonly answer: Answer;
+  readonly count: number;
+}
+
+/** Asks for `count` items, and for fewer as long as the answer is too large to come whole. */
+export async function askFitting(
+  commandFor: (count: number) => Command,
+  count: number,
+  options: Options,
+): Promise<Counted> {
+  const [answer = []] = await run([commandFor(count)], options);
+  const error = errorIn(answer);
+  if (error !== undefined && !error.startsWith('LIMIT ')) throw new Error(error);
+  if (error === undefined && !isPartial(answer)) return { answer, count };
+  if (count === 1) throw new Error('This is too large to be shown here.');
+  return askFitting(commandFor, Math.ceil(count / 8), options);
+}
 
 export interface Found {
   readonly keys: readonly string[];
@@ -12,109 +33,84 @@ export interface Found {
   readonly cursor: string | undefined;
 }
 
-/** `typed` is a pattern, or the beginning of keys. */
-export async function findKeys(typed: string, from = '0'): Promise<Found> {
+export async function findKeys(database: number, pattern: string, from = '0'): Promise<Found> {
   const keys = new Set<string>();
   let cursor = from;
-  for (let looked = 0; looked < LOOKED_AT; looked += PER_COMMAND) {
-    const page = await runOne('SCAN', cursor, 'MATCH', patternOf(typed), 'COUNT', `${PER_COMMAND}`);
-    const [next, some] = page as readonly [string, readonly string[]]; // The reply to SCAN.
-    for (const key of some) keys.add(key);
-    cursor = next;
+  for (let looked = 0; looked < LOOKED_AT; looked += PER_SCAN) {
+    const scan = (count: number): Command => ['SCAN', cursor, 'MATCH', pattern, 'COUNT', `${count}`];
+    const [next, some] = listOf((await askFitting(scan, PER_SCAN, { database })).answer);
+    // No key is long enough to be cut.
+    for (const key of textsOf(some)) keys.add(startOf(key));
+    cursor = wordOf(next);
     if (cursor === '0') return { keys: [...keys], cursor: undefined };
   }
   return { keys: [...keys], cursor };
 }
 
-export const countKeys = async (): Promise<number> => Number(await runOne('DBSIZE'));
-
 export interface Facts {
   /** As TYPE says it. */
   readonly type: string;
-  /** Of what is no string, roughly. */
-  readonly bytes: number;
+  /** Elements, or the bytes of a string. */
+  readonly size: number;
   readonly ttlMs: number;
 }
 
-/** Undefined for keys that are gone, or whose partition is unavailable. */
-export async function factsOf(keys: readonly string[]): Promise<readonly (Facts | undefined)[]> {
-  const answers = await run(
-    keys.flatMap((key) => [
-      ['STRLEN', key],
+export const STRING = 'string';
+
+/** For each key its facts, the error that says why they are unknown, or undefined if it is gone. */
+export async function factsOf(
+  database: number,
+  keys: readonly string[],
+): Promise<readonly (Facts | string | undefined)[]> {
+  const types = await runAll(
+    keys.map((key) => ['TYPE', key]),
+    database,
+  );
+  const answers = await runAll(
+    keys.flatMap((key, at) => [
+      [KINDS.get(wordOf(types[at]))?.count ?? 'STRLEN', key],
       ['PTTL', key],
     ]),
+    database,
   );
-  const collections = await sizesOf(keys.filter((_, index) => errorIn(answers[2 * index]) !== undefined));
-  return keys.map((key, index) => {
-    const [bytes, ttlMs] = [answers[2 * index], answers[2 * index + 1]];
-    const size = typeof bytes === 'number' ? { type: STRING, bytes } : collections.get(key);
-    return size !== undefined && typeof ttlMs === 'number' && ttlMs !== GONE ? { ...size, ttlMs } : undefined;
+  return types.map((type, at) => {
+    const [size, ttlMs] = [answers[2 * at], answers[2 * at + 1]];
+    const error = errorIn(type) ?? errorIn(size) ?? errorIn(ttlMs);
+    if (error !== undefined) return error;
+    if (ttlMs === GONE || wordOf(type) === 'none') return undefined;
+    return { type: wordOf(type), size: Number(wordOf(size)), ttlMs: Number(wordOf(ttlMs)) };
   });
 }
 
 /** What PTTL says of a key that is not there. */
 const GONE = -2;
 
-const STRING = 'string';
+/** JSON may need six characters for each of these, and a request has at most 8 MiB. */
+const REQUEST_BYTES = 1024 * 1024;
 
-/** Of keys that are no strings. Those of which it hears nothing are left out. */
-async function sizesOf(keys: readonly string[]): Promise<ReadonlyMap<string, Omit<Facts, 'ttlMs'>>> {
-  const found = new Map<string, Omit<Facts, 'ttlMs'>>();
-  if (keys.length === 0) return found;
-  const answers = await run(
-    keys.flatMap((key) => [
-      ['TYPE', key],
-      ['MEMORY', 'USAGE', key],
-    ]),
-  );
-  for (const [index, key] of keys.entries()) {
-    const [type, bytes] = [answers[2 * index], answers[2 * index + 1]];
-    if (typeof type === 'string' && typeof bytes === 'number') found.set(key, { type, bytes });
-  }
-  return found;
+/** In as many requests as it takes. */
+async function runAll(commands: readonly Command[], database: number): Promise<readonly Answer[]> {
+  if (commands.length === 0) return [];
+  const bytes = commands.reduce((sum, [, key = '']) => sum + key.length, 0);
+  if (commands.length <= COMMANDS_MAX && bytes <= REQUEST_BYTES) return run(commands, { database });
+  const half = Math.ceil(commands.length / 2);
+  return [
+    ...(await runAll(commands.slice(0, half), database)),
+    ...(await runAll(commands.slice(half), database)),
+  ];
 }
 
-/** A text field with more than this is slow. */
-export const EDITED_BYTES_MAX = 256 * 1024;
-
-export const isString = ({ type }: Facts): boolean => type === STRING;
-
-export interface Value extends Facts {
-  /** The bytes of a string, or the first of them. */
-  readonly start: string;
-}
-
-/** Undefined if there is no such key. */
-export async function readValue(key: string): Promise<Value | undefined> {
-  const [facts] = await factsOf([key]);
-  if (facts !== undefined && facts.type !== STRING) return { ...facts, start: '' };
-  const answers = await run([
-    ['GETRANGE', key, '0', `${EDITED_BYTES_MAX - 1}`],
-    ['STRLEN', key],
-    ['PTTL', key],
-  ]);
-  const error = answers.map(errorIn).find((one) => one !== undefined);
-  if (error !== undefined) throw new Error(error);
-  const [start, bytes, ttlMs] = answers as readonly [string, number, number]; // Their replies, if there is no error.
-  return ttlMs === GONE ? undefined : { type: STRING, start, bytes, ttlMs };
-}
-
-export interface Change {
+/** A key, and where it is. */
+export interface Located {
+  readonly database: number;
   readonly key: string;
-  readonly value: string;
-  /** In seconds; `never`, or `keep` as it is. */
-  readonly expiry: number | 'never' | 'keep';
-  /** Whether the key must be new, or must still be there. */
-  readonly isNew: boolean;
 }
 
-/** Returns false if the key is there already, or is gone. */
-export async function writeValue({ key, value, expiry, isNew }: Change): Promise<boolean> {
-  const expires = expiry === 'keep' ? ['KEEPTTL'] : expiry === 'never' ? [] : ['EX', `${expiry}`];
-  const answer: Answer | undefined = await runOne('SET', key, value, isNew ? 'NX' : 'XX', ...expires);
-  return answer !== null;
+/** `seconds` as typed; none: it never expires. */
+export async function setExpiry({ database, key }: Located, seconds: string): Promise<void> {
+  await runOne(seconds === '' ? ['PERSIST', key] : ['EXPIRE', key, seconds], { database });
 }
 
-export const deleteKey = async (key: string): Promise<void> => {
-  await runOne('DEL', key);
-};
+export async function deleteKey({ database, key }: Located): Promise<void> {
+  await runOne(['DEL', key], { database });
+}

@@ -135,7 +135,7 @@ function Settings({ lab }: { readonly lab: Lab }) {
         onChange={(value) => change({ slaves: number(value) })}
       />
       <Count
-        name="Copies"
+        name="Replicas"
         most={COPIES_MAX}
         value={setup.copies}
         onChange={(value) => change({ copies: number(value) })}

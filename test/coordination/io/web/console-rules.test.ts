@@ -17,7 +17,8 @@ describe('the commands of the dashboard', () => {
     expect(refusal('client reply off')).to.match(/^ERR CLIENT REPLY changes the connection/);
     for (const line of ['monitor', 'hello 3', 'auth a b', 'multi', 'select 1', 'reset', 'quit'])
       expect(refusal(line), line).to.match(/^ERR /);
-    for (const line of ['client list', 'lpop a', 'publish a b', 'nosuch']) expect(refusal(line), line).to.equal(undefined);
+    for (const line of ['client list', 'lpop a', 'publish a b', 'nosuch'])
+      expect(refusal(line), line).to.equal(undefined);
   });
 
   it('read streams unless they would wait', () => {
@@ -37,7 +38,14 @@ describe('the commands of the dashboard', () => {
     for (const line of ['hscan a 0', 'scan 0', 'memory usage a', 'slowlog get', 'info', 'piazza status'])
       expect(refusal(line, false), line).to.equal(undefined);
     const writes = commands.filter(({ flags }) => flags.includes('write')).map(({ name }) => name);
-    const others = ['eval a 0', 'slowlog reset', 'config set a b', 'piazza drain a', 'piazza trace set a b', 'nosuch'];
+    const others = [
+      'eval a 0',
+      'slowlog reset',
+      'config set a b',
+      'piazza drain a',
+      'piazza trace set a b',
+      'nosuch',
+    ];
     for (const line of [...writes, ...others]) expect(refusal(line, false), line).to.be.a('string');
   });
 });

@@ -8,7 +8,9 @@ const SHA1_OF_ABC = 'a9993e364706816aba3e25717850c26c9cd0d89d';
 
 describe('a reply for the dashboard', () => {
   it('keeps its types, its bytes and its digits', () => {
-    expect(cut('*7\r\n+OK\r\n-ERR no\r\n:-1\r\n:9007199254740993\r\n$3\r\n\r\n\xff\r\n$-1\r\n*0\r\n')).to.deep.equal([
+    expect(
+      cut('*7\r\n+OK\r\n-ERR no\r\n:-1\r\n:9007199254740993\r\n$3\r\n\r\n\xff\r\n$-1\r\n*0\r\n'),
+    ).to.deep.equal([
       { status: 'OK' },
       { error: 'ERR no' },
       -1,
@@ -26,7 +28,10 @@ describe('a reply for the dashboard', () => {
   });
 
   it('says in each open list how many elements are left out', () => {
-    const [inner, outer] = cut(`*2\r\n*10005\r\n${':1\r\n'.repeat(10_005)}:2\r\n`) as [readonly unknown[], unknown];
+    const [inner, outer] = cut(`*2\r\n*10005\r\n${':1\r\n'.repeat(10_005)}:2\r\n`) as [
+      readonly unknown[],
+      unknown,
+    ];
     expect(inner).to.have.length(10_000);
     expect([inner.at(-1), outer]).to.deep.equal([{ more: 6 }, { more: 1 }]);
   });

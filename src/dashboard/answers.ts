@@ -1,0 +1,83 @@
+/** What a server has answered, taken apart, and as text for people. */
+import type { Answer, Cut } from '../common/message/console.ts';
+import { bytesText } from '../common/text/amounts.ts';
+import { escaped, textOf } from './keys.ts';
+import { grouped } from './words.ts';
+
+/** A string of a reply: whole, or its beginning. */
+export type Text = string | Cut;
+
+export const isList = (answer: Answer | undefined): answer is readonly Answer[] => Array.isArray(answer);
+
+export const listOf = (answer: Answer | undefined): readonly Answer[] => (isList(answer) ? answer : []);
+
+export const isCut = (answer: Answer | undefined): answer is Cut =>
+  typeof answer === 'object' && 'start' in answer;
+
+export const errorIn = (answer: Answer | undefined): string | undefined =>
+  typeof answer === 'object' && 'error' in answer ? answer.error : undefined;
+
+/** A string, a number or a status; undefined for anything else, such as nil. */
+export function scalarOf(answer: Answer | undefined): Text | undefined {
+  if (typeof answer === 'number') return `${answer}`;
+  if (typeof answer !== 'object' || isCut(answer)) return answer;
+  if ('integer' in answer) return answer.integer;
+  return 'status' in answer ? answer.status : undefined;
+}
+
+export const startOf = (text: Text | undefined): string => (isCut(text) ? text.start : (text ?? ''));
+
+/** Of an answer that is short by its nature, such as a cursor. */
+export const wordOf = (answer: Answer | undefined): string => startOf(scalarOf(answer));
+
+export const textsOf = (answer: Answer | undefined): readonly Text[] =>
+  listOf(answer).flatMap((one) => scalarOf(one) ?? []);
+
+/** All that is in it at any depth, without the lists themselves. */
+export const leavesOf = (answer: Answer): readonly Answer[] =>
+  isList(answer) ? answer.flatMap(leavesOf) : [answer];
+
+/** Whether a list in it lacks elements. */
+export const isPartial = (answer: Answer): boolean =>
+  leavesOf(answer).some((leaf) => typeof leaf === 'object' && 'more' in leaf);
+
+export const inGroupsOf = <T>(size: number, all: readonly T[]): readonly (readonly T[])[] =>
+  Array.from({ length: Math.ceil(all.length / size) }, (_, at) => all.slice(at * size, (at + 1) * size));
+
+/** The end of what was cut may be half a character. That does not make the rest binary. */
+const LAST_CHARACTER = /[\xc2-\xf4][\x80-\xbf]{0,3}$/;
+
+/** Undefined if it is binary. */
+export const readableOf = (text: Text): string | undefined =>
+  isCut(text) ? textOf(text.start.replace(LAST_CHARACTER, '')) : textOf(text);
+
+export const shownText = (text: Text): string => readableOf(text) ?? escaped(startOf(text));
+
+/** In the quotes of redis-cli, so that it can be typed again. Letters of all languages stay as they are. */
+export function quotedText(text: Text): string {
+  const inside = readableOf(text)?.replace(/[\\\n\t]/g, escaped) ?? escaped(startOf(text));
+  return `"${inside.replaceAll('"', '\\"')}"${isCut(text) ? `… (${bytesText(text.bytes)})` : ''}`;
+}
+
+/** With quotes only where a command line needs them. */
+export const typedText = (word: string): string => (/^[!#-&(-[\]-~]+$/.test(word) ? word : quotedText(word));
+
+/** As redis-cli prints it. */
+export function answerText(answer: Answer): string {
+  if (typeof answer === 'number') return `(integer) ${answer}`;
+  if (typeof answer === 'string' || isCut(answer)) return quotedText(answer);
+  if (isList(answer)) return listText(answer);
+  if ('integer' in answer) return `(integer) ${answer.integer}`;
+  if ('error' in answer) return `(error) ${answer.error}`;
+  if ('more' in answer) return `… ${grouped(answer.more)} more not shown`;
+  return 'status' in answer ? answer.status : '(nil)';
+}
+
+function listText(list: readonly Answer[]): string {
+  if (list.length === 0) return '(empty array)';
+  const width = `${list.length}) `.length;
+  const indent = `\n${' '.repeat(width)}`;
+  return list
+    .map((one, index) => `${index + 1}) `.padStart(width) + answerText(one).replaceAll('\n', indent))
+    .join('\n');
+}

@@ -1,0 +1,63 @@
+/**
+ * A change of a key, with what must still be true for it.
+ *
+ * Invariant: an edit writes nothing unless the server has what the user saw. Checks and writes run as one script, so nothing
+ * comes between them, however busy the key is.
+ */
+import type { Command } from '../../common/message/console.ts';
+import { isCut, type Text } from '../answers.ts';
+
+export interface Check {
+  readonly command: Command;
+  /** Its reply. Undefined: nil. */
+  readonly is: Text | undefined;
+  /** What the user is told otherwise. */
+  readonly otherwise: string;
+}
+
+export interface Edit {
+  readonly checks: readonly Check[];
+  readonly writes: readonly Command[];
+  /** It names an element by its index, so it is only safe as a script. */
+  readonly isByIndex?: true;
+}
+
+export const CHANGED = 'This has changed since it was loaded. Nothing was written.';
+
+export const unchanged = (command: Command, is: Text | undefined): Check => ({
+  command,
+  is,
+  otherwise: CHANGED,
+});
+
+/** ARGV has for each step what it expects, the number of its words, and these. Returns the number of the check that failed, or 0. */
+const SCRIPT = `local at, step = 1, 1
+while ARGV[at] do
+  local expected, count = ARGV[at], tonumber(ARGV[at + 1])
+  local reply = redis.call(unpack(ARGV, at + 2, at + 1 + count))
+  if expected ~= '' then
+    local found = '-'
+    if reply then found = expected:sub(1, 1) == '#' and '#' .. redis.sha1hex(reply) or '=' .. reply end
+    if found ~= expected then return step end
+  end
+  at, step = at + 2 + count, step + 1
+end
+return 0`;
+
+export function scriptOf(key: string, { checks, writes }: Edit): Command {
+  const step = (expected: string, command: Command): Command => [expected, `${command.length}`, ...command];
+  return [
+    'EVAL',
+    SCRIPT,
+    '1',
+    key,
+    ...checks.flatMap(({ command, is }) => step(markOf(is), command)),
+    ...writes.flatMap((command) => step('', command)),
+  ];
+}
+
+/** Equal strings have equal marks, if they were cut alike. */
+export function markOf(text: Text | undefined): string {
+  if (text === undefined) return '-';
+  return isCut(text) ? `#${text.sha1}` : `=${text}`;
+}

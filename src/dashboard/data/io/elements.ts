@@ -1,0 +1,76 @@
+/** Reads pages of a collection, and carries out edits. */
+import type { Command } from '../../../common/message/console.ts';
+import { addAll } from '../../../common/util/add-to.ts';
+import { errorIn, isCut, leavesOf, scalarOf, type Text } from '../../answers.ts';
+import { run, runOne } from '../../io/commands.ts';
+import { CHANGED, type Edit, markOf, scriptOf } from '../edit.ts';
+import { type Page, PAGE_ROWS, type Reader, type Row } from '../kind.ts';
+import { askFitting, type Located, PER_SCAN } from './keyspace.ts';
+
+/** More than a line of a table shows. */
+const CELL_BYTES = 512;
+/** After so many commands a search says how far it has got. */
+const SCANS_MAX = 20;
+
+export interface ReadRow extends Row {
+  /** The command that has found it. */
+  readonly source: Command;
+}
+
+export async function readPage(database: number, reader: Reader, start: string): Promise<Page<ReadRow>> {
+  const isSparse = reader.manner === 'sparse';
+  const rows: ReadRow[] = [];
+  let next: string | undefined = start;
+  for (
+    let scans = isSparse ? SCANS_MAX : 1;
+    scans > 0 && next !== undefined && rows.length < PAGE_ROWS;
+    scans -= 1
+  ) {
+    const from: string = next;
+    const commandFor = (count: number): Command => reader.command(from, count);
+    // The first command of a search asks for a page only, because its pattern may match everything.
+    const wanted = isSparse && scans < SCANS_MAX ? PER_SCAN : PAGE_ROWS;
+    const { answer, count } = await askFitting(commandFor, wanted, { database, cutAt: CELL_BYTES });
+    const page = reader.page(answer, from, count);
+    addAll(
+      rows,
+      page.rows.map((row) => ({ ...row, source: commandFor(count) })),
+    );
+    ({ next } = page);
+  }
+  return { rows, next };
+}
+
+/** The same row, with as much of its long cells as can be edited. */
+export async function wholeRow(database: number, row: ReadRow): Promise<Row> {
+  const whole = row.cells.filter(isCut).map(({ sha1 }) => sha1);
+  if (whole.length === 0) return row;
+  const cuts = leavesOf(await runOne(row.source, { database, cutAt: CELL_BYTES, whole })).filter(isCut);
+  const wholeOf = (cell: Text): Text => {
+    if (!isCut(cell)) return cell;
+    const found = cuts.find(({ sha1 }) => sha1 === cell.sha1);
+    if (found === undefined) throw new Error('This has changed since it was loaded.');
+    return found.start.length === found.bytes ? found.start : found;
+  };
+  return { ...row, cells: row.cells.map(wholeOf) };
+}
+
+/** Rejects with what to tell the user if nothing was written. */
+export async function apply({ database, key }: Located, edit: Edit): Promise<void> {
+  if (edit.checks.length === 0 && edit.writes.length === 1) return applyInSteps(database, edit);
+  const [answer] = await run([scriptOf(key, edit)], { database });
+  const error = errorIn(answer);
+  if (error !== undefined && NO_SCRIPTS.test(error) && edit.isByIndex !== true)
+    return applyInSteps(database, edit);
+  if (error !== undefined) throw new Error(error.replace(/ script: \w+, on @user_script:\d+\.$/, ''));
+  if (answer !== 0) throw new Error(edit.checks[Number(scalarOf(answer)) - 1]?.otherwise ?? CHANGED);
+}
+
+const NO_SCRIPTS = /^NOPERM .*'eval'/;
+
+/** For a user who may not run scripts. A write of somebody else can then come between a check and our write. */
+async function applyInSteps(database: number, { checks, writes }: Edit): Promise<void> {
+  for (const { command, is, otherwise } of checks)
+    if (markOf(scalarOf(await runOne(command, { database }))) !== markOf(is)) throw new Error(otherwise);
+  for (const command of writes) await runOne(command, { database });
+}

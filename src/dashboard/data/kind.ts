@@ -1,0 +1,53 @@
+/** What the data browser must know of a type of collection: how to read a page of it, and how to change an element. */
+import type { Answer, Command } from '../../common/message/console.ts';
+import type { Text } from '../answers.ts';
+import type { Edit } from './edit.ts';
+
+export const PAGE_ROWS = 50;
+
+export interface Row {
+  /** An index, a rank or the id of an entry. */
+  readonly id?: string;
+  readonly cells: readonly Text[];
+}
+
+export interface Page<Found = Row> {
+  readonly rows: readonly Found[];
+  /** Where the next page begins; undefined: this is the last one. */
+  readonly next: string | undefined;
+}
+
+/** One way through a collection. A position is an index, a cursor or an id. */
+export interface Reader {
+  readonly first: string;
+  /** `indexed`: positions are numbers from 0. `sparse`: most elements are passed over, so a page takes many commands. */
+  readonly manner?: 'indexed' | 'sparse' | undefined;
+  command(from: string, count: number): Command;
+  page(answer: Answer, from: string, count: number): Page;
+}
+
+/** An element that is to be changed, among those of its page. */
+export interface Chosen {
+  readonly row: Row;
+  readonly rows: readonly Row[];
+  /** Of the whole collection. */
+  readonly size: number;
+}
+
+export interface Kind {
+  readonly units: readonly [one: string, many: string];
+  /** The command that counts the elements. */
+  readonly count: string;
+  /** The heading of `Row.id`. */
+  readonly id?: string;
+  readonly columns: readonly string[];
+  /** What can be typed to find elements. */
+  readonly searchHint: string;
+  reader(key: string, search: string, size: number): Reader;
+  /** `place`: one of `places`. */
+  add(key: string, cells: readonly string[], place: string | undefined): Edit;
+  /** Where a new element can go, if there is a choice. */
+  readonly places?: readonly string[];
+  change(key: string, chosen: Chosen, cells: readonly string[]): Edit;
+  remove(key: string, chosen: Chosen): Edit;
+}

@@ -1,0 +1,196 @@
+/** Hashes, lists, sets and sorted sets in the data browser. No command here reads more than a page. */
+import type { Command } from '../../common/message/console.ts';
+import { inGroupsOf, isCut, listOf, scalarOf, startOf, type Text, textsOf, wordOf } from '../answers.ts';
+import { compareKeys, isPattern } from '../keys.ts';
+import { type Check, type Edit, markOf, unchanged } from './edit.ts';
+import type { Chosen, Kind, Reader, Row } from './kind.ts';
+
+export const SCORE = 'Score';
+
+/** A cell for people. Redis writes the score 0.1 as 0.10000000000000001, which is the same number. */
+export function cellOf(column: string | undefined, cell: Text): Text {
+  const score = column === SCORE && !isCut(cell) ? Number(cell) : NaN;
+  return Number.isNaN(score) ? cell : `${score}`;
+}
+
+const hash: Kind = {
+  units: ['field', 'fields'],
+  count: 'HLEN',
+  columns: ['Field', 'Value'],
+  searchHint: 'Field, or a pattern such as user*',
+  reader: (key, search) =>
+    isName(search)
+      ? lookup(['HGET', key, search], (value) => [search, value])
+      : scan(['HSCAN', key], search, 2),
+  add: (key, [field = '', value = '']) => ({
+    checks: [absent(['HEXISTS', key, field], 'field')],
+    writes: [['HSET', key, field, value]],
+  }),
+  change(key, chosen, cells) {
+    const [field = '', value = ''] = cells;
+    const removal = this.remove(key, chosen);
+    if (field === nameOf(chosen.row))
+      return { checks: removal.checks, writes: [['HSET', key, field, value]] };
+    return renaming(this.add(key, cells, undefined), removal);
+  },
+  remove: (key, { row }) => ({
+    checks: [unchanged(['HGET', key, nameOf(row)], row.cells[1])],
+    writes: [['HDEL', key, nameOf(row)]],
+  }),
+};
+
+const set: Kind = {
+  units: ['member', 'members'],
+  count: 'SCARD',
+  columns: ['Member'],
+  searchHint: 'Member, or a pattern such as user*',
+  reader: (key, search) =>
+    isName(search)
+      ? lookup(['SISMEMBER', key, search], (is) => (is === '1' ? [search] : undefined))
+      : scan(['SSCAN', key], search, 1),
+  add: (key, [member = '']) => ({
+    checks: [absent(['SISMEMBER', key, member], 'member')],
+    writes: [['SADD', key, member]],
+  }),
+  change(key, chosen, cells) {
+    return renaming(this.add(key, cells, undefined), this.remove(key, chosen));
+  },
+  remove: (key, { row }) => ({
+    checks: [unchanged(['SISMEMBER', key, nameOf(row)], '1')],
+    writes: [['SREM', key, nameOf(row)]],
+  }),
+};
+
+const zset: Kind = {
+  units: ['member', 'members'],
+  count: 'ZCARD',
+  id: 'Rank',
+  columns: ['Member', SCORE],
+  searchHint: set.searchHint,
+  reader(key, search, size) {
+    if (search === '') return range((from, to) => ['ZRANGE', key, from, to, 'WITHSCORES'], 2, size);
+    return isName(search)
+      ? lookup(['ZSCORE', key, search], (score) => [search, score])
+      : scan(['ZSCAN', key], search, 2);
+  },
+  add: (key, [member = '', score = '']) => ({
+    checks: [{ ...absent(['ZSCORE', key, member], 'member'), is: undefined }],
+    writes: [['ZADD', key, score, member]],
+  }),
+  change(key, chosen, cells) {
+    const [member = '', score = ''] = cells;
+    const removal = this.remove(key, chosen);
+    if (member === nameOf(chosen.row))
+      return { checks: removal.checks, writes: [['ZADD', key, score, member]] };
+    return renaming(this.add(key, cells, undefined), removal);
+  },
+  remove: (key, { row }) => ({
+    checks: [unchanged(['ZSCORE', key, nameOf(row)], row.cells[1])],
+    writes: [['ZREM', key, nameOf(row)]],
+  }),
+};
+
+const HEAD = 'at the head';
+
+/** Redis cannot remove by index. So the element gets this value, which is then removed. It is random, so no list has it. */
+const TOMBSTONE = 'piazza:removed:5c1f0a7e9b3d4c62a8e4d0f7b6193e2d';
+
+const list: Kind = {
+  units: ['element', 'elements'],
+  count: 'LLEN',
+  id: 'Index',
+  columns: ['Element'],
+  searchHint: 'Go to index; -1 is the last',
+  reader(key, search, size) {
+    if (!/^(-?\d{1,15})?$/.test(search)) throw new Error('An index is a whole number.');
+    const index = Number(search);
+    const first = `${index < 0 ? Math.max(0, size + index) : index}`;
+    return { ...range((from, to) => ['LRANGE', key, from, to], 1, size), first };
+  },
+  places: ['at the tail', HEAD],
+  add: (key, [element = ''], place) => ({
+    checks: [],
+    writes: [[place === HEAD ? 'LPUSH' : 'RPUSH', key, element]],
+  }),
+  change: (key, chosen, [element = '']) => ({
+    checks: unmoved(key, chosen),
+    writes: [['LSET', key, chosen.row.id ?? '', element]],
+    isByIndex: true,
+  }),
+  remove(key, chosen) {
+    const marking = this.change(key, chosen, [TOMBSTONE]);
+    // LREM searches from the head, or with -1 from the tail.
+    const side = Number(chosen.row.id) < chosen.size / 2 ? '1' : '-1';
+    return { ...marking, writes: [...marking.writes, ['LREM', key, side, TOMBSTONE]] };
+  },
+};
+
+/** By what TYPE says. */
+export const KINDS: ReadonlyMap<string, Kind> = new Map(Object.entries({ hash, list, set, zset }));
+
+/** The element, its equal neighbours, and the first other one on each side. An equal element may have moved to its index. */
+function unmoved(key: string, { row, rows }: Chosen): readonly Check[] {
+  const at = rows.findIndex(({ id }) => id === row.id);
+  const differs = ({ cells }: Row): boolean => markOf(cells[0]) !== markOf(rows[at]?.cells[0]);
+  const before = rows.findLastIndex((one, index) => index < at && differs(one));
+  const after = rows.findIndex((one, index) => index > at && differs(one));
+  return rows
+    .slice(Math.max(0, before), after === -1 ? undefined : after + 1)
+    .map(({ id = '', cells }) => unchanged(['LINDEX', key, id], cells[0]));
+}
+
+const isName = (search: string): boolean => search !== '' && !isPattern(search);
+
+function nameOf({ cells: [name = ''] }: Row): string {
+  if (isCut(name)) throw new Error('Its name is too long to be sent from here. Nothing was written.');
+  return name;
+}
+
+const absent = (command: Command, unit: string): Check => ({
+  command,
+  is: '0',
+  otherwise: `There is such a ${unit} already. Nothing was written.`,
+});
+
+/** The new one is written first: if that is refused, nothing is lost. */
+const renaming = (adding: Edit, removal: Edit): Edit => ({
+  checks: [...removal.checks, ...adding.checks],
+  writes: [...adding.writes, ...removal.writes],
+});
+
+/** `width`: how many strings of the reply make a row. */
+const scan = (command: Command, pattern: string, width: number): Reader => ({
+  first: '0',
+  manner: pattern === '' ? undefined : 'sparse',
+  command: (from, count) => [...command, from, 'MATCH', pattern === '' ? '*' : pattern, 'COUNT', `${count}`],
+  page(answer) {
+    const [cursor, found] = listOf(answer);
+    const rows = inGroupsOf(width, textsOf(found)).map((cells) => ({ cells }));
+    rows.sort((a, b) => compareKeys(startOf(a.cells[0]), startOf(b.cells[0])));
+    return { rows, next: cursor === '0' ? undefined : wordOf(cursor) };
+  },
+});
+
+const range = (command: (from: string, to: string) => Command, width: number, size: number): Reader => ({
+  first: '0',
+  manner: 'indexed',
+  command: (from, count) => command(from, `${Number(from) + count - 1}`),
+  page(answer, from, count) {
+    const rows = inGroupsOf(width, textsOf(answer)).map((cells, at) => ({
+      id: `${Number(from) + at}`,
+      cells,
+    }));
+    const next = Number(from) + count;
+    return { rows, next: next < size ? `${next}` : undefined };
+  },
+});
+
+const lookup = (command: Command, cellsOf: (found: Text) => readonly Text[] | undefined): Reader => ({
+  first: '',
+  command: () => command,
+  page(answer) {
+    const found = scalarOf(answer);
+    const cells = found === undefined ? undefined : cellsOf(found);
+    return { rows: cells === undefined ? [] : [{ cells }], next: undefined };
+  },
+});

@@ -1,0 +1,87 @@
+/** A new element of a collection, or one that is changed or deleted. */
+import { useState } from 'preact/hooks';
+
+import { isCut } from '../../answers.ts';
+import { useAction } from '../../io/asking.ts';
+import { Dialog, Refusal } from '../../parts/widgets.tsx';
+import type { Edit } from '../edit.ts';
+import { apply } from '../io/elements.ts';
+import type { Located } from '../io/keyspace.ts';
+import type { Chosen, Kind } from '../kind.ts';
+import { cellOf } from '../kinds.ts';
+import { type Draft, draftOf, valuesOf } from '../value-draft.ts';
+import { BLANK, Delete, Fields } from './fields.tsx';
+
+interface ElementDialogProps {
+  readonly located: Located;
+  readonly kind: Kind;
+  /** Undefined for a new one. */
+  readonly chosen: Chosen | undefined;
+  /** Also after a refusal, which may mean that the page is out of date. */
+  readonly onChanged: () => void;
+  readonly onClose: () => void;
+}
+
+export function ElementDialog({ located, kind, chosen, onChanged, onClose }: ElementDialogProps) {
+  const { key } = located;
+  const { columns, units, places } = kind;
+  const stored = chosen?.row.cells;
+  const [untouched] = useState<readonly Draft[]>(
+    () => stored?.map((cell, at) => draftOf(cellOf(columns[at], cell))) ?? columns.map(() => BLANK),
+  );
+  const [drafts, setDrafts] = useState(untouched);
+  const [place, setPlace] = useState(places?.[0]);
+  const { start, isRunning, error } = useAction();
+  const carryOut = (edit: () => Edit): void =>
+    start(async () => {
+      await apply(located, edit()).finally(onChanged);
+      onClose();
+    });
+  const saving = (): Edit =>
+    chosen === undefined
+      ? kind.add(key, valuesOf(drafts), place)
+      : kind.change(key, chosen, valuesOf(drafts));
+  const isUntouched = chosen !== undefined && drafts.every(({ text }, at) => text === untouched[at]?.text);
+  const isFixed = stored?.some(isCut) === true;
+  return (
+    <Dialog
+      class="wide"
+      title={titleOf(units[0], chosen)}
+      onClose={onClose}
+      onSubmit={() => carryOut(saving)}
+    >
+      <Fields names={columns} drafts={drafts} stored={stored} onChange={isFixed ? undefined : setDrafts} />
+      <Refusal text={error} />
+      <footer>
+        {chosen === undefined ? (
+          places && <Places places={places} onChoose={setPlace} />
+        ) : (
+          <Delete what={units[0]} onDelete={() => carryOut(() => kind.remove(key, chosen))} />
+        )}
+        <span class="gap" />
+        <button type="button" onClick={onClose}>
+          Cancel
+        </button>
+        <button class="main" disabled={isUntouched || isRunning}>
+          Save
+        </button>
+      </footer>
+    </Dialog>
+  );
+}
+
+const titleOf = (unit: string, chosen: Chosen | undefined): string =>
+  chosen === undefined ? `New ${unit}` : `Edit ${unit} ${chosen.row.id ?? ''}`;
+
+interface PlacesProps {
+  readonly places: readonly string[];
+  readonly onChoose: (place: string) => void;
+}
+
+const Places = ({ places, onChoose }: PlacesProps) => (
+  <select aria-label="Where" onChange={({ currentTarget }) => onChoose(currentTarget.value)}>
+    {places.map((place) => (
+      <option key={place}>{place}</option>
+    ))}
+  </select>
+);

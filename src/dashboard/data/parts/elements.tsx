@@ -1,0 +1,179 @@
+/** The elements of a collection as a table, a page at a time. A row opens to be changed or deleted. */
+import { useState } from 'preact/hooks';
+
+import { bytesText } from '../../../common/text/amounts.ts';
+import { isCut, shownText, type Text } from '../../answers.ts';
+import { useAction, useAsked } from '../../io/asking.ts';
+import { bytesOf } from '../../keys.ts';
+import { Form, Refusal } from '../../parts/widgets.tsx';
+import { grouped } from '../../words.ts';
+import { markOf } from '../edit.ts';
+import { readPage, type ReadRow, wholeRow } from '../io/elements.ts';
+import type { Facts, Located } from '../io/keyspace.ts';
+import { type Chosen, type Kind, type Page, PAGE_ROWS, type Reader } from '../kind.ts';
+import { cellOf } from '../kinds.ts';
+import { ElementDialog } from './element-dialog.tsx';
+
+interface ElementsProps {
+  readonly located: Located;
+  readonly kind: Kind;
+  readonly facts: Facts;
+  readonly onChanged: () => void;
+}
+
+/** `trail`: the positions of the pages that the user has gone to since the first one. */
+interface Place {
+  readonly search: string;
+  readonly trail: readonly string[];
+}
+
+interface Shown extends Page<ReadRow>, Pick<Reader, 'manner'> {
+  readonly from: string;
+  readonly place: Place;
+}
+
+export function Elements({ located, kind, facts, onChanged }: ElementsProps) {
+  const { database, key } = located;
+  const [typed, type] = useState('');
+  const [place, go] = useState<Place>({ search: '', trail: [] });
+  const [opened, open] = useState<{ readonly chosen?: Chosen }>();
+  const opening = useAction();
+  const {
+    value: page,
+    error,
+    isWaiting,
+  } = useAsked(async (): Promise<Shown> => {
+    const reader = kind.reader(key, bytesOf(place.search), facts.size);
+    const from = place.trail.at(-1) ?? reader.first;
+    return { ...(await readPage(database, reader, from)), manner: reader.manner, from, place };
+  }, [place, facts]);
+  const onOpen = (row: ReadRow, rows: readonly ReadRow[]): void =>
+    opening.start(async () =>
+      open({ chosen: { row: await wholeRow(database, row), rows, size: facts.size } }),
+    );
+  return (
+    <>
+      <Form class="tools" onSubmit={() => go({ search: typed, trail: [] })}>
+        <input
+          type="search"
+          value={typed}
+          placeholder={kind.searchHint}
+          aria-label={kind.searchHint}
+          onInput={({ currentTarget: { value } }) => {
+            type(value);
+            if (value === '') go({ search: '', trail: [] });
+          }}
+        />
+        <button>Find</button>
+        <span class="gap" />
+        <button type="button" class="main" onClick={() => open({})}>
+          Add {kind.units[0]}
+        </button>
+      </Form>
+      <Refusal text={error ?? opening.error} />
+      {page && (
+        <>
+          <div class="rows" key={`${page.place.search} ${page.from}`} aria-busy={isWaiting}>
+            <Table kind={kind} rows={page.rows} onOpen={(row) => onOpen(row, page.rows)} />
+          </div>
+          <Pager page={page} size={facts.size} go={go} />
+        </>
+      )}
+      {opened && (
+        <ElementDialog
+          located={located}
+          kind={kind}
+          chosen={opened.chosen}
+          onChanged={onChanged}
+          onClose={() => open(undefined)}
+        />
+      )}
+    </>
+  );
+}
+
+interface TableProps {
+  readonly kind: Kind;
+  readonly rows: readonly ReadRow[];
+  readonly onOpen: (row: ReadRow) => void;
+}
+
+function Table({ kind: { id, columns }, rows, onOpen }: TableProps) {
+  const hasIds = rows[0]?.id !== undefined;
+  return (
+    <table aria-label="Elements">
+      <thead>
+        <tr>
+          {hasIds ? <th class="id">{id}</th> : undefined}
+          {columns.map((name) => (
+            <th key={name} class={name.toLowerCase()}>
+              {name}
+            </th>
+          ))}
+          <th class="action" />
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row) => (
+          <tr key={`${row.id ?? ''} ${markOf(row.cells[0])}`} onClick={() => onOpen(row)}>
+            {hasIds ? <td class="key soft">{row.id}</td> : undefined}
+            {columns.map((name, column) => (
+              <td key={name} class="key">
+                <Cell text={cellOf(name, row.cells[column] ?? '')} />
+              </td>
+            ))}
+            <td>
+              <button class="soft">Open</button>
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+const Cell = ({ text }: { readonly text: Text }) => (
+  <>
+    {isCut(text) ? <small class="cut">{bytesText(text.bytes)}</small> : undefined}
+    <bdi>{shownText(text)}</bdi>
+  </>
+);
+
+interface PagerProps {
+  readonly page: Shown;
+  readonly size: number;
+  readonly go: (place: Place) => void;
+}
+
+function Pager({ page, size, go }: PagerProps) {
+  const { from, next, manner, place } = page;
+  const { search, trail } = place;
+  const to = (position: number): readonly string[] => [`${Math.max(0, position)}`];
+  const forward = next === undefined ? undefined : [...trail, next];
+  const isIndexed = manner === 'indexed';
+  const isFirst = isIndexed ? from === '0' : trail.length === 0;
+  const button = (name: string, target: readonly string[] | undefined): preact.JSX.Element => (
+    <button disabled={target === undefined} onClick={() => go({ search, trail: target ?? [] })}>
+      {name}
+    </button>
+  );
+  const [first, previous] = isIndexed ? [to(0), to(Number(from) - PAGE_ROWS)] : [[], trail.slice(0, -1)];
+  return (
+    <div class="tools pager">
+      <span class="soft gap" role="status">
+        {pageText(page, size)}
+      </span>
+      {button('First', isFirst ? undefined : first)}
+      {button('Previous', isFirst ? undefined : previous)}
+      {button('Next', forward)}
+      {isIndexed ? button('Last', forward && to(size - PAGE_ROWS)) : undefined}
+    </div>
+  );
+}
+
+function pageText({ rows, from, next, manner, place }: Shown, size: number): string {
+  if (rows.length === 0)
+    return next === undefined ? 'Nothing found.' : 'Nothing found so far. Next scans further.';
+  if (manner !== 'indexed') return `Page ${place.trail.length + 1} · ${rows.length} shown`;
+  return `${grouped(Number(from) + 1)}–${grouped(Number(from) + rows.length)} of ${grouped(size)}`;
+}

@@ -1,0 +1,113 @@
+/** What the forms of the data browser consist of. */
+import { useState } from 'preact/hooks';
+
+import { WHOLE_BYTES_MAX } from '../../../common/message/console.ts';
+import { bytesText } from '../../../common/text/amounts.ts';
+import { isCut, type Text } from '../../answers.ts';
+import { SCORE } from '../kinds.ts';
+import type { Draft } from '../value-draft.ts';
+
+export const Type = ({ type }: { readonly type: string }) => <span class={`type ${type}`}>{type}</span>;
+
+interface FieldProps {
+  readonly name: string;
+  readonly draft: Draft;
+  /** What the server has. */
+  readonly stored?: Text | undefined;
+  /** Undefined: it cannot be changed. */
+  readonly onChange: ((draft: Draft) => void) | undefined;
+}
+
+const FORMS = { text: '', json: 'JSON', escaped: 'binary: \\x00 stands for one byte' };
+
+const LINES_MAX = 16;
+const LINE_LENGTH = 70;
+
+/** Not an `input`, which would drop the line breaks of a name. */
+export function Field({ name, draft, stored, onChange }: FieldProps) {
+  const lines = draft.text.split('\n', LINES_MAX).length + Math.floor(draft.text.length / LINE_LENGTH);
+  return (
+    <label class="field">
+      <span>
+        {name}{' '}
+        <small>
+          {isCut(stored)
+            ? `the first ${bytesText(WHOLE_BYTES_MAX)} of ${bytesText(stored.bytes)}: too long to be changed here`
+            : FORMS[draft.form]}
+        </small>
+      </span>
+      <textarea
+        aria-label={name}
+        spellcheck={false}
+        rows={Math.min(LINES_MAX, lines)}
+        required={name === SCORE}
+        readOnly={onChange === undefined}
+        value={draft.text}
+        onInput={({ currentTarget }) => onChange?.({ ...draft, text: currentTarget.value })}
+      />
+    </label>
+  );
+}
+
+interface FieldsProps {
+  /** They repeat if there are more drafts. */
+  readonly names: readonly string[];
+  readonly drafts: readonly Draft[];
+  readonly stored?: readonly Text[] | undefined;
+  readonly onChange: ((drafts: readonly Draft[]) => void) | undefined;
+}
+
+export const Fields = ({ names, drafts, stored, onChange }: FieldsProps) => (
+  <>
+    {drafts.map((draft, at) => (
+      <Field
+        key={at}
+        name={names[at % names.length] ?? ''}
+        draft={draft}
+        stored={stored?.[at]}
+        onChange={onChange && ((changed) => onChange(drafts.with(at, changed)))}
+      />
+    ))}
+  </>
+);
+
+export const BLANK: Draft = { form: 'text', text: '' };
+
+interface SecondsProps {
+  readonly value: string;
+  readonly onChange: (seconds: string) => void;
+}
+
+export const Seconds = ({ value, onChange }: SecondsProps) => (
+  <label class="seconds">
+    Time to live{' '}
+    <input
+      type="number"
+      min={1}
+      placeholder="no limit"
+      value={value}
+      onInput={({ currentTarget }) => onChange(currentTarget.value)}
+    />{' '}
+    s
+  </label>
+);
+
+export function Delete({ what, onDelete }: { readonly what: string; readonly onDelete: () => void }) {
+  const [isAsked, ask] = useState(false);
+  if (!isAsked)
+    return (
+      <button type="button" class="danger" onClick={() => ask(true)}>
+        Delete {what}…
+      </button>
+    );
+  return (
+    <span class="ask">
+      <button type="button" onClick={() => ask(false)}>
+        Keep
+      </button>{' '}
+      <button type="button" class="danger" onClick={onDelete}>
+        Delete for good
+      </button>
+    </span>
+  );
+}

@@ -1,0 +1,231 @@
+/** The keys of a database by prefix or pattern, in folders. */
+import { useEffect, useMemo, useState } from 'preact/hooks';
+
+import { bytesText } from '../../../common/text/amounts.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
+import { useAsked } from '../../io/asking.ts';
+import {
+  bytesOf,
+  expiryText,
+  flatLevel,
+  isPattern,
+  type Level,
+  levelOf,
+  patternOf,
+  prefixPattern,
+  shown,
+} from '../../keys.ts';
+import { Headings, Refusal } from '../../parts/widgets.tsx';
+import { amount, grouped } from '../../words.ts';
+import { type Facts, factsOf, findKeys, type Found } from '../io/keyspace.ts';
+import { KINDS } from '../kinds.ts';
+import { Type } from './fields.tsx';
+
+const SHOWN = 100;
+const TYPING_MS = 200;
+const AGAIN_MS = 1_000;
+
+interface KeyListProps {
+  readonly database: number;
+  /** These change when keys have come or gone, and when a value has changed. */
+  readonly listings: number;
+  readonly edits: number;
+  readonly opened: string | undefined;
+  readonly onOpen: (key: string) => void;
+  readonly onNew: () => void;
+  readonly children: preact.ComponentChildren;
+}
+
+/** The name of a folder may be binary, or look like a pattern, so it is kept beside what the field shows. */
+interface Search {
+  readonly typed: string;
+  readonly pattern: string;
+  /** Undefined if a pattern was typed. */
+  readonly prefix: string | undefined;
+}
+
+const searchFor = (typed: string): Search => ({
+  typed,
+  pattern: patternOf(bytesOf(typed)),
+  prefix: isPattern(typed) ? undefined : bytesOf(typed),
+});
+
+export function KeyList(props: KeyListProps) {
+  const { database, listings, onNew, children } = props;
+  const [{ typed, pattern, prefix }, search] = useState(searchFor(''));
+  const onFolder = (name: string): void =>
+    search({ typed: shown(name), pattern: prefixPattern(name), prefix: name });
+  const { found, error, more } = useKeys(database, pattern, listings);
+  const level = useMemo(
+    () => (prefix === undefined ? flatLevel(found?.keys ?? []) : levelOf(found?.keys ?? [], prefix)),
+    [found, prefix],
+  );
+  return (
+    <section class="keys" aria-label="Keys">
+      <div class="tools">
+        {children}
+        <input
+          type="search"
+          value={typed}
+          placeholder="Prefix or pattern"
+          aria-label="Keys that begin with this, or match this pattern"
+          onInput={({ currentTarget }) => search(searchFor(currentTarget.value))}
+        />
+        <button onClick={onNew}>New key</button>
+      </div>
+      <Path prefix={prefix ?? ''} onOpen={onFolder} />
+      <Refusal text={error} />
+      <Keys
+        {...props}
+        key={`${database} ${pattern}`}
+        level={level}
+        isWhole={found?.cursor === undefined}
+        onFolder={onFolder}
+      />
+      {error === undefined ? (
+        <p class="soft" role="status">
+          {found === undefined ? 'Looking for keys…' : completeness(found)}{' '}
+          {found?.cursor === undefined ? undefined : <button onClick={more}>Scan more</button>}
+        </p>
+      ) : undefined}
+    </section>
+  );
+}
+
+const completeness = ({ keys, cursor }: Found): string =>
+  `${amount(keys.length, 'key', 'keys')} found${cursor === undefined ? '.' : ' so far. This list is not complete.'}`;
+
+interface Keyspace {
+  readonly found?: Found | undefined;
+  readonly error?: string;
+}
+
+/** Looks for keys when the user stops typing, and after each change; and again while the cluster cannot say. */
+function useKeys(
+  database: number,
+  pattern: string,
+  listings: number,
+): Keyspace & { readonly more: () => void } {
+  const question = `${database} ${pattern}`;
+  const [state, set] = useState<Keyspace & { readonly question?: string }>({});
+  const [further, goOn] = useState<Found>();
+  const known = state.question === question ? state : {};
+  useEffect(() => {
+    let isWanted = true;
+    let timer: ReturnType<typeof setTimeout>;
+    const before = further === known.found ? further : undefined;
+    const look = async (): Promise<void> => {
+      try {
+        const { keys, cursor } = await findKeys(database, pattern, before?.cursor);
+        if (isWanted)
+          set({ question, found: { keys: [...new Set([...(before?.keys ?? []), ...keys])], cursor } });
+      } catch (thrown) {
+        if (!isWanted) return;
+        set({ question, found: before, error: messageOf(thrown) });
+        timer = setTimeout(() => void look(), AGAIN_MS);
+      }
+    };
+    timer = setTimeout(() => void look(), TYPING_MS);
+    return () => {
+      isWanted = false;
+      clearTimeout(timer);
+    };
+  }, [question, listings, further]);
+  return { ...known, more: () => goOn(known.found) };
+}
+
+/** The folders that lead to the present one. */
+function Path({ prefix, onOpen }: { readonly prefix: string; readonly onOpen: (prefix: string) => void }) {
+  const parts = [...prefix.matchAll(/[^:]*:/g)];
+  if (parts.length === 0) return undefined;
+  return (
+    <p class="path">
+      <button onClick={() => onOpen('')}>All keys</button>
+      {parts.map(({ 0: name, index }) => (
+        <button key={index} onClick={() => onOpen(prefix.slice(0, index + name.length))}>
+          {shown(name)}
+        </button>
+      ))}
+    </p>
+  );
+}
+
+interface KeysProps extends KeyListProps {
+  readonly level: Level;
+  /** Whether all keys were looked at. */
+  readonly isWhole: boolean;
+  readonly onFolder: (prefix: string) => void;
+}
+
+function Keys({ database, edits, level, isWhole, opened, onOpen, onFolder }: KeysProps) {
+  const [count, show] = useState(SHOWN);
+  const folders = level.folders.slice(0, count);
+  const keys = level.keys.slice(0, count - folders.length);
+  const { value: facts } = useAsked(async () => {
+    const all = await factsOf(database, keys);
+    return new Map(keys.map((key, at) => [key, all[at]]));
+  }, [level, count, edits]);
+  const left = level.folders.length + level.keys.length - count;
+  return (
+    <div class="card rows">
+      <table>
+        <Headings names={['Key', 'Type', 'Size', 'Expires']} />
+        <tbody>
+          {folders.map(({ prefix, keys: inside }) => (
+            <tr key={`folder ${prefix}`} class="folder" onClick={() => onFolder(prefix)}>
+              <Name text={shown(prefix)} />
+              <td />
+              <td colSpan={2}>
+                {grouped(inside)}
+                {isWhole ? '' : ' or more'} keys
+              </td>
+            </tr>
+          ))}
+          {keys.map((key) => (
+            <tr key={`key ${key}`} class={key === opened ? 'open' : ''} onClick={() => onOpen(key)}>
+              <Name text={shown(key)} />
+              {facts?.has(key) === true ? <FactCells facts={facts.get(key)} /> : <td colSpan={3} />}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {left > 0 ? (
+        <button class="more" onClick={() => show(count + SHOWN)}>
+          Show {Math.min(SHOWN, left)} more
+        </button>
+      ) : undefined}
+    </div>
+  );
+}
+
+/** The end of a long name often says more than its middle, so it is never left out. */
+const END = 12;
+const START = 200;
+
+function Name({ text }: { readonly text: string }) {
+  // Not between the two halves of a character.
+  const at = Math.max(0, text.length - END - (/[\udc00-\udfff]/.test(text.at(-END) ?? '') ? 1 : 0));
+  return (
+    <td title={text.slice(0, START)}>
+      <button class="key">
+        <span>{text.slice(0, Math.min(at, START))}</span>
+        {text === '' ? '""' : text.slice(at)}
+      </button>
+    </td>
+  );
+}
+
+const FactCells = ({ facts }: { readonly facts: Facts | string | undefined }) =>
+  typeof facts === 'object' ? (
+    <>
+      <td>
+        <Type type={facts.type} />
+      </td>
+      <td>{KINDS.has(facts.type) ? grouped(facts.size) : bytesText(facts.size)}</td>
+      <td>{expiryText(facts.ttlMs)}</td>
+    </>
+  ) : (
+    <td colSpan={3} class="soft" title={facts}>
+      {facts ?? 'gone'}
+    </td>
+  );

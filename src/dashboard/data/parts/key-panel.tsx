@@ -1,0 +1,116 @@
+/** One key: its type, its size, where it is, its time to live, and its value. */
+import { useState } from 'preact/hooks';
+
+import { bytesText } from '../../../common/text/amounts.ts';
+import { hueOf, type Theme } from '../../hues.ts';
+import { useAction, useAsked, useRefresh } from '../../io/asking.ts';
+import { runOne } from '../../io/commands.ts';
+import { partitionOfKey, shown } from '../../keys.ts';
+import { Form, Refusal } from '../../parts/widgets.tsx';
+import type { Scene } from '../../scene.ts';
+import { amount, placeText, slotsText } from '../../words.ts';
+import { deleteKey, type Facts, factsOf, type Located, setExpiry } from '../io/keyspace.ts';
+import { KINDS } from '../kinds.ts';
+import { Elements } from './elements.tsx';
+import { Delete, Seconds, Type } from './fields.tsx';
+import { StringValue } from './string-value.tsx';
+
+interface KeyPanelProps {
+  readonly scene: Scene;
+  readonly theme: Theme;
+  readonly located: Located;
+  readonly onEdited: () => void;
+  readonly onDeleted: () => void;
+}
+
+export function KeyPanel({ scene, theme, located, onEdited, onDeleted }: KeyPanelProps) {
+  const { database, key } = located;
+  const [loads, load] = useRefresh();
+  const { value, error } = useAsked(async () => (await factsOf(database, [key]))[0] ?? GONE, [loads]);
+  const facts = typeof value === 'object' ? value : undefined;
+  const reload = (): void => {
+    load();
+    onEdited();
+  };
+  return (
+    <section class="card panel" aria-label="Key">
+      <header>
+        {facts && <Type type={facts.type} />}
+        <h2 class="key">{shown(key)}</h2>
+        <button onClick={reload}>Reload</button>
+      </header>
+      <Refusal text={typeof value === 'string' ? value : error} />
+      {facts && (
+        <>
+          <p class="place soft">
+            <Size located={located} facts={facts} />
+            {scene.settings.partitions > 1 ? <Place scene={scene} theme={theme} name={key} /> : undefined}
+          </p>
+          <Lifetime located={located} facts={facts} onChanged={reload} onDeleted={onDeleted} />
+          <Value located={located} facts={facts} onChanged={reload} />
+        </>
+      )}
+    </section>
+  );
+}
+
+const GONE = 'This key is gone.';
+
+interface ValueProps {
+  readonly located: Located;
+  /** Another object after each reload. */
+  readonly facts: Facts;
+  readonly onChanged: () => void;
+}
+
+function Value(props: ValueProps) {
+  const { type } = props.facts;
+  const kind = KINDS.get(type);
+  return kind === undefined ? <StringValue {...props} /> : <Elements {...props} key={type} kind={kind} />;
+}
+
+function Lifetime({ located, facts, onChanged, onDeleted }: ValueProps & { readonly onDeleted: () => void }) {
+  const [typed, type] = useState<string>();
+  const { start, error } = useAction();
+  const save = async (): Promise<void> => {
+    if (typed === undefined) return;
+    await setExpiry(located, typed);
+    type(undefined);
+    onChanged();
+  };
+  return (
+    <Form class="tools" onSubmit={() => start(save)}>
+      <Seconds
+        value={typed ?? (facts.ttlMs < 0 ? '' : `${Math.ceil(facts.ttlMs / 1_000)}`)}
+        onChange={type}
+      />
+      {typed === undefined ? undefined : <button class="main">Set</button>}
+      <span class="gap" />
+      <Delete what="key" onDelete={() => start(() => deleteKey(located).then(onDeleted))} />
+      <Refusal text={error} />
+    </Form>
+  );
+}
+
+function Size({ located: { database, key }, facts }: Omit<ValueProps, 'onChanged'>) {
+  const units = KINDS.get(facts.type)?.units;
+  // It is left out for a user who may not ask.
+  const { value: bytes } = useAsked(() => runOne(['MEMORY', 'USAGE', key], { database }), [facts]);
+  if (units === undefined) return <b>{bytesText(facts.size)}</b>;
+  return (
+    <>
+      <b>{amount(facts.size, ...units)}</b>
+      {typeof bytes === 'number' ? ` · about ${bytesText(bytes)}` : ''}
+    </>
+  );
+}
+
+function Place({ scene, theme, name }: Pick<KeyPanelProps, 'scene' | 'theme'> & { readonly name: string }) {
+  const partition = partitionOfKey(name, scene.settings.partitions);
+  return (
+    <>
+      <i class="dot" style={{ background: hueOf(scene, theme, scene.rows[partition]?.members[0]) }} />{' '}
+      {placeText(scene, partition)} <small>{slotsText(scene, partition)}</small>
+    </>
+  );
+}

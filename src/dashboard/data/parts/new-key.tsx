@@ -1,0 +1,68 @@
+/** A new key of any type, with its value or its first element. */
+import { useState } from 'preact/hooks';
+
+import { useAction } from '../../io/asking.ts';
+import { Dialog, Refusal } from '../../parts/widgets.tsx';
+import { apply } from '../io/elements.ts';
+import { STRING } from '../io/keyspace.ts';
+import { KINDS } from '../kinds.ts';
+import { type Draft, valuesOf } from '../value-draft.ts';
+import { BLANK, Field, Fields, Seconds } from './fields.tsx';
+
+interface NewKeyProps {
+  readonly database: number;
+  readonly onAdded: (key: string) => void;
+  readonly onClose: () => void;
+}
+
+export function NewKey({ database, onAdded, onClose }: NewKeyProps) {
+  const [name, setName] = useState(BLANK);
+  const [type, setType] = useState(STRING);
+  const [typed, setTyped] = useState<readonly Draft[]>([]);
+  const [seconds, setSeconds] = useState('');
+  const { start, isRunning, error } = useAction();
+  const kind = KINDS.get(type);
+  const columns = kind?.columns ?? ['Value'];
+  const drafts = columns.map((_, at) => typed[at] ?? BLANK);
+  const save = async (): Promise<void> => {
+    const [key = '', ...cells] = valuesOf([name, ...drafts]);
+    const writes = kind?.add(key, cells, undefined).writes ?? [['SET', key, ...cells]];
+    await apply(
+      { database, key },
+      {
+        checks: [{ command: ['EXISTS', key], is: '0', otherwise: 'There is such a key already.' }],
+        writes: seconds === '' ? writes : [...writes, ['EXPIRE', key, seconds]],
+      },
+    );
+    onAdded(key);
+    onClose();
+  };
+  return (
+    <Dialog
+      class="wide"
+      title={`New key in database ${database}`}
+      onClose={onClose}
+      onSubmit={() => start(save)}
+    >
+      <Field name="Name" draft={name} onChange={setName} />
+      <div class="tools">
+        <select aria-label="Type" onChange={({ currentTarget }) => setType(currentTarget.value)}>
+          {[STRING, ...KINDS.keys()].map((one) => (
+            <option key={one}>{one}</option>
+          ))}
+        </select>
+        <Seconds value={seconds} onChange={setSeconds} />
+      </div>
+      <Fields names={columns} drafts={drafts} onChange={setTyped} />
+      <Refusal text={error} />
+      <footer>
+        <button type="button" onClick={onClose}>
+          Cancel
+        </button>
+        <button class="main" disabled={name.text === '' || isRunning}>
+          Save
+        </button>
+      </footer>
+    </Dialog>
+  );
+}

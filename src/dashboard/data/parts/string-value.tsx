@@ -1,0 +1,64 @@
+/** The value of a string, to be read and changed. */
+import { useMemo, useState } from 'preact/hooks';
+
+import { isCut, scalarOf, type Text } from '../../answers.ts';
+import { useAction, useAsked } from '../../io/asking.ts';
+import { runOne } from '../../io/commands.ts';
+import { Form, Refusal } from '../../parts/widgets.tsx';
+import { unchanged } from '../edit.ts';
+import { apply } from '../io/elements.ts';
+import type { Facts, Located } from '../io/keyspace.ts';
+import { type Draft, draftOf, valuesOf } from '../value-draft.ts';
+import { Field } from './fields.tsx';
+
+interface StringValueProps {
+  readonly located: Located;
+  readonly facts: Facts;
+  readonly onChanged: () => void;
+}
+
+/** What was typed, and over which value. It is shown as long as the server has that value. */
+interface Typed {
+  readonly over: Text;
+  readonly draft: Draft;
+}
+
+export function StringValue({ located, facts, onChanged }: StringValueProps) {
+  const { database, key } = located;
+  const asked = useAsked(async () => scalarOf(await runOne(['GET', key], { database })), [facts]);
+  const stored = asked.value;
+  const untouched = useMemo(() => draftOf(stored ?? ''), [stored]);
+  const [typed, type] = useState<Typed>();
+  const [saved, setSaved] = useState<string>();
+  const { start, isRunning, error } = useAction();
+  if (stored === undefined) return <Refusal text={asked.error} />;
+  const draft = typed?.over === stored ? typed.draft : untouched;
+  const save = async (): Promise<void> => {
+    const [value = ''] = valuesOf([draft]);
+    await apply(located, {
+      checks: [unchanged(['GET', key], stored)],
+      writes: [['SET', key, value, 'KEEPTTL']],
+    });
+    setSaved(value);
+    onChanged();
+  };
+  const isChanged = draft.text !== untouched.text;
+  return (
+    <Form class="value" onSubmit={() => start(save)}>
+      <Field
+        name="Value"
+        draft={draft}
+        stored={stored}
+        onChange={isCut(stored) ? undefined : (changed) => type({ over: stored, draft: changed })}
+      />
+      <div class="tools">
+        <Refusal text={error} />
+        {saved === stored && !isChanged ? <output>Saved.</output> : undefined}
+        <span class="gap" />
+        <button class="main" disabled={!isChanged || isRunning}>
+          Save
+        </button>
+      </div>
+    </Form>
+  );
+}

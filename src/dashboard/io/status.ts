@@ -1,0 +1,30 @@
+/** Follows the status of the cluster, which has what the live picture lacks: machines, their usage, and databases. */
+import { useEffect, useState } from 'preact/hooks';
+
+import type { Status } from '../../common/message/admin.ts';
+import { fetchJson } from './commands.ts';
+
+const EVERY_MS = 1_000;
+/** A large cluster has a long status, and is asked less often. */
+const MS_PER_SLAVE = 50;
+const ANSWER_MS_MAX = 5_000;
+
+/** Undefined at first, and while the server does not answer: old figures would pass for present ones. */
+export function useStatus(): Status | undefined {
+  const [status, set] = useState<Status>();
+  useEffect(() => {
+    let timer: ReturnType<typeof setTimeout>;
+    const look = async (): Promise<void> => {
+      const signal = AbortSignal.timeout(ANSWER_MS_MAX);
+      // The live picture says why it has failed.
+      const next = document.hidden
+        ? undefined
+        : await fetchJson<Status>('status', { signal }).catch(() => undefined);
+      set(next);
+      timer = setTimeout(() => void look(), Math.max(EVERY_MS, MS_PER_SLAVE * (next?.slaves.length ?? 0)));
+    };
+    void look();
+    return () => clearTimeout(timer);
+  }, []);
+  return status;
+}

@@ -1,0 +1,168 @@
+/** A command line as in redis-cli, at a server of the user's choice. Its history is not stored: a line may hold a password. */
+import { useEffect, useRef, useState } from 'preact/hooks';
+
+import type { ConsoleServer } from '../../common/message/console.ts';
+import { messageOf } from '../../common/util/thrown.ts';
+import { answerText, errorIn } from '../answers.ts';
+import { useAsked } from '../io/asking.ts';
+import { type Options, run } from '../io/commands.ts';
+import { findServers } from '../io/servers.ts';
+import { bytesOf, shown } from '../keys.ts';
+import type { Scene } from '../scene.ts';
+import { serverText } from '../words.ts';
+import { Form, Refusal } from './widgets.tsx';
+
+/** What is kept and shown. */
+const LINES_MAX = 100;
+const STRING_BYTES_MAX = 4 * 1024;
+
+interface Outcome {
+  readonly text: string;
+  readonly isError: boolean;
+}
+
+interface Line {
+  readonly number: number;
+  readonly prompt: string;
+  readonly typed: string;
+  readonly outcome?: Outcome;
+}
+
+interface CommandLineProps {
+  readonly scene: Scene;
+  /** It stays while other pages are shown, and keeps its lines. */
+  readonly isShown: boolean;
+  readonly database: number;
+  readonly onSelect: (database: number) => void;
+  /** The choice of the database. */
+  readonly children: preact.ComponentChildren;
+}
+
+export function CommandLine({ scene, isShown, database, onSelect, children }: CommandLineProps) {
+  const { value: servers = [], error } = useAsked(
+    async () => (isShown ? findServers() : undefined),
+    [isShown, scene.head.epoch],
+  );
+  const [chosen, choose] = useState<string>();
+  const server = chosen ?? usualOf(servers, scene)?.address;
+  const [lines, setLines] = useState<readonly Line[]>([]);
+  const queue = useRef({ last: Promise.resolve(), count: 0 }).current;
+  const prompt = `${server ?? ''}${database === 0 ? '' : `[${database}]`}>`;
+  const enter = (typed: string): void => {
+    const line = { number: (queue.count += 1), prompt, typed };
+    const [, word] = /^select\s+(\d+)$/i.exec(typed) ?? [];
+    const selected =
+      word !== undefined && Number(word) < (scene.settings.databases ?? 1) ? Number(word) : undefined;
+    if (selected !== undefined) onSelect(selected);
+    setLines((before) => [...before, line].slice(-LINES_MAX));
+    // In the order in which they were typed.
+    queue.last = queue.last.then(async () => {
+      const outcome = word === undefined ? await outcomeOf(typed, { database, server }) : selection(selected);
+      setLines((before) => before.map((one) => (one === line ? { ...line, outcome } : one)));
+    });
+  };
+  if (!isShown) return undefined;
+  return (
+    <main class="page command-line">
+      <header class="tools">
+        <h2>Command line</h2>
+        <span class="gap" />
+        <select
+          aria-label="Server"
+          value={server}
+          onChange={({ currentTarget }) => choose(currentTarget.value)}
+        >
+          {servers.map((one) => (
+            <option key={one.address} value={one.address}>
+              {serverText(one)}
+            </option>
+          ))}
+        </select>
+        {children}
+        <button onClick={() => setLines([])}>Clear</button>
+      </header>
+      <Refusal text={error} />
+      <Terminal lines={lines} prompt={prompt} onEnter={enter} />
+    </main>
+  );
+}
+
+/** A gateway; or with `piazza-server`, where every machine takes every command, the master. */
+const usualOf = (servers: readonly ConsoleServer[], { rows }: Scene): ConsoleServer | undefined =>
+  servers.find(({ slave }) => slave === undefined) ??
+  servers.find(({ slave }) => slave === rows[0]?.members[0]) ??
+  servers[0];
+
+const selection = (database: number | undefined): Outcome =>
+  database === undefined
+    ? { text: '(error) ERR DB index is out of range', isError: true }
+    : { text: 'OK', isError: false };
+
+async function outcomeOf(typed: string, options: Options): Promise<Outcome> {
+  // These answer with lines for people, which redis-cli prints as they are, too.
+  const isText = /^(info|client\s+(list|info)|cluster\s+(info|nodes)|piazza\s+status)\b/i.test(typed);
+  const [answer = []] = await run([bytesOf(typed)], {
+    ...options,
+    cutAt: isText ? undefined : STRING_BYTES_MAX,
+  }).catch((thrown: unknown) => [{ error: messageOf(thrown) }]);
+  const text = isText && typeof answer === 'string' ? shown(answer.replaceAll('\r', '')) : answerText(answer);
+  return { text, isError: errorIn(answer) !== undefined };
+}
+
+interface TerminalProps {
+  readonly lines: readonly Line[];
+  readonly prompt: string;
+  readonly onEnter: (typed: string) => void;
+}
+
+const STEPS: Readonly<Record<string, number>> = { ArrowUp: 1, ArrowDown: -1 };
+
+function Terminal({ lines, prompt, onEnter }: TerminalProps) {
+  const [typed, type] = useState('');
+  /** How far the arrow keys have gone back. */
+  const [back, setBack] = useState(0);
+  const input = useRef<HTMLInputElement>(null);
+  useEffect(() => input.current?.focus(), []);
+  useEffect(() => input.current?.scrollIntoView({ block: 'nearest' }), [lines]);
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const step = STEPS[event.key];
+    if (step === undefined) return;
+    event.preventDefault();
+    const next = Math.min(lines.length, Math.max(0, back + step));
+    setBack(next);
+    type(lines[lines.length - next]?.typed ?? '');
+  };
+  const onSubmit = (): void => {
+    if (typed.trim() !== '') onEnter(typed.trim());
+    type('');
+    setBack(0);
+  };
+  return (
+    <div class="card terminal key">
+      <ol aria-live="polite">
+        {lines.map(({ number, prompt: then, typed: words, outcome }) => (
+          <li key={number}>
+            <span class="soft">{then}</span> <b>{words}</b>
+            <pre class={outcome?.isError === true ? 'refusal' : ''} aria-busy={outcome === undefined}>
+              {outcome?.text ?? '…'}
+            </pre>
+          </li>
+        ))}
+      </ol>
+      <Form onSubmit={onSubmit}>
+        <span class="soft">{prompt}</span>
+        <input
+          ref={input}
+          aria-label="Command"
+          placeholder={lines.length === 0 ? 'A command, such as INFO keyspace' : ''}
+          autoComplete="off"
+          autoCapitalize="off"
+          spellcheck={false}
+          value={typed}
+          onInput={({ currentTarget }) => type(currentTarget.value)}
+          onKeyDown={onKeyDown}
+        />
+      </Form>
+    </div>
+  );
+}

@@ -1,0 +1,139 @@
+/** The table of machines: a row for each process, with its roles and what it uses. */
+import type { Status } from '../../common/message/admin.ts';
+import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
+import type { Usage } from '../../common/message/usage.ts';
+import { bytesText } from '../../common/text/amounts.ts';
+import { keepingText } from '../../common/text/keeping-text.ts';
+import { safetyText } from '../../common/text/machines-text.ts';
+import { hueOf, type Theme } from '../hues.ts';
+import { addressOf, roleOf, SERVER_ROLES } from '../machines.ts';
+import type { Scene } from '../scene.ts';
+import { capitalized, grouped } from '../words.ts';
+import { Headings } from './widgets.tsx';
+
+interface MachinesProps {
+  readonly status: Status | undefined;
+  readonly scene: Scene;
+  readonly theme: Theme;
+}
+
+const HEADINGS = ['Address', 'Role', 'Coordination', 'Keys', 'Disk', 'Memory', 'Clients', 'Version'];
+
+export function Machines({ status, scene, theme }: MachinesProps) {
+  if (status === undefined) return <p class="empty">Waiting for the status…</p>;
+  const reports = processReportsOf(status);
+  const alive = reports.filter(({ isAlive }) => isAlive).length;
+  return (
+    <main class="page machines">
+      <header class="tools">
+        <h2>
+          Machines{' '}
+          <small>
+            {alive} of {reports.length} processes alive
+          </small>
+        </h2>
+        <span class="gap" />
+        <Safety status={status} />
+      </header>
+      <div class="card rows">
+        <table aria-label="Machines">
+          <Headings names={HEADINGS} />
+          <tbody>
+            {reports.map((report) => (
+              <Process
+                key={report.slave?.id ?? addressOf(report)}
+                report={report}
+                partitions={status.partitions}
+                hue={hueOf(scene, theme, report.slave?.id)}
+              />
+            ))}
+          </tbody>
+        </table>
+      </div>
+      {status.journal && <p class="soft">{capitalized(keepingText(status.journal))}.</p>}
+    </main>
+  );
+}
+
+export function Safety({ status }: { readonly status: Status }) {
+  const text = safetyText(status);
+  return text && <p class={status.safety?.isSafe === true ? 'safe' : 'unsafe'}>{capitalized(text)}.</p>;
+}
+
+interface ProcessProps {
+  readonly report: ProcessReport;
+  readonly partitions: number;
+  readonly hue: string;
+}
+
+const NONE = '–';
+
+function Process({ report, partitions, hue }: ProcessProps) {
+  const { slave, server, isAlive, usage, version = NONE } = report;
+  return (
+    <tr class={isAlive ? '' : 'down'}>
+      <td>
+        <i class="dot" style={isAlive ? { background: hue, borderColor: hue } : {}} />{' '}
+        <b>{addressOf(report)}</b>
+        <small>{nameOf(report)}</small>
+      </td>
+      <td>
+        {slave === undefined ? NONE : roleOf(slave, partitions)}
+        {slave !== undefined && !['alive', 'dead'].includes(slave.state) ? (
+          <small>{slave.state}</small>
+        ) : undefined}
+      </td>
+      <td>{server === undefined ? NONE : SERVER_ROLES[server.state]}</td>
+      <td>{slave === undefined || !isAlive ? NONE : grouped(slave.own.keys + slave.previous.keys)}</td>
+      <Figures usage={usage} />
+      <td>{version}</td>
+    </tr>
+  );
+}
+
+function nameOf({ slave, server }: ProcessReport): string {
+  if (slave === undefined) return 'coordination server';
+  const zone = slave.zone === undefined ? '' : ` in zone ${slave.zone}`;
+  return `${server === undefined ? 'slave' : 'piazza-server'} ${slave.id}${zone}`;
+}
+
+function Figures({ usage }: { readonly usage: Usage | undefined }) {
+  if (usage === undefined) return [0, 1, 2].map((column) => <td key={column}>{NONE}</td>);
+  const { disk, dataBytes, memoryBytes, memoryLimitBytes, clients } = usage;
+  return (
+    <>
+      <td>
+        {disk === undefined ? (
+          NONE
+        ) : (
+          <Gauge used={disk.totalBytes - disk.freeBytes} total={disk.totalBytes}>
+            {bytesText(disk.freeBytes)} free{' '}
+            {dataBytes === undefined ? undefined : <span class="soft">· {bytesText(dataBytes)} of data</span>}
+          </Gauge>
+        )}
+      </td>
+      <td>
+        <Gauge used={memoryBytes} total={memoryLimitBytes}>
+          {bytesText(memoryBytes)} <span class="soft">of {bytesText(memoryLimitBytes)}</span>
+        </Gauge>
+      </td>
+      <td>{grouped(clients)}</td>
+    </>
+  );
+}
+
+interface GaugeProps {
+  readonly used: number;
+  readonly total: number;
+  readonly children: preact.ComponentChildren;
+}
+
+/** From this share on, it has the colour of a warning. */
+const NEARLY_FULL = 0.9;
+
+const Gauge = ({ used, total, children }: GaugeProps) => (
+  <>
+    {children}
+    <progress class={used >= NEARLY_FULL * total ? '' : 'roomy'} value={used} max={total} aria-label="used" />
+  </>
+);

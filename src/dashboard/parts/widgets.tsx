@@ -1,0 +1,82 @@
+/** Small parts that several pages have. */
+import { useEffect, useRef } from 'preact/hooks';
+
+import type { Status } from '../../common/message/admin.ts';
+import { keysByDatabase } from '../machines.ts';
+import { grouped } from '../words.ts';
+
+export const Refusal = ({ text }: { readonly text: string | undefined }) =>
+  text === undefined ? undefined : <output class="refusal">{text}</output>;
+
+export const Headings = ({ names }: { readonly names: readonly string[] }) => (
+  <thead>
+    <tr>
+      {names.map((name) => (
+        <th key={name}>{name}</th>
+      ))}
+    </tr>
+  </thead>
+);
+
+interface FormProps {
+  readonly onSubmit: () => void;
+  readonly class?: string;
+  readonly children: preact.ComponentChildren;
+}
+
+/** One that stays on this page. */
+export const Form = ({ onSubmit, class: name, children }: FormProps) => (
+  <form
+    class={name}
+    onSubmit={(event) => {
+      event.preventDefault();
+      onSubmit();
+    }}
+  >
+    {children}
+  </form>
+);
+
+interface DialogProps extends FormProps {
+  readonly title: string;
+  readonly onClose: () => void;
+}
+
+export function Dialog({ title, onClose, onSubmit, class: name, children }: DialogProps) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useEffect(() => dialog.current?.showModal(), []);
+  return (
+    <dialog ref={dialog} class={name} aria-label={title} onClose={onClose}>
+      <Form onSubmit={onSubmit}>
+        <h2>{title}</h2>
+        {children}
+      </Form>
+    </dialog>
+  );
+}
+
+interface DatabaseChoiceProps {
+  readonly count: number;
+  readonly status: Status | undefined;
+  readonly database: number;
+  readonly onChoose: (database: number) => void;
+}
+
+export function DatabaseChoice({ count, status, database, onChoose }: DatabaseChoiceProps) {
+  const keys = keysByDatabase(status?.slaves ?? []);
+  return (
+    <select
+      class="database"
+      aria-label="Database"
+      value={database}
+      onChange={({ currentTarget }) => onChoose(Number(currentTarget.value))}
+    >
+      {Array.from({ length: count }, (_, number) => (
+        <option key={number} value={number}>
+          db {number}
+          {(keys.get(number) ?? 0) > 0 ? ` · ${grouped(keys.get(number) ?? 0)}` : ''}
+        </option>
+      ))}
+    </select>
+  );
+}

@@ -1,0 +1,92 @@
+/** The dashboard of three `piazza-server`s, opened at a standby. */
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+import type { Browser, Page } from 'playwright-core';
+
+import type { Status } from '../../src/common/message/admin.ts';
+import { CHROMIUM, openBrowser, openPage } from '../support/browser.ts';
+import { faintTexts } from '../support/faint-texts.ts';
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
+import { hasTool } from '../support/processes/tools.ts';
+
+describe('the dashboard of three machines', function () {
+  this.timeout(60_000);
+  let servers: readonly PiazzaServer[] = [];
+  let standbys: readonly PiazzaServer[];
+  let browser: Browser;
+  let page: Page;
+
+  const addressOf = ({ host, port }: PiazzaServer): string => `${host}:${port}`;
+  const go = (name: string): Promise<void> => page.getByRole('link', { name }).click();
+
+  before(async function () {
+    if (!hasTool(CHROMIUM)) this.skip();
+    [browser, servers] = await Promise.all([openBrowser(), startPiazzaServers(3)]);
+    const { machines = [] } = JSON.parse((await servers[0].get('/status')).text) as Status;
+    const leader = machines.find((machine) => machine.servers[0]?.state === 'leads')?.address;
+    standbys = servers.filter((server) => addressOf(server) !== leader);
+    ({ page } = await openPage(browser, `http://${standbys[0].host}:${standbys[0].httpPort}/`));
+  });
+
+  after(() => Promise.all([browser?.close(), removeAll(servers)]));
+
+  it('shows the master and its replicas in place of a ring, and charts with axes', async () => {
+    await page.locator('.machine.replica').first().waitFor();
+    expect(await page.locator('.machine.master').count()).to.equal(1);
+    expect(await page.locator('.machine .key').allInnerTexts()).to.have.members(servers.map(addressOf));
+    expect(await page.locator('canvas').count()).to.equal(0);
+    expect(await page.locator('.y-axis').last().innerText()).to.match(/^[\d.]+\n[\d.]+\n0$/);
+    expect(await page.locator('.x-axis').last().innerText()).to.match(/^\d\d:\d\d:[03]0/);
+  });
+
+  it('has the slow commands of every machine, each once', async () => {
+    for (const server of servers) {
+      const redis = new Redis({ host: server.host, port: server.port });
+      await redis.client('PAUSE', 200, 'WRITE');
+      await redis.set('key', `<b>at ${server.host}`).finally(() => redis.disconnect());
+    }
+    await go('Slow log');
+    await page.getByText('from 3 of 3 servers').waitFor();
+    for (const server of servers) {
+      const row = page.locator('tr', { hasText: `"<b>at ${server.host}"` });
+      expect(await row.locator('td').last().innerText()).to.include(addressOf(server));
+    }
+  });
+
+  it('has a row for each machine, which turns red when it dies', async () => {
+    await go('Machines');
+    const row = page.locator('tr', { hasText: addressOf(standbys[1]) });
+    await row.getByText('free').waitFor();
+    expect((await row.locator('td').allInnerTexts()).slice(1).join('|')).to.match(
+      /^(master|replica|spare)\|standby\|\d+\|[\d.]+ \w+ free.*\|[\d.]+ MiB of .*\|\d+\|\d+\.\d+\.\d+/s,
+    );
+    await standbys[1].kill();
+    await row.getByText('down').waitFor();
+    expect(await row.getByText('down').evaluate((cell) => getComputedStyle(cell).color)).to.equal(
+      'rgb(201, 36, 58)',
+    );
+    expect(await page.getByRole('alert').innerText()).to.equal(
+      `1 coordination server is down: ${addressOf(standbys[1])}.`,
+    );
+  });
+
+  for (const colorScheme of ['light', 'dark'] as const)
+    it(`fits on a phone and can be read on every page (${colorScheme})`, async () => {
+      await page.setViewportSize({ width: 390, height: 844 });
+      await page.emulateMedia({ colorScheme });
+      for (const [name, part] of [
+        ['Overview', '.machine.dead'],
+        ['Machines', 'tr.down'],
+        ['Data', '.keys table'],
+        ['Slow log', 'td.key'],
+        ['Command line', '.terminal'],
+      ]) {
+        await go(name);
+        await page.locator(part).first().waitFor();
+        expect(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), name).to.equal(
+          0,
+        );
+        expect(await page.evaluate(faintTexts), name).to.deep.equal([]);
+      }
+    });
+});

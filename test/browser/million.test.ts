@@ -1,0 +1,102 @@
+/** Collections of a million elements in the data browser: a page costs a page. */
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+import type { Browser } from 'playwright-core';
+
+import { CHROMIUM, openBrowser, openPage } from '../support/browser.ts';
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
+import { hasTool } from '../support/processes/tools.ts';
+import { DataPage } from './data-page.ts';
+
+const [MILLION, BATCH] = [1_000_000, 20_000];
+
+/** What all replies to the page may have together, for each test. A whole collection has a thousand times as much. */
+const RECEIVED_BYTES_MAX = 20_000;
+
+describe('a million elements in the data browser', function () {
+  this.timeout(120_000);
+  let server: PiazzaServer;
+  let browser: Browser;
+  let redis: Redis;
+  let data: DataPage;
+  let received = 0;
+
+  async function open(
+    key: string,
+    command: string,
+    wordsOf: (at: number) => readonly string[],
+  ): Promise<void> {
+    for (let from = 0; from < MILLION; from += BATCH)
+      await redis.call(command, [
+        key,
+        ...Array.from({ length: BATCH }, (_, at) => wordsOf(from + at)).flat(),
+      ]);
+    received = 0;
+    await data.page.locator('.keys').getByRole('searchbox').fill(key);
+    await data.open(key);
+    await data.see(/^1,000,000 /);
+  }
+
+  before(async function () {
+    if (!hasTool(CHROMIUM)) this.skip();
+    [browser, [server]] = await Promise.all([openBrowser(), startPiazzaServers(1)]);
+    redis = new Redis({ host: server.host, port: server.port });
+    const { page } = await openPage(browser, `http://${server.host}:${server.httpPort}/#data`);
+    page.on('response', (response) => {
+      if (response.url().endsWith('/console')) received += Number(response.headers()['content-length']);
+    });
+    data = new DataPage(page);
+  });
+
+  after(async () => {
+    redis?.disconnect();
+    await Promise.all([browser?.close(), server && removeAll([server])]);
+  });
+
+  it('are paged and changed in a list, and the command line shows the first of them', async () => {
+    await open('list', 'RPUSH', (at) => [`e${at}`]);
+    await data.press('Last');
+    await data.remove('e999990');
+    await data.find('500000');
+    await data.change('e500000', { Element: 'middle' });
+    expect(await redis.lindex('list', 500_000)).to.equal('middle');
+    expect(await redis.lrange('list', 999_989, 999_990)).to.deep.equal(['e999989', 'e999991']);
+    expect(received).to.be.below(RECEIVED_BYTES_MAX);
+    await data.page.getByRole('link', { name: 'Command line' }).click();
+    await data.page.getByLabel('Command', { exact: true }).fill('lrange list 0 -1');
+    await data.page.keyboard.press('Enter');
+    await data.page.getByText('989,999 more not shown').waitFor();
+    await data.page.getByRole('link', { name: 'Data' }).click();
+  });
+
+  it('are paged, found and changed in a hash', async () => {
+    await open('hash', 'HSET', (at) => [`f${at}`, 'v']);
+    await data.see('Page 1');
+    const first = (await data.cells()).map(([field]) => field);
+    await data.press('Next');
+    await data.see('Page 2');
+    expect((await data.cells()).filter(([field]) => first.includes(field))).to.deep.equal([]);
+    await data.find('f765432');
+    await data.change('f765432', { Value: 'found' });
+    expect(await redis.hget('hash', 'f765432')).to.equal('found');
+    await data.find('none*');
+    await data.see('Nothing found so far');
+    expect(received).to.be.below(RECEIVED_BYTES_MAX);
+  });
+
+  it('are found and changed in a set', async () => {
+    await open('set', 'SADD', (at) => [`m${at}`]);
+    await data.find('m765432');
+    await data.change('m765432', { Member: 'found' });
+    expect(await redis.smismember('set', 'm765432', 'found')).to.deep.equal([0, 1]);
+    expect(received).to.be.below(RECEIVED_BYTES_MAX);
+  });
+
+  it('are paged and changed in a sorted set', async () => {
+    await open('zset', 'ZADD', (at) => [`${at}`, `m${at}`]);
+    await data.press('Last');
+    await data.change('m999999', { Score: '-1' });
+    expect(await redis.zrange('zset', 0, 0)).to.deep.equal(['m999999']);
+    expect(received).to.be.below(RECEIVED_BYTES_MAX);
+  });
+});
