@@ -28,13 +28,14 @@ import { sweepSome, sweepWithin } from './sweep.ts';
  */
 const FILL_EVERY_MS = 8_000;
 /**
- * A table is filled sooner if this many of its keys wait. It is filled as a whole, and that must not hold up the loop.
+ * A table is filled sooner if this many of its keys wait. LMDB takes a transaction in one piece, at about a microsecond a key, and
+ * that must not hold up the loop.
  */
-const TABLE_KEYS_MAX = 4_096;
+const TABLE_KEYS_MAX = 12_288;
 /** All tables are filled if this much waits in memory. */
 const FILL_BYTES = 32 << 20;
 /**
- * How often fills may begin. Each time costs a transaction of the tables' store, and the log goes to disk before it.
+ * How often fills begin that are only due. Each time costs a transaction of the tables' store, and the log goes to disk before it.
  */
 const FILL_ROUND_MS = 500;
 const REPORT_EVERY_MS = 500;
@@ -148,18 +149,16 @@ function fillTables(state: State, replicas: readonly Replica[]): void {
   const { host } = state;
   host.heldBytes = replicas.reduce((sum, { table }) => sum + table.overlayBytes, 0);
   const isMuch = host.heldBytes >= FILL_BYTES;
-  if (!isMuch && host.now - state.filledAt < FILL_ROUND_MS) return trim(state);
-  state.filledAt = host.now;
-  const due = replicas.filter((replica) => isMuch || isFillDue(replica, host.now));
-  // The tables with most to write come first. What is left waits for the next tick.
-  due.sort((a, b) => b.table.overlay.size - a.table.overlay.size);
-  fillSome(due, host);
+  const isRound = host.now - state.filledAt >= FILL_ROUND_MS;
+  if (isRound) state.filledAt = host.now;
+  const isDue = (replica: Replica): boolean =>
+    replica.table.overlay.size >= TABLE_KEYS_MAX || (isRound && isFillDue(replica, host.now));
+  fillSome(isMuch ? replicas : replicas.filter(isDue), host);
   trim(state);
 }
 
-/** A table is due once in each period, and the tables are spread over it. One with much to write is due at once. */
-function isFillDue({ partition, filledAt, table }: Replica, now: Instant): boolean {
-  if (table.overlay.size >= TABLE_KEYS_MAX) return true;
+/** A table is due once in each period, and the tables are spread over it. */
+function isFillDue({ partition, filledAt }: Replica, now: Instant): boolean {
   const moment = (partition * 619) % FILL_EVERY_MS;
   return Math.floor((now + moment) / FILL_EVERY_MS) > Math.floor((filledAt + moment) / FILL_EVERY_MS);
 }

@@ -21,6 +21,8 @@ export interface Limits {
   readonly nearlyLevelEntries: number;
   /** The most requests that wait for one partition. More are refused. */
   readonly parkedRequests: number;
+  /** A step takes so many keys into checkpoints, which is some milliseconds of work. */
+  readonly fillKeys: number;
   /** A collection with more bytes is kept on pages. */
   readonly recordBytes: number;
   /** An answer with more elements or bytes comes in parts, and each has so many (`serving/long-answers.ts`). */
@@ -36,6 +38,7 @@ export const LIMITS: Limits = {
   unsettledBytes: 16 << 20,
   nearlyLevelEntries: 64,
   parkedRequests: 10_000,
+  fillKeys: 2_048,
   recordBytes: RECORD_BYTES_MAX,
   answer: { wholeElements: 4_096, elements: 512, bytes: 1 << 20 },
 };

@@ -54,6 +54,7 @@ export function step(state: State, input: Input): readonly Effect[] {
   askOthers(state);
   if (!isQuiet(input)) lookSoon(state, input);
   if (state.resting.size > 0) lookAfterRest(state);
+  if (state.host.fills.length > 0) state.nextTick = input.now;
   return effectsOf(state);
 }
 

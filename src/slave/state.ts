@@ -252,6 +252,7 @@ export function init(config: Config, tables: TableStore, { now, wall }: Timed): 
     out: new Outbox<Continuation>(limits),
     commitsUnderWay: 0,
     heldBytes: 0,
+    fills: new Deque(),
     pace: newPace(config.copyRate, now, config.copyPart),
     copiedBytes: 0,
     samples: { times: NO_WRITES, durations: emptyHistogram(), next: now },

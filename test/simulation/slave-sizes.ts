@@ -26,6 +26,7 @@ export const SLAVE_LIMITS: readonly Limits[] = [
     unsettledBytes: 2_000,
     nearlyLevelEntries: 4,
     parkedRequests: 30,
+    fillKeys: 2,
     recordBytes: 0,
     stepBytes: 400,
     answer: { wholeElements: 1, elements: 1, bytes: 1 },

@@ -63,12 +63,14 @@ describe('filling tables', () => {
     expect(a.replica.table.overlay.size).to.equal(0);
   });
 
-  it('does not let one table grow so full that filling it would hold up the loop', () => {
+  it('does not wait when a table has many keys, and takes a slice of them in each tick', () => {
     const a = alone();
-    a.run(`SET ${K1} x`);
-    later(a, 20);
-    for (let count = 0; count < 1_024; count += 1) a.run(`SET {${K1}}${count} x`);
-    later(a, 500);
+    later(a, FILL_MS);
+    a.run(`MSET ${Array.from({ length: 13_000 }, (_, count) => `{${K1}}${count} x`).join(' ')}`);
+    let ticks = 0;
+    for (; a.tables.pending === 0 && ticks < 100; ticks += 1) a.tick();
+    expect(ticks).to.equal(7);
+    a.persist();
     expect(a.replica.table.overlay.size).to.equal(0);
   });
 

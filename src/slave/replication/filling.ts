@@ -5,25 +5,41 @@
  * confirms a part of its snapshot only when that part is durable (G5).
  */
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
-import type { Continuation, Host, Replica } from './replica.ts';
-import { fill, filled, isDirty, leftovers } from '../storage/tables.ts';
+import type { BegunFill, Continuation, Host, Replica } from './replica.ts';
+import { Fill } from '../storage/fill.ts';
+import { isDirty, leftovers } from '../storage/tables.ts';
 
-/** Writes everything that the table holds in memory to the store. To be called only if `mayFill`. */
-export function startFill(replica: Replica, host: Host, then: Continuation = () => undefined): void {
+/** Begins to write everything that the table holds in memory. To be called only if `mayFill`. */
+function startFill(replica: Replica, host: Host, then: Continuation = () => undefined): void {
   forgetAnswers(replica, host);
-  const begun = fill(host.tables, replica.table);
-  host.out.writeTables(begun.changes, (later) => {
-    const { overlayBytes } = begun.table;
-    filled(begun);
+  host.fills.push({ replica, fill: new Fill(host.tables, replica.table), then });
+}
+
+/** Goes on with the fills that have begun, the oldest first, for as many keys as a step may take. */
+function advanceFills(host: Host): void {
+  let keys = host.limits.fillKeys;
+  for (let begun = host.fills.at(0); begun !== undefined && keys > 0; begun = host.fills.at(0)) {
+    const { replica, fill } = begun;
+    // Nothing more may be stored of a table that was wiped.
+    if (replica.table === fill.table) {
+      keys = fill.advance(keys);
+      if (!fill.isComplete) return;
+      commit(begun, host);
+    }
+    host.fills.shift();
+  }
+}
+
+function commit({ replica, fill, then }: BegunFill, host: Host): void {
+  host.out.writeTables(fill.changes, (later) => {
+    const { overlayBytes } = fill.table;
+    fill.finish();
     // Commits of the log may wait for this, and nothing need wake a tick before they go on.
-    later.heldBytes = Math.max(0, later.heldBytes - (overlayBytes - begun.table.overlayBytes));
+    later.heldBytes = Math.max(0, later.heldBytes - (overlayBytes - fill.table.overlayBytes));
     then(later);
     goOn(replica, later);
   });
 }
-
-/** The most keys written to tables in one step, so that none takes long. */
-const FILL_KEYS_MAX = 4_096;
 
 /** A gateway asks for an answer only as long as its client waits, which is longer if a slave is busy (B2). */
 const ANSWERS_KEPT_TIMEOUTS = 10;
@@ -45,24 +61,22 @@ function forgetAnswers({ table, role }: Replica, host: Host): void {
 export const mayFill = ({ table, durable }: Replica): boolean =>
   table.filling === undefined && !table.hasLeftovers && table.applied.seq <= durable;
 
-/**
- * Fills those of these tables that have something to write and may be filled, in this order, up to a limit. The rest waits
- * for the next time.
- */
+/** Begins to fill those of these tables that have something to write and may be filled. Ticks go on with it. */
 export function fillSome(replicas: readonly Replica[], host: Host): void {
-  let keys = 0;
   for (const replica of replicas) {
     if (!isDirty(replica.table) || !mayFill(replica)) continue;
-    if (keys > FILL_KEYS_MAX) break;
-    keys += replica.table.overlay.size + 1;
     replica.filledAt = host.now;
     startFill(replica, host);
   }
+  advanceFills(host);
 }
 
-/** Does the same as soon as it is allowed. `then` runs when the fill is durable. */
+/** Fills a table as soon as that is allowed. `then` runs when the fill is durable. */
 export function fillNow(replica: Replica, host: Host, then: Continuation): void {
-  if (mayFill(replica)) return startFill(replica, host, then);
+  if (mayFill(replica)) {
+    startFill(replica, host, then);
+    return advanceFills(host);
+  }
   const { table } = replica;
   replica.afterFill = (later) => {
     // If the replica was wiped in the meantime, this table no longer exists.

@@ -16,6 +16,7 @@ import { type Time, timeOf } from '../../redis/keyspace/time.ts';
 import { Deque } from '../../common/util/deque.ts';
 import { invariant } from '../../common/invariant.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
+import type { Fill } from '../storage/fill.ts';
 import type { News } from './key-changes.ts';
 import type { AnswerCache } from '../storage/answer-cache.ts';
 import type { Prng } from '../../common/util/prng.ts';
@@ -76,6 +77,8 @@ export interface Host {
   commitsUnderWay: number;
   /** Bytes of committed records that are not in the tables' store yet, as of the last tick. */
   heldBytes: number;
+  /** Fills that have begun and are not complete, the oldest first. */
+  readonly fills: Deque<BegunFill>;
   readonly pace: CopyPace;
   /** Bytes of keys and values that were sent to learners as parts of snapshots. */
   copiedBytes: number;
@@ -99,6 +102,13 @@ export interface CopyPace {
   freeAt: Instant;
   readonly out: Map<Grow, Replica>;
   readonly waiting: Deque<Replica>;
+}
+
+export interface BegunFill {
+  readonly replica: Replica;
+  readonly fill: Fill;
+  /** Runs when it is durable. */
+  readonly then: Continuation;
 }
 
 export type Continuation = (host: Host) => void;

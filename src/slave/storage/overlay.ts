@@ -28,9 +28,11 @@ export class Held {
   #expiresAt = 0;
   /** The number of the change that wrote it (`Table.changes`). */
   change = 0;
-  /** Whether the key was in the store after `lookedAt` fills. This is looked up when keys are counted. */
+  /** Whether the key was in the store after `lookedAt` fills. This is looked up when keys are counted, and by a fill. */
   wasThere = false;
   lookedAt = -1;
+  /** Whether the fill that is under way has its value. */
+  isIncluded = false;
 
   constructor(key: Key) {
     this.key = key;

@@ -10,7 +10,7 @@ import { databaseOfData, dataSpan, type Span, sumKey } from '../log/store-layout
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import { recoverLongAccounts } from './long-accounts.ts';
 import { decodeSum, SUM_BYTES } from './table-sum.ts';
-import { type Table, emptyTable, type Fill } from './tables.ts';
+import { type Table, emptyTable } from './tables.ts';
 
 /**
  * Counts the records in one span of the store, and those with a time to live, and sums up the digests. Each record is
@@ -20,7 +20,7 @@ function sumOf(
   store: OrderedStore,
   span: Span,
   paged: PagedKeys,
-): Pick<Fill, 'count' | 'expiring' | 'elsewhere' | 'digest'> {
+): Pick<Table, 'count' | 'expiring' | 'elsewhere' | 'digest'> {
   const elsewhere = new DatabaseCounts();
   let count = 0;
   let expiring = 0;

@@ -22,29 +22,25 @@
 import { EMPTY } from '../../common/util/empty.ts';
 import { databaseOf, isHidden, type Key, type Partition } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { KeyMap } from '../../common/util/key-map.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Change, OrderedStore, RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
 import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
 import type { Effect } from '../../redis/keyspace/draft.ts';
 import { Held, Overlay } from './overlay.ts';
 import { PagedKeys } from './paged-keys.ts';
-import { decodeRecord, digestOf, encodeRecord, expiryOf, type StoredValue } from './record.ts';
+import { decodeRecord, type StoredValue } from './record.ts';
 import { DoneWrites } from '../log/done-writes.ts';
 import { EffectReader, type Entry, type Written } from '../log/entry.ts';
 import { type Position, START } from '../log/position.ts';
 import {
   dataKey,
   dataSpan,
-  expiryKey,
   expirySpans,
-  restOfName,
   type Span,
   sumKey,
 } from '../log/store-layout.ts';
 import { DatabaseCounts } from '../../common/database-counts.ts';
-import { longAccountsSpan, type StoredAccounts, storeLongAccounts } from './long-accounts.ts';
-import { encodeSum } from './table-sum.ts';
+import { longAccountsSpan, type StoredAccounts } from './long-accounts.ts';
 
 export interface Table {
   readonly partition: Partition;
@@ -82,8 +78,8 @@ export interface Table {
   passed: Buffer[];
   /** How often it was filled. */
   fills: number;
-  /** While a fill is under way: which of its keys were in the store before. */
-  filling: KeyMap<boolean> | undefined;
+  /** The fill that is under way (`fill.ts`). It is shown each key before that changes. */
+  filling: { include(held: Held): void } | undefined;
 }
 
 export const emptyTable = (partition: Partition, at: Position = START, incarnation = 0): Table => ({
@@ -202,7 +198,10 @@ function hold(table: Table, written: Written, memory: Memory): void {
   table.paged.note(key, written);
   let held = overlay.get(key);
   if (held === undefined) overlay.add((held = new Held(key)));
-  else table.overlayBytes -= held.bytes;
+  else {
+    table.filling?.include(held);
+    table.overlayBytes -= held.bytes;
+  }
   table.changes += 1;
   held.write(written, table.changes);
   const { expiresAt } = held;
@@ -210,107 +209,9 @@ function hold(table: Table, written: Written, memory: Memory): void {
   table.overlayBytes += held.bytes;
 }
 
-export interface Fill {
-  readonly table: Table;
-  readonly upTo: Position;
-  readonly stamp: Stamp;
-  readonly count: number;
-  readonly expiring: number;
-  readonly elsewhere: DatabaseCounts;
-  readonly digest: number;
-  /** The last change that is stored with it. */
-  readonly upToChange: number;
-  readonly changes: readonly Change[];
-}
-
 /** Whether a fill would change anything. */
 export const isDirty = (table: Table): boolean =>
   table.overlay.size > 0 || table.filled.seq !== table.applied.seq;
-
-/** Begins a fill. The changes go to the store in one commit, and then `filled` is called. */
-export function fill(store: OrderedStore, table: Table): Fill {
-  invariant(table.filling === undefined, 'one fill of a table at a time');
-  invariant(!table.hasLeftovers, 'a table is filled when nothing of an earlier one is there');
-  const isFirst = !table.isStored;
-  table.isStored = true;
-  const were = new KeyMap<boolean>();
-  table.filling = were;
-  const changes: Change[] = [];
-  let { count, expiring, digest } = table;
-  const elsewhere = new DatabaseCounts();
-  elsewhere.add(table.elsewhere);
-  for (const { key: name, stored } of table.overlay.values()) {
-    noteProgress();
-    const storeKey = dataKey(table.partition, name);
-    const before = isFirst ? undefined : store.get(storeKey);
-    were.set(name, before !== undefined);
-    if (before !== undefined) {
-      count -= 1;
-      const hadTime = Number(expiryOf(before) > 0);
-      expiring -= hadTime;
-      elsewhere.note(databaseOf(name), -1, -hadTime);
-      digest = (digest - digestOf(before)) >>> 0;
-      forgetExpiry(table, name, expiryOf(before), changes);
-    }
-    if (stored === undefined) {
-      if (before !== undefined) changes.push({ kind: 'delete', key: storeKey });
-      continue;
-    }
-    const rest = restOfName(name);
-    const record = encodeRecord(storeKey, stored, rest);
-    count += 1;
-    elsewhere.note(databaseOf(name), 1, Number(stored.expiresAt > 0));
-    digest = (digest + digestOf(record)) >>> 0;
-    changes.push({ kind: 'put', key: storeKey, value: record });
-    if (stored.expiresAt > 0) {
-      expiring += 1;
-      if (stored.expiresAt < (table.nextExpiry ?? 0)) table.nextExpiry = stored.expiresAt;
-      changes.push({ kind: 'put', key: expiryKey(table.partition, stored.expiresAt, name), value: rest });
-    }
-  }
-  const { incarnation, changes: upToChange } = table;
-  const sum = { filled: table.applied, stamp: table.stamp, count, digest, incarnation };
-  const value = encodeSum(sum, table.doneWrites.encodeShort());
-  changes.push({ kind: 'put', key: sumKey(table.partition), value });
-  storeLongAccounts(table, changes);
-  return {
-    table,
-    upTo: table.applied,
-    stamp: table.stamp,
-    count,
-    expiring,
-    elsewhere,
-    digest,
-    upToChange,
-    changes,
-  };
-}
-
-function forgetExpiry(table: Table, name: Key, expiresAt: number, changes: Change[]): void {
-  if (expiresAt > 0) changes.push({ kind: 'delete', key: expiryKey(table.partition, expiresAt, name) });
-}
-
-/** The fill is durable in the store. */
-export function filled({ table, upTo, count, expiring, elsewhere, digest, upToChange }: Fill): void {
-  table.filling = undefined;
-  table.fills += 1;
-  table.filled = upTo;
-  table.count = count;
-  table.expiring = expiring;
-  table.elsewhere = elsewhere;
-  table.digest = digest;
-  table.passed = [];
-  const later = new Overlay(table.partition);
-  let bytes = 0;
-  for (const held of table.overlay.values()) {
-    noteProgress();
-    if (held.change <= upToChange) continue;
-    later.add(held);
-    bytes += held.bytes;
-  }
-  table.overlay = later;
-  table.overlayBytes = bytes;
-}
 
 /**
  * Clears a partition from the store. The sum goes last: while it is there, it says which incarnation the rest belongs
@@ -334,9 +235,8 @@ export function countKeys(store: OrderedStore, table: Table, elsewhere?: Databas
     noteProgress();
     const name = held.key;
     if (held.lookedAt !== table.fills) {
-      // The store may show the fill that is under way, while `count` is still the one from before it.
-      held.wasThere =
-        table.filling?.get(name) ?? storedBytes(store, table, dataKey(table.partition, name)) !== undefined;
+      // A fill notes this for its own keys, before the store can show it.
+      held.wasThere = storedBytes(store, table, dataKey(table.partition, name)) !== undefined;
       held.lookedAt = table.fills;
     }
     const more = (held.isDeleted ? 0 : 1) - (held.wasThere ? 1 : 0);

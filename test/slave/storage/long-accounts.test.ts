@@ -9,8 +9,9 @@ import { stamp } from '../../../src/common/time.ts';
 import { type Once, onceOfClient } from '../../../src/slave/log/done-writes.ts';
 import { bytesOf } from '../../../src/slave/storage/commit-watch.ts';
 import { longAccountsSpan } from '../../../src/slave/storage/long-accounts.ts';
-import { emptyTable, fill, filled, leftovers, type Table } from '../../../src/slave/storage/tables.ts';
+import { emptyTable, leftovers, type Table } from '../../../src/slave/storage/tables.ts';
 import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
+import { Fill } from '../../../src/slave/storage/fill.ts';
 import { P } from '../../support/fakes/slave-bench.ts';
 
 const JOB = Buffer.alloc(100_000, 'j');
@@ -28,9 +29,10 @@ describe('an account with a long answer', () => {
 
   /** Returns how many bytes it writes. */
   function fillTable(): number {
-    const begun = fill(store, table);
+    const begun = new Fill(store, table);
+    begun.advance();
     commit(begun.changes);
-    filled(begun);
+    begun.finish();
     return bytesOf(begun.changes);
   }
 

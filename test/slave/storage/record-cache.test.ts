@@ -8,11 +8,10 @@ import { RecordCache } from '../../../src/slave/storage/record-cache.ts';
 import {
   apply,
   emptyTable,
-  fill,
-  filled,
   nextIncarnation,
   type Table,
 } from '../../../src/slave/storage/tables.ts';
+import { Fill } from '../../../src/slave/storage/fill.ts';
 import { entry, put } from '../../support/entries.ts';
 
 const NAMES = Array.from({ length: 100 }, (_, index) => key(Buffer.from(`${index}`)));
@@ -31,8 +30,9 @@ describe('the cache of records', () => {
     const table = emptyTable(index);
     const effects = NAMES.map((name) => ({ ...put(name, `${index}`.repeat(1_000)), isCollection: true }));
     apply(table, entry(1, 1, 1, effects), new AnswerCache(8_192));
-    const begun = fill(store, table);
-    store.commit(begun.changes, () => filled(begun));
+    const begun = new Fill(store, table);
+    begun.advance();
+    store.commit(begun.changes, () => begun.finish());
     store.completeNext();
     return table;
   }

@@ -14,14 +14,13 @@ import {
   apply,
   countKeys,
   emptyTable,
-  fill,
-  filled,
   isDirty,
   lookup,
   type Table,
 } from '../../../src/slave/storage/tables.ts';
 import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
 import { snapshotPart } from '../../../src/slave/storage/snapshot-part.ts';
+import { Fill } from '../../../src/slave/storage/fill.ts';
 import { entry, put, remove } from '../../support/entries.ts';
 import { P } from '../../support/fakes/slave-bench.ts';
 
@@ -44,15 +43,16 @@ const effect: fc.Arbitrary<Effect> = fc.oneof(
 
 type Move =
   | { readonly kind: 'write'; readonly effects: readonly Effect[] }
-  /** A fill goes through in two moves: it is begun, and it is durable. */
-  | { readonly kind: 'fill' | 'durable' };
+  /** A fill is begun or takes a slice of keys; when it is complete it can become durable. */
+  | { readonly kind: 'fill'; readonly keys: number }
+  | { readonly kind: 'durable' };
 
 const move: fc.Arbitrary<Move> = fc.oneof(
   {
     weight: 4,
     arbitrary: fc.array(effect, { maxLength: 4 }).map((effects) => ({ kind: 'write' as const, effects })),
   },
-  { weight: 2, arbitrary: fc.constant({ kind: 'fill' as const }) },
+  { weight: 3, arbitrary: fc.constantFrom(0, 1, 100).map((keys) => ({ kind: 'fill' as const, keys })) },
   { weight: 2, arbitrary: fc.constant({ kind: 'durable' as const }) },
 );
 
@@ -74,10 +74,11 @@ class Twin {
   /** So small that it forgets all the time. */
   readonly cache = new AnswerCache(8_192);
   readonly map = new Map<Key, Seen>();
+  #begun: Fill | undefined;
 
   take(one: Move): void {
     if (one.kind === 'write') this.#write(one.effects);
-    else if (one.kind === 'fill') this.#begin();
+    else if (one.kind === 'fill') this.#advance(one.keys);
     else if (this.store.pending > 0) this.store.completeNext();
   }
 
@@ -90,18 +91,21 @@ class Twin {
     }
   }
 
-  #begin(): void {
-    if (this.table.filling !== undefined) return;
-    const begun = fill(this.store, this.table);
+  #advance(keys: number): void {
+    if (this.table.filling === undefined) this.#begun = new Fill(this.store, this.table);
+    const begun = this.#begun;
+    begun?.advance(keys);
+    if (begun?.isComplete !== true) return;
+    this.#begun = undefined;
     this.store.commit(begun.changes, () => {
-      filled(begun);
+      begun.finish();
     });
   }
 
   settle(): void {
-    for (let round = 0; round < 2; round += 1) {
+    for (let round = 0; round < 3; round += 1) {
       while (this.store.pending > 0) this.store.completeNext();
-      if (isDirty(this.table)) this.#begin();
+      if (isDirty(this.table) || this.#begun !== undefined) this.#advance(Infinity);
     }
   }
 }

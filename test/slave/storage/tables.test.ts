@@ -16,9 +16,6 @@ import {
   apply,
   countKeys,
   emptyTable,
-  fill,
-  type Fill,
-  filled,
   isDirty,
   leftovers,
   lookup,
@@ -29,6 +26,7 @@ import {
 } from '../../../src/slave/storage/tables.ts';
 import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
 import { snapshotPart } from '../../../src/slave/storage/snapshot-part.ts';
+import { Fill } from '../../../src/slave/storage/fill.ts';
 import { encodeSum } from '../../../src/slave/storage/table-sum.ts';
 import { entry, put, remove } from '../../support/entries.ts';
 import { K1, K2, K3, P } from '../../support/fakes/slave-bench.ts';
@@ -47,9 +45,10 @@ class Desk {
   }
 
   begin(): Fill {
-    const begun = fill(this.store, this.table);
+    const begun = new Fill(this.store, this.table);
+    begun.advance();
     this.store.commit(begun.changes, () => {
-      filled(begun);
+      begun.finish();
     });
     return begun;
   }
@@ -179,13 +178,28 @@ describe('a table', () => {
     expect(desk.table.overlayBytes).to.equal(0);
   });
 
+  it('stores what it held when a fill began, although keys change between its slices', () => {
+    const desk = new Desk();
+    desk.write(put(K1, 'one'), put(K2, 'two'));
+    const begun = new Fill(desk.store, desk.table);
+    begun.advance(1);
+    expect(begun.isComplete).to.equal(false);
+    desk.write(put(K1, 'later'), remove(K2), put(K3, 'new'));
+    begun.advance();
+    desk.commit(...begun.changes);
+    const recovered = recoverTable(desk.store, P, 0);
+    const values = [K1, K2, K3].map((name) => lookup(desk.store, recovered, name)?.value.toString());
+    expect([recovered.filled.seq, ...values]).to.deep.equal([1, 'one', 'two', undefined]);
+  });
+
   it('counts its keys also while a fill is already visible and not yet reported', () => {
     const desk = new Desk();
     desk.write(put(K1, 'one'), put(K2, 'two'));
-    const begun = fill(desk.store, desk.table);
+    const begun = new Fill(desk.store, desk.table);
+    begun.advance();
     desk.commit(...begun.changes);
     expect(countKeys(desk.store, desk.table)).to.equal(2);
-    filled(begun);
+    begun.finish();
     expect(countKeys(desk.store, desk.table)).to.equal(2);
   });
 
@@ -276,7 +290,7 @@ describe('a table that was wiped', () => {
     const { store, table: before } = stored();
     const table = nextIncarnation(before, { epoch: epoch(5), seq: 9 });
     takeIn(table, partOf(put(K1, 'new')), new Desk().cache);
-    expect(() => fill(store, table)).to.throw(Bug);
+    expect(() => new Fill(store, table)).to.throw(Bug);
   });
 
   it('leaves nothing to clear if nothing was ever stored', () => {
