@@ -18,7 +18,7 @@ import { askToStop, endCalm, onControl, onLeave } from './control-input.ts';
 import { onPeer, onPeerOpened } from './peer-input.ts';
 import { spreadElected } from './elected.ts';
 import { nextTickOf, tick } from './housekeeping.ts';
-import { News } from './replication/key-changes.ts';
+import { newsFor } from './replication/key-changes.ts';
 import { addRecord } from './log/record-log.ts';
 import { isAboutLeases } from './peers/messages.ts';
 import { dropHeld } from './replication/leases.ts';
@@ -127,7 +127,7 @@ function note(state: State, input: Noted): void {
       state.host.isLowOnSpace = input.isLow;
       return;
     case 'news':
-      state.host.news = input.isWanted ? (state.host.news ?? new News()) : undefined;
+      state.host.news = newsFor(input.wanted, state.host.news);
       return;
     default:
       return unreachable(input);

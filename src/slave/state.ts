@@ -23,6 +23,7 @@ import { newPace } from './migration/pace.ts';
 import type { PeerMessage } from './peers/messages.ts';
 import { AnswerCache } from './storage/answer-cache.ts';
 import { emptyRecordLog, type RecordLog } from './log/record-log.ts';
+import type { WantedNews } from './replication/key-changes.ts';
 import { BusySlaves } from './replication/busy-slaves.ts';
 import { type Answer, Outbox, type Published } from './replication/outbox.ts';
 import { protocols } from './replication/protocols.ts';
@@ -74,7 +75,7 @@ export type Input = Timed &
     | { readonly kind: 'slept' }
     | { readonly kind: 'space'; readonly isLow: boolean }
     /** Whether anybody wants to hear which keys change. */
-    | { readonly kind: 'news'; readonly isWanted: boolean }
+    | { readonly kind: 'news'; readonly wanted: WantedNews }
     | { readonly kind: 'snapshot'; readonly wish: SnapshotWish }
     /** The process is to stop, and wants to hand over its data first. */
     | { readonly kind: 'leave' }

@@ -109,6 +109,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     this.#replies = new PendingReplies(host);
     this.#tickets = this.#replies.tickets;
     this.desk = new FrontDesk(this, options);
+    this.desk.blocked.onKeys = (keys) => host.relay.subscribe(keys);
     this.#piazza = new PiazzaCommands(
       {
         admin: (...call) => host.admin(...call),
@@ -201,7 +202,8 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     this.#ways.delete(client);
     this.#options.local?.listen(this.desk.audience.wantsChanges);
     const { relay } = this.#host;
-    if (relay.isListening && !this.desk.audience.wantsChanges) relay.stopListening();
+    if (this.desk.blocked.size === 0) relay.unsubscribe();
+    if (relay.isListening && !this.desk.audience.wantsAllChanges) relay.stopListening();
     this.#host.feed({ kind: 'client-closed', client });
   }
 

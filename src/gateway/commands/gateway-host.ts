@@ -1,4 +1,5 @@
 /** What the commands of the gateway need from the process around them. */
+import type { Key } from '../../common/ids.ts';
 import type { Uncertainty } from '../../common/fault.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Happening } from '../../common/runner.ts';
@@ -11,11 +12,15 @@ import type { Input } from '../gateway.ts';
 
 /** Learns from the slaves which keys change. */
 export interface ChangeRelay {
-  /** Whether the slaves report changed keys. */
+  /** Whether the slaves report all changed keys. */
   readonly isListening: boolean;
-  /** Asks the slaves to report changed keys. If it returns false, `then` is called when they do. */
+  /** Asks them to. If it returns false, `then` is called when they do. */
   listen(then: () => void): boolean;
   stopListening(): void;
+  /** Clients are blocked on these keys, so their changes are needed. */
+  subscribe(keys: readonly Key[]): void;
+  /** No client is blocked any more. */
+  unsubscribe(): void;
 }
 
 /** Changes what is the same at all servers. `then` is called when it is done, with the reason if it is refused. */

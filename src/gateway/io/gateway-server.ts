@@ -92,6 +92,8 @@ class GatewayServer implements Gateway {
     this.#changes = new ChangeLinks(secret, {
       changed: (changes) => this.changed(changes),
       missed: () => this.#commands.desk.audience.missed(),
+      wake: (keys) => this.#commands.desk.blocked.wake(keys),
+      blockedKeys: () => this.#commands.desk.blocked.keys(),
     });
     this.#commands = new GatewayCommands(this.#host(), {
       ...options,
@@ -249,7 +251,7 @@ class GatewayServer implements Gateway {
   #host(): GatewayHost {
     const { host, peerPort, callbacks } = this.#options;
     return {
-      relay: this.#changes,
+      relay: this.#changes.feed,
       feed: (input) => this.#runner.feed(input),
       address: () => ({ host, port: this.port, peerPort }),
       clusterReply: callbacks.clusterReply,

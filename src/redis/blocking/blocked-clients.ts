@@ -97,6 +97,8 @@ const ROUND_MAX = 1_024;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export class BlockedClients {
+  /** Hears the keys of each request, before its first attempt. */
+  onKeys: (keys: readonly Key[]) => void = () => undefined;
   readonly #clock: Pick<Clock, 'after'>;
   /** By key and group. */
   readonly #queues = new KeyMap<Map<Group, Queue>>();
@@ -125,7 +127,13 @@ export class BlockedClients {
     this.#waiters.set(request.client, waiter);
     for (const queue of waiter.queues) queue.waiters.add(waiter);
     if (request.timeoutMs > 0) this.#setClock(waiter, request.timeoutMs);
+    this.onKeys(request.keys);
     this.#enter(waiter);
+  }
+
+  /** Those on which clients are blocked. */
+  keys(): Iterable<Key> {
+    return this.#queues.keys();
   }
 
   changed(changes: readonly KeyChange[]): void {
@@ -142,9 +150,9 @@ export class BlockedClients {
     for (const queue of woken) this.#serve(queue);
   }
 
-  /** Changes may have been missed. */
-  wakeAll(): void {
-    for (const queue of [...this.#queues.values()].flatMap((queues) => [...queues.values()]))
+  /** Changes of these keys may have been missed. */
+  wake(keys: readonly Key[] = [...this.keys()]): void {
+    for (const queue of keys.flatMap((key) => [...(this.#queues.get(key)?.values() ?? [])]))
       this.#wake(queue);
   }
 

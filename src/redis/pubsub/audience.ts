@@ -33,7 +33,6 @@ import type { Session, Standing } from '../session/session.ts';
 import { Tracking } from '../session/tracking/tracking.ts';
 import { answerOfAll, type Queued, type Transaction } from '../session/transactions/transaction.ts';
 import { BlockedClients } from '../blocking/blocked-clients.ts';
-import { mayBlock } from '../blocking/blocking-command.ts';
 
 /** A client's connection, to which messages can be sent. */
 export interface Spectator extends Session, Publisher {
@@ -95,7 +94,12 @@ export class Audience implements Subscribers {
 
   /** Whether any client of this process wants to know about changes of keys. */
   get wantsChanges(): boolean {
-    return this.tracking.isFollowed || this.#channels.keyEvents > 0 || this.blocked.size > 0;
+    return this.wantsAllChanges || this.blocked.size > 0;
+  }
+
+  /** The same without blocked clients, who need only those of their keys. */
+  get wantsAllChanges(): boolean {
+    return this.tracking.isFollowed || this.#channels.keyEvents > 0;
   }
 
   /** Whether any client of this process wants to know of reads: it monitors them, or tracks what it has read. */
@@ -220,7 +224,7 @@ export class Audience implements Subscribers {
   /** Changes may have been missed. */
   missed(): void {
     this.tracking.forgetAll();
-    this.blocked.wakeAll();
+    this.blocked.wake();
   }
 
   /** Whether the user may receive all that this client receives without asking. */
@@ -331,10 +335,8 @@ export class Audience implements Subscribers {
   }
 }
 
-/** Whether the client will hear of changed keys, or waits for them. These must be on their way before it is answered. */
-export function asksForChanges(spec: CommandSpec, args: readonly Buffer[]): boolean {
-  if (mayBlock(spec, args)) return true;
-  const { name } = spec;
+/** Whether the client will hear of changed keys. These must be on their way before it is answered. */
+export function asksForChanges({ name }: CommandSpec, args: readonly Buffer[]): boolean {
   if (name === 'client') return isWord(args[1] ?? EMPTY, 'tracking') && isWord(args[2] ?? EMPTY, 'on');
   const kind = name === 'subscribe' || name === 'psubscribe' ? JOINING[name] : undefined;
   return kind !== undefined && args.slice(1).some((word) => isAboutKeys(kind, word.toString('latin1')));

@@ -28,16 +28,19 @@ export function messageOf(words: readonly Reply[]): Message | undefined {
 /** Approximately the memory that a message needs while it waits. */
 export const weightOf = ({ channel, payload }: Message): number => 128 + channel.length + payload.length;
 
+/** The same for the name of a key. */
+export const weightOfKey = ({ length }: Key): number => 64 + length;
+
 const CHANGES = Buffer.from('changes');
 
-export const wordsOfChanges = (changes: readonly KeyChange[]): readonly Buffer[] => [
-  CHANGES,
-  ...changes.flatMap(({ key: name, events }) => {
+export function wordsOfChanges(changes: readonly KeyChange[]): readonly Buffer[] {
+  const words: Buffer[] = [CHANGES];
+  for (const { key: name, events } of changes) {
     const database = databaseOf(name);
-    const words = database === 0 ? events : [`${database}`, ...events];
-    return [keyBytes(name), Buffer.from(words.join(' '))];
-  }),
-];
+    words.push(keyBytes(name), Buffer.from((database === 0 ? events : [`${database}`, ...events]).join(' ')));
+  }
+  return words;
+}
 
 /** Undefined if these words are not a list of changes. */
 export function changesFrom(words: readonly Reply[]): readonly KeyChange[] | undefined {

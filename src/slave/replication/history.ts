@@ -65,7 +65,7 @@ function applyEntry(replica: Replica, seq: number, host: Host): void {
     () => `entry ${seq} of partition ${replica.partition} is committed and must be in the log`,
   );
   apply(replica.table, entry, host.cache);
-  host.news?.settle(replica.partition, entry, effectsOf(entry), replica.role.kind === 'owner');
+  host.news?.settle(entry, replica.role.kind === 'owner');
   hearStamp(replica, entry.stamp, host.now);
   const { prepared } = replica;
   if (prepared.size === 0) return;

@@ -10,6 +10,7 @@ import { addAll } from '../../common/util/add-to.ts';
 import { isHidden, type Partition } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import type { Effect } from '../../redis/keyspace/draft.ts';
+import { effectsOf, type Entry } from '../log/entry.ts';
 import { type Position, samePosition } from '../log/position.ts';
 
 interface Drafted {
@@ -19,7 +20,11 @@ interface Drafted {
 
 const NOTHING: readonly string[] = [];
 
+/** Of which partitions anybody wants to hear. */
+export type WantedNews = 'none' | 'owned' | 'all';
+
 export class News {
+  isOfCopies = true;
   /** Changes in entries that are not committed yet, in order. */
   readonly #drafted = new Map<Partition, Drafted[]>();
   #told: KeyChange[] = [];
@@ -34,10 +39,12 @@ export class News {
   }
 
   /** The entry is committed here, so its changes can be told. */
-  settle(partition: Partition, at: Position, effects: readonly Effect[], isOwner: boolean): void {
-    const drafted = this.#draftedAt(partition, at);
-    if (isOwner && drafted !== undefined) addAll(this.#told, drafted);
-    else for (const effect of effects) if (!isHidden(effect.key)) this.#told.push(changeOf(effect, isOwner));
+  settle(entry: Entry, isOwner: boolean): void {
+    const drafted = this.#draftedAt(entry.partition, entry);
+    if (isOwner && drafted !== undefined) return addAll(this.#told, drafted);
+    if (!isOwner && !this.isOfCopies) return;
+    for (const effect of effectsOf(entry))
+      if (!isHidden(effect.key)) this.#told.push(changeOf(effect, isOwner));
   }
 
   /** The changes noted for this entry. They are forgotten here, with those of all entries before it. */
@@ -55,6 +62,14 @@ export class News {
     if (told.length > 0) this.#told = [];
     return told;
   }
+}
+
+/** Goes on with what has been noted so far. */
+export function newsFor(wanted: WantedNews, before: News | undefined): News | undefined {
+  if (wanted === 'none') return undefined;
+  const news = before ?? new News();
+  news.isOfCopies = wanted === 'all';
+  return news;
 }
 
 const changeOf = ({ key, kind }: Effect, isOwner: boolean): KeyChange => ({

@@ -91,7 +91,13 @@ export class Fill {
 
   #putSum(): void {
     const { partition, incarnation } = this.table;
-    const sum = { filled: this.#upTo, stamp: this.#stamp, count: this.#count, digest: this.#digest, incarnation };
+    const sum = {
+      filled: this.#upTo,
+      stamp: this.#stamp,
+      count: this.#count,
+      digest: this.#digest,
+      incarnation,
+    };
     this.changes.push({ kind: 'put', key: sumKey(partition), value: encodeSum(sum, this.#accounts) });
   }
 
@@ -114,7 +120,8 @@ export class Fill {
     const expiresAt = expiryOf(record);
     this.#note(key, -1, expiresAt);
     this.#digest = (this.#digest - digestOf(record)) >>> 0;
-    if (expiresAt > 0) this.changes.push({ kind: 'delete', key: expiryKey(this.table.partition, expiresAt, key) });
+    if (expiresAt > 0)
+      this.changes.push({ kind: 'delete', key: expiryKey(this.table.partition, expiresAt, key) });
   }
 
   #put(key: Key, storeKey: Buffer, stored: StoredValue): void {

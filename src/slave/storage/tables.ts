@@ -32,13 +32,7 @@ import { decodeRecord, type StoredValue } from './record.ts';
 import { DoneWrites } from '../log/done-writes.ts';
 import { EffectReader, type Entry, type Written } from '../log/entry.ts';
 import { type Position, START } from '../log/position.ts';
-import {
-  dataKey,
-  dataSpan,
-  expirySpans,
-  type Span,
-  sumKey,
-} from '../log/store-layout.ts';
+import { dataKey, dataSpan, expirySpans, type Span, sumKey } from '../log/store-layout.ts';
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import { longAccountsSpan, type StoredAccounts } from './long-accounts.ts';
 

@@ -45,6 +45,8 @@ describe('commands at the gateway', () => {
       return false;
     },
     stopListening: () => void (isListening = false),
+    subscribe: () => undefined,
+    unsubscribe: () => undefined,
   };
 
   beforeEach(() => {

@@ -37,7 +37,13 @@ describe('the way of commands', () => {
   };
 
   const host: GatewayHost = {
-    relay: { isListening: true, listen: () => true, stopListening: () => undefined },
+    relay: {
+      isListening: true,
+      listen: () => true,
+      stopListening: () => undefined,
+      subscribe: () => undefined,
+      unsubscribe: () => undefined,
+    },
     feed: (input) => void (input.kind === 'commands' && forwarded.push(...input.commands)),
     admin: (connection) => connection.reply(OK),
     address: () => ({ host: 'gateway', port: 1, peerPort: 2 }),

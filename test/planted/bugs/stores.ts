@@ -10,9 +10,12 @@ export const stores: readonly Bug[] = [
   {
     name: 'checkpoint-misses-a-changed-key',
     rule: 'I5',
-    leavesOut: 'A key that changes between two slices of a checkpoint is stored without its value of that moment.',
+    leavesOut:
+      'A key that changes between two slices of a checkpoint is stored without its value of that moment.',
     test: 'test/slave/storage/tables.test.ts',
-    edits: [{ file: 'src/slave/storage/tables.ts', find: '    table.filling?.include(held);\n', replace: '' }],
+    edits: [
+      { file: 'src/slave/storage/tables.ts', find: '    table.filling?.include(held);\n', replace: '' },
+    ],
   },
   {
     name: 'old-copy-of-a-store-trusted',

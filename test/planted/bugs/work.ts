@@ -32,6 +32,20 @@ export const work: readonly Bug[] = [
     ],
   },
   {
+    name: 'change-before-the-subscription-missed',
+    rule: 'W9',
+    leavesOut:
+      'A confirmed subscription wakes nobody, so a client sleeps on beside an element that came before it.',
+    test: 'test/gateway/change-feed.test.ts',
+    edits: [
+      {
+        file: 'src/gateway/change-feed.ts',
+        find: 'this.#events.wake(this.#unconfirmed.get(slave)?.shift() ?? []);',
+        replace: 'this.#unconfirmed.get(slave)?.shift();',
+      },
+    ],
+  },
+  {
     name: 'waiter-does-not-hear-the-owner-out',
     rule: 'W9',
     leavesOut:

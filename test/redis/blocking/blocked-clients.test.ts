@@ -258,7 +258,7 @@ describe('blocked clients', () => {
     const scene = new Scene();
     scene.block('jobs', 'ann');
     scene.block('mail', 'bob');
-    scene.blocked.wakeAll();
+    scene.blocked.wake();
     expect(scene.settle()).to.deep.equal(['ann bob']);
   });
 

@@ -23,7 +23,7 @@ describe('news of keys', () => {
 
   beforeEach(() => {
     [a, b] = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
-    for (const bench of [a, b]) bench.feed({ kind: 'news', isWanted: true });
+    for (const bench of [a, b]) bench.feed({ kind: 'news', wanted: 'all' });
   });
 
   /** Until both have it, the copy also that it is history. */
@@ -81,7 +81,7 @@ describe('news of keys', () => {
   });
 
   it('cost nothing when nobody wants to hear them', () => {
-    a.feed({ kind: 'news', isWanted: false });
+    a.feed({ kind: 'news', wanted: 'none' });
     a.ask(`SET ${K1} 1`);
     settle();
     expect(newsOf(a)).to.deep.equal([]);

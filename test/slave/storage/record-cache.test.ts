@@ -5,12 +5,7 @@ import { key, type Key, type Partition, partition } from '../../../src/common/id
 import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
 import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
 import { RecordCache } from '../../../src/slave/storage/record-cache.ts';
-import {
-  apply,
-  emptyTable,
-  nextIncarnation,
-  type Table,
-} from '../../../src/slave/storage/tables.ts';
+import { apply, emptyTable, nextIncarnation, type Table } from '../../../src/slave/storage/tables.ts';
 import { Fill } from '../../../src/slave/storage/fill.ts';
 import { entry, put } from '../../support/entries.ts';
 

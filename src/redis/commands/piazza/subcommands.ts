@@ -122,6 +122,10 @@ const rows = {
   keyspart: internal('partition slot count pattern ...', 'A page of keys'),
   databases: internal('partition [COUNTS]', 'The databases in which the partition has keys'),
   deliver: internal('...', 'A published message'),
+  blocked: internal(
+    '[database key ...]',
+    'The slave reports changes of these keys, too; without any, of none',
+  ),
   changes: internal('ON|OFF', 'Whether the slave reports which keys change'),
 } as const satisfies Readonly<Record<string, Row>>;
 

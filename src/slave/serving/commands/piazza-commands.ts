@@ -13,7 +13,7 @@ import { isWord } from '../../../redis/commands/parse/word.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { SERVER } from '../../../redis/users/user.ts';
 import type { Partition } from '../../../common/ids.ts';
-import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import type { DeskConnection, FrontDesk } from '../../../redis/session/front-desk.ts';
 import type { Answering } from '../../../redis/session/local-slave.ts';
 import { slotsOf } from '../../../common/slot.ts';
@@ -27,6 +27,7 @@ import type { LocalClients } from '../local-clients.ts';
 import { deliverRelayed, type Relays } from './relays.ts';
 import type { Snapshots } from '../backup/snapshots.ts';
 import type { Transactions } from '../transactions.ts';
+import type { ChangeListeners } from '../change-listeners.ts';
 import { type Asked, lookOf } from './whole-partitions.ts';
 
 export const askTheGateway = new Failure(
@@ -56,8 +57,7 @@ interface Role {
 
 interface Shared {
   readonly transactions: Transactions;
-  /** Links on which changed keys are reported. */
-  readonly listeners: Set<Connection>;
+  readonly listeners: ChangeListeners;
 }
 
 export class PiazzaCommands {
@@ -65,13 +65,14 @@ export class PiazzaCommands {
   readonly #state: State;
   readonly #role: Role;
   readonly #transactions: Transactions;
-  readonly #listeners: Set<Connection>;
+  readonly #listeners: ChangeListeners;
 
   /** `rest`: what follows the name. */
   readonly #handlers: Record<NameAt<'slave'>, (client: SlaveClient, rest: readonly Buffer[]) => void> = {
     again: (client, rest) => client.connection.reply(this.#repeat(client, rest)),
     as: (client, rest) => this.#as(client, rest),
-    changes: ({ connection }, rest) => connection.reply(this.#tellChanges(connection, rest)),
+    blocked: ({ connection }, rest) => connection.reply(this.#listeners.subscribe(connection, rest)),
+    changes: ({ connection }, rest) => connection.reply(this.#listeners.listen(connection, rest)),
     databases: (client, rest) => this.#look(client, 'databases', rest),
     deliver: ({ connection }, rest) => connection.reply(deliverRelayed(rest, this.#role.desk.pubsub)),
     gateway: (client, rest) => this.#greet(client, 'gateway', rest),
@@ -180,13 +181,6 @@ export class PiazzaCommands {
     else if (greeting === 'reader') client.connection.readOnly = true;
     else this.#role.relays.opened(client.connection, rest);
     client.connection.reply(OK);
-  }
-
-  #tellChanges(connection: Connection, [word = EMPTY]: readonly Buffer[]): Reply {
-    const isWanted = isWord(word, 'on');
-    if (isWanted) this.#listeners.add(connection);
-    else this.#listeners.delete(connection);
-    return new Simple(isWanted ? 'ON' : 'OFF');
   }
 
   /** `PIAZZA RESUME partition number`: the gateway's next write there has a higher number than this. */

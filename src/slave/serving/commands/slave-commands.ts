@@ -22,14 +22,14 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Input, Output } from '../../../common/wire/in-place.ts';
 import type { Ticket } from '../../../redis/protocol/answer-queue.ts';
 import type { Request } from '../../../redis/protocol/request.ts';
-import { encodeReply } from '../../../redis/protocol/writer.ts';
 import {
   type DeskOptions,
   type Finish,
   FrontDesk,
   type RoleCommands,
 } from '../../../redis/session/front-desk.ts';
-import { wordsOfChanges } from '../../../redis/pubsub/relayed.ts';
+import type { WantedNews } from '../../replication/key-changes.ts';
+import { ChangeListeners } from '../change-listeners.ts';
 import type { OwnerStep } from '../../../redis/session/transactions/transaction.ts';
 import type { Instant } from '../../../common/time.ts';
 import { readableOf } from '../../control/registration.ts';
@@ -54,7 +54,7 @@ export interface Host extends DataHost {
   /** Whether the machine reports which keys change, and what it is to do for a snapshot. */
   feed(
     input:
-      | { readonly kind: 'news'; readonly isWanted: boolean }
+      | { readonly kind: 'news'; readonly wanted: WantedNews }
       | { readonly kind: 'snapshot'; readonly wish: SnapshotWish },
   ): void;
 }
@@ -91,9 +91,8 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   readonly #transactions: Transactions;
   readonly #plainReads: PlainReads;
   readonly #plainWrites: PlainWrites;
-  /** Links on which changed keys are reported. */
-  readonly #listeners = new Set<Connection>();
-  #isListening = false;
+  readonly #listeners = new ChangeListeners();
+  #wantedNews: WantedNews = 'none';
   #readable = '';
   readonly #piazza: PiazzaCommands;
 
@@ -171,7 +170,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
 
   closed({ connection }: SlaveClient): void {
     this.relays.closed(connection);
-    this.#listeners.delete(connection);
+    this.#listeners.closed(connection);
     this.snapshots.closed(connection);
     this.#listen();
   }
@@ -179,9 +178,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
   /** Tells clients and gateways which keys have changed here. */
   news(changes: readonly KeyChange[]): void {
     this.desk.audience.changed(changes);
-    if (this.#listeners.size === 0) return;
-    const bytes = encodeReply(wordsOfChanges(changes), 2);
-    for (const listener of this.#listeners) listener.push(bytes);
+    this.#listeners.tell(changes);
   }
 
   /**
@@ -200,10 +197,11 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
 
   /** Makes the machine report which keys change, while anybody wants to know. */
   #listen(): void {
-    const isWanted = this.#listeners.size > 0 || this.desk.audience.wantsChanges || this.local.wantsChanges;
-    if (isWanted === this.#isListening) return;
-    this.#isListening = isWanted;
-    this.#host.feed({ kind: 'news', isWanted });
+    const isAll = this.#listeners.wantAll || this.desk.audience.wantsChanges || this.local.wantsChanges;
+    const wanted = isAll ? 'all' : this.#listeners.wantSome ? 'owned' : 'none';
+    if (wanted === this.#wantedNews) return;
+    this.#wantedNews = wanted;
+    this.#host.feed({ kind: 'news', wanted });
   }
 
   /** At the port for reads even the owner refuses writes, so that clients learn where to send them. */

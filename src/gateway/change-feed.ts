@@ -1,0 +1,156 @@
+/**
+ * Which changed keys the slaves report to a gateway, on a connection for nothing else.
+ *
+ *     client-side caching, keyspace notifications ─► all of them: `PIAZZA CHANGES ON` (`listening.ts`)
+ *     blocked clients ─────────────────────────────► only their keys: `PIAZZA BLOCKED database key …`
+ *
+ * Invariant: a blocked client is woken after each change of its key. A slave reports the changes behind a subscription, and its
+ * confirmation counts as a change, for those before it. So does a connection that breaks.
+ */
+import { databaseOf, type Key, keyBytes, type SlaveId } from '../common/ids.ts';
+import type { KeyChange } from '../common/key-change.ts';
+import { Failure, isList, type Reply, Simple } from '../common/reply.ts';
+import { Deque } from '../common/util/deque.ts';
+import { KeyMap } from '../common/util/key-map.ts';
+import { encodeCommand } from '../redis/protocol/writer.ts';
+import { changesFrom, weightOfKey } from '../redis/pubsub/relayed.ts';
+import type { ChangeRelay } from './commands/gateway-host.ts';
+import { Listening } from './listening.ts';
+
+/** How long a client that asks for all changes waits for slaves that do not agree to report them. */
+const AGREEING_MS_MAX = 1_000;
+
+/** Subscriptions outlast their clients, who usually block on the same keys again. So much of them may be useless. */
+const STALE_BYTES_MAX = 256 << 10;
+
+/** More keys take several commands. */
+const KEYS_A_COMMAND = 256;
+
+const FORGET = encodeCommand(['PIAZZA', 'BLOCKED']);
+
+export interface ChangeEvents {
+  changed(changes: readonly KeyChange[]): void;
+  /** Changes may have been missed. */
+  missed(): void;
+  /** These keys of blocked clients may have changed. */
+  wake(keys: readonly Key[]): void;
+  /** Those on which clients are blocked now. */
+  blockedKeys(): Iterable<Key>;
+}
+
+interface Links {
+  send(slave: SlaveId, command: Buffer): void;
+  after(ms: number, then: () => void): void;
+}
+
+export class ChangeFeed implements ChangeRelay {
+  readonly #links: Links;
+  readonly #events: ChangeEvents;
+  readonly #listening: Listening;
+  /** The connected slaves, with the keys of each command that they have not confirmed. */
+  readonly #unconfirmed = new Map<SlaveId, Deque<readonly Key[]>>();
+  #keys = new KeyMap<true>();
+  #bytes = 0;
+  #bytesMax = STALE_BYTES_MAX;
+  /** A slave of an earlier release knows no subscriptions, so blocked clients need all changes. */
+  #needsAll = false;
+
+  constructor(links: Links, events: ChangeEvents) {
+    this.#links = links;
+    this.#events = events;
+    this.#listening = new Listening({
+      ask: (slave, isWanted) =>
+        links.send(slave, encodeCommand(['PIAZZA', 'CHANGES', isWanted ? 'ON' : 'OFF'])),
+      missed: () => events.missed(),
+    });
+  }
+
+  get isListening(): boolean {
+    return this.#listening.isOn;
+  }
+
+  listen(then: () => void): boolean {
+    this.#listening.begin(then);
+    if (!this.isListening) this.#links.after(AGREEING_MS_MAX, () => this.#listening.hurry());
+    return this.isListening;
+  }
+
+  stopListening(): void {
+    if (!this.#needsAll) this.#listening.end();
+  }
+
+  subscribe(keys: readonly Key[]): void {
+    const added = keys.filter((key) => !this.#keys.has(key));
+    if (added.length === 0) return;
+    if (this.#bytes <= this.#bytesMax) return this.#add(added);
+    this.#forget();
+    this.#add([...this.#events.blockedKeys()]);
+    this.#bytesMax = 2 * this.#bytes + STALE_BYTES_MAX;
+  }
+
+  unsubscribe(): void {
+    this.#needsAll = false;
+    this.#bytesMax = STALE_BYTES_MAX;
+    if (this.#keys.size > 0) this.#forget();
+  }
+
+  opened(slave: SlaveId): void {
+    this.#unconfirmed.set(slave, new Deque());
+    this.#listening.opened(slave);
+    this.#send(slave, [...this.#keys.keys()]);
+  }
+
+  closed(slave: SlaveId): void {
+    this.#unconfirmed.delete(slave);
+    this.#listening.closed(slave);
+    this.#events.wake([...this.#keys.keys()]);
+  }
+
+  /** Returns false if it is nothing that a slave says on such a connection. */
+  hear(slave: SlaveId, reply: Reply): boolean {
+    if (isList(reply)) {
+      const changes = changesFrom(reply);
+      if (changes !== undefined) this.#events.changed(changes);
+      return changes !== undefined;
+    }
+    if (reply instanceof Failure) return this.#onRefused(slave);
+    if (!(reply instanceof Simple)) return false;
+    if (reply.text === 'ON') this.#listening.agreed(slave);
+    if (reply.text === 'BLOCKED') this.#events.wake(this.#unconfirmed.get(slave)?.shift() ?? []);
+    return true;
+  }
+
+  #onRefused(slave: SlaveId): boolean {
+    if (this.#unconfirmed.get(slave)?.shift() === undefined) return false;
+    if (this.#keys.size === 0) return true;
+    this.#needsAll = true;
+    this.listen(() => this.#events.wake([...this.#keys.keys()]));
+    return true;
+  }
+
+  #add(keys: readonly Key[]): void {
+    for (const key of keys) {
+      this.#keys.set(key, true);
+      this.#bytes += weightOfKey(key);
+    }
+    for (const slave of this.#unconfirmed.keys()) this.#send(slave, keys);
+  }
+
+  #send(slave: SlaveId, keys: readonly Key[]): void {
+    for (let from = 0; from < keys.length; from += KEYS_A_COMMAND) {
+      const some = keys.slice(from, from + KEYS_A_COMMAND);
+      const words = some.flatMap((key) => [`${databaseOf(key)}`, keyBytes(key)]);
+      this.#unconfirmed.get(slave)?.push(some);
+      this.#links.send(slave, encodeCommand(['PIAZZA', 'BLOCKED', ...words]));
+    }
+  }
+
+  #forget(): void {
+    this.#keys = new KeyMap();
+    this.#bytes = 0;
+    for (const [slave, unconfirmed] of this.#unconfirmed) {
+      unconfirmed.push([]);
+      this.#links.send(slave, FORGET);
+    }
+  }
+}
