@@ -9,6 +9,18 @@ import { faintTexts } from '../support/faint-texts.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { hasTool } from '../support/processes/tools.ts';
 
+/** A script that is longer each time, until this server has logged it. */
+async function runSlowly({ host, port }: PiazzaServer): Promise<void> {
+  const redis = new Redis({ host, port });
+  const mark = `<b>at ${host}`;
+  try {
+    for (let turns = 1_000_000; !String(await redis.slowlog('GET')).includes(mark); turns *= 2)
+      await redis.eval(`for i = 1, ${turns} do end`, 1, 'key', mark);
+  } finally {
+    redis.disconnect();
+  }
+}
+
 describe('the dashboard of three machines', function () {
   this.timeout(60_000);
   let servers: readonly PiazzaServer[] = [];
@@ -40,11 +52,7 @@ describe('the dashboard of three machines', function () {
   });
 
   it('has the slow commands of every machine, each once', async () => {
-    for (const server of servers) {
-      const redis = new Redis({ host: server.host, port: server.port });
-      await redis.client('PAUSE', 200, 'WRITE');
-      await redis.set('key', `<b>at ${server.host}`).finally(() => redis.disconnect());
-    }
+    for (const server of servers) await runSlowly(server);
     await go('Slow log');
     await page.getByText('from 3 of 3 servers').waitFor();
     for (const server of servers) {
