@@ -10,7 +10,7 @@
 import { expect } from 'chai';
 
 import { type Replication, traits } from '../../src/common/replication.ts';
-import type { FaultKind } from '../simulation/faults.ts';
+import type { FaultKind } from '../simulation/fault-kinds.ts';
 import { ALL_FAULTS, planOf } from '../simulation/plan.ts';
 import { attempt, complaintOf, type Outcome } from '../simulation/trial.ts';
 import { CALM, type Weather } from '../simulation/weather.ts';

@@ -10,13 +10,13 @@
  */
 import { type Partition, slaveId, type SlaveId, type StoreId } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
-import { traits } from '../../src/common/replication.ts';
 import type { ClusterSettings } from '../../src/common/view.ts';
 import { isAwaited } from '../../src/coordination/reconfiguration/fencing.ts';
 import { CALM_POLICY, isAwaitedBack, type Policy } from '../../src/coordination/membership/grace.ts';
 import { partitionOfKey } from '../../src/slave/log/store-layout.ts';
 import { ControlNetwork } from './control-network.ts';
-import { CoordinationProcess, type Happening as ServerHappening, type Surroundings } from './coordination.ts';
+import { CoordinationProcess } from './coordination.ts';
+import { type Happening as ServerHappening, type Surroundings } from './coordination-surroundings.ts';
 import { type Coverage, newCoverage } from './coverage.ts';
 import type { Directory, StoreNames } from './disk.ts';
 import type { GatewayDesk } from './gateway-desk.ts';
@@ -32,8 +32,6 @@ import { Truths } from './truths.ts';
 import { COORDINATION, Cuts, type Place } from './weather.ts';
 import { Witness } from './witness.ts';
 import type { World } from './world.ts';
-import { majorityOf } from '../../src/slave/replication/majority.ts';
-import { isLevel } from '../../src/slave/replication/replica.ts';
 
 /** How long an operator takes to put a new directory under a slave. */
 const OPERATOR_MS = { least: 300, most: 3_000 };
@@ -378,37 +376,6 @@ export class Cluster {
         keeper,
         up.map((one) => one.keeper),
       )
-    );
-  }
-
-  /** Whether everything that this slave's store holds is held, whole and durably, by another that is up. */
-  canSpare(slave: SlaveProcess): boolean {
-    const { state, isUp } = this.coordination;
-    if (!isUp || !this.isLed || state.intentions.size > 0 || state.concluding.size > 0) return false;
-    const governsItself = traits[state.view.settings.replication].isSelfGoverned;
-    return state.view.configurations.every(({ epoch, members }, partition) => {
-      // It may be about to be founded on this store.
-      if (epoch === 0 || (governsItself && this.#isElecting(partition, epoch))) return false;
-      if (!members.some((member) => member.slave === slave.id)) return true;
-      const others = members.filter((member) => member.slave !== slave.id);
-      const held = members.map((member) => this.slaves.get(member.slave)?.state.replicas[partition]);
-      const committed = Math.max(...held.map((replica) => replica?.committed ?? 0));
-      const whole = others.filter((member) => {
-        const other = this.slaves.get(member.slave);
-        if (other === undefined || !other.isUp || other.directory.store !== member.store) return false;
-        const replica = other.state.replicas[partition];
-        // A majority can commit what a level copy does not have yet.
-        return replica?.configuration.epoch === epoch && isLevel(replica) && replica.durable >= committed;
-      });
-      const quorum = governsItself ? majorityOf(members.length) : 1;
-      return whole.length >= quorum;
-    });
-  }
-
-  /** Whether members have elected an owner of whom the coordination server does not know yet, perhaps with other members. */
-  #isElecting(partition: number, known: number): boolean {
-    return [...this.slaves.values()].some(
-      ({ state }) => (state.replicas[partition]?.configuration.epoch ?? 0) > known,
     );
   }
 

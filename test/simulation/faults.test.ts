@@ -2,7 +2,8 @@
 import { expect } from 'chai';
 
 import { Cluster } from './cluster.ts';
-import { type Fault, makePeace, strike } from './faults.ts';
+import { makePeace, strike } from './faults.ts';
+import { type Fault } from './fault-kinds.ts';
 import { USUAL_PACE } from './plan.ts';
 import type { Process } from './process.ts';
 import { World } from './world.ts';

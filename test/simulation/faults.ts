@@ -9,100 +9,17 @@
 import { slaveId } from '../../src/common/ids.ts';
 import type { Cluster } from './cluster.ts';
 import { crashServer, crashServerBehind, cutFor, LAST_MOMENTS_MS, standStill } from './damage.ts';
-import { isOfServers, isOfTwo, type ServerFaultKind, strikeServers } from './server-faults.ts';
+import { isOfServers, type ServerFaultKind, strikeServers } from './server-faults.ts';
 import type { SlaveProcess } from './slave.ts';
+import { canSpare } from './spares.ts';
 import { COORDINATION_WORDS, SLAVE_WORDS, wordOf } from './traps.ts';
 import { CALM, type Weather } from './weather.ts';
-
-export type FaultKind =
-  | 'crash'
-  | 'crash-two'
-  | 'crash-all'
-  | 'crash-coordination'
-  | 'crash-behind'
-  | 'crash-coordination-behind'
-  | 'lone-return'
-  | 'pause'
-  | 'pause-coordination'
-  | 'sleep'
-  | 'nap'
-  | 'hang'
-  | 'busy'
-  | 'stall'
-  | 'starve'
-  | 'cut'
-  | 'cut-one-way'
-  | 'cut-off'
-  | 'break-link'
-  | 'slow-link'
-  | 'break-control'
-  | 'slow-control'
-  | 'storm'
-  | 'rush'
-  | 'slow-disk'
-  | 'slow-journal'
-  | 'stalled-tables'
-  | 'full-disk'
-  | 'full-at-flush'
-  | 'veto'
-  | 'failing-disk'
-  | 'wipe'
-  | 'lose-journal'
-  | 'lose-coordination'
-  | ServerFaultKind
-  | 'old-copy'
-  | 'old-copy-alone'
-  | 'flipped-byte'
-  | 'wall-jump'
-  | 'wall-slip'
-  | 'forfeit'
-  | 'join'
-  | 'drain'
-  | 'step-down'
-  | 'stranger'
-  | 'repeat';
-
-export interface Fault {
-  readonly at: number;
-  readonly kind: FaultKind;
-  /** Of the slaves by number, beginning with 1; those that do not exist are others. */
-  readonly slave: number;
-  /** Another one, or which word it is about. */
-  readonly other: number;
-  readonly ms: number;
-}
+import { type FaultKind, type Fault, STARVING, CHOICES, textOf } from './fault-kinds.ts';
 
 /** They cost a slave its store. */
 const DESTROYERS: ReadonlySet<FaultKind> = new Set([...(['failing-disk', 'wipe', 'flipped-byte'] as const)]);
 
 const SLAVES_MAX = 7;
-
-/** Who gets the processor only now and then: one of them, or all, as on one machine that is busy. */
-const STARVING = ['slave', 'slave', 'slave', 'coordination', 'all'] as const;
-
-/** What the number of a fault chooses from, where it is no slave's. */
-const CHOICES: Partial<Readonly<Record<FaultKind, readonly string[]>>> = {
-  'crash-behind': SLAVE_WORDS,
-  'crash-coordination-behind': COORDINATION_WORDS,
-  starve: STARVING,
-};
-
-function choiceOf(kind: FaultKind, number: number): string {
-  const choices = CHOICES[kind];
-  return choices === undefined ? '' : ` "${wordOf(choices, number)}"`;
-}
-
-export const textOf = ({ kind, slave, other, ms }: Fault): string => {
-  if (isOfServers(kind)) return `${kind} ${slave}${isOfTwo(other) ? ' and the next' : ''} for ${ms} ms`;
-  const isAboutTwo =
-    kind === 'cut' ||
-    kind === 'cut-one-way' ||
-    kind === 'break-link' ||
-    kind === 'slow-link' ||
-    kind === 'stranger' ||
-    kind === 'crash-two';
-  return `${kind}${choiceOf(kind, other)} s${slave}${isAboutTwo ? ` s${other}` : ''} for ${ms} ms`;
-};
 
 export function strike(cluster: Cluster, fault: Fault): void {
   if (isOfServers(fault.kind)) {
@@ -113,7 +30,7 @@ export function strike(cluster: Cluster, fault: Fault): void {
   const target = all[(fault.slave - 1) % all.length];
   const other = all[(fault.other - 1) % all.length];
   if (target === undefined || other === undefined) return;
-  if (DESTROYERS.has(fault.kind) && !cluster.canSpare(target)) return;
+  if (DESTROYERS.has(fault.kind) && !canSpare(cluster, target)) return;
   const named = CHOICES[fault.kind] === undefined ? Number(other.id.slice(1)) : fault.other;
   cluster.say(`── ${textOf({ ...fault, slave: Number(target.id.slice(1)), other: named })}`);
   hands[fault.kind](cluster, { target, other, ms: fault.ms, number: fault.other });
@@ -222,7 +139,7 @@ const hands: Readonly<Record<Exclude<FaultKind, ServerFaultKind>, Hand>> = {
   'failing-disk': (cluster, { target }) => {
     // A process that stands still meets the error later; by then the others may have lost what it holds.
     target.process.to(() => {
-      if (cluster.canSpare(target)) target.fail('an error of the disk');
+      if (canSpare(cluster, target)) target.fail('an error of the disk');
     });
   },
   wipe: (cluster, { target, ms }) => replaced(cluster, target, ms, () => target.directory.wiped()),
@@ -370,7 +287,7 @@ function putBack(cluster: Cluster, target: SlaveProcess, ms: number, meanwhile: 
     if (cluster.isAtPeace) return;
     const known = cluster.coordination.state.view.slaves.get(target.id);
     const isPassed = known?.store === copy.store && known.boot.count > copy.boots;
-    if (cluster.canSpare(target) && isPassed) {
+    if (canSpare(cluster, target) && isPassed) {
       replaced(cluster, target, cluster.world.between(20, 1_000), () => copy);
       meanwhile();
     } else if (triesLeft > 0) {

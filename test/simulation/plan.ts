@@ -7,7 +7,7 @@ import { below, prng } from '../../src/common/util/prng.ts';
 import { type Replication, REPLICATIONS, traits } from '../../src/common/replication.ts';
 import type { ClusterSettings } from '../../src/common/view.ts';
 import { CALM_POLICY, type Policy } from '../../src/coordination/membership/grace.ts';
-import type { Fault, FaultKind } from './faults.ts';
+import type { Fault, FaultKind } from './fault-kinds.ts';
 import { hasMachines } from './machines.ts';
 import { isOfServers, SERVER_FAULTS } from './server-faults.ts';
 import { CALM, type Weather } from './weather.ts';

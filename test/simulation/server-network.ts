@@ -8,7 +8,8 @@
  * new one; a cut lets what is said vanish until both notice.
  */
 import type { Answer, Question } from '../../src/common/journal/keeper.ts';
-import type { CoordinationProcess, Word } from './coordination.ts';
+import type { CoordinationProcess } from './coordination.ts';
+import type { Word } from './coordination-surroundings.ts';
 import type { Cuts } from './weather.ts';
 import type { World } from './world.ts';
 

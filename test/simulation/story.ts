@@ -4,7 +4,7 @@
  *      3500.0 ── crash s2 for 1204 ms           what was done to the cluster
  *      3501.0 s2 declared dead: …               what its own log says
  */
-import { textOf } from './faults.ts';
+import { textOf } from './fault-kinds.ts';
 import type { Plan } from './plan.ts';
 import { complaintOf, type Outcome } from './trial.ts';
 

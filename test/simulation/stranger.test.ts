@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { slaveId } from '../../src/common/ids.ts';
 import { registrationClaim } from '../../src/common/message/claims.ts';
-import type { Fault } from './faults.ts';
+import type { Fault } from './fault-kinds.ts';
 import { planOf } from './plan.ts';
 import { signedBy } from './signatures.ts';
 import { complaintOf, Trial } from './trial.ts';

@@ -2,14 +2,11 @@
 import { expect } from 'chai';
 
 import { START } from '../../../src/slave/log/position.ts';
-import { epoch, key, type Key } from '../../../src/common/ids.ts';
-import type { FromSlave } from '../../../src/common/message/control.ts';
-import { partitionOf, slotOf } from '../../../src/common/slot.ts';
+import { epoch, key } from '../../../src/common/ids.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { onceOfClient } from '../../../src/slave/log/done-writes.ts';
 import type { PeerMessage } from '../../../src/slave/peers/messages.ts';
 import { isHeldBack } from '../../../src/slave/migration/sender.ts';
-import { lookup } from '../../../src/slave/storage/tables.ts';
 import {
   cluster,
   configuration,
@@ -21,48 +18,7 @@ import {
   type SlaveBench,
   WALL_AT_START,
 } from '../../support/fakes/slave-bench.ts';
-
-function grow(owner: SlaveBench, { number = 4, base = 3, names = 'ac' } = {}): void {
-  const { members } = configuration(number, names);
-  owner.control({
-    kind: 'grow',
-    epoch: epoch(number),
-    partition: P,
-    base: epoch(base),
-    members,
-    ownerNonce: 'a.1',
-  });
-}
-
-/** An owner alone, and a slave that is to learn from it. */
-const pair = (): readonly [SlaveBench, SlaveBench] => {
-  const [a, c] = cluster(configuration(3, 'a'), {}, 'ac') as [SlaveBench, SlaveBench];
-  a.run(`SET ${K1} one`);
-  return [a, c];
-};
-
-const but =
-  (...kinds: readonly PeerMessage['kind'][]) =>
-  (_from: string, { message }: { readonly message: PeerMessage }): boolean =>
-    kinds.includes(message.kind);
-
-const grown = (bench: SlaveBench): readonly FromSlave[] => bench.toldOf('grown');
-
-const valueAt = ({ tables, replica }: SlaveBench, name: Key): string | undefined =>
-  lookup(tables, replica.table, name)?.value.toString();
-
-/** Names of keys of the first partition. */
-const manyNames = (count: number): readonly string[] =>
-  Array.from({ length: 3 * count }, (_, index) => `n${index}`)
-    .filter((name) => partitionOf(slotOf(name), 2) === P)
-    .slice(0, count);
-
-/** Runs these commands, and lets what they did reach the table on disk. */
-function fillTable(bench: SlaveBench, commands: readonly string[]): void {
-  bench.ask(...commands);
-  bench.persist();
-  bench.fill();
-}
+import { grow, pair, but, grown, valueAt, manyNames, fillTable } from './growing.ts';
 
 describe('an owner that is told to grow', () => {
   it('makes the learner a member that holds everything, and says so', () => {

@@ -4,41 +4,20 @@ import { expect } from 'chai';
 import { epoch } from '../../../src/common/ids.ts';
 import { Bug } from '../../../src/common/invariant.ts';
 import { BrokenStore } from '../../../src/common/store/sealed.ts';
-import type { FenceAnswer } from '../../../src/common/message/control.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { lookup } from '../../../src/slave/storage/tables.ts';
 import { adopt, decodeOath, peersOf } from '../../../src/slave/replication/oath.ts';
 import { swornKey } from '../../../src/slave/log/store-layout.ts';
-import type { Configuration } from '../../../src/common/view.ts';
 import {
   cluster,
   configuration,
   exchange,
-  FILL_MS,
   K1,
   K2,
   P,
   type SlaveBench,
 } from '../../support/fakes/slave-bench.ts';
-
-const lastAnswer = (bench: SlaveBench): FenceAnswer | undefined => bench.toldOf('fenced').at(-1)?.answers[0];
-
-function pair(): readonly [SlaveBench, SlaveBench] {
-  const [a, b] = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
-  return [a, b];
-}
-
-/** An owner whose learner has copied everything, and which has adopted it; the learner has not heard of that. */
-function unheardAdoption(): readonly [SlaveBench, SlaveBench] {
-  const [a, c] = cluster(configuration(3, 'a'), {}, 'ac') as [SlaveBench, SlaveBench];
-  a.run(`SET ${K1} one`);
-  const { members } = configuration(4, 'ac');
-  a.control({ kind: 'grow', epoch: epoch(4), partition: P, base: epoch(3), members, ownerNonce: 'a.1' });
-  exchange([a, c], (_from, { message }) => message.kind === 'probe');
-  expect(a.toldOf('grown')).to.have.length(1);
-  expect(c.picture.role).to.equal('learner');
-  return [a, c];
-}
+import { lastAnswer, pair, unheardAdoption, forfeited, filledPair, held } from './oath-scenes.ts';
 
 describe('a fence', () => {
   it('is answered only when it is durable', () => {
@@ -287,34 +266,6 @@ describe('a learner', () => {
     expect(lookup(c.tables, c.replica.table, K1)).to.equal(undefined);
   });
 });
-
-/** As after an order to forfeit: what was written before `since` is no part of it. */
-const forfeited = (
-  number: number,
-  names: string,
-  { since = 7, owner = `${names.charAt(0)}.1` } = {},
-): Configuration => ({
-  ...configuration(number, names, owner),
-  since: epoch(since),
-});
-
-/** Two members that both hold a key, in their tables' stores. */
-function filledPair(): readonly [SlaveBench, SlaveBench] {
-  const [a, b] = pair();
-  a.ask(`SET ${K1} before`);
-  exchange([a, b]);
-  for (const bench of [a, b]) {
-    bench.wait(FILL_MS);
-    bench.tick();
-    bench.persist();
-  }
-  exchange([a, b]);
-  for (const bench of [a, b]) expect(held(bench), bench.name).to.equal('before');
-  return [a, b];
-}
-
-const held = (bench: SlaveBench, name = K1): string | undefined =>
-  lookup(bench.tables, bench.replica.table, name)?.value.toString();
 
 describe('what was forfeited', () => {
   it('is wiped by its members when they take up the new history, whoever tells them of it', () => {

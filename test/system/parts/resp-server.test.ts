@@ -3,10 +3,11 @@ import { networkInterfaces } from 'node:os';
 
 import { expect } from 'chai';
 
-import { type RespLimits, type RespServer, serveResp } from '../../../src/redis/protocol/io/server.ts';
+import { type RespLimits, serveResp } from '../../../src/redis/protocol/io/server.ts';
 import { requestLimits } from '../../../src/redis/protocol/request.ts';
 import { OK } from '../../../src/common/reply.ts';
-import { Echo, RawClient, serveEcho, settled, SOCKETS, TAKEN } from '../../support/fakes/echo-server.ts';
+import { Echo, RawClient, settled, SOCKETS, TAKEN } from '../../support/fakes/echo-server.ts';
+import { echoScene } from './echo-scene.ts';
 
 /** An address that a server on 127.0.0.1 takes for that of another machine. */
 const elsewhere = Object.values(networkInterfaces())
@@ -15,32 +16,8 @@ const elsewhere = Object.values(networkInterfaces())
 
 for (const kind of SOCKETS)
   describe(`RESP server on ${kind}`, () => {
-    let server: RespServer;
-    let echo: Echo;
-    const clients: RawClient[] = [];
-
-    const serve = async (limits: Partial<RespLimits> = {}): Promise<void> => {
-      echo = new Echo();
-      server = await serveEcho(kind, echo, { limits });
-    };
-
-    const join = async (): Promise<RawClient> => {
-      const client = await RawClient.connect(server.port);
-      clients.push(client);
-      return client;
-    };
-
-    /** Until so many commands were handed over, and no more. */
-    const handed = async (count: number): Promise<void> => {
-      while (echo.handed < count) await settled();
-      await settled();
-      expect(echo.handed).to.equal(count);
-    };
-
-    afterEach(async () => {
-      for (const client of clients.splice(0)) client.socket.destroy();
-      await server.close();
-    });
+    const scene = echoScene(kind);
+    const { serve, join, handed } = scene;
 
     describe('answers', () => {
       it('come in the order of their commands, also when they are known later', async () => {
@@ -49,32 +26,32 @@ for (const kind of SOCKETS)
         client.send(['LATER', 'a'], ['ECHO', 'b'], ['LATER', 'c'], ['ECHO', 'd']);
         await handed(4);
         expect(client.text()).to.equal('');
-        expect(echo.connections[0]?.pending).to.equal(2);
+        expect(scene.echo.connections[0]?.pending).to.equal(2);
 
-        echo.tickets[1]?.answer(3);
+        scene.echo.tickets[1]?.answer(3);
         await settled();
         expect(client.text()).to.equal('');
-        echo.tickets[0]?.answerRaw(Buffer.from(':1\r\n'));
+        scene.echo.tickets[0]?.answerRaw(Buffer.from(':1\r\n'));
         expect(await client.hear(22)).to.equal(':1\r\n$1\r\nb\r\n:3\r\n$1\r\nd\r\n');
       });
 
       it('wait with what is held back, and are handed over again in their order', async () => {
         await serve();
-        echo.isHolding = true;
+        scene.echo.isHolding = true;
         const client = await join();
         client.send(['ECHO', 'a'], ['WAIT', 'b'], ['ECHO', 'c']);
         expect(await client.hear(7)).to.equal('$1\r\na\r\n');
-        echo.connections[0]?.letGo();
+        scene.echo.connections[0]?.letGo();
         await settled();
-        expect(echo.batches, 'it is held back again').to.deep.equal([3, 2]);
+        expect(scene.echo.batches, 'it is held back again').to.deep.equal([3, 2]);
         client.send(['ECHO', 'd']);
         await settled();
-        expect(echo.batches, 'nothing more is taken').to.have.length(2);
+        expect(scene.echo.batches, 'nothing more is taken').to.have.length(2);
 
-        echo.isHolding = false;
-        echo.connections[0]?.letGo();
+        scene.echo.isHolding = false;
+        scene.echo.connections[0]?.letGo();
         expect(await client.hear(28)).to.equal('$1\r\na\r\n$1\r\nb\r\n$1\r\nc\r\n$1\r\nd\r\n');
-        expect(echo.connections[0]?.commandCount, 'each is counted once').to.equal(4);
+        expect(scene.echo.connections[0]?.commandCount, 'each is counted once').to.equal(4);
       });
 
       it('keep their order if commands are taken where they lie, and none of those is taken too early', async () => {
@@ -82,25 +59,25 @@ for (const kind of SOCKETS)
         const client = await join();
         client.send(TAKEN, TAKEN, ['ECHO', 'a'], TAKEN, TAKEN, TAKEN);
         await handed(2);
-        expect(echo.taken, 'up to the first that cannot be taken').to.equal(2);
+        expect(scene.echo.taken, 'up to the first that cannot be taken').to.equal(2);
         client.send(TAKEN);
         await settled();
-        expect(echo.taken, 'while others wait').to.equal(2);
-        while (echo.tickets.length > 0) {
-          for (const ticket of echo.tickets.splice(0)) ticket.answer(1);
+        expect(scene.echo.taken, 'while others wait').to.equal(2);
+        while (scene.echo.tickets.length > 0) {
+          for (const ticket of scene.echo.tickets.splice(0)) ticket.answer(1);
           await settled();
         }
-        echo.taken = 0;
+        scene.echo.taken = 0;
         client.send(...Array.from({ length: 5 }, () => TAKEN));
         await settled();
-        expect(echo.taken, 'only as many as there is room for').to.equal(4);
-        while (echo.tickets.length > 0) {
-          for (const ticket of echo.tickets.splice(0)) ticket.answer(2);
+        expect(scene.echo.taken, 'only as many as there is room for').to.equal(4);
+        while (scene.echo.tickets.length > 0) {
+          for (const ticket of scene.echo.tickets.splice(0)) ticket.answer(2);
           await settled();
         }
         const text = await client.hear(10 * 4 + 7);
         expect(text).to.equal(`${':1\r\n'.repeat(2)}$1\r\na\r\n${':1\r\n'.repeat(4)}${':2\r\n'.repeat(5)}`);
-        expect(echo.connections[0]?.commandCount).to.equal(12);
+        expect(scene.echo.connections[0]?.commandCount).to.equal(12);
       });
 
       it('that took long are told of', async () => {
@@ -108,9 +85,9 @@ for (const kind of SOCKETS)
         const client = await join();
         client.send(['LATER', 'a'], ['ECHO', 'b']);
         await handed(2);
-        echo.tickets[0]?.answer(OK);
+        scene.echo.tickets[0]?.answer(OK);
         await client.hear(12);
-        expect(echo.late).to.deep.equal(['b', 'a']);
+        expect(scene.echo.late).to.deep.equal(['b', 'a']);
       });
 
       it('to one read are asked for in one batch', async () => {
@@ -118,8 +95,8 @@ for (const kind of SOCKETS)
         const client = await join();
         client.send(...Array.from({ length: 30 }, (_, index) => ['ECHO', `${index}`]));
         await client.hear(230);
-        expect(echo.batches).to.deep.equal([30]);
-        expect(echo.connections[0]?.commandCount).to.equal(30);
+        expect(scene.echo.batches).to.deep.equal([30]);
+        expect(scene.echo.connections[0]?.commandCount).to.equal(30);
       });
 
       it('are given to whoever has said all and closed its half', async () => {
@@ -128,7 +105,7 @@ for (const kind of SOCKETS)
         client.send(['LATER', 'a'], ['ECHO', 'b']);
         client.socket.end();
         await handed(2);
-        echo.tickets[0]?.answer(OK);
+        scene.echo.tickets[0]?.answer(OK);
         expect(await client.gone()).to.equal('+OK\r\n$1\r\nb\r\n');
       });
 
@@ -138,10 +115,10 @@ for (const kind of SOCKETS)
         client.send(['LATER', 'a']);
         await handed(1);
         client.socket.resetAndDestroy();
-        while (echo.ends === 0) await settled();
-        echo.tickets[0]?.answer(OK);
-        expect(echo.connections[0]?.pending).to.equal(0);
-        expect(server.connections.size).to.equal(0);
+        while (scene.echo.ends === 0) await settled();
+        scene.echo.tickets[0]?.answer(OK);
+        expect(scene.echo.connections[0]?.pending).to.equal(0);
+        expect(scene.server.connections.size).to.equal(0);
       });
     });
 
@@ -152,7 +129,7 @@ for (const kind of SOCKETS)
         client.send(['LATER', 'a'], ['QUIT'], ['ECHO', 'not heard']);
         await handed(3);
         expect(client.closed).to.equal(false);
-        echo.tickets[0]?.answer(1);
+        scene.echo.tickets[0]?.answer(1);
         expect(await client.gone()).to.equal(':1\r\n+OK\r\n');
       });
 
@@ -162,11 +139,11 @@ for (const kind of SOCKETS)
         broken.send(['LATER', 'a']);
         broken.socket.write('*1\r\n!\r\nPING\r\n');
         await handed(1);
-        echo.tickets[0]?.answer(1);
+        scene.echo.tickets[0]?.answer(1);
         expect(await broken.gone()).to.equal(":1\r\n-ERR Protocol error: expected '$', got '!'\r\n");
         other.send(['ECHO', 'a']);
         expect(await other.hear(7)).to.equal('$1\r\na\r\n');
-        expect(echo.ends).to.equal(1);
+        expect(scene.echo.ends).to.equal(1);
       });
 
       it('every connection when it closes, after what was answered', async () => {
@@ -174,11 +151,11 @@ for (const kind of SOCKETS)
         const all = [await join(), await join()];
         all[0]?.send(['LATER', 'a'], ['LATER', 'b']);
         await handed(2);
-        echo.tickets[0]?.answer(1);
-        await server.close();
+        scene.echo.tickets[0]?.answer(1);
+        await scene.server.close();
         expect(await all[0]?.gone()).to.equal(':1\r\n');
         expect(await all[1]?.gone()).to.equal('');
-        expect(echo.ends).to.equal(2);
+        expect(scene.echo.ends).to.equal(2);
       });
 
       it('with one client more than it may have', async () => {
@@ -189,14 +166,14 @@ for (const kind of SOCKETS)
         expect(await second.gone()).to.equal('-ERR max number of clients reached\r\n');
         first.send(['ECHO', 'a']);
         expect(await first.hear(7)).to.equal('$1\r\na\r\n');
-        expect(echo.connections).to.have.length(1);
+        expect(scene.echo.connections).to.have.length(1);
       });
 
       (elsewhere === undefined ? it.skip : it)('with other machines before its own', async () => {
         await serve({ connectionsMax: 33 });
         const joinFrom = async (from?: string): Promise<RawClient> => {
-          const client = await RawClient.connect(server.port, '127.0.0.1', from);
-          clients.push(client);
+          const client = await RawClient.connect(scene.server.port, '127.0.0.1', from);
+          scene.clients.push(client);
           client.send(['ECHO', 'a']);
           return client;
         };
@@ -210,7 +187,7 @@ for (const kind of SOCKETS)
     describe('a client that has not logged in', () => {
       const serveClosed = async (limits: Partial<RespLimits> = {}): Promise<void> => {
         await serve(limits);
-        echo.isClosed = true;
+        scene.echo.isClosed = true;
       };
 
       it('may send what it needs to log in, and all else after that, without waiting', async () => {
@@ -219,7 +196,7 @@ for (const kind of SOCKETS)
         client.send(['AUTH', 'x'.repeat(16 * 1024)], ['LATER', 'x'.repeat(1_000_000)], ['ECHO', 'a']);
         expect(await client.hear(5)).to.equal('+OK\r\n');
         await handed(3);
-        echo.tickets[0]?.answer(OK);
+        scene.echo.tickets[0]?.answer(OK);
         expect(await client.hear(17)).to.equal('+OK\r\n+OK\r\n$1\r\na\r\n');
       });
 
@@ -245,7 +222,7 @@ for (const kind of SOCKETS)
         expect(await second.hear(5)).to.equal('+OK\r\n');
         const third = await join();
         expect(await third.gone()).to.equal('-ERR max number of clients reached\r\n');
-        expect([server.connections.size, echo.ends]).to.deep.equal([2, 1]);
+        expect([scene.server.connections.size, scene.echo.ends]).to.deep.equal([2, 1]);
       });
 
       it('is cut off before those who have', async () => {
@@ -269,7 +246,7 @@ for (const kind of SOCKETS)
         const client = await join();
         client.send(['LATER', 'a'], ['ECHO', 'x'.repeat(200_000)], ['ECHO', 'b']);
         await handed(2);
-        echo.tickets[0]?.answer(1);
+        scene.echo.tickets[0]?.answer(1);
         expect(await client.hear(30)).to.match(
           /^:1\r\n-LIMIT an argument of 200000 bytes.*\r\n\$1\r\nb\r\n$/,
         );
@@ -280,12 +257,12 @@ for (const kind of SOCKETS)
         const client = await join();
         client.send(...Array.from({ length: 25 }, () => ['LATER', 'a']));
         await handed(10);
-        for (const ticket of echo.tickets.splice(0, 4)) ticket.answer(1);
+        for (const ticket of scene.echo.tickets.splice(0, 4)) ticket.answer(1);
         await handed(10);
-        for (const ticket of echo.tickets.splice(0, 2)) ticket.answer(1);
+        for (const ticket of scene.echo.tickets.splice(0, 2)) ticket.answer(1);
         await handed(16);
-        while (echo.tickets.length > 0) {
-          for (const ticket of echo.tickets.splice(0)) ticket.answer(1);
+        while (scene.echo.tickets.length > 0) {
+          for (const ticket of scene.echo.tickets.splice(0)) ticket.answer(1);
           await settled();
         }
         expect(await client.hear(100)).to.equal(':1\r\n'.repeat(25));
@@ -298,7 +275,7 @@ for (const kind of SOCKETS)
         await handed(32);
         other.send(...Array.from({ length: 100 }, () => ['LATER', 'b']));
         await handed(48);
-        for (const ticket of echo.tickets.splice(0, 32)) ticket.answer(1);
+        for (const ticket of scene.echo.tickets.splice(0, 32)) ticket.answer(1);
         await handed(64);
       });
 
@@ -308,11 +285,11 @@ for (const kind of SOCKETS)
         const large = ['LATER', 'x'.repeat(30_000)];
         client.send(large, large, ['LATER', 'a']);
         await handed(1);
-        echo.tickets[0]?.answer(1);
+        scene.echo.tickets[0]?.answer(1);
         await handed(2);
-        echo.tickets[1]?.answer(1);
+        scene.echo.tickets[1]?.answer(1);
         await handed(3);
-        echo.tickets[2]?.answer(1);
+        scene.echo.tickets[2]?.answer(1);
         expect(await client.hear(12)).to.equal(':1\r\n'.repeat(3));
       });
 
@@ -323,7 +300,7 @@ for (const kind of SOCKETS)
         await handed(1);
         second.send(['ECHO', 'a']);
         await handed(1);
-        echo.tickets[0]?.answer(1);
+        scene.echo.tickets[0]?.answer(1);
         expect(await first.hear(4)).to.equal(':1\r\n');
         expect(await second.hear(7)).to.equal('$1\r\na\r\n');
       });
@@ -333,7 +310,7 @@ for (const kind of SOCKETS)
         const link = await join();
         link.send(['ECHO', 'a']);
         await link.hear(7);
-        for (const { open } of server.connections.values()) open.isForMany = true;
+        for (const { open } of scene.server.connections.values()) open.isForMany = true;
         (await join()).send(['LATER', 'x'.repeat(10_000)]);
         await handed(2);
         link.send(['ECHO', 'b']);
@@ -358,9 +335,9 @@ for (const kind of SOCKETS)
         await handed(4);
         second.send(['LATER', 'x'.repeat(10_000)]);
         await handed(5);
-        for (const ticket of echo.tickets.splice(0, 4)) ticket.answer(1);
+        for (const ticket of scene.echo.tickets.splice(0, 4)) ticket.answer(1);
         await handed(5);
-        echo.tickets[0]?.answer(2);
+        scene.echo.tickets[0]?.answer(2);
         await handed(7);
       });
 
@@ -378,22 +355,22 @@ for (const kind of SOCKETS)
 
     it('says where it listens, and refuses a port that is taken', async () => {
       await serve();
-      const taken = serveResp({ host: '127.0.0.1', port: server.port, handler: new Echo() });
+      const taken = serveResp({ host: '127.0.0.1', port: scene.server.port, handler: new Echo() });
       expect(await taken.catch((error: unknown) => error)).to.have.property('code', 'EADDRINUSE');
     });
 
     it('has a second port for clients that only read, numbered with the others', async () => {
       await serve();
-      const port = await server.listenForReads(0);
-      const taken = server.listenForReads(server.port);
+      const port = await scene.server.listenForReads(0);
+      const taken = scene.server.listenForReads(scene.server.port);
       expect(await taken.catch((error: unknown) => error)).to.have.property('code', 'EADDRINUSE');
       await join();
       await settled();
       const reader = await RawClient.connect(port);
-      clients.push(reader);
+      scene.clients.push(reader);
       reader.send(['ECHO', 'a']);
       expect(await reader.hear(7)).to.equal('$1\r\na\r\n');
-      const seen = Array.from(server.connections.values(), ({ id, isForReads, readOnly }) => [
+      const seen = Array.from(scene.server.connections.values(), ({ id, isForReads, readOnly }) => [
         id,
         isForReads,
         readOnly,
@@ -402,7 +379,7 @@ for (const kind of SOCKETS)
         [1, false, false],
         [2, true, true],
       ]);
-      await server.close();
+      await scene.server.close();
       expect(await RawClient.connect(port).catch((error: unknown) => error)).to.have.property(
         'code',
         'ECONNREFUSED',
@@ -414,22 +391,27 @@ for (const kind of SOCKETS)
       await serve();
       const client = await join();
       await settled();
-      const [connection] = echo.connections;
+      const [connection] = scene.echo.connections;
       const before = connection?.lastActiveAtMs ?? 0;
       expect(before - (connection?.openedAtMs ?? 0)).to.be.within(-5, 5);
       client.send(['ECHO', 'a']);
       await client.hear(7);
       expect((connection?.lastActiveAtMs ?? 0) - before).to.be.at.least(1);
       expect(connection?.lastActiveAtMs).to.be.at.most(Date.now() + 1);
-      expect(server.traffic).to.deep.equal({ read: '*2\r\n$4\r\nECHO\r\n$1\r\na\r\n'.length, written: 7 });
+      expect(scene.server.traffic).to.deep.equal({
+        read: '*2\r\n$4\r\nECHO\r\n$1\r\na\r\n'.length,
+        written: 7,
+      });
     });
 
     it('knows its clients by number and address', async () => {
       await serve();
       const both = [await join(), await join()];
       await settled();
-      expect([...server.connections.keys()]).to.deep.equal([1, 2]);
-      expect(server.connections.get(1)?.remoteAddress).to.equal(`127.0.0.1:${both[0]?.socket.localPort}`);
-      expect(server.connections.get(1)?.localAddress).to.equal(`127.0.0.1:${server.port}`);
+      expect([...scene.server.connections.keys()]).to.deep.equal([1, 2]);
+      expect(scene.server.connections.get(1)?.remoteAddress).to.equal(
+        `127.0.0.1:${both[0]?.socket.localPort}`,
+      );
+      expect(scene.server.connections.get(1)?.localAddress).to.equal(`127.0.0.1:${scene.server.port}`);
     });
   });

@@ -1,7 +1,6 @@
 /** Slaves as processes, with real clients before them and a coordination server that does as it is told behind them. */
 import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -14,9 +13,9 @@ import { openDiskStore } from '../../../src/common/store/io/disk-store.ts';
 import { dialLink } from '../../../src/common/io/link.ts';
 import { slotOf } from '../../../src/common/slot.ts';
 import { FakeCoordination, PARTITIONS } from '../../support/fakes/fake-coordination.ts';
-import { ReplyWire } from '../../support/clients/reply-wire.ts';
-import { Spawned } from '../../support/processes/spawned.ts';
+import type { Spawned } from '../../support/processes/spawned.ts';
 import { canTrace } from '../../support/processes/tools.ts';
+import { type Ports, slaveScene } from './slave-scene.ts';
 
 const host = '127.0.0.1';
 
@@ -25,62 +24,10 @@ async function eventually<Value>(ask: () => Promise<Value>, isSo: (value: Value)
   while (!isSo(await ask())) await new Promise((resolve) => setTimeout(resolve, 10));
 }
 
-interface Ports {
-  readonly port: number;
-  readonly peerPort: number;
-}
-
 describe('a slave server', function () {
   this.timeout(30_000);
-  let folder = '';
-  let coordination: FakeCoordination;
-  const spawned: Spawned[] = [];
-  const wires: ReplyWire[] = [];
-
-  beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'piazza-slave-'));
-    coordination = await new FakeCoordination().open();
-  });
-
-  afterEach(async () => {
-    for (const wire of wires.splice(0)) wire.close();
-    for (const one of spawned.splice(0)) {
-      one.kill('SIGKILL');
-      await one.ended;
-    }
-    await coordination.close();
-    rmSync(folder, { recursive: true, force: true });
-  });
-
-  const start = (id: string, ...options: readonly string[]): Spawned => {
-    const dir = options.includes('--dir') ? [] : ['--dir', join(folder, id)];
-    const durability = options.includes('--durability') ? [] : ['--durability', 'os'];
-    const common = ['--id', id, '--coordination', `${host}:${coordination.port}`, ...dir, ...durability];
-    const slave = new Spawned('dist/slave/main.js', [...common, ...options]);
-    spawned.push(slave);
-    return slave;
-  };
-
-  const ready = async (slave: Spawned): Promise<Ports> => {
-    const [, port, peerPort] =
-      /^ready id=\S+ port=(\d+) peer-port=(\d+)$/.exec(await slave.line('ready ')) ?? [];
-    return { port: Number(port), peerPort: Number(peerPort) };
-  };
-
-  const wire = (port: number): ReplyWire => {
-    const opened = new ReplyWire(port);
-    wires.push(opened);
-    return opened;
-  };
-
-  const lonely = async (
-    ...options: readonly string[]
-  ): Promise<{ slave: Spawned; port: number; peerPort: number }> => {
-    const slave = start('s1', ...options);
-    const ports = await ready(slave);
-    await coordination.configure('s1');
-    return { slave, ...ports };
-  };
+  const scene = slaveScene();
+  const { start, ready, wire, lonely } = scene;
 
   it('serves ioredis and redis-cli', async () => {
     const { port } = await lonely();
@@ -175,12 +122,12 @@ describe('a slave server', function () {
   it('holds what it was told under a new start, once it is named again', async () => {
     const { slave, port } = await lonely();
     await wire(port).ask('SET kept 1', 'SET also 2');
-    const before = coordination.registration('s1');
+    const before = scene.coordination.registration('s1');
     slave.kill('SIGKILL');
     await slave.ended;
 
     const { port: newPort } = await ready(start('s1'));
-    const after = coordination.registration('s1');
+    const after = scene.coordination.registration('s1');
     expect(after.store).to.equal(before.store);
     expect(after.boot.count).to.equal(before.boot.count + 1);
     expect(after.boot.nonce).not.to.equal(before.boot.nonce);
@@ -188,7 +135,7 @@ describe('a slave server', function () {
     expect(after.isSameKernelBoot).to.equal(true);
     const client = wire(newPort);
     expect((await client.ask('GET kept'))[0]).to.match(/^-TRYAGAIN /);
-    await coordination.configure('s1');
+    await scene.coordination.configure('s1');
     expect(await client.ask('GET kept', 'GET also')).to.deep.equal(['$1\r\n1\r\n', '$1\r\n2\r\n']);
   });
 
@@ -196,7 +143,7 @@ describe('a slave server', function () {
     const pair = async (): Promise<{ first: Spawned; second: Spawned; ports: readonly [Ports, Ports] }> => {
       const [first, second] = [start('s1'), start('s2')];
       const ports = [await ready(first), await ready(second)] as const;
-      await coordination.configure('s1', 's2');
+      await scene.coordination.configure('s1', 's2');
       return { first, second, ports };
     };
 
@@ -229,7 +176,7 @@ describe('a slave server', function () {
       expect(read).to.match(/^-(CLUSTERDOWN|TRYAGAIN) /);
       expect(performance.now() - sentAt).to.be.within(1_000, 6_000);
       expect((await client.ask('SET color blue'))[0]).to.match(/^-(CLUSTERDOWN|TRYAGAIN) /);
-      await coordination.configure('s1');
+      await scene.coordination.configure('s1');
       expect((await client.ask('GET color'))[0]).to.match(/ochre|red/);
     });
 
@@ -239,12 +186,12 @@ describe('a slave server', function () {
       await client.ask('SET color ochre');
       second.kill('SIGKILL');
       await second.ended;
-      await coordination.configure('s1');
+      await scene.coordination.configure('s1');
       expect(await client.ask('SET color red')).to.deep.equal(['+OK\r\n']);
       const { port } = await ready(start('s2'));
-      await coordination.configure('s1', 's2');
+      await scene.coordination.configure('s1', 's2');
       expect(await client.ask('SET shape round')).to.deep.equal(['+OK\r\n']);
-      await coordination.configure('s2', 's1');
+      await scene.coordination.configure('s2', 's1');
       expect(await wire(port).ask('GET color', 'GET shape')).to.deep.equal([
         '$3\r\nred\r\n',
         '$5\r\nround\r\n',
@@ -278,14 +225,14 @@ describe('a slave server', function () {
       '+OK\r\n',
       '+OK\r\n',
     ]);
-    coordination.tell('s1', {
+    scene.coordination.tell('s1', {
       kind: 'fence',
-      epoch: epoch(coordination.nextEpoch()),
+      epoch: epoch(scene.coordination.nextEpoch()),
       partitions: [partition(index)],
     });
-    await coordination.message('s1', 'fenced');
+    await scene.coordination.message('s1', 'fenced');
     expect((await gateway.ask('SET a 2', 'GET a')).join('')).to.match(/^-TRYAGAIN .*\r\n-TRYAGAIN .*\r\n$/);
-    await coordination.configure('s1');
+    await scene.coordination.configure('s1');
     expect((await gateway.ask('GET a'))[0]).to.match(/^-TRYAGAIN /);
     expect(await wire(port).ask('GET a')).to.deep.equal(['$1\r\n1\r\n']);
     expect(await gateway.ask(`PIAZZA RESUME ${index} 9`, 'GET a')).to.deep.equal(['+OK\r\n', '$1\r\n1\r\n']);
@@ -295,17 +242,17 @@ describe('a slave server', function () {
     const { port } = await lonely();
     const client = wire(port);
     await client.ask('SET a 1');
-    coordination.tell('s1', { kind: 'buried' });
+    scene.coordination.tell('s1', { kind: 'buried' });
     await client.over();
-    await coordination.message('s1', 'register', 2);
-    await coordination.configure('s1');
+    await scene.coordination.message('s1', 'register', 2);
+    await scene.coordination.configure('s1');
     expect(await wire(port).ask('GET a')).to.deep.equal(['$1\r\n1\r\n']);
   });
 
   it('serves on without a coordination server, and registers with it when it is back', async () => {
     const { slave, port } = await lonely();
-    const known = coordination.port;
-    await coordination.close();
+    const known = scene.coordination.port;
+    await scene.coordination.close();
     expect(await wire(port).ask('SET a 1', 'GET a')).to.deep.equal(['+OK\r\n', '$1\r\n1\r\n']);
     const back = await new FakeCoordination().open(known);
     back.refusal = { kind: 'refused', why: 'not now', isFinal: false };
@@ -324,11 +271,11 @@ describe('a slave server', function () {
 
   it('goes on handing over at the next coordination server, and gives up when none is left', async () => {
     const next = await new FakeCoordination().open();
-    next.clusterId = coordination.clusterId;
+    next.clusterId = scene.coordination.clusterId;
     const { slave } = await lonely('--coordination', `${host}:${next.port}`, '--drain-timeout', '60000');
     slave.kill('SIGTERM');
-    await coordination.message('s1', 'hand-over');
-    await coordination.close();
+    await scene.coordination.message('s1', 'hand-over');
+    await scene.coordination.close();
     await next.message('s1', 'hand-over');
     await next.close();
     expect(await slave.ended).to.deep.equal({ status: 0, signal: undefined });
@@ -339,35 +286,35 @@ describe('a slave server', function () {
     const { slave, port } = await lonely();
     await wire(port).ask('SET a 1');
     slave.kill('SIGTERM');
-    await coordination.message('s1', 'hand-over');
-    coordination.tell('s1', { kind: 'drain-refused', why: 's1 is the last slave' });
-    await coordination.message('s1', 'leaving');
+    await scene.coordination.message('s1', 'hand-over');
+    scene.coordination.tell('s1', { kind: 'drain-refused', why: 's1 is the last slave' });
+    await scene.coordination.message('s1', 'leaving');
     expect(await slave.ended).to.deep.equal({ status: 0, signal: undefined });
     expect(slave.errors.join()).to.contain("the data stays in this slave's directory: s1 is the last slave");
     const { port: newPort } = await ready(start('s1'));
-    await coordination.configure('s1');
+    await scene.coordination.configure('s1');
     expect(await wire(newPort).ask('GET a')).to.deep.equal(['$1\r\n1\r\n']);
   });
 
   it('forgets everything with --storage memory, and is another store each time', async () => {
     const { slave, port } = await lonely('--storage', 'memory');
     expect(await wire(port).ask('SET a 1', 'GET a')).to.deep.equal(['+OK\r\n', '$1\r\n1\r\n']);
-    const { store } = coordination.registration('s1');
+    const { store } = scene.coordination.registration('s1');
     slave.kill('SIGKILL');
     await slave.ended;
     await ready(start('s1', '--storage', 'memory'));
-    expect(coordination.registration('s1').store).not.to.equal(store);
-    expect(existsSync(join(folder, 's1'))).to.equal(false);
+    expect(scene.coordination.registration('s1').store).not.to.equal(store);
+    expect(existsSync(join(scene.folder, 's1'))).to.equal(false);
   });
 
   (canTrace() ? describe : describe.skip)('on a disk that strace breaks', () => {
     it('says so, answers that the outcome is uncertain, ends with 1 and is not started there again', async () => {
       const slave = start('s1', '--durability', 'fsync');
       const { port } = await ready(slave);
-      await coordination.configure('s1');
+      await scene.coordination.configure('s1');
       const client = wire(port);
       expect(await client.ask('SET a 1')).to.deep.equal(['+OK\r\n']);
-      const broken = join(folder, 's1', 'log.0');
+      const broken = join(scene.folder, 's1', 'log.0');
       const rule = ['-f', '-qq', '-o', '/dev/null', '-P', broken, '-e', 'inject=fdatasync:error=EIO'];
       const strace = spawn('strace', [...rule, '-p', `${slave.process.pid}`], { stdio: 'ignore' });
       try {
@@ -379,7 +326,7 @@ describe('a slave server', function () {
         }
         expect(answer).to.match(/^-UNCERTAIN /);
         await client.over();
-        expect((await coordination.message('s1', 'failed')).why).to.match(/EIO/);
+        expect((await scene.coordination.message('s1', 'failed')).why).to.match(/EIO/);
         expect(await slave.ended).to.deep.equal({ status: 1, signal: undefined });
         expect(slave.errors.at(-1)).to.match(/can no longer be trusted: .*EIO.*empty directory/);
       } finally {
@@ -401,7 +348,7 @@ describe('a slave server', function () {
       const { slave } = await lonely('--drain-timeout', '0');
       slave.kill('SIGTERM');
       await slave.ended;
-      const other = start('s2', '--dir', join(folder, 's1'));
+      const other = start('s2', '--dir', join(scene.folder, 's1'));
       expect(await endOf(other)).to.match(/holds the data of slave s1, not of s2/);
     });
 
@@ -411,7 +358,11 @@ describe('a slave server', function () {
     });
 
     const put = async (key: Buffer, value: Buffer): Promise<void> => {
-      const store = openDiskStore({ dir: join(folder, 's1'), durability: 'os', onFailure: () => undefined });
+      const store = openDiskStore({
+        dir: join(scene.folder, 's1'),
+        durability: 'os',
+        onFailure: () => undefined,
+      });
       await new Promise<void>((resolve) => store.commit([{ kind: 'put', key, value }], resolve));
       await store.close();
     };

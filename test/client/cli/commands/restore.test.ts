@@ -1,49 +1,13 @@
 import { expect } from 'chai';
 
 import { RefusedError, UncertainError } from '../../../../src/client/errors.ts';
-import type { World } from '../../../../src/client/cli/world.ts';
 import { decodeCollection } from '../../../../src/redis/types/collection.ts';
 import { valueIn } from '../../../../src/redis/rdb/payload.ts';
 import { OK } from '../../../../src/common/reply.ts';
 import { dumpOf as libraryDumpOf, textsIn } from '../../../../src/redis/scripting/library-dump.ts';
 import { dumpOf, sealed } from '../../../redis/rdb/dump-bytes.ts';
-import { mapCluster, stringWorld, told } from '../string-world.ts';
-
-const instant = (ms: number): Buffer => {
-  const bytes = Buffer.alloc(8);
-  bytes.writeBigInt64LE(BigInt(ms));
-  return bytes;
-};
-
-/** Takes SET, also with NX, and remembers it. Like a slave, it counts no keys that others own. */
-function cluster(before: Readonly<Record<string, string>> = {}) {
-  const asked: string[] = [];
-  const map = mapCluster({
-    command: ([word, key = '', value = '', ...options]) => {
-      if (word === 'DBSIZE') return Promise.resolve(0);
-      asked.push(['SET', key, value, ...options].join(' '));
-      if (options.includes('NX') && map.table.has(key.toString())) return Promise.resolve(undefined);
-      map.table.set(key.toString(), Buffer.from(value));
-      return Promise.resolve(OK);
-    },
-  });
-  for (const [key, value] of Object.entries(before)) map.table.set(key, Buffer.from(value));
-  return { ...map, asked };
-}
-
-const textOf = ({ table }: ReturnType<typeof mapCluster>): string =>
-  [...table].map(([key, value]) => `${key}=${value.toString()}`).join(' ');
-
-async function restored(
-  dump: Buffer,
-  there: ReturnType<typeof mapCluster> = cluster(),
-  options: readonly string[] = [],
-  parts: Partial<World> = {},
-) {
-  const world = stringWorld(there, parts);
-  world.files.set('f', dump.toString('latin1'));
-  return { ...(await told(world, 'restore', 'f', ...options)), text: textOf(there) };
-}
+import { mapCluster } from '../string-world.ts';
+import { instant, cluster, restored } from './restore-world.ts';
 
 const two = dumpOf(0, 'a', '1', 0, 'b', '2');
 

@@ -20,6 +20,7 @@ import {
   type Take,
   WALL_AT_START,
 } from '../../../support/fakes/slave-bench.ts';
+import { settleAt } from './settling.ts';
 
 describe('commands at a slave', () => {
   let bench: SlaveBench;
@@ -51,20 +52,7 @@ describe('commands at a slave', () => {
     client = new DeskClient(slave.desk);
   });
 
-  /** Until there is nothing more to do: turns end, the disk writes, answers and news arrive. */
-  function settle(): void {
-    for (let isBusy = true; isBusy;) {
-      const ending = turns.splice(0);
-      for (const then of ending) then();
-      bench.persist();
-      const effects = bench.effects.splice(0);
-      for (const effect of effects) {
-        if (effect.kind === 'answer') slave.data.answer(effect.answers);
-        else if (effect.kind === 'news') slave.news(effect.changes);
-      }
-      isBusy = ending.length + effects.length > 0;
-    }
-  }
+  const settle = (): void => settleAt(slave, bench, turns);
 
   function say(who: DeskClient, ...lines: readonly string[]): readonly string[] {
     const heard = [...who.say(...lines)];

@@ -1,0 +1,40 @@
+/** What a simulated slave says when it registers, with the signatures of its store and of its copy of the journal. */
+import type { SlaveId } from '../../src/common/ids.ts';
+import type { Keeper } from '../../src/common/journal/keeper.ts';
+import { keeperClaim, registrationClaim } from '../../src/common/message/claims.ts';
+import type { Registration } from '../../src/common/message/control.ts';
+import { registrationOf } from '../../src/slave/control/registration.ts';
+import type { State } from '../../src/slave/state.ts';
+import type { Directory } from './disk.ts';
+import { PROGRAM } from './process.ts';
+import { signedBy } from './signatures.ts';
+
+interface Registering {
+  readonly id: SlaveId;
+  readonly nonce: string;
+  readonly state: State;
+  readonly directory: Directory;
+  readonly keeper: Keeper;
+}
+
+export function signedRegistrationOf(slave: Registering, zone: string | undefined): Registration {
+  const { clusterId, boots } = slave.directory;
+  const unsigned = registrationOf(slave.state, {
+    clusterId,
+    boot: { count: boots, nonce: slave.nonce },
+    kernelBoot: 'k',
+    isSameKernelBoot: true,
+    durability: 'fsync',
+    host: slave.id,
+    port: 1,
+    peerPort: 2,
+    pid: 3,
+    zone,
+    program: PROGRAM,
+  });
+  const { store, durable: mark } = slave.keeper;
+  const keeper = { store, mark, proof: signedBy(store, keeperClaim(store, unsigned)).toString('base64') };
+  const registration = { ...unsigned, keeper };
+  const proof = signedBy(slave.directory.store, registrationClaim(registration)).toString('base64');
+  return { ...registration, proof };
+}
