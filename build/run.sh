@@ -105,6 +105,7 @@ case $task in
         first bundle test/benchmarks/scripts.ts --outdir=dist/.benchmarks
         exec node dist/.benchmarks/scripts.js "$@"
         ;;
+      throughput) build_and_run test/benchmarks/peers.ts --only throughput "$@" ;;
       # These start no program.
       judge | moves | planning | watching) run "test/benchmarks/$name.ts" "$@" ;;
       *) build_and_run "test/benchmarks/$name.ts" "$@" ;;

@@ -23,6 +23,15 @@ import {
 const sources = [...filesBelow('src', '.ts'), ...filesBelow('src', '.tsx')];
 const tests = filesBelow('test', '.ts');
 const code = [...sources, ...tests];
+
+/** The names that `build/run.sh` takes for a task: those that the head of a file in this folder shows. */
+const namesFor = (task: string, folder: string): readonly string[] =>
+  filesBelow(folder, '.ts').flatMap((file) =>
+    [...textOf(file).matchAll(new RegExp(`^ \\* *npm run ${task} -- ([a-z][a-z-]*)`, 'gm'))].map(
+      ([, name = '']) => name,
+    ),
+  );
+
 const known: ReadonlySet<string> = new Set(code);
 
 const prose = [
@@ -301,16 +310,13 @@ describe('the house', () => {
       if (!existsSync('README.md')) this.skip();
       const scripts = Object.keys(packageJson.scripts);
       const programs = Object.keys(packageJson.bin);
+      const [benchmarks, demos] = [namesFor('bench', 'test/benchmarks'), namesFor('demo', 'test/demos')];
       const runs = (page: string, pattern: RegExp): readonly string[] =>
         [...textOf(page).matchAll(pattern)].map(([, name]) => name ?? '');
       const wrong = prose.flatMap((page) => [
         ...runs(page, /\bnpm run ([a-z][\w:-]*)/g).filter((name) => !scripts.includes(name)),
-        ...runs(page, /\bnpm run bench -- ([a-z][\w-]*)/g).filter(
-          (name) => !known.has(`test/benchmarks/${name}.ts`),
-        ),
-        ...runs(page, /\bnpm run demo -- ([a-z][\w-]*)/g).filter(
-          (name) => !known.has(`test/demos/${name}.ts`),
-        ),
+        ...runs(page, /\bnpm run bench -- ([a-z][\w-]*)/g).filter((name) => !benchmarks.includes(name)),
+        ...runs(page, /\bnpm run demo -- ([a-z][\w-]*)/g).filter((name) => !demos.includes(name)),
         ...runs(page, /\bnpm (start|test)\b/g).filter((name) => !scripts.includes(name)),
         ...runs(page, /\bnpx ([a-z][\w-]*)/g).filter(
           (name) => !programs.includes(name) && !existsSync(join('node_modules', '.bin', name)),

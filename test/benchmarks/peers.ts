@@ -2,6 +2,7 @@
  * Piazza beside what people use today, in one run on one machine.
  *
  *   npm run bench -- peers [--rounds 5] [--ms 1500] [--only etcd]
+ *   npm run bench -- throughput [--rounds 5] [--scale 1] [--slaves 3]      short for --only throughput
  *
  *     redis-server     one slave, one copy, GETs                             redis-benchmark
  *     plain Node       the same beside as little as a server in Node can do  redis-benchmark
@@ -11,6 +12,8 @@
  *                      servers: each could have a machine of its own
  *     etcd             three copies on disk, SETs; linearizable GETs         our own clients
  *     gateway          what the hop by way of it costs                       our own clients
+ *     throughput       only when asked for: a cluster, its gateway and one   redis-benchmark
+ *                      owner, GETs and SETs, at both durabilities
  *
  * Each pair stands alone, warms up, and is measured in rounds, ours and theirs one after the other: so whatever else the machine
  * does meets both. What counts is the ratio within a round; its median is told, with the least and the most.
@@ -34,12 +37,15 @@ const { values } = parseArgs({
     ms: { type: 'string', default: '1500' },
     /** Only those beside this one. */
     only: { type: 'string' },
+    scale: { type: 'string', default: '1' },
+    /** For `throughput`. */
+    slaves: { type: 'string', default: '3' },
   },
 });
 
 const KEYS = 100_000;
 const VALUE = Buffer.alloc(64, 'v');
-const MS = Number(values.ms);
+const MS = Number(values.ms) * Number(values.scale);
 const WARM_UPS = 6;
 
 interface Measured extends Partial<Omit<Rate, 'perSecond'>> {
@@ -206,6 +212,37 @@ async function besideItself(): Promise<Stand> {
   return { works, stop: () => cluster.end() };
 }
 
+/** Two copies of each key beside the one of Redis, which syncs its log if Piazza does. */
+async function throughput(durability: 'os' | 'fsync'): Promise<Stand> {
+  const isSynced = durability === 'fsync';
+  const redis = await startRedis('--appendonly', isSynced ? 'yes' : 'no', '--appendfsync', 'always');
+  const cluster = await started(Number(values.slaves), 2, durability, 256);
+  // Without --cluster, redis-benchmark does not follow MOVED.
+  const key = 'key:{owner}:__rand_int__';
+  const { owner } = await cluster.where(key);
+  const works = ['set', 'get'].flatMap((command) =>
+    [1, 16].flatMap((pipeline) => {
+      const share = isSynced && command === 'set' ? 0.5 : 1;
+      const requests = Math.max(50, Math.round((pipeline === 1 ? 20 : 130) * MS * share));
+      const at =
+        (port: number, ...rest: readonly string[]): Measure =>
+        () =>
+          redisBenchmark({ port, pipeline, requests, connections: 50, keys: KEYS, rest });
+      return Object.entries({
+        slaves: at(cluster.ports.port, '--cluster', '-t', command),
+        gateway: at(cluster.ports.port, '-t', command),
+        'one owner': at(owner.port, command, key, ...(command === 'set' ? ['xxx'] : [])),
+      }).map(([where, ours]) => ({
+        name: `${command.toUpperCase()}, ${where}, ${durability}, -P ${pipeline}`,
+        ours,
+        theirs: at(redis.port, '-t', command),
+        aim: 1,
+      }));
+    }),
+  );
+  return { works, stop: () => both(cluster.end(), redis.stop()) };
+}
+
 async function both(...ends: readonly Promise<void>[]): Promise<void> {
   await Promise.all(ends);
 }
@@ -220,9 +257,16 @@ const STANDS: Readonly<Record<string, readonly [tool: string, start: () => Promi
   'no gateway': ['node', besideItself],
 };
 
+const THROUGHPUT: typeof STANDS = {
+  'redis-server': ['redis-server', () => throughput('os')],
+  'redis + fsync': ['redis-server', () => throughput('fsync')],
+};
+
+const isThroughput = values.only === 'throughput';
+
 async function measure(works: readonly Work[]): Promise<void> {
   // What Node runs often it compiles, and servers run for longer than a benchmark.
-  for (let times = 0; times < WARM_UPS; times += 1)
+  for (let times = 0; times < (isThroughput ? 1 : WARM_UPS); times += 1)
     for (const { ours, theirs } of works) await ours().then(theirs);
   for (let round = 1; round <= Number(values.rounds); round += 1) {
     for (const { name, beside, ours, theirs, rounds } of works) {
@@ -264,8 +308,8 @@ function rowOf({ name, beside, aim, rounds }: Work): readonly string[] {
 async function main(): Promise<void> {
   const facts = machineFacts();
   const works: Work[] = [];
-  for (const [beside, [tool, start]] of Object.entries(STANDS)) {
-    if (values.only !== undefined && values.only !== beside) continue;
+  for (const [beside, [tool, start]] of Object.entries(isThroughput ? THROUGHPUT : STANDS)) {
+    if (!isThroughput && values.only !== undefined && values.only !== beside) continue;
     if (!hasTool(tool)) {
       progress(`${beside}: left out, because ${tool} is not installed`);
       continue;
@@ -290,7 +334,7 @@ async function main(): Promise<void> {
     'theirs',
   ];
   publish({
-    name: 'peers',
+    name: isThroughput ? 'throughput' : 'peers',
     title: 'Beside Redis and etcd',
     facts: {
       ...facts,
