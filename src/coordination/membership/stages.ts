@@ -1,6 +1,5 @@
 /**
- * The stages of a slave's life, as a table. The code uses it, the diagram in the docs is generated from it, and a test
- * walks through it.
+ * The stages of a slave's life, as a table. The code uses it, and a test walks through it.
  *
  * A slave that is `gone`, because it was drained or forgotten, is in no view. If it registers again, it begins a new
  * life at `joining`.

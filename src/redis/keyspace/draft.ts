@@ -70,7 +70,7 @@ export interface Ground extends Time {
   /** How many databases there are. */
   readonly databases?: number | undefined;
   /** Whether servers of an earlier version, which know strings only, may hold the data. */
-  readonly hasEarlier?: boolean | undefined;
+  readonly hasStringsOnly?: boolean | undefined;
   /** A collection with more bytes is kept on pages, so that a change costs the same however large it is. */
   readonly recordBytes?: number | undefined;
   /** Whether servers may hold the data that know no key above `SHORT_KEY_BYTES_MAX`. */
@@ -155,8 +155,8 @@ export class Draft implements Data, Ground {
     return this.#ground.databases;
   }
 
-  get hasEarlier(): boolean | undefined {
-    return this.#ground.hasEarlier;
+  get hasStringsOnly(): boolean | undefined {
+    return this.#ground.hasStringsOnly;
   }
 
   get hasShortKeysOnly(): boolean | undefined {
@@ -218,7 +218,7 @@ export class Draft implements Data, Ground {
   #borrow(key: Key, kind: Kind<Elements>): Open | undefined {
     const lender = this.#lender;
     if (lender === undefined || this.#effects?.has(key) === true) return undefined;
-    if (this.recordBytes === Infinity || this.hasEarlier === true) return undefined;
+    if (this.recordBytes === Infinity || this.hasStringsOnly === true) return undefined;
     if (isLongKey(key) && this.hasShortKeysOnly === true) return undefined;
     const open = lender.#collections.open(key, kind);
     const known = (this.#borrowed ??= new KeyMap<Borrowed>());
@@ -440,7 +440,7 @@ export class Draft implements Data, Ground {
 
   #add(effect: Effect): void {
     noteProgress();
-    if (effect.kind === 'put' && effect.isCollection && this.hasEarlier === true) throw ONLY_STRINGS;
+    if (effect.kind === 'put' && effect.isCollection && this.hasStringsOnly === true) throw ONLY_STRINGS;
     if (isLongKey(effect.key) && this.hasShortKeysOnly === true) throw ONLY_SHORT_KEYS;
     const effects = (this.#effects ??= new KeyMap<Effect>());
     const replaced = effects.get(effect.key);

@@ -5,7 +5,6 @@ const classes: readonly (readonly [letter: string, events: RegExp])[] = [
   ['x', /^expired$/],
   ['e', /^evicted$/],
   ['$', /^(set|setrange|setbit|incrby|incrbyfloat|append|pfadd)$/],
-  // Types that do not exist yet have their letters, too.
   ['l', /^([lr](push|pop)|l(set|insert|rem|trim)|sortstore)$/],
   ['s', /^s/],
   ['h', /^h/],

@@ -13,7 +13,7 @@
  *      time nor who is let in first says anything about a password before its turn has come.
  *   3. Each guess that could be right counts. If the user gets other passwords, or is turned on, every guess could.
  *
- * A connection makes one guess in each wait. How many connections a machine may have is decided in `resp/places.ts`.
+ * A connection makes one guess in each wait. How many connections a machine may have is decided in `protocol/places.ts`.
  *
  * The right password waits, too, while somebody at the same address really guesses. To let it in at once, every guess
  * would have to be looked at, and whoever is not let in at once would know that his was wrong.

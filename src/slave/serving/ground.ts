@@ -52,7 +52,7 @@ export class PartitionGround implements Ground {
     return view && databasesOf(view);
   }
 
-  get hasEarlier(): boolean {
+  get hasStringsOnly(): boolean {
     const { view } = this.#state;
     return view !== undefined && !supports(view, 'collections');
   }

@@ -115,7 +115,7 @@ describe('a key with a hash', () => {
 
   it('is refused while servers of the version before may hold the data', () => {
     const model = new Model();
-    model.hasEarlier = true;
+    model.hasStringsOnly = true;
     expect(textOf(model.answer([Buffer.from('HSET'), H, F, V]))).to.match(
       /^ERR hashes, lists and sets need a finished upgrade/,
     );

@@ -42,7 +42,7 @@ export class Model implements Ground {
   aheadMs = 0;
   readonly scripts: Scripts;
   random = prng(1);
-  hasEarlier = false;
+  hasStringsOnly = false;
   recordBytes = 4_096;
 
   /** `scripts`: of several models, which then compile each script once. */
