@@ -6,6 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 
 import { faults } from '../../src/common/fault.ts';
+import { isForClients, piazzaSubcommands, usageOf } from '../../src/redis/commands/piazza/subcommands.ts';
 import { commandRows, differenceRows } from './compatibility.ts';
 import { configPage } from './config-docs.ts';
 
@@ -27,8 +28,17 @@ const errorRows = (): Rows => [
   ]),
 ];
 
+const piazzaRows = (): Rows => [
+  ['`PIAZZA …`', 'what it does', 'ACL categories'],
+  ...piazzaSubcommands.filter(isForClients).map((row) => [
+    `\`${usageOf(row).replaceAll('|', '\\|')}\``,
+    row.summary,
+    row.categories?.join(' ') ?? (row.wrapsFrom === undefined ? '' : "the command's"),
+  ]),
+];
+
 export const pages: readonly Page[] = [
-  pageWithTables('docs/commands.md', { commands: commandRows, differences: differenceRows }),
+  pageWithTables('docs/commands.md', { commands: commandRows, differences: differenceRows, piazza: piazzaRows }),
   { path: 'docs/settings.md', text: configPage },
   pageWithTables('docs/guarantees.md', { errors: errorRows }),
 ];
