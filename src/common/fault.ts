@@ -104,27 +104,8 @@ export interface Uncertainty {
 }
 
 /**
- * What servers from before there was a word for the cause say instead of it. They work beside these while a cluster is
- * upgraded. When no such upgrade is possible any more, this list can go, and with it `LOST`.
- */
-const SENTENCES: ReadonlyMap<string, UncertainCause> = new Map<string, UncertainCause>([
-  ['a copy did not confirm it in time', 'copy-slow'],
-  ['a copy stopped responding before it had confirmed it', 'copy-silent'],
-  ["the owner's disk did not confirm it in time", 'disk-slow'],
-  ['the partition changed hands before every copy had confirmed it', 'changed-hands'],
-  ['the slave stopped serving before every copy had confirmed it', 'slave-stopped'],
-  ['the slave did not answer in time', 'slave-silent'],
-  ['the connection to the slave broke before it answered', 'connection-lost'],
-  ['the gateway stopped before the slave answered', 'gateway-stopped'],
-  ['a later write to the same partition may have overtaken it', 'overtaken'],
-  ['it was sent twice, and the first answer is not known any more', 'answer-lost'],
-  ['only some of its keys may have been changed', 'partial'],
-  ['a slave sent an invalid reply', 'invalid-reply'],
-]);
-
-/**
- * After any other cause, those who number their writes ask again. Gateways and client libraries of that time know this one
- * only by its whole text, and would ask until their time is over. So it is still said without its word to all who number
+ * After any other cause, those who number their writes ask again. Earlier client libraries know this one only by its
+ * whole text, and would ask until their time is over. So it is still said without its word to all who number
  * their writes; the gateway adds the word for everybody else (`withCause`).
  */
 const LOST =
@@ -141,7 +122,8 @@ const isCause = (word: string): word is UncertainCause => Object.hasOwn(uncertai
 export function causeOf(error: string): UncertainReason | undefined {
   const [code, word = ''] = error.split(' ', 2);
   if (code !== 'UNCERTAIN') return undefined;
-  return isCause(word) ? word : (SENTENCES.get(error.slice(error.indexOf(': ') + 2)) ?? 'other');
+  if (isCause(word)) return word;
+  return error === LOST ? 'answer-lost' : 'other';
 }
 
 /** The same error with the word for its cause, if that is missing and known. */
