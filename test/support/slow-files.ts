@@ -72,4 +72,28 @@ export const slowFiles = {
 export const notQuick: readonly string[] = [
   'test/{contract,fuzz,judge,simulation}/**',
   'test/**/*-{law,laws}.test.ts',
+  ...below('client/cli', [
+    'backup/large-collection',
+    'commands',
+    'commands/backup',
+    'commands/restore',
+    'run',
+  ]),
+  ...below('coordination', ['leading/writer']),
+  ...below('gateway', ['direct/direct']),
+  ...below('redis', [
+    'commands/part',
+    'keyspace/opened',
+    'keyspace/pages/tree',
+    'lua/script',
+    'types/gathering',
+  ]),
+  ...below('slave', [
+    'control-input',
+    'migration/sender',
+    'replication/raft/elections',
+    'serving/fast-path/plain-writes',
+    'serving/request',
+    'sweep',
+  ]),
 ];
