@@ -91,6 +91,14 @@ const refusedEverywhere = [
       ':matches(ClassDeclaration, ClassExpression)[superClass]:not([superClass.name=/(^|[a-z])Error$/])',
     message: 'Nothing inherits, except errors from Error. Hold the other thing in a field.',
   },
+  {
+    selector: [
+      'ObjectExpression > SpreadElement > ObjectExpression',
+      'SpreadElement > ArrayExpression',
+      'ArrayExpression > SpreadElement > TSAsExpression > ArrayExpression',
+    ].join(', '),
+    message: 'Write the elements in place. If the file is too long then, split it by its jobs.',
+  },
 ];
 
 const refusedInSource = [

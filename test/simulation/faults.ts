@@ -17,7 +17,7 @@ import { CALM, type Weather } from './weather.ts';
 import { type FaultKind, type Fault, STARVING, CHOICES, textOf } from './fault-kinds.ts';
 
 /** They cost a slave its store. */
-const DESTROYERS: ReadonlySet<FaultKind> = new Set([...(['failing-disk', 'wipe', 'flipped-byte'] as const)]);
+const DESTROYERS: ReadonlySet<FaultKind> = new Set<FaultKind>(['failing-disk', 'wipe', 'flipped-byte']);
 
 const SLAVES_MAX = 7;
 

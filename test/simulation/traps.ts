@@ -18,19 +18,50 @@ export type Word = FromSlave['kind'] | PeerMessage['kind'] | ToSlave['kind'] | A
 
 export const SLAVE_WORDS = [
   // What swears comes more often than what is said all day.
-  ...(['fenced', 'fenced', 'fenced', 'fenced', 'grown', 'grown', 'copy-state', 'copy-state'] as const),
-  ...(['ack', 'ack', 'answer', 'answer', 'position', 'pong', 'serving'] as const),
-  ...(['copy-begin', 'probe', 'level', 'append', 'commit'] as const),
+  'fenced',
+  'fenced',
+  'fenced',
+  'fenced',
+  'grown',
+  'grown',
+  'copy-state',
+  'copy-state',
+  'ack',
+  'ack',
+  'answer',
+  'answer',
+  'position',
+  'pong',
+  'serving',
+  'copy-begin',
+  'probe',
+  'level',
+  'append',
+  'commit',
 ] satisfies readonly Word[];
 
 export const COORDINATION_WORDS = [
-  ...(['fence', 'fence', 'grow', 'view', 'view', 'registered', 'drop-grow'] as const),
+  'fence',
+  'fence',
+  'grow',
+  'view',
+  'view',
+  'registered',
+  'drop-grow',
 ] satisfies readonly Word[];
 
 /** What coordination servers say where there are several: to slaves, and of the journal in their directories. */
 export const SERVER_WORDS = [
-  ...(['supported', 'supported', 'kept', 'kept', 'is-sure', 'journal'] as const),
-  ...(['fence', 'view', 'confirmed', 'registered'] as const),
+  'supported',
+  'supported',
+  'kept',
+  'kept',
+  'is-sure',
+  'journal',
+  'fence',
+  'view',
+  'confirmed',
+  'registered',
 ] satisfies readonly Word[];
 
 /** Which word a trap waits for. */

@@ -22,8 +22,15 @@ import { SenderAhead } from './sender-ahead.ts';
 import { ALL_KEYS, COLD, DATED, lookAt, Wishes } from './wishes.ts';
 
 export const MANNERS = [
-  ...(['gateway', 'direct', 'copy', 'gateway-mortal', 'direct-mortal'] as const),
-  ...(['gateway-ahead', 'direct-ahead', 'reader', 'numbered'] as const),
+  'gateway',
+  'direct',
+  'copy',
+  'gateway-mortal',
+  'direct-mortal',
+  'gateway-ahead',
+  'direct-ahead',
+  'reader',
+  'numbered',
 ] as const;
 
 export type Manner = (typeof MANNERS)[number];

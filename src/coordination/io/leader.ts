@@ -131,8 +131,19 @@ export class Leader {
       },
     });
     this.#colleagues = new Colleagues({
-      ...{ own, keeper, servers: config.coordination, place, address, beside: options.beside },
-      ...{ secret, log, links, ports, errand, published, info },
+      own,
+      keeper,
+      servers: config.coordination,
+      place,
+      address,
+      beside: options.beside,
+      secret,
+      log,
+      links,
+      ports,
+      errand,
+      published,
+      info,
       usage: options.usage,
       leadership: () => this.#leadership,
       clusterId: () => clusterIn(directory.store),
@@ -159,7 +170,10 @@ export class Leader {
       },
     });
     this.roster = new Roster({
-      ...{ own: own.store, beside: options.beside, leadership: this.#leadership, links },
+      own: own.store,
+      beside: options.beside,
+      leadership: this.#leadership,
+      links,
       address: () => addressOf({ ...config, ...ports() }, this.#colleagues.company.place),
       isOwnHost: (host) => ownHosts.has(host) || isLoopback(host),
       listed: () => this.#colleagues.listed,
@@ -442,7 +456,10 @@ export class Leader {
     const { view, lost, users } = runner.state;
     this.#leadership.follow(view);
     this.#colleagues.attendants.lead({
-      ...{ term: this.#leadership.leading.term, view, lost: new Set(lost.keys()), users: users.durable },
+      term: this.#leadership.leading.term,
+      view,
+      lost: new Set(lost.keys()),
+      users: users.durable,
     });
     begun();
     this.#noteAbsent();

@@ -196,9 +196,28 @@ const sentinel: SessionCommand = (args, session, around) =>
 /** The functions, by the names of their commands. */
 export const sessionCommands: ReadonlyMap<string, SessionCommand> = new Map(
   Object.entries({
-    ...{ ping, echo, hello, quit, reset, select, auth, client },
-    ...{ readonly, readwrite, asking, command, config, info, time, latency, slowlog, acl, role, sentinel },
-    ...{ function: functions, script },
+    ping,
+    echo,
+    hello,
+    quit,
+    reset,
+    select,
+    auth,
+    client,
+    readonly,
+    readwrite,
+    asking,
+    command,
+    config,
+    info,
+    time,
+    latency,
+    slowlog,
+    acl,
+    role,
+    sentinel,
+    function: functions,
+    script,
   }),
 );
 

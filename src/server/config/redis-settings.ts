@@ -85,6 +85,11 @@ export const secretNames: readonly RedisName[] = ['requirepass', 'tls-key-file-p
 
 /** If these are relative, they begin in `dir`, to which Redis changes. */
 export const pathNames: readonly RedisName[] = [
-  ...(['unixsocket', 'aclfile', 'logfile', 'pidfile'] as const),
-  ...(['tls-cert-file', 'tls-key-file', 'tls-ca-cert-file'] as const),
+  'unixsocket',
+  'aclfile',
+  'logfile',
+  'pidfile',
+  'tls-cert-file',
+  'tls-key-file',
+  'tls-ca-cert-file',
 ];

@@ -239,19 +239,15 @@ describe('the stage of a dump', () => {
   it('is claimed by one machine, which alone takes it further, and never back', () => {
     const { bench } = cast();
     const steps = [
-      ...([
-        ['a', 'loading'],
-        ['a', 'claimed'],
-        ['b', 'claimed'],
-        ['a', 'loading'],
-        ['a', 'loading'],
-      ] as const),
-      ...([
-        ['b', 'over'],
-        ['a', 'over'],
-        ['a', 'loading'],
-        ['b', 'claimed'],
-      ] as const),
+      ['a', 'loading'],
+      ['a', 'claimed'],
+      ['b', 'claimed'],
+      ['a', 'loading'],
+      ['a', 'loading'],
+      ['b', 'over'],
+      ['a', 'over'],
+      ['a', 'loading'],
+      ['b', 'claimed'],
     ];
     expect(outcomes(bench, ...steps)).to.deep.equal([
       false,

@@ -41,7 +41,10 @@ describe('random elements', () => {
       return wanted instanceof Failure ? wanted.text.split(',')[0] : wanted;
     });
     expect(answers).to.deep.equal([
-      ...[3, 2 ** 63, 'ERR value is out of range', 'ERR value is not an integer or out of range'],
+      3,
+      2 ** 63,
+      'ERR value is out of range',
+      'ERR value is not an integer or out of range',
     ]);
   });
 });

@@ -69,7 +69,8 @@ export function randomCommands(random: Prng, namesDatabases = true): RandomComma
   const draw = drawFrom(random);
   const anyKey = (): Buffer => draw.pick(keys);
   const makers = {
-    ...{ ...plainMakers(draw), ...makersOf(draw, namesDatabases) },
+    ...plainMakers(draw),
+    ...makersOf(draw, namesDatabases),
     ...listMakers(draw, anyKey),
     ...setMakers(draw, anyKey),
     ...sortedSetMakers(draw, anyKey),
@@ -193,12 +194,16 @@ function makersOf({ pick, chance, some, relative }: Draw, namesDatabases: boolea
     pexpireat: () => [key(), ms(), ...condition()],
     msetnx: () => [key(), value(), ...some(() => [key(), value()], 1)],
     copy: () => [
-      ...[key(), key(), ...some(() => [pick(words('REPLACE replace foo'))], 1)],
+      key(),
+      key(),
+      ...some(() => [pick(words('REPLACE replace foo'))], 1),
       ...(namesDatabases && chance(50) ? [word('DB'), database()] : []),
     ],
     move: () => [key(), namesDatabases ? database() : word('16')],
     restore: () => [
-      ...[key(), pick(words('0 0 0 -1 x')), chance(80) ? payloadOf({ value: value() }) : value()],
+      key(),
+      pick(words('0 0 0 -1 x')),
+      chance(80) ? payloadOf({ value: value() }) : value(),
       ...some(() => [pick(words('REPLACE replace absttl FREQ idletime 5 foo'))], 3),
     ],
     getbit: () => [key(), bit()],

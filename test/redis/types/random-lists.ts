@@ -23,9 +23,17 @@ export function listMakers({ pick, chance, some }: Draw, anyKey: () => Buffer): 
     pick(chance(50) ? counts : numbers),
   ];
   return {
-    ...{ lpush: pushed, rpush: pushed, lpushx: pushed, rpushx: pushed, lpop: popped, rpop: popped },
+    lpush: pushed,
+    rpush: pushed,
+    lpushx: pushed,
+    rpushx: pushed,
+    lpop: popped,
+    rpop: popped,
     lmpop: () => [
-      ...[pick(words('1 2 2 2 0 x 9')), list(), list(), pick(ends)],
+      pick(words('1 2 2 2 0 x 9')),
+      list(),
+      list(),
+      pick(ends),
       ...some(() => [Buffer.from('COUNT'), pick(counts)], 2),
     ],
     lmove: () => [list(), list(), pick(ends), pick(ends)],

@@ -18,19 +18,33 @@ export function setMakers({ pick, chance, some }: Draw, anyKey: () => Buffer): M
   const several = (): Args => [set(), ...some(() => [set()], 2)];
   const stored = (): Args => [set(), ...several()];
   return {
-    ...{ sadd: members, srem: members, smismember: members, sismember: () => [set(), member()] },
-    ...{ smembers: () => [set()], scard: () => [set()], smove: () => [set(), set(), member()] },
+    sadd: members,
+    srem: members,
+    smismember: members,
+    sismember: () => [set(), member()],
+    smembers: () => [set()],
+    scard: () => [set()],
+    smove: () => [set(), set(), member()],
     // All members or none: others are left to chance.
     spop: () => [set(), pick(words('100 0 x -1'))],
     srandmember: () => [set(), pick(words('100 0 x -9223372036854775808'))],
-    ...{ sdiff: several, sinter: several, sunion: several },
-    ...{ sdiffstore: stored, sinterstore: stored, sunionstore: stored },
+    sdiff: several,
+    sinter: several,
+    sunion: several,
+    sdiffstore: stored,
+    sinterstore: stored,
+    sunionstore: stored,
     sintercard: () => [
-      ...[pick(words('1 2 2 2 0 x 9')), set(), set()],
+      pick(words('1 2 2 2 0 x 9')),
+      set(),
+      set(),
       ...some(() => [pick(words('LIMIT limit foo')), pick(limits)], 2),
     ],
     sscan: () => [
-      ...[set(), pick(words('0 0 x')), Buffer.from('COUNT'), Buffer.from('1000')],
+      set(),
+      pick(words('0 0 x')),
+      Buffer.from('COUNT'),
+      Buffer.from('1000'),
       ...some(() => [pick(words('MATCH match TYPE')), pick(words('* [0-5] ?? a'))], 1),
     ],
   };

@@ -33,8 +33,10 @@ export function sortingMakers({ pick, chance, some }: Draw, anyKey: () => Buffer
       () => [pick(setKeys), ...unsorted()],
       ofAny,
     ])(),
-    ...[...got(1), ...direction()],
-    ...[word('STORE'), chance(80) ? pick(listKeys) : anyKey()],
+    ...got(1),
+    ...direction(),
+    word('STORE'),
+    chance(80) ? pick(listKeys) : anyKey(),
   ];
   return { sort: () => pick([answered, stored])(), sort_ro: () => (chance(95) ? answered() : stored()) };
 }

@@ -67,7 +67,8 @@ export async function bindPages(
     own: sources.own,
   });
   const live = new Live({
-    ...{ state, peerPort: listener.port },
+    state,
+    peerPort: listener.port,
     latencies: sources.isBeside ? undefined : () => gateway().latencies,
     journal: () => keepingText(observer.keeping),
   });
@@ -79,7 +80,9 @@ export async function bindPages(
     metrics,
   });
   const { pages, orders } = dashboardRoutes({
-    ...{ live, secret, text: () => observer.page() },
+    live,
+    secret,
+    text: () => observer.page(),
     at: () => ({ host: dialHost(gatewayHost), port: gateway().port }),
     servers: () => serversOf(sources, config.advertise),
     mayWrite: () => httpWrites === 'yes' || (httpWrites === 'auto' && (isLoopback(host) || !accounts.isOpen)),
@@ -91,7 +94,11 @@ export async function bindPages(
     return { bound: { port: 0, close: () => Promise.resolve() }, live, proxied };
   const bound = await bindPort({ host, port: httpPort, option: '--http-port' }, (port) =>
     serveHttp({
-      ...{ host, port, certify, names: namesOf(config), orders },
+      host,
+      port,
+      certify,
+      names: namesOf(config),
+      orders,
       refusalOf: (request) => refusalOf(accounts, request),
       pages: all,
       proxy: () => proxyOf(sources),

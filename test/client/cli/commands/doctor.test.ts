@@ -58,7 +58,8 @@ describe('doctor', () => {
     const status = statusOf({ a: { slave: { address: '127.0.0.1:7001' } } });
     expect((await doctor([status], '-p', '7000')).probed).to.include('tcp 127.0.0.1:7001');
     expect((await doctor([status], '-h', 'a', '-p', '7000')).probed).to.have.members([
-      ...['tcp b:6379', 'tcp c:6379'],
+      'tcp b:6379',
+      'tcp c:6379',
       ...['a', 'b', 'c'].flatMap((host) => [`tcp ${host}:16379`, `udp ${host}:16379`]),
     ]);
   });
