@@ -48,13 +48,11 @@ import type { ControlLinks } from './control-links.ts';
 import { Roster } from './roster.ts';
 import type { Leading } from './standby.ts';
 import { StartOptions } from './start-options.ts';
-import { ownHostsOf, placeOf, addressOf } from './own-address.ts';
+import { addressOf, ownPlaceOf } from './own-address.ts';
+import { TroubleWarning } from './trouble-warning.ts';
 
 /** A slave that gets no answer for 5 s tries elsewhere, and does not know why (`slave/io/control-link.ts`). */
 const ANSWER_MS = 4_000;
-
-/** Slaves that are just starting are no trouble. */
-const TROUBLE_MS = 3_000;
 
 /** With `--keepers all`. More would only cost time: five outlive any two. */
 const KEEPERS_MAX = 5;
@@ -97,16 +95,14 @@ export class Leader {
   #runner: CoordinatorRunner | undefined;
   #timer: NodeJS.Timeout | undefined;
   #lookedAt = NEVER;
-  /** Since when changes of the cluster wait for others, and whether the log says so. */
-  #trouble: { readonly since: Instant; readonly isTold: boolean } | undefined;
+  readonly #warning: TroubleWarning;
 
   constructor(options: LeaderOptions) {
     this.#options = options;
-    const { config, directory, links, log, secret, ports, errand, published, info, follows } = options;
+    const { config, directory, links, log, secret, ports, errand, published, info } = options;
+    this.#warning = new TroubleWarning(log);
     const { own, keeper } = directory;
-    const ownHosts = ownHostsOf(config);
-    const place = placeOf(config, ownHosts);
-    const address = formatAddress(addressOf(config, place));
+    const { ownHosts, place, address } = ownPlaceOf(config);
     const known = this.#known();
     const isStandingBy = known === undefined && config.coordination.length > 1;
     this.#startOptions = new StartOptions(config, directory, isStandingBy);
@@ -158,16 +154,7 @@ export class Leader {
         this.#lookNow();
         this.#showOwnJournal();
       },
-      events: {
-        follows: (leader) => {
-          if (this.isLeading) return;
-          this.#leadership.follow(leader.view);
-          follows(leader);
-        },
-        users: (users) => {
-          if (!this.isLeading) options.users(users);
-        },
-      },
+      events: this.#leaderEvents(),
     });
     this.roster = new Roster({
       own: own.store,
@@ -179,6 +166,20 @@ export class Leader {
       listed: () => this.#colleagues.listed,
       usage: options.usage,
     });
+  }
+
+  /** What another server that leads tells this one. */
+  #leaderEvents(): ConstructorParameters<typeof Colleagues>[0]['events'] {
+    return {
+      follows: (leader) => {
+        if (this.isLeading) return;
+        this.#leadership.follow(leader.view);
+        this.#options.follows(leader);
+      },
+      users: (users) => {
+        if (!this.isLeading) this.#options.users(users);
+      },
+    };
   }
 
   /** Nobody leads, so what this start has found or was told is outdated. */
@@ -291,7 +292,7 @@ export class Leader {
     this.#colleagues.giveSigns();
     this.#options.links().dropSilent();
     this.#sendElsewhere();
-    this.#tellTrouble();
+    this.#warning.note(this.trouble);
     this.#options.changed();
   }
 
@@ -314,19 +315,6 @@ export class Leader {
   /** What changes of the cluster wait for. */
   get trouble(): string | undefined {
     return this.elsewhere === undefined ? this.#leadership.trouble : undefined;
-  }
-
-  #tellTrouble(): void {
-    const { trouble } = this;
-    this.#trouble = trouble === undefined ? undefined : { since: now(), isTold: false, ...this.#trouble };
-    if (
-      trouble === undefined ||
-      this.#trouble?.isTold !== false ||
-      now() < after(this.#trouble.since, TROUBLE_MS)
-    )
-      return;
-    this.#trouble = { ...this.#trouble, isTold: true };
-    this.#options.log.warn(trouble);
   }
 
   heard(link: LinkId, message: FromSlave): void {

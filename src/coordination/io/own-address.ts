@@ -1,9 +1,9 @@
 /** Which of the listed coordination servers this one is. */
 import { hostname, networkInterfaces } from 'node:os';
-import { type Address, dialHost, isAnyHost } from '../../common/address.ts';
+import { type Address, dialHost, formatAddress, isAnyHost } from '../../common/address.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 
-export function ownHostsOf({ host }: CoordinationConfig): ReadonlySet<string> {
+function ownHostsOf({ host }: CoordinationConfig): ReadonlySet<string> {
   const own = new Set([host, dialHost(host), hostname()]);
   if (isAnyHost(host))
     for (const { address } of Object.values(networkInterfaces()).flatMap((each) => each ?? []))
@@ -12,7 +12,7 @@ export function ownHostsOf({ host }: CoordinationConfig): ReadonlySet<string> {
 }
 
 /** The place of this server among all, as far as its own addresses tell; -1: it is not there. */
-export const placeOf = ({ coordination, peerPort }: CoordinationConfig, own: ReadonlySet<string>): number =>
+const placeOf = ({ coordination, peerPort }: CoordinationConfig, own: ReadonlySet<string>): number =>
   coordination.findIndex((server) => server.port === peerPort && own.has(server.host));
 
 /** As the others know it, if they do. */
@@ -20,3 +20,13 @@ export const addressOf = (
   { coordination, host, peerPort: port }: CoordinationConfig,
   place: number,
 ): Address => coordination[place] ?? { host: dialHost(host), port };
+
+export function ownPlaceOf(config: CoordinationConfig): {
+  ownHosts: ReadonlySet<string>;
+  place: number;
+  address: string;
+} {
+  const ownHosts = ownHostsOf(config);
+  const place = placeOf(config, ownHosts);
+  return { ownHosts, place, address: formatAddress(addressOf(config, place)) };
+}
