@@ -30,15 +30,21 @@ const errorRows = (): Rows => [
 
 const piazzaRows = (): Rows => [
   ['`PIAZZA …`', 'what it does', 'ACL categories'],
-  ...piazzaSubcommands.filter(isForClients).map((row) => [
-    `\`${usageOf(row).replaceAll('|', '\\|')}\``,
-    row.summary,
-    row.categories?.join(' ') ?? (row.wrapsFrom === undefined ? '' : "the command's"),
-  ]),
+  ...piazzaSubcommands
+    .filter(isForClients)
+    .map((row) => [
+      `\`${usageOf(row).replaceAll('|', '\\|')}\``,
+      row.summary,
+      row.categories?.join(' ') ?? (row.wrapsFrom === undefined ? '' : "the command's"),
+    ]),
 ];
 
 export const pages: readonly Page[] = [
-  pageWithTables('docs/commands.md', { commands: commandRows, differences: differenceRows, piazza: piazzaRows }),
+  pageWithTables('docs/commands.md', {
+    commands: commandRows,
+    differences: differenceRows,
+    piazza: piazzaRows,
+  }),
   { path: 'docs/settings.md', text: configPage },
   pageWithTables('docs/guarantees.md', { errors: errorRows }),
 ];

@@ -228,7 +228,8 @@ describe('commands at the gateway', () => {
   it('whose outcome is unknown name the cause, also if the slave has no word for it, and are reported with the place', () => {
     client.say('SET a 1', 'SET a 2');
     const lane = { partition: 1, epoch: 7 } as Forward['lane'];
-    const sentence = 'the outcome of this write is not known: it was sent twice, and the first answer is not known any more';
+    const sentence =
+      'the outcome of this write is not known: it was sent twice, and the first answer is not known any more';
     for (const [request, error] of [`UNCERTAIN ${sentence}`, `UNCERTAIN answer-lost ${sentence}`].entries())
       gateway.answer({ request, raw: Buffer.from(`-${error}\r\n`), reply: undefined, lane });
     expect(client.heard()).to.deep.equal(Array(2).fill(`-UNCERTAIN answer-lost ${sentence}`));
