@@ -10,7 +10,7 @@ import { Socket } from 'node:net';
 import { invariant } from '../../invariant.ts';
 import type { Epoll, Watched } from './epoll.ts';
 import { addressOf, fileOf, NetSocket, openServer } from './net-sockets.ts';
-import type { DoorOptions, PlainSocket, SocketEvents, Sockets } from './socket.ts';
+import { type DoorOptions, type PlainSocket, type SocketEvents, socketReads, type Sockets } from './socket.ts';
 import { BROKEN, type Client, GONE, LATER, READABLE, WRITABLE } from './system.ts';
 
 /** The most that one client may bring in a turn. */
@@ -143,6 +143,7 @@ class EpollSocket implements PlainSocket, Watched {
     const length = this.#epoll.system.receive(this.file, this.#input);
     if (length === LATER) return;
     if (length === BROKEN) return this.#fail();
+    socketReads.count += 1;
     if (length > 0) return this.#events?.received({ bytes: this.#input, at: 0, end: length });
     this.#hasInputEnded = true;
     this.#updateWanted();

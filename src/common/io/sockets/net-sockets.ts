@@ -4,7 +4,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { formatAddress } from '../../address.ts';
 import { codeOf } from '../../util/thrown.ts';
 import { listen } from '../listen.ts';
-import type { DoorOptions, PlainSocket, SocketEvents, Sockets } from './socket.ts';
+import { type DoorOptions, type PlainSocket, type SocketEvents, socketReads, type Sockets } from './socket.ts';
 
 /**
  * After a read of this size there is usually more to read, and Node would deliver it before it turns to other sockets.
@@ -66,6 +66,7 @@ export class NetSocket implements PlainSocket {
     this.#events = events;
     this.#socket
       .on('data', (chunk: Buffer) => {
+        socketReads.count += 1;
         events.received({ bytes: chunk, at: 0, end: chunk.length });
         if (chunk.length >= FULL_READ_BYTES) this.#letOthers();
       })

@@ -10,6 +10,9 @@ import type { Socket } from 'node:net';
 
 import type { Input } from '../../wire/in-place.ts';
 
+/** How often this thread has read from any socket. */
+export const socketReads = { count: 0 };
+
 /** What becomes of a socket. Nothing is called after `closed`. */
 export interface SocketEvents {
   /** The bytes are valid only during the call, unless `keepsInput` is true. */

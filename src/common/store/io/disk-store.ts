@@ -27,6 +27,8 @@ import { nameOf } from '../records.ts';
 import { spaceOf } from '../space.ts';
 import type { DurableStore } from './durable-store.ts';
 import { EarlierLayout } from './earlier-layout.ts';
+import { InlineFlush } from '../inline-flush.ts';
+import { socketReads } from '../../io/sockets/socket.ts';
 import { FullDisk, reasonBehind, soon } from './full-disk.ts';
 import { LmdbEnvironment, type Durability } from './lmdb-environment.ts';
 import { LmdbTables, type Keeper } from './lmdb-tables.ts';
@@ -58,6 +60,9 @@ export interface DiskStoreOptions {
   /** Called once. The store does nothing afterwards. */
   readonly onFailure: (error: StoreFailure) => void;
 }
+
+/** More is never flushed in the main thread. */
+const INLINE_BYTES_MAX = 64 * 1_024;
 
 const SEGMENT_BYTES = 16 * 1_048_576;
 
@@ -117,6 +122,7 @@ export class DiskStore implements DurableStore {
   readonly #lmdb: LmdbEnvironment;
   readonly #log: SegmentLog;
   readonly #earlier: EarlierLayout;
+  readonly #inline = new InlineFlush();
   #waiting: Waiting[] = [];
   /** Written, or refused by the disk, and not done. Later commits wait for them. */
   #pending: readonly Waiting[] | undefined;
@@ -343,11 +349,12 @@ export class DiskStore implements DurableStore {
 
   /** Flushes the log until nobody wants it any more, and writes again what a full disk has not taken. */
   async #tend(): Promise<void> {
-    while (this.#mustFlush) {
+    // Only the first may block, or the sockets would never have their turn.
+    for (let mayBlock = true; this.#mustFlush; mayBlock = false) {
       this.#mustFlush = false;
       const told = this.#onFlushed;
       this.#onFlushed = [];
-      const group = await this.#toDisk();
+      const group = await this.#toDisk(mayBlock);
       if (this.#failure !== undefined) return;
       if (group !== undefined) this.#settle(group);
       for (const then of told) then();
@@ -358,11 +365,11 @@ export class DiskStore implements DurableStore {
   }
 
   /** Returns the commits that are done now, if any were waiting for it. */
-  async #toDisk(): Promise<readonly Waiting[] | undefined> {
+  async #toDisk(mayBlock: boolean): Promise<readonly Waiting[] | undefined> {
     const group = this.#pending;
     try {
       if (this.#refusal !== undefined) throw this.#refusal.error;
-      await this.#log.flush();
+      await this.#flushLog(mayBlock);
       return group;
     } catch (error) {
       // Others may have come, and been refused, too.
@@ -371,6 +378,14 @@ export class DiskStore implements DurableStore {
       await this.#disk.retry(error, () => this.#log.writeAgain(all.map(changesOf)));
       return all;
     }
+  }
+
+  async #flushLog(mayBlock: boolean): Promise<void> {
+    const isShort = this.#pending !== undefined && this.#log.unflushedBytes <= INLINE_BYTES_MAX && this.tables.isIdle;
+    const began = performance.now();
+    if (this.#inline.begin(socketReads.count) && mayBlock && isShort) this.#log.flushNow();
+    else await this.#log.flush();
+    this.#inline.end(performance.now() - began);
   }
 
   /** Resolves when everything that is done is on disk, or the store has failed. */
