@@ -10,6 +10,7 @@
  *
  * If the cluster has a secret, the connections are encrypted, and slaves know by it that they are a gateway's.
  */
+import { beforeOutput } from '../../common/io/sockets/sockets.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -130,7 +131,7 @@ class SlaveConnection<Name> {
   send(parts: readonly Buffer[], commands: number): void {
     if (!this.#isOpen) return;
     if (this.#unsent === 0) {
-      setImmediate(() => {
+      beforeOutput(() => {
         this.#flush();
       });
     }

@@ -27,6 +27,7 @@ export class Epoll {
   #isInTurn = false;
   #isReading = false;
   #atInputEnd: (() => void)[] = [];
+  #beforeOutput: (() => void)[] | undefined;
   #atEnd: Waiting[] = [];
   #closing: number[] = [];
 
@@ -71,6 +72,12 @@ export class Epoll {
     else setImmediate(then);
   }
 
+  /** Calls it behind those of `atInputEnd`, so that what it writes still leaves in this turn. */
+  beforeOutput(then: () => void): void {
+    if (this.#beforeOutput === undefined) setImmediate(then);
+    else this.#beforeOutput.push(then);
+  }
+
   /** Calls it when everything that is ready has been handled; at once if no turn is under way. */
   atTurnEnd(waiting: Waiting): void {
     if (this.#isInTurn) this.#atEnd.push(waiting);
@@ -88,11 +95,14 @@ export class Epoll {
     this.#isDue = false;
     this.#isInTurn = true;
     this.#isReading = true;
+    const beforeOutput: (() => void)[] = (this.#beforeOutput = []);
     this.system.eachReady((file, isReadyFor) => this.#watched[file]?.onReady(isReadyFor));
     this.#isReading = false;
     const atInputEnd = this.#atInputEnd;
     this.#atInputEnd = [];
     for (const then of atInputEnd) then();
+    this.#beforeOutput = undefined;
+    for (const then of beforeOutput) then();
     this.#isInTurn = false;
     const atEnd = this.#atEnd;
     this.#atEnd = [];

@@ -41,6 +41,12 @@ export function atInputEnd(then: () => void): void {
   else epoll.atInputEnd(then);
 }
 
+/** Calls it when all of that has been handled, too. */
+export function beforeOutput(then: () => void): void {
+  if (epoll === undefined) setImmediate(then);
+  else epoll.beforeOutput(then);
+}
+
 /** Whether the event loop tells us of our files. */
 async function isReported(epoll: Epoll): Promise<boolean> {
   const heard: number[] = [];

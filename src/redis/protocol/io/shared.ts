@@ -1,4 +1,5 @@
 /** What all connections of a server share: their limits, a list of work for the end of the turn, and a budget of bytes. */
+import { beforeOutput } from '../../../common/io/sockets/sockets.ts';
 import type { RequestLimits } from '../request.ts';
 import { Pool, Share } from '../shares.ts';
 
@@ -52,7 +53,7 @@ export class Turn {
 
   add(work: Work): void {
     if (this.#due.size === 0) {
-      setImmediate(() => {
+      beforeOutput(() => {
         this.run();
       });
     }
