@@ -26,6 +26,9 @@ const ENTRIES = [
 /** An expression for the folder of all programs, in any of the entries. */
 const ROOT = String.raw`import.meta.url.replace(/[^/]+\/(io\/)?[^/]+$/, '')`;
 
+/** Node's globals of these names are getters, which V8 calls at each use. */
+const IMPORTED_GLOBALS = `import { Buffer } from 'node:buffer'; import { performance } from 'node:perf_hooks';`;
+
 /** Modules find other files by their own address, so each is told the one that it would have if it stood alone. */
 const ownAddresses = (texts: ReadonlyMap<string, string>): Plugin => ({
   name: 'own-addresses',
@@ -50,6 +53,7 @@ export const programOptions = (
   platform: 'node',
   target: 'node20',
   packages: 'external',
+  banner: { js: IMPORTED_GLOBALS },
   sourcemap: true,
   sourcesContent: false,
   logLevel: 'warning',

@@ -9,3 +9,10 @@ export function addTo<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
 export function addAll<V>(list: V[], values: Iterable<V>): void {
   for (const value of values) list.push(value);
 }
+
+/** As `Array.flat`, which takes ten times as long. */
+export function flat<Item>(lists: readonly (readonly Item[])[]): Item[] {
+  const items: Item[] = [];
+  for (const list of lists) addAll(items, list);
+  return items;
+}

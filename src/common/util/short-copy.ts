@@ -31,7 +31,14 @@ export function putBytes(target: Buffer, at: number, bytes: Buffer): number {
   return at + length;
 }
 
-/** The same for a text with one character for each byte. */
+/** The bytes of a text that has one character for each, for a short time as with `roomFor`. */
+export function bytesOfText(text: string): Buffer {
+  const bytes = roomFor(text.length);
+  putText(bytes, 0, text);
+  return bytes;
+}
+
+/** As `putBytes`, for such a text. */
 export function putText(target: Buffer, at: number, text: string): number {
   const { length } = text;
   if (length > LOOP_BYTES_MAX) target.write(text, at, 'latin1');

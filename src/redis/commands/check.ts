@@ -5,6 +5,7 @@
  *
  * The arguments are those that the client sent, beginning with the command's name.
  */
+import { addAll } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { type Key, key, type Slot } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -47,13 +48,13 @@ function checkSubcommand(spec: CommandSpec, args: readonly Buffer[]): Failure | 
 
 function checkSizes(spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
   const bytesMax = spec.name === 'restore' ? PAYLOAD_BYTES_MAX : VALUE_BYTES_MAX;
-  for (const arg of args) {
+  let longest = 0;
+  for (const { length } of args) {
     noteProgress();
-    if (arg.length > bytesMax) return tooLarge;
+    if (length > longest) longest = length;
   }
-  const only = args[spec.onlyKey];
-  const hasLongKey = spec.onlyKey > 0 && only ? isLongKey(only) : wordsOfKeys(spec, args).some(isLongKey);
-  return hasLongKey ? tooLarge : undefined;
+  if (longest <= KEY_BYTES_MAX) return undefined;
+  return longest > bytesMax || wordsOfKeys(spec, args).some(isLongKey) ? tooLarge : undefined;
 }
 
 const isLongKey = (word: Buffer): boolean => word.length > KEY_BYTES_MAX;
@@ -73,7 +74,9 @@ function wordsOfKeys(spec: CommandSpec, args: readonly Buffer[]): readonly Buffe
   const { keys } = specIn(spec, args);
   const [search] = keys;
   if (search !== undefined && keys.length === 1) return foundBy(search, args);
-  return keys.flatMap((each) => foundBy(each, args));
+  const found: Buffer[] = [];
+  for (const each of keys) addAll(found, foundBy(each, args));
+  return found;
 }
 
 /** The arguments that are keys. Those that are missing, or whose number makes no sense, are for the function to refuse. */
@@ -109,10 +112,11 @@ function lastOf({ isCounted, last, limit }: KeySearch, start: number, args: read
  * can use them together.
  */
 export function slotOfKeys(keys: readonly Key[], partitions: number): Slot | undefined | Failure {
-  const [first, ...others] = keys;
+  const first = keys[0];
   if (first === undefined) return undefined;
   const slot = slotOf(first);
-  for (const other of others) {
+  if (partitions === 1) return slot;
+  for (const other of keys) {
     noteProgress();
     if (!areTogether(slotOf(other), slot, partitions)) return crossSlot;
   }

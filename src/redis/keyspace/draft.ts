@@ -77,6 +77,8 @@ export interface Ground extends Time {
   readonly hasShortKeysOnly?: boolean | undefined;
   /** The most that is written at once. */
   readonly writtenBytesMax?: number | undefined;
+  /** Whether anybody hears what commands do to keys. Left out: yes. */
+  readonly wantsChanges?: boolean | undefined;
   /** Also finds what has expired. */
   find(key: Key): Entry | undefined;
   /** Whether the key is in the partition of this data. Left out: every key is. */
@@ -119,6 +121,7 @@ export class Draft implements Data, Ground {
   /** Only for the command itself, not for those that it calls. */
   answerPart: AnswerPart | undefined = undefined;
   isInScript = false;
+  readonly wantsChanges: boolean;
   readonly #ground: Ground;
   /** The last effect on each key. */
   #effects: KeyMap<Effect> | undefined;
@@ -137,6 +140,7 @@ export class Draft implements Data, Ground {
     this.#ground = ground;
     this.database = database;
     this.user = user;
+    this.wantsChanges = ground.wantsChanges ?? true;
   }
 
   get now(): Stamp {
@@ -400,10 +404,10 @@ export class Draft implements Data, Ground {
    */
   adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
     part.end();
-    const changes = part.#changes ?? changesIn([...part.effects, ...this.#takeBack(part)]);
+    const onBorrowed = this.#takeBack(part);
+    if (this.wantsChanges) addAll((this.#changes ??= []), part.#changes ?? changesIn([...part.effects, ...onBorrowed]));
     if (part.planted.length > 0) this.#collections.notePlanted(part.planted);
     if (part.#effects !== undefined) for (const effect of part.#effects.values()) this.#take(effect);
-    addAll((this.#changes ??= []), changes);
     if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
     this.#opened?.closeIfFull();
     this.#checkBytes();
@@ -411,8 +415,9 @@ export class Draft implements Data, Ground {
 
   /** What a command has done to the collections that it has borrowed. */
   #takeBack(part: Draft): readonly Effect[] {
+    if (part.#borrowed === undefined) return NOTHING;
     const effects: Effect[] = [];
-    for (const used of part.#borrowed?.values() ?? NOTHING) {
+    for (const used of part.#borrowed.values()) {
       const effect = this.#collections.takeBack(used);
       if (effect !== undefined) effects.push(effect);
     }

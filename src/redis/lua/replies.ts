@@ -7,6 +7,8 @@
  * With `redis.setresp(3)` a script also sees maps, sets and doubles, as `{map=…}`, `{set=…}` and `{double=…}`. Our replies
  * have no booleans: with that setting these are 1 and 0, as a client of RESP2 gets them from Redis, too.
  */
+import { bytesOfText } from '../../common/util/short-copy.ts';
+import { flat } from '../../common/util/add-to.ts';
 import {
   Double,
   Failure,
@@ -58,7 +60,7 @@ function valueOfRare(run: Run, reply: Rare): Value {
     return run.protocol === 3 ? tableOf({ double: reply.value }) : doubleText(reply.value);
   if (reply instanceof Pairs) return valueOfPairs(run, reply);
   if (reply instanceof Members && run.protocol === 3) return valueOfSet(run, reply);
-  if (reply instanceof Rows) return valueOfList(run, run.protocol === 3 ? reply.rows : reply.rows.flat());
+  if (reply instanceof Rows) return valueOfList(run, run.protocol === 3 ? reply.rows : flat(reply.rows));
   return valueOfList(run, reply instanceof Push || reply instanceof Members ? reply.elements : reply);
 }
 
@@ -84,7 +86,7 @@ function valueOfPairs(run: Run, { entries }: Pairs): Table {
     run.budget.spend(1);
     return [Buffer.isBuffer(name) ? name : Buffer.from(name), reply] as const;
   });
-  if (run.protocol === 2) return valueOfList(run, named.flat());
+  if (run.protocol === 2) return valueOfList(run, flat<Reply>(named));
   const map = newTable(run);
   for (const [name, reply] of named) map.set(run, valueOf(run, name), valueOf(run, reply));
   return tableOf({ map });
@@ -107,7 +109,7 @@ export function replyOf(run: Run, value: Value, depth = 0): Reply {
   run.budget.spend(1);
   if (typeof value === 'string') {
     run.budget.take(value.length);
-    return Buffer.from(value, 'latin1');
+    return bytesOfText(value);
   }
   if (typeof value === 'number') return integerOf(value);
   if (typeof value === 'boolean' && run.protocol === 3) return value ? 1 : 0;

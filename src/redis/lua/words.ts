@@ -3,6 +3,7 @@
  * that a script passes on are those that it was called with.
  */
 import { noteProgress } from '../../common/progress.ts';
+import { bytesOfText } from '../../common/util/short-copy.ts';
 
 /** So many of a script's keys and arguments are recognized. Looking through more would cost what it saves. */
 export const KNOWN_MAX = 16;
@@ -28,6 +29,6 @@ export class Words {
   /** Nobody may change these bytes. */
   of(text: string): Buffer {
     const place = this.#texts.indexOf(text);
-    return (place === -1 ? undefined : this.#known[place]) ?? Buffer.from(text, 'latin1');
+    return (place === -1 ? undefined : this.#known[place]) ?? bytesOfText(text);
   }
 }

@@ -11,6 +11,7 @@
  *   1. Only one writer at a time holds the pool. Only this writer has an open piece, which ends at the pool's position.
  *   2. Texts cannot break the framing, since line breaks in them become blanks.
  */
+import { flat } from '../../common/util/add-to.ts';
 import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { putBytes, putText } from '../../common/util/short-copy.ts';
@@ -177,8 +178,10 @@ export class RespWriter {
 
   #double(value: number, protocol: Protocol): void {
     const text = doubleText(value);
-    if (protocol === 3) this.#ascii(`,${text}\r\n`);
-    else this.#bulk(ascii(text));
+    if (protocol === 3) return this.#ascii(`,${text}\r\n`);
+    this.#header('$', text.length);
+    const buffer = this.#reserve(DOUBLE_BYTES);
+    this.#pool.at = lineEnd(buffer, putText(buffer, this.#pool.at, text));
   }
 
   #pairs({ entries }: Pairs, protocol: Protocol): void {
@@ -192,7 +195,10 @@ export class RespWriter {
   }
 
   #header(sign: '*' | '%' | '~' | '$' | '>', count: number): void {
-    this.#ascii(`${sign}${count}\r\n`);
+    const buffer = this.#reserve(FRAME_BYTES);
+    const { at } = this.#pool;
+    buffer[at] = sign.charCodeAt(0);
+    this.#pool.at = lineEnd(buffer, writeDecimal(buffer, at + 1, count));
   }
 
   /** For short ASCII texts. */
@@ -254,7 +260,7 @@ const signOf = (reply: Listed): '*' | '>' | '~' =>
 
 /** Of a reply that is some kind of list. */
 export function elementsOf(reply: Listed, protocol: Protocol): readonly Reply[] {
-  if (reply instanceof Rows) return protocol === 3 ? reply.rows : reply.rows.flat();
+  if (reply instanceof Rows) return protocol === 3 ? reply.rows : flat(reply.rows);
   return reply instanceof Push || reply instanceof Members ? reply.elements : reply;
 }
 

@@ -124,7 +124,9 @@ export class Mesh {
 
   /** Our own subscriptions, and those of all peers. */
   get tables(): readonly Subscriptions[] {
-    return [this.own, ...[...this.#present].flatMap(({ table }) => table ?? [])];
+    const tables = [this.own];
+    for (const { table } of this.#present) if (table !== undefined) tables.push(table);
+    return tables;
   }
 
   /** The names of those that are not dropped. */
@@ -219,9 +221,10 @@ export class Mesh {
   announce(messages: readonly Message[]): () => void {
     const told: (readonly [Peer, number])[] = [];
     for (const gap of channelsOf(messages)) {
-      const item = this.#numbered(itemOf('pending', gap.name, gap.kind));
+      let item: NumberedItem | undefined;
       for (const peer of this.#present) {
         if (peer.isComplete && peer.table?.receiversOf(gap.kind === 'shard', gap.name) === 0) continue;
+        item ??= this.#numbered(itemOf('pending', gap.name, gap.kind));
         this.#add(peer, item);
         told.push([peer, item.number]);
       }

@@ -106,6 +106,8 @@ export class Calls {
     // A command without any, as `SINTERCARD 0 a`, is refused wherever it runs.
     if (keys.length > 0) this.#options.onKeys?.(keys);
     if (!keys.every((name) => this.#draft.holds(name))) return false;
+    // Only a read at a copy cares.
+    if (!this.#options.isReadOnly) return true;
     const named = (this.#named ??= KeyMap.of(keysIn(this.#draft.database, this.#options.named.map(key))));
     if (!keys.every((name) => named.has(name))) this.#draft.stray();
     return true;

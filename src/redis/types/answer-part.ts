@@ -59,7 +59,8 @@ export function listed<Item extends Listable>(
       next += 1;
     }
   }
-  Object.assign(part, { total, next });
+  part.total = total;
+  part.next = next;
   return found;
 }
 

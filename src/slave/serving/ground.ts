@@ -74,6 +74,10 @@ export class PartitionGround implements Ground {
     return view === undefined || supports(view, 'paged-collections') ? host.limits.recordBytes : Infinity;
   }
 
+  get wantsChanges(): boolean {
+    return this.#state.host.news !== undefined;
+  }
+
   get random(): Prng {
     return this.#state.host.random;
   }
@@ -136,6 +140,6 @@ export class PartitionGround implements Ground {
 
   holds(key: Key): boolean {
     const partitions = this.#state.view?.settings.partitions ?? 1;
-    return partitionOf(slotOf(key), partitions) === this.#replica.partition;
+    return partitions === 1 || partitionOf(slotOf(key), partitions) === this.#replica.partition;
   }
 }

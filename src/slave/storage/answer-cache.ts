@@ -11,6 +11,7 @@
  * Invariant: an entry says what `lookup` says. So a table forgets a key here when it changes (`tables.ts`). The entries
  * of a table that was wiped have another incarnation, and no longer count.
  */
+import { copyOfPart, putBytes, putText } from '../../common/util/short-copy.ts';
 import { databaseOf, type Key, type Slot } from '../../common/ids.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
@@ -114,7 +115,10 @@ export class AnswerCache {
   /** Does the same as `lookup`. */
   read(store: OrderedStore, table: Table, name: Key): StoredValue | undefined {
     if (!isRemembered(name)) return this.records.read(store, table, name);
-    const length = this.#name.write(name, 'latin1');
+    // What was just written is likely to be written again.
+    const held = table.overlay.get(name);
+    if (held !== undefined) return held.stored;
+    const length = putText(this.#name, 0, name);
     const entry = this.find(this.#name, 0, length);
     if (entry !== NONE && this.isOf(entry, table)) return this.#storedIn(entry);
     const stored = this.records.read(store, table, name);
@@ -127,7 +131,7 @@ export class AnswerCache {
     if (stored !== undefined && (stored.isCollection || stored.value.length > VALUE_BYTES_MAX)) return NONE;
     const entry = this.#room();
     const from = entry + HEAD_BYTES;
-    const keyEnd = from + this.#ring.write(name, from, 'latin1');
+    const keyEnd = putText(this.#ring, from, name);
     const at = stored === undefined ? keyEnd : this.#writeAnswer(stored.value, keyEnd);
     this.#words.set([incarnation, slotOf(name), keyEnd - from, at - keyEnd], entry / 4);
     this.#times[entry / 8 + 2] = stored?.expiresAt ?? NEVER;
@@ -138,14 +142,13 @@ export class AnswerCache {
 
   #writeAnswer(value: Buffer, from: number): number {
     const ring = this.#ring;
-    const at = from + ring.write(`$${value.length}\r\n`, from, 'latin1');
-    return at + value.copy(ring, at) + ring.write('\r\n', at + value.length, 'latin1');
+    return putText(ring, putBytes(ring, putText(ring, from, `$${value.length}\r\n`), value), '\r\n');
   }
 
   /** This key is about to change. */
   forget(name: Key): void {
     if (!isRemembered(name)) return;
-    this.forgetAt(this.#name, 0, this.#name.write(name, 'latin1'));
+    this.forgetAt(this.#name, 0, putText(this.#name, 0, name));
   }
 
   /** The same for the key that is between these offsets. */
@@ -218,7 +221,7 @@ export class AnswerCache {
     const start = entry + HEAD_BYTES + this.#keyBytes(entry);
     let from = start + 3;
     while (ring[from - 1] !== LF) from += 1;
-    const value = Buffer.from(ring.subarray(from, start + this.#answerBytes(entry) - 2));
+    const value = copyOfPart(ring, from, start + this.#answerBytes(entry) - 2);
     return { value, isCollection: false, expiresAt: this.expiryOf(entry) };
   }
 

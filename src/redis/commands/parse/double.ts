@@ -14,6 +14,7 @@ const NORMAL_MIN = 2 ** -1022;
 /** The double that these bytes spell; undefined if they do not spell one, or one that is too large or too small. */
 export function doubleOf(bytes: Buffer): number | undefined {
   const text = bytes.toString('latin1');
+  if (IS_USUAL.test(text)) return Number(text);
   const value = BLANK_OR_ZERO_BYTE.test(text) ? undefined : realIn(text);
   return value === undefined || isLost(text, value) ? undefined : value;
 }

@@ -1,6 +1,7 @@
 /** The commands that take members out of sorted sets. */
 import { key } from '../../../common/ids.ts';
-import { Failure, NO_LIST } from '../../../common/reply.ts';
+import { flat } from '../../../common/util/add-to.ts';
+import { Failure, NO_LIST, type Reply } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
 import { type EventNamer, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
@@ -46,7 +47,7 @@ const popper =
     if (wanted === undefined) return notPositive;
     const members = popped(setOf(args, draft), wanted, isMax);
     // Without a count, the member and its score are in one list, also in RESP3.
-    return count === undefined ? members.flatMap(rowOf) : answerOf(members, true);
+    return count === undefined ? flat<Reply>(members.map(rowOf)) : answerOf(members, true);
   };
 
 /** `ZMPOP number key … MIN | MAX [COUNT count]`: from the first of these keys that has any. */
