@@ -145,7 +145,13 @@ describe('the house', () => {
     // The language of scripts can be tried, fuzzed and replaced alone, as long as it knows only what a reply is.
     it('never lead from the language of scripts to what runs them', () => {
       const isLanguage = (file: string): boolean => file.startsWith('src/redis/lua/');
-      const known = ['src/common/reply.ts', 'src/common/invariant.ts', 'src/common/progress.ts', 'src/common/util/add-to.ts', 'src/common/util/short-copy.ts'];
+      const known = [
+        'src/common/reply.ts',
+        'src/common/invariant.ts',
+        'src/common/progress.ts',
+        'src/common/util/add-to.ts',
+        'src/common/util/short-copy.ts',
+      ];
       expect(
         importsThat((from, to) => isLanguage(from) && !isLanguage(to) && !known.includes(to)),
       ).to.deep.equal([]);

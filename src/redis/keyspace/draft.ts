@@ -405,7 +405,8 @@ export class Draft implements Data, Ground {
   adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
     part.end();
     const onBorrowed = this.#takeBack(part);
-    if (this.wantsChanges) addAll((this.#changes ??= []), part.#changes ?? changesIn([...part.effects, ...onBorrowed]));
+    if (this.wantsChanges)
+      addAll((this.#changes ??= []), part.#changes ?? changesIn([...part.effects, ...onBorrowed]));
     if (part.planted.length > 0) this.#collections.notePlanted(part.planted);
     if (part.#effects !== undefined) for (const effect of part.#effects.values()) this.#take(effect);
     if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);

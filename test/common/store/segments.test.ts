@@ -70,7 +70,7 @@ describe('the segments of a log', () => {
     expect(found(torn, second(3))).to.equal('a l1 l2');
     const late = second(3);
     const safe = { ...late, head: { ...late.head, isBehindFlush: true } };
-    expect(() => found(torn, safe)).to.throw(StoreFailure, 'commit 3 is missing from the log');
+    expect(() => found(torn, safe)).to.throw(StoreFailure, 'commit 3 is missing from the write-ahead log');
   });
 
   it('make room for the one that was begun in place of a lost one', () => {

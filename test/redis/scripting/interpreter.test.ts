@@ -159,12 +159,13 @@ describe('a script', () => {
     );
   });
 
-  it('says when it reads a key that its command does not name', () => {
+  it('that only reads says when it reads a key that its command does not name', () => {
     let strays = 0;
     const stray = (): void => void (strays += 1);
-    run("redis.call('get', 'k') redis.call('select', 1) redis.call('select', 0)", {}, { stray });
+    const first = '#!lua flags=no-writes\n';
+    run(first + "redis.call('get', 'k') redis.call('select', 1) redis.call('select', 0)", {}, { stray });
     expect(strays).to.equal(0);
-    run("redis.call('get', 'k') redis.call('get', 'x')", {}, { stray });
+    run(first + "redis.call('get', 'k') redis.call('get', 'x')", {}, { stray });
     expect(strays).to.equal(1);
   });
 

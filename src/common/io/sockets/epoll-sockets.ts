@@ -10,7 +10,13 @@ import { Socket } from 'node:net';
 import { invariant } from '../../invariant.ts';
 import type { Epoll, Watched } from './epoll.ts';
 import { addressOf, fileOf, NetSocket, openServer } from './net-sockets.ts';
-import { type DoorOptions, type PlainSocket, type SocketEvents, socketReads, type Sockets } from './socket.ts';
+import {
+  type DoorOptions,
+  type PlainSocket,
+  type SocketEvents,
+  socketReads,
+  type Sockets,
+} from './socket.ts';
 import { BROKEN, type Client, GONE, LATER, READABLE, WRITABLE } from './system.ts';
 
 /** The most that one client may bring in a turn. */

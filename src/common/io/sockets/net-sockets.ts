@@ -4,7 +4,13 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { formatAddress } from '../../address.ts';
 import { codeOf } from '../../util/thrown.ts';
 import { listen } from '../listen.ts';
-import { type DoorOptions, type PlainSocket, type SocketEvents, socketReads, type Sockets } from './socket.ts';
+import {
+  type DoorOptions,
+  type PlainSocket,
+  type SocketEvents,
+  socketReads,
+  type Sockets,
+} from './socket.ts';
 
 /**
  * After a read of this size there is usually more to read, and Node would deliver it before it turns to other sockets.

@@ -381,7 +381,8 @@ export class DiskStore implements DurableStore {
   }
 
   async #flushLog(mayBlock: boolean): Promise<void> {
-    const isShort = this.#pending !== undefined && this.#log.unflushedBytes <= INLINE_BYTES_MAX && this.tables.isIdle;
+    const isShort =
+      this.#pending !== undefined && this.#log.unflushedBytes <= INLINE_BYTES_MAX && this.tables.isIdle;
     const began = performance.now();
     if (this.#inline.begin(socketReads.count) && mayBlock && isShort) this.#log.flushNow();
     else await this.#log.flush();
