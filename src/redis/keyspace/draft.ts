@@ -70,13 +70,15 @@ export interface Ground extends Time {
   /** How many databases there are. */
   readonly databases?: number | undefined;
   /** Whether servers of an earlier version, which know strings only, may hold the data. */
-  readonly hasEarlier?: boolean | undefined;
+  readonly hasStringsOnly?: boolean | undefined;
   /** A collection with more bytes is kept on pages, so that a change costs the same however large it is. */
   readonly recordBytes?: number | undefined;
   /** Whether servers may hold the data that know no key above `SHORT_KEY_BYTES_MAX`. */
   readonly hasShortKeysOnly?: boolean | undefined;
   /** The most that is written at once. */
   readonly writtenBytesMax?: number | undefined;
+  /** Whether anybody hears what commands do to keys. Left out: yes. */
+  readonly wantsChanges?: boolean | undefined;
   /** Also finds what has expired. */
   find(key: Key): Entry | undefined;
   /** Whether the key is in the partition of this data. Left out: every key is. */
@@ -119,6 +121,7 @@ export class Draft implements Data, Ground {
   /** Only for the command itself, not for those that it calls. */
   answerPart: AnswerPart | undefined = undefined;
   isInScript = false;
+  readonly wantsChanges: boolean;
   readonly #ground: Ground;
   /** The last effect on each key. */
   #effects: KeyMap<Effect> | undefined;
@@ -137,6 +140,7 @@ export class Draft implements Data, Ground {
     this.#ground = ground;
     this.database = database;
     this.user = user;
+    this.wantsChanges = ground.wantsChanges ?? true;
   }
 
   get now(): Stamp {
@@ -155,8 +159,8 @@ export class Draft implements Data, Ground {
     return this.#ground.databases;
   }
 
-  get hasEarlier(): boolean | undefined {
-    return this.#ground.hasEarlier;
+  get hasStringsOnly(): boolean | undefined {
+    return this.#ground.hasStringsOnly;
   }
 
   get hasShortKeysOnly(): boolean | undefined {
@@ -218,7 +222,7 @@ export class Draft implements Data, Ground {
   #borrow(key: Key, kind: Kind<Elements>): Open | undefined {
     const lender = this.#lender;
     if (lender === undefined || this.#effects?.has(key) === true) return undefined;
-    if (this.recordBytes === Infinity || this.hasEarlier === true) return undefined;
+    if (this.recordBytes === Infinity || this.hasStringsOnly === true) return undefined;
     if (isLongKey(key) && this.hasShortKeysOnly === true) return undefined;
     const open = lender.#collections.open(key, kind);
     const known = (this.#borrowed ??= new KeyMap<Borrowed>());
@@ -400,10 +404,11 @@ export class Draft implements Data, Ground {
    */
   adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
     part.end();
-    const changes = part.#changes ?? changesIn([...part.effects, ...this.#takeBack(part)]);
+    const onBorrowed = this.#takeBack(part);
+    if (this.wantsChanges)
+      addAll((this.#changes ??= []), part.#changes ?? changesIn([...part.effects, ...onBorrowed]));
     if (part.planted.length > 0) this.#collections.notePlanted(part.planted);
     if (part.#effects !== undefined) for (const effect of part.#effects.values()) this.#take(effect);
-    addAll((this.#changes ??= []), changes);
     if (part.#messages !== undefined) addAll((this.#messages ??= []), part.#messages);
     this.#opened?.closeIfFull();
     this.#checkBytes();
@@ -411,8 +416,9 @@ export class Draft implements Data, Ground {
 
   /** What a command has done to the collections that it has borrowed. */
   #takeBack(part: Draft): readonly Effect[] {
+    if (part.#borrowed === undefined) return NOTHING;
     const effects: Effect[] = [];
-    for (const used of part.#borrowed?.values() ?? NOTHING) {
+    for (const used of part.#borrowed.values()) {
       const effect = this.#collections.takeBack(used);
       if (effect !== undefined) effects.push(effect);
     }
@@ -440,7 +446,7 @@ export class Draft implements Data, Ground {
 
   #add(effect: Effect): void {
     noteProgress();
-    if (effect.kind === 'put' && effect.isCollection && this.hasEarlier === true) throw ONLY_STRINGS;
+    if (effect.kind === 'put' && effect.isCollection && this.hasStringsOnly === true) throw ONLY_STRINGS;
     if (isLongKey(effect.key) && this.hasShortKeysOnly === true) throw ONLY_SHORT_KEYS;
     const effects = (this.#effects ??= new KeyMap<Effect>());
     const replaced = effects.get(effect.key);

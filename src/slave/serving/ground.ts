@@ -52,7 +52,7 @@ export class PartitionGround implements Ground {
     return view && databasesOf(view);
   }
 
-  get hasEarlier(): boolean {
+  get hasStringsOnly(): boolean {
     const { view } = this.#state;
     return view !== undefined && !supports(view, 'collections');
   }
@@ -72,6 +72,10 @@ export class PartitionGround implements Ground {
   get recordBytes(): number {
     const { view, host } = this.#state;
     return view === undefined || supports(view, 'paged-collections') ? host.limits.recordBytes : Infinity;
+  }
+
+  get wantsChanges(): boolean {
+    return this.#state.host.news !== undefined;
   }
 
   get random(): Prng {
@@ -136,6 +140,6 @@ export class PartitionGround implements Ground {
 
   holds(key: Key): boolean {
     const partitions = this.#state.view?.settings.partitions ?? 1;
-    return partitionOf(slotOf(key), partitions) === this.#replica.partition;
+    return partitions === 1 || partitionOf(slotOf(key), partitions) === this.#replica.partition;
   }
 }
