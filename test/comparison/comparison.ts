@@ -1,14 +1,14 @@
 /**
- * Piazza beside a real Redis, with the sizes and shapes that applications have.
+ * Piazza beside a real Valkey, with the sizes and shapes that applications have.
  *
  *     seed ─► scene ─► steps ─┬─► the gateway, or the owner of the one partition ─► its copy
- *                             └─► redis-server
+ *                             └─► valkey-server
  *
  * Each seed begins with empty servers, so it can be repeated alone. A server that ends or is declared dead is a difference.
  */
 import { type ClusterEvent, decodeEvents } from '../../src/common/message/admin.ts';
 import { ClusterProcesses } from '../support/processes/cluster-processes.ts';
-import { type RealRedis, startRedis } from '../support/processes/real-redis.ts';
+import { type RealRedis, startValkey } from '../support/processes/real-redis.ts';
 import { Connection, textsIn } from './connection.ts';
 import { Pair } from './pair.ts';
 import type { Scene } from './scene.ts';
@@ -68,7 +68,7 @@ export class Comparison {
       slave: ['--allow-flush', 'yes'],
     });
     try {
-      return new Comparison(cluster, await startRedis(), setup);
+      return new Comparison(cluster, await startValkey(), setup);
     } catch (error) {
       await cluster.end();
       throw error;

@@ -23,7 +23,7 @@ export function differenceIn(command: Command, ours: Answer, theirs: Answer): st
 }
 
 function settled(name: string, answer: Answer): Answer {
-  if (/^B?Z/.test(name)) return withoutSignedZeros(answer);
+  if (/^B?Z/.test(name)) return withPlainScores(answer);
   const width = UNORDERED[name];
   if (width === undefined || typeof answer === 'string') return answer;
   const { sign, items } = answer;
@@ -34,15 +34,21 @@ function settled(name: string, answer: Answer): Answer {
   return { sign, items: rows.flatMap(({ row }) => row) };
 }
 
-/** Redis keeps the sign of a zero in large sorted sets, and not in small ones. Piazza keeps none. */
-function withoutSignedZeros(answer: Answer): Answer {
-  if (typeof answer !== 'string') return { sign: answer.sign, items: answer.items.map(withoutSignedZeros) };
-  return answer === '$-0' || answer === ',-0' ? `${answer.charAt(0)}0` : answer;
+/**
+ * Valkey keeps the sign of a zero in large sorted sets, and not in small ones. Piazza keeps none. And one score in a thousand has
+ * a digit more than it needs there.
+ */
+function withPlainScores(answer: Answer): Answer {
+  if (typeof answer !== 'string') return { sign: answer.sign, items: answer.items.map(withPlainScores) };
+  const isLoose =
+    /^[$,](?:-0|-?\d+\.\d+(?:e[-+]\d+)?|-?\d{19,})$/.test(answer) &&
+    (answer.length > 16 || answer.endsWith('-0'));
+  return isLoose ? `${answer.charAt(0)}${Number(answer.slice(1))}` : answer;
 }
 
 function partingOf(ours: Answer | undefined, theirs: Answer | undefined): string | undefined {
   if (ours === theirs) return undefined;
-  const both = (): string => `  Piazza: ${shownAnswer(ours)}\n  Redis:  ${shownAnswer(theirs)}`;
+  const both = (): string => `  Piazza: ${shownAnswer(ours)}\n  Valkey: ${shownAnswer(theirs)}`;
   if (typeof ours !== 'object' || typeof theirs !== 'object' || ours.sign !== theirs.sign) return both();
   for (let at = 0; at < Math.max(ours.items.length, theirs.items.length); at += 1) {
     const where = partingOf(ours.items[at], theirs.items[at]);

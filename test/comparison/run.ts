@@ -1,5 +1,5 @@
 /**
- * Compares Piazza with the `redis-server` on the PATH (7.0), one seed after the other.
+ * Compares Piazza with Valkey 9 (`VALKEY_9_SERVER`), one seed after the other.
  *
  *   npm run compare -- [--seed 1] [--count N | --seconds S] [--type zset|list|hash|set|string] [--size N | --size-max N]
  *                      [--story] [--replication NAME] [--patient]

@@ -1,35 +1,31 @@
 /** Scenes as tests, one each, on servers that they share until one fails. */
 import { expect } from 'chai';
 
-import { hasTool } from '../support/processes/tools.ts';
+import { describeWith, valkey9 } from '../support/processes/real-redis.ts';
 import { Comparison } from './comparison.ts';
 import type { Scene } from './scene.ts';
 
 export function describeScenes(title: string, scenes: readonly Scene[]): void {
-  const hasRedis = hasTool('redis-server');
-  (hasRedis ? describe : describe.skip)(
-    hasRedis ? title : `${title} (redis-server is not installed)`,
-    function () {
-      this.timeout(300_000);
-      let comparison: Comparison | undefined;
+  describeWith(valkey9(), title, function () {
+    this.timeout(300_000);
+    let comparison: Comparison | undefined;
 
-      const end = async (): Promise<void> => {
-        await comparison?.end();
-        comparison = undefined;
-      };
+    const end = async (): Promise<void> => {
+      await comparison?.end();
+      comparison = undefined;
+    };
 
-      after(end);
+    after(end);
 
-      for (const scene of scenes)
-        it(`are answered alike: ${scene.title}`, async () => {
-          comparison ??= await Comparison.start();
-          const { difference, compared } = await comparison.compare(scene);
-          if (difference !== undefined) {
-            await end();
-            expect.fail(difference);
-          }
-          expect(compared).to.be.above(10);
-        });
-    },
-  );
+    for (const scene of scenes)
+      it(`are answered alike: ${scene.title}`, async () => {
+        comparison ??= await Comparison.start();
+        const { difference, compared } = await comparison.compare(scene);
+        if (difference !== undefined) {
+          await end();
+          expect.fail(difference);
+        }
+        expect(compared).to.be.above(10);
+      });
+  });
 }

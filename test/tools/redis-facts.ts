@@ -7,13 +7,11 @@ import { writeFileSync } from 'node:fs';
 
 import { Redis } from 'ioredis';
 
+import { ONLY_IN_REDIS } from '../support/only-in-redis.ts';
 import { HOST } from '../support/processes/cluster-processes.ts';
 import { type LaterServer, redis8, startServer, valkey9 } from '../support/processes/real-redis.ts';
 
 export const FACTS_FILE = 'src/redis/commands/redis-facts.ts';
-
-/** The commands of Piazza that Valkey lacks. */
-const OF_REDIS = new Set(['delex', 'xackdel', 'xdelex']);
 
 const HEAD = `/**
  * All commands of Valkey 9.1, and a few of Redis 8.8, as they describe them. \`npm run facts\` writes this file, and
@@ -30,7 +28,7 @@ const recordOf = (list) => Object.fromEntries(entriesOf(list));
 /** The text of the file, from servers that are started for it. */
 export async function factsFile(): Promise<string> {
   const [valkey, redis] = await Promise.all([linesFrom(valkey9(), '9.1'), linesFrom(redis8(), '8.8')]);
-  const lines = [...valkey, ...redis.filter((line) => OF_REDIS.has(line.slice(0, line.indexOf(' '))))];
+  const lines = [...valkey, ...redis.filter((line) => ONLY_IN_REDIS.has(line.slice(0, line.indexOf(' '))))];
   return `${HEAD}${lines.sort().join('\n')}\n\`;\n`;
 }
 

@@ -50,8 +50,25 @@ export function general(value: number, digits: number, isWhole = false): string 
   return `${trimmed(mantissa)}e${power < 0 ? '-' : '+'}${String(Math.abs(power)).padStart(2, '0')}`;
 }
 
-/** `%.17g`: as Redis writes scores, and the numbers that scripts give to commands. So 0.1 is 0.10000000000000001. */
-export const doubleText = (value: number): string => general(value, 17);
+/** Redis writes whole numbers up to this one with all their digits. */
+const WHOLE_MAX = 2 ** 62;
+
+/**
+ * As Redis writes scores, and the numbers that scripts give to commands: with the fewest digits that mean this double.
+ * It takes an exponent for more than seven zeros at the end, and for more than six decimals outside 0.001 to 10,000.
+ */
+export function doubleText(value: number): string {
+  if (Number.isSafeInteger(value)) return Object.is(value, -0) ? '-0' : String(value);
+  if (!Number.isFinite(value)) return infinite(value);
+  if (Number.isInteger(value) && Math.abs(value) <= WHOLE_MAX) return BigInt(value).toString();
+  const scientific = value.toExponential();
+  const [mantissa = '', exponent] = scientific.split('e');
+  const digits = mantissa.replace('.', '');
+  const power = Number(exponent);
+  const decimals = digits.length - (value < 0 ? 2 : 1) - power;
+  if (decimals <= 0) return decimals >= -7 ? digits + '0'.repeat(-decimals) : scientific;
+  return decimals <= 6 || Math.abs(power) < 4 ? String(value) : scientific;
+}
 
 const NUMERAL =
   /^[ \t-\r]*([-+]?)(?:0[xX]([0-9a-fA-F]*)(?:\.([0-9a-fA-F]*))?(?:[pP]([-+]?\d+))?|((?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)|(inf(?:inity)?)|nan)[ \t-\r]*(?:\0|$)/i;

@@ -80,9 +80,15 @@ const followsAllKeys = (name: string, args: readonly Buffer[]): boolean =>
 
 /** What a command does with a key. */
 function useOf({ flags }: KeySearch, name: string, args: readonly Buffer[]): Use {
-  // SET reads only if it is to return the old value.
-  const reads = name === 'set' ? args.slice(3).some((word) => isWord(word, 'get')) : flags.includes('access');
+  const reads = comparesOrReturns(name, args) ?? flags.includes('access');
   return { reads, writes: ['insert', 'update', 'delete'].some((flag) => flags.includes(flag)) };
+}
+
+/** Whoever compares a value learns it by trying. Undefined if the arguments make no difference to what is read. */
+function comparesOrReturns(name: string, args: readonly Buffer[]): boolean | undefined {
+  if (name === 'delex' || name === 'delifeq') return args.length > 2;
+  if (name !== 'set') return undefined;
+  return args.slice(3).some((word) => ['get', 'ifeq', 'ifne'].some((option) => isWord(word, option)));
 }
 
 /** Patterns of SORT read keys that it does not name. So they are, as in Redis, only for users who may read every key. */

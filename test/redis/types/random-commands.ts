@@ -11,6 +11,7 @@ import { payloadOf } from '../../../src/redis/rdb/payload.ts';
 import { foundBy } from '../../../src/redis/commands/check.ts';
 import { commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
 import { below, type Prng } from '../../../src/common/util/prng.ts';
+import { ONLY_IN_REDIS } from '../../support/only-in-redis.ts';
 import { listMakers } from './random-lists.ts';
 import { setMakers } from './random-sets.ts';
 import { sortedSetMakers } from './random-sorted-sets.ts';
@@ -105,7 +106,7 @@ export interface Draw {
   relative(unitMs: 1 | 1000): Buffer;
 }
 
-function drawFrom(random: Prng): Draw {
+export function drawFrom(random: Prng): Draw {
   let relativeTimes = 0;
   const pick = <T>(from: readonly T[]): T => from[below(random, from.length)] as T; // No list here is empty.
   const chance = (percent: number): boolean => below(random, 100) < percent;
@@ -130,7 +131,7 @@ export type Makers = Readonly<Record<string, () => Args>>;
 const isCompared = ({ name, kind, group, subcommands, blocks }: CommandSpec): boolean =>
   ['read', 'write'].includes(kind) &&
   subcommands === undefined &&
-  !(blocks !== undefined || group === 'scripting' || name === 'dump');
+  !(blocks !== undefined || group === 'scripting' || name === 'dump' || ONLY_IN_REDIS.has(name));
 
 const plainMakers = (draw: Draw): Makers =>
   Object.fromEntries(commands.filter(isCompared).map((spec) => [spec.name, () => plainArgs(spec, draw)]));
@@ -159,6 +160,7 @@ function makersOf({ pick, chance, some, relative }: Draw, namesDatabases: boolea
       () => [word('PXAT'), ms()],
     ])();
   const setOption = (): Args => (chance(30) ? timeOption() : [pick(chance(90) ? goodWords : badWords)]);
+  const comparison = (): Args => (chance(20) ? [word('IFEQ'), pick(words('0 1 x'))] : []);
   const getexOption = (): Args => [pick([...badWords, word('persist')])];
   const bit = (): Buffer => pick(chance(90) ? words('0 1 7 8 9 15 40 63 100 799') : farOffsets.slice(0, 3));
   const database = (): Buffer => pick(words('0 1 2 0 1 2 -1 16 x 4294967296'));
@@ -171,13 +173,15 @@ function makersOf({ pick, chance, some, relative }: Draw, namesDatabases: boolea
       : [pick(words('IDX LEN withmatchlen WITHMATCHLEN foo'))];
   const field = (): Buffer => pick(fields);
   const scanOption = (): Args => [
-    pick(words('MATCH match COUNT TYPE')),
+    pick(words('MATCH match COUNT TYPE NOVALUES noscores')),
     ...(chance(90) ? [pick(words('* f* ?1 [a-f]* 1000 x 0'))] : []),
   ];
   const condition = (): Args =>
     chance(70) ? [pick(conditions)] : some(() => [pick(chance(80) ? conditions : badConditions)], 2);
   return {
-    set: () => [key(), value(), ...(chance(50) ? some(setOption, 3) : [])],
+    set: () => [key(), value(), ...(chance(50) ? [...comparison(), ...some(setOption, 3)] : [])],
+    msetex: () => [pick(words('2 2 2 2 1 9 0 x')), key(), value(), key(), value(), ...some(setOption, 2)],
+    delifeq: () => [key(), pick(words('0 1 x'))],
     setex: () => [key(), relative(1000), value()],
     psetex: () => [key(), relative(1), value()],
     getex: () => [key(), ...(chance(60) ? timeOption() : some(getexOption, 2))],

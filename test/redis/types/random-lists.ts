@@ -42,7 +42,8 @@ export function listMakers({ pick, chance, some }: Draw, anyKey: () => Buffer): 
     lindex: () => [list(), number()],
     lrange: () => [list(), number(), number()],
     ltrim: () => [list(), number(), number()],
-    lset: () => [list(), number(), text()],
+    // Valkey looks only at the lower 32 bits of this index.
+    lset: () => [list(), Buffer.from(pick(['0', '1', '2', '-1', '-3', '100', '-100', 'x'])), text()],
     linsert: () => [list(), pick(words('BEFORE after AFTER before near')), text(), text()],
     lrem: () => [list(), number(), text()],
     lpos: () => [list(), text(), ...some(option, 3)],

@@ -17,11 +17,12 @@ const [evenKey = Buffer.alloc(0), ...mixedKeys] = words('even z1 z2 z3');
 export const sortedSetKeys: readonly Buffer[] = [evenKey, ...mixedKeys];
 
 const members = [...words('a b c d e f g aa B 10'), ...bytes('', '\xff\0', 'm'.repeat(70))];
-const scores = words('0 1 2 3 -1 1.5 0.1 0.2 1e3 inf -inf -0 .5 0x1p3 +2 9007199254740993 1e21 1e-7 1.7e308');
+/** Valkey, unlike Redis and Piazza, refuses hexadecimal scores, and a blank before an end of a range. */
+const scores = words('0 1 2 3 -1 1.5 0.1 0.2 1e3 inf -inf -0 .5 +2 9007199254740993 1e21 1e-7 1.7e308');
 const badScores = [...words('x nan 1e400 1e-400 0x 1_0 1e'), ...bytes('', ' 1', '1 ')];
 const scoreEnds = [
   ...words('-inf +inf 0 1 2 (0 (1 (2 (inf -1 (-1 1e999 (0.1 0 inf -inf 3'),
-  ...bytes('', ' 1', '('),
+  ...bytes('', '('),
 ];
 const badScoreEnds = [...words('x nan (x [1 ((1 -'), ...bytes('1 ')];
 const nameEnds = words('- + [a (a [c (c [e (e [f - + - + [ (');
@@ -46,7 +47,9 @@ export function sortedSetMakers(
   const byRank = (): Args => [key(), rank(), rank()];
   const byScore = (): Args => [key(), scoreEnd(), scoreEnd()];
   const byName = (): Args => [evenKey, nameEnd(), nameEnd()];
-  const limit = (): Args => (chance(40) ? [word('LIMIT'), mostly(ranks, badRanks), rank()] : []);
+  // From a negative offset Valkey takes nothing of a small sorted set, but something of a large one.
+  const offsets = ranks.filter((text) => !text.includes('-'));
+  const limit = (): Args => (chance(40) ? [word('LIMIT'), mostly(offsets, badRanks), rank()] : []);
   const withScores = (): Args => (chance(50) ? [pick(words('WITHSCORES withscores'))] : []);
   const oddOption = (): Args => (chance(5) ? [pick(words('REV BYSCORE foo LIMIT WITHSCORES'))] : []);
   const ranged = (): Args =>
@@ -84,8 +87,8 @@ export function sortedSetMakers(
     zlexcount: byName,
     zscore: () => [key(), member()],
     zmscore: () => [key(), member(), ...some(() => [member()], 3)],
-    zrank: () => [key(), member()],
-    zrevrank: () => [key(), member()],
+    zrank: () => [key(), member(), ...(chance(40) ? words('WITHSCORE') : [])],
+    zrevrank: () => [key(), member(), ...(chance(40) ? words('withscore') : [])],
     zrange: () => [...ranged(), ...withScores(), ...oddOption()],
     zrangestore: () => [key(), ...ranged(), ...oddOption()],
     zrevrange: () => [...byRank(), ...withScores(), ...oddOption()],
@@ -106,7 +109,11 @@ export function sortedSetMakers(
     ],
     // All members or none: others are left to chance.
     zrandmember: () => [key(), pick(words('100 0 x -9223372036854775808')), ...withScores(), ...oddOption()],
-    zscan: () => [key(), ...words('0'), ...(chance(50) ? words('MATCH [a-e]*') : words('COUNT 1000'))],
+    zscan: () => [
+      key(),
+      ...words('0'),
+      ...(chance(50) ? words('MATCH [a-e]* NOSCORES') : words('COUNT 1000')),
+    ],
     zunion: () => [...weighed(), ...withScores()],
     zunionstore: () => [key(), ...weighed()],
     zinter: () => [...weighed(), ...withScores()],

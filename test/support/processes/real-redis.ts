@@ -53,6 +53,13 @@ export function describeWith(
 export const startRedis = (...options: readonly string[]): Promise<RealRedis> =>
   startServer('redis-server', ...options);
 
+/** The reference for replies and errors. */
+export function startValkey(...options: readonly string[]): Promise<RealRedis> {
+  const { name, program } = valkey9();
+  if (program === undefined) throw new Error(`this needs ${name}, on the PATH or in VALKEY_9_SERVER`);
+  return startServer(program, ...options);
+}
+
 export const startServer = (program: string, ...options: readonly string[]): Promise<RealRedis> =>
   launch(program, (where) => [...where, '--save', '', '--appendonly', 'no', ...options]);
 

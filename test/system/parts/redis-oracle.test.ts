@@ -1,10 +1,9 @@
 /**
- * Beside a real Redis: the same commands, the same answers, byte for byte, and the same keys left.
+ * Beside a real Valkey, and a Redis 8 for what only that has: the same commands, the same answers, byte for byte, and the same keys left.
  *
  * What is left to differ on purpose: times to live may differ by the moment between two clocks (and by what a double cannot
  * hold, beyond the year 287,396), and a value that would grow past the limit is refused with Piazza's own word.
  */
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
@@ -15,20 +14,26 @@ import { description } from '../../../src/redis/session/command-listing.ts';
 import { facts } from '../../../src/redis/commands/facts.ts';
 import { redisFacts } from '../../../src/redis/commands/redis-facts.ts';
 import { key, keyIn } from '../../../src/common/ids.ts';
-import { prng } from '../../../src/common/util/prng.ts';
+import { type Prng, prng } from '../../../src/common/util/prng.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { encodeReply, type Protocol } from '../../../src/redis/protocol/writer.ts';
 import { fakeSession, surroundingsOf } from '../../redis/commands/fake-session.ts';
 import { Model } from '../../redis/types/model.ts';
-import { keys as generalKeys, randomCommands } from '../../redis/types/random-commands.ts';
+import {
+  keys as generalKeys,
+  type RandomCommands,
+  randomCommands,
+} from '../../redis/types/random-commands.ts';
 import { listKeys } from '../../redis/types/random-lists.ts';
+import { randomRedis8Commands } from '../../redis/types/random-redis-8.ts';
 import { setKeys } from '../../redis/types/random-sets.ts';
 import { sortedSetKeys } from '../../redis/types/random-sorted-sets.ts';
 import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
 import { CONNECTION_LINES } from '../../support/connection-lines.ts';
-import { connected, startRedis } from '../../support/processes/real-redis.ts';
+import { connected, describeWith, redis8, startServer, valkey9 } from '../../support/processes/real-redis.ts';
 import { FACTS_FILE, factsFile } from '../../tools/redis-facts.ts';
+import { ONLY_IN_REDIS } from '../../support/only-in-redis.ts';
 import { RedisConnection } from '../../support/clients/redis-connection.ts';
 import { sortedAnswer } from '../../support/unordered.ts';
 
@@ -48,8 +53,8 @@ interface Redis {
   stop(): void;
 }
 
-async function startOracle(): Promise<Redis> {
-  const redis = await startRedis('--proto-max-bulk-len', String(VALUE_LIMIT), '--maxmemory', '0');
+async function startOracle(program: string): Promise<Redis> {
+  const redis = await startServer(program, '--proto-max-bulk-len', String(VALUE_LIMIT), '--maxmemory', '0');
   const connection = new RedisConnection(await connected(redis.port));
   return {
     connection,
@@ -75,25 +80,39 @@ function comparable(args: readonly Buffer[], theirs: string, mine: string): stri
   const word = args[0]?.toString().toLowerCase() ?? '';
   if (['hrandfield', 'srandmember', 'zrandmember'].includes(word) && args.length === 2)
     return theirs.slice(0, 1) === mine.slice(0, 1) ? mine : theirs;
-  if (settled(word, theirs) === settled(word, mine)) return mine;
+  // Piazza calls itself Redis.
+  if (theirs === mine.replace(' Redis command ', ' command ')) return mine;
+  const form = args.some((arg) => /^no(values|scores)$/i.test(arg.toString())) ? 'sscan' : word;
+  if (settled(form, theirs) === settled(form, mine)) return mine;
   const unitMs = UNIT_MS[word];
   if (tooLarge || unitMs === undefined) return tooLarge ? mine : theirs;
   return isNear(msOf(theirs, unitMs), msOf(mine, unitMs), word.endsWith('expiretime')) ? mine : theirs;
 }
 
-/** Redis keeps the sign of a zero in large sorted sets, and not in small ones. Piazza keeps none. */
 const settled = (word: string, wire: string): string =>
   sortedAnswer(
     word,
-    word.startsWith('z') ? wire.replaceAll(',-0\r', ',0\r').replaceAll('$2\r\n-0\r', '$1\r\n0\r') : wire,
+    word.startsWith('z') ? withPlainScores(wire, word === 'zscan' ? ANY_SCORE : LONG_SCORE) : wire,
   );
+
+/** Valkey keeps the sign of a zero in large sorted sets, and Piazza in none. One score in a thousand has a digit too many there. */
+const LONG_SCORE = /(,|\$\d+\r\n)(-0|-?[\d.]{16,}(?:e[-+]\d+)?)(?=\r)/g;
+/** Its ZSCAN writes those of large sorted sets with 17 digits. */
+const ANY_SCORE = /(\$\d+\r\n)(-?[\d.]+(?:e[-+]\d+)?)(?=\r)/g;
+
+const withPlainScores = (wire: string, scores: RegExp): string =>
+  wire.replace(scores, (_, sign, score) => {
+    const text = `${Number(score)}`;
+    return sign === ',' ? `,${text}` : `$${text.length}\r\n${text}`;
+  });
 
 /** An integer answer in milliseconds; not a number for any other. */
 const msOf = (reply: string, unitMs: number): number =>
   reply.startsWith(':') ? Number(reply.slice(1)) * unitMs : NaN;
 
 function isNear(theirMs: number, myMs: number, absolute: boolean): boolean {
-  if (Math.min(theirMs, myMs) >= Number.MAX_SAFE_INTEGER / 2) return true;
+  // Through a script, the greatest time overflows in Valkey.
+  if (Math.min(Math.abs(theirMs), myMs) >= Number.MAX_SAFE_INTEGER / 2) return true;
   // Only what was counted from now is uncertain; it lies before all absolute times that are given.
   if (absolute && theirMs >= FIRST_ABSOLUTE_MS) return false;
   return Math.min(theirMs, myMs) > 0 && Math.abs(theirMs - myMs) <= CLOCK_TOLERANCE_MS;
@@ -145,197 +164,223 @@ function expectAlike(
   }
 }
 
-const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
-const name = 'the commands beside a real Redis';
+/** Valkey's SORT, unlike that of Redis and Piazza, refuses weights that are empty or hexadecimal, or begin with a blank. */
+const randomForValkey = (random: Prng): RandomCommands => only(randomCommands(random), /^(?!sort)/i);
 
-(hasRedis ? describe : describe.skip)(
-  hasRedis ? name : `${name} (redis-server is not installed)`,
-  function () {
-    this.timeout(60_000);
-    let redis: Redis;
-    let protocol: Protocol;
+function only(random: RandomCommands, names: RegExp): RandomCommands {
+  const next = (): readonly Buffer[] => {
+    const args = random.next();
+    return names.test(`${args[0]}`) ? args : next();
+  };
+  return { next };
+}
 
-    beforeEach(async () => {
-      redis = await startOracle();
-      protocol = 2;
-    });
-
-    afterEach(() => redis.stop());
-
-    async function expectSame(
-      model: Model,
-      batch: readonly (readonly Buffer[])[],
-      database = 0,
-    ): Promise<void> {
-      await redis.connection.ask([[Buffer.from('SELECT'), Buffer.from(`${database}`)]]);
-      model.now = stamp(Date.now());
-      const mine = batch.map((args) => wireOf(model.answer(args, database), protocol));
-      expectAlike(batch, mine, await saidBy(redis, batch));
-    }
-
-    const answersAlike = async (spoken: Protocol, recordBytes: number): Promise<void> => {
-      protocol = spoken;
-      await redis.connection.ask([command('HELLO', `${spoken}`)]);
-      const model = new Model();
-      model.recordBytes = recordBytes;
-      const random = randomCommands(prng(Number(process.env['FC_SEED'] ?? SEED) || SEED));
-      for (let count = 0; count < COMMANDS; count += BATCH) {
-        await expectSame(model, Array.from({ length: BATCH }, random.next), (count / BATCH) % 2);
+describeWith(redis8(), 'the commands beside a real Redis 8', (program) => {
+  for (const [what, random] of [
+    ['that Valkey lacks', randomRedis8Commands(prng(SEED))],
+    ['around SORT', only(randomCommands(prng(SEED)), /^(sort|sort_ro|rpush|sadd|zadd|mset|hset|del)$/i)],
+  ] as const)
+    it(`answer ${SHORT} random commands ${what} alike`, async () => {
+      const redis = await startOracle(program);
+      try {
+        const model = new Model();
+        const batch = Array.from({ length: SHORT }, random.next);
+        const mine = batch.map((args) => wireOf(model.answer(args)));
+        expectAlike(batch, mine, await saidBy(redis, batch));
+      } finally {
+        redis.stop();
       }
-      const looks = keys.flatMap((bytes) =>
-        ['GET', 'HGETALL', 'TYPE', 'PEXPIRETIME'].map((word) => [Buffer.from(word), bytes]),
-      );
-      for (const database of [0, 1, 2]) {
-        await expectSame(model, looks, database);
-        const [size] = await redis.connection.ask([[Buffer.from('DBSIZE')]]);
-        const present = keys.filter((bytes) => model.find(keyIn(database, key(bytes))) !== undefined);
-        expect(size?.toString()).to.equal(`:${present.length}\r\n`);
-      }
-    };
+    }).timeout(60_000);
 
-    for (const [spoken, recordBytes, form] of [
-      [2, Infinity, 'in records'],
-      [3, Infinity, 'in records'],
-      [2, 0, 'on pages'],
-    ] as const)
-      it(`answer ${COMMANDS} random commands alike in RESP${spoken}, with collections ${form}, and leave the same keys`, () =>
-        answersAlike(spoken, recordBytes));
-
-    it('answer alike if a script calls them, and passes on what it gets', async () => {
-      const script = command('EVAL', 'return redis.pcall(unpack(ARGV))', '0');
-      const model = new Model();
-      const random = randomCommands(prng(SEED));
-      for (let count = 0; count < COMMANDS / 4; count += BATCH) {
-        // Redis says of these what it remembers of the command before (`READ_ANOTHER`).
-        const batch = Array.from({ length: BATCH }, random.next).filter(
-          ([word]) => !/^sort/i.test(`${word}`),
-        );
-        const calls = batch.map((args) => [...script, ...args]);
-        model.now = stamp(Date.now());
-        const mine = calls.map((args) => wireOf(model.answer(args)));
-        expectAlike(batch, mine, await redis.connection.ask(calls));
-      }
-    });
-
-    it('answer alike about parts of large sorted sets on pages', async () => {
-      const model = new Model();
-      model.recordBytes = 0;
-      const random = randomCommands(prng(SEED));
-      const names = Array.from({ length: 500 }, (_, number) => `${'abcdefg'[number % 7]}${number}`);
-      const filling = [
-        command('ZADD', 'z1', ...names.flatMap((name, number) => [`${(number % 60) / 10 - 1}`, name])),
-        command('ZADD', 'even', ...names.flatMap((name) => ['0', name])),
-      ];
-      for (let count = 0; count < SHORT; count += BATCH) {
-        const batch = [...filling];
-        while (batch.length < BATCH) {
-          const args = random.next();
-          if (/^z(pop|(rev|rem)?range)/i.test(args[0]?.toString() ?? '')) batch.push(args);
-        }
-        await expectSame(model, batch);
-      }
-    });
-
-    it('say alike how collections are kept', async () => {
-      const fields = Array.from({ length: 512 }, (_, number) => [`${number}`, '']).flat();
-      const looks = ['a', 'b', 'c'].map((name) => command('OBJECT', 'ENCODING', name));
-      await expectSame(new Model(), [
-        command('HSET', 'a', 'f', 'x'.repeat(64)),
-        command('HSET', 'b', 'x'.repeat(64), ''),
-        command('HSET', 'c', ...fields),
-        ...looks,
-        command('HSET', 'a', 'f', 'x'.repeat(65)),
-        command('HSETNX', 'b', 'x'.repeat(65), ''),
-        command('HINCRBY', 'c', 'another', '1'),
-        ...looks,
-        command('HDEL', 'c', '1', '2'),
-        ...looks,
-      ]);
-    });
-
-    it('refuse alike what would grow past the limit, and take what just fits', async () => {
-      const model = new Model();
-      const last = VALUE_LIMIT - 1;
-      await expectSame(model, [
-        command('SETRANGE', 'k', String(last), 'xy'),
-        command('EXISTS', 'k'),
-        command('SETRANGE', 'k', String(last), 'x'),
-        command('STRLEN', 'k'),
-        command('APPEND', 'k', 'y'),
-        command('APPEND', 'k', ''),
-        command('SETRANGE', 'k', '0', 'z'),
-        command('GETRANGE', 'k', '-2', '-1'),
-      ]);
-    });
-
-    it('have the facts that Redis tells, in a file that is as `npm run facts` writes it', async () => {
+  describeWith(valkey9(), 'and those of Valkey', () => {
+    it('have their facts in a file that is as `npm run facts` writes it', async () => {
       expect(readFileSync(FACTS_FILE, 'utf8')).to.equal(await factsFile());
-    });
+    }).timeout(60_000);
+  });
+});
 
-    it('are described to clients alike, also those that are not here yet', async () => {
-      const names = redisFacts.trim().replace(/ .*/g, '').split('\n');
-      const theirs = await redis.connection.ask(
-        names.map((word) => ['COMMAND', 'INFO', word].map((part) => Buffer.from(part))),
-      );
-      for (const [index, word] of names.entries()) {
-        const told = facts.get(word);
-        // The list of subcommands comes last, and each is in this loop.
-        const mine = told && wireOf([description(told)]).replace(/\*0\r\n$/, '');
-        // Redis adds remarks in prose to some key specifications.
-        const withoutNotes = theirs[index]
-          ?.toString('latin1')
-          .replace(/\*8\r\n\$5\r\nnotes\r\n\$\d+\r\n[^\r]*\r\n/g, '*6\r\n');
-        expect(withoutNotes?.slice(0, mine?.length)).to.equal(mine);
-      }
-    });
+describeWith(valkey9(), 'the commands beside a real Valkey', function (program) {
+  this.timeout(60_000);
+  let redis: Redis;
+  let protocol: Protocol;
 
-    it('about the connection are refused and answered alike', async () => {
-      const lines = CONNECTION_LINES.trim().split('\n');
-      for (const line of lines) {
-        const args = line
-          .trim()
-          .split(' ')
-          .map((word) => Buffer.from(word === "''" ? '' : word));
-        const [theirs] = await redis.connection.ask([args]);
-        expect(`${line} → ${answerAlone(args)}`).to.equal(`${line} → ${theirs?.toString('latin1')}`);
-      }
-    });
+  beforeEach(async () => {
+    redis = await startOracle(program);
+    protocol = 2;
+  });
 
-    for (const protocol of ['2', '3'])
-      it(`answer alike through a gateway and at a slave with RESP${protocol}`, async () => {
-        const cluster = await ClusterProcesses.start({
-          slaves: 1,
-          coordination: ['--partitions', '1', '--replicas', '1'],
-        });
-        const open = async (port: number): Promise<RedisConnection> => {
-          const connection = new RedisConnection(await connected(port));
-          await connection.ask([command('HELLO', protocol)]);
-          return connection;
-        };
-        const ours = [await open(cluster.ports.port), await open(cluster.seat('s1').port)];
-        try {
-          await redis.connection.ask([command('HELLO', protocol)]);
-          const random = randomCommands(prng(SEED));
-          for (let count = 0; count < SHORT; count += BATCH) {
-            const batch = [...Array.from({ length: BATCH }, random.next), ...SHAPED];
-            // The keys are the same for both, so one of them gets each batch.
-            const mine = (await ours[(count / BATCH) % ours.length]?.ask(batch)) ?? [];
-            const texts = mine.map((reply) => reply.toString('latin1'));
-            expectAlike(batch, texts, await saidBy(redis, batch));
-          }
-        } finally {
-          for (const connection of ours) connection.close();
-          await cluster.end();
-        }
-      });
+  afterEach(() => redis.stop());
 
-    const session = fakeSession(1);
-    const surroundings = surroundingsOf(session);
+  async function expectSame(
+    model: Model,
+    batch: readonly (readonly Buffer[])[],
+    database = 0,
+  ): Promise<void> {
+    await redis.connection.ask([[Buffer.from('SELECT'), Buffer.from(`${database}`)]]);
+    model.now = stamp(Date.now());
+    const mine = batch.map((args) => wireOf(model.answer(args, database), protocol));
+    expectAlike(batch, mine, await saidBy(redis, batch));
+  }
 
-    function answerAlone(args: readonly Buffer[]): string {
-      const checked = checkCommand(args);
-      if (checked instanceof Failure) return wireOf(checked);
-      return wireOf(sessionCommandOf(checked.spec)?.(args, session, surroundings));
+  const answersAlike = async (spoken: Protocol, recordBytes: number): Promise<void> => {
+    protocol = spoken;
+    await redis.connection.ask([command('HELLO', `${spoken}`)]);
+    const model = new Model();
+    model.recordBytes = recordBytes;
+    const random = randomForValkey(prng(Number(process.env['FC_SEED'] ?? SEED) || SEED));
+    for (let count = 0; count < COMMANDS; count += BATCH) {
+      await expectSame(model, Array.from({ length: BATCH }, random.next), (count / BATCH) % 2);
     }
-  },
-);
+    const looks = keys.flatMap((bytes) =>
+      ['GET', 'HGETALL', 'TYPE', 'PEXPIRETIME'].map((word) => [Buffer.from(word), bytes]),
+    );
+    for (const database of [0, 1, 2]) {
+      await expectSame(model, looks, database);
+      const [size] = await redis.connection.ask([[Buffer.from('DBSIZE')]]);
+      const present = keys.filter((bytes) => model.find(keyIn(database, key(bytes))) !== undefined);
+      expect(size?.toString()).to.equal(`:${present.length}\r\n`);
+    }
+  };
+
+  for (const [spoken, recordBytes, form] of [
+    [2, Infinity, 'in records'],
+    [3, Infinity, 'in records'],
+    [2, 0, 'on pages'],
+  ] as const)
+    it(`answer ${COMMANDS} random commands alike in RESP${spoken}, with collections ${form}, and leave the same keys`, () =>
+      answersAlike(spoken, recordBytes));
+
+  it('answer alike if a script calls them, and passes on what it gets', async () => {
+    const script = command('EVAL', 'return redis.pcall(unpack(ARGV))', '0');
+    const model = new Model();
+    const random = randomForValkey(prng(SEED));
+    for (let count = 0; count < COMMANDS / 4; count += BATCH) {
+      const batch = Array.from({ length: BATCH }, random.next);
+      const calls = batch.map((args) => [...script, ...args]);
+      model.now = stamp(Date.now());
+      const mine = calls.map((args) => wireOf(model.answer(args)));
+      expectAlike(batch, mine, await redis.connection.ask(calls));
+    }
+  });
+
+  it('answer alike about parts of large sorted sets on pages', async () => {
+    const model = new Model();
+    model.recordBytes = 0;
+    const random = randomForValkey(prng(SEED));
+    const names = Array.from({ length: 500 }, (_, number) => `${'abcdefg'[number % 7]}${number}`);
+    const filling = [
+      command('ZADD', 'z1', ...names.flatMap((name, number) => [`${(number % 60) / 10 - 1}`, name])),
+      command('ZADD', 'even', ...names.flatMap((name) => ['0', name])),
+    ];
+    for (let count = 0; count < SHORT; count += BATCH) {
+      const batch = [...filling];
+      while (batch.length < BATCH) {
+        const args = random.next();
+        if (/^z(pop|(rev|rem)?range)/i.test(args[0]?.toString() ?? '')) batch.push(args);
+      }
+      await expectSame(model, batch);
+    }
+  });
+
+  it('say alike how collections are kept', async () => {
+    const fields = Array.from({ length: 512 }, (_, number) => [`${number}`, '']).flat();
+    const looks = ['a', 'b', 'c'].map((name) => command('OBJECT', 'ENCODING', name));
+    await expectSame(new Model(), [
+      command('HSET', 'a', 'f', 'x'.repeat(64)),
+      command('HSET', 'b', 'x'.repeat(64), ''),
+      command('HSET', 'c', ...fields),
+      ...looks,
+      command('HSET', 'a', 'f', 'x'.repeat(65)),
+      command('HSETNX', 'b', 'x'.repeat(65), ''),
+      command('HINCRBY', 'c', 'another', '1'),
+      ...looks,
+      command('HDEL', 'c', '1', '2'),
+      ...looks,
+    ]);
+  });
+
+  it('refuse alike what would grow past the limit, and take what just fits', async () => {
+    const model = new Model();
+    const last = VALUE_LIMIT - 1;
+    await expectSame(model, [
+      command('SETRANGE', 'k', String(last), 'xy'),
+      command('EXISTS', 'k'),
+      command('SETRANGE', 'k', String(last), 'x'),
+      command('STRLEN', 'k'),
+      command('APPEND', 'k', 'y'),
+      command('APPEND', 'k', ''),
+      command('SETRANGE', 'k', '0', 'z'),
+      command('GETRANGE', 'k', '-2', '-1'),
+    ]);
+  });
+
+  it('are described to clients alike, also those that are not here yet', async () => {
+    const names = redisFacts
+      .trim()
+      .replace(/ .*/g, '')
+      .split('\n')
+      .filter((word) => !ONLY_IN_REDIS.has(word));
+    const theirs = await redis.connection.ask(
+      names.map((word) => ['COMMAND', 'INFO', word].map((part) => Buffer.from(part))),
+    );
+    for (const [index, word] of names.entries()) {
+      const told = facts.get(word);
+      // The list of subcommands comes last, and each is in this loop.
+      const mine = told && wireOf([description(told)]).replace(/\*0\r\n$/, '');
+      // Redis adds remarks in prose to some key specifications.
+      const withoutNotes = theirs[index]
+        ?.toString('latin1')
+        .replace(/\*8\r\n\$5\r\nnotes\r\n\$\d+\r\n[^\r]*\r\n/g, '*6\r\n');
+      expect(withoutNotes?.slice(0, mine?.length)).to.equal(mine);
+    }
+  });
+
+  it('about the connection are refused and answered alike', async () => {
+    const lines = CONNECTION_LINES.trim().split('\n');
+    for (const line of lines) {
+      const args = line
+        .trim()
+        .split(' ')
+        .map((word) => Buffer.from(word === "''" ? '' : word));
+      const [theirs] = await redis.connection.ask([args]);
+      expect(`${line} → ${answerAlone(args)}`).to.equal(`${line} → ${theirs?.toString('latin1')}`);
+    }
+  });
+
+  for (const protocol of ['2', '3'])
+    it(`answer alike through a gateway and at a slave with RESP${protocol}`, async () => {
+      const cluster = await ClusterProcesses.start({
+        slaves: 1,
+        coordination: ['--partitions', '1', '--replicas', '1'],
+      });
+      const open = async (port: number): Promise<RedisConnection> => {
+        const connection = new RedisConnection(await connected(port));
+        await connection.ask([command('HELLO', protocol)]);
+        return connection;
+      };
+      const ours = [await open(cluster.ports.port), await open(cluster.seat('s1').port)];
+      try {
+        await redis.connection.ask([command('HELLO', protocol)]);
+        const random = randomForValkey(prng(SEED));
+        for (let count = 0; count < SHORT; count += BATCH) {
+          const batch = [...Array.from({ length: BATCH }, random.next), ...SHAPED];
+          // The keys are the same for both, so one of them gets each batch.
+          const mine = (await ours[(count / BATCH) % ours.length]?.ask(batch)) ?? [];
+          const texts = mine.map((reply) => reply.toString('latin1'));
+          expectAlike(batch, texts, await saidBy(redis, batch));
+        }
+      } finally {
+        for (const connection of ours) connection.close();
+        await cluster.end();
+      }
+    });
+
+  const session = fakeSession(1);
+  const surroundings = surroundingsOf(session);
+
+  function answerAlone(args: readonly Buffer[]): string {
+    const checked = checkCommand(args);
+    if (checked instanceof Failure) return wireOf(checked);
+    return wireOf(sessionCommandOf(checked.spec)?.(args, session, surroundings));
+  }
+});

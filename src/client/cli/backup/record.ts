@@ -25,7 +25,7 @@ import type { KeyRecord } from '../../../common/key-record.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { doubleOf } from '../../../redis/commands/parse/double.ts';
 import { ELEMENTS_MAX, VALUE_BYTES_MAX } from '../../../redis/commands/limits.ts';
-import { doubleText } from '../../../redis/lua/numbers.ts';
+import { general } from '../../../redis/lua/numbers.ts';
 import type { FoundKey } from '../../scan-page.ts';
 
 export { isUtf8 };
@@ -83,7 +83,7 @@ export function libraryText(text: Buffer): string {
 const textsOf = ({ texts, scores }: Collection): readonly Buffer[] =>
   scores.length === 0
     ? texts
-    : texts.flatMap((text, index) => [text, Buffer.from(doubleText(scores[index] ?? 0))]);
+    : texts.flatMap((text, index) => [text, Buffer.from(general(scores[index] ?? 0, 17))]);
 
 const WITHOUT_RECORD: ReadonlySet<string> = new Set(['', '[', ']', '],']);
 

@@ -1,6 +1,6 @@
 /**
  * The arguments of SCAN: `cursor [MATCH pattern] [COUNT count] [TYPE type]`. Those of HSCAN, SSCAN and ZSCAN are the same, but
- * have no type.
+ * have no type. HSCAN also takes `NOVALUES`, and ZSCAN `NOSCORES`.
  */
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../errors.ts';
@@ -12,6 +12,8 @@ export interface ScanOptions {
   readonly count: number;
   readonly match: string;
   readonly type: string | undefined;
+  /** Only fields or members are wanted. */
+  readonly isNamesOnly: boolean;
 }
 
 const invalidCursor = new Failure('ERR invalid cursor');
@@ -23,22 +25,42 @@ const COUNT = 10;
 const COUNT_MAX = 10_000;
 
 export const scanOptionsOf = (args: readonly Buffer[]): ScanOptions | Failure =>
-  optionsOf(args.slice(1), true);
+  optionsOf(args.slice(1), 'scan');
 
-/** From the cursor on. */
-export const elementScanOptionsOf = (words: readonly Buffer[]): ScanOptions | Failure =>
-  optionsOf(words, false);
+/** `words`: from the cursor on. */
+export const elementScanOptionsOf = (name: Buffer, words: readonly Buffer[]): ScanOptions | Failure =>
+  optionsOf(words, name.toString('latin1').toLowerCase());
 
-function optionsOf(words: readonly Buffer[], hasTypes: boolean): ScanOptions | Failure {
+/** The command that has each option. */
+const NAMES_ONLY = { novalues: 'hscan', noscores: 'zscan' } as const;
+
+function takeNamesOnly(parser: ArgumentParser, command: string): boolean {
+  const word = parser.takeOneOf(['novalues', 'noscores']);
+  if (word === undefined) parser.fail();
+  else if (NAMES_ONLY[word] !== command)
+    parser.fail(
+      new Failure(`ERR ${word.toUpperCase()} option can only be used in ${NAMES_ONLY[word].toUpperCase()}`),
+    );
+  return word !== undefined;
+}
+
+function optionsOf(words: readonly Buffer[], command: string): ScanOptions | Failure {
   const parser = new ArgumentParser(words);
   const cursor = parser.text();
   if (!/^\d{1,20}$/.test(cursor)) return invalidCursor;
   let [count, match, type]: [number, string, string | undefined] = [COUNT, '*', undefined];
+  let isNamesOnly = false;
   while (parser.hasMore) {
     if (parser.take('match', 1)) match = parser.text();
-    else if (hasTypes && parser.take('type', 1)) type = parser.text().toLowerCase();
+    else if (command === 'scan' && parser.take('type', 1)) type = parser.text().toLowerCase();
     else if (parser.take('count', 1)) count = parser.atLeast(1, syntaxError, notAnInteger);
-    else parser.fail();
+    else isNamesOnly = takeNamesOnly(parser, command);
   }
-  return parser.finish({ cursor: BigInt(cursor), count: Math.min(COUNT_MAX, count), match, type });
+  return parser.finish({
+    cursor: BigInt(cursor),
+    count: Math.min(COUNT_MAX, count),
+    match,
+    type,
+    isNamesOnly,
+  });
 }

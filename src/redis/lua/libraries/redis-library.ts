@@ -1,6 +1,7 @@
 /** The library `redis`, as far as it needs no commands. `redis.call` asks whoever runs the script. */
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { wholeAt } from './arguments.ts';
+import { REDIS_VERSION, REDIS_VERSION_NUMBER } from '../../version.ts';
 import { doubleText } from '../numbers.ts';
 import { numberOf, textOf } from '../operators.ts';
 import { errorTable, statusTable, valueOf } from '../replies.ts';
@@ -24,7 +25,8 @@ function wordsOf(run: Run, args: readonly Value[]): readonly Buffer[] | string {
   const words: Buffer[] = [];
   run.budget.spend(CALL_STEPS);
   for (const arg of args) {
-    const text = typeof arg === 'number' ? doubleText(arg) : arg;
+    // Adding 0 takes the sign from a zero.
+    const text = typeof arg === 'number' ? doubleText(arg + 0) : arg;
     if (typeof text !== 'string') return NO_ARGUMENT;
     run.budget.take(text.length);
     words.push(run.words.of(text));
@@ -108,8 +110,8 @@ const mayCall: LuaFunction = (run, ...args) => {
 /** What libraries have, too, while they are loaded. */
 export const always: Readonly<Record<string, Value>> = {
   ...LEVELS,
-  REDIS_VERSION: '7.0.15',
-  REDIS_VERSION_NUM: 0x0007000f,
+  REDIS_VERSION,
+  REDIS_VERSION_NUM: REDIS_VERSION_NUMBER,
   log,
 };
 

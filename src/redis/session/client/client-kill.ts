@@ -8,6 +8,8 @@ import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
 const noSuchClient = new Failure('ERR No such client');
 const badId = new Failure('ERR client-id should be greater than 0');
+const badAge = new Failure('ERR maxage is not an integer or out of range');
+const noAge = new Failure('ERR maxage should be greater than 0');
 
 type Test = (session: Session) => boolean;
 
@@ -18,6 +20,11 @@ const tests: Readonly<
   id: (value) => {
     const id = integerOf(value);
     return id !== undefined && id > 0 ? (session) => session.id === id : badId;
+  },
+  maxage: (value, _, { nowMs }) => {
+    const seconds = integerOf(value);
+    if (seconds === undefined) return badAge;
+    return seconds > 0 ? ({ openedAtMs }) => nowMs - openedAtMs >= Number(seconds) * 1_000 : noAge;
   },
   addr: (value) => (session) => session.remoteAddress === textOf(value),
   laddr: (value) => (session) => session.localAddress === textOf(value),

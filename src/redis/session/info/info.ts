@@ -7,9 +7,7 @@
  */
 
 import type { Keyspace } from '../../../common/database-counts.ts';
-
-/** The version of Redis whose replies and errors we use. Clients decide by it which commands they can send. */
-export const REDIS_VERSION = '7.0.15';
+import { REDIS_VERSION } from '../../version.ts';
 
 /** The name of a section as it is printed (`Server`), and its fields in order. */
 export type InfoSection = readonly [name: string, fields: readonly InfoField[]];

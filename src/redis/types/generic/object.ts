@@ -5,7 +5,7 @@
  * time is always 0.
  */
 import { isOutgrown } from '../../keyspace/record.ts';
-import { key } from '../../../common/ids.ts';
+import { type Key, key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { read, type Row } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
@@ -14,6 +14,9 @@ import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isLargeEntry, largeIn } from '../../keyspace/pages/large.ts';
 import { bytesOfElement } from '../../keyspace/packed.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
+import { isOfType } from '../../keyspace/entry.ts';
+import { List } from '../list/list.ts';
+import { MemberSet } from '../set/member-set.ts';
 import { typeOfRecord } from '../table.ts';
 import { encodingOfString } from '../string/encoding.ts';
 
@@ -28,11 +31,30 @@ const RECORD_BYTES = 64;
 const encodingOf = ({ value, isCollection }: Entry): string | undefined =>
   isCollection ? typeOfRecord(value)?.encodings[isOutgrown(value) ? 1 : 0] : encodingOfString(value);
 
+/** The defaults of Redis. A list's elements take two bytes more than their texts. */
+const LISTPACK = { members: 128, memberBytes: 64, listBytes: 8_192 };
+
+/** Redis keeps small lists in a listpack, and small sets that are not all integers. */
+function isListpack(name: Key, found: Entry, data: Data): boolean {
+  if (isOfType(found, MemberSet.type) && isOutgrown(found.value)) {
+    const { size, members } = data.open(name, MemberSet);
+    return (
+      size <= LISTPACK.members && members.slice(0, size).every(({ length }) => length <= LISTPACK.memberBytes)
+    );
+  }
+  if (!isOfType(found, List.type)) return false;
+  let bytes = 0;
+  data.open(name, List).texts.every(({ length }) => (bytes += length + 2) <= LISTPACK.listBytes);
+  return bytes <= LISTPACK.listBytes;
+}
+
 const object: Read = (args, data) => {
-  const found = data.entry(key(argument(args, 2)));
+  const name = key(argument(args, 2));
+  const found = data.entry(name);
   if (found === undefined) return undefined;
   const word = argument(args, 1);
-  if (isWord(word, 'encoding')) return Buffer.from(encodingOf(found) ?? 'unknown');
+  if (isWord(word, 'encoding'))
+    return Buffer.from(isListpack(name, found, data) ? 'listpack' : (encodingOf(found) ?? 'unknown'));
   if (isWord(word, 'freq')) return noFrequencies;
   return isWord(word, 'refcount') ? 1 : 0;
 };

@@ -5,7 +5,7 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key } from '../../../common/ids.ts';
-import { Failure, type Reply } from '../../../common/reply.ts';
+import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { type Integer, integerOf } from '../../commands/parse/integer.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
@@ -17,7 +17,6 @@ import { argument, type Read } from '../../keyspace/data.ts';
 const badOffset = new Failure('ERR bit offset is not an integer or out of range');
 const badBit = new Failure('ERR bit is not an integer or out of range');
 const notABit = new Failure('ERR The bit argument must be 1 or 0.');
-const notOneSource = new Failure('ERR BITOP NOT must be called with a single source key.');
 
 const BITS = 8;
 
@@ -65,10 +64,8 @@ interface Span {
   readonly last: number;
 }
 
-const NO_SPAN: Span = { first: 0, last: -1 };
-
 /** From the ends that a client gives, in bytes or bits. Negative ones count from the end of the value. */
-function spanOf(length: number, { start, end }: { start: Integer; end: Integer }, isInBits: boolean): Span {
+function spanOf(length: number, { start, end, isInBits }: Range): Span {
   const unit = isInBits ? 1 : BITS;
   const total = (length * BITS) / unit;
   const fromStart = (place: Integer): number =>
@@ -82,24 +79,31 @@ function unitOf(word: Buffer | undefined): 'byte' | 'bit' | undefined {
   return isWord(word, 'bit') ? 'bit' : undefined;
 }
 
-const bitcount: Read = (args, data) => {
-  const value = data.get(key(argument(args, 1)))?.value;
-  if (value === undefined) return 0;
-  return args.length === 2
-    ? countIn(value, { first: 0, last: value.length * BITS - 1 })
-    : countBetween(args, value);
-};
-
-function countBetween(args: readonly Buffer[], value: Buffer): Reply {
-  if (args.length === 3 || args.length > 5) return syntaxError;
-  const [start, end] = [integerOf(argument(args, 2)), integerOf(argument(args, 3))];
-  if (start === undefined || end === undefined) return notAnInteger;
-  if (start < 0 && end < 0 && start > end) return 0;
-  const unit = unitOf(args[4]);
-  return unit === undefined
-    ? syntaxError
-    : countIn(value, spanOf(value.length, { start, end }, unit === 'bit'));
+/** The ends as a client gives them. */
+interface Range {
+  readonly start: Integer;
+  readonly end: Integer;
+  readonly isInBits: boolean;
 }
+
+/** `[start [end [BYTE | BIT]]]` */
+function rangeOf([from, to, word, more]: readonly Buffer[]): Range | Failure {
+  if (more !== undefined) return syntaxError;
+  const start = from === undefined ? 0 : integerOf(from);
+  if (start === undefined) return notAnInteger;
+  const unit = unitOf(word);
+  if (unit === undefined) return syntaxError;
+  const end = to === undefined ? -1 : integerOf(to);
+  return end === undefined ? notAnInteger : { start, end, isInBits: unit === 'bit' };
+}
+
+const bitcount: Read = (args, data) => {
+  const range = rangeOf(args.slice(2));
+  if (range instanceof Failure) return range;
+  const value = data.get(key(argument(args, 1)))?.value ?? EMPTY;
+  if (range.start < 0 && range.end < 0 && range.start > range.end) return 0;
+  return countIn(value, spanOf(value.length, range));
+};
 
 const ONES = Uint8Array.from({ length: 256 }, (_, byte) => byte.toString(2).replaceAll('0', '').length);
 
@@ -118,27 +122,16 @@ const bitpos: Read = (args, data) => {
   const bit = integerOf(argument(args, 2));
   if (bit === undefined) return notAnInteger;
   if (bit !== 0 && bit !== 1) return notABit;
+  const range = rangeOf(args.slice(3));
+  if (range instanceof Failure) return range;
   const value = data.get(key(argument(args, 1)))?.value;
   if (value === undefined) return bit === 1 ? -1 : 0;
-  const span = searchedOf(args, value);
-  if (span instanceof Failure) return span;
+  const span = spanOf(value.length, range);
   const found = firstOf(bit, value, span);
   // If no end was given, the search goes on into the zeros after the value.
   const isOpen = args.length < 5 && span.first <= span.last;
   return found === -1 && bit === 0 && isOpen ? value.length * BITS : found;
 };
-
-function searchedOf(args: readonly Buffer[], value: Buffer): Span | Failure {
-  if (args.length === 3) return spanOf(value.length, { start: 0, end: -1 }, false);
-  if (args.length > 6) return syntaxError;
-  const start = integerOf(argument(args, 3));
-  if (start === undefined) return notAnInteger;
-  const unit = unitOf(args[5]);
-  if (unit === undefined) return syntaxError;
-  const end = args.length > 4 ? integerOf(argument(args, 4)) : -1;
-  if (end === undefined) return notAnInteger;
-  return value.length === 0 ? NO_SPAN : spanOf(value.length, { start, end }, unit === 'bit');
-}
 
 function firstOf(bit: 0 | 1, value: Buffer, { first, last }: Span): number {
   const dull = bit === 1 ? 0x00 : 0xff;
@@ -150,38 +143,6 @@ function firstOf(bit: 0 | 1, value: Buffer, { first, last }: Span): number {
   return -1;
 }
 
-type Combine = (a: number, b: number) => number;
-
-const OPERATIONS: Readonly<Record<string, Combine>> = {
-  and: (a, b) => a & b,
-  or: (a, b) => a | b,
-  xor: (a, b) => a ^ b,
-  not: (a) => ~a & 0xff,
-};
-
-const bitop: Write = (args, draft) => {
-  const word = argument(args, 1).toString('latin1').toLowerCase();
-  const combine = Object.hasOwn(OPERATIONS, word) ? OPERATIONS[word] : undefined;
-  if (combine === undefined) return syntaxError;
-  if (word === 'not' && args.length !== 4) return notOneSource;
-  const target = key(argument(args, 2));
-  const sources = args.slice(3).map((name) => draft.get(key(name))?.value ?? EMPTY);
-  const bytes = sources.reduce((most, { length }) => Math.max(most, length), 0);
-  if (bytes === 0) draft.delete(target);
-  if (bytes === 0) return 0;
-  const value = Buffer.alloc(bytes);
-  for (let place = 0; place < bytes; place += 1) value[place] = combined(sources, place, combine);
-  draft.set(target, value);
-  return bytes;
-};
-
-function combined([first = EMPTY, ...others]: readonly Buffer[], place: number, combine: Combine): number {
-  let byte = first[place] ?? 0;
-  if (others.length === 0) return combine === OPERATIONS['not'] ? combine(byte, 0) : byte;
-  for (const other of others) byte = combine(byte, other[place] ?? 0);
-  return byte;
-}
-
 export const bits: readonly Row[] = [
   read('getbit', getbit, 'One bit of a value'),
   write('setbit', setbit, 'Change one bit of a value', {
@@ -189,5 +150,4 @@ export const bits: readonly Row[] = [
   }),
   read('bitcount', bitcount, 'How many bits of a value are set'),
   read('bitpos', bitpos, 'Where the first set or clear bit of a value is'),
-  write('bitop', bitop, 'Combine the bits of several values, and store the result'),
 ];

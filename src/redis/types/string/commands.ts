@@ -1,15 +1,19 @@
 /** The rows of all commands on strings. */
 import type { Row } from '../../commands/row.ts';
+import { bitOperations } from './bit-operations.ts';
 import { bits } from './bits.ts';
 import { commonSubsequence } from './common-subsequence.ts';
+import { conditionalDeletes } from './conditional-delete.ts';
 import { counters } from './counters.ts';
 import { strings } from './strings.ts';
 import { values } from './values.ts';
 
 export const stringCommands: readonly Row[] = [
   ...values,
+  ...conditionalDeletes,
   ...strings,
   ...counters,
   commonSubsequence,
   ...bits,
+  bitOperations,
 ];

@@ -5,14 +5,15 @@
  */
 import { key } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
-import { wrongArity } from '../../commands/errors.ts';
+import { syntaxError, wrongArity } from '../../commands/errors.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
 import { repliesTo } from '../../commands/reply-size.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { FORMS, positiveInstantOf, type TimeForm } from '../generic/expiry-time.ts';
 import type { Draft, Entry, Write } from '../../keyspace/draft.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { NEVER, type Time } from '../../keyspace/time.ts';
-import { getexOptionsOf, type Options, setOptionsOf } from './set-options.ts';
+import { getexOptionsOf, msetexOptionsOf, type Options, setOptionsOf } from './set-options.ts';
 
 const get: Read = (args, data) => data.get(key(argument(args, 1)))?.value;
 
@@ -36,15 +37,18 @@ function setWithOptions(args: readonly Buffer[], options: Options, draft: Draft)
   const name = key(argument(args, 1));
   const instant = givenInstantOf(options, draft, 'set');
   if (instant instanceof Failure) return instant;
-  const existing = options.get ? draft.get(name) : draft.entry(name);
+  const existing = options.get || typeof options.condition === 'object' ? draft.get(name) : draft.entry(name);
   const before = options.get ? existing?.value : undefined;
   if (!conditionHolds(options, existing)) return before;
   draft.set(name, argument(args, 2), options.expiry === 'keepttl' ? existing?.expiresAt : instant);
   return options.get ? before : OK;
 }
 
-const conditionHolds = ({ condition }: Options, existing: Entry | undefined): boolean =>
-  condition === undefined || (condition === 'nx') === (existing === undefined);
+function conditionHolds({ condition }: Options, existing: Entry | undefined): boolean {
+  if (typeof condition === 'object')
+    return condition.isEqual === (existing?.value.equals(condition.value) === true);
+  return condition === undefined || (condition === 'nx') === (existing === undefined);
+}
 
 /** The instant in the options; undefined if there is none. */
 function givenInstantOf({ expiry }: Options, time: Time, command: string): number | undefined | Failure {
@@ -94,12 +98,11 @@ const getdel: Write = (args, draft) => {
 const getex: Write = (args, draft) => {
   const options = getexOptionsOf(args);
   if (options instanceof Failure) return options;
-  const name = key(argument(args, 1));
-  const existing = draft.get(name);
-  // Redis looks up the key before it checks the number: with an absent key, an invalid time is not an error.
-  if (existing === undefined) return undefined;
   const instant = options.expiry === 'persist' ? NEVER : givenInstantOf(options, draft, 'getex');
   if (instant instanceof Failure) return instant;
+  const name = key(argument(args, 1));
+  const existing = draft.get(name);
+  if (existing === undefined) return undefined;
   const { value, expiresAt } = existing;
   if (instant !== undefined && instant !== expiresAt) draft.set(name, value, instant);
   return value;
@@ -110,6 +113,27 @@ const msetnx: Write = (args, draft) => {
   for (let index = 1; index < args.length; index += 2)
     if (draft.entry(key(argument(args, index))) !== undefined) return 0;
   mset(args, draft);
+  return 1;
+};
+
+const badKeyCount = new Failure('ERR invalid numkeys value or out of range');
+
+/** `MSETEX count key value … [NX | XX] [expiry]` */
+const msetex: Write = (args, draft) => {
+  const count = integerOf(argument(args, 1));
+  if (typeof count !== 'number' || count < 1 || count >= 2 ** 31) return badKeyCount;
+  const end = 2 + 2 * count;
+  const options = end > args.length ? syntaxError : msetexOptionsOf(args, end);
+  if (options instanceof Failure) return options;
+  const instant = givenInstantOf(options, draft, 'msetex');
+  if (instant instanceof Failure) return instant;
+  for (let index = 2; index < end && options.condition !== undefined; index += 2)
+    if (!conditionHolds(options, draft.entry(key(argument(args, index))))) return 0;
+  for (let index = 2; index < end; index += 2) {
+    const name = key(argument(args, index));
+    const expiresAt = options.expiry === 'keepttl' ? draft.entry(name)?.expiresAt : instant;
+    draft.set(name, argument(args, index + 1), expiresAt);
+  }
   return 1;
 };
 
@@ -127,6 +151,9 @@ export const values: readonly Row[] = [
   }),
   read('mget', mget, 'Read several values', { splits: 'mget' }),
   write('mset', mset, 'Write several values at once'),
+  write('msetex', msetex, 'Write several values at once, with one expiry time', {
+    remark: 'all keys in one partition',
+  }),
   write('msetnx', msetnx, 'Write several values at once, unless one of the keys exists', {
     remark: 'all keys in one partition',
   }),

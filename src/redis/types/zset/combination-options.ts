@@ -1,4 +1,4 @@
-/** The options of ZUNION and its relatives: `[WEIGHTS weight …] [AGGREGATE SUM | MIN | MAX] [WITHSCORES] [LIMIT limit]`. */
+/** The options of ZUNION and its relatives: `[WEIGHTS weight …] [AGGREGATE SUM | MIN | MAX | COUNT] [WITHSCORES] [LIMIT limit]`. */
 import { Failure } from '../../../common/reply.ts';
 import { doubleOf } from '../../commands/parse/double.ts';
 import { type Aggregate, greatest, least, sum } from './combination.ts';
@@ -13,6 +13,8 @@ export interface CombinationOptions {
   /** One for each set, or none. */
   weights: readonly number[];
   aggregate: Aggregate;
+  /** AGGREGATE COUNT: every score counts as 1. */
+  isCounting: boolean;
   hasScores: boolean;
   /** 0: none. */
   limit: number;
@@ -24,14 +26,20 @@ export function combinationOptionsOf(
   accepted: readonly OptionName[],
   sets: number,
 ): CombinationOptions | Failure {
-  const options: CombinationOptions = { weights: [], aggregate: sum, hasScores: false, limit: 0 };
+  const options: CombinationOptions = {
+    weights: [],
+    aggregate: sum,
+    isCounting: false,
+    hasScores: false,
+    limit: 0,
+  };
   const values = { weights: sets, aggregate: 1, withscores: 0, limit: 1 };
   const parser = new ArgumentParser(words);
   while (parser.hasMore) {
     const option = accepted.find((name) => parser.take(name, values[name]));
     if (option === 'weights')
       options.weights = parser.several(sets).map((word) => parser.check(doubleOf(word) ?? notAWeight) ?? 1);
-    else if (option === 'aggregate') options.aggregate = aggregateOf(parser);
+    else if (option === 'aggregate') Object.assign(options, aggregateOf(parser));
     else if (option === 'withscores') options.hasScores = true;
     else if (option === 'limit') options.limit = parser.atLeast(0, negativeLimit);
     else parser.fail();
@@ -39,9 +47,10 @@ export function combinationOptionsOf(
   return parser.finish(options);
 }
 
-function aggregateOf(parser: ArgumentParser): Aggregate {
-  if (parser.take('min')) return least;
-  if (parser.take('max')) return greatest;
-  if (!parser.take('sum')) parser.fail();
-  return sum;
+const AGGREGATES = { sum, min: least, max: greatest, count: sum };
+
+function aggregateOf(parser: ArgumentParser): Pick<CombinationOptions, 'aggregate' | 'isCounting'> {
+  const word = parser.takeOneOf(['sum', 'min', 'max', 'count']);
+  if (word === undefined) parser.fail();
+  return { aggregate: AGGREGATES[word ?? 'sum'], isCounting: word === 'count' };
 }

@@ -49,7 +49,10 @@ function askedIn(
   const sets = words.slice(1, behind).map((word) => operandAt(key(word), data));
   const options = combinationOptionsOf(words.slice(behind), accepted, sets.length);
   if (options instanceof Failure) return options;
-  const sources = sets.map((set, index) => ({ set, weight: options.weights[index] ?? 1 }));
+  const sources = sets.map((set, index) => ({
+    set: options.isCounting ? withoutScores(set) : set,
+    weight: options.weights[index] ?? 1,
+  }));
   return { sources, ...options };
 }
 
@@ -63,6 +66,12 @@ function operandAt(name: Key, data: Data): Operand {
     scoreOf: (member) => (set.has(member) ? 1 : undefined),
   };
 }
+
+const withoutScores = (set: Operand): Operand => ({
+  size: set.size,
+  members: { every: (goesOn) => set.members.every(({ member }) => goesOn({ member, score: 1 })) },
+  scoreOf: (member) => (set.scoreOf(member) === undefined ? undefined : 1),
+});
 
 const reader =
   (form: Form): Read =>

@@ -1,7 +1,8 @@
 /** The commands that look at members of a sorted set, or count them. */
-import { Failure } from '../../../common/reply.ts';
+import { Failure, NO_LIST } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { doubleText } from '../../lua/numbers.ts';
-import { syntaxError } from '../../commands/errors.ts';
+import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { read, type Row } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
@@ -19,13 +20,19 @@ const zmscore: Read = (args, data) => {
   return args.slice(2).map((member) => scoreAnswer(set.scoreOf(member)));
 };
 
-const zrank: Read = (args, data) => setOf(args, data).rankOf(argument(args, 2));
-
-const zrevrank: Read = (args, data) => {
-  const set = setOf(args, data);
-  const rank = set.rankOf(argument(args, 2));
-  return rank === undefined ? undefined : set.size - 1 - rank;
-};
+/** `ZRANK key member [WITHSCORE]` */
+const ranker =
+  (name: 'zrank' | 'zrevrank'): Read =>
+  (args, data) => {
+    const [, , member = EMPTY, word, more] = args;
+    if (more !== undefined) return wrongArity(name);
+    if (word !== undefined && !isWord(word, 'withscore')) return syntaxError;
+    const set = setOf(args, data);
+    const fromLowest = set.rankOf(member);
+    if (fromLowest === undefined) return word && NO_LIST;
+    const rank = name === 'zrank' ? fromLowest : set.size - 1 - fromLowest;
+    return word === undefined ? rank : [rank, scoreAnswer(set.scoreOf(member))];
+  };
 
 const counter =
   (by: By): Read =>
@@ -64,8 +71,8 @@ export const sortedSetReading: readonly Row[] = [
   read('zcard', zcard, 'How many members a sorted set has'),
   read('zscore', zscore, 'The score of a member', shaped),
   read('zmscore', zmscore, 'The scores of several members', shaped),
-  read('zrank', zrank, 'The rank of a member, from the lowest score'),
-  read('zrevrank', zrevrank, 'The rank of a member, from the highest score'),
+  read('zrank', ranker('zrank'), 'The rank of a member, from the lowest score', shaped),
+  read('zrevrank', ranker('zrevrank'), 'The rank of a member, from the highest score', shaped),
   read('zcount', counter('score'), 'How many members have a score in a range'),
   read('zlexcount', counter('member'), 'How many members have a name in a range'),
   read('zrandmember', zrandmember, 'Random members of a sorted set', shaped),

@@ -80,7 +80,7 @@ describe('the commands that change the members of a set', () => {
       SREM s 512                    → 1
       OBJECT ENCODING s             → "hashtable"
       SADD t 1 01                   → 2
-      OBJECT ENCODING t             → "hashtable"
+      OBJECT ENCODING t             → "listpack"
     `);
   });
 });

@@ -135,9 +135,9 @@ describe('GETEX', () => {
     expect(model.effects).to.deep.equal([]);
   });
 
-  it('looks at the key before it looks at the number', () => {
+  it('looks at the number before it looks at the key', () => {
     expectTalk(`
-      GETEX a EX abc         → nil
+      GETEX a EX abc         → ERR value is not an integer or out of range
       GETEX a NX             → ERR syntax error
       SET a 1                → OK
       GETEX a EX abc         → ERR value is not an integer or out of range

@@ -1,0 +1,46 @@
+/** DELIFEQ and DELEX delete a key if it has a certain value, as the holder of a lock does. */
+import { key } from '../../../common/ids.ts';
+import { Failure } from '../../../common/reply.ts';
+import { wrongArity } from '../../commands/errors.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
+import { type Row, write } from '../../commands/row.ts';
+import { argument } from '../../keyspace/data.ts';
+import type { Write } from '../../keyspace/draft.ts';
+import { typeOf } from '../../keyspace/entry.ts';
+import { nextComparison } from './set-options.ts';
+
+const notAString = new Failure('ERR Key should be of string type if conditions are specified');
+const badCondition = new Failure('ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE');
+
+const delifeq: Write = (args, draft) => {
+  const name = key(argument(args, 1));
+  if (draft.get(name)?.value.equals(argument(args, 2)) !== true) return 0;
+  draft.delete(name);
+  return 1;
+};
+
+/** `DELEX key [IFEQ value | IFNE value]` */
+const delex: Write = (args, draft) => {
+  if (args.length !== 2 && args.length !== 4) return wrongArity('delex');
+  const name = key(argument(args, 1));
+  const found = draft.entry(name);
+  if (found === undefined) return 0;
+  if (args.length === 4) {
+    if (typeOf(found) !== 'string') return notAString;
+    const parser = new ArgumentParser(args, 2);
+    const comparison = nextComparison(parser);
+    if (comparison === undefined) parser.fail(badCondition);
+    const failure = parser.finish(undefined);
+    if (failure !== undefined) return failure;
+    if (comparison?.isEqual !== draft.get(name)?.value.equals(argument(args, 3))) return 0;
+  }
+  draft.delete(name);
+  return 1;
+};
+
+export const conditionalDeletes: readonly Row[] = [
+  write('delifeq', delifeq, 'Delete a key if it has this value'),
+  write('delex', delex, 'Delete a key, or only if it has a value or does not', {
+    remark: 'without `IFDEQ` and `IFDNE`',
+  }),
+];

@@ -1,0 +1,11 @@
+/**
+ * The version of Redis that INFO, HELLO and scripts name. Clients decide by it which commands they can send, and 8 would promise
+ * JSON and search.
+ */
+export const REDIS_VERSION = '7.2.4';
+
+/** A byte for each part. */
+export const REDIS_VERSION_NUMBER = REDIS_VERSION.split('.').reduce(
+  (number, part) => number * 256 + Number(part),
+  0,
+);

@@ -1,0 +1,32 @@
+/** Seeded commands and options that Redis 8 has and Valkey lacks, among some that make data for them. */
+import type { Prng } from '../../../src/common/util/prng.ts';
+import { drawFrom, type RandomCommands } from './random-commands.ts';
+
+/** Of each list of words, one is taken. */
+const FORMS = [
+  'SET a|b|c 0|1|xyz|hello',
+  'SET a|b|c|z1 0|1 IFNE|ifeq 0|1',
+  'SET a|b|c|z1 0|1 IFNE 0|1 GET|KEEPTTL',
+  'GET a|b|c|d',
+  'DELEX a|b|c|z1',
+  'DELEX a|b|c|z1 IFEQ|ifne|foo 0|1',
+  'DELEX a IFEQ',
+  'BITOP DIFF|diff1|ANDOR|ONE d a|b|c',
+  'BITOP DIFF|diff1|ANDOR|ONE d a|b|c a|b|d',
+  'BITOP DIFF|diff1|ANDOR|ONE d a|b|c a|b|d b|c|none|z1',
+  'ZADD z1|z2 1|2.5|-3|inf m|n|o',
+  'SADD s m|n|p',
+  'ZUNION|ZINTER 2 z1|s z2|z1|none AGGREGATE COUNT WITHSCORES',
+  'ZUNION|ZINTER 2 z1|s z2 WEIGHTS 2|0.5 3|-1 AGGREGATE count WITHSCORES',
+  'ZUNIONSTORE|ZINTERSTORE z2 2 z1 s|z2 AGGREGATE COUNT|SUM AGGREGATE COUNT|MAX',
+];
+
+export function randomRedis8Commands(random: Prng): RandomCommands {
+  const { pick } = drawFrom(random);
+  return {
+    next: () =>
+      pick(FORMS)
+        .split(' ')
+        .map((words) => Buffer.from(pick(words.split('|')))),
+  };
+}
