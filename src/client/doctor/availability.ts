@@ -3,7 +3,7 @@ import type { ClusterEvent, Status } from '../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { counted } from '../../common/text/amounts.ts';
 import { type Finding, listed } from './finding.ts';
-import { nameOf, type Observations, probeName } from './observations.ts';
+import { nameOf, type Observations, probeName, type Reach } from './observations.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -17,25 +17,41 @@ export function availabilityFindings(seen: Observations): readonly Finding[] {
   const { status } = seen;
   const trouble = status.journal?.trouble;
   // Without a leader, nobody knows who is alive.
-  if (trouble !== undefined) return [noQuorum(trouble)];
+  if (trouble !== undefined) return [noQuorum(trouble, seen)];
   const latest = latestEvents(seen.events);
   const down = processReportsOf(status).filter(({ isAlive }) => !isAlive);
   const found = [
     ...down.map((report) => missing(report, latest.get(report.slave?.id ?? ''), seen)),
     ...refused(latest, seen),
+    ...stalled(seen),
     ...replicas(status),
   ];
   // Whatever was found so far is the reason why no machine may be lost.
   return [...found, ...(found.length === 0 ? safety(status) : []), ...flapping(seen)];
 }
 
-const noQuorum = (trouble: string): Finding => ({
-  level: 'error',
-  check: 'quorum',
-  text: trouble,
-  advice:
-    'start the machines that are down, and let them reach each other. If they are gone for good, see piazza-client force-quorum --help',
-});
+function noQuorum(trouble: string, { status, reaches }: Observations): Finding {
+  const silent = processReportsOf(status).filter((report) => (reachOf(report, reaches) ?? 'open') !== 'open');
+  return {
+    level: 'error',
+    check: 'quorum',
+    text: silent.length === 0 ? trouble : `${trouble} (no answer from ${listed(silent.map(nameOf))})`,
+    advice:
+      'start the machines that are down, and let them reach each other. If they are gone for good, see piazza-client force-quorum --help',
+  };
+}
+
+const reachOf = ({ server, slave }: ProcessReport, reaches: Observations['reaches']): Reach | undefined =>
+  reaches.get(probeName('tcp', slave?.address ?? server?.address ?? ''));
+
+/** Slaves that cannot reach each other are separated, and then cannot be given each other's partitions. */
+function stalled({ status, events }: Observations): readonly Finding[] {
+  const last = events.findLast(({ kind }) => ['not-copied', 'copied', 'healthy'].includes(kind));
+  if (status.state !== 'healing' || last?.kind !== 'not-copied') return [];
+  const ports = status.slaves.flatMap(({ state, peerAddress }) => (state === 'dead' ? [] : peerAddress));
+  const advice = `see that the slaves have free space, and reach each other by TCP at ${listed(ports)}`;
+  return [{ level: 'error', check: 'replicas', text: last.text, advice }];
+}
 
 const latestEvents = (events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterEvent> =>
   new Map(
@@ -47,7 +63,7 @@ const latestEvents = (events: readonly ClusterEvent[]): ReadonlyMap<string, Clus
 /** `last`: the latest news of its slave. */
 function missing(report: ProcessReport, last: ClusterEvent | undefined, { reaches }: Observations): Finding {
   const { server, slave } = report;
-  const reach = reaches.get(probeName('tcp', slave?.address ?? server?.address ?? ''));
+  const reach = reachOf(report, reaches);
   const why = slave?.state === 'dead' && last?.level === 'warn' ? ` (${last.text})` : '';
   const name = nameOf(report);
   const finding = { level: 'error', check: 'machines' } as const;
@@ -99,7 +115,7 @@ function replicas({ state, lost = [], healing, replicas: wanted, slaves }: Statu
     return one(
       'warning',
       `some keys have fewer replicas than they should (--replicas ${wanted})`,
-      'start the machines that are down, or add one; stop no other meanwhile',
+      'bring back the machines that are down or full, or add one; stop no other meanwhile',
     );
   return one(
     'warning',
@@ -111,8 +127,6 @@ function replicas({ state, lost = [], healing, replicas: wanted, slaves }: Statu
 function safety({ safety: said, machines = [] }: Status): readonly Finding[] {
   if (said === undefined || said.isSafe) return [];
   const text = `not safe to lose a machine: ${said.why ?? ''}`;
-  if (/^slave \S+ cannot reach /.test(said.why ?? ''))
-    return [{ level: 'error', check: 'ports', text, advice: 'open the TCP ports between the slaves' }];
   // Whoever runs one machine has chosen that.
   const level = machines.length > 1 ? 'warning' : 'note';
   const advice = 'to survive that, run three machines that all have the data: piazza-server --servers A,B,C';

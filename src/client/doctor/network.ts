@@ -4,7 +4,7 @@
  * A firewall may rightly hide ports from here, and so may a proxy or a container. So a port is only held against a server if
  * the same kind of port can be reached elsewhere, or the same port by TCP.
  */
-import { processReportsOf } from '../../common/message/process-reports.ts';
+import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations, probeName, type Protocol, type Reach } from './observations.ts';
 
@@ -13,18 +13,21 @@ export function networkFindings({ status, reaches }: Observations): readonly Fin
   const living = processReportsOf(status).filter(({ isAlive }) => isAlive);
   const reachOf = (protocol: Protocol, address: string): Reach | undefined =>
     reaches.get(probeName(protocol, address));
-  const portsOf = (part: 'slave' | 'server'): readonly Port[] =>
+  const portsOf = (addressOf: (report: ProcessReport) => string | undefined): readonly Port[] =>
     living.flatMap((report) => {
-      const address = report[part]?.address ?? '';
+      const address = addressOf(report) ?? '';
       const reach = reachOf('tcp', address);
       return reach === undefined ? [] : [{ name: nameOf(report), address, reach }];
     });
-  const [forClients, forServers] = [portsOf('slave'), portsOf('server')];
+  const forClients = portsOf(({ slave }) => slave?.address);
+  const forSlaves = portsOf(({ slave }) => slave?.peerAddress);
+  const forServers = portsOf(({ server }) => server?.address);
   const deaf = forServers.filter(
     ({ address, reach }) => reach === 'open' && reachOf('udp', address) === 'silent',
   );
   return [
     ...closed(forClients, 'clients', 'Sentinel and cluster clients are sent there'),
+    ...closed(forSlaves, 'other slaves', 'writes are replicated over it'),
     ...closed(forServers, 'other servers', 'all servers need it when that one leads'),
     ...hidden(forClients),
     ...deaf.map(withoutUdp),

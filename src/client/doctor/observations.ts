@@ -38,6 +38,7 @@ export function probesOf(status: Status, isLocal: boolean): readonly Probe[] {
   };
   return processReportsOf(status).flatMap(({ server, slave, usage }) => [
     ...probe('tcp', slave?.address),
+    ...probe('tcp', slave?.peerAddress),
     ...probe('tcp', server?.address),
     // A version that does not report its usage does not answer by UDP either.
     ...probe('udp', usage && server?.address),

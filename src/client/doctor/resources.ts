@@ -72,7 +72,11 @@ function clocks(living: readonly ProcessReport[]): readonly Finding[] {
   const offsetOf = ({ server, usage }: ProcessReport): number | undefined =>
     server?.state === 'leads' ? 0 : usage?.clockOffsetMs;
   const offsets = living.flatMap((report) => offsetOf(report) ?? []).sort((a, b) => a - b);
-  const median = offsets[Math.floor(offsets.length / 2)] ?? 0;
+  const [below = 0, above = 0] = [Math.floor, Math.ceil].map(
+    (round) => offsets[round((offsets.length - 1) / 2)],
+  );
+  // Of two in the middle, the one that is nearer to the leader.
+  const median = Math.abs(below) < Math.abs(above) ? below : above;
   return living.flatMap((report) => {
     const aheadMs = (offsetOf(report) ?? median) - median;
     if (Math.abs(aheadMs) < CLOCK_OFFSET_MS_MAX) return [];

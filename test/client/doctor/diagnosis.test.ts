@@ -43,8 +43,12 @@ const harmless: Readonly<Record<string, Scene>> = {
 /** Each with all that is found. */
 const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   'a lost quorum, and nothing that a leader would have to know': [
-    { b: DOWN, status: { journal: { keepers: [], away: 2, critical: [], trouble: '1 of 3 votes' } } },
-    /^error quorum: 1 of 3 votes → .*force-quorum/,
+    {
+      b: DOWN,
+      status: { journal: { keepers: [], away: 2, critical: [], trouble: '1 of 3 votes' } },
+      reaches: { 'tcp b:6379': 'refused' },
+    },
+    /^error quorum: 1 of 3 votes \(no answer from machine b:6379\) → .*force-quorum/,
   ],
   'a machine that is down': [
     { b: DOWN, status: { state: 'degraded', ...unsafe('…') }, reaches: { 'tcp b:6379': 'refused' } },
@@ -88,9 +92,22 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     { status: { machines: [], ...unsafe('one machine') } },
     /^note replicas: not safe/,
   ],
-  'slaves that cannot reach each other': [
-    { status: unsafe('slave a cannot reach b') },
-    /^error ports: .*a cannot reach b/,
+  'copying that makes no progress': [
+    {
+      status: { state: 'healing', healing: { partitions: 1 } },
+      events: [{ kind: 'healthy' }, { kind: 'not-copied', text: 'b makes no progress' }],
+    },
+    /^error replicas: b makes no progress → .*by TCP at a:16380, b:16380, c:16380/,
+    /^warning replicas: 1 partition is being copied/,
+  ],
+  'a closed port for other slaves': [
+    { reaches: { 'tcp c:16380': 'silent' } },
+    /^warning ports: .*other slaves, c:16380/,
+  ],
+  'a wrong clock beside only the leader': [
+    { b: { usage: { clockOffsetMs: 9_000 } }, c: { slave: { usage: undefined } } },
+    /^warning clocks: the clock of machine b:6379/,
+    /^note reports: /,
   ],
   'a closed port for clients': [
     { reaches: { 'tcp c:6379': 'silent' } },

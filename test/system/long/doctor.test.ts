@@ -80,8 +80,12 @@ describe('the doctor', function () {
     await until('serving', async () => (await run('redis-cli', ...first(), 'set', 'a', '1')) === 'OK\n');
   });
 
-  after(async () => {
+  afterEach(async () => {
     tracer?.kill();
+    await run('iptables', '-F');
+  });
+
+  after(async () => {
     disk?.unmount();
     await removeAll(servers);
     network?.kill();
@@ -102,7 +106,8 @@ describe('the doctor', function () {
   it('finds firewalls, a wrong clock, a disk that fills, a slow one, and the errors of clients', async () => {
     const [, b, c] = servers;
     await drop(`-p udp -d ${b.host} --dport ${b.port + 10_000}`);
-    await drop(`-p tcp --syn -d ${c.host} --dport ${c.port}`);
+    for (const distance of [0, 10_000, 10_001])
+      await drop(`-p tcp --syn -d ${c.host} --dport ${c.port + distance}`);
     withClock('b', 60);
     disk?.fill(100);
     await run('redis-cli', ...first(), 'mset', 'a', '1', 'b', '2');
@@ -113,7 +118,9 @@ describe('the doctor', function () {
     await run('redis-cli', ...first(), '-r', '10', '-i', '0.1', 'incr', 'a');
     await untilFound(
       /^warning udp: machine 127.0.0.3:1379 answers .* not by UDP/,
-      /^warning ports: machine 127.0.0.4:1379 is alive, but its port for clients/,
+      ...['clients', 'other servers', 'other slaves'].map(
+        (whom) => new RegExp(`^warning ports: machine 127.0.0.4:1379 is alive, but its port for ${whom}`),
+      ),
       /^warning clocks: the clock of machine 127.0.0.3:1379 is 1 min 0 s ahead/,
       /^warning disk: the disk of machine 127.0.0.4:1379 has only/,
       /^warning fsync: .* at machine 127.0.0.3:1379/,
@@ -121,8 +128,6 @@ describe('the doctor', function () {
       /^warning unknown-commands: .*ft.search \(1\)/,
       /^warning errors: clients got WRONGTYPE 100 times/,
     );
-    tracer.kill();
-    await run('iptables', '-F');
   });
 
   it('finds a machine that is down, and the copies that are missing', async () => {
@@ -146,6 +151,6 @@ describe('the doctor', function () {
 
   it('finds that the quorum is lost', async () => {
     await Promise.all(servers.slice(1).map((server) => server.kill()));
-    await untilFound(/^error quorum: /);
+    await untilFound(/^error quorum: .*no answer from .*127.0.0.3/);
   });
 });

@@ -60,7 +60,7 @@ describe('doctor', () => {
     expect((await doctor([status], '-h', 'a', '-p', '7000')).probed).to.have.members([
       'tcp b:6379',
       'tcp c:6379',
-      ...['a', 'b', 'c'].flatMap((host) => [`tcp ${host}:16379`, `udp ${host}:16379`]),
+      ...['a', 'b', 'c'].flatMap((host) => [`tcp ${host}:16379`, `tcp ${host}:16380`, `udp ${host}:16379`]),
     ]);
   });
 });
