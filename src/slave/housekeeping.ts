@@ -6,6 +6,7 @@
  * that it never holds up a turn.
  */
 import type { SlaveId } from '../common/ids.ts';
+import { scaledToMemory } from '../common/memory-limit.ts';
 import { after, FOREVER, type Instant, sooner } from '../common/time.ts';
 import { sendWaiting, tickGrow } from './migration/sender.ts';
 import { fillSome } from './replication/filling.ts';
@@ -148,7 +149,7 @@ function renewLeases(state: State, replicas: readonly Replica[]): void {
 function fillTables(state: State, replicas: readonly Replica[]): void {
   const { host } = state;
   host.heldBytes = replicas.reduce((sum, { table }) => sum + table.overlayBytes, 0);
-  const isMuch = host.heldBytes >= FILL_BYTES;
+  const isMuch = host.heldBytes >= scaledToMemory(FILL_BYTES);
   const isRound = host.now - state.filledAt >= FILL_ROUND_MS;
   if (isRound) state.filledAt = host.now;
   const isDue = (replica: Replica): boolean =>

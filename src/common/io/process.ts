@@ -19,6 +19,7 @@ import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
 
+import { limitMemoryTo } from '../memory-limit.ts';
 import { Bug } from '../invariant.ts';
 import { messageOf } from '../util/thrown.ts';
 import type { Instant } from '../time.ts';
@@ -27,6 +28,7 @@ import { tuneCollector } from './garbage.ts';
 import { type Log, oneLine, writeAll } from './log.ts';
 import { skipExitHandlers } from './native.ts';
 import { letOthersFinish, raisePriority } from './priority.ts';
+import { memoryLimitBytes } from './resources.ts';
 
 /**
  * How long a graceful stop may take: longer than children get (5 s), and less than the 10 s after which containers are
@@ -115,6 +117,7 @@ class Life {
     this.#watchParent();
     raisePriority();
     tuneCollector();
+    limitMemoryTo(memoryLimitBytes);
 
     const ending: Ending = {
       end: (why, status = 0) => this.#stop(why, status, this.#patienceMs),

@@ -5,12 +5,15 @@ import { totalmem } from 'node:os';
 import type { Usage } from '../message/usage.ts';
 import { type Space, spaceOf } from '../store/space.ts';
 
+/** All of the machine, or what its container has. V8 sizes the heap of each thread by the same figure. */
+export const memoryLimitBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+
 /** `dir`: undefined if it keeps nothing on disk. */
 export const resourcesOf = (
   dir: string | undefined,
 ): Pick<Usage, 'memoryBytes' | 'memoryLimitBytes' | 'disk'> => ({
   memoryBytes: process.memoryUsage.rss(),
-  memoryLimitBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+  memoryLimitBytes,
   disk: dir === undefined ? undefined : spaceAt(dir),
 });
 

@@ -19,6 +19,7 @@
  *   4. A subscription that a dropped peer has not acknowledged ends when that peer is back.
  *   5. A message that a peer has announced is settled by it, or its subscribers here are cut off.
  */
+import { scaledToMemory } from '../../common/memory-limit.ts';
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Clock } from '../../common/runner.ts';
@@ -379,7 +380,7 @@ export class Mesh {
   #flush(peer: Peer): void {
     const { stream } = peer;
     if (stream === undefined) return;
-    if (stream.bytes > BEHIND_BYTES_MAX) return this.#drop(peer, 'it is too far behind');
+    if (stream.bytes > scaledToMemory(BEHIND_BYTES_MAX)) return this.#drop(peer, 'it is too far behind');
     // A link may close while it is written to.
     for (let link = peer.links.at(-1); link !== undefined; link = peer.links.at(-1)) {
       const items = stream.take();

@@ -9,6 +9,7 @@
  *   2. No answer of a script reads like a server's refusal (L3).
  *   3. A script ends when its time is over, or it has taken too much memory (L4).
  */
+import { scaledToMemory } from '../../common/memory-limit.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { isUncertain, refusalIn } from '../../common/fault.ts';
 import type { Key } from '../../common/ids.ts';
@@ -200,7 +201,7 @@ export class Interpreter {
     const { steps = STEPS_MAX, usedBytes } = this.#options;
     return new Budget({
       steps,
-      bytes: usedBytes === undefined ? BYTES_MAX : UNMEASURED_BYTES,
+      bytes: usedBytes === undefined ? scaledToMemory(BYTES_MAX) : UNMEASURED_BYTES,
       moreBytes: usedBytes && allowanceBy(usedBytes),
       stringBytes: STRING_BYTES_MAX,
       isOver,
@@ -214,7 +215,7 @@ function allowanceBy(usedBytes: () => number): () => number {
   return () => {
     const used = usedBytes();
     first ??= used;
-    return Math.max(0, BYTES_MAX - UNMEASURED_BYTES - Math.max(0, used - first));
+    return Math.max(0, scaledToMemory(BYTES_MAX) - UNMEASURED_BYTES - Math.max(0, used - first));
   };
 }
 

@@ -4,6 +4,7 @@
  * When there are too many, the oldest are forgotten. Who asks for one of these hears `NOSCRIPT`, as after a restart of Redis,
  * and every client library then sends the text.
  */
+import { scaledToMemory } from '../../common/memory-limit.ts';
 import { Failure } from '../../common/reply.ts';
 import { compile, type Script } from '../lua/script.ts';
 import { sha1 } from '../lua/sha1.ts';
@@ -38,7 +39,7 @@ export class ScriptBook {
   readonly #byText = new Map<string, Known>();
   #bytes = 0;
 
-  constructor(bytesMax = BYTES_MAX) {
+  constructor(bytesMax = scaledToMemory(BYTES_MAX)) {
     this.#bytesMax = bytesMax;
   }
 

@@ -4,6 +4,7 @@
  *     part from 0 ─► room for all ─► part from 4,096 ─► … ─► the client's answer
  *                                       └── an error, or too much memory: that is the answer
  */
+import { OR_LESS, scaledToMemory } from '../../common/memory-limit.ts';
 import { fault } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
@@ -14,7 +15,7 @@ const BYTES_MAX = 512 << 20;
 
 const tooLarge = fault(
   'LIMIT',
-  'large replies take at most 512 MiB together: read this collection in parts, or ask again later',
+  `large replies take at most 512 MiB together ${OR_LESS}: read this collection in parts, or ask again later`,
 );
 
 /** A part of an answer. */
@@ -33,7 +34,7 @@ export class Gathering {
   readonly #bytesMax: number;
   #bytes = 0;
 
-  constructor(bytesMax = BYTES_MAX) {
+  constructor(bytesMax = scaledToMemory(BYTES_MAX)) {
     this.#bytesMax = bytesMax;
   }
 

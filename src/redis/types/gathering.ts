@@ -1,9 +1,10 @@
 /** What a command gathers in memory, to answer with it or to store it. Its bytes bound it. */
+import { OR_LESS, scaledToMemory } from '../../common/memory-limit.ts';
 import { fault } from '../../common/fault.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Refusal } from '../keyspace/refusal.ts';
 
-export const ANSWER_BYTES_MAX = 512 << 20;
+export const answerBytesMax = (): number => scaledToMemory(512 << 20);
 
 /** Each element counts so many bytes more: it is an object, too. */
 const ELEMENT_BYTES = 64;
@@ -11,13 +12,13 @@ const ELEMENT_BYTES = 64;
 export const TOO_LONG_AN_ANSWER = new Refusal(
   fault(
     'LIMIT',
-    `one command gathers at most 512 MiB, with ${ELEMENT_BYTES} bytes for each element: ask for fewer`,
+    `one command gathers at most 512 MiB ${OR_LESS}, with ${ELEMENT_BYTES} bytes for each element: ask for fewer`,
   ),
 );
 
 /** @throws Refusal if so many elements are too much, however short they are. */
 export function checkCount(count: number): void {
-  if (count * ELEMENT_BYTES > ANSWER_BYTES_MAX) throw TOO_LONG_AN_ANSWER;
+  if (count * ELEMENT_BYTES > answerBytesMax()) throw TOO_LONG_AN_ANSWER;
 }
 
 /** Its methods throw a refusal when it is too much. */
@@ -25,6 +26,7 @@ export class Gathering {
   /** Of the texts alone. */
   bytes = 0;
   #count = 0;
+  readonly #bytesMax = answerBytesMax();
 
   /** `count`: how many elements there will be, if that is known. */
   constructor(count = 0) {
@@ -36,6 +38,6 @@ export class Gathering {
     noteProgress();
     this.bytes += bytes;
     this.#count += count;
-    if (this.bytes + this.#count * ELEMENT_BYTES > ANSWER_BYTES_MAX) throw TOO_LONG_AN_ANSWER;
+    if (this.bytes + this.#count * ELEMENT_BYTES > this.#bytesMax) throw TOO_LONG_AN_ANSWER;
   }
 }

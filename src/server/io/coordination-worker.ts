@@ -4,8 +4,10 @@
  */
 import { parentPort, workerData } from 'node:worker_threads';
 
+import { limitMemoryTo } from '../../common/memory-limit.ts';
 import { Bug, invariant, unreachable } from '../../common/invariant.ts';
 import type { Ending } from '../../common/io/process.ts';
+import { memoryLimitBytes } from '../../common/io/resources.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import {
   type CoordinationServer,
@@ -90,6 +92,7 @@ function serve(server: CoordinationServer): void {
   }, FACTS_EVERY_MS);
 }
 
+limitMemoryTo(memoryLimitBytes);
 const log = logOf(config);
 try {
   serve(await startCoordinationServer(config, { log, ending, beside, figuresBeside }));

@@ -11,6 +11,7 @@
  * Other files decide whether this slave may answer, and what a command does. This one knows no sockets; its host
  * provides the time, the turns and the machine.
  */
+import { scaledToMemory } from '../../common/memory-limit.ts';
 import { keysOf, slotOfKeys } from '../../redis/commands/check.ts';
 import { type CommandSpec, runOf } from '../../redis/commands/registry.ts';
 import { Draft, nowhere } from '../../redis/keyspace/draft.ts';
@@ -270,7 +271,7 @@ export class DataCommands {
     finish?: Finish,
   ): void {
     const bytes = bytesOf(args);
-    if (this.#handed.size >= REQUESTS_MAX || this.#handedBytes > REQUEST_BYTES_MAX) {
+    if (this.#handed.size >= REQUESTS_MAX || this.#handedBytes > scaledToMemory(REQUEST_BYTES_MAX)) {
       return this.#reply(client, partition, tooMany, finish);
     }
     const { connection, pending, order } = client;

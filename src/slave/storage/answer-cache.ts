@@ -12,6 +12,7 @@
  * of a table that was wiped have another incarnation, and no longer count.
  */
 import { copyOfPart, putBytes, putText } from '../../common/util/short-copy.ts';
+import { scaledToMemory } from '../../common/memory-limit.ts';
 import { databaseOf, type Key, type Slot } from '../../common/ids.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
 import { SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
@@ -66,7 +67,7 @@ export class AnswerCache {
   #end = 0;
 
   /** `bytes`: a power of two, and more than the largest entry. Records get half as much again. */
-  constructor(bytes = RING_BYTES) {
+  constructor(bytes = scaledToMemory(RING_BYTES)) {
     this.records = new RecordCache(bytes / 2);
     this.#ring = Buffer.alloc(bytes);
     const { buffer, byteOffset } = this.#ring;

@@ -5,6 +5,7 @@
  * including the tables. Large values take their time, and that is no reason to declare a slave dead.
  */
 import { emptyHistogram, observe } from '../../common/histogram.ts';
+import { scaledToMemory } from '../../common/memory-limit.ts';
 import { Deque } from '../../common/util/deque.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
@@ -50,7 +51,7 @@ export class CommitWatch {
 
   /** Whether clients wait for a very large fill. The slave counts as busy then, until `isHung` says otherwise. */
   get isHeldUp(): boolean {
-    return this.#since.length > 0 && this.#bytes >= BEHIND_BYTES;
+    return this.#since.length > 0 && this.#bytes >= scaledToMemory(BEHIND_BYTES);
   }
 
   /** Whether a commit of the log has taken a whole window longer than the writing may take. */

@@ -1,6 +1,6 @@
 /** The elements of a collection in their order, also if most of them are on pages that nobody has read. An array is such items. */
 import { noteProgress } from '../../../common/progress.ts';
-import { ANSWER_BYTES_MAX, Gathering, TOO_LONG_AN_ANSWER } from '../../types/gathering.ts';
+import { answerBytesMax, Gathering, TOO_LONG_AN_ANSWER } from '../../types/gathering.ts';
 import type { Packed } from '../packed.ts';
 import type { Span, Tree, Visit } from './tree.ts';
 
@@ -68,7 +68,7 @@ export class ItemsOn<Item> implements Items<Item> {
       for (let place = start; place < end; place += 1) found.push(this.#itemAt(elements, place));
       if (isWeighed || gathering.bytes < UNWEIGHED_BYTES_MAX) return true;
       isWeighed = true;
-      if (isHeavier(this.#elements, { from, to }, ANSWER_BYTES_MAX)) throw TOO_LONG_AN_ANSWER;
+      if (isHeavier(this.#elements, { from, to }, answerBytesMax())) throw TOO_LONG_AN_ANSWER;
       return true;
     });
     return found;

@@ -10,12 +10,11 @@
  *      With `maxclients` there are no more clients than that, not counting other servers (`surplus.ts`).
  *   2. `handler.closed` is called once for each `handler.opened`, also when the server closes.
  */
-import { totalmem } from 'node:os';
-
 import { type Address, hostIn, isLocal } from '../../../common/address.ts';
 import { Deque } from '../../../common/util/deque.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Log } from '../../../common/io/log.ts';
+import { memoryLimitBytes } from '../../../common/io/resources.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import type { ClientSocket, Door, PlainSocket, Sockets } from '../../../common/io/sockets/socket.ts';
 import { openUnixDoor, type UnixPlace } from '../../../common/io/sockets/unix-door.ts';
@@ -47,8 +46,7 @@ export interface RespLimits extends ConnectionLimits, HoldingLimits {
 
 const MiB = 1024 * 1024;
 
-/** What this process may use: all of the machine, or what its container has. */
-const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+const quarterOfMemory = Math.min(1_024 * MiB, Math.floor(memoryLimitBytes / 4));
 
 /**
  * Together these are the most that clients can make a server keep: with 4 GiB or more, 2.1 GiB beside the data. Each kind
@@ -59,10 +57,10 @@ export const respLimits: RespLimits = {
   commandsMax: 1_000,
   requestBytesMax: 4 * MiB,
   processRequestBytesMax: 64 * MiB,
-  // Room for three of the largest transactions at a time, and for one in any case.
-  processGatheredBytesMax: Math.max(384 * MiB, Math.min(1_024 * MiB, Math.floor(memoryBytes / 4))),
+  // Room for three of the largest transactions at a time. With less memory these are smaller, too.
+  processGatheredBytesMax: quarterOfMemory,
   // A pipeline of 64 reads and 64 writes of the largest values, from a client that writes all before it reads.
-  processUnreadBytesMax: Math.min(1_024 * MiB, Math.floor(memoryBytes / 4)),
+  processUnreadBytesMax: quarterOfMemory,
   outputPauseBytes: MiB,
   pushedBytesMax: 64 * MiB,
   slowMs: SLOWER_THAN_MS,

@@ -8,6 +8,7 @@
  * the change, so the client is told again after that answer. In this way, no cached value outlives the message about
  * its change. If changes may have been missed, all clients are told to forget everything.
  */
+import { scaledToMemory } from '../../../common/memory-limit.ts';
 import { addAll, addTo } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Key } from '../../../common/ids.ts';
@@ -113,7 +114,11 @@ export class Tracking {
     let readers = this.#readers.get(key);
     if (readers?.has(id) === true) return;
     if (readers === undefined) {
-      if (this.#readers.size >= TRACKED_MAX || this.#bytes >= TRACKED_BYTES_MAX) this.forgetAll();
+      if (
+        this.#readers.size >= scaledToMemory(TRACKED_MAX) ||
+        this.#bytes >= scaledToMemory(TRACKED_BYTES_MAX)
+      )
+        this.forgetAll();
       this.#bytes += key.length;
       this.#readers.set(key, (readers = new Set()));
     }

@@ -7,6 +7,7 @@
  * half of it. Commands without keys, such as PING and PUBLISH, are answered by the server with the client's connection,
  * after the rest has run. This file only queues commands. It does not know who owns the slot, or run anything.
  */
+import { OR_LESS, scaledToMemory } from '../../../common/memory-limit.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { fault } from '../../../common/fault.ts';
 import { type Key, key, keysIn, type Slot, SLOTS } from '../../../common/ids.ts';
@@ -93,7 +94,7 @@ export interface TransactionLimits {
 export const TRANSACTION_LIMITS: TransactionLimits = {
   commands: 1 << 20,
   bytes: 256 << 20,
-  refusal: fault('LIMIT', 'a transaction has at most 1048576 commands and 256 MiB'),
+  refusal: fault('LIMIT', `a transaction has at most 1048576 commands and 256 MiB ${OR_LESS}`),
 };
 
 /** Below level 4 of the cluster, where each word of a transaction is an argument for its owner. */
@@ -252,7 +253,11 @@ export class Transaction {
   #queue({ spec, args, database = 0, selects }: Taken): Reply {
     this.#bytes += packedBytesOf(args);
     const { commands, bytes, refusal } = this.#limits();
-    if (this.queued.length >= commands || this.#bytes > bytes) this.#tooLong = refusal;
+    if (
+      this.queued.length >= commands ||
+      this.#bytes > Math.min(bytes, scaledToMemory(TRANSACTION_LIMITS.bytes))
+    )
+      this.#tooLong = refusal;
     if (this.#tooLong !== undefined) {
       this.spoil();
       this.#drop([]);

@@ -1,0 +1,24 @@
+import { expect } from 'chai';
+
+import { limitMemoryTo, scaledToMemory } from '../../src/common/memory-limit.ts';
+import { Gathering } from '../../src/redis/types/gathering.ts';
+
+const MIB = 1 << 20;
+
+describe('limits that follow the memory', () => {
+  afterEach(() => limitMemoryTo(Infinity));
+
+  it('are halved as often as the memory is, from 2 GiB down to 256 MiB', () => {
+    const limits = [65_536, 2_048, 1_950, 1_536, 1_024, 512, 256, 64].map((memory) => {
+      limitMemoryTo(memory * MIB);
+      return scaledToMemory(64);
+    });
+    expect(limits).to.deep.equal([64, 64, 64, 32, 32, 16, 8, 8]);
+  });
+
+  it('refuse a reply that a larger server gathers', () => {
+    new Gathering().add(200 * MIB);
+    limitMemoryTo(512 * MIB);
+    expect(() => new Gathering().add(200 * MIB)).to.throw('under 2 GiB');
+  });
+});
