@@ -1,5 +1,7 @@
-/** The files for systemd that docs/operating.md shows. */
-import { readFileSync } from 'node:fs';
+/** The files for systemd in deploy/systemd. */
+import { readdirSync, readFileSync } from 'node:fs';
+
+const FOLDER = 'deploy/systemd';
 
 export interface UnitFile {
   /** Without its folder. */
@@ -7,11 +9,9 @@ export interface UnitFile {
   readonly text: string;
 }
 
-export const unitFiles: readonly UnitFile[] = [
-  ...readFileSync('docs/operating.md', 'utf8').matchAll(
-    /^```ini\n# \S*\/(\S+\.(?:service|timer))\n(.*?)^```$/gms,
-  ),
-].map(([, name = '', text = '']) => ({ name, text }));
+export const unitFiles: readonly UnitFile[] = readdirSync(FOLDER)
+  .sort()
+  .map((name) => ({ name, text: readFileSync(`${FOLDER}/${name}`, 'utf8') }));
 
 /** What stands behind `name=`, once for each such line. */
 export const valuesOf = ({ text }: UnitFile, name: string): readonly string[] =>

@@ -2,7 +2,7 @@
  * How much a server gets of the processors, and when.
  *
  * A server that has to wait for a processor answers late, and is declared dead if that goes on. Root may ask for ten
- * times the usual share, which the service files in docs/operating.md provide. Other users keep the usual share, and so
+ * times the usual share, which the service files in deploy/systemd provide. Other users keep the usual share, and so
  * does a server that was started with `nice`.
  *
  * Servers that share a processor interrupt each other whenever something arrives, so each turn would serve only little. The

@@ -1,4 +1,4 @@
-/** The backup each night, as docs/operating.md shows it for systemd: a shell runs the lines of the service. */
+/** The backup each night, as deploy/systemd has it: a shell runs the lines of the service. */
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

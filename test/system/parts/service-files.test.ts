@@ -1,4 +1,4 @@
-/** The service files that docs/operating.md shows: the programs take their options, and systemd takes the files. */
+/** The service files in deploy/systemd: the programs take their options, and systemd takes the files. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -19,7 +19,6 @@ interface ServiceFile extends UnitFile {
 /** A stop takes so much longer than the hand-over in it. */
 const REST_OF_STOP_S = 8;
 
-const DOCKER = '/usr/bin/docker';
 const CLIENT = '/usr/local/bin/piazza-client';
 
 const serverOf = (program: string) =>
@@ -36,10 +35,8 @@ function configOf({ program, args }: ServiceFile): object {
   return outcome.config;
 }
 
-const presentFor = (program: string): string => {
-  if (program === DOCKER) return process.execPath;
-  return resolve(programFile(program === CLIENT ? 'piazza-client' : serverOf(program)));
-};
+const presentFor = (program: string): string =>
+  resolve(programFile(program === CLIENT ? 'piazza-client' : serverOf(program)));
 
 const files = unitFiles.map((file): ServiceFile => {
   const [path = '', ...args] = valuesOf(file, 'ExecStart')[0]?.split(' ') ?? [];
@@ -49,14 +46,13 @@ const files = unitFiles.map((file): ServiceFile => {
 
 const servers = files.filter(({ program }) => program.endsWith('-server'));
 
-describe('service files in docs/operating.md', () => {
-  it('are there for all servers, for a container, and for a backup each night', () => {
+describe('service files in deploy/systemd', () => {
+  it('are there for all servers, and for a backup each night', () => {
     const programs = files.map(({ program }) => program.replace('/usr/local/bin/', ''));
-    expect(programs).to.deep.equal([
+    expect(programs).to.have.members([
       'piazza-server',
       'coordination-server',
       'slave-server',
-      DOCKER,
       'piazza-client',
       '',
     ]);
@@ -89,9 +85,9 @@ describe('service files in docs/operating.md', () => {
         const file = join(dir, name);
         // It wants the program to be there.
         writeFileSync(file, program === '' ? text : text.replaceAll(program, presentFor(program)));
-        // systemd also wants the services that it depends on, and looks for them beside it.
-        for (const other of ['docker.service', name.replace('.timer', '.service')])
-          if (other !== name) writeFileSync(join(dir, other), `[Service]\nExecStart=${process.execPath}\n`);
+        // A timer also wants its service, and looks for it beside itself.
+        if (name.endsWith('.timer'))
+          writeFileSync(file.replace(/timer$/, 'service'), `[Service]\nExecStart=${process.execPath}\n`);
         const { out, err } = await runTool('systemd-analyze', ['verify', file]);
         // It looks at others as well, on which this one depends.
         const complaints = `${out}${err}`.split('\n').filter((line) => line.includes(name));

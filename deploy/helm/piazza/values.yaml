@@ -1,0 +1,74 @@
+image:
+  # No image is published: build deploy/Dockerfile, and push it to your registry.
+  repository: ''
+  # The chart's appVersion if empty.
+  tag: ''
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Pods: 1, or 3 and more. With one partition, three of them hold the data.
+machines: 3
+
+# 1: one Redis. 256: the ring, for applications made for Redis Cluster. Fixed when the cluster is created.
+partitions: 1
+
+# Other options of piazza-server, such as { min-replicas: 2 }. Leave ports and addresses to the chart.
+options: {}
+
+auth:
+  # A Secret with the keys `password` (for clients) and `secret` (between servers, 32 characters or more). If empty, the chart makes
+  # one and keeps it. That needs `helm install`: tools that run `helm template`, such as Argo CD, would get new values each time.
+  existingSecret: ''
+
+tls:
+  # A Secret with `tls.crt` and `tls.key`, for the name of the Service. Clients and browsers must then use TLS.
+  existingSecret: ''
+  # Its key with the authority, for backups and Prometheus. Empty: a public authority.
+  caKey: ca.crt
+
+persistence:
+  size: 10Gi
+  storageClass: ''
+
+# The servers size their caches and buffers by the limit of memory. Set no limit for cpu: a throttled server is declared dead.
+resources:
+  requests: { cpu: 500m, memory: 1Gi }
+  limits: { memory: 1Gi }
+
+# How long a pod that is to stop waits for /safez. Make it longer than copying all data takes: afterwards the pod stops anyway.
+safeWaitSeconds: 600
+
+# required: each pod on a node of its own. preferred: also on fewer nodes, where the loss of one may stop the cluster.
+antiAffinity: required
+topologyKey: kubernetes.io/hostname
+nodeSelector: {}
+tolerations: []
+priorityClassName: ''
+podAnnotations: {}
+
+# Set both to null where the platform chooses the user, as OpenShift does.
+runAsUser: 1000
+fsGroup: 1000
+
+clusterDomain: cluster.local
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+backup:
+  enabled: false
+  schedule: 0 3 * * *
+  keep: 14
+  size: 50Gi
+  storageClass: ''
+
+monitoring:
+  # Needs the Prometheus Operator, as the alerts do.
+  serviceMonitor: false
+  # --set-file monitoring.alerts=deploy/monitoring/alerts.yml
+  alerts: ''
+  # --set-file monitoring.dashboard=deploy/monitoring/grafana-dashboard.json, for the sidecar of Grafana.
+  dashboard: ''
+  # By which your Prometheus selects them, such as { release: prometheus }.
+  labels: {}

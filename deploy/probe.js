@@ -1,0 +1,37 @@
+#!/usr/bin/env node
+/**
+ * `piazza-probe PATH [SECONDS]`: asks the server in this container until it answers 200, for so many seconds, or once. The image has
+ * no curl. Port and TLS follow from the environment, so set them there and not on the server's command line.
+ */
+import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
+import { setTimeout as pause } from 'node:timers/promises';
+
+const ANSWER_MS_MAX = 3_000;
+const AGAIN_MS = 1_000;
+
+const [path = '/readyz', seconds = '0'] = process.argv.slice(2);
+const { PIAZZA_PORT, PIAZZA_HTTP_PORT, PIAZZA_TLS_CERT } = process.env;
+// Kubernetes sets PIAZZA_PORT=tcp://… for a Service of that name.
+const port = Number(PIAZZA_HTTP_PORT) || (Number(PIAZZA_PORT) || 6379) + 80;
+const { get } = await import(PIAZZA_TLS_CERT ? 'node:https' : 'node:http');
+
+async function ask() {
+  // The certificate is for other names, and nothing secret is sent.
+  const options = { host: 'localhost', port, path, agent: false, rejectUnauthorized: false };
+  try {
+    const [response] = await once(
+      get({ ...options, signal: AbortSignal.timeout(ANSWER_MS_MAX) }),
+      'response',
+    );
+    return { isOk: response.statusCode === 200, said: (await text(response)).trim() };
+  } catch (error) {
+    return { isOk: false, said: `no answer at port ${port}: ${error.code ?? error.message}` };
+  }
+}
+
+const end = performance.now() + Number(seconds) * 1_000;
+let answer = await ask();
+while (!answer.isOk && performance.now() < end) answer = await pause(AGAIN_MS).then(ask);
+process.stdout.write(`${answer.said}\n`);
+process.exitCode = answer.isOk ? 0 : 1;
