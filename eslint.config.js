@@ -263,7 +263,7 @@ export default defineConfig(
         {
           patterns: [
             {
-              regex: `^\\.\\./(.*/)?(${closedTo(room).join('|')})/`,
+              regex: `^(\\.\\./)+(${closedTo(room).join('|')})/`,
               message:
                 'Roles meet in common, redis and gateway, and each of these knows only those before it.',
             },

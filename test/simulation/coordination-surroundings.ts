@@ -4,7 +4,7 @@ import type { Question } from '../../src/common/journal/keeper.ts';
 import type { ToSlave } from '../../src/common/message/control.ts';
 import type { Happening as Untimed } from '../../src/common/runner.ts';
 import type { View } from '../../src/common/view.ts';
-import * as coordinator from '../../src/coordination/coordinator.ts';
+import type * as coordinator from '../../src/coordination/coordinator.ts';
 import type { Refusal } from '../../src/coordination/membership/order.ts';
 import type { Placement } from '../../src/coordination/placement/placement.ts';
 

@@ -72,13 +72,7 @@ export const slowFiles = {
 export const notQuick: readonly string[] = [
   'test/{contract,fuzz,judge,simulation}/**',
   'test/**/*-{law,laws}.test.ts',
-  ...below('client/cli', [
-    'backup/large-collection',
-    'commands',
-    'commands/backup',
-    'commands/restore',
-    'run',
-  ]),
+  'test/client/cli/**',
   ...below('coordination', ['leading/writer']),
   ...below('gateway', ['direct/direct']),
   ...below('redis', [
@@ -91,7 +85,10 @@ export const notQuick: readonly string[] = [
   ...below('slave', [
     'control-input',
     'migration/sender',
+    'replication/oath',
+    'replication/owner',
     'replication/raft/elections',
+    'replication/raft/members',
     'serving/fast-path/plain-writes',
     'serving/request',
     'sweep',

@@ -67,7 +67,12 @@ const suites = {
     comfortMs: 40_000,
   },
   'quick-unit': {
-    ...quick('unit', 'unit', ...notQuick.flatMap((files) => ['--ignore', files])),
+    // Property tests try a tenth of their cases.
+    command: [
+      'env',
+      'FC_RUNS=10',
+      ...quick('unit', 'unit', ...notQuick.flatMap((files) => ['--ignore', files])).command,
+    ],
     boundMs: 300_000,
     comfortMs: 50_000,
   },
