@@ -12,6 +12,7 @@ import type { Answer, Question } from '../../common/journal/keeper.ts';
 import type { Attendance } from '../../common/message/servers.ts';
 import type { Usage, UsageReport } from '../../common/message/usage.ts';
 import type { View } from '../../common/view.ts';
+import { isServer } from '../leading/callers.ts';
 import { HERE } from '../leading/candidates.ts';
 import type { Leadership } from '../leading/leadership.ts';
 import type { Contact, Contacts, ServerContact } from '../reporting/machines.ts';
@@ -41,7 +42,6 @@ interface RosterOptions {
 
 /** A server as it was when it last attended. */
 interface Seen {
-  readonly link: LinkId;
   readonly address: string;
   readonly host: string;
   readonly version: string;
@@ -71,7 +71,7 @@ export class Roster {
     const links = this.#options.links();
     const address = formatAddress({ host: links.addressOf(link) ?? '', port: peerPort });
     this.#seen.delete(store);
-    this.#seen.set(store, { link, address, host: this.#hostAt(links.machineOf(link)), beside, version });
+    this.#seen.set(store, { address, host: this.#hostAt(links.machineOf(link)), beside, version });
     const [oldest] = this.#seen.keys();
     if (oldest !== undefined && this.#seen.size > REMEMBERED_MAX) this.#seen.delete(oldest);
   }
@@ -135,18 +135,19 @@ export class Roster {
   /** Those that attend, by their names in the list if they have one, and those of the list that do not. */
   #others(view: View, question: Asked | undefined): readonly ServerContact[] {
     const missing = new Set(this.#options.listed());
-    const attending = [...this.#seen].flatMap(
-      ([store, { link, address, beside, version }]): ServerContact[] => {
-        const contact = this.#contactAt(link, question);
-        if (contact === undefined) return [];
-        const entries = [...missing].filter(
-          (one) => one.store === store || formatAddress(one.address) === address,
-        );
-        for (const entry of entries) missing.delete(entry);
-        const name = entries[0] === undefined ? address : formatAddress(entries[0].address);
-        return [{ ...contact, address: name, state: 'standby', beside, version }];
-      },
-    );
+    // A server may have called twice, by our name and by our address, and may close either link.
+    const servers = this.#options.leadership.callers.all.filter(([, caller]) => isServer(caller));
+    const links = new Map(servers.map(([link, { keeper }]) => [keeper?.store, link]));
+    const attending = [...this.#seen].flatMap(([store, { address, beside, version }]): ServerContact[] => {
+      const contact = this.#contactAt(links.get(store), question);
+      if (contact === undefined) return [];
+      const entries = [...missing].filter(
+        (one) => one.store === store || formatAddress(one.address) === address,
+      );
+      for (const entry of entries) missing.delete(entry);
+      const name = entries[0] === undefined ? address : formatAddress(entries[0].address);
+      return [{ ...contact, address: name, state: 'standby', beside, version }];
+    });
     return [...attending, ...[...missing].map((listed) => this.#down(listed, view))];
   }
 
