@@ -1,4 +1,4 @@
-/** Collections of a million elements in the data browser: a page costs a page. */
+/** Large collections in the data browser: a page costs a page. */
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 import type { Browser } from 'playwright-core';
@@ -8,12 +8,16 @@ import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/pro
 import { hasTool } from '../support/processes/tools.ts';
 import { DataPage } from './data-page.ts';
 
-const [MILLION, BATCH] = [1_000_000, 20_000];
+const MILLION = 1_000_000;
+const BATCH = 20_000;
 
-/** What all replies to the page may have together, for each test. A whole collection has a thousand times as much. */
+/** Of the other types, which take long to fill. `ELEMENTS=1000000` tries them with as many as the list. */
+const SOME = Number(process.env['ELEMENTS'] ?? 2 * BATCH);
+
+/** What all replies to the page may have together, for each test. */
 const RECEIVED_BYTES_MAX = 20_000;
 
-describe('a million elements in the data browser', function () {
+describe('large collections in the data browser', function () {
   this.timeout(120_000);
   let server: PiazzaServer;
   let browser: Browser;
@@ -26,7 +30,8 @@ describe('a million elements in the data browser', function () {
     command: string,
     wordsOf: (at: number) => readonly string[],
   ): Promise<void> {
-    for (let from = 0; from < MILLION; from += BATCH)
+    const size = key === 'list' ? MILLION : SOME;
+    for (let from = 0; from < size; from += BATCH)
       await redis.call(command, [
         key,
         ...Array.from({ length: BATCH }, (_, at) => wordsOf(from + at)).flat(),
@@ -34,7 +39,7 @@ describe('a million elements in the data browser', function () {
     received = 0;
     await data.page.locator('.keys').getByRole('searchbox').fill(key);
     await data.open(key);
-    await data.see(/^1,000,000 /);
+    await data.see(new RegExp(`^${size.toLocaleString('en-US')} `));
   }
 
   before(async function () {
@@ -76,9 +81,9 @@ describe('a million elements in the data browser', function () {
     await data.press('Next');
     await data.see('Page 2');
     expect((await data.cells()).filter(([field]) => first.includes(field))).to.deep.equal([]);
-    await data.find('f765432');
-    await data.change('f765432', { Value: 'found' });
-    expect(await redis.hget('hash', 'f765432')).to.equal('found');
+    await data.find('f32123');
+    await data.change('f32123', { Value: 'found' });
+    expect(await redis.hget('hash', 'f32123')).to.equal('found');
     await data.find('none*');
     await data.see('Nothing found so far');
     expect(received).to.be.below(RECEIVED_BYTES_MAX);
@@ -86,17 +91,17 @@ describe('a million elements in the data browser', function () {
 
   it('are found and changed in a set', async () => {
     await open('set', 'SADD', (at) => [`m${at}`]);
-    await data.find('m765432');
-    await data.change('m765432', { Member: 'found' });
-    expect(await redis.smismember('set', 'm765432', 'found')).to.deep.equal([0, 1]);
+    await data.find('m32123');
+    await data.change('m32123', { Member: 'found' });
+    expect(await redis.smismember('set', 'm32123', 'found')).to.deep.equal([0, 1]);
     expect(received).to.be.below(RECEIVED_BYTES_MAX);
   });
 
   it('are paged and changed in a sorted set', async () => {
     await open('zset', 'ZADD', (at) => [`${at}`, `m${at}`]);
     await data.press('Last');
-    await data.change('m999999', { Score: '-1' });
-    expect(await redis.zrange('zset', 0, 0)).to.deep.equal(['m999999']);
+    await data.change(`m${SOME - 1}`, { Score: '-1' });
+    expect(await redis.zrange('zset', 0, 0)).to.deep.equal([`m${SOME - 1}`]);
     expect(received).to.be.below(RECEIVED_BYTES_MAX);
   });
 });

@@ -121,8 +121,9 @@ function useKeys(
           set({ question, found: { keys: [...new Set([...(before?.keys ?? []), ...keys])], cursor } });
       } catch (thrown) {
         if (!isWanted) return;
-        set({ question, found: before, error: messageOf(thrown) });
-        timer = setTimeout(() => void look(), AGAIN_MS);
+        const error = messageOf(thrown);
+        set({ question, found: before, error });
+        if (!error.startsWith('NOPERM ')) timer = setTimeout(() => void look(), AGAIN_MS);
       }
     };
     timer = setTimeout(() => void look(), TYPING_MS);
@@ -207,7 +208,7 @@ function Name({ text }: { readonly text: string }) {
   const at = Math.max(0, text.length - END - (/[\udc00-\udfff]/.test(text.at(-END) ?? '') ? 1 : 0));
   return (
     <td title={text.slice(0, START)}>
-      <button class="key">
+      <button class="key" aria-label={text.slice(0, START)}>
         <span>{text.slice(0, Math.min(at, START))}</span>
         {text === '' ? '""' : text.slice(at)}
       </button>
