@@ -17,7 +17,7 @@ const [evenKey = Buffer.alloc(0), ...mixedKeys] = words('even z1 z2 z3');
 export const sortedSetKeys: readonly Buffer[] = [evenKey, ...mixedKeys];
 
 const members = [...words('a b c d e f g aa B 10'), ...bytes('', '\xff\0', 'm'.repeat(70))];
-/** Valkey, unlike Redis and Piazza, refuses hexadecimal scores, and a blank before an end of a range. */
+/** Valkey, unlike Redis 7 and Piazza, refuses hexadecimal scores, and a blank before an end of a range. */
 const scores = words('0 1 2 3 -1 1.5 0.1 0.2 1e3 inf -inf -0 .5 +2 9007199254740993 1e21 1e-7 1.7e308');
 const badScores = [...words('x nan 1e400 1e-400 0x 1_0 1e'), ...bytes('', ' 1', '1 ')];
 const scoreEnds = [

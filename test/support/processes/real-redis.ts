@@ -17,7 +17,7 @@ export interface RealRedis {
   stop(): void;
 }
 
-/** A server that Debian does not have. `.ci/run` installs it from conda-forge, and names it in a variable. */
+/** `.ci/run` installs those that Debian lacks from conda-forge, and names them in variables. */
 export interface LaterServer {
   readonly name: string;
   /** Left out if it is not installed. */
@@ -28,6 +28,8 @@ function laterServer(name: string, candidate: string, version: RegExp): LaterSer
   const { status, stdout } = spawnSync(candidate, ['--version'], { encoding: 'utf8' });
   return { name, program: status === 0 && version.test(stdout) ? candidate : undefined };
 }
+
+export const redis7 = (): LaterServer => laterServer('Redis 7', 'redis-server', / v=7\./);
 
 export const redis8 = (): LaterServer =>
   laterServer('Redis 8', process.env['REDIS_8_SERVER'] ?? 'redis-server', / v=8\./);

@@ -31,7 +31,14 @@ import { setKeys } from '../../redis/types/random-sets.ts';
 import { sortedSetKeys } from '../../redis/types/random-sorted-sets.ts';
 import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
 import { CONNECTION_LINES } from '../../support/connection-lines.ts';
-import { connected, describeWith, redis8, startServer, valkey9 } from '../../support/processes/real-redis.ts';
+import {
+  connected,
+  describeWith,
+  redis7,
+  redis8,
+  startServer,
+  valkey9,
+} from '../../support/processes/real-redis.ts';
 import { FACTS_FILE, factsFile } from '../../tools/redis-facts.ts';
 import { ONLY_IN_REDIS } from '../../support/only-in-redis.ts';
 import { RedisConnection } from '../../support/clients/redis-connection.ts';
@@ -164,7 +171,7 @@ function expectAlike(
   }
 }
 
-/** Valkey's SORT, unlike that of Redis and Piazza, refuses weights that are empty or hexadecimal, or begin with a blank. */
+/** Valkey's SORT, unlike that of Redis 7 and Piazza, refuses weights that are empty or hexadecimal, or begin with a blank. */
 const randomForValkey = (random: Prng): RandomCommands => only(randomCommands(random), /^(?!sort)/i);
 
 function only(random: RandomCommands, names: RegExp): RandomCommands {
@@ -175,12 +182,16 @@ function only(random: RandomCommands, names: RegExp): RandomCommands {
   return { next };
 }
 
-describeWith(redis8(), 'the commands beside a real Redis 8', (program) => {
-  for (const [what, random] of [
-    ['that Valkey lacks', randomRedis8Commands(prng(SEED))],
-    ['around SORT', only(randomCommands(prng(SEED)), /^(sort|sort_ro|rpush|sadd|zadd|mset|hset|del)$/i)],
-  ] as const)
-    it(`answer ${SHORT} random commands ${what} alike`, async () => {
+for (const [server, what, random] of [
+  [redis8(), 'the commands that Valkey lacks', randomRedis8Commands(prng(SEED))],
+  [
+    redis7(),
+    'SORT and what it reads',
+    only(randomCommands(prng(SEED)), /^(sort(_ro)?|rpush|[sz]add|[mh]set|del)$/i),
+  ],
+] as const)
+  describeWith(server, `${what}, beside a real ${server.name}`, (program) => {
+    it(`answer ${SHORT} random commands alike`, async () => {
       const redis = await startOracle(program);
       try {
         const model = new Model();
@@ -191,7 +202,9 @@ describeWith(redis8(), 'the commands beside a real Redis 8', (program) => {
         redis.stop();
       }
     }).timeout(60_000);
+  });
 
+describeWith(redis8(), 'the commands of Redis 8', () => {
   describeWith(valkey9(), 'and those of Valkey', () => {
     it('have their facts in a file that is as `npm run facts` writes it', async () => {
       expect(readFileSync(FACTS_FILE, 'utf8')).to.equal(await factsFile());

@@ -18,7 +18,7 @@ describe('the commands that look at sorted sets', () => {
       ZCOUNT z x 1                      → ERR min or max is not a float
       ZSCAN z 0 MATCH [ad]              → ["0" ["d" "0.1" "a" "1"]]
       ZSCAN z 0 MATCH [ad] NOSCORES     → ["0" ["d" "a"]]
-      ZRANK z d WITHSCORE               → [0 "0.1"]
+      ZRANK z d WITHSCORE               → [0 0.1]
       ZRANK z d SCORE                   → ERR syntax error
       ZADD names 0 a 0 b 0 c            → 3
       ZLEXCOUNT names - +               → 3
