@@ -207,8 +207,8 @@ function admit(state: State, command: Routed, { client, deadline, now }: Arrival
   const { request } = command;
   switch (command.kind) {
     case 'single': {
-      const { write, isWatch, isOfRing: isForAll, bytes, scripts } = command;
-      const order = { request, client, write, isWatch, isOfRing: isForAll, deadline, bytes, scripts };
+      const { write, isWatch, isForOwner, bytes, scripts } = command;
+      const order = { request, client, write, isWatch, isForOwner, deadline, bytes, scripts };
       const lane = laneOf(state, command.partition);
       return enterOrAsk(state, lane, newForward(order, lane, undefined), now);
     }
@@ -238,7 +238,7 @@ function admitSplit(state: State, command: Routed & { kind: 'split' }, arrival: 
   const merge = newMerge(whole, form, parts.length);
   for (const { partition, bytes, places } of parts) {
     const lane = laneOf(state, partition);
-    const order = { request, client, write, isOfRing: isOfRing(form), deadline, bytes };
+    const order = { request, client, write, isForOwner: isOfRing(form), deadline, bytes };
     const part = newForward(order, lane, merge);
     if (form.kind === 'values') merge.places.set(part, places);
     enterOrAsk(state, lane, part, now);

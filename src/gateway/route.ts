@@ -36,8 +36,8 @@ export type Routed =
       readonly write: boolean;
       /** It is a WATCH, which goes the same way as writes. */
       readonly isWatch?: boolean;
-      /** It is a question about the whole ring. */
-      readonly isOfRing?: boolean;
+      /** No replica may answer it. */
+      readonly isForOwner?: boolean;
       readonly partition: Partition;
       readonly bytes: Buffer;
       /** Those that it names. */
@@ -75,6 +75,10 @@ export type Routed =
 /** The same for a command that names these scripts. */
 export const naming = (scripts: readonly NamedText[], routed: Routed | Failure): Routed | Failure =>
   routed instanceof Failure || routed.kind !== 'single' ? routed : { scripts, ...routed };
+
+/** For a blocked client. It is woken when the owner has a change, and would sleep on if a replica that lags said "nothing". */
+export const atOwner = (routed: Routed): Routed =>
+  routed.kind === 'single' ? { isForOwner: true, ...routed } : routed;
 
 /** The same for keys of this database. */
 export function routedIn(database: number, routed: Routed): Routed {

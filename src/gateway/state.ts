@@ -368,8 +368,8 @@ interface Order {
   readonly client: number;
   readonly write: boolean;
   readonly isWatch?: boolean | undefined;
-  /** It is a part of a picture of the whole ring, which must not be older than what its client knows. */
-  readonly isOfRing?: boolean | undefined;
+  /** It must not be older than what its client knows: a part of a picture of the whole ring, or a blocked client's read. */
+  readonly isForOwner?: boolean | undefined;
   readonly deadline: Instant;
   readonly bytes: Buffer;
   readonly scripts?: readonly NamedText[] | undefined;
@@ -384,7 +384,7 @@ export function newForward(order: Order, lane: Lane | undefined, merge: Merge | 
     request: order.request,
     client: order.client,
     write: order.write,
-    isForOwner: order.write || order.isOfRing === true,
+    isForOwner: order.write || order.isForOwner === true,
     number: order.write && order.isWatch !== true ? 0 : NOT_NUMBERED,
     lane,
     merge,

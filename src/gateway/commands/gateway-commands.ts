@@ -50,7 +50,7 @@ import { type ErrandHost, runErrand } from './errand-runner.ts';
 import { flushOf, KEYS_MAX } from '../scatter-gather/errands.ts';
 import type { GatewayHost } from './gateway-host.ts';
 import { CENSUS } from '../scatter-gather/census.ts';
-import { naming, refusalOfEarlier, route, type Routed, routedIn, routeStep } from '../route.ts';
+import { atOwner, naming, refusalOfEarlier, route, type Routed, routedIn, routeStep } from '../route.ts';
 import { LongAnswers } from '../long-answers.ts';
 import { allByName, byName, type Known, placeOf } from '../scripts.ts';
 import { type Answer, PendingReplies } from './pending-replies.ts';
@@ -315,7 +315,7 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
     if (routed instanceof Failure) return ticket.answer(routed);
     if (this.#isStopping) return ticket.answer(stopping);
     this.#expect(this.#telling([{ spec, args: request.args }], way?.forwarded(routed, ticket) ?? ticket));
-    const commands = [routedIn(connection.database, routed)];
+    const commands = [routedIn(connection.database, atOwner(routed))];
     this.#host.feed({ kind: 'commands', client: connection.id, commands });
   }
 

@@ -23,7 +23,7 @@ export const flushOf = (args: readonly Buffer[], flushing: Flushing): Errand | F
   flushRefusal(args, flushing.isAllowed) ??
   flush(flushing.partitions, flushing.database, flushing.isSlotBySlot);
 
-const aboutRing = { write: false, isOfRing: true };
+const aboutRing = { write: false, isForOwner: true };
 
 export function commandOf(
   question: Question,

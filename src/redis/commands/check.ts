@@ -17,6 +17,7 @@ import { integerOf } from './parse/integer.ts';
 import { KEY_BYTES_MAX, PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { commandOf, type CommandSpec, specIn, subcommandOf } from './registry.ts';
 import { destinationIn } from '../types/generic/sort-options.ts';
+import { firstStreamIn } from '../types/stream/read-options.ts';
 import { isWord } from './parse/word.ts';
 
 export interface Checked {
@@ -97,6 +98,7 @@ export function foundBy(search: KeySearch, args: readonly Buffer[]): readonly Bu
 function startOf({ word, from }: KeySearch, args: readonly Buffer[]): number {
   if (word === undefined) return from;
   const wanted = word.toLowerCase();
+  if (wanted === 'streams') return firstStreamIn(args);
   if (STORE_WORDS.includes(wanted)) return storedAt(wanted, from, args);
   if (from > 0) return 1 + args.findIndex((arg, place) => place >= from && isWord(arg, wanted));
   return 1 + args.findLastIndex((arg, place) => place <= args.length + from && isWord(arg, wanted));

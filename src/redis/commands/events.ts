@@ -28,7 +28,7 @@ export function changesOf(
 
 function eventsOf(spec: CommandSpec | undefined, args: readonly Buffer[], effect: Effect): readonly string[] {
   const { event: named = 'set', deletion = 'del' } = spec ?? {};
-  const event = typeof named === 'string' ? named : named(args, nameOf(effect.key));
+  const event = typeof named === 'function' ? named(args, nameOf(effect.key)) : named;
   if (effect.kind === 'delete') return effect.isEmptied === true ? [...listOf(event), 'del'] : [deletion];
   // GETEX can either set or remove an expiry time.
   if (event === 'expire' && effect.expiresAt === NEVER) return ['persist'];

@@ -67,6 +67,7 @@ sentinel|myid 2 server 6.2.0 loading stale no_auth @slow
 sentinel|replicas 3 server 5.0.0 loading stale no_auth @slow
 sentinel|sentinels 3 server 2.8.4 loading stale no_auth @slow
 sentinel|slaves 3 server 2.8.0 loading stale no_auth @slow
+xrestore -4 stream 0.1.0 write denyoom @write @stream @slow @dangerous 1=RW,update
 `;
 
 /** By the names of commands and subcommands. */

@@ -1,4 +1,4 @@
-/** The HELP subcommands of OBJECT, MEMORY and PIAZZA. They name no key, so any node can answer them. */
+/** The HELP subcommands of commands on keys, and of PIAZZA. They name no key, so any node can answer them. */
 import { type Reply, Simple } from '../../common/reply.ts';
 import { isForClients, piazzaSubcommands, usageOf } from './piazza/subcommands.ts';
 import type { CommandSpec } from './registry.ts';
@@ -17,6 +17,32 @@ const helps: ReadonlyMap<string, Reply> = new Map(
       '    Accesses are not tracked: always 0.',
       'REFCOUNT <key>',
       '    Always 1.',
+      'HELP',
+      '    Prints this help.',
+    ],
+    xgroup: [
+      'XGROUP <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+      'CREATE <key> <group> <id|$> [MKSTREAM] [ENTRIESREAD <count>]',
+      '    Make a group that reads behind <id>. MKSTREAM also makes the stream.',
+      'CREATECONSUMER <key> <group> <consumer>',
+      '    Add a consumer to the group.',
+      'DELCONSUMER <key> <group> <consumer>',
+      '    Delete a consumer, and forget its pending entries.',
+      'DESTROY <key> <group>',
+      '    Delete the group.',
+      'SETID <key> <group> <id|$> [ENTRIESREAD <count>]',
+      '    Let the group go on behind <id>.',
+      'HELP',
+      '    Prints this help.',
+    ],
+    xinfo: [
+      'XINFO <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+      'CONSUMERS <key> <group>',
+      '    List the consumers of the group.',
+      'GROUPS <key>',
+      '    List the groups of the stream.',
+      'STREAM <key> [FULL [COUNT <count>]]',
+      '    Describe the stream.',
       'HELP',
       '    Prints this help.',
     ],

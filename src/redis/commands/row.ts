@@ -44,7 +44,7 @@ interface Reading extends Remarks {
  * A name, or how it follows from the command and the key, as for `LMOVE a b LEFT RIGHT`: `lpop` of a, and `rpush` of b. Both
  * if they are the same key.
  */
-export type EventName = string | EventNamer;
+export type EventName = string | readonly string[] | EventNamer;
 export type EventNamer = (args: readonly Buffer[], key: Key) => string | readonly string[];
 
 interface Writing extends Reading {

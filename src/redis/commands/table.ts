@@ -12,6 +12,7 @@ import { genericCommands } from '../types/generic/commands.ts';
 import { hashCommands } from '../types/hash/commands.ts';
 import { listCommands } from '../types/list/commands.ts';
 import { setCommands } from '../types/set/commands.ts';
+import { streamCommands } from '../types/stream/commands.ts';
 import { stringCommands } from '../types/string/commands.ts';
 import { sortedSetCommands } from '../types/zset/commands.ts';
 
@@ -21,6 +22,7 @@ export const table: readonly Row[] = [
   ...listCommands,
   ...setCommands,
   ...sortedSetCommands,
+  ...streamCommands,
   ...blockingPops,
   ...genericCommands,
   ...transactions,

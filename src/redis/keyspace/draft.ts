@@ -24,6 +24,7 @@ import { addAll } from '../../common/util/add-to.ts';
 import { type Collection, encodeCollection } from '../types/collection.ts';
 import { type Key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
+import type { Feature } from '../../common/level.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { type Prng, prng } from '../../common/util/prng.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -79,6 +80,8 @@ export interface Ground extends Time {
   readonly writtenBytesMax?: number | undefined;
   /** Whether anybody hears what commands do to keys. Left out: yes. */
   readonly wantsChanges?: boolean | undefined;
+  /** Whether all servers that may hold the data know this feature. Left out: yes. */
+  supports?(feature: Feature): boolean;
   /** Also finds what has expired. */
   find(key: Key): Entry | undefined;
   /** Whether the key is in the partition of this data. Left out: every key is. */
@@ -339,6 +342,15 @@ export class Draft implements Data, Ground {
     this.#opened?.forget(key);
     if (isThere) this.#add({ kind: 'delete', key });
     return isThere;
+  }
+
+  supports(feature: Feature): boolean {
+    return this.#ground.supports?.(feature) ?? true;
+  }
+
+  /** Names the events of a key where they depend on the data. The command's row then names none, for any key. */
+  tell(name: Key, events: readonly string[]): void {
+    (this.#changes ??= []).push({ key: keyIn(this.database, name), events });
   }
 
   holds(key: Key): boolean {

@@ -23,6 +23,10 @@ export const DAMAGED = new Refusal(
   new Failure('ERR this key is damaged and cannot be read: it can be deleted or replaced'),
 );
 export const ONLY_STRINGS = new Refusal(onlyStrings);
+export const tooEarly = (type: string): Refusal =>
+  new Refusal(
+    new Failure(`ERR a ${type} needs a finished upgrade: upgrade all servers of the cluster first`),
+  );
 export const ONLY_SHORT_KEYS = new Refusal(
   fault('LIMIT', 'a key has at most 1 KiB until all servers of the cluster run the new version'),
 );

@@ -81,12 +81,12 @@ function valueOfList(run: Run, replies: readonly Reply[]): Table {
   return table;
 }
 
-function valueOfPairs(run: Run, { entries }: Pairs): Table {
+function valueOfPairs(run: Run, { entries, isNested }: Pairs): Table {
   const named = entries.map(([name, reply]) => {
     run.budget.spend(1);
     return [Buffer.isBuffer(name) ? name : Buffer.from(name), reply] as const;
   });
-  if (run.protocol === 2) return valueOfList(run, flat<Reply>(named));
+  if (run.protocol === 2) return valueOfList(run, isNested ? named : flat<Reply>(named));
   const map = newTable(run);
   for (const [name, reply] of named) map.set(run, valueOf(run, name), valueOf(run, reply));
   return tableOf({ map });

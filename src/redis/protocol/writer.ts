@@ -184,11 +184,12 @@ export class RespWriter {
     this.#pool.at = lineEnd(buffer, putText(buffer, this.#pool.at, text));
   }
 
-  #pairs({ entries }: Pairs, protocol: Protocol): void {
+  #pairs({ entries, isNested }: Pairs, protocol: Protocol): void {
     if (protocol === 3) this.#header('%', entries.length);
-    else this.#header('*', 2 * entries.length);
+    else this.#header('*', (isNested ? 1 : 2) * entries.length);
     for (const [name, value] of entries) {
       noteProgress();
+      if (isNested && protocol === 2) this.#header('*', 2);
       this.#bulk(typeof name === 'string' ? Buffer.from(name, 'utf8') : name);
       this.write(value, protocol);
     }

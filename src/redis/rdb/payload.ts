@@ -7,8 +7,8 @@ import { roomFor } from '../../common/util/short-copy.ts';
 import { Arrivals, type Reading } from './arrivals.ts';
 import { Crc64 } from './crc64.ts';
 import { DumpError } from './dump-error.ts';
-import { formatOf, isLater, VERSIONS } from './opening.ts';
-import { putValue, typeNumberOf, type Value, valueBytesMax } from './value-writer.ts';
+import { formatOf, isLater } from './opening.ts';
+import { formatFor, putValue, typeNumberOf, type Value, valueBytesMax } from './value-writer.ts';
 import { KEY_METADATA, skipKeyMetadata } from './values/module.ts';
 import { type DumpValue, isType, readValue } from './values/types.ts';
 
@@ -19,7 +19,7 @@ const FOOTER_BYTES = VERSION_BYTES + CHECKSUM_BYTES;
 export function payloadOf(value: Value): Buffer {
   const bytes = roomFor(1 + valueBytesMax(value) + FOOTER_BYTES);
   const end = bytes.writeUInt16LE(
-    VERSIONS.ours,
+    formatFor(value),
     putValue(bytes, bytes.writeUInt8(typeNumberOf(value)), value),
   );
   new Crc64().update(bytes.subarray(0, end)).bytes.copy(bytes, end);

@@ -17,6 +17,8 @@ import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 export interface RdbWriter {
   /** The number of the encoding, which stands before the key. */
   readonly numberOf: (record: Buffer) => number;
+  /** The first format that has this encoding. Left out: all that are written have it. */
+  readonly formatOf?: (record: Buffer) => number;
   /** How much room it needs at most. */
   readonly bytesMax: (record: Buffer) => number;
   /** Returns the place behind it. */
@@ -24,7 +26,7 @@ export interface RdbWriter {
 }
 
 const [SHORT, MIDDLE] = [0x40, 0x4000];
-const [IN_TWO_BYTES, IN_FIVE_BYTES] = [0x40, 0x80];
+const [IN_TWO_BYTES, IN_FIVE_BYTES, IN_NINE_BYTES] = [0x40, 0x80, 0x81];
 
 const LONG_BYTES = 5;
 const lengthBytes = (length: number): number => (length < SHORT ? 1 : length < MIDDLE ? 2 : LONG_BYTES);
@@ -42,6 +44,14 @@ const putLongLength = (bytes: Buffer, at: number, length: number): number =>
 export function lengthOf(length: number): Buffer {
   const bytes = Buffer.alloc(lengthBytes(length));
   putLength(bytes, 0, length);
+  return bytes;
+}
+
+/** Also beyond 32 bits. A number below 0 wraps around. */
+export function exactLengthOf(length: bigint): Buffer {
+  if (length === BigInt.asUintN(32, length)) return lengthOf(Number(length));
+  const bytes = Buffer.alloc(1 + 8, IN_NINE_BYTES);
+  bytes.writeBigUInt64BE(BigInt.asUintN(64, length), 1);
   return bytes;
 }
 

@@ -5,8 +5,8 @@
  *                                    note = number from 243 on, and what belongs to it
  *     and at last                    255, checksum
  *
- * `src/rdb.h` of Redis and of Valkey list all numbers. Strings and collections are decoded. Streams and
- * what else Piazza does not store is read over, whatever its size, so that it can be counted and named.
+ * `src/rdb.h` of Redis and of Valkey list all numbers. Strings and collections are decoded. What
+ * Piazza does not store is read over, whatever its size, so that it can be counted and named.
  *
  * Only the checksum at the end proves that a dump is whole: what came before `end` may have been damaged.
  */

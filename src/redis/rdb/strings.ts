@@ -24,9 +24,16 @@ const INTEGERS: ReadonlyMap<number, number> = new Map([
 ]);
 const PACKED = 0xc3;
 
-/** Beyond 2^53 it is not exact. No dump is that long, and other numbers are only skipped. */
+/** Beyond 2^53 it is not exact. No dump is that long, and other numbers are only skipped, or read exactly. */
 export function* readLength(bytes: Arrivals): Reading<number> {
   return yield* lengthAfter(yield* bytes.byte(), bytes);
+}
+
+export function* readExactLength(bytes: Arrivals): Reading<bigint> {
+  const head = yield* bytes.byte();
+  return head === BITS_64
+    ? (yield* bytes.take(8)).readBigUInt64BE()
+    : BigInt(yield* lengthAfter(head, bytes));
 }
 
 function* lengthAfter(head: number, bytes: Arrivals): Reading<number> {

@@ -1,5 +1,6 @@
 /** Writes a value of any type as a dump has it. Each collection type has its writer. */
 import { typeOfRecord } from '../types/table.ts';
+import { VERSIONS } from './opening.ts';
 import { plainBytesMax, putText, type RdbWriter } from './plain.ts';
 
 export interface Value {
@@ -16,6 +17,10 @@ const writerOf = ({ value, isCollection = false }: Value): RdbWriter | undefined
 
 /** What stands before the key. */
 export const typeNumberOf = (stored: Value): number => writerOf(stored)?.numberOf(stored.value) ?? STRING;
+
+/** The first format in which it can be read. */
+export const formatFor = (stored: Value): number =>
+  writerOf(stored)?.formatOf?.(stored.value) ?? VERSIONS.ours;
 
 /** How much room it needs at most. */
 export const valueBytesMax = (stored: Value): number =>

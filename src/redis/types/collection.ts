@@ -28,3 +28,7 @@ export function decodeCollection(bytes: Buffer): Collection | undefined {
   const contents = decodeContents(type.layout, bytes);
   return contents && { type: type.name, isOutgrown: isOutgrown(bytes), ...contents };
 }
+
+/** A record with the times in it so much later: from the partition's clock to the wall clock, or back. */
+export const shiftedRecord = (record: Buffer, ms: number): Buffer =>
+  ms === 0 ? record : (typeOfRecord(record)?.shifted?.(record, ms) ?? record);

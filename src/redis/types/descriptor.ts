@@ -2,14 +2,16 @@
  * What the rest of Piazza needs to know about a collection type. Each type has one in `type.ts` of its folder, and `table.ts`
  * lists them. Nothing outside that folder asks for a type by its name.
  *
- * Descriptors set every field, in this order: objects of the same shape are read faster.
+ * Descriptors set their fields in this order: objects of the same shape are read faster.
  */
+import type { Feature } from '../../common/level.ts';
 import type { Element, Packed } from '../keyspace/packed.ts';
 import type { Form } from '../keyspace/pages/tree.ts';
 import type { Contents, RecordForm } from '../keyspace/record.ts';
 import type { Family } from '../rdb/opening.ts';
 import type { RdbWriter } from '../rdb/plain.ts';
 import type { Encodings } from '../rdb/values/encoding.ts';
+import type { Items } from '../rdb/values/items.ts';
 import type { RestoreCommand } from './restore-commands.ts';
 
 export interface TypeDescriptor<Name extends string = string> extends RecordForm {
@@ -22,6 +24,23 @@ export interface TypeDescriptor<Name extends string = string> extends RecordForm
   readonly pages: PagedForm;
   readonly rdb: RdbForm;
   readonly restore: RestoreForm;
+  /** What all servers must know before one is stored, besides collections. */
+  readonly feature?: Feature;
+  /** Left out: it is exported as the list of its texts. */
+  readonly json?: JsonForm;
+  /** A record, or a part of one, with the times in it so much later: dumps go by the wall clock. Left out: it has none. */
+  readonly shifted?: (record: Buffer, ms: number) => Buffer;
+}
+
+/** The value in a line of `export` and `import`. Texts are in the line's encoding. */
+export interface JsonForm {
+  readonly write: (contents: Contents, textOf: (bytes: Buffer) => string) => unknown;
+  /** Adds the elements to `items`, or says what is wrong with the value. So does `bytesOf` of a text. */
+  readonly read: (
+    value: unknown,
+    bytesOf: (text: unknown) => Buffer | string,
+    items: Items,
+  ) => string | undefined;
 }
 
 /** How a large collection is kept: in one B+ tree, and perhaps a second one as an index. */

@@ -33,8 +33,8 @@ export function inStoredOrder(
 }
 
 /** As many elements as go into one command. */
-function* runsOf(elements: readonly Element[]): Generator<readonly Element[]> {
-  let run: Element[] = [];
+export function* runsOf<One extends Element>(elements: readonly One[]): Generator<readonly One[]> {
+  let run: One[] = [];
   let bytes = 0;
   for (const element of elements) {
     const size = element.reduce((sum, { length }) => sum + length, 0);

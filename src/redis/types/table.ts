@@ -4,9 +4,10 @@ import type { TypeDescriptor } from './descriptor.ts';
 import { hashType } from './hash/type.ts';
 import { listType } from './list/type.ts';
 import { setType } from './set/type.ts';
+import { streamType } from './stream/type.ts';
 import { sortedSetType } from './zset/type.ts';
 
-export const COLLECTION_TYPES = [hashType, listType, setType, sortedSetType] as const;
+export const COLLECTION_TYPES = [hashType, listType, setType, sortedSetType, streamType] as const;
 
 export type CollectionType = (typeof COLLECTION_TYPES)[number]['name'];
 

@@ -4,7 +4,7 @@
  *
  *     draft of a command ─► [uncommitted writes] ─► answer cache ─► committed, in memory ─► store
  */
-import { supports } from '../../common/level.ts';
+import { type Feature, supports } from '../../common/level.ts';
 import { databasesOf } from '../../redis/commands/database.ts';
 import type { Changed, Committed } from '../../redis/keyspace/entry.ts';
 import type { Ground, Scripts } from '../../redis/keyspace/draft.ts';
@@ -72,6 +72,11 @@ export class PartitionGround implements Ground {
   get recordBytes(): number {
     const { view, host } = this.#state;
     return view === undefined || supports(view, 'paged-collections') ? host.limits.recordBytes : Infinity;
+  }
+
+  supports(feature: Feature): boolean {
+    const { view } = this.#state;
+    return view === undefined || supports(view, feature);
   }
 
   get wantsChanges(): boolean {

@@ -40,6 +40,7 @@ import {
 import { decodeRecord, keyOfRecord, type StoredValue } from '../storage/record.ts';
 import { countKeys, lookup, storedRange, type Table } from '../storage/tables.ts';
 import { snapshotPart } from '../storage/snapshot-part.ts';
+import { shiftedRecord } from '../../redis/types/collection.ts';
 import { toldInstant } from '../../redis/types/generic/expiry-time.ts';
 import { isPast, type Time } from '../../redis/keyspace/time.ts';
 import { type Committed, typeOf } from '../../redis/keyspace/entry.ts';
@@ -106,7 +107,7 @@ const SHOWN_MAX = 100;
  * follows, the list says from which element on.
  */
 const toldEntry = ({ entry, next }: EntryPart, time: Time): readonly Reply[] => [
-  entry.isCollection ? [entry.value, ...(next > 0 ? [next] : [])] : entry.value,
+  entry.isCollection ? [shiftedRecord(entry.value, -time.aheadMs), ...(next > 0 ? [next] : [])] : entry.value,
   toldInstant(entry.expiresAt, time),
 ];
 

@@ -36,9 +36,6 @@ const textsIn = (dump: Buffer): readonly string[] | undefined => {
 };
 
 const time = Buffer.alloc(8, 1);
-const id = Buffer.alloc(16);
-const stream = [0, 1, 5, 0, 0, 0, 0, 0, 9, 1, 'group', 5, 0, 7, 1, id, time, 3, 1, 'consumer', time, time, 0];
-const producers = [60, 60, 1, 'producer', 2, 'first', 5, 0, 'second', 5, 1, 2, 0];
 const metadata = [243, 2, Buffer.from('abcd'), 2, 5, 0, Buffer.from('efgh'), 5, 'text', 0];
 
 const lacking: readonly (readonly [string, number, string, readonly Part[]])[] = [
@@ -46,8 +43,6 @@ const lacking: readonly (readonly [string, number, string, readonly Part[]])[] =
   [REDIS, 23, 'hash with expiring fields', [listpackOf(letter('a'), small(1), small(9))]],
   [REDIS, 24, 'hash with expiring fields', [time, 2, 1, 'a', '1', 0, 'b', '2']],
   [REDIS, 25, 'hash with expiring fields', [time, listpackOf(letter('a'), small(1), small(0), letter('b'), small(2), small(9))]],
-  [REDIS, 26, 'stream', [...stream, ...producers]],
-  [REDIS, 27, 'stream', [...stream, 1, id, ...producers]],
   [REDIS, 28, 'array', [4, 1, 3, 0, 0, 'text', 1, 1, time, 2, 2, time, lengthOf(500), 3, 'x']],
   [REDIS, 28, 'array', [1, 0, 7, 3, 'x']],
   [VALKEY, 22, 'hash with expiring fields', [2, 'a', '1', time, 'b', '2', Buffer.alloc(8, 255)]],

@@ -160,14 +160,9 @@ describe('a reader of dumps', () => {
     ]);
   });
 
-  it('passes over streams and values of modules, and names them', () => {
-    const id = Buffer.alloc(16);
+  it('passes over values of modules, and names them', () => {
     const time = long(5n);
-    const pending = [1, id, time, 3];
     const values: readonly (readonly [string, number, readonly Part[]])[] = [
-      ['stream', 15, [1, 'id', 'listpack', 1, 5, 0, 1, 'group', 5, 0, ...pending, 1, 'consumer', time, 1, id]],
-      ['stream', 19, [0, 1, 5, 0, 0, 0, 0, 0, 9, 1, 'group', 5, 0, 7, ...pending, 1, 'consumer', time, 1, id]],
-      ['stream', 21, [0, 1, 5, 0, 0, 0, 0, 0, 9, 1, 'group', 5, 0, 7, ...pending, 1, 'consumer', time, time, 0]],
       ['module value', 7, [0x81, time, 2, 1, 5, 'x', 0]],
     ]; // prettier-ignore
     const dump = dumpOf(...values.flatMap(([name, type, parts]) => [type, name, ...parts, 0, 'after', 'it']));

@@ -33,20 +33,21 @@ const storable: readonly Command[] = [
   ['HSET', 'timeless', 'a', 1, 'b', 2],
   ['HEXPIRE', 'timeless', 1_000, 'FIELDS', 1, 'a'],
   ['HPERSIST', 'timeless', 'FIELDS', 1, 'a'],
+  ['XADD', 'stream', '1-1', 'field', 'value'],
+  ['XGROUP', 'CREATE', 'stream', 'group', 0],
+  ['XREADGROUP', 'GROUP', 'group', 'consumer', 'STREAMS', 'stream', '>'],
 ];
 
 const lackingOfBoth: readonly Command[] = [
   ['HSET', 'no: small hash', 'a', 1, 'b', 2],
   ['HSET', 'no: large hash', 'a', 'x'.repeat(30_000), 'b', 2],
   ...['small', 'large'].map((size) => ['HEXPIRE', `no: ${size} hash`, 1_000, 'FIELDS', 1, 'a']),
-  ['XADD', 'no: stream', '1-1', 'field', 'value'],
-  ['XGROUP', 'CREATE', 'no: stream', 'group', 0],
-  ['XREADGROUP', 'GROUP', 'group', 'consumer', 'STREAMS', 'no: stream', '>'],
 ];
 
 const lackingOfRedis: readonly Command[] = [
-  ['XNACK', 'no: stream', 'group', 'FAIL', 'IDS', 1, '1-1'],
-  ['XADD', 'no: stream', 'IDMP', 'producer', 'first', '*', 'field', 'value'],
+  // The stream is stored, without what it knows of the producer.
+  ['XNACK', 'stream', 'group', 'FAIL', 'IDS', 1, '1-1'],
+  ['XADD', 'stream', 'IDMP', 'producer', 'first', '*', 'field', 'value'],
   ['ARSET', 'no: array', 0, 'short', 1, 3.5, 'a text that is longer'],
   ['ARINSERT', 'no: array', 'x'],
   ['VADD', 'no: vectors', 'VALUES', 2, 0.5, 1.5, 'element'],
@@ -58,6 +59,8 @@ async function valueOf(redis: Redis, key: string): Promise<unknown> {
   if (type === 'hash') return redis.hgetall(key);
   if (type === 'list') return redis.lrange(key, 0, -1);
   if (type === 'set') return (await redis.smembers(key)).sort();
+  if (type === 'stream')
+    return [await redis.xrange(key, '-', '+'), (await redis.xpending(key, 'group')).slice(0, 3)];
   if (type !== 'zset') return redis.get(key);
   const flat = await redis.zrange(key, 0, -1, 'WITHSCORES');
   return flat.map((text, index) => (index % 2 === 0 ? text : Number(text.replace('inf', 'Infinity')) + 0));
@@ -118,7 +121,7 @@ for (const [server, lacking, kinds] of [
       await from.save();
       const refused = await client('restore', join(dir, 'dump.rdb'));
       expect(refused.status).to.equal(1);
-      for (const part of ['2 hashes with expiring fields', '1 stream', ...kinds, ...missing])
+      for (const part of ['2 hashes with expiring fields', ...kinds, ...missing])
         expect(refused.err).to.contain(part);
       const { status, err } = await client('restore', join(dir, 'dump.rdb'), '--partly');
       expect(err).to.contain(`restored ${keys.length} keys; 0 refused; ${missing.length} left out`);

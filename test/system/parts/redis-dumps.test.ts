@@ -56,8 +56,7 @@ const loading = [
   "#!lua name=mylib\nredis.register_function('f', function(keys) return redis.call('GET', keys[1]) end)",
 ];
 
-/** What Piazza does not store. */
-const others: readonly (readonly string[])[] = [
+const streams: readonly (readonly string[])[] = [
   ['XADD', 'stream', '1-1', 'field', 'value'],
   ['XGROUP', 'CREATE', 'stream', 'group', '0'],
   ['XREADGROUP', 'GROUP', 'group', 'consumer', 'STREAMS', 'stream', '>'],
@@ -205,8 +204,8 @@ const others: readonly (readonly string[])[] = [
       });
     });
 
-    it('name what cannot be stored', async () => {
-      await ask(['CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lfu'], ['SET', 'a', '1'], loading, ...others);
+    it('have streams and functions, and name what cannot be stored', async () => {
+      await ask(['CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lfu'], ['SET', 'a', '1'], loading, ...streams);
       await ask(['SELECT', '3'], ['SADD', 'b', '1'], ['SELECT', '0']);
       const dump = await dumped();
       const found = recordsIn(dump, 10_000).map(
@@ -221,14 +220,17 @@ const others: readonly (readonly string[])[] = [
       ]);
       const file = join(folder, 'dump.rdb');
       writeFileSync(file, dump);
+      const questions = [
+        ['XINFO', 'GROUPS', 'stream'],
+        ['XPENDING', 'stream', 'group'],
+        ['XRANGE', 'long stream', '-', '+'],
+      ];
+      const answers = await ask(...questions);
       await ask(['FLUSHALL'], ['FUNCTION', 'FLUSH']);
-      const { status, err } = await restore(file, Buffer.of(), '--merge', 'keep');
-      expect(status).to.equal(1);
-      expect(err).to.contain('2 streams');
-      expect(await ask(['DBSIZE'], ['FUNCTION', 'LIST'])).to.deep.equal([':0', '*0']);
       expect((await restore(file, Buffer.of(), '--merge', 'keep', '--partly')).err).to.match(
-        /^left out: 2 streams, .*\nloaded 1 function library\nrestored 1 key; 0 refused; 3 left out\n$/,
+        /^left out: 1 key of a missing database.*\nloaded 1 function library\nrestored 3 keys; 0 refused; 1 left out\n$/,
       );
+      expect(await ask(...questions)).to.deep.equal(answers);
       expect(await ask(['FCALL', 'f', '1', 'a'])).to.deep.equal(['$1\r\n1']);
     });
   },

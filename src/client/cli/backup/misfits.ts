@@ -1,7 +1,7 @@
 /**
  * What a dump of Redis has that Piazza does not store, counted by its kind, with the names of the first:
  *
- *     3 streams, 1 function library: "jobs", "mails", "todo", "mylib"
+ *     3 arrays, 1 function library: "jobs", "mails", "todo", "mylib"
  */
 import { counted } from '../../../common/text/amounts.ts';
 import type { DumpRecord } from '../../../redis/rdb/reader.ts';
@@ -20,12 +20,13 @@ export const TOO_EARLY = 'collection that is too large until piazza-client upgra
 
 export const KEY_TOO_EARLY = 'key that is too long until piazza-client upgrade --finish';
 
+export const TYPE_TOO_EARLY = 'key whose type must wait for piazza-client upgrade --finish';
+
 /** Only who loads it knows (`dumped-libraries.ts`). */
 export const BAD_LIBRARY = 'function library that cannot be loaded';
 
 /** One and many of a kind. */
 const kinds = {
-  stream: 'streams',
   'module value': 'module values',
   array: 'arrays',
   'hash with expiring fields': 'hashes with expiring fields',
@@ -36,6 +37,7 @@ const kinds = {
   'key of more than 64 KiB': 'keys of more than 64 KiB',
   [TOO_EARLY]: 'collections that are too large until piazza-client upgrade --finish',
   [KEY_TOO_EARLY]: 'keys that are too long until piazza-client upgrade --finish',
+  [TYPE_TOO_EARLY]: 'keys whose types must wait for piazza-client upgrade --finish',
 } as const;
 
 export type Kind = keyof typeof kinds;

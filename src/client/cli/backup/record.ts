@@ -10,7 +10,8 @@
  * `encoding` is that of the value. A key that is not valid UTF-8 also has `"keyEncoding":"base64"`. `expiresAt` is in
  * milliseconds since 1970, and `db` the key's database, if that is not 0. Any bytes survive an export and import unchanged.
  * A hash, a list, a set or a sorted set (`zset`) has its texts as HGETALL, LRANGE, SMEMBERS or ZRANGE WITHSCORES give them in
- * RESP2: a value follows its field, and a score its member. Every line gives either a record or a complaint.
+ * RESP2: a value follows its field, and a score its member. A stream is an object (`stream/dumps/json.ts`).
+ * Every line gives either a record or a complaint.
  *
  * Other programs write such lines, too. What can only mean one thing is read: a number stands for its digits, and a comma may
  * follow the object, as in an array with an object on each line.
@@ -60,18 +61,38 @@ const encodingOf = (bytes: Buffer): Encoding => (isUtf8(bytes) ? 'utf8' : 'base6
 export function recordText(record: FoundKey & Pick<KeyRecord, 'database'>): string {
   const { key, value, collection, expiresAtMs, database = 0 } = record;
   const keyEncoding = encodingOf(key);
-  const texts = collection === undefined ? [value] : textsOf(collection);
-  const encoding = texts.every(isUtf8) ? 'utf8' : 'base64';
-  const written = texts.map((text) => text.toString(encoding));
+  const { written, encoding } = encoded((textOf) =>
+    collection === undefined ? textOf(value) : jsonOf(collection, textOf),
+  );
   return JSON.stringify({
     key: key.toString(keyEncoding),
     ...(keyEncoding === 'utf8' ? {} : { keyEncoding }),
-    ...(collection === undefined ? { value: written[0] } : { type: collection.type, value: written }),
+    ...(collection === undefined ? {} : { type: collection.type }),
+    value: written,
     encoding,
     ...(expiresAtMs === undefined ? {} : { expiresAt: expiresAtMs }),
     ...(database === 0 ? {} : { db: database }),
   });
 }
+
+type TextOf = (bytes: Buffer) => string;
+
+/** In UTF-8 if all its texts are, and else in base64. */
+function encoded(write: (textOf: TextOf) => unknown): {
+  readonly written: unknown;
+  readonly encoding: Encoding;
+} {
+  const encodings = new Set<Encoding>();
+  const written = write((bytes) => {
+    encodings.add(encodingOf(bytes));
+    return encodings.has('base64') ? '' : bytes.toString();
+  });
+  if (!encodings.has('base64')) return { written, encoding: 'utf8' };
+  return { written: write((bytes) => bytes.toString('base64')), encoding: 'base64' };
+}
+
+const jsonOf = (collection: Collection, textOf: TextOf): unknown =>
+  typeNamed(collection.type).json?.write(collection, textOf) ?? textsOf(collection).map(textOf);
 
 /** The line for a library of functions. */
 export function libraryText(text: Buffer): string {
@@ -155,12 +176,14 @@ function valuesIn(
     const value = textOf(content, source, encoding);
     return typeof value === 'string' ? value : [{ value }];
   }
-  if (!Array.isArray(content)) return `must be a list, with the texts of the ${type}`;
-  const sources = elementsIn(source);
-  const parts = partsOf(
-    type,
-    content.map((text, index) => textOf(text, sources[index] ?? '', encoding)),
-  );
+  const parts = partsOf(type, (items) => {
+    const { json } = typeNamed(type);
+    if (json !== undefined) return json.read(content, (text) => bytesOf(text, encoding), items);
+    if (!Array.isArray(content)) return `must be a list, with the texts of the ${type}`;
+    const sources = elementsIn(source);
+    const texts = content.map((text, index) => textOf(text, sources[index] ?? '', encoding));
+    return addTexts(type, texts, items);
+  });
   if (typeof parts === 'string') return parts;
   return parts.map((value, index) => ({
     value,
@@ -170,21 +193,18 @@ function valuesIn(
   }));
 }
 
-/** The records of a collection, as it is restored from a dump. Each text may also be what is wrong with it. */
-function partsOf(type: CollectionType, texts: readonly (Buffer | string)[]): readonly Buffer[] | string {
+/** The records of a collection, as it is restored from a dump. `fill` may say what is wrong with it. */
+function partsOf(
+  type: CollectionType,
+  fill: (items: Items) => string | undefined,
+): readonly Buffer[] | string {
   const parts: (Buffer | string)[] = [];
-  const form = typeNamed(type);
-  const hasScores = form.layout.fixedBytes > 0;
-  const items = new Items(form, VALUE_BYTES_MAX, {
+  const items = new Items(typeNamed(type), VALUE_BYTES_MAX, {
     textsMax: ELEMENTS_MAX,
     take: (part) => parts.push(part),
   });
-  for (const [index, text] of texts.entries()) {
-    if (typeof text === 'string') return text;
-    if (text.length > VALUE_BYTES_MAX) return 'has a text of more than 16 MiB';
-    if (hasScores && index % 2 === 1) items.addScore(doubleOf(text) ?? NaN);
-    else items.add(text);
-  }
+  const wrong = fill(items);
+  if (wrong !== undefined) return wrong;
   parts.push(items.count === 0 ? 'nothing' : items.toRecord());
   const records: Buffer[] = [];
   for (const part of parts) {
@@ -192,6 +212,22 @@ function partsOf(type: CollectionType, texts: readonly (Buffer | string)[]): rea
     records.push(part);
   }
   return records;
+}
+
+/** Each text may also be what is wrong with it. */
+function addTexts(
+  type: CollectionType,
+  texts: readonly (Buffer | string)[],
+  items: Items,
+): string | undefined {
+  const hasScores = typeNamed(type).layout.fixedBytes > 0;
+  for (const [index, text] of texts.entries()) {
+    if (typeof text === 'string') return text;
+    if (text.length > VALUE_BYTES_MAX) return 'has a text of more than 16 MiB';
+    if (hasScores && index % 2 === 1) items.addScore(doubleOf(text) ?? NaN);
+    else items.add(text);
+  }
+  return undefined;
 }
 
 /** A number stands for its digits, as they are written. */

@@ -10,6 +10,8 @@ import { DumpError } from '../../../redis/rdb/dump-error.ts';
 import type { DumpRecord } from '../../../redis/rdb/reader.ts';
 import { quoted } from '../../../common/text/quoted.ts';
 import { matchesExactly } from '../../../redis/commands/glob.ts';
+import type { Feature } from '../../../common/level.ts';
+import { isCollectionType, typeNamed } from '../../../redis/types/table.ts';
 import { SHORT_KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { UsageError } from '../../errors.ts';
 import { nameOf } from '../backup/batches.ts';
@@ -30,6 +32,7 @@ import {
   Misfits,
   MISSING,
   TOO_EARLY,
+  TYPE_TOO_EARLY,
 } from '../backup/misfits.ts';
 import { explain } from '../run-errors.ts';
 import { plainWord } from '../shield.ts';
@@ -69,7 +72,7 @@ export const restore: Command = (parser, run) =>
         })
         .option('partly', {
           type: 'boolean',
-          describe: 'leave out what cannot be stored, such as streams, and name it',
+          describe: 'leave out what cannot be stored, such as values of modules, and name it',
         })
         .option('match', {
           type: 'string',
@@ -137,6 +140,7 @@ class Restore {
   #isWithoutCluster = false;
   #takesLarge: boolean | undefined;
   #takesLongKeys: boolean | undefined;
+  readonly #features = new Map<Feature, boolean>();
   /** That of the latest reading. */
   #reader = newReader();
   /** Collections of which only a late part shows that they cannot be stored. So not even their first part is written. */
@@ -211,10 +215,19 @@ class Restore {
     return kind !== undefined || this.#isWithoutCluster ? kind : this.#misfitHere(record);
   }
 
+  async #takesType({ type }: DumpRecord): Promise<boolean> {
+    const feature = isCollectionType(type) ? typeNamed(type).feature : undefined;
+    if (feature === undefined) return true;
+    const isTaken = this.#features.get(feature) ?? (await clusterSupports(this.#context, feature));
+    this.#features.set(feature, isTaken);
+    return isTaken;
+  }
+
   /** Why this cluster cannot store it. */
   async #misfitHere(record: DumpRecord): Promise<Kind | undefined> {
     const { database } = record;
     if (isPart(record) && !(this.#takesLarge ??= await takesLarge(this.#context))) return TOO_EARLY;
+    if (!(await this.#takesType(record))) return TYPE_TOO_EARLY;
     const isLong = record.key.length > SHORT_KEY_BYTES_MAX;
     if (isLong && !(this.#takesLongKeys ??= await clusterSupports(this.#context, 'long-keys')))
       return KEY_TOO_EARLY;

@@ -8,7 +8,8 @@
  *     10nnnnnn             n bytes follow        11110000 u32       so many bytes follow
  *     110nnnnn nnnnnnnn    the integer n         11110001 and up    an integer of 2, 3, 4 or 8 bytes follows
  */
-import { digitsOf, packed, type Place, takeInteger, takeText } from './unpack.ts';
+import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
+import { COUNT_UNKNOWN, digitsOf, END, packed, type Place, takeInteger, takeText } from './unpack.ts';
 
 const HEAD_BYTES = 6;
 
@@ -54,4 +55,50 @@ function withoutLength(bytes: Buffer, place: Place): Buffer | undefined {
     return at + 5 > bytes.length ? undefined : takeText(bytes, place, at + 5, bytes.readUInt32LE(at + 1));
   const size = INTEGER_BYTES[head - INTEGERS];
   return size === undefined ? undefined : takeInteger(bytes, place, at + 1, size);
+}
+
+/** An integer wraps around at 64 bits. */
+export type ListpackItem = Buffer | number | bigint;
+
+/** Besides its text: an integer of 8 bytes with its kind and its length, or two long lengths. */
+const ITEM_BYTES_MAX = 10;
+
+export function listpackOf(items: readonly ListpackItem[]): Buffer {
+  const textBytes = items.reduce((sum: number, item) => sum + (Buffer.isBuffer(item) ? item.length : 0), 0);
+  const bytes = roomFor(HEAD_BYTES + ITEM_BYTES_MAX * items.length + textBytes + 1);
+  let at = HEAD_BYTES;
+  for (const item of items) {
+    const end = Buffer.isBuffer(item) ? putText(bytes, at, item) : putInteger(bytes, at, item);
+    at = putItemLength(bytes, end, end - at);
+  }
+  at = bytes.writeUInt8(END, at);
+  bytes.writeUInt16LE(Math.min(items.length, COUNT_UNKNOWN), bytes.writeUInt32LE(at));
+  return bytes.subarray(0, at);
+}
+
+function putText(bytes: Buffer, at: number, text: Buffer): number {
+  const { length } = text;
+  if (length < 0x40) return putBytes(bytes, bytes.writeUInt8(0x80 | length, at), text);
+  if (length < 0x1000) return putBytes(bytes, bytes.writeUInt16BE(0xe000 | length, at), text);
+  return putBytes(bytes, bytes.writeUInt32LE(length, bytes.writeUInt8(LONG, at)), text);
+}
+
+function putInteger(bytes: Buffer, at: number, integer: number | bigint): number {
+  if (integer >= 0 && integer < 0x80) return bytes.writeUInt8(Number(integer), at);
+  const kind = INTEGER_BYTES.findIndex(
+    (size) => size === 8 || Math.abs(Number(integer)) < 2 ** (8 * size - 1),
+  );
+  const size = INTEGER_BYTES[kind] ?? 8;
+  bytes[at] = INTEGERS + kind;
+  return size === 8
+    ? bytes.writeBigInt64LE(BigInt.asIntN(64, BigInt(integer)), at + 1)
+    : bytes.writeIntLE(Number(integer), at + 1, size);
+}
+
+/** It is read backwards: seven bits a byte, and the eighth says that more come before. */
+function putItemLength(bytes: Buffer, at: number, length: number): number {
+  const size = lengthBytes(length, undefined);
+  for (let index = 0; index < size; index += 1)
+    bytes[at + index] = ((length >> (7 * (size - 1 - index))) & 0x7f) | (index > 0 ? 0x80 : 0);
+  return at + size;
 }

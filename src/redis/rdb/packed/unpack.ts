@@ -15,7 +15,7 @@ export interface Place {
 export const END = 0xff;
 
 /** From here on, the number of items is not known. */
-const COUNT_UNKNOWN = 0xffff;
+export const COUNT_UNKNOWN = 0xffff;
 
 /** `u32 bytes │ … │ u16 items │ item … │ 255`, as in a ziplist and a listpack. */
 export const packed =

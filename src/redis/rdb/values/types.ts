@@ -9,16 +9,9 @@ import type { Encodings, Read, Skip } from './encoding.ts';
 import { expiringHashesOfRedis, expiringHashesOfValkey } from '../../types/hash/rdb-expiring.ts';
 import { Items } from './items.ts';
 import { moduleValues } from './module.ts';
-import { streams, streamsOfRedis } from './stream.ts';
 import type { TypeDescriptor } from '../../types/descriptor.ts';
 
-const LACKING = [
-  'stream',
-  'module value',
-  'array',
-  'hash with expiring fields',
-  'value of a later format',
-] as const;
+const LACKING = ['module value', 'array', 'hash with expiring fields', 'value of a later format'] as const;
 
 /** What Piazza does not store. */
 export type LackingType = (typeof LACKING)[number];
@@ -43,10 +36,7 @@ const byNumber = <Type, Way>(
 ): ReadonlyMap<number, readonly [Type, Way]> =>
   new Map(types.flatMap(([type, ways]) => ways.map(([number, way]) => [number, [type, way]] as const)));
 
-const OTHERS = [
-  ['stream', streams],
-  ['module value', moduleValues],
-] as const;
+const OTHERS = [['module value', moduleValues]] as const;
 
 type Descriptor = TypeDescriptor<CollectionType>;
 
@@ -59,7 +49,6 @@ const others = {
   redis: byNumber<LackingType, Skip>(
     ...OTHERS,
     ['hash with expiring fields', expiringHashesOfRedis],
-    ['stream', streamsOfRedis],
     ['array', arrays],
   ),
   valkey: byNumber<LackingType, Skip>(...OTHERS, ['hash with expiring fields', expiringHashesOfValkey]),

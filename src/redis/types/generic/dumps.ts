@@ -13,6 +13,9 @@ import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import type { Entry, Write } from '../../keyspace/draft.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
+import { tooEarly } from '../../keyspace/refusal.ts';
+import { shiftedRecord } from '../collection.ts';
+import { typeOfRecord } from '../table.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import { anyInstantOf, FORMS } from './expiry-time.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -28,9 +31,16 @@ const notStored = (type: string): Failure =>
 
 const FREQUENCY_MAX = 255;
 
+type Value = Pick<Entry, 'value' | 'isCollection'>;
+
+const shifted = ({ value, isCollection }: Value, ms: number): Value => ({
+  value: isCollection ? shiftedRecord(value, ms) : value,
+  isCollection,
+});
+
 const dump: Read = (args, data) => {
   const entry = data.whole(key(argument(args, 1)));
-  return entry && payloadOf(entry);
+  return entry && payloadOf(shifted(entry, -data.aheadMs));
 };
 
 const restore: Write = (args, draft) => {
@@ -47,7 +57,9 @@ const restore: Write = (args, draft) => {
   const expiresAt =
     ttl === 0 ? NEVER : anyInstantOf(argument(args, 2), { form, time: draft, command: 'restore' });
   if (expiresAt instanceof Failure) return expiresAt;
-  draft.put(name, { expiresAt, ...found });
+  const type = found.isCollection ? typeOfRecord(found.value) : undefined;
+  if (type?.feature !== undefined && !draft.supports(type.feature)) throw tooEarly(type.name);
+  draft.put(name, { expiresAt, ...shifted(found, draft.aheadMs) });
   return OK;
 };
 
@@ -75,7 +87,7 @@ function optionsOf(words: readonly Buffer[]): Options | Failure {
 }
 
 /** What a payload has. */
-function restored(payload: Buffer): Pick<Entry, 'value' | 'isCollection'> | Failure {
+function restored(payload: Buffer): Value | Failure {
   if (!isIntact(payload)) return badPayload;
   const found = valueIn(payload, VALUE_BYTES_MAX);
   if (found === undefined) return badFormat;

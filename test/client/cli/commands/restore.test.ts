@@ -165,14 +165,15 @@ describe('restore', () => {
       1,
       '',
       [
-        'f has 2 streams, 1 function library that cannot be loaded, 3 keys of missing databases: ' +
+        'f has 2 keys whose types must wait for piazza-client upgrade --finish, ' +
+          '1 function library that cannot be loaded, 3 keys of missing databases: ' +
           `"mails", "events", "lib" (Error compiling function: user_function:2: '=' expected near '<eof>'), "${'k'.repeat(60)}"…, "far", "further"` +
           '; --partly leaves all that out; nothing was restored',
       ],
     ]);
     const partly = await restored(dump, cluster(), ['--partly']);
     expect([partly.status, partly.err.at(-1)]).to.deep.equal([0, 'restored 2 keys; 0 refused; 6 left out']);
-    expect(partly.err[0]).to.match(/^left out: 2 streams, .*: "mails", "events", .*"further"$/);
+    expect(partly.err[0]).to.match(/^left out: 2 keys whose types .*: "mails", "events", .*"further"$/);
     const strings = await restored(dump, cluster(), ['--strings-only']);
     expect([strings.status, strings.text, strings.err.at(-1)]).to.deep.equal([
       0,

@@ -1,0 +1,65 @@
+/**
+ * How the clients of XREAD and XREADGROUP block (`blocking/rule.ts`).
+ *
+ * Reading takes nothing from other readers, so a new entry wakes each XREAD. The consumers of a group compete, so they are a queue.
+ */
+import { Failure, isList, type Reply } from '../../../common/reply.ts';
+import type { BlockingRule } from '../../blocking/rule.ts';
+import { argument } from '../../keyspace/data.ts';
+import { ID_MIN, idText, isSign } from './id.ts';
+import { readOptionsOf } from './read-options.ts';
+
+const timeout: BlockingRule['timeout'] = (args) => {
+  const options = readOptionsOf(args);
+  return options instanceof Failure ? options : options.blockMs;
+};
+
+/** Reading, claiming and acknowledging have no event. If they woke consumers, these would wake each other. */
+const isWokenBy = (events: readonly string[]): boolean => events.length > 0;
+
+const LAST_ENTRY = ['+', '-', 'COUNT', '1'].map((word) => Buffer.from(word));
+
+/** In the reply to XREVRANGE. */
+function topIdIn(reply: Reply): Buffer {
+  const id = isList(reply) && isList(reply[0]) ? reply[0][0] : undefined;
+  return Buffer.isBuffer(id) ? Buffer.from(id) : idText(ID_MIN);
+}
+
+/** `$` becomes the id of the last entry, once. If it were sent again, it would stand for the entry that has woken the reader. */
+const resolve: BlockingRule['resolve'] = (args, query, then) => {
+  const options = readOptionsOf(args);
+  if (options instanceof Failure) return then(options);
+  const count = options.keys.length;
+  const places = options.ids.flatMap((id, index) => (isSign(id, '$') ? [args.length - count + index] : []));
+  const resolved = [...args];
+  let open = places.length;
+  let failure: Failure | undefined;
+  if (open === 0) return then(args);
+  for (const place of places) {
+    query('xrevrange', [argument(args, place - count), ...LAST_ENTRY], (reply) => {
+      if (reply instanceof Failure) failure ??= reply;
+      resolved[place] = topIdIn(reply);
+      open -= 1;
+      if (open === 0) then(failure ?? resolved);
+    });
+  }
+};
+
+export const readerBlocking: BlockingRule = {
+  timeout,
+  wakes: 'all',
+  isWokenBy,
+  resolve,
+  // A reader waits until its key is a stream again. With several keys, it would miss the entries of the others meanwhile.
+  onWrongType: (keys, _query, hear) => hear(keys.length === 1 ? 'other-type' : 'answer'),
+};
+
+export const groupBlocking: BlockingRule = {
+  timeout,
+  wakes: 'first',
+  isWokenBy,
+  queue(args) {
+    const options = readOptionsOf(args);
+    return `stream group ${options instanceof Failure ? '' : options.group?.toString('latin1')}`;
+  },
+};

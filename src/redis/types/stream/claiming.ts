@@ -1,0 +1,202 @@
+/** XCLAIM and XAUTOCLAIM: a consumer takes over pending entries. An id whose entry is gone is pending no more afterwards. */
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { echoing, textOf } from '../../commands/errors.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
+import { type Row, write } from '../../commands/row.ts';
+import { argument } from '../../keyspace/data.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
+import type { Time } from '../../keyspace/time.ts';
+import { Gathering } from '../gathering.ts';
+import { checkName, entryReply, noKeyOrGroup } from './answers.ts';
+import type { Group } from './group.ts';
+import { type Id, ID_MIN, idText, isBelow, parseId, parseStart } from './id.ts';
+import type { Delivery } from './layout.ts';
+import { noteVisit, nowOf, streamAt } from './opening.ts';
+import { sizeOf } from './sorted-rows.ts';
+import type { Stream } from './stream.ts';
+
+type Args = readonly Buffer[];
+
+interface Terms {
+  readonly idleMsMin: number;
+  /** The delivery time that claimed entries get. */
+  deliveredAt: number;
+  /** Below 0: it grows by one, unless only ids are wanted. */
+  retryCount: bigint;
+  isJustId: boolean;
+  /** Also what is not pending is claimed. */
+  isForced: boolean;
+}
+
+const invalid = (what: string, command = 'XCLAIM'): Failure =>
+  new Failure(`ERR Invalid ${what} argument for ${command}`);
+
+const badCount = new Failure('ERR COUNT must be > 0');
+
+/** Takes `min-idle-time`. */
+const termsOf = (parser: ArgumentParser, command: string, time: Time): Terms => ({
+  idleMsMin: parser.integer(invalid('min-idle-time', command)),
+  deliveredAt: nowOf(time),
+  retryCount: -1n,
+  isJustId: false,
+  isForced: false,
+});
+
+/** One command's claims: `command key group consumer …` */
+class Claims {
+  readonly claimed: Reply[] = [];
+  readonly deleted: Buffer[] = [];
+  readonly #stream: Stream;
+  readonly #group: Group;
+  readonly #consumer: Buffer;
+  readonly #terms: Terms;
+  readonly #gathering = new Gathering();
+
+  constructor(stream: Stream, group: Group, consumer: Buffer, terms: Terms) {
+    this.#stream = stream;
+    this.#group = group;
+    this.#consumer = consumer;
+    this.#terms = terms;
+  }
+
+  claim(id: Id, now: number): void {
+    const { deliveredAt, retryCount, isJustId } = this.#terms;
+    const before = this.#group.deliveryOf(id);
+    const fields = this.#stream.get(id);
+    if (fields === undefined) {
+      if (this.#group.acknowledge(id)) this.deleted.push(idText(id));
+    } else if (this.#isDue(before, now)) {
+      this.#gathering.add(isJustId ? 0 : fields.length, 1);
+      const count = retryCount >= 0n ? retryCount : (before?.count ?? 1n) + (isJustId ? 0n : 1n);
+      this.#group.deliver(id, { consumer: this.#consumer, deliveredAt, count });
+      this.claimed.push(isJustId ? idText(id) : entryReply(id, fields));
+    }
+  }
+
+  end(key: Buffer, draft: Draft): void {
+    noteVisit(this.#group, { key, consumer: this.#consumer, isActive: this.claimed.length > 0 }, draft);
+  }
+
+  #isDue(delivery: Delivery | undefined, now: number): boolean {
+    const { idleMsMin, isForced } = this.#terms;
+    return delivery === undefined ? isForced : idleMsMin <= 0 || now - delivery.deliveredAt >= idleMsMin;
+  }
+}
+
+interface Claim {
+  readonly terms: Terms;
+  readonly ids: readonly Id[];
+  readonly lastId: Id;
+}
+
+/** `min-idle-time id … [IDLE ms] [TIME instant] [RETRYCOUNT count] [FORCE] [JUSTID] [LASTID id]` */
+function claimOf(args: Args, time: Time): Claim | Failure {
+  const parser = new ArgumentParser(args, 4);
+  const terms = termsOf(parser, 'XCLAIM', time);
+  const ids = leadingIds(args.slice(5));
+  parser.several(ids.length);
+  const now = nowOf(time);
+  let lastId = ID_MIN;
+  while (parser.hasMore) {
+    if (parser.take('force')) terms.isForced = true;
+    else if (parser.take('justid')) terms.isJustId = true;
+    else if (parser.take('idle', 1)) terms.deliveredAt = now - parser.integer(invalid('IDLE option'));
+    else if (parser.take('time', 1))
+      terms.deliveredAt = parser.integer(invalid('TIME option')) + time.aheadMs;
+    else if (parser.take('retrycount', 1)) terms.retryCount = retryCountOf(parser);
+    else if (parser.take('lastid', 1)) lastId = parser.check(parseId(parser.bytes())) ?? ID_MIN;
+    else parser.fail(echoing(`ERR Unrecognized XCLAIM option '${textOf(parser.bytes())}'`));
+  }
+  // The client's clock may be ahead, so that is no error.
+  if (terms.deliveredAt < time.aheadMs || terms.deliveredAt > now) terms.deliveredAt = now;
+  return parser.finish({ terms, ids, lastId });
+}
+
+const retryCountOf = (parser: ArgumentParser): bigint =>
+  BigInt(parser.check(integerOf(parser.bytes()) ?? invalid('RETRYCOUNT option')) ?? 0);
+
+function leadingIds(words: Args): readonly Id[] {
+  const ids: Id[] = [];
+  for (const word of words) {
+    const id = parseId(word);
+    if (id instanceof Failure) break;
+    ids.push(id);
+  }
+  return ids;
+}
+
+const groupOf = (stream: Stream, args: Args): Group | Failure =>
+  checkName(argument(args, 3)) ??
+  stream.group(argument(args, 2)) ??
+  noKeyOrGroup(argument(args, 1), argument(args, 2));
+
+const xclaim: Write = (args, draft) => {
+  const stream = streamAt(args, draft);
+  const group = groupOf(stream, args);
+  if (group instanceof Failure) return group;
+  const claim = claimOf(args, draft);
+  if (claim instanceof Failure) return claim;
+  const { position } = group;
+  if (isBelow(position.lastId, claim.lastId)) group.setPosition({ ...position, lastId: claim.lastId });
+  const claims = new Claims(stream, group, argument(args, 3), claim.terms);
+  for (const id of claim.ids) claims.claim(id, nowOf(draft));
+  claims.end(argument(args, 1), draft);
+  return claims.claimed;
+};
+
+const DEFAULT_COUNT = 100;
+const COUNT_MAX = 2 ** 59;
+
+/** XAUTOCLAIM looks at so many times as many ids as it may claim. */
+const ATTEMPTS = 10;
+
+interface Search {
+  readonly terms: Terms;
+  readonly start: Id;
+  readonly count: number;
+}
+
+/** `min-idle-time start [COUNT count] [JUSTID]` */
+function searchOf(args: Args, time: Time): Search | Failure {
+  const parser = new ArgumentParser(args, 4);
+  const terms = termsOf(parser, 'XAUTOCLAIM', time);
+  const start = parser.check(parseStart(parser.bytes())) ?? ID_MIN;
+  let count = DEFAULT_COUNT;
+  while (parser.hasMore) {
+    if (parser.take('count', 1)) count = parser.atLeast(1, badCount);
+    else if (parser.take('justid')) terms.isJustId = true;
+    else parser.fail();
+    if (count >= COUNT_MAX) parser.fail(badCount);
+  }
+  return parser.finish({ terms, start, count });
+}
+
+const xautoclaim: Write = (args, draft) => {
+  const search = searchOf(args, draft);
+  if (search instanceof Failure) return search;
+  const stream = streamAt(args, draft);
+  const group = groupOf(stream, args);
+  if (group instanceof Failure) return group;
+  const { terms, start, count } = search;
+  const claims = new Claims(stream, group, argument(args, 3), terms);
+  const { claimed, deleted } = claims;
+  const range = group.pendingRange({ start });
+  // Of the rows before the next pending id, only those of deleted entries go.
+  const idAt = (seen: number): Id => stream.idAt(range.from + seen - deleted.length);
+  const most = Math.min(sizeOf(range), ATTEMPTS * count);
+  let seen = 0;
+  for (; seen < most && claimed.length + deleted.length < count; seen += 1)
+    claims.claim(idAt(seen), nowOf(draft));
+  const next = idText(seen < sizeOf(range) ? idAt(seen) : ID_MIN);
+  claims.end(argument(args, 1), draft);
+  return [next, claimed, deleted];
+};
+
+export const claimingCommands: readonly Row[] = [
+  write('xclaim', xclaim, 'Give pending entries to a consumer', { event: [], takes: true }),
+  write('xautoclaim', xautoclaim, 'Give a consumer the pending entries that are idle', {
+    event: [],
+    takes: true,
+  }),
+];

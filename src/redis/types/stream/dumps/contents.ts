@@ -1,0 +1,186 @@
+/** A whole stream as plain values, for dumps and exports: from its record, and back into one. */
+import { EMPTY } from '../../../../common/util/empty.ts';
+import { noteProgress } from '../../../../common/progress.ts';
+import {
+  type Contents,
+  decodeContents,
+  encodeContents,
+  PAIRS,
+  type RecordForm,
+} from '../../../keyspace/record.ts';
+import { invariant } from '../../../../common/invariant.ts';
+import type { Items } from '../../../rdb/values/items.ts';
+import { higherOf, type Id, ID_MIN, isBelow } from '../id.ts';
+import type { Summary } from '../lag.ts';
+import {
+  type Consumer,
+  decodeActivity,
+  decodeDelivery,
+  decodeHead,
+  decodePosition,
+  encodeActivity,
+  encodeDelivery,
+  encodeFields,
+  encodeHead,
+  encodePosition,
+  ENTRIES,
+  FIRST_HEAD,
+  HEAD_KEY,
+  idIn,
+  keyOf,
+  NAME_BYTES_MAX,
+  namesIn,
+  NEVER_ACTIVE,
+  type Pending,
+  type Position,
+  ROW,
+  type StreamRow,
+  withId,
+} from '../layout.ts';
+import { bytesOfElement } from '../../../keyspace/packed.ts';
+
+export interface WholeGroup extends Position {
+  readonly name: Buffer;
+  readonly consumers: Consumer[];
+  /** In the order of their ids. */
+  readonly pending: Pending[];
+}
+
+export interface WholeStream {
+  readonly summary: Summary;
+  readonly entries: readonly StreamRow[];
+  readonly groups: readonly WholeGroup[];
+}
+
+export function rowsOf({ texts }: Contents): StreamRow[] {
+  return Array.from({ length: texts.length / 2 }, (_, row) => [
+    texts[2 * row] ?? EMPTY,
+    texts[2 * row + 1] ?? EMPTY,
+  ]);
+}
+
+export function contentsOf(record: Buffer): Contents {
+  const contents = decodeContents(PAIRS, record);
+  invariant(contents !== undefined, 'a record is whole');
+  return contents;
+}
+
+export const recordOf = (type: RecordForm, rows: readonly StreamRow[]): Buffer =>
+  encodeContents(type, false, { texts: rows.flat(), scores: [] });
+
+export function wholeStreamOf(contents: Contents): WholeStream {
+  let head = FIRST_HEAD;
+  const entries: StreamRow[] = [];
+  const groups = new Map<string, WholeGroup>();
+  for (const row of rowsOf(contents)) {
+    noteProgress();
+    const [key, value] = row;
+    if (key[0] === ROW.entry) entries.push(row);
+    else if (key[0] === ROW.head) head = decodeHead(value);
+    else if (key[0] !== ROW.owned) addToGroups(groups, row);
+  }
+  const idAt = (index: number): Id => idIn(entries.at(index)?.[0] ?? ID_MIN);
+  const summary = {
+    length: entries.length,
+    firstId: idAt(0),
+    lastId: higherOf(head.lastId, idAt(-1)),
+    maxDeletedId: head.maxDeletedId,
+    entriesAdded: head.removed + BigInt(entries.length),
+  };
+  return { summary, entries, groups: [...groups.values()] };
+}
+
+function addToGroups(groups: Map<string, WholeGroup>, [key, value]: StreamRow): void {
+  const [name = EMPTY, consumer = EMPTY] = namesIn(key, key[0] === ROW.consumer ? 2 : 1);
+  const known = name.toString('latin1');
+  if (key[0] === ROW.group) groups.set(known, { name, consumers: [], pending: [], ...decodePosition(value) });
+  else if (key[0] === ROW.consumer)
+    groups.get(known)?.consumers.push({ name: consumer, ...decodeActivity(value) });
+  else groups.get(known)?.pending.push({ id: idIn(key), ...decodeDelivery(value) });
+}
+
+/** The value of a row, with its times so much later. */
+export function shiftedValue([key, value]: StreamRow, ms: number): Buffer {
+  if (ms === 0) return value;
+  if (key[0] === ROW.pending) {
+    const delivery = decodeDelivery(value);
+    return encodeDelivery({ ...delivery, deliveredAt: delivery.deliveredAt + ms });
+  }
+  if (key[0] !== ROW.consumer) return value;
+  const { seenAt, activeAt } = decodeActivity(value);
+  return encodeActivity({
+    seenAt: seenAt + ms,
+    activeAt: activeAt === NEVER_ACTIVE ? activeAt : activeAt + ms,
+  });
+}
+
+/**
+ * Makes the rows of a stream that comes from outside: first its entries, then its head, then its groups. Each method returns what
+ * no stream has, if it finds that. Stored unchecked, it would break an invariant later, at one owner after the other.
+ */
+export class StreamBuilder {
+  length = 0;
+  firstId = ID_MIN;
+  readonly #items: Items;
+  readonly #groups = new Set<string>();
+  #topId = ID_MIN;
+
+  constructor(items: Items) {
+    this.#items = items;
+  }
+
+  addEntry(id: Id, fields: readonly Buffer[]): string | undefined {
+    if (!isBelow(this.#topId, id)) return 'ids that do not rise';
+    if (fields.length === 0 || fields.length % 2 === 1) return 'a field without a value';
+    if (this.length === 0) this.firstId = id;
+    this.length += 1;
+    this.#topId = id;
+    if (bytesOfElement(fields) > this.#items.room) this.#items.giveUp();
+    else this.#add(withId(ENTRIES, id), encodeFields(fields));
+    return undefined;
+  }
+
+  setHead({ lastId, maxDeletedId, entriesAdded }: Omit<Summary, 'length' | 'firstId'>): string | undefined {
+    if (isBelow(lastId, this.#topId)) return 'an entry above its last id';
+    const removed = BigInt.asIntN(64, entriesAdded) - BigInt(this.length);
+    if (removed < 0n) return 'more entries than were added';
+    this.#add(HEAD_KEY, encodeHead({ lastId, maxDeletedId, removed }));
+    return undefined;
+  }
+
+  addGroup(group: WholeGroup): string | undefined {
+    const { name, consumers, pending } = group;
+    const flaw = this.#groups.has(name.toString('latin1')) ? 'the same group twice' : flawOf(group);
+    if (flaw !== undefined) return flaw;
+    this.#groups.add(name.toString('latin1'));
+    if ([group, ...consumers].some((one) => one.name.length > NAME_BYTES_MAX)) this.#items.giveUp();
+    this.#add(keyOf(ROW.group, name), encodePosition(group));
+    for (const consumer of consumers)
+      this.#add(keyOf(ROW.consumer, name, consumer.name), encodeActivity(consumer));
+    const prefix = keyOf(ROW.pending, name);
+    for (const one of pending) {
+      if (this.#items.isOver) break;
+      this.#add(withId(prefix, one.id), encodeDelivery(one));
+      this.#add(withId(keyOf(ROW.owned, name, one.consumer), one.id), EMPTY);
+    }
+    return undefined;
+  }
+
+  #add(key: Buffer, value: Buffer): void {
+    this.#items.add(key);
+    this.#items.add(value);
+  }
+}
+
+function flawOf({ consumers, pending }: WholeGroup): string | undefined {
+  const names = new Set(consumers.map(({ name }) => name.toString('latin1')));
+  if (names.size < consumers.length) return 'the same consumer twice';
+  let before: Id | undefined;
+  for (const { id, consumer } of pending) {
+    noteProgress();
+    if (before !== undefined && !isBelow(before, id)) return 'pending ids that do not rise';
+    if (!names.has(consumer.toString('latin1'))) return 'a pending id without a consumer';
+    before = id;
+  }
+  return undefined;
+}

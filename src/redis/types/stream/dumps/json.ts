@@ -1,0 +1,125 @@
+/**
+ * A stream in a line of `export` and `import`. Only `entries` must be there. Counts are texts, since they have 64 bits.
+ *
+ *     {"entries":[["1-0","field","value"]],"lastId":"1-0","maxDeletedId":"0-0","entriesAdded":"1","groups":[{"name":"g",
+ *      "lastId":"1-0","entriesRead":"1","consumers":[{"name":"c","seenAt":1767225600000,"activeAt":-1}],
+ *      "pending":[{"id":"1-0","consumer":"c","deliveredAt":1767225600000,"count":"1"}]}]}
+ */
+import { Failure } from '../../../../common/reply.ts';
+import { integerOf } from '../../../commands/parse/integer.ts';
+import type { JsonForm } from '../../descriptor.ts';
+import { StreamBuilder, type WholeGroup, wholeStreamOf } from './contents.ts';
+import { type Id, ID_MIN, idText, parseId } from '../id.ts';
+import { decodeFields, idIn, NEVER_ACTIVE, UNKNOWN } from '../layout.ts';
+
+const spelled = (id: Id): string => idText(id).toString('latin1');
+
+const write: JsonForm['write'] = (contents, textOf) => {
+  const { summary, entries, groups } = wholeStreamOf(contents);
+  return {
+    entries: entries.map(([key, value]) => [spelled(idIn(key)), ...decodeFields(value).map(textOf)]),
+    lastId: spelled(summary.lastId),
+    maxDeletedId: spelled(summary.maxDeletedId),
+    entriesAdded: `${summary.entriesAdded}`,
+    groups: groups.map(({ name, lastId, entriesRead, consumers, pending }) => ({
+      name: textOf(name),
+      lastId: spelled(lastId),
+      entriesRead: `${entriesRead}`,
+      consumers: consumers.map((consumer) => ({ ...consumer, name: textOf(consumer.name) })),
+      pending: pending.map(({ id, consumer, deliveredAt, count }) => ({
+        id: spelled(id),
+        consumer: textOf(consumer),
+        deliveredAt,
+        count: `${count}`,
+      })),
+    })),
+  };
+};
+
+const fieldOf = (object: unknown, name: string): unknown =>
+  typeof object === 'object' && object !== null ? Reflect.get(object, name) : undefined;
+
+/** Reads values of JSON, and keeps the first complaint. What it returns after one means nothing. */
+class Values {
+  complaint: string | undefined;
+  readonly #bytesOf: (text: unknown) => Buffer | string;
+
+  constructor(bytesOf: (text: unknown) => Buffer | string) {
+    this.#bytesOf = bytesOf;
+  }
+
+  check(flaw: string | undefined): void {
+    if (flaw !== undefined) this.complaint ??= `is a stream with ${flaw}`;
+  }
+
+  #invalid<Value>(what: string, instead: Value): Value {
+    this.check(`${what} that is missing or not valid`);
+    return instead;
+  }
+
+  list(value: unknown): readonly unknown[] {
+    return Array.isArray(value) ? value : this.#invalid('a list', []);
+  }
+
+  text(value: unknown): Buffer {
+    const bytes = this.#bytesOf(value);
+    if (typeof bytes !== 'string') return bytes;
+    this.check(`a text that ${bytes}`);
+    return Buffer.of();
+  }
+
+  id(value: unknown): Id {
+    const id = parseId(Buffer.from(typeof value === 'string' ? value : ''));
+    return id instanceof Failure ? this.#invalid('an id', ID_MIN) : id;
+  }
+
+  count(value: unknown): bigint {
+    const digits = typeof value === 'string' || Number.isSafeInteger(value) ? String(value) : '';
+    return BigInt(integerOf(Buffer.from(digits)) ?? this.#invalid('a count', 0));
+  }
+
+  time(value: unknown): number {
+    return Number.isSafeInteger(value) ? Number(value) : this.#invalid('a time', 0);
+  }
+}
+
+const groupOf = (group: unknown, values: Values): WholeGroup => ({
+  name: values.text(fieldOf(group, 'name')),
+  lastId: values.id(fieldOf(group, 'lastId')),
+  entriesRead: values.count(fieldOf(group, 'entriesRead') ?? `${UNKNOWN}`),
+  consumers: values.list(fieldOf(group, 'consumers') ?? []).map((consumer) => ({
+    name: values.text(fieldOf(consumer, 'name')),
+    seenAt: values.time(fieldOf(consumer, 'seenAt')),
+    activeAt: values.time(fieldOf(consumer, 'activeAt') ?? NEVER_ACTIVE),
+  })),
+  pending: values.list(fieldOf(group, 'pending') ?? []).map((pending) => ({
+    id: values.id(fieldOf(pending, 'id')),
+    consumer: values.text(fieldOf(pending, 'consumer')),
+    deliveredAt: values.time(fieldOf(pending, 'deliveredAt')),
+    count: values.count(fieldOf(pending, 'count')),
+  })),
+});
+
+const read: JsonForm['read'] = (stream, bytesOf, items) => {
+  const values = new Values(bytesOf);
+  const builder = new StreamBuilder(items);
+  let topId = ID_MIN;
+  for (const entry of values.list(fieldOf(stream, 'entries'))) {
+    const [id, ...texts] = values.list(entry);
+    topId = values.id(id);
+    const fields = texts.map((text) => values.text(text));
+    values.check(builder.addEntry(topId, fields));
+  }
+  const head = {
+    lastId: values.id(fieldOf(stream, 'lastId') ?? spelled(topId)),
+    maxDeletedId: values.id(fieldOf(stream, 'maxDeletedId') ?? '0'),
+    entriesAdded: values.count(fieldOf(stream, 'entriesAdded') ?? builder.length),
+  };
+  values.check(builder.setHead(head));
+  for (const group of values.list(fieldOf(stream, 'groups') ?? []))
+    values.check(builder.addGroup(groupOf(group, values)));
+  if (items.isOver) values.check('an entry of more than 16 MiB, or a name of more than 64 KiB');
+  return values.complaint;
+};
+
+export const streamJson: JsonForm = { write, read };

@@ -1,0 +1,95 @@
+/**
+ * A node of a stream in a dump: an id, and a listpack with some entries.
+ *
+ *     entries │ deleted ones │ n │ n fields │ 0 │ entry …
+ *     entry = flags │ ms │ sequence │ a value for each of those fields, or m and m fields with their values │ how many items that were
+ *
+ * The two parts of an entry's id are differences to the node's, and wrap around.
+ */
+import { EMPTY } from '../../../../common/util/empty.ts';
+import { integerOf } from '../../../commands/parse/integer.ts';
+import { listpack, listpackOf, type ListpackItem } from '../../../rdb/packed/listpack.ts';
+import { type Id, idOf, partsOf } from '../id.ts';
+import { decodeFields, idIn, type StreamRow } from '../layout.ts';
+
+const [IS_DELETED, HAS_SAME_FIELDS] = [1, 2];
+
+/** The flags and the id. */
+const FIXED_ITEMS = 3;
+
+/** Is given one item after the other, and then undefined. */
+type Taking<Result> = Generator<undefined, Result, Buffer | undefined>;
+
+type Add = (id: Id, fields: readonly Buffer[]) => void;
+
+/** Gives the entries that are not deleted. Returns false if no Redis has written it. */
+export function unpackNode(base: Id, node: Buffer, add: Add): boolean {
+  const taking = takeNode(base, add);
+  taking.next();
+  let isOpen = true;
+  const isPacked = listpack(node, (item) => {
+    isOpen &&= taking.next(item).done !== true;
+  });
+  return isPacked && isOpen && taking.next(undefined).value === true;
+}
+
+/** -1 if it is none. */
+const countIn = (item: Buffer | undefined): number => Number(integerOf(item ?? EMPTY) ?? -1);
+
+function* takeTexts(count: number): Taking<readonly Buffer[]> {
+  const texts: Buffer[] = [];
+  while (texts.length < count) texts.push((yield) ?? EMPTY);
+  return texts;
+}
+
+function* takeNode(base: Id, add: Add): Taking<boolean> {
+  const [live, deleted, width] = [countIn(yield), countIn(yield), countIn(yield)];
+  const names = yield* takeTexts(width);
+  if (Math.min(live, deleted, width) < 0 || countIn(yield) !== 0) return false;
+  let found = 0;
+  for (let left = live + deleted; left > 0; left -= 1) {
+    const flags = countIn(yield);
+    const id = sumOf(base, yield, yield);
+    const fields = yield* takeFields((flags & HAS_SAME_FIELDS) > 0 ? names : undefined);
+    if (flags < 0 || id === undefined || fields === undefined) return false;
+    if ((flags & IS_DELETED) > 0) continue;
+    found += 1;
+    add(id, fields);
+  }
+  return (yield) === undefined && found === live;
+}
+
+/** `names`: the entry has only values for them. */
+function* takeFields(names: readonly Buffer[] | undefined): Taking<readonly Buffer[] | undefined> {
+  const texts = yield* takeTexts(names?.length ?? 2 * countIn(yield));
+  if (countIn(yield) !== FIXED_ITEMS + texts.length + (names === undefined ? 1 : 0)) return undefined;
+  return names?.flatMap((name, index) => [name, texts[index] ?? EMPTY]) ?? texts;
+}
+
+function sumOf(base: Id, msItem: Buffer = EMPTY, sequenceItem: Buffer = EMPTY): Id | undefined {
+  const [ms, sequence] = [integerOf(msItem), integerOf(sequenceItem)];
+  if (ms === undefined || sequence === undefined) return undefined;
+  const [baseMs, baseSequence] = partsOf(base);
+  return idOf(BigInt.asUintN(64, baseMs + BigInt(ms)), BigInt.asUintN(64, baseSequence + BigInt(sequence)));
+}
+
+/** The listpack of these entries. The node has the id and the fields of the first one. */
+export function packNode(base: Id, entries: readonly StreamRow[]): Buffer {
+  const names = decodeFields(entries[0]?.[1] ?? EMPTY).filter((_, index) => index % 2 === 0);
+  const [baseMs, baseSequence] = partsOf(base);
+  const items = entries.flatMap(([key, value]): readonly ListpackItem[] => {
+    const fields = decodeFields(value);
+    const isSame =
+      fields.length === 2 * names.length && names.every((name, index) => fields[2 * index]?.equals(name));
+    const rest = isSame ? fields.filter((_, index) => index % 2 === 1) : [fields.length / 2, ...fields];
+    const [ms, sequence] = partsOf(idIn(key));
+    return [
+      isSame ? HAS_SAME_FIELDS : 0,
+      ms - baseMs,
+      sequence - baseSequence,
+      ...rest,
+      FIXED_ITEMS + rest.length,
+    ];
+  });
+  return listpackOf([entries.length, 0, names.length, ...names, 0, ...items]);
+}

@@ -1,0 +1,172 @@
+/**
+ * Reads a stream from a dump. Numbers are written like lengths, and times as i64 with the lowest byte first.
+ *
+ *     nodes (`rdb-node.ts`) │ length │ last id │ first id │ highest deleted id │ entries added │ groups
+ *     group    = name │ last id │ entries read │ pending: raw id, time, count │ consumers
+ *     consumer = name │ seen │ active │ raw ids
+ *
+ * Type 15 has none of the first id, the deleted one and the counts, which come with 19; `active` comes with 21. In Redis, 26 ends with
+ * the ids of producers, which are dropped, and in 27 each group ends with the raw ids that no consumer has.
+ */
+import { EMPTY } from '../../../../common/util/empty.ts';
+import type { Arrivals, Reading } from '../../../rdb/arrivals.ts';
+import { damaged } from '../../../rdb/dump-error.ts';
+import { readExactLength, readLength, readString, skipString } from '../../../rdb/strings.ts';
+import { type Encodings, many, type Read, row, skipLength } from '../../../rdb/values/encoding.ts';
+import type { Items } from '../../../rdb/values/items.ts';
+import type { RdbForm } from '../../descriptor.ts';
+import { StreamBuilder, type WholeGroup } from './contents.ts';
+import { type Id, ID_BYTES, ID_MIN, idOf } from '../id.ts';
+import { addedUpTo, type Summary } from '../lag.ts';
+import { type Consumer, NAME_BYTES_MAX, NEVER_ACTIVE } from '../layout.ts';
+import { unpackNode } from './rdb-node.ts';
+
+/** The first type that has each of these. */
+const SINCE = { counts: 19, activity: 21, producers: 26, unowned: 27 } as const;
+
+/** For how long and how many ids are remembered, each producer with these, and two counts. */
+const skipProducers = row(
+  skipLength,
+  skipLength,
+  many(row(skipString, many(row(skipString, skipLength, skipLength)))),
+  skipLength,
+  skipLength,
+);
+
+/** A pending id, until its consumer is read. */
+interface Open {
+  readonly id: Id;
+  readonly deliveredAt: number;
+  readonly count: bigint;
+  consumer: Buffer | undefined;
+}
+
+class StreamReader {
+  readonly #type: number;
+  readonly #bytes: Arrivals;
+  readonly #items: Items;
+  readonly #builder: StreamBuilder;
+
+  constructor(type: number, bytes: Arrivals, items: Items) {
+    this.#type = type;
+    this.#bytes = bytes;
+    this.#items = items;
+    this.#builder = new StreamBuilder(items);
+  }
+
+  *read(): Reading<void> {
+    const bytes = this.#bytes;
+    for (let left = yield* readLength(bytes); left > 0; left -= 1) yield* this.#node();
+    const summary = yield* this.#summary();
+    if (summary.length !== this.#builder.length) this.#check('another length than it says');
+    this.#check(this.#builder.setHead(summary));
+    for (let left = yield* readLength(bytes); left > 0; left -= 1)
+      this.#check(this.#builder.addGroup(yield* this.#group(summary)));
+    if (this.#type >= SINCE.producers) yield* skipProducers(bytes);
+  }
+
+  /** What is too large is only read over, and so it does not add up. */
+  #check(flaw: string | undefined): void {
+    if (flaw !== undefined && !this.#items.isOver)
+      throw damaged(`is damaged: the stream at byte ${this.#bytes.place} has ${flaw}`);
+  }
+
+  *#node(): Reading<void> {
+    const id = yield* readString(this.#bytes, ID_BYTES);
+    // A copy, because the chunk may be written over.
+    const base = typeof id === 'number' ? EMPTY : Buffer.from(id);
+    const node = yield* readString(this.#bytes, this.#items.packedRoom);
+    if (typeof node === 'number') return this.#items.giveUp();
+    const add = (...entry: Parameters<StreamBuilder['addEntry']>): void =>
+      this.#check(this.#builder.addEntry(...entry));
+    if (base.length !== ID_BYTES || !unpackNode(base, node, add))
+      this.#check('entries that are not packed as Redis does it');
+  }
+
+  *#summary(): Reading<Summary> {
+    const length = yield* readLength(this.#bytes);
+    const known = { length, firstId: this.#builder.firstId, lastId: yield* this.#id() };
+    if (this.#type < SINCE.counts) return { maxDeletedId: ID_MIN, entriesAdded: BigInt(length), ...known };
+    yield* this.#id();
+    return { maxDeletedId: yield* this.#id(), entriesAdded: yield* readExactLength(this.#bytes), ...known };
+  }
+
+  *#group(summary: Summary): Reading<WholeGroup> {
+    const bytes = this.#bytes;
+    const name = yield* this.#name();
+    const lastId = yield* this.#id();
+    const entriesRead =
+      this.#type < SINCE.counts ? addedUpTo(summary, lastId) : yield* readExactLength(bytes);
+    const open = yield* this.#pending();
+    const consumers: Consumer[] = [];
+    for (let left = yield* readLength(bytes); left > 0; left -= 1) {
+      const consumer = yield* this.#consumer();
+      consumers.push(consumer);
+      yield* this.#assign(open, consumer.name);
+    }
+    // After XNACK. Any consumer can claim them from one without a name.
+    const hasUnowned = this.#type >= SINCE.unowned && (yield* this.#assign(open, EMPTY)) > 0;
+    if (hasUnowned && !consumers.some((consumer) => consumer.name.length === 0))
+      consumers.push({ name: EMPTY, seenAt: 0, activeAt: NEVER_ACTIVE });
+    const pending = [...open.values()].filter(
+      (one): one is Open & { consumer: Buffer } => one.consumer !== undefined,
+    );
+    if (pending.length < open.size) this.#check('a pending id without a consumer');
+    return { name, lastId, entriesRead, consumers, pending };
+  }
+
+  *#pending(): Reading<ReadonlyMap<string, Open>> {
+    const open = new Map<string, Open>();
+    for (let left = yield* readLength(this.#bytes); left > 0; left -= 1) {
+      const id = Buffer.from(yield* this.#bytes.take(ID_BYTES));
+      const [deliveredAt, count] = [yield* this.#time(), yield* readExactLength(this.#bytes)];
+      const known = id.toString('latin1');
+      if (open.has(known)) this.#check('the same pending id twice');
+      if (!this.#items.isOver) open.set(known, { id, deliveredAt, count, consumer: undefined });
+    }
+    return open;
+  }
+
+  *#consumer(): Reading<Consumer> {
+    const name = yield* this.#name();
+    const seenAt = yield* this.#time();
+    return { name, seenAt, activeAt: this.#type < SINCE.activity ? seenAt : yield* this.#time() };
+  }
+
+  /** Reads the ids that this consumer has, and returns their number. */
+  *#assign(open: ReadonlyMap<string, Open>, consumer: Buffer): Reading<number> {
+    const count = yield* readLength(this.#bytes);
+    for (let left = count; left > 0; left -= 1) {
+      const pending = open.get((yield* this.#bytes.take(ID_BYTES)).toString('latin1'));
+      if (pending === undefined || pending.consumer !== undefined)
+        this.#check('a consumer with an id that is not its own');
+      else pending.consumer = consumer;
+    }
+    return count;
+  }
+
+  *#name(): Reading<Buffer> {
+    const name = yield* readString(this.#bytes, NAME_BYTES_MAX);
+    if (typeof name !== 'number') return Buffer.from(name);
+    this.#items.giveUp();
+    return EMPTY;
+  }
+
+  *#id(): Reading<Id> {
+    return idOf(yield* readExactLength(this.#bytes), yield* readExactLength(this.#bytes));
+  }
+
+  *#time(): Reading<number> {
+    const time = Number((yield* this.#bytes.take(8)).readBigInt64LE());
+    if (!Number.isSafeInteger(time)) this.#check('a time that no clock shows');
+    return time;
+  }
+}
+
+const readersOf = (...types: readonly number[]): Encodings =>
+  types.map((type): [number, Read] => [type, (bytes, items) => new StreamReader(type, bytes, items).read()]);
+
+export const streamReaders: RdbForm['readers'] = {
+  redis: readersOf(15, 19, 21, 26, 27),
+  valkey: readersOf(15, 19, 21),
+};

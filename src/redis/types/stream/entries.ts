@@ -1,0 +1,193 @@
+/** The commands that add, trim and list the entries of a stream. */
+import { fault } from '../../../common/fault.ts';
+import { key } from '../../../common/ids.ts';
+import { Failure, NO_LIST, OK } from '../../../common/reply.ts';
+import { notAnInteger, wrongArity } from '../../commands/errors.ts';
+import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
+import { read, type Row, write } from '../../commands/row.ts';
+import { argument, type Read } from '../../keyspace/data.ts';
+import type { Write } from '../../keyspace/draft.ts';
+import { bytesOfElement } from '../../keyspace/packed.ts';
+import type { Time } from '../../keyspace/time.ts';
+import { listed } from '../answer-part.ts';
+import { noSuchKey, rowReply } from './answers.ts';
+import {
+  hasSameTime,
+  type Id,
+  ID_MAX,
+  ID_MIN,
+  idAfter,
+  idAtTime,
+  idText,
+  isBelow,
+  isSign,
+  parseEnd,
+  parseId,
+  parseStart,
+} from './id.ts';
+import { encodeFields } from './layout.ts';
+import { create, streamAt } from './opening.ts';
+import type { Stream } from './stream.ts';
+import { checkTrimming, noTrimming, takeTrimming, trim, type Trimming } from './trimming.ts';
+
+const zeroId = new Failure('ERR The ID specified in XADD must be greater than 0-0');
+const lowId = new Failure('ERR The ID specified in XADD is equal or smaller than the target stream top item');
+const exhausted = new Failure('ERR The stream has exhausted the last possible ID, unable to add more items');
+const entryTooLarge = fault('LIMIT', 'the fields and values of an entry have at most 16 MiB together');
+
+/** `*`, `ms-*`, or a whole id. */
+type WantedId = 'any' | { readonly id: Id; readonly isWhole: boolean };
+
+interface Addition {
+  readonly wanted: WantedId;
+  readonly mayCreate: boolean;
+  readonly trimming: Trimming;
+  readonly fields: readonly Buffer[];
+}
+
+function wantedIdOf(word: Buffer): WantedId | Failure {
+  if (isSign(word, '*')) return 'any';
+  const isWhole = word.indexOf('-') !== word.length - 2 || !isSign(word.subarray(-1), '*');
+  const id = parseId(isWhole ? word : word.subarray(0, -2));
+  return id instanceof Failure ? id : { id, isWhole };
+}
+
+/** `XADD key [NOMKSTREAM] [trimming] id field value …` */
+function additionOf(args: readonly Buffer[]): Addition | Failure {
+  const parser = new ArgumentParser(args, 2);
+  const trimming = noTrimming();
+  let mayCreate = true;
+  let wanted: WantedId | undefined;
+  while (parser.hasMore && wanted === undefined) {
+    if (parser.take('nomkstream')) mayCreate = false;
+    else if (!takeTrimming(parser, trimming)) wanted = parser.check(wantedIdOf(parser.bytes()));
+  }
+  parser.check(checkTrimming(trimming, false));
+  const fields = parser.several(parser.remaining);
+  if (fields.length === 0 || fields.length % 2 === 1) parser.fail(wrongArity('xadd'));
+  if (typeof wanted === 'object' && wanted.isWhole && wanted.id.equals(ID_MIN)) parser.fail(zeroId);
+  if (bytesOfElement(fields) > VALUE_BYTES_MAX) parser.fail(entryTooLarge);
+  return parser.finish({ wanted: wanted ?? 'any', mayCreate, trimming, fields });
+}
+
+/** Ids rise because the last one is stored. They follow the wall clock, by which clients name a MINID, not the partition's. */
+function newId(wanted: WantedId, last: Id, { now, aheadMs }: Time): Id | Failure {
+  if (last.equals(ID_MAX)) return exhausted;
+  const id = wanted === 'any' ? idAtTime(Math.floor(now - aheadMs)) : wanted.id;
+  if (isBelow(last, id)) return id;
+  const next = idAfter(last) ?? ID_MAX;
+  return wanted === 'any' || (!wanted.isWhole && hasSameTime(id, last) && hasSameTime(id, next))
+    ? next
+    : lowId;
+}
+
+const ADDED_AND_TRIMMED = ['xadd', 'xtrim'];
+
+const xadd: Write = (args, draft) => {
+  const addition = additionOf(args);
+  if (addition instanceof Failure) return addition;
+  const stream = streamAt(args, draft);
+  if (!stream.exists && !addition.mayCreate) return undefined;
+  const id = newId(addition.wanted, stream.lastId, draft);
+  if (id instanceof Failure) return id;
+  create(stream, draft);
+  stream.add(id, encodeFields(addition.fields));
+  if (trim(stream, addition.trimming) > 0) draft.tell(key(argument(args, 1)), ADDED_AND_TRIMMED);
+  return idText(id);
+};
+
+const xtrim: Write = (args, draft) => {
+  const parser = new ArgumentParser(args, 2);
+  const trimming = noTrimming();
+  while (parser.hasMore) if (!takeTrimming(parser, trimming)) parser.fail();
+  return parser.finish(checkTrimming(trimming, true)) ?? trim(streamAt(args, draft), trimming);
+};
+
+/** `XRANGE key start end [COUNT count]`, and `XREVRANGE key end start [COUNT count]` */
+const rangeOf =
+  (isReversed: boolean): Read =>
+  (args, data) => {
+    const parser = new ArgumentParser(args, 4);
+    const start = parser.check(parseStart(argument(args, isReversed ? 3 : 2))) ?? ID_MIN;
+    const end = parser.check(parseEnd(argument(args, isReversed ? 2 : 3))) ?? ID_MAX;
+    let wanted = Infinity;
+    while (parser.take('count', 1)) wanted = parser.integer();
+    const count = parser.finish(wanted);
+    if (count instanceof Failure) return count;
+    const stream = streamAt(args, data);
+    if (!stream.exists) return [];
+    if (count <= 0) return NO_LIST;
+    const { items } = stream.rows;
+    const [low, high] = [stream.placeOf(start), stream.placeBehind(end)];
+    const from = isReversed ? items.length - high : low;
+    const to = from + Math.min(count, high - low);
+    return listed(items, data.answerPart, { from, to, isReversed }).map(rowReply);
+  };
+
+const negativeAdded = new Failure('ERR entries_added must be positive');
+const tooSmall = (than: string): Failure =>
+  new Failure(`ERR The ID specified in XSETID is smaller than ${than}`);
+const fewAdded = new Failure(
+  'ERR The entries_added specified in XSETID is smaller than the target stream length',
+);
+
+interface NewHead {
+  readonly lastId: Id;
+  readonly entriesAdded: bigint | undefined;
+  /** 0-0: it stays as it is. */
+  readonly maxDeletedId: Id;
+}
+
+/** `XSETID key id [ENTRIESADDED count] [MAXDELETEDID id]` */
+function newHeadOf(args: readonly Buffer[]): NewHead | Failure {
+  const parser = new ArgumentParser(args, 2);
+  const lastId = parser.check(parseId(parser.bytes())) ?? ID_MIN;
+  let entriesAdded: bigint | undefined;
+  let maxDeletedId = ID_MIN;
+  while (parser.hasMore) {
+    if (parser.take('entriesadded', 1)) {
+      entriesAdded = BigInt(parser.check(integerOf(parser.bytes()) ?? notAnInteger) ?? 0);
+      if (entriesAdded < 0n) parser.fail(negativeAdded);
+    } else if (parser.take('maxdeletedid', 1)) {
+      maxDeletedId = parser.check(parseId(parser.bytes())) ?? ID_MIN;
+      if (isBelow(lastId, maxDeletedId)) parser.fail(tooSmall('the provided max_deleted_entry_id'));
+    } else parser.fail();
+  }
+  return parser.finish({ lastId, entriesAdded, maxDeletedId });
+}
+
+function setHead(stream: Stream, { lastId, entriesAdded, maxDeletedId }: NewHead): Failure | undefined {
+  if (!stream.exists) return noSuchKey;
+  const { head, size } = stream;
+  if (isBelow(lastId, head.maxDeletedId)) return tooSmall('current max_deleted_entry_id');
+  if (isBelow(lastId, stream.topId)) return tooSmall('the target stream top item');
+  if (entriesAdded !== undefined && entriesAdded < size) return fewAdded;
+  stream.setHead({
+    lastId,
+    maxDeletedId: maxDeletedId.equals(ID_MIN) ? head.maxDeletedId : maxDeletedId,
+    removed: entriesAdded === undefined ? head.removed : entriesAdded - BigInt(size),
+  });
+  return undefined;
+}
+
+const xsetid: Write = (args, draft) => {
+  const head = newHeadOf(args);
+  return head instanceof Failure ? head : (setHead(streamAt(args, draft), head) ?? OK);
+};
+
+export const entryCommands: readonly Row[] = [
+  write('xadd', xadd, 'Add an entry to a stream', {
+    event: 'xadd',
+    remark: 'an entry has at most 16 MiB; trims like `XTRIM`',
+  }),
+  write('xtrim', xtrim, 'Delete the oldest entries of a stream', {
+    event: 'xtrim',
+    remark: '`~` removes whole hundreds, but is exact with a `MAXLEN` below 100',
+  }),
+  write('xsetid', xsetid, 'Set the last id of a stream', { event: 'xsetid' }),
+  read('xlen', (args, data) => streamAt(args, data).size, 'How many entries a stream has'),
+  read('xrange', rangeOf(false), 'Read the entries between two ids', { lists: true }),
+  read('xrevrange', rangeOf(true), 'Read the entries between two ids, the last one first', { lists: true }),
+];

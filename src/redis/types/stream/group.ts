@@ -1,0 +1,143 @@
+/**
+ * A consumer group of a stream. It keeps nothing but its name, so it is never out of date.
+ *
+ * Invariant: each pending id has a row 03, and a row 04 for the consumer that this names, who has a row 02.
+ */
+import { invariant } from '../../../common/invariant.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { type Id, ID_MAX, ID_MIN } from './id.ts';
+import {
+  type Activity,
+  type Consumer,
+  decodeActivity,
+  decodeDelivery,
+  decodePosition,
+  type Delivery,
+  encodeActivity,
+  encodeDelivery,
+  encodePosition,
+  idIn,
+  keyOf,
+  namesIn,
+  type Pending,
+  type Position,
+  ROW,
+  type StreamRow,
+  withId,
+} from './layout.ts';
+import { type Range, sizeOf, type SortedRows } from './sorted-rows.ts';
+
+/** Both ids are included. Without a consumer, those of all. */
+export interface Selection {
+  readonly start?: Id;
+  readonly end?: Id;
+  readonly consumer?: Buffer | undefined;
+}
+
+export class Group {
+  readonly name: Buffer;
+  readonly #rows: SortedRows;
+  readonly #pendingPrefix: Buffer;
+
+  constructor(rows: SortedRows, name: Buffer) {
+    this.name = name;
+    this.#rows = rows;
+    this.#pendingPrefix = keyOf(ROW.pending, name);
+  }
+
+  get position(): Position {
+    return decodePosition(this.#existing(keyOf(ROW.group, this.name)));
+  }
+
+  /** It exists from then on. */
+  setPosition(position: Position): void {
+    this.#rows.put(keyOf(ROW.group, this.name), encodePosition(position));
+  }
+
+  destroy(): void {
+    for (const kind of [ROW.owned, ROW.pending, ROW.consumer, ROW.group])
+      this.#rows.cut(this.#rows.rangeOf(keyOf(kind, this.name)));
+  }
+
+  get consumerCount(): number {
+    return sizeOf(this.#rows.rangeOf(keyOf(ROW.consumer, this.name)));
+  }
+
+  /** In the order of their names. */
+  get consumers(): readonly Consumer[] {
+    const rows = this.#rows.slice(this.#rows.rangeOf(keyOf(ROW.consumer, this.name)));
+    return rows.map(([key, value]) => ({ name: namesIn(key, 2)[1] ?? EMPTY, ...decodeActivity(value) }));
+  }
+
+  /** Undefined if there is no such consumer. */
+  activityOf(consumer: Buffer): Activity | undefined {
+    const value = this.#rows.get(keyOf(ROW.consumer, this.name, consumer));
+    return value && decodeActivity(value);
+  }
+
+  /** The consumer exists from then on. */
+  setActivity(consumer: Buffer, activity: Activity): void {
+    this.#rows.put(keyOf(ROW.consumer, this.name, consumer), encodeActivity(activity));
+  }
+
+  /** Returns how many ids were pending for it. They are pending no more. */
+  deleteConsumer(consumer: Buffer): number {
+    const owned = this.#rows.slice(this.pendingRange({ consumer }));
+    this.#rows.cut(this.pendingRange({ consumer }));
+    for (const [key] of owned) this.#rows.delete(withId(this.#pendingPrefix, idIn(key)));
+    this.#rows.delete(keyOf(ROW.consumer, this.name, consumer));
+    return owned.length;
+  }
+
+  /** The rows of pending ids, for `pendingIn`. Any change moves them. */
+  pendingRange({ start = ID_MIN, end = ID_MAX, consumer }: Selection = {}): Range {
+    const prefix = consumer === undefined ? this.#pendingPrefix : keyOf(ROW.owned, this.name, consumer);
+    return {
+      from: this.#rows.placeOf(withId(prefix, start)),
+      to: this.#rows.placeBehind(withId(prefix, end)),
+    };
+  }
+
+  /** The encoded delivery, for a row of such a range. */
+  deliveryIn([key, value]: StreamRow): Buffer {
+    return key[0] === ROW.pending ? value : this.#existing(withId(this.#pendingPrefix, idIn(key)));
+  }
+
+  pendingIn(row: StreamRow): Pending {
+    return { id: idIn(row[0]), ...decodeDelivery(this.deliveryIn(row)) };
+  }
+
+  /** Undefined if the id is not pending. */
+  deliveryOf(id: Id): Delivery | undefined {
+    const value = this.#rows.get(withId(this.#pendingPrefix, id));
+    return value && decodeDelivery(value);
+  }
+
+  /** The id is pending for this consumer from then on, and for no other. */
+  deliver(id: Id, delivery: Delivery): void {
+    const before = this.deliveryOf(id)?.consumer;
+    this.#rows.put(withId(this.#pendingPrefix, id), encodeDelivery(delivery));
+    if (before?.equals(delivery.consumer) === true) return;
+    if (before !== undefined) this.#rows.delete(this.#ownedKey(before, id));
+    this.#rows.put(this.#ownedKey(delivery.consumer, id), EMPTY);
+  }
+
+  /** Returns whether the id was pending. */
+  acknowledge(id: Id): boolean {
+    const delivery = this.deliveryOf(id);
+    if (delivery === undefined) return false;
+    this.#rows.delete(withId(this.#pendingPrefix, id));
+    this.#rows.delete(this.#ownedKey(delivery.consumer, id));
+    return true;
+  }
+
+  #ownedKey(consumer: Buffer, id: Id): Buffer {
+    return withId(keyOf(ROW.owned, this.name, consumer), id);
+  }
+
+  #existing(key: Buffer): Buffer {
+    const value = this.#rows.get(key);
+    invariant(value !== undefined, 'a group has all its rows');
+    return value;
+  }
+}

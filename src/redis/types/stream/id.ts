@@ -1,0 +1,116 @@
+/**
+ * The id of an entry, `milliseconds-sequence`. It is two big-endian u64, so ids compare as bytes, and are never JavaScript numbers.
+ */
+import { Failure } from '../../../common/reply.ts';
+import { roomFor } from '../../../common/util/short-copy.ts';
+
+export type Id = Buffer;
+
+export const ID_BYTES = 16;
+const PART_BYTES = 8;
+const PART_MAX = 2n ** 64n - 1n;
+const WORD = 2 ** 32;
+
+/** Below this upper word, a part is exact as a number. */
+const SAFE_WORD = 2 ** 21;
+
+export const ID_MIN: Id = Buffer.alloc(ID_BYTES);
+export const ID_MAX: Id = Buffer.alloc(ID_BYTES, 0xff);
+
+export const invalidId = new Failure('ERR Invalid stream ID specified as stream command argument');
+const invalidStart = new Failure('ERR invalid start ID for the interval');
+const invalidEnd = new Failure('ERR invalid end ID for the interval');
+
+export const isBelow = (one: Id, other: Id): boolean => one.compare(other) < 0;
+
+export const higherOf = (one: Id, other: Id): Id => (isBelow(one, other) ? other : one);
+
+export function idOf(ms: bigint, sequence: bigint): Id {
+  const id = roomFor(ID_BYTES);
+  id.writeBigUInt64BE(ms, 0);
+  id.writeBigUInt64BE(sequence, PART_BYTES);
+  return id;
+}
+
+export const partsOf = (id: Id): readonly [ms: bigint, sequence: bigint] => [
+  id.readBigUInt64BE(0),
+  id.readBigUInt64BE(PART_BYTES),
+];
+
+/** The first id of this millisecond. */
+export function idAtTime(ms: number): Id {
+  const id = roomFor(ID_BYTES).fill(0);
+  id.writeUInt32BE(Math.floor(ms / WORD), 0);
+  id.writeUInt32BE(ms % WORD, 4);
+  return id;
+}
+
+export const hasSameTime = (one: Id, other: Id): boolean =>
+  one.compare(other, 0, PART_BYTES, 0, PART_BYTES) === 0;
+
+/** Undefined beyond the highest or the lowest id. */
+function stepped(id: Id, step: 1 | -1): Id | undefined {
+  const next = Buffer.from(id);
+  for (let at = ID_BYTES - 1; at >= 0; at -= 1) {
+    const byte = (next[at] ?? 0) + step;
+    next[at] = byte;
+    if (byte >= 0 && byte <= 0xff) return next;
+  }
+  return undefined;
+}
+
+export const idAfter = (id: Id): Id | undefined => stepped(id, 1);
+export const idBefore = (id: Id): Id | undefined => stepped(id, -1);
+
+function partAt(id: Id, at: number): number | bigint {
+  const upper = id.readUInt32BE(at);
+  return upper < SAFE_WORD ? upper * WORD + id.readUInt32BE(at + 4) : id.readBigUInt64BE(at);
+}
+
+export const idText = (id: Id): Buffer => Buffer.from(`${partAt(id, 0)}-${partAt(id, PART_BYTES)}`, 'latin1');
+
+/** Redis also takes blanks, a plus sign and zeros before each number. */
+const SPELLING = /^[\t-\r ]*\+?(\d+)(?:-[\t-\r ]*\+?(\d+))?$/;
+const SPELLING_BYTES_MAX = 127;
+
+/** `ms-sequence`, or `ms` alone, which gets this sequence. */
+export function parseId(word: Buffer, missingSequence = 0n): Id | Failure {
+  const found = word.length > SPELLING_BYTES_MAX ? null : SPELLING.exec(word.toString('latin1'));
+  if (found === null) return invalidId;
+  const [ms, sequence] = [BigInt(found[1] ?? 0), BigInt(found[2] ?? missingSequence)];
+  return ms > PART_MAX || sequence > PART_MAX ? invalidId : idOf(ms, sequence);
+}
+
+export function parseIds(words: readonly Buffer[]): readonly Id[] | Failure {
+  const ids: Id[] = [];
+  for (const word of words) {
+    const id = parseId(word);
+    if (id instanceof Failure) return id;
+    ids.push(id);
+  }
+  return ids;
+}
+
+/** Whether the word is this one character, such as `$`. */
+export const isSign = (word: Buffer, sign: string): boolean =>
+  word.length === 1 && word[0] === sign.charCodeAt(0);
+
+/** Also `-` and `+`. */
+export const parseBound = (word: Buffer, missingSequence = 0n): Id | Failure =>
+  isSign(word, '-') ? ID_MIN : isSign(word, '+') ? ID_MAX : parseId(word, missingSequence);
+
+const isExclusive = (word: Buffer): boolean => word.length > 1 && isSign(word.subarray(0, 1), '(');
+
+/** The lowest id of an interval. `(` leaves the named one out. */
+export function parseStart(word: Buffer): Id | Failure {
+  if (!isExclusive(word)) return parseBound(word);
+  const id = parseId(word.subarray(1));
+  return id instanceof Failure ? id : (idAfter(id) ?? invalidStart);
+}
+
+/** The highest one. */
+export function parseEnd(word: Buffer): Id | Failure {
+  if (!isExclusive(word)) return parseBound(word, PART_MAX);
+  const id = parseId(word.subarray(1), PART_MAX);
+  return id instanceof Failure ? id : (idBefore(id) ?? invalidEnd);
+}

@@ -1,0 +1,177 @@
+/**
+ * How a stream is stored: as one sorted map of rows, in a record as on pages.
+ *
+ *     00                     → id: the last one, as of the last removal │ id: the highest deleted one │ u64 entries removed
+ *     01 group               → id: the last delivered one │ i64 entries read (-1: not known)
+ *     02 group consumer      → f64 seen │ f64 active (-1: never)
+ *     03 group id            → f64 delivered │ i64 how often │ consumer
+ *     04 group consumer id   → nothing
+ *     05 id                  → field, value … as the texts of a record
+ *
+ * In a name a zero byte is written `00 01`, and `00 00` ends it, so rows are in the order of the names. Times are stamps of the
+ * partition. Entries come last, and adding one leaves row 00 alone: that writes only the pages on the way to the end.
+ */
+import { roomFor } from '../../../common/util/short-copy.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { bytesOfElement } from '../../keyspace/packed.ts';
+import { putText, textAt } from '../../keyspace/record.ts';
+import { type Id, ID_BYTES, ID_MIN } from './id.ts';
+
+/** The first byte of a row's key. */
+export const ROW = { head: 0, group: 1, consumer: 2, pending: 3, owned: 4, entry: 5 } as const;
+
+/** A key and its value. */
+export type StreamRow = readonly [key: Buffer, value: Buffer];
+
+/** Of a group or a consumer. Each pending id repeats both names. */
+export const NAME_BYTES_MAX = 64 * 1_024;
+
+export const HEAD_KEY = Buffer.of(ROW.head);
+export const GROUPS = Buffer.of(ROW.group);
+export const ENTRIES = Buffer.of(ROW.entry);
+
+/** Of the row with these names, or what all rows with them begin with. */
+export function keyOf(kind: number, ...names: readonly Buffer[]): Buffer {
+  const written = names.map((name) => `${name.toString('latin1').replaceAll('\0', '\0\x01')}\0\0`);
+  return Buffer.from(String.fromCharCode(kind) + written.join(''), 'latin1');
+}
+
+/** The names in a key that has so many; fewer if it is damaged. */
+export function namesIn(key: Buffer, count: number): readonly Buffer[] {
+  const written = key
+    .toString('latin1', 1)
+    .split('\0\0', count + 1)
+    .slice(0, -1);
+  return written.map((name) => Buffer.from(name.replaceAll('\0\x01', '\0'), 'latin1'));
+}
+
+export function withId(prefix: Buffer, id: Id): Buffer {
+  const key = roomFor(prefix.length + ID_BYTES);
+  key.set(prefix);
+  key.set(id, prefix.length);
+  return key;
+}
+
+export const idIn = (key: Buffer): Id => key.subarray(-ID_BYTES);
+
+export interface Head {
+  readonly lastId: Id;
+  readonly maxDeletedId: Id;
+  readonly removed: bigint;
+}
+
+export const FIRST_HEAD: Head = { lastId: ID_MIN, maxDeletedId: ID_MIN, removed: 0n };
+
+const COUNT_BYTES = 8;
+const TIME_BYTES = 8;
+
+/** Counts wrap around, as in Redis. */
+function countBytes(count: bigint): Buffer {
+  const bytes = roomFor(COUNT_BYTES);
+  bytes.writeBigInt64BE(BigInt.asIntN(64, count));
+  return bytes;
+}
+
+function timeBytes(time: number): Buffer {
+  const bytes = roomFor(TIME_BYTES);
+  bytes.writeDoubleBE(time);
+  return bytes;
+}
+
+export const HEAD_VALUE_BYTES = 2 * ID_BYTES + COUNT_BYTES;
+
+export const encodeHead = ({ lastId, maxDeletedId, removed }: Head): Buffer =>
+  Buffer.concat([lastId, maxDeletedId, countBytes(removed)]);
+
+export const lastIdIn = (head: Buffer): Id => head.subarray(0, ID_BYTES);
+
+export const decodeHead = (value: Buffer): Head => ({
+  lastId: lastIdIn(value),
+  maxDeletedId: value.subarray(ID_BYTES, 2 * ID_BYTES),
+  removed: value.readBigInt64BE(2 * ID_BYTES),
+});
+
+/** How far a group has read. */
+export interface Position {
+  readonly lastId: Id;
+  readonly entriesRead: bigint;
+}
+
+export const UNKNOWN = -1n;
+
+export const POSITION_BYTES = ID_BYTES + COUNT_BYTES;
+
+export const encodePosition = ({ lastId, entriesRead }: Position): Buffer =>
+  Buffer.concat([lastId, countBytes(entriesRead)]);
+
+export const decodePosition = (value: Buffer): Position => ({
+  lastId: value.subarray(0, ID_BYTES),
+  entriesRead: value.readBigInt64BE(ID_BYTES),
+});
+
+/** When a consumer last asked, and when it last got something. */
+export interface Activity {
+  readonly seenAt: number;
+  readonly activeAt: number;
+}
+
+export const NEVER_ACTIVE = -1;
+
+export const ACTIVITY_BYTES = 2 * TIME_BYTES;
+
+export const encodeActivity = ({ seenAt, activeAt }: Activity): Buffer =>
+  Buffer.concat([timeBytes(seenAt), timeBytes(activeAt)]);
+
+export const decodeActivity = (value: Buffer): Activity => ({
+  seenAt: value.readDoubleBE(0),
+  activeAt: value.readDoubleBE(TIME_BYTES),
+});
+
+/** Of an entry that is not acknowledged yet. */
+export interface Delivery {
+  readonly consumer: Buffer;
+  readonly deliveredAt: number;
+  readonly count: bigint;
+}
+
+export interface Consumer extends Activity {
+  readonly name: Buffer;
+}
+
+export interface Pending extends Delivery {
+  readonly id: Id;
+}
+
+/** Without the consumer. */
+export const DELIVERY_BYTES = TIME_BYTES + COUNT_BYTES;
+
+export const encodeDelivery = ({ consumer, deliveredAt, count }: Delivery): Buffer =>
+  Buffer.concat([timeBytes(deliveredAt), countBytes(count), consumer]);
+
+export const deliveredAtIn = (value: Buffer): number => value.readDoubleBE(0);
+
+export const decodeDelivery = (value: Buffer): Delivery => ({
+  consumer: value.subarray(DELIVERY_BYTES),
+  deliveredAt: deliveredAtIn(value),
+  count: value.readBigInt64BE(TIME_BYTES),
+});
+
+/** Fields and values in turn. */
+export function encodeFields(texts: readonly Buffer[]): Buffer {
+  const value = roomFor(bytesOfElement(texts));
+  let at = 0;
+  for (const text of texts) at = putText(value, at, text);
+  return value;
+}
+
+/** None if they are damaged. */
+export function decodeFields(value: Buffer): readonly Buffer[] {
+  const texts: Buffer[] = [];
+  for (const place = { at: 0 }; place.at < value.length;) {
+    noteProgress();
+    const text = textAt(value, place);
+    if (text === undefined) return [];
+    texts.push(text);
+  }
+  return texts;
+}

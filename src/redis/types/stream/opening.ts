@@ -1,0 +1,47 @@
+/** How commands find and make streams and consumers. */
+import { key } from '../../../common/ids.ts';
+import { argument, type Data } from '../../keyspace/data.ts';
+import type { Draft } from '../../keyspace/draft.ts';
+import { tooEarly } from '../../keyspace/refusal.ts';
+import type { Time } from '../../keyspace/time.ts';
+import type { Group } from './group.ts';
+import { FIRST_HEAD, NEVER_ACTIVE } from './layout.ts';
+import { Stream } from './stream.ts';
+
+/** That of the key at this place among the arguments. It need not exist. */
+export const streamAt = (args: readonly Buffer[], data: Data, index = 1): Stream =>
+  data.open(key(argument(args, index)), Stream);
+
+/**
+ * Makes it exist.
+ * @throws Refusal if a server of the cluster knows no streams.
+ */
+export function create(stream: Stream, draft: Draft): void {
+  if (stream.exists) return;
+  if (!draft.supports('streams')) throw tooEarly('stream');
+  stream.setHead(FIRST_HEAD);
+}
+
+/** Idle times go by the partition's clock. By its wall clock, a new owner might find all pending entries idle at once. */
+export const nowOf = ({ now }: Time): number => Math.floor(now);
+
+/** A consumer that gets nothing is noted only this often. Otherwise each poll would be a write to every disk. */
+const SEEN_MS = 1_000;
+
+export interface Visit {
+  readonly key: Buffer;
+  readonly consumer: Buffer;
+  /** Whether it has got entries that are pending for it now. */
+  readonly isActive: boolean;
+}
+
+const CREATED = ['xgroup-createconsumer'];
+
+/** Notes that a consumer has asked, and makes it if it is new. */
+export function noteVisit(group: Group, { key: name, consumer, isActive }: Visit, draft: Draft): void {
+  const now = nowOf(draft);
+  const before = group.activityOf(consumer);
+  if (before === undefined) draft.tell(key(name), CREATED);
+  else if (!isActive && now - before.seenAt < SEEN_MS) return;
+  group.setActivity(consumer, { seenAt: now, activeAt: isActive ? now : (before?.activeAt ?? NEVER_ACTIVE) });
+}

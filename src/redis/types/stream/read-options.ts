@@ -1,0 +1,80 @@
+/** The arguments of `XREAD [COUNT count] [BLOCK ms] STREAMS key … id …`. XREADGROUP also has `GROUP group consumer [NOACK]`. */
+import { Failure } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
+import { isWord } from '../../commands/parse/word.ts';
+
+export interface ReadOptions {
+  /** For each stream. */
+  count: number;
+  /** 0: for ever. Undefined: it does not block. */
+  blockMs: number | undefined;
+  group: Buffer | undefined;
+  consumer: Buffer;
+  isNoAck: boolean;
+  keys: readonly Buffer[];
+  /** One for each key. They are the last arguments. */
+  ids: readonly Buffer[];
+}
+
+const badTimeout = new Failure('ERR timeout is not an integer or out of range');
+const negativeTimeout = new Failure('ERR timeout is negative');
+const longTimeout = new Failure('ERR timeout is out of range');
+const missingGroup = new Failure('ERR Missing GROUP option for XREADGROUP');
+
+const onlyInGroups = (option: string): Failure =>
+  new Failure(`ERR The ${option} option is only supported by XREADGROUP. You called XREAD instead.`);
+
+const unbalanced = (isOfGroup: boolean): Failure =>
+  new Failure(
+    `ERR Unbalanced '${isOfGroup ? 'xreadgroup' : 'xread'}' list of streams: ` +
+      `for each stream key an ID or '${isOfGroup ? '>' : '$'}' must be specified.`,
+  );
+
+/** Redis adds the present time, in a signed integer of 64 bits. */
+const BLOCK_MS_MAX = 2 ** 63 - 2 ** 40;
+
+export function readOptionsOf(args: readonly Buffer[]): ReadOptions | Failure {
+  const isOfGroup = isWord(args[0] ?? EMPTY, 'xreadgroup');
+  const parser = new ArgumentParser(args, 1);
+  const options: ReadOptions = {
+    count: Infinity,
+    blockMs: undefined,
+    group: undefined,
+    consumer: EMPTY,
+    isNoAck: false,
+    keys: [],
+    ids: [],
+  };
+  while (parser.hasMore && !parser.take('streams', 1)) takeOption(parser, options, isOfGroup);
+  if (!parser.hasMore) parser.fail();
+  if (parser.remaining % 2 === 1) parser.fail(unbalanced(isOfGroup));
+  if (isOfGroup && options.group === undefined) parser.fail(missingGroup);
+  options.keys = parser.several(parser.remaining / 2);
+  options.ids = parser.several(parser.remaining);
+  return parser.finish(options);
+}
+
+function takeOption(parser: ArgumentParser, options: ReadOptions, isOfGroup: boolean): void {
+  if (parser.take('block', 1)) {
+    options.blockMs = parser.atLeast(0, negativeTimeout, badTimeout);
+    if (options.blockMs > BLOCK_MS_MAX) parser.fail(longTimeout);
+  } else if (parser.take('count', 1)) options.count = Math.max(0, parser.integer()) || Infinity;
+  else if (parser.take('group', 2)) {
+    if (!isOfGroup) parser.fail(onlyInGroups('GROUP'));
+    [options.group, options.consumer] = [parser.bytes(), parser.bytes()];
+  } else if (parser.take('noack')) {
+    if (!isOfGroup) parser.fail(onlyInGroups('NOACK'));
+    options.isNoAck = true;
+  } else parser.fail();
+}
+
+/** Where the keys begin; 0 if there are none. A group or a consumer may be named `streams`, too. */
+export function firstStreamIn(args: readonly Buffer[]): number {
+  for (let place = 1; place < args.length; place += 1) {
+    const word = args[place] ?? EMPTY;
+    if (isWord(word, 'streams')) return place + 1;
+    if (isWord(word, 'group')) place += 2;
+  }
+  return 0;
+}

@@ -1,0 +1,162 @@
+/** XREAD and XREADGROUP at the owner. They answer nil if there is nothing; how their clients block is in `blocking.ts`. */
+import { key } from '../../../common/ids.ts';
+import { Failure, NO_LIST, Pairs, type Reply } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { read, type Row, write } from '../../commands/row.ts';
+import { argument, type Read } from '../../keyspace/data.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
+import { bytesOfItem, listed, partFrom } from '../answer-part.ts';
+import { Gathering } from '../gathering.ts';
+import { checkName, entryReply, noKeyOrGroup, rowReply } from './answers.ts';
+import { groupBlocking, readerBlocking } from './blocking.ts';
+import type { Group } from './group.ts';
+import { type Id, ID_MAX, ID_MIN, idAfter, idBefore, idText, isSign, parseId } from './id.ts';
+import { advanced } from './lag.ts';
+import { idIn, type StreamRow } from './layout.ts';
+import { noteVisit, nowOf } from './opening.ts';
+import { type ReadOptions, readOptionsOf } from './read-options.ts';
+import { firstOf } from './sorted-rows.ts';
+import { Stream } from './stream.ts';
+
+/** One command gets no more of a stream, but one entry at least. Its caller goes on by the last id. */
+const READ_MAX = { elements: 131_072, bytes: 16 << 20 };
+
+const onlyInGroups = new Failure(
+  'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
+);
+
+const notInGroups = (sign: Buffer): Failure =>
+  new Failure(
+    `ERR The ${sign.toString()} ID is meaningless in the context of XREADGROUP: you want to read the history of this ` +
+      'consumer by specifying a proper ID, or use the > ID to get new messages. ' +
+      `The ${sign.toString()} ID would just return an empty result set.`,
+  );
+
+type Found = readonly [key: Buffer, entries: readonly Reply[]];
+
+const replyOf = (found: readonly Found[]): Reply =>
+  found.length === 0 ? NO_LIST : new Pairs(found, 'nested');
+
+function entriesBehind(stream: Stream, id: Id, count: number, gathering: Gathering): readonly StreamRow[] {
+  const range = firstOf({ from: stream.placeBehind(id), to: stream.rows.size }, count);
+  const rows = listed(stream.rows.items, partFrom(0, READ_MAX), range);
+  for (const row of rows) gathering.add(bytesOfItem(row), 1);
+  return rows;
+}
+
+/** The id behind which XREAD begins. */
+function startOf(stream: Stream, word: Buffer): Id | Failure {
+  if (isSign(word, '$')) return stream.lastId;
+  if (isSign(word, '+')) return idBefore(stream.lastId) ?? ID_MIN;
+  return isSign(word, '>') ? onlyInGroups : parseId(word);
+}
+
+const xread: Read = (args, data) => {
+  const options = readOptionsOf(args);
+  if (options instanceof Failure) return options;
+  const gathering = new Gathering();
+  const found: Found[] = [];
+  for (const [index, name] of options.keys.entries()) {
+    const stream = data.open(key(name), Stream);
+    const start = startOf(stream, argument(options.ids, index));
+    if (start instanceof Failure) return start;
+    const rows = entriesBehind(stream, start, options.count, gathering);
+    if (rows.length > 0) found.push([name, rows.map(rowReply)]);
+  }
+  return replyOf(found);
+};
+
+/** One stream of an XREADGROUP. */
+interface Source {
+  readonly name: Buffer;
+  readonly stream: Stream;
+  readonly group: Group;
+  /** The consumer reads its pending entries from this id on. Undefined: it wants new ones. */
+  readonly historyFrom: Id | undefined;
+}
+
+function sourceOf(name: Buffer, word: Buffer, groupName: Buffer, draft: Draft): Source | Failure {
+  const stream = draft.open(key(name), Stream);
+  const group = stream.group(groupName);
+  if (group === undefined) return noKeyOrGroup(name, groupName, ' in XREADGROUP with GROUP option');
+  if (isSign(word, '$') || isSign(word, '+')) return notInGroups(word);
+  const id = isSign(word, '>') ? ID_MAX : parseId(word);
+  return id instanceof Failure ? id : { name, stream, group, historyFrom: idAfter(id) };
+}
+
+interface Reader {
+  readonly options: ReadOptions;
+  readonly now: number;
+  readonly gathering: Gathering;
+}
+
+function deliverNew({ stream, group }: Source, { options, now, gathering }: Reader): readonly Reply[] {
+  const { position } = group;
+  const rows = entriesBehind(stream, position.lastId, options.count, gathering);
+  if (rows.length === 0) return [];
+  const ids = rows.map(([row]) => idIn(row));
+  group.setPosition(advanced(stream.summary, position, ids));
+  const delivery = { consumer: options.consumer, deliveredAt: now, count: 1n };
+  if (!options.isNoAck) for (const id of ids) group.deliver(id, delivery);
+  return rows.map(rowReply);
+}
+
+/** An entry that was deleted meanwhile has nil for its fields. */
+function deliverAgain(
+  { stream, group }: Source,
+  start: Id,
+  { options, now, gathering }: Reader,
+): readonly Reply[] {
+  const { consumer, count } = options;
+  const range = firstOf(group.pendingRange({ start, consumer }), Math.min(count, READ_MAX.elements));
+  const bytesMax = gathering.bytes + READ_MAX.bytes;
+  const entries: Reply[] = [];
+  for (const row of stream.rows.slice(range)) {
+    if (gathering.bytes >= bytesMax) break;
+    const { id, count: before } = group.pendingIn(row);
+    const fields = stream.get(id);
+    gathering.add(fields?.length ?? 0, 1);
+    if (fields !== undefined) group.deliver(id, { consumer, deliveredAt: now, count: before + 1n });
+    entries.push(fields === undefined ? [idText(id), NO_LIST] : entryReply(id, fields));
+  }
+  return entries;
+}
+
+const xreadgroup: Write = (args, draft) => {
+  const options = readOptionsOf(args);
+  if (options instanceof Failure) return options;
+  const sources: Source[] = [];
+  for (const [index, name] of options.keys.entries()) {
+    const source = sourceOf(name, argument(options.ids, index), options.group ?? EMPTY, draft);
+    if (source instanceof Failure) return source;
+    sources.push(source);
+  }
+  const reader = { options, now: nowOf(draft), gathering: new Gathering() };
+  return checkName(options.consumer) ?? replyOf(sources.flatMap((source) => readFrom(source, reader, draft)));
+};
+
+function readFrom(source: Source, reader: Reader, draft: Draft): readonly Found[] {
+  const { name, group, historyFrom } = source;
+  const { consumer, isNoAck } = reader.options;
+  const isNew = historyFrom === undefined;
+  const entries = isNew ? deliverNew(source, reader) : deliverAgain(source, historyFrom, reader);
+  noteVisit(group, { key: name, consumer, isActive: isNew && !isNoAck && entries.length > 0 }, draft);
+  return isNew && entries.length === 0 ? [] : [[name, entries]];
+}
+
+const remark = 'all keys in one partition; at most 131,072 entries or about 16 MiB of a stream at once';
+
+export const readingCommands: readonly Row[] = [
+  read('xread', xread, 'Read the entries behind an id, or block until there are some', {
+    blocks: readerBlocking,
+    shaped: true,
+    remark,
+  }),
+  write('xreadgroup', xreadgroup, 'Read entries for a consumer of a group, or block until there are some', {
+    blocks: groupBlocking,
+    event: [],
+    takes: true,
+    shaped: true,
+    remark,
+  }),
+];

@@ -1,0 +1,119 @@
+/**
+ * `XRESTORE key row value …`: adds rows (`layout.ts`) to a stream. With it `piazza-client` restores one that is too large for RESTORE.
+ *
+ * Redis' own commands would take a write for each entry. And they cannot make an id pending whose entry is gone, once later entries
+ * are there, which come first in a dump.
+ *
+ * Invariant: whatever rows a client sends, the stream is one that commands could have made.
+ */
+import { Failure, OK } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { wrongArity } from '../../commands/errors.ts';
+import { type Row, write } from '../../commands/row.ts';
+import { argument } from '../../keyspace/data.ts';
+import type { Write } from '../../keyspace/draft.ts';
+import { shiftedValue } from './dumps/contents.ts';
+import { Group } from './group.ts';
+import { ID_BYTES, ID_MIN } from './id.ts';
+import {
+  ACTIVITY_BYTES,
+  decodeActivity,
+  decodeDelivery,
+  decodeFields,
+  decodeHead,
+  DELIVERY_BYTES,
+  HEAD_VALUE_BYTES,
+  idIn,
+  keyOf,
+  NAME_BYTES_MAX,
+  namesIn,
+  POSITION_BYTES,
+  ROW,
+  type StreamRow,
+} from './layout.ts';
+import { create, streamAt } from './opening.ts';
+import type { Stream } from './stream.ts';
+
+const badRow = new Failure('ERR Bad data format');
+
+interface Shape {
+  readonly names: number;
+  readonly hasId: boolean;
+  readonly isValue: (value: Buffer) => boolean;
+  /** The key of the row that must be there before it. */
+  readonly parentOf?: (group: Buffer, value: Buffer) => Buffer;
+}
+
+const areFields = ({ length }: readonly Buffer[]): boolean => length > 0 && length % 2 === 0;
+
+/** Rows 04 follow from rows 03, and are not sent. */
+const SHAPES: Readonly<Record<number, Shape>> = {
+  [ROW.head]: {
+    names: 0,
+    hasId: false,
+    isValue: (value) => value.length === HEAD_VALUE_BYTES && decodeHead(value).removed >= 0n,
+  },
+  [ROW.group]: { names: 1, hasId: false, isValue: (value) => value.length === POSITION_BYTES },
+  [ROW.consumer]: {
+    names: 2,
+    hasId: false,
+    isValue: (value) =>
+      value.length === ACTIVITY_BYTES && Object.values(decodeActivity(value)).every(Number.isSafeInteger),
+    parentOf: (group) => keyOf(ROW.group, group),
+  },
+  [ROW.pending]: {
+    names: 1,
+    hasId: true,
+    isValue: (value) =>
+      value.length >= DELIVERY_BYTES && Number.isSafeInteger(decodeDelivery(value).deliveredAt),
+    parentOf: (group, value) => keyOf(ROW.consumer, group, decodeDelivery(value).consumer),
+  },
+  [ROW.entry]: { names: 0, hasId: true, isValue: (value) => areFields(decodeFields(value)) },
+};
+
+/** `has`: whether there is a row with this key by now. */
+function isSound([key, value]: StreamRow, has: (key: Buffer) => boolean): boolean {
+  const kind = key[0] ?? -1;
+  const shape = SHAPES[kind];
+  if (shape?.isValue(value) !== true) return false;
+  const prefix = shape.hasId ? key.subarray(0, -ID_BYTES) : key;
+  const names = namesIn(prefix, shape.names);
+  if (names.length < shape.names || !keyOf(kind, ...names).equals(prefix)) return false;
+  if (names.some(({ length }) => length > NAME_BYTES_MAX)) return false;
+  if (kind === ROW.entry) return !idIn(key).equals(ID_MIN);
+  return shape.parentOf === undefined || has(shape.parentOf(names[0] ?? EMPTY, value));
+}
+
+function areSound(stream: Stream, rows: readonly StreamRow[]): boolean {
+  const added = new Set<string>();
+  const has = (key: Buffer): boolean => added.has(key.toString('latin1')) || stream.rows.has(key);
+  return rows.every((row) => {
+    const [key] = row;
+    if (key[0] === ROW.group || key[0] === ROW.consumer) added.add(key.toString('latin1'));
+    return isSound(row, has);
+  });
+}
+
+const xrestore: Write = (args, draft) => {
+  if (args.length % 2 === 1) return wrongArity('xrestore');
+  const stream = streamAt(args, draft);
+  const rows = Array.from({ length: args.length / 2 - 1 }, (_, index): StreamRow => {
+    return [argument(args, 2 * index + 2), argument(args, 2 * index + 3)];
+  });
+  if (!areSound(stream, rows)) return badRow;
+  create(stream, draft);
+  for (const row of rows) {
+    const [key] = row;
+    const value = shiftedValue(row, draft.aheadMs);
+    if (key[0] !== ROW.pending) stream.rows.put(key, value);
+    else new Group(stream.rows, namesIn(key, 1)[0] ?? EMPTY).deliver(idIn(key), decodeDelivery(value));
+  }
+  return OK;
+};
+
+export const restoringCommands: readonly Row[] = [
+  write('xrestore', xrestore, 'Add a part of a large stream from a backup', {
+    event: 'restore',
+    remark: 'only in Piazza, for `piazza-client`',
+  }),
+];

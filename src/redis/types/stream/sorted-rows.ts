@@ -1,0 +1,113 @@
+/** The rows of a stream (`layout.ts`) by key and by place, whether they are in a record or on pages. */
+import { EMPTY } from '../../../common/util/empty.ts';
+import type { Held } from '../../keyspace/held.ts';
+import { countWhile, Packed } from '../../keyspace/packed.ts';
+import { asOnePage, type ItemAt, type Items, ItemsOn, type Visited } from '../../keyspace/pages/items.ts';
+import type { StreamRow } from './layout.ts';
+
+/** Places of rows. The second is not included. */
+export interface Range {
+  readonly from: number;
+  readonly to: number;
+}
+
+export const sizeOf = ({ from, to }: Range): number => Math.max(0, to - from);
+
+/** At most so many from its start. */
+export const firstOf = ({ from, to }: Range, count: number): Range => ({
+  from,
+  to: Math.min(to, from + count),
+});
+
+const rowAt: ItemAt<StreamRow> = (page, place) => [page.textAt(place), page.valueAt(place)];
+
+const placeIn = (record: Packed, key: Buffer): number =>
+  countWhile(record.size, (place) => record.compareAt(place, key) < 0);
+
+const isAt = (record: Packed, place: number, key: Buffer): boolean =>
+  place < record.size && record.isAt(place, key);
+
+export class SortedRows {
+  readonly #held: Held;
+
+  constructor(held: Held) {
+    this.#held = held;
+  }
+
+  get size(): number {
+    return this.#held.size;
+  }
+
+  get pages(): Visited {
+    const { form } = this.#held;
+    return form instanceof Packed ? asOnePage(form) : form.elements;
+  }
+
+  get items(): Items<StreamRow> {
+    return new ItemsOn(this.pages, rowAt);
+  }
+
+  /** @throws Refusal if no answer could hold them. */
+  slice({ from, to }: Range): readonly StreamRow[] {
+    return this.items.slice(from, to);
+  }
+
+  /** There must be such a row. */
+  keyAt(place: number): Buffer {
+    const { form } = this.#held;
+    return form instanceof Packed ? form.textAt(place) : (form.elements.at(place)?.[0] ?? EMPTY);
+  }
+
+  /** How many rows are before this key. */
+  placeOf(key: Buffer): number {
+    const { form } = this.#held;
+    return form instanceof Packed ? placeIn(form, key) : form.elements.placeOf(key);
+  }
+
+  /** The same with the row that has this key. */
+  placeBehind(key: Buffer): number {
+    return this.placeOf(Buffer.concat([key, Buffer.of(0)]));
+  }
+
+  /** The rows whose keys begin with this kind, or with this kind and these names. */
+  rangeOf(prefix: Buffer): Range {
+    const above = Buffer.from(prefix);
+    above[above.length - 1] = (above.at(-1) ?? 0) + 1;
+    return { from: this.placeOf(prefix), to: this.placeOf(above) };
+  }
+
+  get(key: Buffer): Buffer | undefined {
+    const { form } = this.#held;
+    if (!(form instanceof Packed)) return form.elements.get(key);
+    const place = placeIn(form, key);
+    return isAt(form, place, key) ? form.valueAt(place) : undefined;
+  }
+
+  has(key: Buffer): boolean {
+    const { form } = this.#held;
+    return form instanceof Packed ? isAt(form, placeIn(form, key), key) : form.elements.has(key);
+  }
+
+  put(key: Buffer, value: Buffer): void {
+    const form = this.#held.use();
+    if (form instanceof Packed) {
+      const place = placeIn(form, key);
+      form.put(place, isAt(form, place, key) ? place + 1 : place, [key, value]);
+    } else form.elements.put([key, value]);
+    this.#held.noteChange(key.length + value.length);
+  }
+
+  /** There must be such a row. */
+  delete(key: Buffer): void {
+    const form = this.#held.use();
+    (form instanceof Packed ? form : form.elements).delete(key);
+    this.#held.noteChange();
+  }
+
+  cut({ from, to }: Range): void {
+    if (from >= to) return;
+    const form = this.#held.use();
+    (form instanceof Packed ? form : form.elements).cut(from, to);
+    this.#held.noteChange();
+  }
+}

@@ -1,0 +1,139 @@
+/**
+ * A stream as commands see it. Its rows are counted by their tree, so no number of entries or of pending ids is stored.
+ *
+ * Invariants
+ *   1. A stream that exists has row 00, so it is no empty collection when its last entry has gone.
+ *   2. The last id is the higher one of that in row 00 and that of the last entry. Whoever removes entries writes it there.
+ */
+import type { Elements } from '../../keyspace/elements.ts';
+import type { Held } from '../../keyspace/held.ts';
+import { Group } from './group.ts';
+import { higherOf, type Id, ID_MIN } from './id.ts';
+import type { Summary } from './lag.ts';
+import {
+  decodeHead,
+  encodeHead,
+  ENTRIES,
+  FIRST_HEAD,
+  GROUPS,
+  type Head,
+  HEAD_KEY,
+  idIn,
+  keyOf,
+  lastIdIn,
+  namesIn,
+  ROW,
+  withId,
+} from './layout.ts';
+import { type Range, sizeOf, SortedRows } from './sorted-rows.ts';
+import { streamType } from './type.ts';
+
+export class Stream implements Elements {
+  static readonly type = streamType;
+  readonly rows: SortedRows;
+
+  constructor(held: Held) {
+    this.rows = new SortedRows(held);
+  }
+
+  /** How many entries it has. */
+  get size(): number {
+    return sizeOf(this.entries);
+  }
+
+  get exists(): boolean {
+    return this.rows.size > 0;
+  }
+
+  get entries(): Range {
+    return { from: this.rows.placeOf(ENTRIES), to: this.rows.size };
+  }
+
+  /** That of its last entry; 0-0 if it has none. */
+  get topId(): Id {
+    const key = this.exists ? this.rows.keyAt(this.rows.size - 1) : HEAD_KEY;
+    return key[0] === ROW.entry ? idIn(key) : ID_MIN;
+  }
+
+  /** A new entry must have a higher one. */
+  get lastId(): Id {
+    const head = this.rows.get(HEAD_KEY);
+    return head === undefined ? ID_MIN : higherOf(lastIdIn(head), this.topId);
+  }
+
+  get summary(): Summary {
+    const { entries, head } = this;
+    const length = sizeOf(entries);
+    return {
+      length,
+      firstId: length === 0 ? ID_MIN : this.idAt(entries.from),
+      lastId: head.lastId,
+      maxDeletedId: head.maxDeletedId,
+      entriesAdded: head.removed + BigInt(length),
+    };
+  }
+
+  get head(): Head {
+    const value = this.rows.get(HEAD_KEY);
+    return value === undefined ? FIRST_HEAD : { ...decodeHead(value), lastId: this.lastId };
+  }
+
+  /** It exists from then on. */
+  setHead(head: Head): void {
+    this.rows.put(HEAD_KEY, encodeHead(head));
+  }
+
+  idAt(place: number): Id {
+    return idIn(this.rows.keyAt(place));
+  }
+
+  /** Of the first entry whose id is not below this one. */
+  placeOf(id: Id): number {
+    return this.rows.placeOf(withId(ENTRIES, id));
+  }
+
+  /** Of the first entry with a higher id. */
+  placeBehind(id: Id): number {
+    return this.rows.placeBehind(withId(ENTRIES, id));
+  }
+
+  has(id: Id): boolean {
+    return this.rows.has(withId(ENTRIES, id));
+  }
+
+  /** Its encoded fields. */
+  get(id: Id): Buffer | undefined {
+    return this.rows.get(withId(ENTRIES, id));
+  }
+
+  /** The stream must exist. */
+  add(id: Id, fields: Buffer): void {
+    this.rows.put(withId(ENTRIES, id), fields);
+  }
+
+  /** Returns whether there was such an entry. It stays pending wherever it is. */
+  delete(id: Id): boolean {
+    if (!this.has(id)) return false;
+    const { lastId, maxDeletedId, removed } = this.head;
+    this.rows.delete(withId(ENTRIES, id));
+    this.setHead({ lastId, maxDeletedId: higherOf(maxDeletedId, id), removed: removed + 1n });
+    return true;
+  }
+
+  /** Trims these entries away. */
+  cut(entries: Range): void {
+    const { lastId, maxDeletedId, removed } = this.head;
+    this.rows.cut(entries);
+    this.setHead({ lastId, maxDeletedId, removed: removed + BigInt(sizeOf(entries)) });
+  }
+
+  group(name: Buffer): Group | undefined {
+    return this.rows.has(keyOf(ROW.group, name)) ? new Group(this.rows, name) : undefined;
+  }
+
+  /** In the order of their names. */
+  get groups(): readonly Group[] {
+    const rows = this.rows.slice(this.rows.rangeOf(GROUPS));
+    return rows.flatMap(([key]) => namesIn(key, 1)).map((name) => new Group(this.rows, name));
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * Trimming, for XADD and XTRIM: `MAXLEN|MINID [=|~] threshold [LIMIT count] [KEEPREF|DELREF|ACKED]`.
+ *
+ * With `~`, whole hundreds go, as Redis removes whole nodes. So a stream that is trimmed with each XADD writes its first pages only
+ * once in a hundred times.
+ */
+import { Failure } from '../../../common/reply.ts';
+import { notAnInteger } from '../../commands/errors.ts';
+import type { ArgumentParser } from '../../commands/parse/argument-parser.ts';
+import type { Group } from './group.ts';
+import { type Id, parseId } from './id.ts';
+import { idIn } from './layout.ts';
+import { firstOf, type Range, sizeOf } from './sorted-rows.ts';
+import type { Stream } from './stream.ts';
+
+/** About an entry that groups still need: it goes and stays pending, it goes and is pending no more, or it stays. */
+export const POLICIES = ['keepref', 'delref', 'acked'] as const;
+
+export type Policy = (typeof POLICIES)[number];
+
+export interface Trimming {
+  /** The most entries that stay, or the lowest id that does. */
+  threshold: number | Id | undefined;
+  isApproximate: boolean;
+  limit: number | undefined;
+  policy: Policy | undefined;
+}
+
+export const noTrimming = (): Trimming => ({
+  threshold: undefined,
+  isApproximate: false,
+  limit: undefined,
+  policy: undefined,
+});
+
+/** As many entries as a node of Redis has. */
+export const NODE_ENTRIES = 100;
+
+const DEFAULT_LIMIT = 100 * NODE_ENTRIES;
+
+const STRATEGIES = ['maxlen', 'minid'] as const;
+const SIGNS = ['~', '='] as const;
+
+const twoStrategies = new Failure(
+  'ERR syntax error, MAXLEN and MINID options at the same time are not compatible',
+);
+const negativeLength = new Failure('ERR The MAXLEN argument must be >= 0.');
+const negativeLimit = new Failure('ERR The LIMIT argument must be >= 0.');
+const limitAlone = new Failure(
+  'ERR syntax error, LIMIT cannot be used without specifying a trimming strategy',
+);
+const noStrategy = new Failure('ERR syntax error, XTRIM must be called with a trimming strategy');
+const exactLimit = new Failure('ERR syntax error, LIMIT cannot be used without the special ~ option');
+
+/** Takes the next option into `trimming`. Returns false if it is none of these. */
+export function takeTrimming(parser: ArgumentParser, trimming: Trimming): boolean {
+  const strategy = parser.takeOneOf(STRATEGIES, 1);
+  if (strategy !== undefined) {
+    if (trimming.threshold !== undefined) parser.fail(twoStrategies);
+    trimming.isApproximate = parser.takeOneOf(SIGNS, 1) === '~';
+    trimming.threshold =
+      strategy === 'maxlen'
+        ? parser.atLeast(0, negativeLength, notAnInteger)
+        : parser.check(parseId(parser.bytes()));
+  } else if (parser.take('limit', 1)) trimming.limit = parser.atLeast(0, negativeLimit, notAnInteger);
+  else return trimming.policy === undefined && (trimming.policy = parser.takeOneOf(POLICIES)) !== undefined;
+  return true;
+}
+
+/** What is wrong with the options together. */
+export function checkTrimming(
+  { threshold, isApproximate, limit }: Trimming,
+  isNeeded: boolean,
+): Failure | undefined {
+  if (threshold === undefined && (limit ?? 0) > 0) return limitAlone;
+  if (threshold === undefined && isNeeded) return noStrategy;
+  return limit !== undefined && !isApproximate ? exactLimit : undefined;
+}
+
+/** Returns how many entries it has removed. */
+export function trim(stream: Stream, trimming: Trimming): number {
+  const { threshold, policy } = trimming;
+  if (threshold === undefined) return 0;
+  const { entries } = stream;
+  const isByLength = typeof threshold === 'number';
+  const excess = isByLength ? sizeOf(entries) - threshold : stream.placeOf(threshold) - entries.from;
+  const isShort = isByLength ? threshold < NODE_ENTRIES : excess === sizeOf(entries);
+  const limit = limitOf(trimming);
+  const isExact = !trimming.isApproximate || (isShort && excess <= limit);
+  const count = isExact ? excess : Math.floor(Math.min(excess, limit) / NODE_ENTRIES) * NODE_ENTRIES;
+  if (count <= 0) return 0;
+  if (policy === 'acked')
+    return cutAcknowledged(stream, isByLength ? entries : firstOf(entries, count), count, limit);
+  if (policy === 'delref') acknowledgeEverywhere(stream, firstOf(entries, count));
+  stream.cut(firstOf(policy === 'delref' ? stream.entries : entries, count));
+  return count;
+}
+
+const limitOf = ({ isApproximate, limit = DEFAULT_LIMIT }: Trimming): number =>
+  isApproximate && limit > 0 ? limit : Infinity;
+
+function acknowledgeEverywhere(stream: Stream, { from, to }: Range): void {
+  const [start, end] = [stream.idAt(from), stream.idAt(to - 1)];
+  for (const group of stream.groups) {
+    const ids = stream.rows.slice(group.pendingRange({ start, end })).map(([key]) => idIn(key));
+    for (const id of ids) if (stream.has(id)) group.acknowledge(id);
+  }
+}
+
+/** Removes up to `count` of these entries that all groups have read and acknowledged. It passes over `limit` others at most. */
+function cutAcknowledged(stream: Stream, among: Range, count: number, limit: number): number {
+  const { groups } = stream;
+  let { from } = among;
+  let to = groups.reduce((end, { position }) => Math.min(end, stream.placeBehind(position.lastId)), among.to);
+  let removed = 0;
+  while (removed < count && from < to && from - among.from < limit) {
+    const start = stream.idAt(from);
+    const free = groups.reduce((end, group) => Math.min(end, nextPendingPlace(stream, group, start)), to);
+    const run = Math.min(free - from, count - removed);
+    if (run === 0) from += 1;
+    else stream.cut({ from, to: from + run });
+    to -= run;
+    removed += run;
+  }
+  return removed;
+}
+
+/** Where the entry is, or would be, that has the first pending id from this one on. */
+function nextPendingPlace(stream: Stream, group: Group, start: Id): number {
+  const pending = group.pendingRange({ start });
+  return sizeOf(pending) === 0 ? Infinity : stream.placeOf(stream.idAt(pending.from));
+}
