@@ -79,8 +79,11 @@ export const NO_LIST = new Push([]);
 /** A double in RESP3, a bulk string in RESP2. */
 export class Double {
   readonly value: number;
-  constructor(value: number) {
+  /** Its digits, if they are not the shortest ones: at most 24 characters. */
+  declare readonly text?: string;
+  constructor(value: number, text?: string) {
     this.value = value;
+    if (text !== undefined) this.text = text;
   }
 }
 

@@ -9,7 +9,9 @@ import { discovery, server } from './rows/server.ts';
 import { scripting } from './rows/scripting.ts';
 import { transactions } from './rows/transactions.ts';
 import { genericCommands } from '../types/generic/commands.ts';
+import { geoCommands } from '../types/geo/commands.ts';
 import { hashCommands } from '../types/hash/commands.ts';
+import { hyperLogLogCommands } from '../types/hyperloglog/commands.ts';
 import { listCommands } from '../types/list/commands.ts';
 import { setCommands } from '../types/set/commands.ts';
 import { streamCommands } from '../types/stream/commands.ts';
@@ -23,6 +25,8 @@ export const table: readonly Row[] = [
   ...setCommands,
   ...sortedSetCommands,
   ...streamCommands,
+  ...geoCommands,
+  ...hyperLogLogCommands,
   ...blockingPops,
   ...genericCommands,
   ...transactions,

@@ -57,7 +57,7 @@ type Rare = bigint | Double | Pairs | Members | Rows | Push | readonly Reply[];
 function valueOfRare(run: Run, reply: Rare): Value {
   if (typeof reply === 'bigint') return Number(reply);
   if (reply instanceof Double)
-    return run.protocol === 3 ? tableOf({ double: reply.value }) : doubleText(reply.value);
+    return run.protocol === 3 ? tableOf({ double: reply.value }) : (reply.text ?? doubleText(reply.value));
   if (reply instanceof Pairs) return valueOfPairs(run, reply);
   if (reply instanceof Members && run.protocol === 3) return valueOfSet(run, reply);
   if (reply instanceof Rows) return valueOfList(run, run.protocol === 3 ? reply.rows : flat(reply.rows));

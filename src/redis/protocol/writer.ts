@@ -121,7 +121,7 @@ export class RespWriter {
 
   #rare(reply: Exclude<Reply, number | Buffer | undefined | Simple | Failure>, protocol: Protocol): void {
     if (typeof reply === 'bigint') return this.#line(':', String(reply));
-    if (reply instanceof Double) return this.#double(reply.value, protocol);
+    if (reply instanceof Double) return this.#double(reply.text ?? doubleText(reply.value), protocol);
     if (reply instanceof Pairs) return this.#pairs(reply, protocol);
     if (reply === NO_LIST) return this.#short(protocol === 3 ? encodedNull3 : encodedNoList2);
     const elements = elementsOf(reply, protocol);
@@ -176,8 +176,7 @@ export class RespWriter {
     this.#pool.at += buffer.write(`${sign}${clean}\r\n`, this.#pool.at, 'utf8');
   }
 
-  #double(value: number, protocol: Protocol): void {
-    const text = doubleText(value);
+  #double(text: string, protocol: Protocol): void {
     if (protocol === 3) return this.#ascii(`,${text}\r\n`);
     this.#header('$', text.length);
     const buffer = this.#reserve(DOUBLE_BYTES);

@@ -12,6 +12,9 @@ import { foundBy } from '../../../src/redis/commands/check.ts';
 import { commands, type CommandSpec } from '../../../src/redis/commands/registry.ts';
 import { below, type Prng } from '../../../src/common/util/prng.ts';
 import { ONLY_IN_REDIS } from '../../support/only-in-redis.ts';
+import { bitFieldMakers } from './random-bit-fields.ts';
+import { geoMakers } from './random-geo.ts';
+import { hyperLogLogMakers } from './random-hyperloglogs.ts';
 import { listMakers } from './random-lists.ts';
 import { setMakers } from './random-sets.ts';
 import { sortedSetMakers } from './random-sorted-sets.ts';
@@ -76,6 +79,9 @@ export function randomCommands(random: Prng, namesDatabases = true): RandomComma
     ...setMakers(draw, anyKey),
     ...sortedSetMakers(draw, anyKey),
     ...sortingMakers(draw, anyKey),
+    ...bitFieldMakers(draw, anyKey),
+    ...geoMakers(draw),
+    ...hyperLogLogMakers(draw, anyKey),
   };
   // What has most to go wrong comes more often.
   const often = ['set', 'set', 'set', 'incrbyfloat', 'incrbyfloat', 'pexpireat', 'pexpireat', 'incrby'];

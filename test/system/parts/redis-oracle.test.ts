@@ -25,6 +25,8 @@ import {
   type RandomCommands,
   randomCommands,
 } from '../../redis/types/random-commands.ts';
+import { geoKeys } from '../../redis/types/random-geo.ts';
+import { hyperLogLogKeys } from '../../redis/types/random-hyperloglogs.ts';
 import { listKeys } from '../../redis/types/random-lists.ts';
 import { randomRedis8Commands } from '../../redis/types/random-redis-8.ts';
 import { setKeys } from '../../redis/types/random-sets.ts';
@@ -53,7 +55,7 @@ const CLOCK_TOLERANCE_MS = 3_000;
 const FIRST_ABSOLUTE_MS = 4_102_444_800_000;
 const VALUE_LIMIT = 16 * 1024 * 1024;
 
-const keys = [...generalKeys, ...listKeys, ...setKeys, ...sortedSetKeys];
+const keys = [...generalKeys, ...listKeys, ...setKeys, ...sortedSetKeys, ...geoKeys, ...hyperLogLogKeys];
 
 interface Redis {
   readonly connection: RedisConnection;
@@ -244,9 +246,10 @@ describeWith(valkey9(), 'the commands beside a real Valkey', function (program) 
     for (let count = 0; count < COMMANDS; count += BATCH) {
       await expectSame(model, Array.from({ length: BATCH }, random.next), (count / BATCH) % 2);
     }
-    const looks = keys.flatMap((bytes) =>
-      ['GET', 'HGETALL', 'TYPE', 'PEXPIRETIME'].map((word) => [Buffer.from(word), bytes]),
-    );
+    const looks = keys.flatMap((bytes) => {
+      const reading = hyperLogLogKeys.includes(bytes) ? 'STRLEN' : 'GET';
+      return [reading, 'HGETALL', 'TYPE', 'PEXPIRETIME'].map((word) => [Buffer.from(word), bytes]);
+    });
     for (const database of [0, 1, 2]) {
       await expectSame(model, looks, database);
       const [size] = await redis.connection.ask([[Buffer.from('DBSIZE')]]);

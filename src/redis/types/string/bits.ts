@@ -14,16 +14,16 @@ import { isWord } from '../../commands/parse/word.ts';
 import type { Write } from '../../keyspace/draft.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 
-const badOffset = new Failure('ERR bit offset is not an integer or out of range');
+export const badOffset = new Failure('ERR bit offset is not an integer or out of range');
 const badBit = new Failure('ERR bit is not an integer or out of range');
 const notABit = new Failure('ERR The bit argument must be 1 or 0.');
 
-const BITS = 8;
+export const BITS = 8;
 
-/** The position of a bit; undefined if no value can be that long. */
-function offsetOf(bytes: Buffer): number | undefined {
-  const offset = integerOf(bytes);
-  return typeof offset === 'number' && offset >= 0 && offset < VALUE_BYTES_MAX * BITS ? offset : undefined;
+/** The position of a bit, which is given in units of so many bits. Undefined if no string can be that long. */
+export function offsetOf(word: Buffer, unit = 1): number | undefined {
+  const offset = unit * Number(integerOf(word) ?? -1);
+  return offset >= 0 && offset < VALUE_BYTES_MAX * BITS ? offset : undefined;
 }
 
 const bitAt = (bytes: Buffer, offset: number): number =>

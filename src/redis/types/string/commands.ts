@@ -1,5 +1,6 @@
 /** The rows of all commands on strings. */
 import type { Row } from '../../commands/row.ts';
+import { bitFields } from './bit-fields.ts';
 import { bitOperations } from './bit-operations.ts';
 import { bits } from './bits.ts';
 import { commonSubsequence } from './common-subsequence.ts';
@@ -15,5 +16,6 @@ export const stringCommands: readonly Row[] = [
   ...counters,
   commonSubsequence,
   ...bits,
+  ...bitFields,
   bitOperations,
 ];

@@ -1,0 +1,97 @@
+/** Distances on the earth, taken as a sphere, and the shapes in which a search looks. All lengths are in metres. */
+import { noteProgress } from '../../../common/progress.ts';
+import type { Bounds, Point } from './geohash.ts';
+
+/** The one that Redis uses. */
+const EARTH_RADIUS = 6_372_797.560856;
+
+const DEGREE = Math.PI / 180;
+
+export interface Shape {
+  readonly centre: Point;
+  readonly bounds: Bounds;
+  /** No point in it is farther from the centre. */
+  readonly radius: number;
+  readonly contains: (point: Point) => boolean;
+}
+
+const northSouthDistance = (a: Point, b: Point): number =>
+  EARTH_RADIUS * Math.abs(b.latitude * DEGREE - a.latitude * DEGREE);
+
+/** By the haversine formula. */
+export function distanceOf(a: Point, b: Point): number {
+  const across = Math.sin((b.longitude * DEGREE - a.longitude * DEGREE) / 2);
+  if (Math.abs(across) <= 1e-15) return northSouthDistance(a, b);
+  const [from, to] = [a.latitude * DEGREE, b.latitude * DEGREE];
+  const up = Math.sin((to - from) / 2);
+  const haversine = up * up + Math.cos(from) * Math.cos(to) * across * across;
+  return 2 * EARTH_RADIUS * Math.asin(Math.min(1, Math.sqrt(haversine)));
+}
+
+/** It spans the most degrees of longitude at the edge that is nearer to the pole. */
+function boundsAround({ longitude, latitude }: Point, halfWidth: number, halfHeight: number): Bounds {
+  const up = halfHeight / EARTH_RADIUS / DEGREE;
+  const across = halfWidth / EARTH_RADIUS / Math.cos((Math.abs(latitude) + up) * DEGREE) / DEGREE;
+  return { west: longitude - across, east: longitude + across, south: latitude - up, north: latitude + up };
+}
+
+export const circle = (centre: Point, radius: number): Shape => ({
+  centre,
+  bounds: boundsAround(centre, radius, radius),
+  radius,
+  contains: (point) => distanceOf(centre, point) <= radius,
+});
+
+export const box = (centre: Point, width: number, height: number): Shape => ({
+  centre,
+  bounds: boundsAround(centre, width / 2, height / 2),
+  radius: Math.hypot(width / 2, height / 2),
+  contains: (point) =>
+    northSouthDistance(point, centre) <= height / 2 &&
+    distanceOf(point, { longitude: centre.longitude, latitude: point.latitude }) <= width / 2,
+});
+
+/** Its edges are straight lines on a map of longitudes and latitudes. */
+export function polygon(vertices: readonly Point[]): Shape {
+  const centre = centroidOf(vertices);
+  const [west, east] = extremesOf(vertices.map(({ longitude }) => longitude));
+  const [south, north] = extremesOf(vertices.map(({ latitude }) => latitude));
+  const corners = [west, east].flatMap((longitude) =>
+    [south, north].map((latitude) => ({ longitude, latitude })),
+  );
+  return {
+    centre,
+    bounds: { west, east, south, north },
+    radius: Math.max(...corners.map((corner) => distanceOf(centre, corner))),
+    contains: (point) => isInside(vertices, point),
+  };
+}
+
+const extremesOf = (numbers: readonly number[]): readonly [least: number, most: number] => [
+  numbers.reduce((a, b) => Math.min(a, b)),
+  numbers.reduce((a, b) => Math.max(a, b)),
+];
+
+/** The direction of the sum of their unit vectors. */
+function centroidOf(vertices: readonly Point[]): Point {
+  let [x, y, z] = [0, 0, 0];
+  for (const { longitude, latitude } of vertices) {
+    x += Math.cos(latitude * DEGREE) * Math.cos(longitude * DEGREE);
+    y += Math.cos(latitude * DEGREE) * Math.sin(longitude * DEGREE);
+    z += Math.sin(latitude * DEGREE);
+  }
+  return { longitude: Math.atan2(y, x) / DEGREE, latitude: Math.atan2(z, Math.hypot(x, y)) / DEGREE };
+}
+
+/** Ray casting: a line from an inner point to the east crosses an odd number of edges. */
+function isInside(vertices: readonly Point[], { longitude, latitude }: Point): boolean {
+  let crossings = 0;
+  for (const [index, a] of vertices.entries()) {
+    noteProgress();
+    const b = vertices.at(index - 1) ?? a;
+    if (a.latitude > latitude === b.latitude > latitude) continue;
+    const eastward = ((b.longitude - a.longitude) * (latitude - a.latitude)) / (b.latitude - a.latitude);
+    if (longitude < a.longitude + eastward) crossings += 1;
+  }
+  return crossings % 2 === 1;
+}

@@ -1,0 +1,104 @@
+/**
+ * PFADD, PFCOUNT and PFMERGE, on strings in the format of Redis (`encoding.ts`).
+ *
+ * PFCOUNT is a read, so that a follower can answer it. It uses a cached count, but unlike Redis it never stores one.
+ */
+import { key } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { OK } from '../../../common/reply.ts';
+import { INTEGER_MAX, INTEGER_MIN } from '../../commands/parse/integer.ts';
+import { read, type Row, write } from '../../commands/row.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
+import type { Entry, Write } from '../../keyspace/draft.ts';
+import {
+  cachedCountOf,
+  checkHead,
+  EMPTY_HYPERLOGLOG,
+  encoded,
+  isDense,
+  mergeInto,
+  raise,
+  rankAt,
+  setRank,
+  staleCopyOf,
+} from './encoding.ts';
+import { estimateOf, observationOf, REGISTERS } from './registers.ts';
+
+/** @throws Refusal if there is something else. */
+function hyperLogLogAt(name: Buffer, data: Data): Entry | undefined {
+  const found = data.get(key(name));
+  if (found !== undefined) checkHead(found.value);
+  return found;
+}
+
+const pfadd: Write = (args, draft) => {
+  const name = argument(args, 1);
+  const existing = hyperLogLogAt(name, draft);
+  const before = existing?.value ?? EMPTY_HYPERLOGLOG;
+  const raised = (isDense(before) ? denseWith : sparseWith)(before, args.slice(2));
+  if (raised === undefined && existing !== undefined) return 0;
+  draft.set(key(name), raised ?? staleCopyOf(before), existing?.expiresAt);
+  return 1;
+};
+
+/** Undefined if no register rises. */
+function denseWith(before: Buffer, elements: readonly Buffer[]): Buffer | undefined {
+  let value: Buffer | undefined;
+  for (const element of elements) {
+    const { index, rank } = observationOf(element);
+    if (rank > rankAt(value ?? before, index)) setRank((value ??= staleCopyOf(before)), index, rank);
+  }
+  return value;
+}
+
+/** Undefined if no register rises. */
+function sparseWith(before: Buffer, elements: readonly Buffer[]): Buffer | undefined {
+  if (elements.length === 0) return undefined;
+  const registers = mergeInto(new Uint8Array(REGISTERS), before);
+  let hasRisen = false;
+  for (const element of elements) {
+    const { index, rank } = observationOf(element);
+    if (raise(registers, index, rank)) hasRisen = true;
+  }
+  return hasRisen ? encoded(before, registers, true) : undefined;
+}
+
+function unionOf(names: readonly Buffer[], data: Data): { registers: Uint8Array; isSparse: boolean } {
+  const union = { registers: new Uint8Array(REGISTERS), isSparse: true };
+  for (const name of names) {
+    noteProgress();
+    const value = hyperLogLogAt(name, data)?.value ?? EMPTY_HYPERLOGLOG;
+    mergeInto(union.registers, value);
+    if (isDense(value)) union.isSparse = false;
+  }
+  return union;
+}
+
+const pfcount: Read = (args, data) => {
+  if (args.length > 2) return countOf(unionOf(args.slice(1), data).registers);
+  const value = hyperLogLogAt(argument(args, 1), data)?.value ?? EMPTY_HYPERLOGLOG;
+  return cachedCountOf(value) ?? countOf(mergeInto(new Uint8Array(REGISTERS), value));
+};
+
+/** Only forged registers give more than 64 bits. Redis then answers with the lowest integer. */
+function countOf(registers: Uint8Array): bigint {
+  const estimate = estimateOf(registers);
+  return estimate <= INTEGER_MAX ? BigInt(estimate) : INTEGER_MIN;
+}
+
+/** The destination is one of the sources. */
+const pfmerge: Write = (args, draft) => {
+  const { registers, isSparse } = unionOf(args.slice(1), draft);
+  const name = key(argument(args, 1));
+  const existing = draft.get(name);
+  draft.set(name, encoded(existing?.value ?? EMPTY_HYPERLOGLOG, registers, isSparse), existing?.expiresAt);
+  return OK;
+};
+
+export const hyperLogLogCommands: readonly Row[] = [
+  write('pfadd', pfadd, 'Add elements to a HyperLogLog', { event: 'pfadd' }),
+  read('pfcount', pfcount, 'Estimate the number of distinct elements', {
+    remark: 'never caches its count in the value',
+  }),
+  write('pfmerge', pfmerge, 'Merge HyperLogLogs', { event: 'pfadd' }),
+];

@@ -1,0 +1,129 @@
+/**
+ * A HyperLogLog as the string that Redis stores, so that GET, SET and dumps carry it between the two.
+ *
+ *     "HYLL" │ u8 0: dense, 1: sparse │ 3 unused bytes │ i64 cached count, little-endian; negative: stale │ registers
+ *
+ *     dense    6 bits for each register, the lowest bits first
+ *     sparse   runs of equal registers; each number is one less than what it stands for
+ *                00nnnnnn  n zeros      01nnnnnn nnnnnnnn  n zeros      1rrrrrnn  n times the rank r
+ */
+import { Failure } from '../../../common/reply.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import { REGISTERS } from './registers.ts';
+
+const INVALID = new Refusal(new Failure('WRONGTYPE Key is not a valid HyperLogLog string value.'));
+const CORRUPTED = new Refusal(new Failure('INVALIDOBJ Corrupted HLL object detected'));
+
+const MAGIC = 'HYLL';
+const [ENCODING_AT, COUNT_AT, HEAD_BYTES] = [4, 8, 16];
+const [DENSE, SPARSE] = [0, 1];
+const STALE = 0x80;
+
+const REGISTER_BITS = 6;
+const DENSE_BYTES = HEAD_BYTES + (REGISTERS * REGISTER_BITS) / 8;
+
+/** The default of `hll-sparse-max-bytes` in Redis. */
+const SPARSE_BYTES_MAX = 3_000;
+const SPARSE_RANK_MAX = 32;
+const [MANY_ZEROS, RANKS] = [0x40, 0x80];
+const [FEW_ZEROS_MAX, RANKS_MAX] = [64, 4];
+
+export const EMPTY_HYPERLOGLOG = Buffer.from(`${MAGIC}\x01`.padEnd(HEAD_BYTES, '\0') + '\x7f\xff', 'latin1');
+
+export const isDense = (value: Buffer): boolean => value[ENCODING_AT] === DENSE;
+
+/** @throws Refusal if this string is no HyperLogLog. Its runs are checked when they are read. */
+export function checkHead(value: Buffer): void {
+  const isSparse = value[ENCODING_AT] === SPARSE && value.length >= HEAD_BYTES;
+  const fits = isSparse || (isDense(value) && value.length === DENSE_BYTES);
+  if (!fits || value.toString('latin1', 0, MAGIC.length) !== MAGIC) throw INVALID;
+}
+
+export function cachedCountOf(value: Buffer): bigint | undefined {
+  const count = value.readBigInt64LE(COUNT_AT);
+  return count < 0n ? undefined : count;
+}
+
+/** Of a dense one. */
+export function rankAt(value: Buffer, index: number): number {
+  const bit = index * REGISTER_BITS;
+  const at = HEAD_BYTES + (bit >> 3);
+  return (((value[at] ?? 0) | ((value[at + 1] ?? 0) << 8)) >> (bit & 7)) & 0x3f;
+}
+
+/** In a dense one. */
+export function setRank(value: Buffer, index: number, rank: number): void {
+  const bit = index * REGISTER_BITS;
+  const at = HEAD_BYTES + (bit >> 3);
+  const flipped = (rankAt(value, index) ^ rank) << (bit & 7);
+  value[at] = (value[at] ?? 0) ^ flipped;
+  if (flipped > 0xff) value[at + 1] = (value[at + 1] ?? 0) ^ (flipped >> 8);
+}
+
+/** A copy that may be changed: its cached count is stale. */
+export function staleCopyOf(value: Buffer, length = value.length): Buffer {
+  const copy = Buffer.concat([value], length);
+  copy[HEAD_BYTES - 1] = (copy[HEAD_BYTES - 1] ?? 0) | STALE;
+  return copy;
+}
+
+/**
+ * Raises each register to the rank that it has in this HyperLogLog, and returns them.
+ * @throws Refusal if its runs do not cover exactly all registers.
+ */
+export function mergeInto(registers: Uint8Array, value: Buffer): Uint8Array {
+  if (!isDense(value)) return mergeSparse(registers, value);
+  for (let index = 0; index < REGISTERS; index += 1) raise(registers, index, rankAt(value, index));
+  return registers;
+}
+
+/** Returns whether the register was lower. */
+export function raise(registers: Uint8Array, index: number, rank: number): boolean {
+  if ((registers[index] ?? 0) >= rank) return false;
+  registers[index] = rank;
+  return true;
+}
+
+function mergeSparse(registers: Uint8Array, value: Buffer): Uint8Array {
+  let [index, at] = [0, HEAD_BYTES];
+  while (at < value.length && index <= REGISTERS) {
+    const byte = value[at] ?? 0;
+    at += 1;
+    if (byte >= RANKS) {
+      const rank = ((byte - RANKS) >> 2) + 1;
+      for (const end = index + (byte & 3) + 1; index < end; index += 1) raise(registers, index, rank);
+    } else if (byte >= MANY_ZEROS) {
+      index += ((byte - MANY_ZEROS) << 8) + (value[at] ?? 0) + 1;
+      at += 1;
+    } else index += byte + 1;
+  }
+  if (index !== REGISTERS) throw CORRUPTED;
+  return registers;
+}
+
+/** What replaces `before`. It is sparse if that is allowed and possible. */
+export function encoded(before: Buffer, registers: Uint8Array, mayBeSparse: boolean): Buffer {
+  const head = before.subarray(0, HEAD_BYTES);
+  const runs = mayBeSparse ? runsOf(registers) : undefined;
+  if (runs !== undefined) return staleCopyOf(Buffer.concat([head, Buffer.from(runs)]));
+  const value = staleCopyOf(head, DENSE_BYTES);
+  value[ENCODING_AT] = DENSE;
+  for (let index = 0; index < REGISTERS; index += 1) setRank(value, index, registers[index] ?? 0);
+  return value;
+}
+
+/** The longest runs there are. Undefined if they do not fit into a sparse HyperLogLog. */
+function runsOf(registers: Uint8Array): readonly number[] | undefined {
+  const bytes: number[] = [];
+  for (let from = 0, to = 0; from < REGISTERS; from = to) {
+    const rank = registers[from] ?? 0;
+    const end = Math.min(REGISTERS, rank === 0 ? REGISTERS : from + RANKS_MAX);
+    while (to < end && registers[to] === rank) to += 1;
+    const more = to - from - 1;
+    if (rank > 0) bytes.push(RANKS | ((rank - 1) << 2) | more);
+    else if (more < FEW_ZEROS_MAX) bytes.push(more);
+    else bytes.push(MANY_ZEROS | (more >> 8), more & 0xff);
+    if (rank > SPARSE_RANK_MAX || HEAD_BYTES + bytes.length > SPARSE_BYTES_MAX) return undefined;
+  }
+  return bytes;
+}

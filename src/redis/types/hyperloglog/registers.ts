@@ -1,0 +1,73 @@
+/**
+ * The HyperLogLog algorithm, with the hash function and the parameters of Redis.
+ *
+ * The lowest 14 bits of an element's hash choose a register. The element's rank is the position of the lowest 1 among the other
+ * 50 bits, and a register keeps the highest rank that it has seen.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+
+const INDEX_BITS = 14;
+export const REGISTERS = 1 << INDEX_BITS;
+
+/** That of a hash with 50 zeros. */
+const RANK_MAX = 64 - INDEX_BITS + 1;
+
+const SEED = 0xadc83b19n;
+const FACTOR = 0xc6a4a7935bd1e995n;
+
+const multiplied = (word: bigint): bigint => BigInt.asUintN(64, word * FACTOR);
+const folded = (word: bigint): bigint => word ^ (word >> 47n);
+
+/** MurmurHash64A, by Austin Appleby. */
+function hashOf(element: Buffer): bigint {
+  const tail = element.length - (element.length % 8);
+  let hash = SEED ^ multiplied(BigInt(element.length));
+  for (let at = 0; at < tail; at += 8) {
+    noteProgress();
+    hash = multiplied(hash ^ multiplied(folded(multiplied(element.readBigUInt64LE(at)))));
+  }
+  if (tail < element.length) hash = multiplied(hash ^ Buffer.concat([element.subarray(tail)], 8).readBigUInt64LE());
+  return folded(multiplied(folded(hash)));
+}
+
+export function observationOf(element: Buffer): { readonly index: number; readonly rank: number } {
+  noteProgress();
+  const hash = hashOf(element);
+  let rank = 1;
+  for (let rest = Number(hash >> BigInt(INDEX_BITS)); rest % 2 === 0 && rank < RANK_MAX; rest /= 2) rank += 1;
+  return { index: Number(BigInt.asUintN(INDEX_BITS, hash)), rank };
+}
+
+/** The improved estimator of Otmar Ertl, "New cardinality estimation algorithms for HyperLogLog sketches" (2017). */
+export function estimateOf(registers: Uint8Array): number {
+  const histogram = new Uint16Array(64);
+  for (let index = 0; index < REGISTERS; index += 1) {
+    const rank = registers[index] ?? 0;
+    histogram[rank] = (histogram[rank] ?? 0) + 1;
+  }
+  const countOf = (rank: number): number => histogram[rank] ?? 0;
+  let sum = REGISTERS * tau(1 - countOf(RANK_MAX) / REGISTERS);
+  for (let rank = RANK_MAX - 1; rank > 0; rank -= 1) sum = (sum + countOf(rank)) / 2;
+  sum += REGISTERS * sigma(countOf(0) / REGISTERS);
+  return Math.round(((Math.LOG2E / 2) * REGISTERS ** 2) / sum);
+}
+
+/** The paper's correction for registers that are still 0: x + Σ x^(2^k) · 2^(k-1). */
+function sigma(x: number): number {
+  if (x === 1) return Infinity;
+  let sum = x;
+  for (let power = x * x, weight = 1; sum + power * weight !== sum; power *= power, weight *= 2)
+    sum += power * weight;
+  return sum;
+}
+
+/** Its correction for registers that are full: (1 - x - Σ (1 - x^(2^-k))² · 2^-k) / 3. */
+function tau(x: number): number {
+  if (x === 0) return 0;
+  let sum = 1 - x;
+  for (let root = Math.sqrt(x), weight = 0.5; ; root = Math.sqrt(root), weight /= 2) {
+    const next = sum - (1 - root) ** 2 * weight;
+    if (next === sum) return sum / 3;
+    sum = next;
+  }
+}

@@ -1,0 +1,151 @@
+/**
+ * BITFIELD: integers of 1 to 64 bits at any offset of a string, the highest bit first.
+ *
+ *     BITFIELD key [GET type offset | SET type offset value | INCRBY type offset step | OVERFLOW WRAP | SAT | FAIL] …
+ *
+ * A type is like `u8` or `i64`. The offset `#3` is three times its width.
+ */
+import { key } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { notAnInteger } from '../../commands/errors.ts';
+import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
+import { read, type Row, write } from '../../commands/row.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
+import type { Write } from '../../keyspace/draft.ts';
+import { badOffset, BITS, offsetOf } from './bits.ts';
+import { editString, stringAt } from './in-place.ts';
+import { NO_BYTES, type StringBytes, type WritableString } from './string-bytes.ts';
+
+const badType = new Failure(
+  'ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.',
+);
+const badOverflow = new Failure('ERR Invalid OVERFLOW type specified');
+const onlyGet = new Failure('ERR BITFIELD_RO only supports the GET subcommand');
+
+const OVERFLOWS = ['wrap', 'sat', 'fail'] as const;
+const CHANGES = ['set', 'incrby'] as const;
+const NUMBER_SIGN = 0x23;
+
+interface Field {
+  readonly isSigned: boolean;
+  /** Both in bits. */
+  readonly width: number;
+  readonly offset: number;
+}
+
+interface Operation {
+  readonly kind: 'get' | (typeof CHANGES)[number];
+  readonly field: Field;
+  readonly operand: bigint;
+  readonly overflow: (typeof OVERFLOWS)[number];
+}
+
+function operationsOf(args: readonly Buffer[]): readonly Operation[] | Failure {
+  const parser = new ArgumentParser(args, 2);
+  const operations: Operation[] = [];
+  let overflow: Operation['overflow'] = 'wrap';
+  while (parser.hasMore) {
+    noteProgress();
+    if (parser.take('overflow', 1)) overflow = parser.check(parser.takeOneOf(OVERFLOWS) ?? badOverflow) ?? 'wrap';
+    else operations.push(nextOperation(parser, overflow));
+  }
+  return parser.finish(operations);
+}
+
+function nextOperation(parser: ArgumentParser, overflow: Operation['overflow']): Operation {
+  const change = parser.takeOneOf(CHANGES, 3);
+  if (change === undefined && !parser.take('get', 2)) parser.fail();
+  const field = nextField(parser);
+  const operand = change && parser.check(integerOf(parser.bytes()) ?? notAnInteger);
+  return { kind: change ?? 'get', field, operand: BigInt(operand ?? 0), overflow };
+}
+
+function nextField(parser: ArgumentParser): Field {
+  const [, sign, digits] = /^([iu])([1-9]\d?)$/.exec(parser.text()) ?? [];
+  const [isSigned, width] = [sign === 'i', Number(digits)];
+  if (sign === undefined || width > (isSigned ? 64 : 63)) parser.fail(badType);
+  const word = parser.bytes();
+  const offset = word[0] === NUMBER_SIGN ? offsetOf(word.subarray(1), width) : offsetOf(word);
+  return { isSigned, width, offset: parser.check(offset ?? badOffset) ?? 0 };
+}
+
+const wrapped = ({ isSigned, width }: Field, value: bigint): bigint =>
+  isSigned ? BigInt.asIntN(width, value) : BigInt.asUintN(width, value);
+
+/** The first byte that has a bit of the field, and the first one behind it. */
+const startOf = ({ offset }: Field): number => Math.floor(offset / BITS);
+const endOf = ({ offset, width }: Field): number => Math.ceil((offset + width) / BITS);
+
+/** How many bits of its last byte are behind the field. */
+const paddingOf = (field: Field): bigint => BigInt(endOf(field) * BITS - field.offset - field.width);
+
+function valueAt(string: StringBytes, field: Field): bigint {
+  noteProgress();
+  const bytes = string.slice(startOf(field), endOf(field));
+  let bits = 0n;
+  for (let at = 0; at < endOf(field) - startOf(field); at += 1) bits = (bits << 8n) | BigInt(bytes[at] ?? 0);
+  return wrapped(field, bits >> paddingOf(field));
+}
+
+/** Flips the bits of the field that are set in `mask`. */
+function flip(string: WritableString, field: Field, mask: bigint): void {
+  const bytes = Buffer.from(string.slice(startOf(field), endOf(field)));
+  let bits = BigInt.asUintN(field.width, mask) << paddingOf(field);
+  for (let at = bytes.length - 1; at >= 0; at -= 1, bits >>= 8n)
+    bytes[at] = (bytes[at] ?? 0) ^ Number(bits & 0xffn);
+  string.write(startOf(field), bytes);
+}
+
+/** What the field is to hold. Undefined if that does not fit, and must not be made to. */
+function resultOf({ kind, field, operand, overflow }: Operation, before: bigint): bigint | undefined {
+  // To an unsigned field, Redis gives a negative number as a very large one.
+  const given = field.isSigned ? operand : BigInt.asUintN(64, operand);
+  const exact = kind === 'set' ? given : before + operand;
+  const result = wrapped(field, exact);
+  if (result === exact || overflow === 'wrap') return result;
+  if (overflow === 'fail') return undefined;
+  const most = (1n << BigInt(field.isSigned ? field.width - 1 : field.width)) - 1n;
+  return exact > most ? most : wrapped(field, most + 1n);
+}
+
+function perform(string: WritableString, operation: Operation): Reply {
+  const { kind, field } = operation;
+  const before = valueAt(string, field);
+  if (kind === 'get') return before;
+  const result = resultOf(operation, before);
+  if (result === undefined) return undefined;
+  if (result !== before) flip(string, field, result ^ before);
+  return kind === 'set' ? before : result;
+}
+
+/** How long the string must be for all changes; 0 if there are none. */
+const lengthFor = (operations: readonly Operation[]): number =>
+  operations.reduce((most, { kind, field }) => (kind === 'get' ? most : Math.max(most, endOf(field))), 0);
+
+function valuesOf(args: readonly Buffer[], operations: readonly Operation[], data: Data): Reply {
+  const string = stringAt(key(argument(args, 1)), data) ?? NO_BYTES;
+  return operations.map(({ field }) => valueAt(string, field));
+}
+
+const bitfield: Write = (args, draft) => {
+  const operations = operationsOf(args);
+  if (operations instanceof Failure) return operations;
+  const length = lengthFor(operations);
+  if (length === 0) return valuesOf(args, operations, draft);
+  return editString(key(argument(args, 1)), draft, length, (string) =>
+    operations.map((operation) => perform(string, operation)),
+  );
+};
+
+const bitfieldRo: Read = (args, data) => {
+  const operations = operationsOf(args);
+  if (operations instanceof Failure) return operations;
+  return lengthFor(operations) > 0 ? onlyGet : valuesOf(args, operations, data);
+};
+
+export const bitFields: readonly Row[] = [
+  write('bitfield', bitfield, 'Read and change integers within a value', { event: 'setbit', shaped: true }),
+  read('bitfield_ro', bitfieldRo, 'Read integers within a value'),
+];

@@ -1,0 +1,55 @@
+/** Registers and counts are compared with those of Valkey in `test/system/parts/hyperloglog.test.ts`. */
+import { expect } from 'chai';
+
+import { expectTalk } from '../model.ts';
+
+const numbers = (from: number, count: number): string =>
+  Array.from({ length: count }, (_, index) => from + index).join(' ');
+
+describe('a HyperLogLog', () => {
+  it('counts distinct elements, also of several keys', () => {
+    expectTalk(`
+      PFADD a x y z x     → 1
+      PFADD b z w         → 1
+      PFCOUNT a           → 3
+      PFCOUNT a b none    → 4
+      EXPIRE b 100        → 1
+      PFMERGE b a         → OK
+      PFCOUNT b           → 4
+      TTL b               → 100
+      TYPE b              → string
+    `);
+  });
+
+  for (const [encoding, count] of Object.entries({ sparse: 10, dense: 5_000 }))
+    it(`is not written if no register rises: ${encoding}`, () => {
+      const model = expectTalk(`
+        PFADD a ${numbers(0, count)} → 1
+        GETRANGE a 4 4               → "\\u000${Number(encoding === 'sparse')}"
+        PFADD a ${numbers(0, 10)}    → 0
+      `);
+      expect(model.effects).to.deep.equal([]);
+    });
+
+  it('uses the count that Redis has cached, until it changes', () => {
+    expectTalk(`
+      PFADD a x                                         → 1
+      SETRANGE a 8 \\x07\\x00\\x00\\x00\\x00\\x00\\x00\\x00   → 20
+      PFCOUNT a                                         → 7
+      PFADD a y                                         → 1
+      PFCOUNT a                                         → 2
+    `);
+  });
+
+  it('is refused if it is damaged', () => {
+    expectTalk(`
+      PFADD a x y z         → 1
+      APPEND a hello        → 31
+      PFCOUNT a             → INVALIDOBJ Corrupted HLL object detected
+      PFADD a w             → INVALIDOBJ Corrupted HLL object detected
+      PFMERGE b a           → INVALIDOBJ Corrupted HLL object detected
+      SETRANGE a 4 \\x00     → 31
+      PFCOUNT a             → WRONGTYPE Key is not a valid HyperLogLog string value.
+    `);
+  });
+});
