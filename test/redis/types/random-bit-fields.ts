@@ -9,7 +9,9 @@ const offsets = words('0 0 1 7 8 13 100 #0 #1 #3');
 const badOffsets = words('-1 # #-1 x 4294967296 #4294967296');
 
 /** With numbers near -2^63, Valkey's own check for overflows overflows. */
-const operands = words('0 1 -1 7 100 -100 127 128 255 256 -129 4294967296 9223372036854775807 -4611686018427387904 x');
+const operands = words(
+  '0 1 -1 7 100 -100 127 128 255 256 -129 4294967296 9223372036854775807 -4611686018427387904 x',
+);
 
 /** `anyKey`: one that may hold anything. */
 export function bitFieldMakers({ pick, chance, some }: Draw, anyKey: () => Buffer): Makers {

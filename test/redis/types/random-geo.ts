@@ -34,18 +34,30 @@ export function geoMakers({ pick, chance, some }: Draw): Makers {
   const length = (): Buffer => pick(chance(97) ? lengths : words('-1 x'));
   const unit = (): Buffer => pick(words(chance(97) ? 'km KM km mi m ft' : 'yd'));
   const one = (...choices: readonly string[]): Args => words(pick(choices));
-  const limit = (): Args => (chance(95) ? one('ASC', 'desc', 'COUNT 3', 'count 2 ANY') : one('ANY', 'COUNT 0', 'x'));
+  const limit = (): Args =>
+    chance(95) ? one('ASC', 'desc', 'COUNT 3', 'count 2 ANY') : one('ANY', 'COUNT 0', 'x');
   const option = (): Args => (chance(50) ? limit() : one('WITHDIST', 'withcoord', 'WITHHASH'));
   const options = (): Args => (chance(15) ? [...some(limit, 1), ...one('STORE g2')] : some(option, 4));
-  const from = (): Args => (chance(50) ? [...one('FROMMEMBER'), member()] : [...one('fromlonlat'), ...point()]);
+  const from = (): Args =>
+    chance(50) ? [...one('FROMMEMBER'), member()] : [...one('fromlonlat'), ...point()];
   const by = (): Args => [...(chance(50) ? one('BYRADIUS') : [...one('bybox'), length()]), length(), unit()];
-  const polygon = (): Args => [...one('BYPOLYGON 3', 'bypolygon 3', 'BYPOLYGON 4'), ...point(), ...point(), ...point()];
+  const polygon = (): Args => [
+    ...one('BYPOLYGON 3', 'bypolygon 3', 'BYPOLYGON 4'),
+    ...point(),
+    ...point(),
+    ...point(),
+  ];
   const area = (): Args => (chance(90) ? [...from(), ...by()] : pick([from, by, polygon, polygon])());
   const radius = (): Args => [key(), ...point(), length(), unit(), ...options()];
   const byMember = (): Args => [key(), member(), length(), unit(), ...options()];
   const members = (): Args => [key(), ...some(() => [member()], 3)];
   return {
-    geoadd: () => [key(), ...some(() => one('NX', 'xx', 'CH', 'ch'), pick([0, 2])), ...place(), ...some(place, 12)],
+    geoadd: () => [
+      key(),
+      ...some(() => one('NX', 'xx', 'CH', 'ch'), pick([0, 2])),
+      ...place(),
+      ...some(place, 12),
+    ],
     geopos: members,
     geohash: members,
     geodist: () => [key(), member(), member(), ...some(() => [unit()], 1)],

@@ -21,7 +21,8 @@ describeWith(valkey9(), 'HyperLogLogs beside a real Valkey', function () {
     const valkey = await startValkey();
     const connection = new RedisConnection(await connected(valkey.port));
     const [model, random] = [new Model(), prng(1)];
-    const element = (): Buffer => Buffer.from(Array.from({ length: below(random, 20) }, () => below(random, 256)));
+    const element = (): Buffer =>
+      Buffer.from(Array.from({ length: below(random, 20) }, () => below(random, 256)));
     const adding = (name: string): readonly Buffer[] => [
       ...argsOf(`PFADD ${name}`),
       ...Array.from({ length: below(random, 2 ** below(random, 14)) }, element),

@@ -27,7 +27,8 @@ const geoadd: Write = (args, draft) => {
   if (places instanceof Failure) return places;
   const set = setOf(args, draft);
   const { size } = set;
-  const isAllowed = (member: Buffer): boolean => !options.has(set.scoreOf(member) === undefined ? 'xx' : 'nx');
+  const isAllowed = (member: Buffer): boolean =>
+    !options.has(set.scoreOf(member) === undefined ? 'xx' : 'nx');
   let changed = 0;
   for (const { member, score } of places)
     if ((options.size === 0 || isAllowed(member)) && set.set(member, score)) changed += 1;

@@ -26,7 +26,8 @@ function hashOf(element: Buffer): bigint {
     noteProgress();
     hash = multiplied(hash ^ multiplied(folded(multiplied(element.readBigUInt64LE(at)))));
   }
-  if (tail < element.length) hash = multiplied(hash ^ Buffer.concat([element.subarray(tail)], 8).readBigUInt64LE());
+  if (tail < element.length)
+    hash = multiplied(hash ^ Buffer.concat([element.subarray(tail)], 8).readBigUInt64LE());
   return folded(multiplied(folded(hash)));
 }
 

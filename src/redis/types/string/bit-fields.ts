@@ -48,7 +48,8 @@ function operationsOf(args: readonly Buffer[]): readonly Operation[] | Failure {
   let overflow: Operation['overflow'] = 'wrap';
   while (parser.hasMore) {
     noteProgress();
-    if (parser.take('overflow', 1)) overflow = parser.check(parser.takeOneOf(OVERFLOWS) ?? badOverflow) ?? 'wrap';
+    if (parser.take('overflow', 1))
+      overflow = parser.check(parser.takeOneOf(OVERFLOWS) ?? badOverflow) ?? 'wrap';
     else operations.push(nextOperation(parser, overflow));
   }
   return parser.finish(operations);
