@@ -21,6 +21,7 @@ const ENTRIES = [
   'testing/io/start',
   'slave/io/heartbeat-worker',
   'server/io/coordination-worker',
+  'server/io/backup-process',
 ];
 
 /** An expression for the folder of all programs, in any of the entries. */

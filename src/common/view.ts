@@ -63,6 +63,8 @@ export interface SlaveRecord {
   readonly zone?: string | undefined;
   /** Where every slave is a gateway: it is higher for those that have started or returned later. Undefined counts as 0. */
   readonly arrival?: number | undefined;
+  /** Undefined, as from earlier versions: it is not known. */
+  readonly durability?: 'fsync' | 'os' | 'memory' | undefined;
   readonly stage: Stage;
 }
 

@@ -53,10 +53,12 @@ interface Keys {
 }
 
 export class ClusterSecret {
+  readonly file: string;
   #keys: Keys;
 
   /** @throws an Error with a message for a person if the file holds no secret, or if everybody can read it. */
   constructor(file: string, log: Log) {
+    this.file = file;
     this.#keys = keysIn(file);
     watchFile(file, { interval: LOOK_EVERY_MS, persistent: false }, () => {
       try {

@@ -122,6 +122,7 @@ const slaveRecord = record<SlaveRecord>({
   pid: count,
   zone,
   arrival: optional(count),
+  durability: optional(oneOf('fsync', 'os', 'memory')),
   stage: oneOf('joining', 'alive', 'suspect', 'dead', 'draining'),
 });
 

@@ -248,7 +248,7 @@ function refusalOfStranger(state: State, known: SlaveRecord, { slave }: Registra
 }
 
 function recordOf(state: State, message: Registration): SlaveRecord {
-  const { slave: id, boot, host, port, peerPort, readPort, pid, zone } = message;
+  const { slave: id, boot, host, port, peerPort, readPort, pid, zone, durability } = message;
   const known = state.view.slaves.get(id);
   const isReconnection = known?.boot.nonce === boot.nonce && known.stage !== 'dead';
   // It has been heard again, so it is no longer suspect.
@@ -267,6 +267,7 @@ function recordOf(state: State, message: Registration): SlaveRecord {
     readPort,
     pid,
     zone,
+    durability,
     ...(traitsOf(state).isServedAnywhere && { arrival: isReconnection ? known.arrival : nextArrival(state) }),
     stage: stage === 'gone' ? 'joining' : stage,
   }; // The codec has checked the store's form.

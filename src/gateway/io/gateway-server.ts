@@ -15,6 +15,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { textOf } from '../../redis/commands/errors.ts';
+import { dialHost } from '../../common/address.ts';
 import type { Partition } from '../../common/ids.ts';
 import { idleClock, machineClock, now } from '../../common/io/clock.ts';
 import { ProcessInfo } from '../../redis/session/io/process-info.ts';
@@ -27,6 +28,7 @@ import { type Performers, Runner } from '../../common/runner.ts';
 import type { Message } from '../../redis/pubsub/channels.ts';
 import { clientNameOf } from '../../redis/session/client/client-line.ts';
 import { infoSections } from '../../redis/session/info/info.ts';
+import type { DeskOptions } from '../../redis/session/role.ts';
 import type { View } from '../../common/view.ts';
 import { CrossSlots } from '../commands/cross-slots.ts';
 import { dialListOf } from '../dial-list.ts';
@@ -49,6 +51,7 @@ import { ChangeLinks } from './change-links.ts';
 import { CommandLinks, greetingOf } from './command-links.ts';
 import { Interpreter } from '../../redis/scripting/interpreter.ts';
 import type { Gateway, GatewayCounters, GatewayOptions } from './port.ts';
+import { RdbTransfers } from './rdb-transfers.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
 /** Starts a gateway with a port of its own. Rejects if it cannot listen, for instance because the port is taken. */
@@ -101,6 +104,7 @@ class GatewayServer implements Gateway {
       isStandalone: options.isStandalone === true && partitions === 1,
       clock: idleClock,
       random: Math.random,
+      sendRdb: this.#rdbSender(),
       scripts: options.scripts ?? new Interpreter({ clock: now, log: () => undefined }),
       info: (commands, own) => {
         const { callbacks } = options;
@@ -150,6 +154,19 @@ class GatewayServer implements Gateway {
       replies: (slave, replies) => this.#runner.feed({ kind: 'read-replies', slave, replies }),
       closed: (slave) => this.#runner.feed({ kind: 'read-link-closed', slave }),
     });
+  }
+
+  /** A backup needs the coordination server, which a slave of a ring does not have at hand. */
+  #rdbSender(): DeskOptions['sendRdb'] {
+    const { accounts, secret, host, log, callbacks } = this.#options;
+    if (callbacks.changeUsers === undefined) return undefined;
+    const transfers = new RdbTransfers({
+      accounts,
+      secretFile: secret?.file,
+      address: () => ({ host: dialHost(host), port: this.port }),
+      warn: (text) => log?.warn(text),
+    });
+    return (connection) => transfers.send(connection);
   }
 
   #watchForCrossSlots(): void {

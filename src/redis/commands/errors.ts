@@ -1,5 +1,5 @@
 /**
- * The errors that several commands share. The texts are those of Redis 7.0, because clients and their tests compare
+ * The errors that several commands share. The texts are those of Redis, because clients and their tests compare
  * them.
  *
  * Some errors repeat what the client sent. As in Redis, such a text ends at the first zero byte, and line breaks become
@@ -8,6 +8,7 @@
 import { fault } from '../../common/fault.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { ELEMENTS_MAX } from './limits.ts';
+import { adviceFor } from './refused.ts';
 
 export const syntaxError = new Failure('ERR syntax error');
 
@@ -54,20 +55,14 @@ export const echoing = (text: string): Failure =>
 /** The longest name, and the longest list of arguments, that Redis repeats. */
 const SHOWN_BYTES_MAX = 128;
 
-/** Whoever tries it should hear at once why it is missing. */
-const whatIsMissing = (name: string): string | undefined =>
-  name.toLowerCase() === 'swapdb'
-    ? 'the keys of a database are at many servers, which cannot swap them at one moment'
-    : undefined;
-
 export function unknownCommand(args: readonly Buffer[]): Failure {
-  const missing = whatIsMissing(textOf(args[0]));
-  if (missing !== undefined) return new Failure(`ERR unknown command '${textOf(args[0])}': ${missing}`);
+  const name = textOf(args[0]).slice(0, SHOWN_BYTES_MAX);
+  const advice = adviceFor(name);
+  if (advice !== undefined) return echoing(`ERR unknown command '${name}': ${advice}`);
   let shown = '';
   for (let index = 1; index < args.length && shown.length < SHOWN_BYTES_MAX; index += 1) {
     shown += `'${textOf(args[index]).slice(0, SHOWN_BYTES_MAX - shown.length)}' `;
   }
-  const name = textOf(args[0]).slice(0, SHOWN_BYTES_MAX);
   return new Failure(
     `ERR unknown command '${name}', with args beginning with: ${shown}`.replace(/[\r\n]/g, ' '),
   );
@@ -76,6 +71,8 @@ export function unknownCommand(args: readonly Buffer[]): Failure {
 export function unknownSubcommand(args: readonly Buffer[]): Failure {
   const command = textOf(args[0]).toUpperCase();
   const name = textOf(args[1]).slice(0, SHOWN_BYTES_MAX);
+  const advice = adviceFor(`${command}|${name}`);
+  if (advice !== undefined) return echoing(`ERR unknown subcommand '${name}': ${advice}`);
   return new Failure(`ERR unknown subcommand '${name}'. Try ${command} HELP.`.replace(/[\r\n]/g, ' '));
 }
 

@@ -72,6 +72,10 @@ export function subcommandOf(spec: CommandSpec, name: Buffer): CommandSpec | und
 export const specIn = (spec: CommandSpec, [, word]: readonly Buffer[]): CommandSpec =>
   (word === undefined ? undefined : subcommandOf(spec, word)) ?? spec;
 
+/** Whether it is a subcommand without keys of a command on keys, such as `OBJECT HELP`. Any server answers these. */
+export const isKeyless = (spec: CommandSpec, args: readonly Buffer[]): boolean =>
+  spec.subcommands !== undefined && specIn(spec, args).keys.length === 0;
+
 /** The name of a command that has passed `checkCommand`, or of its subcommand if it has one. */
 export const nameOf = (spec: CommandSpec, args: readonly Buffer[]): string => specIn(spec, args).name;
 

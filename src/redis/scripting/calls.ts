@@ -11,7 +11,7 @@ import { nonLocalKey } from '../commands/errors.ts';
 import { checkCommand, keysOf } from '../commands/check.ts';
 import { databaseFrom } from '../commands/database.ts';
 import type { Draft } from '../keyspace/draft.ts';
-import { type CommandSpec, commandOf, nameOf, runOf } from '../commands/registry.ts';
+import { type CommandSpec, commandOf, isKeyless, nameOf, runOf } from '../commands/registry.ts';
 import { runPart } from '../commands/part.ts';
 import { KNOWN_MAX } from '../lua/words.ts';
 import { denialOf, refusalOfPatterns } from '../users/permission.ts';
@@ -81,7 +81,7 @@ export class Calls {
     const refusal = this.#refusalOf(spec, args);
     if (refusal !== undefined) return refusal;
     const run = runOf(spec);
-    return run === undefined ? this.#beside(spec, args) : this.#onData(spec, args, run.kind === 'write');
+    return run === undefined || isKeyless(spec, args) ? this.#beside(spec, args) : this.#onData(spec, args, run.kind === 'write');
   }
 
   #onData(spec: CommandSpec, args: readonly Buffer[], isWrite: boolean): Reply {

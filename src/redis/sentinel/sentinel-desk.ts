@@ -18,7 +18,7 @@ import { listCommands } from '../session/command-listing.ts';
 import { Doorkeeper } from '../session/doorkeeper.ts';
 import type { DeskConnection as Connection } from '../session/front-desk.ts';
 import { type InfoSection, renderInfo } from '../session/info/info.ts';
-import { REDIS_VERSION } from '../version.ts';
+import { REDIS_VERSION } from '../../common/redis-version.ts';
 import { auth, handshake, ping } from '../session/session-commands.ts';
 import type { Session, Standing } from '../session/session.ts';
 import type { Accounts } from '../users/accounts.ts';

@@ -1,16 +1,15 @@
 /**
- * COMMAND: describes all commands, in the format of Redis 7.0.
+ * COMMAND: describes all commands, in the format of Redis.
  *
  * The description of a command has ten elements. Cluster clients read from them, by position, where the command's keys
  * are. So the format must be exactly that of Redis.
  */
 import { EMPTY } from '../../common/util/empty.ts';
-import { Failure, Pairs, type Reply, Simple } from '../../common/reply.ts';
-import { hasArity, keysOf } from '../commands/check.ts';
+import { Failure, Members, Pairs, type Reply, Simple } from '../../common/reply.ts';
+import { foundBy, hasArity } from '../commands/check.ts';
 import { syntaxError } from '../commands/errors.ts';
 import { type Facts, isNoKey, type KeySearch } from '../commands/facts.ts';
 import { matchesGlob } from '../commands/glob.ts';
-import { keyBytes } from '../../common/ids.ts';
 import { commandOf, commands, type CommandSpec, specIn, subcommandOf } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import type { SessionCommand } from './session.ts';
@@ -37,7 +36,9 @@ export function listCommands(args: readonly Buffer[], known: Specs): Reply {
     case 'list':
       return list(args.slice(2), known);
     case 'getkeys':
-      return getKeys(args.slice(2));
+      return getKeys(args.slice(2), (name) => name);
+    case 'getkeysandflags':
+      return getKeys(args.slice(2), (name, flags) => [name, new Members(simples(flags))]);
     default:
       return help;
   }
@@ -149,13 +150,19 @@ function filterOf(options: readonly Buffer[]): ((spec: CommandSpec) => boolean) 
   }
 }
 
-function getKeys(args: readonly Buffer[]): Reply {
+function getKeys(args: readonly Buffer[], shown: (name: Buffer, flags: readonly string[]) => Reply): Reply {
   const spec = commandOf(args[0] ?? EMPTY);
   const named = spec && specIn(spec, args);
   if (named === undefined || (named.subcommands !== undefined && args.length > 1)) return unknown;
   if (named.keys.every(isNoKey)) return keyless;
   if (!hasArity(named, args.length)) return badArity;
-  return keysOf(named, args).map(keyBytes);
+  return named.keys.flatMap((search) => foundBy(search, args).map((name) => shown(name, flagsOf(search, named, args))));
+}
+
+/** A SET without GET only overwrites. Of other commands whose use depends on their options, the widest use is named. */
+function flagsOf({ flags }: KeySearch, { name }: CommandSpec, args: readonly Buffer[]): readonly string[] {
+  if (name === 'set' && !args.slice(3).some((word) => isWord(word, 'get'))) return ['OW', 'update'];
+  return flags.filter((flag) => flag !== 'variable_flags');
 }
 
 const help: Reply = simples([
@@ -172,6 +179,8 @@ const help: Reply = simples([
   '    Return documentation details about multiple commands.',
   'GETKEYS <full-command>',
   '    Return the keys from a full command.',
+  'GETKEYSANDFLAGS <full-command>',
+  '    Return the keys and the access flags from a full command.',
   'HELP',
   '    Prints this help.',
 ]);

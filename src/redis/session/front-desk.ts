@@ -20,8 +20,8 @@ import { inDatabase } from '../commands/database.ts';
 import { carriedIn, notInside, selectionOf } from '../commands/piazza/elsewhere.ts';
 import { type Around, type Errand, errandOf } from '../commands/errand.ts';
 import { wrongArity } from '../commands/errors.ts';
-import { helpOf, piazzaHelp } from '../commands/help.ts';
-import { type CommandSpec, nameOf } from '../commands/registry.ts';
+import { piazzaHelp } from '../commands/help.ts';
+import { type CommandSpec, isKeyless, nameOf } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { ScanBook } from '../commands/scan-book.ts';
 import { DATABASES_MAX } from '../../common/ids.ts';
@@ -47,10 +47,12 @@ import { replyInScript } from './in-scripts.ts';
 import type { InfoSection } from './info/info.ts';
 import { RestingClients } from './resting-clients.ts';
 import type { Client, DeskOptions, RoleCommands } from './role.ts';
+import { keylessReply } from './server-commands.ts';
 import type { Session, Standing, Surroundings } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './config/settings.ts';
 import { shutdown } from './shutdown.ts';
+import { sync } from './sync.ts';
 import { SlowLog } from './info/slow-log.ts';
 import type { Standalone } from './standalone.ts';
 import { Queueing } from './transactions/queueing.ts';
@@ -383,14 +385,14 @@ export class FrontDesk<C extends Client> implements Surroundings {
     // The clients of a gateway are blocked there.
     const mayBlock = spec.blocks !== undefined && !client.isServer;
     if (mayBlock && block(client, { spec, args }, this.blocked, this.#role)) return;
-    const help = helpOf(spec, args);
-    if (help === undefined) this.#role.onKeys(client, spec, request);
-    else client.connection.reply(help);
+    if (isKeyless(spec, args)) client.connection.reply(keylessReply(spec, args, this));
+    else this.#role.onKeys(client, spec, request);
   }
 
   /** A command that needs no key. The role sees to what all servers must hear of. */
   #settle(client: C, { spec, args }: Queued): void {
     if (spec.name === 'shutdown') return shutdown(client.connection, args, this.#options);
+    if (spec.name === 'sync') return sync(client.connection, this.#options.sendRdb);
     if (isUsersChange(spec, args)) return this.#role.onUsersChange(client, args);
     const passwordChange = this.settings.takesPassword ? passwordChangeIn(spec, args) : undefined;
     if (passwordChange !== undefined) return this.#role.onUsersChange(client, passwordChange);
@@ -407,7 +409,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     if (spec.kind === 'cluster') return this.#role.clusterReply(client, spec, args);
     if (spec.kind === 'pubsub') return this.audience.answer(connection, spec.name, args);
     const answer = sessionCommandOf(spec);
-    return answer === undefined ? helpOf(spec, args) : answer(args, connection, this);
+    return answer === undefined ? keylessReply(spec, args, this) : answer(args, connection, this);
   }
 }
 

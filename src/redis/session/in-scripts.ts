@@ -5,6 +5,7 @@ import type { PubSub } from '../pubsub/pubsub.ts';
 import { isPublish, messageIn } from '../pubsub/transactions.ts';
 import { listCommands } from './command-listing.ts';
 import { pubsubReply } from '../pubsub/pubsub-command.ts';
+import { keylessReply } from './server-commands.ts';
 import type { Surroundings } from './session.ts';
 import { info } from './session-commands.ts';
 
@@ -25,6 +26,6 @@ export function replyInScript(
     case 'slowlog':
       return around.slowLog.answer(args);
     default:
-      return undefined;
+      return keylessReply(spec, args, around);
   }
 }

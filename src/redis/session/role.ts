@@ -92,6 +92,8 @@ export interface DeskOptions extends Pick<Stoppable, 'shutDown'> {
   readonly pubsub?: PubSub | undefined;
   /** Left out where SENTINEL is not answered. */
   readonly sentinel?: Sentinel | undefined;
+  /** Answers the SYNC of `redis-cli --rdb`. Left out where no backup can be made. */
+  readonly sendRdb?: ((connection: DeskConnection) => void) | undefined;
   /** Returns a random number, 0 ≤ x < 1. */
   readonly random: () => number;
   /**

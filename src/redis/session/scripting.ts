@@ -8,12 +8,17 @@ import type { SessionCommand } from './session.ts';
 export const script: SessionCommand = ([, word = EMPTY, ...more], _, { scripts }) => {
   if (isWord(word, 'load')) return loaded(scripts.load(more[0] ?? EMPTY));
   if (isWord(word, 'exists')) return more.map((sha) => Number(scripts.has(textOf(sha).toLowerCase())));
+  if (isWord(word, 'show')) return shown(scripts.textNamed(textOf(more[0]).toLowerCase())?.text);
   if (isWord(word, 'kill')) return notBusy;
   if (!isWord(word, 'flush')) return scriptHelp;
   if (!isFlushMode(more)) return badScriptFlush;
   scripts.flush();
   return OK;
 };
+
+const noScript = new Failure('NOSCRIPT No matching script.');
+
+const shown = (text: string | undefined): Reply => (text === undefined ? noScript : Buffer.from(text, 'latin1'));
 
 const loaded = (sha: string | Failure): Reply => (sha instanceof Failure ? sha : Buffer.from(sha));
 
@@ -41,4 +46,6 @@ const scriptHelp = helpOf('SCRIPT', [
   '    Return an error: no command arrives while a script runs.',
   'LOAD <script>',
   '    Load a script into the script cache, and return its SHA1 digest.',
+  'SHOW <sha1>',
+  '    Return the text of a script in the script cache.',
 ]);

@@ -1,8 +1,12 @@
-/** TIME, ROLE and LATENCY. */
+/** The small commands about a server: TIME, ROLE, LATENCY, MODULE, LASTSAVE, LOLWUT, COMMANDLOG, and most of MEMORY. */
 import { EMPTY } from '../../common/util/empty.ts';
-import { type Reply, Simple } from '../../common/reply.ts';
+import { Double, Failure, OK, Pairs, type Reply } from '../../common/reply.ts';
+import { helpOf as helpOfKeyed } from '../commands/help.ts';
 import { isWord } from '../commands/parse/word.ts';
-import type { SessionCommand } from './session.ts';
+import { type CommandSpec, nameOf } from '../commands/registry.ts';
+import { REDIS_VERSION } from '../../common/redis-version.ts';
+import { helpOf } from './scripting.ts';
+import type { SessionCommand, Surroundings } from './session.ts';
 import { roleOf } from './standalone.ts';
 
 /** Seconds and microseconds. The clock has whole milliseconds, so the last three digits are 0. */
@@ -16,17 +20,78 @@ export const role: SessionCommand = (_, { isForReads }, { standalone }) =>
 /** Nothing is monitored, as in Redis by default. */
 export const latency: SessionCommand = ([, word = EMPTY]) => {
   if (isWord(word, 'reset')) return 0;
+  if (isWord(word, 'doctor')) return Buffer.from('Latency is not monitored: see SLOWLOG and INFO commandstats.\n');
+  if (isWord(word, 'histogram')) return new Pairs([]);
   return isWord(word, 'help') ? latencyHelp : [];
 };
 
-const latencyHelp: Reply = [
-  'LATENCY <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+const latencyHelp = helpOf('LATENCY', [
+  'DOCTOR',
+  '    Nothing is monitored: no report.',
+  'HISTOGRAM [<command> ...]',
+  '    Nothing is monitored: no histograms.',
   'HISTORY <event>',
   '    Nothing is monitored: no samples.',
   'LATEST',
   '    Nothing is monitored: no events.',
   'RESET [<event> ...]',
   '    Reset nothing.',
-  'HELP',
-  '    Prints this help.',
-].map((line) => new Simple(line));
+]);
+
+export const modules: SessionCommand = ([, word = EMPTY]) =>
+  isWord(word, 'help') ? helpOf('MODULE', ['LIST', '    There are no modules.']) : [];
+
+/** No dump file is ever written. If this moved on, a script that waits for it would copy a stale one. */
+export const lastsave: SessionCommand = () => 0;
+
+export const lolwut: SessionCommand = (_, __, { version }) =>
+  Buffer.from(`Piazza ver. ${version}, Redis ver. ${REDIS_VERSION}\n`);
+
+const badLog = new Failure('ERR type should be one of the following: slow, large-request, large-reply');
+const onlySlow = new Failure('ERR large requests and replies are not logged: use the type slow');
+
+/** `COMMANDLOG GET count type`, `LEN type`, `RESET type` */
+export const commandlog: SessionCommand = (args, _, { slowLog }) => {
+  if (args.length === 2) return commandlogHelp;
+  const type = args.at(-1) ?? EMPTY;
+  if (isWord(type, 'slow')) return slowLog.answer(args.slice(0, -1));
+  return isWord(type, 'large-request') || isWord(type, 'large-reply') ? onlySlow : badLog;
+};
+
+const commandlogHelp = helpOf('COMMANDLOG', [
+  'GET <count> SLOW',
+  '    The same as SLOWLOG GET.',
+  'LEN SLOW',
+  '    The same as SLOWLOG LEN.',
+  'RESET SLOW',
+  '    The same as SLOWLOG RESET.',
+]);
+
+/** The reply to a subcommand without keys of a command on keys (`isKeyless`); undefined for other commands. */
+export function keylessReply(spec: CommandSpec, args: readonly Buffer[], around: Surroundings): Reply {
+  switch (nameOf(spec, args)) {
+    case 'memory|stats':
+      return memoryStats(around);
+    case 'memory|doctor':
+      return Buffer.from('The data is on disk, and memory is not examined: see INFO memory and piazza-client doctor.\n');
+    case 'memory|purge':
+      return OK;
+    default:
+      return helpOfKeyed(spec, args);
+  }
+}
+
+function memoryStats(around: Surroundings): Reply {
+  const sections = around.info();
+  const fieldsOf = (wanted: string) => sections.find(([title]) => title === wanted)?.[1] ?? [];
+  const memory = new Map(fieldsOf('Memory'));
+  const figure = (name: string): number => Number(memory.get(name) ?? 0);
+  const counts = fieldsOf('Keyspace').map(([, text]) => Number(/keys=(\d+)/.exec(`${text}`)?.[1] ?? 0));
+  return new Pairs([
+    ['peak.allocated', figure('used_memory_peak')],
+    ['total.allocated', figure('used_memory')],
+    ['keys.count', counts.reduce((sum, count) => sum + count, 0)],
+    ['allocator.resident', figure('used_memory_rss')],
+    ['fragmentation', new Double(figure('mem_fragmentation_ratio'))],
+  ]);
+}

@@ -15,16 +15,17 @@ import { config } from './config/config-command.ts';
 import { databaseFrom } from '../commands/database.ts';
 import { echoing, syntaxError, textOf, wrongArity } from '../commands/errors.ts';
 import { renderInfo } from './info/info.ts';
-import { REDIS_VERSION } from '../version.ts';
+import { REDIS_VERSION } from '../../common/redis-version.ts';
 import { integerOf } from '../commands/parse/integer.ts';
 import { commands, type CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { sentinelHelp } from '../sentinel/sentinel.ts';
 import { functions } from './functions.ts';
 import { script } from './scripting.ts';
-import { latency, role, time } from './server-commands.ts';
+import { commandlog, lastsave, latency, lolwut, modules, role, time } from './server-commands.ts';
 import type { Entrance, Session, SessionCommand, Surroundings } from './session.ts';
 import { standaloneInfo } from './standalone.ts';
+import { replconf } from './sync.ts';
 import { ArgumentParser } from '../commands/parse/argument-parser.ts';
 
 export type { Session, SessionCommand, Surroundings } from './session.ts';
@@ -217,7 +218,7 @@ export const sessionCommands: ReadonlyMap<string, SessionCommand> = new Map(
     acl,
     role,
     sentinel,
-    function: functions,
+    commandlog, lastsave, lolwut, replconf, module: modules, function: functions,
     script,
   }),
 );

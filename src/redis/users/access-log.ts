@@ -17,6 +17,9 @@ export interface Refused {
 
 interface Entry extends Refused {
   readonly count: number;
+  readonly id: number;
+  /** When it was first refused. `nowMs` is the last time. */
+  readonly firstMs: number;
 }
 
 const ENTRIES_MAX = 128;
@@ -31,11 +34,14 @@ const OBJECT_BYTES_MAX = 1_024;
 
 export class AccessLog {
   #entries: readonly Entry[] = [];
+  #nextId = 0;
 
   note(refused: Refused): void {
-    const fresh = { ...refused, object: refused.object.slice(0, OBJECT_BYTES_MAX), count: 1 };
+    const fresh = { ...refused, object: refused.object.slice(0, OBJECT_BYTES_MAX) };
     const old = this.#entries.slice(0, COMPARED).find((entry) => isSame(entry, fresh));
-    const entry = old === undefined ? fresh : { ...fresh, count: old.count + 1 };
+    const { count, id, firstMs } = old ?? { count: 0, id: this.#nextId, firstMs: fresh.nowMs };
+    if (old === undefined) this.#nextId += 1;
+    const entry = { ...fresh, count: count + 1, id, firstMs };
     this.#entries = [entry, ...this.#entries.filter((one) => one !== old)].slice(0, ENTRIES_MAX);
   }
 
@@ -67,4 +73,7 @@ const shown = (entry: Entry, nowMs: number): Reply =>
     ['username', Buffer.from(entry.user, 'latin1')],
     ['age-seconds', new Double((nowMs - entry.nowMs) / 1_000)],
     ['client-info', Buffer.from(entry.client)],
+    ['entry-id', entry.id],
+    ['timestamp-created', Math.floor(entry.firstMs)],
+    ['timestamp-last-updated', Math.floor(entry.nowMs)],
   ]);

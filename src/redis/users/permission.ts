@@ -23,6 +23,7 @@ const ON_ALL_KEYS: ReadonlySet<string> = new Set([
   'flushall',
   'flushdb',
   'monitor',
+  'cluster|getkeysinslot',
   ...piazzaSubcommands.filter((row) => row.needsAllKeys).map(({ name }) => `piazza|${name}`),
 ]);
 
@@ -63,6 +64,7 @@ function denialOfKeys(
   name: string,
 ): Denial | undefined {
   if (hasEveryKey(user)) return undefined;
+  if (name === 'sync') return mayReadAll(user) ? undefined : { reason: 'key', object: '*' };
   if (ON_ALL_KEYS.has(name) || followsAllKeys(name, args)) return { reason: 'key', object: '*' };
   for (const search of specIn(spec, args).keys) {
     const use = useOf(search, name, args);
@@ -73,6 +75,8 @@ function denialOfKeys(
   }
   return undefined;
 }
+
+const mayReadAll = ({ keys }: User): boolean => keys.some(({ glob, mayRead }) => glob === '*' && mayRead);
 
 /** `CLIENT TRACKING ON BCAST` reports all keys that change, whoever has read them. */
 const followsAllKeys = (name: string, args: readonly Buffer[]): boolean =>
@@ -98,7 +102,7 @@ export function refusalOfPatterns(
   args: readonly Buffer[],
 ): Failure | undefined {
   const hasPatterns = keys.some(({ from }) => from === 0);
-  if (!hasPatterns || user.keys.some(({ glob, mayRead }) => glob === '*' && mayRead)) return undefined;
+  if (!hasPatterns || mayReadAll(user)) return undefined;
   const options = sortOptionsOf(args);
   if (options instanceof Failure || (options.by === undefined && options.gets.length === 0)) return undefined;
   const option = options.by === undefined ? 'GET' : 'BY';

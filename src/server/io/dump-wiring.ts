@@ -2,6 +2,7 @@
 import { dialHost } from '../../common/address.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { secretIn } from '../../common/io/cluster-secret.ts';
+import { ownLoginAt } from '../../redis/users/io/passwords.ts';
 import type { RunningSlave } from '../../slave/io/running-slave.ts';
 import type { CoordinationThread } from './coordination-thread.ts';
 import { loadDump, type Loading } from './dump-loading.ts';
@@ -33,7 +34,7 @@ export async function untilLoaded({ config, slave, coordination, ...rest }: Star
     known: () => accounts.dump,
     order: (load) => coordination.changeDump(load),
     client: () =>
-      new OwnClient({ address, tls: secretIn(config.secretFile, log)?.dialling, accounts, signal, log }),
+      new OwnClient({ address, tls: secretIn(config.secretFile, log)?.dialling, login: ownLoginAt(accounts), signal, log }),
   });
   accounts.isDumpPending = false;
 }

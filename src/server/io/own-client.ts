@@ -1,5 +1,4 @@
 /** The commands of `piazza-client`, run by a machine at its own port. They may do everything, also while other clients get LOADING. */
-import { randomBytes } from 'node:crypto';
 import type { ConnectionOptions } from 'node:tls';
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -13,7 +12,7 @@ import { PiazzaError } from '../../client/errors.ts';
 import { type Address, formatAddress } from '../../common/address.ts';
 import type { Log } from '../../common/io/log.ts';
 import { SeldomLine } from '../../common/io/seldom-line.ts';
-import type { Accounts } from '../../redis/users/accounts.ts';
+import type { OwnLogin } from '../../redis/users/io/passwords.ts';
 
 /** A disk that is busy with the dump may take its time, and nobody sits in front of it. */
 const TIMEOUT_MS = 60_000;
@@ -21,11 +20,16 @@ const AGAIN_MS = 200;
 
 type Asking = Pick<Context, 'cluster' | 'call'>;
 
+interface Outcome {
+  readonly isDone: boolean;
+  readonly said: string;
+}
+
 export interface OwnClientOptions {
   readonly address: Address;
   /** How servers connect, if they have a secret: the port may refuse plain text, and ask clients for a certificate. */
   readonly tls: ConnectionOptions | undefined;
-  readonly accounts: Accounts;
+  readonly login: OwnLogin;
   readonly signal: AbortSignal;
   readonly log: Log;
 }
@@ -36,14 +40,11 @@ export class OwnClient {
   readonly #trouble: SeldomLine;
 
   constructor(options: OwnClientOptions) {
-    const { address, tls, accounts, log } = options;
-    const password = randomBytes(32).toString('hex');
-    const user = accounts.admitOwnClient(password);
+    const { address, tls, login, log } = options;
     this.#connecting = {
       addresses: [formatAddress(address)],
       tls,
-      user,
-      password,
+      ...login,
       timeoutMs: TIMEOUT_MS,
       lazy: true,
     };
@@ -69,11 +70,18 @@ export class OwnClient {
     await this.#withContext(({ cluster, call }) => cluster.command(['FLUSHALL'], call));
   }
 
-  /** Runs `restore`, and resolves with what it has said. */
-  async restore(file: string): Promise<{ readonly isDone: boolean; readonly said: string }> {
+  restore(file: string): Promise<Outcome> {
+    return this.#run(['restore', file, '--merge', 'replace']);
+  }
+
+  /** Writes to standard output. Like a dump of Redis it has no users, whose passwords its reader may not be allowed to see. */
+  backup(): Promise<Outcome> {
+    return this.#run(['backup', '-', '--without-users']);
+  }
+
+  async #run(command: readonly string[]): Promise<Outcome> {
     const lines: string[] = [];
-    const address = formatAddress(this.#options.address);
-    const words = ['restore', file, '--merge', 'replace', '--connect', address, '--timeout', `${TIMEOUT_MS}`];
+    const words = [...command, '--connect', formatAddress(this.#options.address), '--timeout', `${TIMEOUT_MS}`];
     const status = await run(words, { ...this.#world(), complain: (line) => void lines.push(line) });
     return { isDone: status === exit.done, said: lines.join('; ') };
   }

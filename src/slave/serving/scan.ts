@@ -327,6 +327,26 @@ export function countInSlot(state: State, slot: Slot, database: number): number 
   return keysIn(host.tables, replica, slotSpan(replica.partition, slot, database));
 }
 
+/** More keys at once would delay other clients. */
+const SLOT_KEYS_MAX = 100_000;
+
+/** Up to so many of these keys. */
+export function keysInSlot(state: State, slot: Slot, database: number, count: number): readonly Buffer[] {
+  const { view, host } = state;
+  const replica = view && state.replicas[partitionOf(slot, view.settings.partitions)];
+  if (replica === undefined) return [];
+  const wanted = Math.min(count, SLOT_KEYS_MAX);
+  const limit = { ...PART, within: slotSpan(replica.partition, slot, database) };
+  const keys: Buffer[] = [];
+  let from = before(replica.partition, database, { slot, after: undefined });
+  do {
+    const { records, next } = snapshotPart(host.tables, replica.table, from, limit);
+    for (const { key: name } of records) keys.push(keyBytes(name));
+    from = next;
+  } while (from !== undefined && keys.length < wanted);
+  return keys.slice(0, wanted);
+}
+
 const PART = { records: 4_096, bytes: 4 << 20 };
 
 function keysIn(store: State['host']['tables'], { table }: Replica, span: Span): number {

@@ -122,10 +122,10 @@ describe('INFO and CONFIG', () => {
 describe('sessionCommandOf', () => {
   it('covers every command of a connection and of the server', () => {
     const without = commands.filter((spec) => sessionCommandOf(spec) === undefined);
-    // SHUTDOWN has no answer, so the front desk sees to it.
+    // SHUTDOWN and SYNC have no ordinary answer, so the front desk sees to them.
     const expected = commands.filter(
       ({ kind, name }) =>
-        ['read', 'write', 'cluster', 'ring', 'transaction', 'pubsub'].includes(kind) || name === 'shutdown',
+        ['read', 'write', 'cluster', 'ring', 'transaction', 'pubsub'].includes(kind) || ['shutdown', 'sync'].includes(name),
     );
     expect(without).to.deep.equal(expected);
   });

@@ -19,6 +19,7 @@ import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { encodeReply, type Protocol } from '../../../src/redis/protocol/writer.ts';
 import { fakeSession, surroundingsOf } from '../../redis/commands/fake-session.ts';
+import { withoutAnswer } from '../../redis/commands/without-answer.ts';
 import { Model } from '../../redis/types/model.ts';
 import {
   keys as generalKeys,
@@ -200,6 +201,21 @@ for (const [server, what, random] of [
         const batch = Array.from({ length: SHORT }, random.next);
         const mine = batch.map((args) => wireOf(model.answer(args)));
         expectAlike(batch, mine, await saidBy(redis, batch));
+      } finally {
+        redis.stop();
+      }
+    }).timeout(60_000);
+  });
+
+for (const server of [redis7(), redis8()])
+  describeWith(server, `the commands that ${server.name} lists`, (program) => {
+    it('are built, or refused with advice', async () => {
+      const redis = await startOracle(program);
+      try {
+        const [list = ''] = await redis.connection.ask([command('COMMAND', 'LIST')]);
+        const names = `${list}`.toLowerCase().match(/^[a-z].*(?=\r)/gm) ?? [];
+        expect(names).to.include('client|id');
+        expect(withoutAnswer(names)).to.deep.equal([]);
       } finally {
         redis.stop();
       }

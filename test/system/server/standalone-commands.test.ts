@@ -28,6 +28,16 @@ describe('one machine of piazza-server', () => {
     }
   });
 
+  it('has every write on disk', async () => {
+    expect(await client.call('WAITAOF', 1, 0, 0)).to.deep.equal([1, 0]);
+  });
+
+  it('tells of its memory, also in a transaction and a script', async () => {
+    const [[, queued] = []] = (await client.multi().memory('STATS').get('a').exec()) ?? [];
+    const scripted = await client.eval("return redis.call('MEMORY', 'STATS')", 0);
+    for (const stats of [await client.memory('STATS'), queued, scripted]) expect(stats).to.include('total.allocated');
+  });
+
   it('stops at SHUTDOWN of a user who may, with what was written before it', async () => {
     await client.acl('SETUSER', 'app', 'on', '>secret', '~*', '+@all', '-@admin');
     await client.auth('app', 'secret');

@@ -34,6 +34,7 @@ const STDOUT = '-';
 
 interface Wish {
   readonly isExact: boolean;
+  readonly hasUsers: boolean;
   /** In bytes per second; 0: as fast as it goes. */
   readonly rate: number;
 }
@@ -56,18 +57,19 @@ export const backup: Command = (parser, run) =>
           type: 'boolean',
           describe: 'write the rest if partitions are lost, and end with status 1',
         })
+        .option('without-users', { type: 'boolean', describe: 'leave out the users and their passwords' })
         .option('rate', {
           type: 'string',
           requiresArg: true,
           describe: 'read at most so many bytes per second',
         }),
-    ({ file, exact: isExact = false, 'without-lost': mayMiss = false, rate, ...global }) =>
+    ({ file, exact: isExact = false, 'without-lost': mayMiss = false, 'without-users': noUsers, rate, ...global }) =>
       run(ofAllDatabases(global), async (context) => {
         const { world, json } = context;
         const path = plainWord(file);
         const begunMs = world.monotonicMs();
         const lost = new LostPartitions(context, mayMiss);
-        const made = await make(context, path, lost, { isExact, rate: rateOf(rate) });
+        const made = await make(context, path, lost, { isExact, hasUsers: noUsers !== true, rate: rateOf(rate) });
         const tookMs = Math.round(world.monotonicMs() - begunMs);
         if (lost.count === 0) await reportDone(context);
         const missing = lost.count === 0 ? {} : { missing: { partitions: lost.count, slaves: lost.slaves } };
@@ -93,7 +95,7 @@ async function make(context: Context, path: string, lost: LostPartitions, wish: 
   // Before the file is touched, so that a refusal leaves no file behind.
   const total = await totalOf(context);
   const { partitions } = await context.cluster.ring(context.call);
-  const users = await usersField(context);
+  const users = wish.hasUsers ? await usersField(context) : {};
   const libraries = await librariesFor('backup', context);
   for (let tries = 1; ; tries += 1) {
     lost.forget();

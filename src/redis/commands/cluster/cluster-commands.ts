@@ -24,14 +24,14 @@ import { addTo } from '../../../common/util/add-to.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type SlaveId, type Slot, SLOTS } from '../../../common/ids.ts';
 import { Failure, Pairs, type Reply, Simple } from '../../../common/reply.ts';
-import { copiesWith } from '../../../common/replication.ts';
 import { slotOf } from '../../../common/slot.ts';
 import type { SlaveRecord, View } from '../../../common/view.ts';
 import { ownedSpansOf, type Range, rangesOf, slotCountsOf, type SlotSpan } from './cluster-ranges.ts';
-import { notAnInteger } from '../errors.ts';
-import { integerOf } from '../parse/integer.ts';
+import { echoing, notAnInteger, textOf } from '../errors.ts';
+import { type Integer, integerOf } from '../parse/integer.ts';
 import { keyRangeCommand } from './key-ranges.ts';
-import { nodeIdOfGateway, nodeIdOfReads, nodeIdOfSlave } from './node-id.ts';
+import { nodeIdOfGateway, nodeIdOfReads, nodeIdOfSlave, shardIdOf } from './node-id.ts';
+import { wait, waitaof } from './waiting.ts';
 import type { CommandSpec } from '../registry.ts';
 
 /** The node that answers the command. NODES marks it with `myself`. */
@@ -45,9 +45,13 @@ export interface ClusterFacts {
   readonly answerer: Answerer;
   /** The reply to COUNTKEYSINSLOT: the number of keys that the answering node holds, as in Redis. */
   countKeysInSlot(slot: Slot): Reply;
+  /** Up to so many of these keys. Left out where a node holds none. */
+  keysInSlot?(slot: Slot, count: number): Reply;
 }
 
 const badSlot = new Failure('ERR Invalid slot');
+const badSlotOrCount = new Failure('ERR Invalid slot or number of keys');
+const notAMaster = new Failure('ERR The specified node is not a master');
 
 /** Answers a command of kind `cluster` that has passed `checkCommand`. */
 export const viewCommand = (spec: CommandSpec, args: readonly Buffer[], facts: ClusterFacts): Reply =>
@@ -64,21 +68,11 @@ export const tellsOwners = ({ name }: CommandSpec, [, subcommand = EMPTY]: reado
     ? OWNERS_TOLD.has(subcommand.toString('latin1').toLowerCase())
     : name === 'keyrange' || name === 'keyrange_read';
 
-/**
- * The reply to WAIT, at once: the copies that surely have each acknowledged write, whatever its partition. More may have
- * it where a majority is enough, but only the owner could know that.
- */
-function copiesOf([, wanted = EMPTY, patience = EMPTY]: readonly Buffer[], { view }: ClusterFacts): Reply {
-  const [copies, timeout] = [integerOf(wanted), integerOf(patience)];
-  if (copies === undefined || timeout === undefined) return notAnInteger;
-  if (timeout < 0) return badTimeout;
-  const members = view.configurations.flatMap(({ epoch, members: all }) => (epoch > 0 ? [all.length] : []));
-  return members.length === 0 ? 0 : copiesWith(view.settings.replication, Math.min(...members));
-}
-
-const answers: Readonly<Record<string, typeof copiesOf>> = { cluster: clusterCommand, wait: copiesOf };
-
-const badTimeout = new Failure('ERR timeout is negative');
+const answers: Readonly<Record<string, typeof clusterCommand>> = {
+  cluster: clusterCommand,
+  wait: (args, { view }) => wait(args, view),
+  waitaof: (args, { view }) => waitaof(args, view),
+};
 
 /** Answers a CLUSTER command that has passed `checkCommand`. */
 export function clusterCommand(args: readonly Buffer[], facts: ClusterFacts): Reply {
@@ -94,13 +88,44 @@ export function clusterCommand(args: readonly Buffer[], facts: ClusterFacts): Re
       return Buffer.from(info(facts));
     case 'keyslot':
       return slotOf(key(argument));
+    default:
+      return aboutNode(args, facts);
+  }
+}
+
+/** The subcommands about one node: the answering one, or the one that they name. */
+function aboutNode([, subcommand = EMPTY, argument = EMPTY, count = EMPTY]: readonly Buffer[], facts: ClusterFacts): Reply {
+  const { answerer } = facts;
+  switch (subcommand.toString('latin1').toLowerCase()) {
     case 'myid':
-      return Buffer.from(myId(facts.answerer));
+      return Buffer.from(myId(answerer));
+    case 'myshardid':
+      return Buffer.from(shardIdOf(answerer.kind === 'slave' ? nodeIdOfSlave(answerer.id) : myId(answerer)));
+    case 'replicas':
+    case 'slaves':
+      return replicasOf(textOf(argument), facts);
     case 'countkeysinslot':
       return countKeysInSlot(argument, facts);
+    case 'getkeysinslot':
+      return keysInSlot(integerOf(argument), integerOf(count), facts);
     default:
       return help;
   }
+}
+
+function replicasOf(id: string, { view, answerer }: ClusterFacts): Reply {
+  const node = clientNodesOf(view).find((each) => each.id === id);
+  if (node === undefined) return id === myId(answerer) ? [] : echoing(`ERR Unknown node ${id.slice(0, 128)}`);
+  if (node.role !== 'master') return notAMaster;
+  const replica = readNodeOf(node.record);
+  return replica === undefined ? [] : [Buffer.from(nodeLine(view, replica, myId(answerer)))];
+}
+
+function keysInSlot(slot: Integer | undefined, count: Integer | undefined, facts: ClusterFacts): Reply {
+  if (slot === undefined || count === undefined) return notAnInteger;
+  if (slot < 0 || slot >= SLOTS || count < 0) return badSlotOrCount;
+  // Whole numbers in this range are slots.
+  return facts.keysInSlot?.(slot as Slot, Number(count)) ?? [];
 }
 
 function myId(answerer: Answerer): string {
@@ -279,12 +304,18 @@ const help: Reply = [
   'CLUSTER <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
   'COUNTKEYSINSLOT <slot>',
   '    Return the number of keys in <slot>.',
+  'GETKEYSINSLOT <slot> <count>',
+  '    Return keys that this node has in <slot>.',
   'INFO',
   '    Return information about the cluster.',
   'KEYSLOT <key>',
   '    Return the hash slot for <key>.',
   'MYID',
   '    Return the node id.',
+  'MYSHARDID',
+  '    Return the shard id of the node.',
+  'REPLICAS <node-id>',
+  '    Return the replicas of <node-id>.',
   'NODES',
   '    Return cluster configuration seen by node. Output format:',
   '    <id> <ip:port> <flags> <master> <pings> <pongs> <epoch> <link> <slot> ...',

@@ -14,6 +14,9 @@ export const nodeIdOfSlave = (id: SlaveId): string => nodeId(`slave ${id}`);
 /** The id of a slave at its port for reads, which clients take for a node of its own, a replica. */
 export const nodeIdOfReads = (id: SlaveId): string => nodeId(`reads ${id}`);
 
+/** Both nodes of a slave are one shard. `masterId`: the id of the first. */
+export const shardIdOf = (masterId: string): string => nodeId(`shard ${masterId}`);
+
 /** A gateway has no id, so its address is used. */
 export const nodeIdOfGateway = (host: string, port: number): string => nodeId(`gateway ${host}:${port}`);
 

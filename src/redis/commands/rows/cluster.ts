@@ -10,7 +10,11 @@ export const cluster: readonly Row[] = [
       info: 'The state of the cluster, with its numbers of nodes and slots',
       keyslot: 'The hash slot of a key',
       myid: 'The node ID of this server',
+      myshardid: 'The shard ID of this server',
+      replicas: 'The replicas of a node',
+      slaves: 'The replicas of a node, by the earlier name',
       countkeysinslot: 'How many keys this server has in a slot',
+      getkeysinslot: 'Keys that this server has in a slot',
     },
   }),
   command('cluster', 'keyrange', 'Show which slave owns which slots'),
@@ -18,5 +22,8 @@ export const cluster: readonly Row[] = [
   command('cluster', 'wait', 'Return the number of replicas that have acknowledged every write', {
     remark:
       'returns at once with the number of followers that have every acknowledged write: all, or with `raft` one less than a quorum',
+  }),
+  command('cluster', 'waitaof', 'Return how many replicas have every acknowledged write on disk', {
+    remark: 'returns 1 and the number of `WAIT` at once, if all slaves have `--durability fsync`',
   }),
 ];

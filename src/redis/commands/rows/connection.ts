@@ -30,6 +30,8 @@ export const connection: readonly Row[] = [
       getredir: 'The client ID that invalidation messages are redirected to',
       caching: 'Whether the keys of the next command are tracked',
       'no-evict': 'Protect this connection from client eviction',
+      'no-touch': 'Accepted, without effect',
+      capa: 'Announce capabilities of the client, without effect',
       reply: 'Turn replies on or off for this connection',
     },
   }),

@@ -31,6 +31,7 @@ export const scripting: readonly Row[] = [
       flush: 'Empty the script cache',
       kill: 'Always an error: no command arrives while a script runs',
       load: 'Load a script into the script cache',
+      show: 'The text of a cached script',
     },
   }),
   command('server', 'function', 'Commands about functions', {

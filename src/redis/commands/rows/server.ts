@@ -9,11 +9,12 @@ export const server: readonly Row[] = [
       info: 'Get array of specific Redis command details, or all when no argument is given',
       list: 'The names of all commands',
       getkeys: 'Which arguments of a command are keys',
+      getkeysandflags: 'Which arguments of a command are keys, and how it uses them',
     },
   }),
   command('server', 'acl', 'A container for Access List Control commands', {
     remark:
-      'change users at the gateway; changes apply to every server ([differences](security.md#users)). Rules may name any command of Redis 7.0',
+      'change users at the gateway; changes apply to every server ([differences](security.md#users)). Rules may name any command of Valkey 9.1',
     subcommands: {
       load: 'Reload the ACL file',
       list: 'All users with their rules, in the format of an ACL file',
@@ -49,6 +50,8 @@ export const server: readonly Row[] = [
   command('server', 'latency', 'Commands about latency monitoring', {
     remark: 'always empty: nothing is monitored',
     subcommands: {
+      doctor: 'Nothing is monitored: no report',
+      histogram: 'Nothing is monitored: no histograms',
       history: 'Nothing is monitored: no samples',
       latest: 'Nothing is monitored: no events',
       reset: 'Reset nothing',
@@ -62,6 +65,21 @@ export const server: readonly Row[] = [
       reset: 'Empty the slow log',
     },
   }),
+  command('server', 'commandlog', 'Commands about the logs of commands', {
+    remark: 'only `slow`, which is `SLOWLOG`',
+    subcommands: {
+      get: 'The latest entries of a log',
+      len: 'The number of entries in a log',
+      reset: 'Empty a log',
+    },
+  }),
+  command('server', 'lastsave', 'When a dump file was last written', { remark: 'always 0: none is written' }),
+  command('server', 'sync', 'Send a backup', {
+    remark: 'only for `redis-cli --rdb`, at `piazza-server` or the gateway, one at a time',
+  }),
+  command('server', 'replconf', 'Prepare a SYNC', { remark: 'only for `redis-cli --rdb`' }),
+  command('server', 'module', 'Commands about modules', { subcommands: { list: 'There are no modules' } }),
+  command('server', 'lolwut', 'Show the version'),
 ];
 
 /** How clients find a server, and make sure that it is the right one. */

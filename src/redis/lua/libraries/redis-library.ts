@@ -1,7 +1,7 @@
 /** The library `redis`, as far as it needs no commands. `redis.call` asks whoever runs the script. */
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { wholeAt } from './arguments.ts';
-import { REDIS_VERSION, REDIS_VERSION_NUMBER } from '../../version.ts';
+import { REDIS_VERSION, REDIS_VERSION_NUMBER } from '../../../common/redis-version.ts';
 import { doubleText } from '../numbers.ts';
 import { numberOf, textOf } from '../operators.ts';
 import { errorTable, statusTable, valueOf } from '../replies.ts';

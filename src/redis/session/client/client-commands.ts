@@ -1,8 +1,5 @@
 /**
  * CLIENT: the name of a connection, and information about the others.
- *
- * CLIENT SETINFO is from Redis 7.2. It is supported because every newer library sends it first, and because it makes
- * the output of CLIENT LIST useful.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
@@ -44,11 +41,17 @@ export const ownClient: Readonly<Record<string, (args: readonly Buffer[], sessio
   setinfo: setInfo,
 };
 
+/** A switch without effect. */
+const onOrOff: SessionCommand = ([, , word = EMPTY]) => (isWord(word, 'on') || isWord(word, 'off') ? OK : syntaxError);
+
 const subcommands: Readonly<Record<string, SessionCommand>> = {
   ...ownClient,
   list: (args, _, surroundings) => list(args, surroundings),
   kill: killClients,
-  'no-evict': ([, , word = EMPTY]) => (isWord(word, 'on') || isWord(word, 'off') ? OK : syntaxError),
+  'no-evict': onOrOff,
+  'no-touch': onOrOff,
+  // The only one is `redirect`, for replicas that send their clients to the master.
+  capa: () => OK,
   reply: setReplies,
   pause: (args, _, { pause }) => (args.length > 4 ? tooManyWords(args) : pause.pause(args)),
   unpause: (_, __, { pause }) => pause.unpause(),
@@ -142,6 +145,8 @@ const help: Reply = [
   '    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)',
   '    * USER <username>',
   '      Kill connections authenticated with such user.',
+  '    * MAXAGE <seconds>',
+  '      Kill connections that are at least so old.',
   '    * SKIPME (YES|NO)',
   '      Skip killing current connection (default: yes).',
   'LIST [options ...]',
@@ -156,6 +161,10 @@ const help: Reply = [
   '    Suspend all, or just write, clients for <timeout> milliseconds.',
   'NO-EVICT (ON|OFF)',
   '    Nothing is ever evicted.',
+  'NO-TOUCH (ON|OFF)',
+  '    Accepted, without effect.',
+  'CAPA <option> [<option> ...]',
+  '    Accepted, without effect.',
   'REPLY (ON|OFF|SKIP)',
   '    Control the replies sent to the current connection.',
   'SETINFO (LIB-NAME|LIB-VER) <value>',

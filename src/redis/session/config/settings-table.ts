@@ -37,6 +37,8 @@ export const idle: readonly Idle[] = [
   ['list-compress-depth', '0', int],
   ['list-max-listpack-size', '-2', integer(-INT_MAX - 1, INT_MAX)],
   ['set-max-intset-entries', '512', integer()],
+  ['set-max-listpack-entries', '128', integer()],
+  ['set-max-listpack-value', '64', size()],
   ['zset-max-listpack-entries', '128', integer()],
   ['zset-max-listpack-value', '64', size()],
   ['stream-node-max-bytes', '4096', size()],

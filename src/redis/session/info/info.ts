@@ -7,7 +7,7 @@
  */
 
 import type { Keyspace } from '../../../common/database-counts.ts';
-import { REDIS_VERSION } from '../../version.ts';
+import { REDIS_VERSION } from '../../../common/redis-version.ts';
 
 /** The name of a section as it is printed (`Server`), and its fields in order. */
 export type InfoSection = readonly [name: string, fields: readonly InfoField[]];

@@ -16,9 +16,8 @@ import { noteProgress } from '../../../common/progress.ts';
 import { Failure, isList, NO_LIST, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { keysOf, slotOfKeys } from '../../commands/check.ts';
 import { crossSlot } from '../../commands/errors.ts';
-import { helpOf } from '../../commands/help.ts';
 import type { Part } from '../../commands/part.ts';
-import { type CommandSpec, nameOf, runOf } from '../../commands/registry.ts';
+import { type CommandSpec, isKeyless, nameOf, runOf } from '../../commands/registry.ts';
 import { areTogether, slotOf } from '../../../common/slot.ts';
 import { packedBytesOf, Packer } from './packed-commands.ts';
 
@@ -124,6 +123,7 @@ const APART: ReadonlySet<string> = new Set([
   'client|tracking',
   'client|caching',
   'monitor',
+  'replconf',
   'acl|setuser',
   'acl|deluser',
   'acl|load',
@@ -346,8 +346,7 @@ export class Transaction {
 export function isOnKeys(command: Queued): boolean {
   noteProgress();
   const { spec } = command;
-  const isHelp = spec.subcommands !== undefined && helpOf(spec, command.args) !== undefined;
-  return runOf(spec) !== undefined && !isHelp;
+  return runOf(spec) !== undefined && !(spec.subcommands !== undefined && isKeyless(spec, command.args));
 }
 
 /**

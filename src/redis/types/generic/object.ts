@@ -93,6 +93,11 @@ export const objectCommands: readonly Row[] = [
   }),
   read('memory', memory, 'Commands about memory', {
     remark: '`USAGE` is an estimate',
-    subcommands: { usage: 'Estimate the memory usage of a key' },
+    subcommands: {
+      usage: 'Estimate the memory usage of a key',
+      stats: 'The memory of this server, as in INFO',
+      doctor: 'Where to look for problems with memory',
+      purge: 'Accepted, without effect',
+    },
   }),
 ];

@@ -45,7 +45,7 @@ import { PlainWrites } from '../fast-path/plain-writes.ts';
 import { askTheGateway, type Connection, PiazzaCommands, type SlaveClient } from './piazza-commands.ts';
 import { Relays } from './relays.ts';
 import { ScriptMessages } from '../script-messages.ts';
-import { countInSlot, countOwned } from '../scan.ts';
+import { countInSlot, keysInSlot, countOwned } from '../scan.ts';
 import type { Fingerprint } from '../transaction.ts';
 import { Snapshots } from '../backup/snapshots.ts';
 import { Transactions } from '../transactions.ts';
@@ -306,6 +306,7 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
       view,
       answerer: { kind: 'slave', id: config.self.slave, isForReads },
       countKeysInSlot: (slot) => countInSlot(this.#state, slot, database),
+      keysInSlot: (slot, count) => keysInSlot(this.#state, slot, database, count),
     });
   }
 

@@ -1,6 +1,7 @@
 /** CLUSTER, over a small view: four partitions, three slaves, one partition never founded. */
 import { expect } from 'chai';
 
+import { waitaof as waitForDisks } from '../../../../src/redis/commands/cluster/waiting.ts';
 import { checkCommand } from '../../../../src/redis/commands/check.ts';
 import {
   type Answerer,
@@ -290,6 +291,18 @@ describe('node ids', () => {
   });
 });
 
+describe('CLUSTER REPLICAS', () => {
+  it('names the port for reads of a slave, which is in the same shard', () => {
+    const id = nodeIdOfSlave(slaveId('s1'));
+    const slaves = new Map([...usual.slaves].map(([name, record]) => [name, { ...record, readPort: 9 }]));
+    const view = { ...usual, slaves };
+    expect(`${plain(ask(`REPLICAS ${id}`, view))}`).to.match(new RegExp(`^${READ1} \\S+ slave ${id} `));
+    expect(ask(`SLAVES ${READ1}`, view)).to.deep.equal(new Failure('ERR The specified node is not a master'));
+    expect(ask('REPLICAS x')).to.deep.equal(new Failure('ERR Unknown node x'));
+    expect(ask('MYSHARDID', view, { ...asSlave, isForReads: true })).to.deep.equal(ask('MYSHARDID'));
+  });
+});
+
 describe('WAIT', () => {
   const wait = (replication: Replication, ...copies: readonly number[]): Reply => {
     const configurations = copies.map((count, index) =>
@@ -314,6 +327,16 @@ describe('WAIT', () => {
         wait(replication, 0),
         wait(replication),
       ]).to.deep.equal([1, 2, 0, 0]);
+  });
+
+  it('counts them as flushed only if all slaves flush', () => {
+    const waitaof = (durability: 'fsync' | 'os', local: string): Reply => {
+      const slaves = new Map([...usual.slaves].map(([id, record]) => [id, { ...record, durability }]));
+      const args = ['WAITAOF', local, '1', '0'].map((word) => Buffer.from(word));
+      return waitForDisks(args, { ...usual, slaves });
+    };
+    expect([waitaof('fsync', '1'), waitaof('os', '0')]).to.deep.equal([[1, 1], [0, 0]]);
+    expect(waitaof('os', '1')).to.be.instanceOf(Failure);
   });
 
   it('counts no copy that may lack the write where a majority is enough', () => {

@@ -1,0 +1,129 @@
+/**
+ * Sends a backup to `redis-cli --rdb`. Another process makes it (`server/io/backup-process.ts`), as a client of this port, so
+ * that it takes neither this thread nor this heap.
+ *
+ *     backup process ─► its standard output ─► `$EOF:mark` │ the dump │ mark ─► client
+ *
+ * Invariants
+ *   1. The mark follows only if the process has ended well. Otherwise the connection is cut, and the client reports an error.
+ *   2. One backup is made at a time. Its output is not read while the client has UNREAD_BYTES_MAX to take.
+ */
+import { type ChildProcess, fork } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+
+import type { Address } from '../../common/address.ts';
+import { Failure } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { messageOf } from '../../common/util/thrown.ts';
+import { echoing } from '../../redis/commands/errors.ts';
+import type { DeskConnection } from '../../redis/session/role.ts';
+import type { Accounts } from '../../redis/users/accounts.ts';
+import { type OwnLogin, ownLoginAt } from '../../redis/users/io/passwords.ts';
+
+const UNREAD_BYTES_MAX = 1 << 20;
+const LOOK_MS = 5;
+
+/** A snapshot that nobody reads for so long has ended anyway. */
+const STALL_MS_MAX = 60_000;
+
+/** Of what the process says, so much of the end is kept. */
+const SAID_CHARACTERS_MAX = 500;
+
+const busy = new Failure('ERR another backup is being sent: try again when it is done');
+
+/** The only message to the backup process. */
+export interface BackupOrder {
+  readonly address: Address;
+  readonly login: OwnLogin;
+  readonly secretFile: string | undefined;
+}
+
+interface Around {
+  readonly accounts: Accounts;
+  readonly secretFile: string | undefined;
+  readonly address: () => Address;
+  readonly warn: (text: string) => void;
+}
+
+export class RdbTransfers {
+  readonly #around: Around;
+  #isBusy = false;
+
+  constructor(around: Around) {
+    this.#around = around;
+  }
+
+  /** Answers SYNC. The connection takes no further commands. */
+  send(connection: DeskConnection): void {
+    if (this.#isBusy) return connection.reply(busy);
+    this.#isBusy = true;
+    // Its answer is pushed, piece by piece.
+    connection.replyRaw(EMPTY);
+    void this.#transfer(connection).finally(() => {
+      this.#isBusy = false;
+      connection.closeAfterReplies();
+    });
+  }
+
+  async #transfer(connection: DeskConnection): Promise<void> {
+    const { accounts, secretFile, address, warn } = this.#around;
+    const mark = randomBytes(20).toString('hex');
+    let hasBegun = false;
+    try {
+      connection.holdBack(() => connection.closeAfterReplies());
+      for await (const chunk of dumpOf({ address: address(), login: ownLoginAt(accounts), secretFile })) {
+        if (!hasBegun) connection.push(Buffer.from(`$EOF:${mark}\r\n`));
+        hasBegun = true;
+        connection.push(chunk);
+        await untilTaken(connection);
+      }
+      connection.push(Buffer.from(mark));
+    } catch (error) {
+      warn(`the backup for ${connection.remoteAddress} has failed: ${messageOf(error)}`);
+      if (!hasBegun) connection.push(Buffer.from(`-${echoing(`ERR no backup: ${messageOf(error)}`).text}\r\n`));
+    }
+  }
+}
+
+/** Rejects if the client has gone, or takes nothing. */
+async function untilTaken(connection: DeskConnection): Promise<void> {
+  const end = performance.now() + STALL_MS_MAX;
+  while (!connection.isClosing && connection.outputBytes >= UNREAD_BYTES_MAX) {
+    if (performance.now() > end) throw new Error('the client does not read it');
+    await pause(LOOK_MS);
+  }
+  if (connection.isClosing) throw new Error('the connection has ended');
+}
+
+/** The bytes of a backup. Rejects at their end if it is not whole. */
+async function* dumpOf(order: BackupOrder): AsyncIterable<Buffer> {
+  const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
+  const program = fileURLToPath(new URL(`../../server/io/backup-process.${extension}`, import.meta.url));
+  const child = fork(program, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
+  const failure = failureOf(child);
+  try {
+    child.send(order);
+    // Without an encoding, a stream brings Buffers.
+    for await (const chunk of child.stdout ?? []) yield chunk as Buffer;
+    const why = await failure;
+    if (why !== undefined) throw new Error(why);
+  } finally {
+    // If the reader has given up, the process closes its snapshots, and ends.
+    child.kill();
+    await failure;
+  }
+}
+
+/** Resolves when it has ended: with why, unless that was well. */
+function failureOf(child: ChildProcess): Promise<string | undefined> {
+  let said = '';
+  child.stderr?.on('data', (chunk: Buffer) => (said = `${said}${chunk.toString()}`.slice(-SAID_CHARACTERS_MAX)));
+  return new Promise((resolve) => {
+    child.on('error', (error) => resolve(messageOf(error)));
+    child.on('close', (status, signal) =>
+      resolve(status === 0 ? undefined : said.trim() || `its process has ended with ${status ?? signal}`),
+    );
+  });
+}

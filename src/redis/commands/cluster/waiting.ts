@@ -1,0 +1,43 @@
+/** WAIT and WAITAOF. Both answer at once, since no write is acknowledged before its replicas have it. */
+import { copiesWith } from '../../../common/replication.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import type { View } from '../../../common/view.ts';
+import { notAnInteger } from '../errors.ts';
+import { ArgumentParser } from '../parse/argument-parser.ts';
+import { integerOf } from '../parse/integer.ts';
+
+const badTimeout = new Failure('ERR timeout is negative');
+const notATimeout = new Failure('ERR timeout is not an integer or out of range');
+const badLocal = new Failure('ERR value is out of range, value must between 0 and 1');
+const badReplicas = new Failure('ERR value is out of range, must be positive');
+const notFlushed = new Failure('ERR WAITAOF cannot be used when numlocal is set unless all slaves have --durability fsync');
+
+/**
+ * The copies that surely have each acknowledged write, whatever its partition. More may have it where a majority is enough, but
+ * only the owner could know that.
+ */
+function copiesOf(view: View): number {
+  const members = view.configurations.flatMap(({ epoch, members: all }) => (epoch > 0 ? [all.length] : []));
+  return members.length === 0 ? 0 : copiesWith(view.settings.replication, Math.min(...members));
+}
+
+export function wait([, wanted = EMPTY, patience = EMPTY]: readonly Buffer[], view: View): Reply {
+  const [copies, timeout] = [integerOf(wanted), integerOf(patience)];
+  if (copies === undefined || timeout === undefined) return notAnInteger;
+  return timeout < 0 ? badTimeout : copiesOf(view);
+}
+
+/** `WAITAOF numlocal numreplicas timeout` */
+export function waitaof(args: readonly Buffer[], view: View): Reply {
+  const parser = new ArgumentParser(args, 1);
+  const local = parser.atLeast(0, badLocal, notAnInteger);
+  if (local > 1) parser.fail(badLocal);
+  parser.atLeast(0, badReplicas);
+  parser.atLeast(0, badTimeout, notATimeout);
+  const isFlushed = view.configurations.every(({ members }) =>
+    members.every(({ slave }) => view.slaves.get(slave)?.durability === 'fsync'),
+  );
+  if (!isFlushed && local === 1) parser.fail(notFlushed);
+  return parser.finish(isFlushed ? [1, copiesOf(view)] : [0, 0]);
+}

@@ -1,0 +1,62 @@
+/**
+ * The commands of Redis and Valkey that Piazza does not have, each with what to do instead.
+ *
+ * They are unknown commands to clients: the error begins with the words of Redis, on which programs fall back to older commands,
+ * and COMMAND does not list them.
+ */
+
+/** The names, with `|` before a subcommand, and the advice for them. */
+const GROUPS: readonly (readonly [names: string, advice: string])[] = [
+  [
+    'save bgsave bgrewriteaof',
+    'no file is written, since acknowledged writes are on disk already: for a backup use redis-cli --rdb FILE or piazza-client backup FILE',
+  ],
+  [
+    'replicaof slaveof psync migrate restore-asking client|import-source',
+    'Piazza does not replicate with Redis: copy data with piazza-client backup and restore',
+  ],
+  [
+    `failover trimslots cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|cancelslotmigrations cluster|delslots
+     cluster|delslotsrange cluster|failover cluster|flushslot cluster|flushslots cluster|forget cluster|meet cluster|migrateslots
+     cluster|migration cluster|replicate cluster|reset cluster|saveconfig cluster|set-config-epoch cluster|setslot
+     cluster|syncslots`,
+    'the cluster assigns slots and fails over by itself: start a server to add it, and remove it with piazza-client drain',
+  ],
+  [
+    'cluster|count-failure-reports cluster|getslotmigrations cluster|links cluster|slot-stats',
+    'use piazza-client status instead',
+  ],
+  ['clusterscan', 'use SCAN, which covers all keys at the gateway and at piazza-server'],
+  ['swapdb', 'the keys of a database are at many servers, which cannot swap them at one moment'],
+  ['module|load module|loadex module|unload', 'there are no modules: use scripts or functions instead'],
+  ['debug pfdebug pfselftest memory|malloc-stats', 'it is about the internals of Redis: use INFO instead'],
+  ['script|debug', 'there is no debugger: use redis.log instead'],
+  ['latency|graph hotkeys', 'use SLOWLOG, INFO commandstats or the dashboard instead'],
+  ['digest', 'digests are not supported: compare the value with IFEQ or IFNE'],
+  ['increx', 'use INCRBY and EXPIRE in a transaction or a script instead'],
+  ['xnack', 'use XCLAIM with IDLE instead'],
+  ['xcfgset xidmprecord', 'idempotent producers are not supported: give XADD an ID instead'],
+  [
+    `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan
+     arseek arset`,
+    'arrays are not supported: use a list or a hash instead',
+  ],
+  [
+    'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim',
+    'vector sets are not supported',
+  ],
+];
+
+const advices: ReadonlyMap<string, string> = new Map(
+  GROUPS.flatMap(([names, advice]) => names.split(/\s+/).map((name) => [name, advice] as const)),
+);
+
+/** The modules that come with Redis 8. */
+const OF_MODULE = /^(?:json|bf|cf|cms|topk|tdigest|ts|ft)\./;
+const NO_MODULE = 'JSON, search, time series and probabilistic types other than HyperLogLog are not supported';
+
+/** `name`: as `swapdb` or `cluster|meet`, in any case. Undefined if Redis has no such command either. */
+export function adviceFor(name: string): string | undefined {
+  const lower = name.toLowerCase();
+  return advices.get(lower) ?? (OF_MODULE.test(lower) ? NO_MODULE : undefined);
+}

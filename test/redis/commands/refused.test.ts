@@ -1,0 +1,31 @@
+/** Every command that Redis 7.0, Valkey 9.1 or Redis 8.8 lists is built, or refused with advice. */
+import { expect } from 'chai';
+
+import { facts } from '../../../src/redis/commands/facts.ts';
+import { adviceFor } from '../../../src/redis/commands/refused.ts';
+import { isAbsent } from '../../../src/redis/users/powers.ts';
+import { wireOf } from './fake-session.ts';
+import { withoutAnswer } from './without-answer.ts';
+
+describe('a command that Piazza lacks', () => {
+  it('is refused with advice, if Valkey has it', () => {
+    expect(withoutAnswer([...facts.keys()])).to.deep.equal([]);
+  });
+
+  it('has no advice any more when it is built', () => {
+    expect([...facts.keys()].filter((name) => !isAbsent(name) && adviceFor(name))).to.deep.equal([]);
+  });
+
+  it('is refused with the words on which clients fall back, and is not listed', () => {
+    expect(wireOf('REPLICAOF no one')).to.match(/^-ERR unknown command 'REPLICAOF': .*piazza-client backup/);
+    expect(wireOf('cluster Meet a 1')).to.match(/^-ERR unknown subcommand 'Meet': .*piazza-client drain/);
+    expect(wireOf('JSON.GET a')).to.match(/^-ERR unknown command 'JSON.GET': JSON, /);
+    expect(wireOf('COMMAND INFO replicaof cluster|meet')).to.equal('*2 $-1 $-1');
+  });
+
+  it('never says that a file was written', () => {
+    for (const line of ['SAVE', 'BGSAVE', 'BGSAVE SCHEDULE', 'BGREWRITEAOF'])
+      expect(wireOf(line)).to.match(/^-ERR unknown command '\w+': no file is written.*--rdb/);
+    expect([wireOf('LASTSAVE'), wireOf('CONFIG GET dbfilename')]).to.deep.equal([':0', '*0']);
+  });
+});
