@@ -82,7 +82,8 @@ export class RdbTransfers {
       connection.push(Buffer.from(mark));
     } catch (error) {
       warn(`the backup for ${connection.remoteAddress} has failed: ${messageOf(error)}`);
-      if (!hasBegun) connection.push(Buffer.from(`-${echoing(`ERR no backup: ${messageOf(error)}`).text}\r\n`));
+      if (!hasBegun)
+        connection.push(Buffer.from(`-${echoing(`ERR no backup: ${messageOf(error)}`).text}\r\n`));
     }
   }
 }
@@ -119,7 +120,10 @@ async function* dumpOf(order: BackupOrder): AsyncIterable<Buffer> {
 /** Resolves when it has ended: with why, unless that was well. */
 function failureOf(child: ChildProcess): Promise<string | undefined> {
   let said = '';
-  child.stderr?.on('data', (chunk: Buffer) => (said = `${said}${chunk.toString()}`.slice(-SAID_CHARACTERS_MAX)));
+  child.stderr?.on(
+    'data',
+    (chunk: Buffer) => (said = `${said}${chunk.toString()}`.slice(-SAID_CHARACTERS_MAX)),
+  );
   return new Promise((resolve) => {
     child.on('error', (error) => resolve(messageOf(error)));
     child.on('close', (status, signal) =>

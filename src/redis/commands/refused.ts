@@ -53,7 +53,8 @@ const advices: ReadonlyMap<string, string> = new Map(
 
 /** The modules that come with Redis 8. */
 const OF_MODULE = /^(?:json|bf|cf|cms|topk|tdigest|ts|ft)\./;
-const NO_MODULE = 'JSON, search, time series and probabilistic types other than HyperLogLog are not supported';
+const NO_MODULE =
+  'JSON, search, time series and probabilistic types other than HyperLogLog are not supported';
 
 /** `name`: as `swapdb` or `cluster|meet`, in any case. Undefined if Redis has no such command either. */
 export function adviceFor(name: string): string | undefined {

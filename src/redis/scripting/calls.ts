@@ -81,7 +81,9 @@ export class Calls {
     const refusal = this.#refusalOf(spec, args);
     if (refusal !== undefined) return refusal;
     const run = runOf(spec);
-    return run === undefined || isKeyless(spec, args) ? this.#beside(spec, args) : this.#onData(spec, args, run.kind === 'write');
+    return run === undefined || isKeyless(spec, args)
+      ? this.#beside(spec, args)
+      : this.#onData(spec, args, run.kind === 'write');
   }
 
   #onData(spec: CommandSpec, args: readonly Buffer[], isWrite: boolean): Reply {

@@ -156,7 +156,9 @@ function getKeys(args: readonly Buffer[], shown: (name: Buffer, flags: readonly 
   if (named === undefined || (named.subcommands !== undefined && args.length > 1)) return unknown;
   if (named.keys.every(isNoKey)) return keyless;
   if (!hasArity(named, args.length)) return badArity;
-  return named.keys.flatMap((search) => foundBy(search, args).map((name) => shown(name, flagsOf(search, named, args))));
+  return named.keys.flatMap((search) =>
+    foundBy(search, args).map((name) => shown(name, flagsOf(search, named, args))),
+  );
 }
 
 /** A SET without GET only overwrites. Of other commands whose use depends on their options, the widest use is named. */

@@ -18,7 +18,8 @@ export const script: SessionCommand = ([, word = EMPTY, ...more], _, { scripts }
 
 const noScript = new Failure('NOSCRIPT No matching script.');
 
-const shown = (text: string | undefined): Reply => (text === undefined ? noScript : Buffer.from(text, 'latin1'));
+const shown = (text: string | undefined): Reply =>
+  text === undefined ? noScript : Buffer.from(text, 'latin1');
 
 const loaded = (sha: string | Failure): Reply => (sha instanceof Failure ? sha : Buffer.from(sha));
 

@@ -20,7 +20,8 @@ export const role: SessionCommand = (_, { isForReads }, { standalone }) =>
 /** Nothing is monitored, as in Redis by default. */
 export const latency: SessionCommand = ([, word = EMPTY]) => {
   if (isWord(word, 'reset')) return 0;
-  if (isWord(word, 'doctor')) return Buffer.from('Latency is not monitored: see SLOWLOG and INFO commandstats.\n');
+  if (isWord(word, 'doctor'))
+    return Buffer.from('Latency is not monitored: see SLOWLOG and INFO commandstats.\n');
   if (isWord(word, 'histogram')) return new Pairs([]);
   return isWord(word, 'help') ? latencyHelp : [];
 };
@@ -73,7 +74,9 @@ export function keylessReply(spec: CommandSpec, args: readonly Buffer[], around:
     case 'memory|stats':
       return memoryStats(around);
     case 'memory|doctor':
-      return Buffer.from('The data is on disk, and memory is not examined: see INFO memory and piazza-client doctor.\n');
+      return Buffer.from(
+        'The data is on disk, and memory is not examined: see INFO memory and piazza-client doctor.\n',
+      );
     case 'memory|purge':
       return OK;
     default:

@@ -218,7 +218,12 @@ export const sessionCommands: ReadonlyMap<string, SessionCommand> = new Map(
     acl,
     role,
     sentinel,
-    commandlog, lastsave, lolwut, replconf, module: modules, function: functions,
+    commandlog,
+    lastsave,
+    lolwut,
+    replconf,
+    module: modules,
+    function: functions,
     script,
   }),
 );

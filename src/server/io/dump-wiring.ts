@@ -34,7 +34,13 @@ export async function untilLoaded({ config, slave, coordination, ...rest }: Star
     known: () => accounts.dump,
     order: (load) => coordination.changeDump(load),
     client: () =>
-      new OwnClient({ address, tls: secretIn(config.secretFile, log)?.dialling, login: ownLoginAt(accounts), signal, log }),
+      new OwnClient({
+        address,
+        tls: secretIn(config.secretFile, log)?.dialling,
+        login: ownLoginAt(accounts),
+        signal,
+        log,
+      }),
   });
   accounts.isDumpPending = false;
 }

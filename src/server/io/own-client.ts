@@ -81,7 +81,13 @@ export class OwnClient {
 
   async #run(command: readonly string[]): Promise<Outcome> {
     const lines: string[] = [];
-    const words = [...command, '--connect', formatAddress(this.#options.address), '--timeout', `${TIMEOUT_MS}`];
+    const words = [
+      ...command,
+      '--connect',
+      formatAddress(this.#options.address),
+      '--timeout',
+      `${TIMEOUT_MS}`,
+    ];
     const status = await run(words, { ...this.#world(), complain: (line) => void lines.push(line) });
     return { isDone: status === exit.done, said: lines.join('; ') };
   }

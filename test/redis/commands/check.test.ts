@@ -38,7 +38,9 @@ describe('checkCommand', () => {
     expect(verdict('CLIENT')).to.equal("ERR wrong number of arguments for 'client' command");
     expect(verdict('client', 'ID', 'x')).to.equal("ERR wrong number of arguments for 'client|id' command");
     expect(verdict('client', 'Foo', 'x')).to.equal("ERR unknown subcommand 'Foo'. Try CLIENT HELP.");
-    expect(verdict('CLUSTER', 'NONESUCH', 'x')).to.equal("ERR unknown subcommand 'NONESUCH'. Try CLUSTER HELP.");
+    expect(verdict('CLUSTER', 'NONESUCH', 'x')).to.equal(
+      "ERR unknown subcommand 'NONESUCH'. Try CLUSTER HELP.",
+    );
   });
 
   it('shows so much of a strange command, on one line', () => {

@@ -1,7 +1,9 @@
 import { adviceFor } from '../../../src/redis/commands/refused.ts';
 import { commands } from '../../../src/redis/commands/registry.ts';
 
-const built = new Set(commands.flatMap((spec) => [spec, ...(spec.subcommands ?? [])]).map(({ name }) => name));
+const built = new Set(
+  commands.flatMap((spec) => [spec, ...(spec.subcommands ?? [])]).map(({ name }) => name),
+);
 
 const TO_COME = /^(geo|pf|bitfield|hp?expire|hp?ttl|hpersist|hgetex|hsetex|hgetdel)/;
 

@@ -125,7 +125,8 @@ describe('sessionCommandOf', () => {
     // SHUTDOWN and SYNC have no ordinary answer, so the front desk sees to them.
     const expected = commands.filter(
       ({ kind, name }) =>
-        ['read', 'write', 'cluster', 'ring', 'transaction', 'pubsub'].includes(kind) || ['shutdown', 'sync'].includes(name),
+        ['read', 'write', 'cluster', 'ring', 'transaction', 'pubsub'].includes(kind) ||
+        ['shutdown', 'sync'].includes(name),
     );
     expect(without).to.deep.equal(expected);
   });

@@ -47,7 +47,8 @@ describeWith(redis7(), 'redis-cli --rdb', function () {
   async function loaded(...words: readonly string[]): Promise<string> {
     const redis = await startRedis('--dir', dir);
     try {
-      const ask = async (): Promise<string> => (await cli({ host: HOST, port: redis.port }, ...words)).out.trim();
+      const ask = async (): Promise<string> =>
+        (await cli({ host: HOST, port: redis.port }, ...words)).out.trim();
       await until('loaded', async () => !(await ask()).startsWith('LOADING'));
       return await ask();
     } finally {

@@ -35,7 +35,8 @@ describe('one machine of piazza-server', () => {
   it('tells of its memory, also in a transaction and a script', async () => {
     const [[, queued] = []] = (await client.multi().memory('STATS').get('a').exec()) ?? [];
     const scripted = await client.eval("return redis.call('MEMORY', 'STATS')", 0);
-    for (const stats of [await client.memory('STATS'), queued, scripted]) expect(stats).to.include('total.allocated');
+    for (const stats of [await client.memory('STATS'), queued, scripted])
+      expect(stats).to.include('total.allocated');
   });
 
   it('stops at SHUTDOWN of a user who may, with what was written before it', async () => {

@@ -63,13 +63,24 @@ export const backup: Command = (parser, run) =>
           requiresArg: true,
           describe: 'read at most so many bytes per second',
         }),
-    ({ file, exact: isExact = false, 'without-lost': mayMiss = false, 'without-users': noUsers, rate, ...global }) =>
+    ({
+      file,
+      exact: isExact = false,
+      'without-lost': mayMiss = false,
+      'without-users': noUsers,
+      rate,
+      ...global
+    }) =>
       run(ofAllDatabases(global), async (context) => {
         const { world, json } = context;
         const path = plainWord(file);
         const begunMs = world.monotonicMs();
         const lost = new LostPartitions(context, mayMiss);
-        const made = await make(context, path, lost, { isExact, hasUsers: noUsers !== true, rate: rateOf(rate) });
+        const made = await make(context, path, lost, {
+          isExact,
+          hasUsers: noUsers !== true,
+          rate: rateOf(rate),
+        });
         const tookMs = Math.round(world.monotonicMs() - begunMs);
         if (lost.count === 0) await reportDone(context);
         const missing = lost.count === 0 ? {} : { missing: { partitions: lost.count, slaves: lost.slaves } };

@@ -94,7 +94,10 @@ export function clusterCommand(args: readonly Buffer[], facts: ClusterFacts): Re
 }
 
 /** The subcommands about one node: the answering one, or the one that they name. */
-function aboutNode([, subcommand = EMPTY, argument = EMPTY, count = EMPTY]: readonly Buffer[], facts: ClusterFacts): Reply {
+function aboutNode(
+  [, subcommand = EMPTY, argument = EMPTY, count = EMPTY]: readonly Buffer[],
+  facts: ClusterFacts,
+): Reply {
   const { answerer } = facts;
   switch (subcommand.toString('latin1').toLowerCase()) {
     case 'myid':

@@ -11,7 +11,9 @@ const badTimeout = new Failure('ERR timeout is negative');
 const notATimeout = new Failure('ERR timeout is not an integer or out of range');
 const badLocal = new Failure('ERR value is out of range, value must between 0 and 1');
 const badReplicas = new Failure('ERR value is out of range, must be positive');
-const notFlushed = new Failure('ERR WAITAOF cannot be used when numlocal is set unless all slaves have --durability fsync');
+const notFlushed = new Failure(
+  'ERR WAITAOF cannot be used when numlocal is set unless all slaves have --durability fsync',
+);
 
 /**
  * The copies that surely have each acknowledged write, whatever its partition. More may have it where a majority is enough, but

@@ -42,7 +42,8 @@ export const ownClient: Readonly<Record<string, (args: readonly Buffer[], sessio
 };
 
 /** A switch without effect. */
-const onOrOff: SessionCommand = ([, , word = EMPTY]) => (isWord(word, 'on') || isWord(word, 'off') ? OK : syntaxError);
+const onOrOff: SessionCommand = ([, , word = EMPTY]) =>
+  isWord(word, 'on') || isWord(word, 'off') ? OK : syntaxError;
 
 const subcommands: Readonly<Record<string, SessionCommand>> = {
   ...ownClient,

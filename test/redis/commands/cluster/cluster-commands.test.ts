@@ -335,7 +335,10 @@ describe('WAIT', () => {
       const args = ['WAITAOF', local, '1', '0'].map((word) => Buffer.from(word));
       return waitForDisks(args, { ...usual, slaves });
     };
-    expect([waitaof('fsync', '1'), waitaof('os', '0')]).to.deep.equal([[1, 1], [0, 0]]);
+    expect([waitaof('fsync', '1'), waitaof('os', '0')]).to.deep.equal([
+      [1, 1],
+      [0, 0],
+    ]);
     expect(waitaof('os', '1')).to.be.instanceOf(Failure);
   });
 
