@@ -1,7 +1,7 @@
 /** What a server has answered, taken apart, and as text for people. */
 import type { Answer, Cut } from '../common/message/console.ts';
 import { bytesText } from '../common/text/amounts.ts';
-import { escaped, textOf } from './keys.ts';
+import { bytesOf, escaped, textOf } from './keys.ts';
 import { grouped } from './words.ts';
 
 /** A string of a reply: whole, or its beginning. */
@@ -53,9 +53,12 @@ export const readableOf = (text: Text): string | undefined =>
 
 export const shownText = (text: Text): string => readableOf(text) ?? escaped(startOf(text));
 
+/** Marks of the direction of writing are among them, because they would turn the following words around. */
+const ESCAPED = /[\\\n\t\u202a-\u202e\u2066-\u2069]/g;
+
 /** In the quotes of redis-cli, so that it can be typed again. Letters of all languages stay as they are. */
 export function quotedText(text: Text): string {
-  const inside = readableOf(text)?.replace(/[\\\n\t]/g, escaped) ?? escaped(startOf(text));
+  const inside = readableOf(text)?.replace(ESCAPED, (one) => escaped(bytesOf(one))) ?? escaped(startOf(text));
   return `"${inside.replaceAll('"', '\\"')}"${isCut(text) ? `… (${bytesText(text.bytes)})` : ''}`;
 }
 

@@ -12,7 +12,11 @@ export const amount = (count: number, one: string, many: string): string =>
 
 export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-export const serverText = ({ address, slave = 'gateway' }: ConsoleServer): string => `${address} (${slave})`;
+/** The id of a `piazza-server` may be made of its address, and then tells nothing beside it. */
+export const isNamedAfter = (id: string, address: string): boolean => id === address.replace(':', '-');
+
+export const serverText = ({ address, slave = 'gateway' }: ConsoleServer): string =>
+  isNamedAfter(slave, address) ? address : `${address} (${slave})`;
 
 const MEANING = {
   healthy: 'Every key has all its replicas.',

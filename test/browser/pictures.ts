@@ -1,5 +1,5 @@
 /**
- * `npm run pictures`: takes the pictures for the docs, of a real cluster in which a slave is killed.
+ * `npm run pictures`: takes the pictures for the docs, of three machines, and of a ring in which a slave is killed.
  *
  * A replay stands still at any moment, so the half second after a death can be taken, too.
  */
@@ -87,7 +87,8 @@ async function ofMachines(browser: Browser): Promise<void> {
     const load = await fill(redis);
     await fillShop(redis);
     const { page } = await openPage(browser, `http://${host}:${httpPort}/`, { viewport: SIZE });
-    await pause(100_000);
+    // Until the filling has left the charts.
+    await pause(125_000);
     await take(page, 'overview');
     clearInterval(load);
     await page.getByRole('link', { name: 'Data' }).click();
@@ -140,7 +141,7 @@ async function ofLaboratory(browser: Browser): Promise<void> {
 
 mkdirSync(FOLDER, { recursive: true });
 const browser = await openBrowser();
-await ofCluster(browser);
 await ofMachines(browser);
+await ofCluster(browser);
 await ofLaboratory(browser);
 await browser.close();

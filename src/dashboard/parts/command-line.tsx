@@ -14,7 +14,7 @@ import { Form, Refusal } from './widgets.tsx';
 
 /** What is kept and shown. */
 const LINES_MAX = 100;
-const STRING_BYTES_MAX = 4 * 1024;
+const STRING_BYTES_MAX = 2 * 1024;
 
 interface Outcome {
   readonly text: string;

@@ -8,7 +8,7 @@ import { safetyText } from '../../common/text/machines-text.ts';
 import { hueOf, type Theme } from '../hues.ts';
 import { addressOf, roleOf, SERVER_ROLES } from '../machines.ts';
 import type { Scene } from '../scene.ts';
-import { capitalized, grouped } from '../words.ts';
+import { capitalized, grouped, isNamedAfter } from '../words.ts';
 import { Headings } from './widgets.tsx';
 
 interface MachinesProps {
@@ -94,7 +94,8 @@ function Process({ report, partitions, hue }: ProcessProps) {
 function nameOf({ slave, server }: ProcessReport): string {
   if (slave === undefined) return 'coordination server';
   const zone = slave.zone === undefined ? '' : ` in zone ${slave.zone}`;
-  return `${server === undefined ? 'slave' : 'piazza-server'} ${slave.id}${zone}`;
+  const id = isNamedAfter(slave.id, slave.address) ? '' : ` ${slave.id}`;
+  return `${server === undefined ? 'slave' : 'piazza-server'}${id}${zone}`;
 }
 
 function Figures({ usage }: { readonly usage: Usage | undefined }) {

@@ -10,7 +10,7 @@ import type { Film } from '../film.ts';
 import { hueOf, type Theme } from '../hues.ts';
 import { timeOfDay } from '../io/clock.ts';
 import { type Held, heldOf, NO_PARTITIONS, type Scene } from '../scene.ts';
-import { grouped } from '../words.ts';
+import { grouped, isNamedAfter } from '../words.ts';
 import { Heartbeats, WINDOWS } from './heartbeats.tsx';
 import { type Order, OrderDialog } from './order-dialog.tsx';
 
@@ -124,8 +124,7 @@ function noteOn({ id, state, address, backAt, isLowOnSpace }: PictureSlave, at: 
   if (isLowOnSpace === true) return 'its disk is almost full';
   const backIn = Math.ceil(((backAt ?? at) - at) / 1_000);
   if (backIn > 0) return `owner again in ${backIn} s`;
-  // The id of a `piazza-server` is made of its address.
-  return id === address.replace(':', '-') ? '' : address;
+  return isNamedAfter(id, address) ? '' : address;
 }
 
 function Details({ slave, film, at, onOrder }: SlaveProps) {

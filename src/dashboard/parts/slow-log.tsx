@@ -98,9 +98,7 @@ function Entry({ entry: { at, tookMs, words, client, server } }: { readonly entr
       <td>
         {address} <small>{shown(name)}</small>
       </td>
-      <td>
-        {server.address} <small>{server.slave ?? 'gateway'}</small>
-      </td>
+      <td>{serverText(server)}</td>
     </tr>
   );
 }
