@@ -13,9 +13,12 @@ export function Middle({ scene, leftMs }: { readonly scene: Scene; readonly left
       <p role="status">{meaningOf(scene, counts, lostWith(scene))}</p>
       {state === 'healing' ? (
         <>
-          {settings.partitions === 1 ? undefined : (<>
-          <progress max={settings.partitions} value={counts.done} aria-label="partitions done" />
-          <p class="number">{doneText(scene, counts)}</p></>)}
+          {settings.partitions === 1 ? undefined : (
+            <>
+              <progress max={settings.partitions} value={counts.done} aria-label="partitions done" />
+              <p class="number">{doneText(scene, counts)}</p>
+            </>
+          )}
           <p class="number">{paceText(scene, leftMs)}</p>
         </>
       ) : (
