@@ -16,7 +16,7 @@ for folder in bin lib lib64; do ln -s "usr/$folder" "$root/$folder"; done
 tools=(/usr/bin/{sh,env,ln,chmod,chown,mkdir,mv,rm,ls,tail,head,xargs,date,sleep,base64})
 libraries=$(ldd "${tools[@]}" "$prefix/bin/node" | grep -o '\s/\(usr/\)\?lib\S*' | sort -u)
 # shellcheck disable=SC2086 # The names have no blanks.
-cp -Ln --parents "${tools[@]}" $libraries /usr/lib/*/lib{pthread.so.0,dl.so.2,rt.so.1} /etc/ssl/certs/ca-certificates.crt "$root"
+cp -L --parents "${tools[@]}" $libraries /usr/lib/*/librt.so.1 /etc/ssl/certs/ca-certificates.crt "$root"
 cp -a "$prefix"/{bin,lib} "$root/usr/local"
 printf 'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/home/node:/bin/sh\n' >"$root/etc/passwd"
 printf 'registry=%s\ncafile=/etc/ssl/certs/ca-certificates.crt\naudit=false\n' "$(npm config get registry)" >"$root/root/.npmrc"
