@@ -8,6 +8,8 @@ import { type Space, spaceOf } from '../store/space.ts';
 /** All of the machine, or what its container has. V8 sizes the heap of each thread by the same figure. */
 export const memoryLimitBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
 
+export const hasMemoryLimit = memoryLimitBytes < totalmem();
+
 /** `dir`: undefined if it keeps nothing on disk. */
 export const resourcesOf = (
   dir: string | undefined,

@@ -21,11 +21,18 @@ import { mkdirSync } from 'node:fs';
 
 import { open, type Database, type RootDatabase } from 'lmdb';
 
+import { hasMemoryLimit } from '../../io/resources.ts';
 import { StoreFailure } from '../ordered-store.ts';
 import type { FullDisk } from './full-disk.ts';
 import { checkDirectory } from './lmdb-header.ts';
 import { LmdbRoots } from './lmdb-roots.ts';
 import { LmdbTurns } from './lmdb-turns.ts';
+
+/**
+ * In a container the data soon outgrows the page cache. What the kernel reads ahead for one key then drives out what is needed for
+ * the next, and the main loop stands still in page faults.
+ */
+const READ_AHEAD = { noReadAhead: hasMemoryLimit };
 
 export type Durability = 'fsync' | 'os';
 
@@ -124,6 +131,7 @@ export class LmdbEnvironment {
       overlappingSync: false,
       noMetaSync: true,
       eventTurnBatching: false,
+      ...READ_AHEAD,
       ...DATA,
     });
     this.#roots = new LmdbRoots(dir);
