@@ -1,4 +1,5 @@
 /** Findings about what each process reports of its machine: disk, fsync, memory and clock. */
+import { BOUNDS_MS } from '../../common/histogram.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { bytesText, durationText } from '../../common/text/amounts.ts';
 import { type Finding, listed } from './finding.ts';
@@ -14,6 +15,8 @@ const FREE_BYTES_MIN = 256 * MIB;
 
 /** Several times what a spinning disk takes. */
 const FSYNC_MS_MAX = 100;
+/** A server that writes little has a high mean after one hiccup. */
+const SLOW_FSYNCS_MIN = 5;
 
 const MEMORY_SHARE_MAX = 0.9;
 
@@ -46,8 +49,10 @@ function disk(report: ProcessReport): Finding | undefined {
 }
 
 function fsync(report: ProcessReport): Finding | undefined {
-  const { fsyncMs = 0 } = report.usage ?? {};
-  if (fsyncMs < FSYNC_MS_MAX) return undefined;
+  const { fsyncMs = 0, fsyncDurations } = report.usage ?? {};
+  const slow = fsyncDurations?.counts.slice(BOUNDS_MS.indexOf(FSYNC_MS_MAX) + 1) ?? [];
+  if (fsyncMs < FSYNC_MS_MAX || slow.reduce((sum, count) => sum + count, 0) < SLOW_FSYNCS_MIN)
+    return undefined;
   return {
     level: 'warning',
     check: 'fsync',

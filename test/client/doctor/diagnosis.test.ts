@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { diagnose } from '../../../src/client/doctor/diagnosis.ts';
-import { GIB, HOUR_MS, NOW, observationsOf, type Scene } from './scenes.ts';
+import { fsyncs, GIB, HOUR_MS, NOW, observationsOf, type Scene } from './scenes.ts';
 
 const linesOf = (scene: Scene): readonly string[] =>
   diagnose(observationsOf(scene)).map(
@@ -30,6 +30,7 @@ const harmless: Readonly<Record<string, Scene>> = {
     reaches: { ...everyPort('tcp', 16_379), ...everyPort('udp', 16_379) },
   },
   'redirections and scripts that are sent again': { a: errors('MOVED', 5_000), b: errors('NOSCRIPT', 5_000) },
+  'one slow fsync': { a: { usage: fsyncs(1, 900) } },
   'a few errors': { a: errors('WRONGTYPE', 99) },
   'deaths long ago': { events: [1, 2, 3].map(() => ({ ...death, at: NOW - 2 * HOUR_MS })) },
   'a refusal that was mended': {
@@ -155,7 +156,7 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     /^error disk: machine b:6379 refuses writes with NOSPACE: its disk has 512.0 MiB/,
   ],
   'a slow fsync': [
-    { c: { usage: { fsyncMs: 230.4 } } },
+    { c: { usage: fsyncs(5, 230.4) } },
     /^warning fsync: fsync takes 230 ms at machine c:6379/,
   ],
   'memory at its limit': [

@@ -5,6 +5,7 @@ import {
   probesOf,
   type Reach,
 } from '../../../src/client/doctor/observations.ts';
+import { emptyHistogram, observe } from '../../../src/common/histogram.ts';
 import type { ClusterEvent, ServerStatus, SlaveStatus, Status } from '../../../src/common/message/admin.ts';
 import type { Usage } from '../../../src/common/message/usage.ts';
 
@@ -24,6 +25,13 @@ const USAGE: Usage = {
   fsyncMs: 8,
   clockOffsetMs: 0,
 };
+
+/** So many writes to the log have each taken so long. */
+export function fsyncs(count: number, ms: number): Partial<Usage> {
+  const fsyncDurations = emptyHistogram();
+  for (let done = 0; done < count; done += 1) observe(fsyncDurations, ms);
+  return { fsyncMs: ms, fsyncDurations };
+}
 
 interface MachineChange {
   readonly usage?: Partial<Usage>;

@@ -28,7 +28,7 @@ describe('the doctor', function () {
   this.timeout(90_000);
   let dir: string;
   let network: ChildProcess;
-  let disk: SmallDisk | undefined;
+  let disks: readonly SmallDisk[] = [];
   let tracer: ChildProcess | undefined;
   let servers: readonly PiazzaServer[] = [];
 
@@ -74,7 +74,8 @@ describe('the doctor', function () {
     servers = HOSTS.map(
       (host, at) => new PiazzaServer(host, at === 1 ? [...prefix, ...withClock('b', 0)] : prefix),
     );
-    disk = SmallDisk.mount(join(servers[2].dir, 'piazza-server'), 320);
+    // In memory, since the real disk may truly be slow or full.
+    disks = servers.flatMap((server) => SmallDisk.mount(join(server.dir, 'piazza-server'), 320) ?? []);
     for (const server of servers) server.args = ['--servers', HOSTS.join(','), '--partitions', '2'];
     await Promise.all(servers.map((server) => server.start()));
     await until('serving', async () => (await run('redis-cli', ...first(), 'set', 'a', '1')) === 'OK\n');
@@ -86,7 +87,7 @@ describe('the doctor', function () {
   });
 
   after(async () => {
-    disk?.unmount();
+    for (const disk of disks) disk.unmount();
     await removeAll(servers);
     network?.kill();
     if (dir !== undefined) rmSync(dir, { recursive: true, force: true });
@@ -109,7 +110,7 @@ describe('the doctor', function () {
     for (const distance of [0, 10_000, 10_001])
       await drop(`-p tcp --syn -d ${c.host} --dport ${c.port + distance}`);
     withClock('b', 60);
-    disk?.fill(100);
+    disks[2].fill(100);
     await run('redis-cli', ...first(), 'mset', 'a', '1', 'b', '2');
     await run('redis-cli', ...first(), 'ft.search', 'index');
     await run('redis-cli', ...first(), '-r', '100', 'lpush', 'a', '1');
@@ -138,15 +139,19 @@ describe('the doctor', function () {
     );
   });
 
-  it('finds another version at a machine whose heartbeats do not arrive', async () => {
-    await drop('-p udp -s 127.0.0.1 -m string --algo bm --string 127.0.0.4-1379');
+  it('finds another version', async () => {
     process.env['TEST_DIST'] = await laterRelease(dir, 1);
     const started = servers[2].start();
     delete process.env['TEST_DIST'];
     await started;
-    await untilFound(/^error udp: machine 127.0.0.4:1379 runs, but is not part of the cluster/);
-    await run('iptables', '-F');
     await untilFound(/^warning versions: .*later-1 at machine 127.0.0.4:1379/);
+  });
+
+  it('finds a machine whose heartbeats do not arrive', async () => {
+    await servers[2].kill();
+    await drop('-p udp -m string --algo bm --string 127.0.0.4-1379');
+    await servers[2].start();
+    await untilFound(/^error udp: machine 127.0.0.4:1379 runs, but is not part of the cluster/);
   });
 
   it('finds that the quorum is lost', async () => {

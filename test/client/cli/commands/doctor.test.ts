@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import type { Status } from '../../../../src/common/message/admin.ts';
-import { NOW, statusOf } from '../../doctor/scenes.ts';
+import { fsyncs, NOW, statusOf } from '../../doctor/scenes.ts';
 import { mapCluster, stringWorld, told } from '../string-world.ts';
 
 /** The last status stays. */
@@ -18,7 +18,7 @@ async function doctor(statuses: Status[], ...words: readonly string[]) {
   return { ...(await told(world, 'doctor', ...words)), probed };
 }
 
-const SLOW = { b: { usage: { fsyncMs: 300 } } };
+const SLOW = { b: { usage: fsyncs(9, 300) } };
 
 describe('doctor', () => {
   it('ends with 0 if there are only notes', async () => {
