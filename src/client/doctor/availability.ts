@@ -66,18 +66,23 @@ function missing(report: ProcessReport, last: ClusterEvent | undefined, { reache
   const reach = reachOf(report, reaches);
   const why = slave?.state === 'dead' && last?.level === 'warn' ? ` (${last.text})` : '';
   const name = nameOf(report);
-  const finding = { level: 'error', check: 'machines' } as const;
-  if (reach === 'open' || server?.state === 'leads' || server?.state === 'standby') {
-    const text = `${name} runs, but is not part of the cluster${why}`;
-    if (!/heartbeats? (do not|has) arrive/.test(why))
-      return { ...finding, text, advice: 'read its log: it is refused, stuck, or cut off from the others' };
-    const advice = 'allow UDP in both directions between it and the ports of the coordination servers';
-    return { ...finding, check: 'udp', text, advice };
-  }
+  if (reach === 'open' || (server && server.state !== 'down')) return excluded(name, why);
   const start =
     reach === 'refused' ? 'nothing listens at its port: start it' : 'start it, or mend its network';
   const forget = slave === undefined ? '' : `. If it is gone for good: piazza-client forget ${slave.id}`;
-  return { ...finding, text: `${name} is down${why}`, advice: `${start}${forget}` };
+  return { level: 'error', check: 'machines', text: `${name} is down${why}`, advice: `${start}${forget}` };
+}
+
+function excluded(name: string, why: string): Finding {
+  const isUdp = /heartbeats? (do not|has) arrive/.test(why);
+  return {
+    level: 'error',
+    check: isUdp ? 'udp' : 'machines',
+    text: `${name} runs, but is not part of the cluster${why}`,
+    advice: isUdp
+      ? 'allow UDP in both directions between it and the ports of the coordination servers'
+      : 'read its log: it is refused, stuck, or cut off from the others',
+  };
 }
 
 /** Those that never got in, and so are not in the status. They may have given up since. */
