@@ -15,6 +15,7 @@ const DIVISOR_MAX = 8;
 /** For the text of an error that names a limit. */
 export const OR_LESS = '(less on a server with under 2 GiB of memory)';
 
+// eslint-disable-next-line no-restricted-syntax -- It is set once, before the first step.
 let divisor = 1;
 
 export function limitMemoryTo(bytes: number): void {

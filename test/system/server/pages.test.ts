@@ -49,8 +49,9 @@ describe('the HTTP port of a standby', () => {
     await Promise.all(servers.map((server) => server.start()));
     for (const server of servers)
       await until('safe', async () => (await textAt(server, '/safez')) === 'ok\n');
-    leader = (await leaderAt(servers[0]))!;
-    standby = servers.find((server) => server !== leader)!;
+    const named = await leaderAt(servers[0]);
+    [leader] = servers.filter((server) => server === named);
+    [standby] = servers.filter((server) => server !== named);
   });
 
   after(async () => {
