@@ -1,0 +1,95 @@
+/**
+ * Seeded commands on streams. Ids rise slowly, and commands name the latest ones, so that they meet. No answer depends on a clock or on
+ * the nodes of Redis: there is no `*` and no `~`, and an entry is idle for no time or for days.
+ */
+import type { Args, Draw, Makers } from './random-commands.ts';
+
+/** Only commands on streams name these. */
+export const streamKeys = ['x1', 'x2'].map((name) => Buffer.from(name));
+
+const ODD_IDS = '0 0-0 - + $ > x 1- -1 1-2-3 (0 (- (+ 01-+2 0-* 1-1-* 18446744073709551616 (18446744073709551615-18446744073709551615';
+
+/** Of the words between bars, one is taken, and one that ends with `?` only sometimes. `_` joins words that come together. */
+const FORMS = {
+  xadd: [
+    'KEY NEW f|g 1|v',
+    'KEY NEW f 1 g 2',
+    'KEY NEW f 1',
+    'KEY NOMKSTREAM? MAXLEN_9|maxlen_=_20|MINID_ID|MAXLEN_-1|LIMIT_1|LIMIT_0|MINID_1_MAXLEN_1 NEW|NEW|ID f v f?',
+  ],
+  xtrim: ['KEY MAXLEN_8|MAXLEN_0|MAXLEN_x|MINID_ID|MINID_=_ID|LIMIT_0|MAXLEN_~_9_LIMIT_-1|foo_1 LIMIT_2?'],
+  xlen: ['KEY'],
+  xrange: ['KEY -|ID|(ID +|ID|(ID count_COUNT?'],
+  xrevrange: ['KEY +|ID|(ID -|ID|(ID count_COUNT?'],
+  xdel: ['KEY ID ID?'],
+  xsetid: ['KEY NEW|ID ENTRIESADDED_3|ENTRIESADDED_500|ENTRIESADDED_-1? MAXDELETEDID_ID?'],
+  xread: ['count_COUNT? STREAMS KEY ID|$|+', 'STREAMS KEY KEY ID ID|+', 'NOACK|group_g_c|BLOCK_-1|BLOCK_x STREAMS KEY 0'],
+  xreadgroup: [
+    'group GROUP CONSUMER count_COUNT? NOACK? STREAMS KEY >',
+    'count 2 group GROUP CONSUMER STREAMS KEY >',
+    'NOACK? group GROUP CONSUMER STREAMS KEY KEY >|0 >|ID',
+    'group GROUP CONSUMER count_COUNT? STREAMS KEY 0|ID',
+  ],
+  xack: ['KEY GROUP ID ID? ID?'],
+  xpending: ['KEY GROUP'],
+  xclaim: [
+    'KEY GROUP CONSUMER 0|0|99999999|x ID ID? FORCE? JUSTID? RETRYCOUNT_COUNT|RETRYCOUNT_9223372036854775807?',
+    'KEY GROUP CONSUMER 0 ID IDLE_999999999|TIME_5|TIME_-5|IDLE_x|LASTID_ID|foo',
+  ],
+  xautoclaim: ['KEY GROUP CONSUMER 0|0|99999999 0|-|ID|(ID count_COUNT? JUSTID?'],
+  xgroup: [
+    'CREATE KEY GROUP 0|$|ID MKSTREAM? ENTRIESREAD_COUNT?',
+    'create KEY GROUP 0 MKSTREAM',
+    'SETID KEY GROUP 0|$|ID ENTRIESREAD_COUNT|MKSTREAM?',
+    'CREATECONSUMER|DELCONSUMER KEY GROUP CONSUMER',
+    'DESTROY|CREATECONSUMER KEY GROUP',
+  ],
+  xinfo: ['GROUPS KEY'],
+};
+
+/** Their answers have times in them. */
+export const TIMED_FORMS = {
+  xpending: ['KEY GROUP IDLE_99999999? -|ID|(ID +|ID COUNT CONSUMER?'],
+  xinfo: ['STREAM KEY', 'STREAM KEY FULL|foo count_COUNT?', 'CONSUMERS KEY GROUP'],
+};
+
+/** What Redis 8 has and Valkey lacks, and commands that both answer alike. */
+export const REDIS_8_FORMS = {
+  xadd: ['KEY NEW f v', 'KEY NEW f v', 'KEY POLICY MAXLEN_9|MINID_ID? NEW f v'],
+  xtrim: ['KEY MAXLEN_5|MINID_ID POLICY POLICY?'],
+  xdelex: ['KEY POLICY? IDS 2|2|2|1|3|0 ID ID'],
+  xackdel: ['KEY GROUP POLICY? IDS 2 ID ID POLICY?'],
+  xreadgroup: ['group GROUP CONSUMER count 3 STREAMS KEY >'],
+  xgroup: ['CREATE|SETID KEY GROUP 0|$', 'DESTROY KEY GROUP'],
+  xack: FORMS.xack,
+  xpending: FORMS.xpending,
+  xrange: ['KEY - +'],
+};
+
+/** `anyKey`: one that may hold anything. It is only read, or the stream would be in the way of other commands. */
+export function streamMakers(
+  { pick, chance }: Draw,
+  anyKey: () => Buffer,
+  forms: Readonly<Record<string, readonly string[]>> = FORMS,
+): Makers {
+  const oneOf = (text: string): string => pick(text.split(' '));
+  let top = 10;
+  const idOf = (number: number): string => `${Math.floor(number / 3)}${chance(85) ? `-${number % 3}` : ''}`;
+  const variables: Readonly<Record<string, (name: string) => string>> = {
+    KEY: (name) => (chance(10) && !/^x(add|group)/.test(name) ? anyKey().toString('latin1') : oneOf('x1 x1 x1 x2')),
+    NEW: () => idOf((top += 1)).replace(/-.*/, (sequence) => (chance(80) ? sequence : '-*')),
+    ID: () => (chance(8) ? oneOf(ODD_IDS) : idOf(Math.max(0, top - Number(oneOf('0 0 1 2 3 4 5 6 8 12'))))),
+    GROUP: () => oneOf('g g g g\0h streams'),
+    CONSUMER: () => oneOf('ann ann bob \0 streams'),
+    COUNT: () => oneOf('1 2 2 3 100 0 -1 x'),
+    POLICY: () => oneOf('KEEPREF delref DELREF ACKED ACKED'),
+  };
+  const argsOf = (name: string, form: string): Args => {
+    const chosen = form.split(' ').flatMap((word) => {
+      return word.endsWith('?') && chance(60) ? [] : pick(word.replace('?', '').split('|')).split('_');
+    });
+    const valueOf = (word: string): string => variables[word]?.(name) ?? word;
+    return chosen.map((word) => Buffer.from(word.replace(/[A-Z]+$/, valueOf), 'latin1'));
+  };
+  return Object.fromEntries(Object.entries(forms).map(([name, all]) => [name, () => argsOf(name, pick(all))]));
+}

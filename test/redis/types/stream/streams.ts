@@ -1,0 +1,40 @@
+/** What the tests of streams share. */
+import { isHidden } from '../../../../src/common/ids.ts';
+import { changesOf } from '../../../../src/redis/commands/events.ts';
+import { commandOf, type CommandSpec, type Run, runOf } from '../../../../src/redis/commands/registry.ts';
+import { Draft } from '../../../../src/redis/keyspace/draft.ts';
+import { argsOf, Model } from '../model.ts';
+
+/** The stream `s` has the entries 1-0, 2-0 and so on. */
+export function filled(count: number): Model {
+  const model = new Model();
+  model.answer([
+    Buffer.from('EVAL'),
+    Buffer.from(`for id = 1, ${count} do redis.call('XADD', 's', id, 'f', 'v') end`),
+    ...argsOf('1 s'),
+  ]);
+  return model;
+}
+
+export const runNamed = (name: string): Run => runOf(commandOf(Buffer.from(name)) as CommandSpec) as Run;
+
+/** Runs the command, and gives its keyspace events. */
+export function eventsOf(model: Model, line: string): readonly string[] {
+  const args = argsOf(line);
+  const draft = new Draft(model);
+  model.evaluate(runNamed(`${args[0]}`), args, draft);
+  return (draft.changes ?? changesOf(args, draft.effects)).flatMap(({ events }) => events);
+}
+
+export function pagesReadBy(model: Model, line: string): number {
+  const args = argsOf(line);
+  const found = new Set<string>();
+  const find: Model['find'] = (name) => {
+    const entry = model.find(name);
+    if (entry !== undefined && isHidden(name)) found.add(name);
+    return entry;
+  };
+  const { now, aheadMs, random } = model;
+  model.evaluate(runNamed(`${args[0]}`), args, new Draft({ find, now, aheadMs, random }));
+  return found.size;
+}

@@ -1,0 +1,122 @@
+/** Streams beside real servers: the same answers but for times and radix trees, and payloads that each takes from the other. */
+import { expect } from 'chai';
+
+import { prng } from '../../../src/common/util/prng.ts';
+import { type Reply } from '../../../src/common/reply.ts';
+import { stamp } from '../../../src/common/time.ts';
+import { decodeReply } from '../../../src/redis/protocol/scanner.ts';
+import { encodeReply } from '../../../src/redis/protocol/writer.ts';
+import { argsOf, Model, textOf } from '../../redis/types/model.ts';
+import { type Args, drawFrom } from '../../redis/types/random-commands.ts';
+import { REDIS_8_FORMS, streamMakers, TIMED_FORMS } from '../../redis/types/random-streams.ts';
+import { RedisConnection } from '../../support/clients/redis-connection.ts';
+import {
+  connected,
+  describeWith,
+  type RealRedis,
+  redis7,
+  redis8,
+  startServer,
+  valkey9,
+} from '../../support/processes/real-redis.ts';
+
+const SEED = Number(process.env['FC_SEED']) || 20_261_226;
+const [BATCHES, BATCH] = [Number(process.env['FC_RUNS'] ?? 50), 100];
+
+const STRING = Buffer.from('string');
+
+/** Without what depends on a clock, or on how Redis keeps a stream. */
+function settled([name, word]: Args, reply: Reply): string {
+  const text = textOf(reply);
+  if (`${name}` === 'xpending') return text.replace(/" \d+ (\d+\])/g, '" idle $1');
+  if (`${name}` !== 'xinfo' || `${word}` === 'GROUPS') return text;
+  return text.replace(/("(?:radix-tree-\w+|idle|inactive)") \d+/g, '$1').replace(/ \d{13}\b/g, ' instant');
+}
+
+/** What all three servers say alike of a stream. */
+const LOOKS = ['XRANGE s - +', 'XPENDING s g', 'xpending s g - + 1000'].map(argsOf);
+
+const FILLING = [
+  'XADD s 0-1 f 1',
+  ...Array.from({ length: 250 }, (_, at) => `XADD s ${at + 1}-${(at * 7_919) % 70_000} f ${at} ${'g'.repeat(at % 3)}h -${at}`),
+  ...[63, 64, 126, 4_095, 4_096, 70_000].map((bytes) => `XADD s 300-* f ${'v'.repeat(bytes)} '' \\x00`),
+  'XADD s 18446744073709551615-5 f 9223372036854775807',
+  'XGROUP CREATE s g 0',
+  'XGROUP CREATE s later $ ENTRIESREAD 258',
+  'XGROUP CREATECONSUMER s g idle',
+  'XREADGROUP GROUP g ann COUNT 20 STREAMS s >',
+  'XREADGROUP GROUP g bob COUNT 120 STREAMS s >',
+  'XCLAIM s g ann 0 100-13981 RETRYCOUNT 4294967296',
+  'XDEL s 3-15838 100-13981',
+  'XTRIM s MINID 2',
+].map(argsOf);
+
+for (const server of [valkey9(), redis8(), redis7()])
+  describeWith(server, `streams beside a real ${server.name}`, function (program) {
+    this.timeout(120_000);
+    let real: RealRedis;
+    let connection: RedisConnection;
+
+    before(async () => {
+      real = await startServer(program, '--sanitize-dump-payload', 'yes');
+      connection = new RedisConnection(await connected(real.port));
+    });
+
+    after(() => {
+      connection.close();
+      real.stop();
+    });
+
+    const theirs = async (batch: readonly Args[]): Promise<readonly Reply[]> =>
+      (await connection.ask(batch)).map((raw) => decodeReply(raw));
+
+    async function expectAlike(model: Model, batch: readonly Args[]): Promise<void> {
+      model.now = stamp(Date.now());
+      const mine = batch.map((args) => decodeReply(encodeReply(model.answer(args), 2)));
+      const said = await theirs(batch);
+      for (const [index, args] of batch.entries())
+        expect(settled(args, mine[index]), args.join(' ')).to.equal(settled(args, said[index]));
+    }
+
+    async function answerAlike(recordBytes: number, forms: readonly Parameters<typeof streamMakers>[2][]): Promise<void> {
+      const model = new Model();
+      model.recordBytes = recordBytes;
+      await connection.ask([argsOf('FLUSHALL')]);
+      const draw = drawFrom(prng(SEED + recordBytes));
+      const anyKey = (): Buffer => draw.pick([STRING, Buffer.from('none')]);
+      for (let count = 0; count < BATCHES; count += 1) {
+        const makers = forms.flatMap((some) => Object.entries(streamMakers(draw, anyKey, some)));
+        const often = makers.filter(([name]) => ['xadd', 'xgroup', 'xreadgroup'].includes(name));
+        const batch = Array.from({ length: BATCH }, () => {
+          const [name, make] = draw.pick(draw.chance(25) ? often : makers);
+          return [Buffer.from(name), ...make()];
+        });
+        await expectAlike(model, [argsOf('DEL x1 x2'), argsOf('SET string 1'), ...batch]);
+      }
+    }
+
+    for (const [recordBytes, form] of [
+      [4_096, 'in records'],
+      [0, 'on pages'],
+    ] as const) {
+      if (server.name === valkey9().name)
+        it(`answer random commands alike, ${form}`, () => answerAlike(recordBytes, [undefined, TIMED_FORMS]));
+      if (server.name === redis8().name)
+        it(`delete alike what groups refer to, ${form}`, () => answerAlike(recordBytes, [REDIS_8_FORMS]));
+    }
+
+    it('go there and back as payloads, with groups and pending ids whose entries are gone', async () => {
+      const model = new Model();
+      await expectAlike(model, FILLING);
+      const before = LOOKS.map((args) => settled(args, model.answer(args)));
+      const restoring = (payload: Reply): Args => [...argsOf('RESTORE s 0'), payload as Buffer, ...argsOf('REPLACE')];
+      const [own, taken] = await theirs([argsOf('DUMP s'), restoring(model.answer(argsOf('DUMP s')))]);
+      const there = await theirs(LOOKS);
+      expect([textOf(taken), textOf(model.answer(restoring(own)))]).to.deep.equal(['OK', 'OK']);
+      for (const [index, args] of LOOKS.entries()) {
+        expect(settled(args, there[index])).to.equal(before[index]);
+        expect(settled(args, model.answer(args))).to.equal(before[index]);
+      }
+      expect(textOf(await theirs([argsOf('XINFO GROUPS s')]))).to.contain('"later" "consumers" 0 "pending" 0 "last-delivered-id" "18446744073709551615-5" "entries-read" 258');
+    });
+  });
