@@ -2,6 +2,7 @@
  * The commands that `growth.ts` measures. Each leaves the collections as large as they were.
  *
  * `list`, `hash`, `set` and `zset` hold m0, m1 and so on, with their numbers as values and scores; in `lex` all scores are 0.
+ * `stream` has the ids 1-0, 2-0 and so on, all pending for the consumer `c` of the group `g`.
  * `set10` and `zset10` hold the first ten. `#` stands for half the size.
  */
 export interface Trial {
@@ -119,6 +120,29 @@ const sortedSets = [
   ...following('COPY zset copy REPLACE', 'ZREMRANGEBYSCORE copy -inf #'),
 ];
 
+const CLAIM = 'XCLAIM stream g c 0 # FORCE';
+
+const streams = [
+  ...alone('XLEN stream', 'XRANGE stream # + COUNT 10', 'XREVRANGE stream + - COUNT 10', 'XRANGE stream - +'),
+  ...alone('XREAD COUNT 10 STREAMS stream #', 'XREADGROUP GROUP g c COUNT 10 STREAMS stream #'),
+  ...alone('XPENDING stream g', 'XPENDING stream g # + 10 c', 'XINFO STREAM stream', 'XINFO GROUPS stream'),
+  ...alone(
+    'XINFO CONSUMERS stream g',
+    'XINFO STREAM stream FULL',
+    CLAIM,
+    'XAUTOCLAIM stream g c 0 # COUNT 10',
+  ),
+  ...undoneBy(CLAIM, 'XACK stream g #'),
+  ...following('XGROUP SETID stream g #', 'XREADGROUP GROUP g c COUNT 10 STREAMS stream >'),
+  ...following(
+    'COPY stream copy REPLACE',
+    'XADD copy * f v',
+    'XDEL copy #',
+    'XTRIM copy MAXLEN #',
+    'XGROUP DESTROY copy g',
+  ),
+];
+
 const keys = [
   ...alone('TYPE zset', 'EXISTS zset', 'OBJECT ENCODING zset', 'MEMORY USAGE zset', 'DUMP hash'),
   ...alone('SORT list ALPHA LIMIT 0 10', 'SORT_RO zset BY nosort LIMIT 0 10'),
@@ -131,4 +155,12 @@ const keys = [
 /** What it takes cannot be put back, so it comes last, and takes a fifth of the small set at most. */
 const last = alone('SPOP set');
 
-export const trials: readonly Trial[] = [...lists, ...hashes, ...sets, ...sortedSets, ...keys, ...last];
+export const trials: readonly Trial[] = [
+  ...lists,
+  ...hashes,
+  ...sets,
+  ...sortedSets,
+  ...streams,
+  ...keys,
+  ...last,
+];

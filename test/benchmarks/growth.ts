@@ -47,8 +47,11 @@ async function ask({ connection }: Server, line: string): Promise<void> {
     throw new Error(`${line.slice(0, 80)}: ${answer}`);
 }
 
+/** An entry for each argument. It has no blanks, since lines are split there. */
+const ADDING = "for\t_,id\tin\tipairs(ARGV)do\tredis.call('XADD',KEYS[1],id,'f','v')end";
+
 async function fill(server: Server, size: number): Promise<void> {
-  await ask(server, 'DEL list hash set zset lex set10 zset10');
+  await ask(server, 'DEL list hash set zset lex set10 zset10 stream');
   for (let first = 0; first < size; first += FILLED_AT_ONCE) {
     const all = (words: (number: number) => string): string =>
       times(Math.min(FILLED_AT_ONCE, size - first), (at) => words(first + at)).join(' ');
@@ -57,7 +60,11 @@ async function fill(server: Server, size: number): Promise<void> {
     await ask(server, `SADD set ${all((number) => `m${number}`)}`);
     await ask(server, `ZADD zset ${all((number) => `${number} m${number}`)}`);
     await ask(server, `ZADD lex ${all((number) => `0 m${number}`)}`);
+    await ask(server, `EVAL ${ADDING} 1 stream ${all((number) => `${number + 1}`)}`);
   }
+  await ask(server, 'XGROUP CREATE stream g 0');
+  for (let first = 0; first < size; first += FILLED_AT_ONCE)
+    await ask(server, `XREADGROUP GROUP g c COUNT ${FILLED_AT_ONCE} STREAMS stream >`);
   await ask(server, `SADD set10 ${times(10, (number) => `m${number}`).join(' ')}`);
   await ask(server, 'ZRANGESTORE zset10 zset 0 9');
 }

@@ -23,6 +23,8 @@ export function differenceIn(command: Command, ours: Answer, theirs: Answer): st
 }
 
 function settled(name: string, answer: Answer): Answer {
+  // It repeats the key, and in Piazza only as far as that is UTF-8.
+  if (typeof answer === 'string' && answer.startsWith('-NOGROUP ')) return '-NOGROUP';
   if (/^B?Z/.test(name)) return withPlainScores(answer);
   const width = UNORDERED[name];
   if (width === undefined || typeof answer === 'string') return answer;

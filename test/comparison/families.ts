@@ -5,6 +5,7 @@
  */
 import type { Command, Scene, Type } from './scene.ts';
 import { ALL_ZERO } from './shapes.ts';
+import { onStreams } from './streams.ts';
 
 type Maker = (scene: Scene) => Command;
 
@@ -253,4 +254,14 @@ const string: Family = {
   waiting: [],
 };
 
-export const families: Readonly<Record<Type, Family>> = { list, hash, set, zset, string };
+const stream: Family = {
+  element: hash.element,
+  adding: (key) => ['XADD', key],
+  contents: (key) => ['XRANGE', key, '-', '+'],
+  small: onStreams.small,
+  large: onStreams.large,
+  copying: [...onKeys, ...onStreams.copying],
+  waiting: onStreams.waiting,
+};
+
+export const families: Readonly<Record<Type, Family>> = { list, hash, set, zset, string, stream };

@@ -97,6 +97,7 @@ const listing: Probe = ({ size }, pair) => pair.pipeline([['KEYS', size < 50_000
 
 export const probes: Readonly<Record<Type, readonly Probe[]>> = {
   list: [dumping],
+  stream: [dumping],
   hash: [dumping, scanning('HSCAN'), choosing('HRANDFIELD', 'HMGET', 'WITHVALUES')],
   set: [dumping, scanning('SSCAN'), choosing('SRANDMEMBER', 'SMISMEMBER'), choosing('SPOP', 'SMISMEMBER')],
   zset: [dumping, scanning('ZSCAN'), choosing('ZRANDMEMBER', 'ZMSCORE', 'WITHSCORES')],

@@ -1,7 +1,7 @@
 /**
  * Compares Piazza with Valkey 9 (`VALKEY_9_SERVER`), one seed after the other.
  *
- *   npm run compare -- [--seed 1] [--count N | --seconds S] [--type zset|list|hash|set|string] [--size N | --size-max N]
+ *   npm run compare -- [--seed 1] [--count N | --seconds S] [--type zset|list|hash|set|string|stream] [--size N | --size-max N]
  *                      [--story] [--replication NAME] [--patient]
  *
  *     --type, --size   of the collections, instead of what the seed chooses

@@ -5,7 +5,7 @@ import { keyShapeOf, type Scoring, scoringOf, type Shape, sizeOf, textShapeOf } 
 export type Command = readonly string[];
 
 /** With `string`, the elements are the keys themselves. */
-export const TYPES = ['zset', 'list', 'hash', 'set', 'string'] as const;
+export const TYPES = ['zset', 'list', 'hash', 'set', 'string', 'stream'] as const;
 export type Type = (typeof TYPES)[number];
 
 /** What is not left to the seed. */
@@ -69,6 +69,7 @@ export class Scene {
     const more: Partial<Record<Type, string>> = {
       hash: `; values: ${this.values.name}`,
       string: `; values: ${this.values.name}`,
+      stream: `; values: ${this.values.name}`,
       zset: `; scores: ${this.scoring.name}`,
     };
     const keys = this.type === 'string' ? '' : `; keys: ${this.#keyShape.name}`;
@@ -162,7 +163,7 @@ function anyContentsOf(dice: Dice, type: Type, wished: number | undefined): Cont
   const members = type === 'string' ? keyShapeOf(dice) : textShapeOf(dice);
   const values = textShapeOf(dice);
   const bytesAmong = (count: number): number =>
-    members.bytes(count) + (type === 'hash' || type === 'string' ? values.bytes(count) : 0);
+    members.bytes(count) + (['hash', 'string', 'stream'].includes(type) ? values.bytes(count) : 0);
   const size = wished ?? sizeOf(dice, bytesAmong(10));
   return { members, values, size, elementBytes: bytesAmong(2 * size) };
 }

@@ -9,6 +9,7 @@ import { families } from './families.ts';
 import { CALL_WORDS_MAX, type Pair } from './pair.ts';
 import { probes } from './probes.ts';
 import type { Command, Scene } from './scene.ts';
+import { streamFilling } from './streams.ts';
 
 /** Of the commands that are sent at once, and of the elements that they may answer with or write. */
 const BATCH_BYTES_MAX = 8 << 20;
@@ -49,7 +50,7 @@ export async function compareContents(scene: Scene, pair: Pair): Promise<void> {
   await pair.pipeline([...contents, ['DBSIZE']]);
 }
 
-const SIZES = { list: 'LLEN', hash: 'HLEN', set: 'SCARD', zset: 'ZCARD' } as const;
+const SIZES = { list: 'LLEN', hash: 'HLEN', set: 'SCARD', zset: 'ZCARD', stream: 'XLEN' } as const;
 
 /** The first key is filled again sooner or later. Only lists can grow beyond twice the size, and they are cut. */
 async function keepSize(scene: Scene, pair: Pair): Promise<void> {
@@ -65,6 +66,10 @@ async function keepSize(scene: Scene, pair: Pair): Promise<void> {
 /** In rising, falling or scattered order; one by one, in runs, or all at once. */
 async function fill(scene: Scene, pair: Pair, key: string, count: number): Promise<void> {
   const { dice } = scene;
+  if (scene.type === 'stream') {
+    for (const batch of batchesOf(streamFilling(scene, key, count))) await send(scene, pair, batch);
+    return;
+  }
   const { adding, element } = families[scene.type];
   const first = key === scene.keys[0] ? 0 : dice.below(scene.size);
   // The factor is a prime above all sizes, so every number comes once.
@@ -89,7 +94,7 @@ function batchesOf(commands: readonly Command[]): readonly (readonly Command[])[
   const batches: Command[][] = [];
   let bytes = Infinity;
   for (const command of commands) {
-    if (bytes + bytesOf(command) > BATCH_BYTES_MAX) {
+    if (bytes + bytesOf(command) > BATCH_BYTES_MAX || batches.at(-1)?.length === BATCH_COMMANDS_MAX) {
       batches.push([]);
       bytes = 0;
     }

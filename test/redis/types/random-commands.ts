@@ -19,6 +19,7 @@ import { listMakers } from './random-lists.ts';
 import { setMakers } from './random-sets.ts';
 import { sortedSetMakers } from './random-sorted-sets.ts';
 import { sortingMakers } from './random-sorting.ts';
+import { streamMakers } from './random-streams.ts';
 
 const bytes = (...texts: readonly string[]): readonly Buffer[] => texts.map((text) => Buffer.from(text));
 const words = (text: string): readonly Buffer[] => bytes(...text.split(' '));
@@ -81,6 +82,7 @@ export function randomCommands(random: Prng, namesDatabases = true): RandomComma
     ...sortingMakers(draw, anyKey),
     ...bitFieldMakers(draw, anyKey),
     ...geoMakers(draw),
+    ...streamMakers(draw, anyKey),
     ...hyperLogLogMakers(draw, anyKey),
   };
   // What has most to go wrong comes more often.
@@ -137,7 +139,12 @@ export type Makers = Readonly<Record<string, () => Args>>;
 const isCompared = ({ name, kind, group, subcommands, blocks }: CommandSpec): boolean =>
   ['read', 'write'].includes(kind) &&
   subcommands === undefined &&
-  !(blocks !== undefined || group === 'scripting' || name === 'dump' || ONLY_IN_REDIS.has(name));
+  !(
+    blocks !== undefined ||
+    ['scripting', 'stream'].includes(group) ||
+    name === 'dump' ||
+    ONLY_IN_REDIS.has(name)
+  );
 
 const plainMakers = (draw: Draw): Makers =>
   Object.fromEntries(commands.filter(isCompared).map((spec) => [spec.name, () => plainArgs(spec, draw)]));

@@ -7,7 +7,8 @@ import type { Args, Draw, Makers } from './random-commands.ts';
 /** Only commands on streams name these. */
 export const streamKeys = ['x1', 'x2'].map((name) => Buffer.from(name));
 
-const ODD_IDS = '0 0-0 - + $ > x 1- -1 1-2-3 (0 (- (+ 01-+2 0-* 1-1-* 18446744073709551616 (18446744073709551615-18446744073709551615';
+const ODD_IDS =
+  '0 0-0 - + $ > x 1- -1 1-2-3 (0 (- (+ 01-+2 0-* 1-1-* 18446744073709551616 (18446744073709551615-18446744073709551615';
 
 /** Of the words between bars, one is taken, and one that ends with `?` only sometimes. `_` joins words that come together. */
 const FORMS = {
@@ -23,7 +24,11 @@ const FORMS = {
   xrevrange: ['KEY +|ID|(ID -|ID|(ID count_COUNT?'],
   xdel: ['KEY ID ID?'],
   xsetid: ['KEY NEW|ID ENTRIESADDED_3|ENTRIESADDED_500|ENTRIESADDED_-1? MAXDELETEDID_ID?'],
-  xread: ['count_COUNT? STREAMS KEY ID|$|+', 'STREAMS KEY KEY ID ID|+', 'NOACK|group_g_c|BLOCK_-1|BLOCK_x STREAMS KEY 0'],
+  xread: [
+    'count_COUNT? STREAMS KEY ID|$|+',
+    'STREAMS KEY KEY ID ID|+',
+    'NOACK|group_g_c|BLOCK_-1|BLOCK_x STREAMS KEY 0',
+  ],
   xreadgroup: [
     'group GROUP CONSUMER count_COUNT? NOACK? STREAMS KEY >',
     'count 2 group GROUP CONSUMER STREAMS KEY >',
@@ -66,6 +71,9 @@ export const REDIS_8_FORMS = {
   xrange: ['KEY - +'],
 };
 
+/** Errors repeat a key, and Piazza's are texts: they would not have bytes that are no UTF-8. */
+const readable = (key: Buffer): string => (key.includes(0xff) ? 'none' : key.toString('latin1'));
+
 /** `anyKey`: one that may hold anything. It is only read, or the stream would be in the way of other commands. */
 export function streamMakers(
   { pick, chance }: Draw,
@@ -76,7 +84,7 @@ export function streamMakers(
   let top = 10;
   const idOf = (number: number): string => `${Math.floor(number / 3)}${chance(85) ? `-${number % 3}` : ''}`;
   const variables: Readonly<Record<string, (name: string) => string>> = {
-    KEY: (name) => (chance(10) && !/^x(add|group)/.test(name) ? anyKey().toString('latin1') : oneOf('x1 x1 x1 x2')),
+    KEY: (name) => (chance(10) && !/^x(add|group)/.test(name) ? readable(anyKey()) : oneOf('x1 x1 x1 x2')),
     NEW: () => idOf((top += 1)).replace(/-.*/, (sequence) => (chance(80) ? sequence : '-*')),
     ID: () => (chance(8) ? oneOf(ODD_IDS) : idOf(Math.max(0, top - Number(oneOf('0 0 1 2 3 4 5 6 8 12'))))),
     GROUP: () => oneOf('g g g g\0h streams'),
@@ -91,5 +99,7 @@ export function streamMakers(
     const valueOf = (word: string): string => variables[word]?.(name) ?? word;
     return chosen.map((word) => Buffer.from(word.replace(/[A-Z]+$/, valueOf), 'latin1'));
   };
-  return Object.fromEntries(Object.entries(forms).map(([name, all]) => [name, () => argsOf(name, pick(all))]));
+  return Object.fromEntries(
+    Object.entries(forms).map(([name, all]) => [name, () => argsOf(name, pick(all))]),
+  );
 }

@@ -32,6 +32,7 @@ import { listKeys } from '../../redis/types/random-lists.ts';
 import { randomRedis8Commands } from '../../redis/types/random-redis-8.ts';
 import { setKeys } from '../../redis/types/random-sets.ts';
 import { sortedSetKeys } from '../../redis/types/random-sorted-sets.ts';
+import { streamKeys } from '../../redis/types/random-streams.ts';
 import { ClusterProcesses } from '../../support/processes/cluster-processes.ts';
 import { CONNECTION_LINES } from '../../support/connection-lines.ts';
 import {
@@ -56,7 +57,15 @@ const CLOCK_TOLERANCE_MS = 3_000;
 const FIRST_ABSOLUTE_MS = 4_102_444_800_000;
 const VALUE_LIMIT = 16 * 1024 * 1024;
 
-const keys = [...generalKeys, ...listKeys, ...setKeys, ...sortedSetKeys, ...geoKeys, ...hyperLogLogKeys];
+const keys = [
+  ...generalKeys,
+  ...listKeys,
+  ...setKeys,
+  ...sortedSetKeys,
+  ...streamKeys,
+  ...geoKeys,
+  ...hyperLogLogKeys,
+];
 
 interface Redis {
   readonly connection: RedisConnection;

@@ -38,7 +38,10 @@ const LOOKS = ['XRANGE s - +', 'XPENDING s g', 'xpending s g - + 1000'].map(args
 
 const FILLING = [
   'XADD s 0-1 f 1',
-  ...Array.from({ length: 250 }, (_, at) => `XADD s ${at + 1}-${(at * 7_919) % 70_000} f ${at} ${'g'.repeat(at % 3)}h -${at}`),
+  ...Array.from(
+    { length: 250 },
+    (_, at) => `XADD s ${at + 1}-${(at * 7_919) % 70_000} f ${at} ${'g'.repeat(at % 3)}h -${at}`,
+  ),
   ...[63, 64, 126, 4_095, 4_096, 70_000].map((bytes) => `XADD s 300-* f ${'v'.repeat(bytes)} '' \\x00`),
   'XADD s 18446744073709551615-5 f 9223372036854775807',
   'XGROUP CREATE s g 0',
@@ -78,7 +81,10 @@ for (const server of [valkey9(), redis8(), redis7()])
         expect(settled(args, mine[index]), args.join(' ')).to.equal(settled(args, said[index]));
     }
 
-    async function answerAlike(recordBytes: number, forms: readonly Parameters<typeof streamMakers>[2][]): Promise<void> {
+    async function answerAlike(
+      recordBytes: number,
+      forms: readonly Parameters<typeof streamMakers>[2][],
+    ): Promise<void> {
       const model = new Model();
       model.recordBytes = recordBytes;
       await connection.ask([argsOf('FLUSHALL')]);
@@ -109,7 +115,11 @@ for (const server of [valkey9(), redis8(), redis7()])
       const model = new Model();
       await expectAlike(model, FILLING);
       const before = LOOKS.map((args) => settled(args, model.answer(args)));
-      const restoring = (payload: Reply): Args => [...argsOf('RESTORE s 0'), payload as Buffer, ...argsOf('REPLACE')];
+      const restoring = (payload: Reply): Args => [
+        ...argsOf('RESTORE s 0'),
+        payload as Buffer,
+        ...argsOf('REPLACE'),
+      ];
       const [own, taken] = await theirs([argsOf('DUMP s'), restoring(model.answer(argsOf('DUMP s')))]);
       const there = await theirs(LOOKS);
       expect([textOf(taken), textOf(model.answer(restoring(own)))]).to.deep.equal(['OK', 'OK']);
@@ -117,6 +127,8 @@ for (const server of [valkey9(), redis8(), redis7()])
         expect(settled(args, there[index])).to.equal(before[index]);
         expect(settled(args, model.answer(args))).to.equal(before[index]);
       }
-      expect(textOf(await theirs([argsOf('XINFO GROUPS s')]))).to.contain('"later" "consumers" 0 "pending" 0 "last-delivered-id" "18446744073709551615-5" "entries-read" 258');
+      expect(textOf(await theirs([argsOf('XINFO GROUPS s')]))).to.contain(
+        '"later" "consumers" 0 "pending" 0 "last-delivered-id" "18446744073709551615-5" "entries-read" 258',
+      );
     });
   });

@@ -40,13 +40,21 @@ function sealed(...parts: readonly (number | Buffer)[]): Buffer {
 
 /** Goes through all rows, by all ways. */
 function use(model: Model): void {
-  for (const line of ['XINFO STREAM s FULL COUNT 0', 'XAUTOCLAIM s g cid 0 0', 'XGROUP DELCONSUMER s g cid', 'DUMP s'])
+  for (const line of [
+    'XINFO STREAM s FULL COUNT 0',
+    'XAUTOCLAIM s g cid 0 0',
+    'XGROUP DELCONSUMER s g cid',
+    'DUMP s',
+  ])
     model.answer(argsOf(line));
 }
 
 describe('a payload with a stream', () => {
   it('has the times of the wall clock, in format 10', () => {
-    const [from, to] = [Object.assign(busy(5), { aheadMs: 2_000 }), Object.assign(new Model(), { aheadMs: 500 })];
+    const [from, to] = [
+      Object.assign(busy(5), { aheadMs: 2_000 }),
+      Object.assign(new Model(), { aheadMs: 500 }),
+    ];
     const payload = from.answer(argsOf('DUMP s')) as Buffer;
     restore(to, payload);
     expect(stateOf(to)).to.equal(stateOf(from)).and.to.contain('seen-time:7000');
@@ -93,7 +101,9 @@ describe('a payload with a stream', () => {
     ['the same consumer twice', [2, other, time, 1, id, other, time, 0]],
   ] as const)
     it(`is refused with ${flaw}`, () => {
-      expect(restore(new Model(scripts), sealed(19, ...group, ...consumers, 10, 0))).to.include({ text: 'ERR Bad data format' });
+      expect(restore(new Model(scripts), sealed(19, ...group, ...consumers, 10, 0))).to.include({
+        text: 'ERR Bad data format',
+      });
     });
 });
 
@@ -101,13 +111,21 @@ describe('a large stream', () => {
   it('is restored from the parts of a dump, with pending ids whose entries are gone', () => {
     const from = busy(300);
     const writer = new DumpWriter();
-    const record = { key: Buffer.from('s'), value: recordIn(from), isCollection: true, expiresAtMs: undefined };
+    const record = {
+      key: Buffer.from('s'),
+      value: recordIn(from),
+      isCollection: true,
+      expiresAtMs: undefined,
+    };
     const dump = Buffer.concat([writer.begin({}), writer.records([record]), writer.end()]);
     const parts = [...new DumpReader({ bytesMax: 1 << 20, textsMax: 70 }).push(dump)];
     const to = new Model();
     let count = 0;
     for (const { value } of parts)
-      for (const { words, added } of streamType.restore.commands(record.key, decodeCollection(value as Buffer) as Collection)) {
+      for (const { words, added } of streamType.restore.commands(
+        record.key,
+        decodeCollection(value as Buffer) as Collection,
+      )) {
         expect(textOf(to.answer(words.map((word) => Buffer.from(word))))).to.equal('OK');
         count += added;
       }
@@ -151,16 +169,28 @@ describe('a line of export with a stream', () => {
   const lineOf = (value: unknown): string => JSON.stringify({ key: 's', type: 'stream', value });
 
   it('needs only entries', () => {
-    expectTalk('XRANGE s - + → [["7-0" ["f" "v"]]]', imported(lineOf({ entries: [['7', 'f', 'v']] })) as Model);
+    expectTalk(
+      'XRANGE s - + → [["7-0" ["f" "v"]]]',
+      imported(lineOf({ entries: [['7', 'f', 'v']] })) as Model,
+    );
   });
 
   for (const [value, complaint] of [
     [['f', 'v'], 'a list that is missing'],
-    [{ entries: [['2', 'f', 'v'], ['1', 'f', 'v']] }, 'ids that do not rise'],
+    [
+      {
+        entries: [
+          ['2', 'f', 'v'],
+          ['1', 'f', 'v'],
+        ],
+      },
+      'ids that do not rise',
+    ],
     [{ entries: [['1', 'f']] }, 'a field without a value'],
     [{ entries: [['2', 'f', 'v']], lastId: '1' }, 'an entry above its last id'],
     [{ entries: [], groups: [{ name: 'g', lastId: '$' }] }, 'an id that is missing or not valid'],
-  ] as const) // prettier-ignore
+  ] as const)
+    // prettier-ignore
     it(`is refused with ${complaint}`, () => {
       expect(imported(lineOf(value))).to.contain(complaint);
     });

@@ -34,14 +34,20 @@ describe('XADD', () => {
   it('refuses an entry of more than 16 MiB, and makes no stream', () => {
     const half = 'v'.repeat(8 << 20);
     const model = new Model();
-    expect(model.answer(argsOf(`XADD s * a ${half} b ${half}`))).to.have.property('text').that.matches(/^LIMIT/);
+    expect(model.answer(argsOf(`XADD s * a ${half} b ${half}`)))
+      .to.have.property('text')
+      .that.matches(/^LIMIT/);
     expect(model.entries.size).to.equal(0);
   });
 
   it('makes no stream until all servers know them', () => {
     const payload = filled(1).answer(argsOf('DUMP s')) as Buffer;
     const model = Object.assign(new Model(), { supports: () => false });
-    for (const args of [argsOf('XADD s * f v'), argsOf('XGROUP CREATE s g 0 MKSTREAM'), [...argsOf('RESTORE s 0'), payload]])
+    for (const args of [
+      argsOf('XADD s * f v'),
+      argsOf('XGROUP CREATE s g 0 MKSTREAM'),
+      [...argsOf('RESTORE s 0'), payload],
+    ])
       expect(model.answer(args)).to.have.property('text').that.contains('needs a finished upgrade');
   });
 

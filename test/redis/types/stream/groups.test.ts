@@ -43,13 +43,21 @@ describe('a consumer group', () => {
   });
 
   it('has the answers kept that deliver entries, so that a failover loses none', () => {
-    for (const name of ['xreadgroup', 'xclaim', 'xautoclaim']) expect(runNamed(name), name).to.include({ takes: true });
+    for (const name of ['xreadgroup', 'xclaim', 'xautoclaim'])
+      expect(runNamed(name), name).to.include({ takes: true });
   });
 
   it('has no events for reading, claiming and acknowledging', () => {
     const model = withGroup();
-    expect(eventsOf(model, 'XREADGROUP GROUP g c COUNT 1 STREAMS s >')).to.deep.equal(['xgroup-createconsumer']);
-    for (const line of ['XREADGROUP GROUP g c STREAMS s >', 'XCLAIM s g c 0 1', 'XAUTOCLAIM s g c 0 0', 'XACK s g 1'])
+    expect(eventsOf(model, 'XREADGROUP GROUP g c COUNT 1 STREAMS s >')).to.deep.equal([
+      'xgroup-createconsumer',
+    ]);
+    for (const line of [
+      'XREADGROUP GROUP g c STREAMS s >',
+      'XCLAIM s g c 0 1',
+      'XAUTOCLAIM s g c 0 0',
+      'XACK s g 1',
+    ])
       expect([eventsOf(model, line), model.effects.length], line).to.deep.equal([[], 1]);
     expect(eventsOf(model, 'XACKDEL s g IDS 1 2')).to.deep.equal(['xdel']);
     expect(eventsOf(model, 'XGROUP Destroy s g')).to.deep.equal(['xgroup-destroy']);
@@ -67,7 +75,13 @@ describe('a consumer group', () => {
 
   it('refuses a name of more than 64 KiB before it changes anything', () => {
     const name = 'n'.repeat(65_537);
-    for (const line of [`XGROUP CREATE t ${name} 0 MKSTREAM`, `XREADGROUP GROUP g ${name} STREAMS s >`, `XCLAIM s g ${name} 0 1`])
-      expect(withGroup().answer(argsOf(line))).to.have.property('text').that.matches(/^LIMIT/);
+    for (const line of [
+      `XGROUP CREATE t ${name} 0 MKSTREAM`,
+      `XREADGROUP GROUP g ${name} STREAMS s >`,
+      `XCLAIM s g ${name} 0 1`,
+    ])
+      expect(withGroup().answer(argsOf(line)))
+        .to.have.property('text')
+        .that.matches(/^LIMIT/);
   });
 });

@@ -1,5 +1,7 @@
 /** What the tests of streams share. */
 import { isHidden } from '../../../../src/common/ids.ts';
+import type { KeyChange } from '../../../../src/common/key-change.ts';
+import type { Reply } from '../../../../src/common/reply.ts';
 import { changesOf } from '../../../../src/redis/commands/events.ts';
 import { commandOf, type CommandSpec, type Run, runOf } from '../../../../src/redis/commands/registry.ts';
 import { Draft } from '../../../../src/redis/keyspace/draft.ts';
@@ -18,13 +20,18 @@ export function filled(count: number): Model {
 
 export const runNamed = (name: string): Run => runOf(commandOf(Buffer.from(name)) as CommandSpec) as Run;
 
-/** Runs the command, and gives its keyspace events. */
-export function eventsOf(model: Model, line: string): readonly string[] {
-  const args = argsOf(line);
+export function changesBy(
+  model: Model,
+  args: readonly Buffer[],
+): { reply: Reply; changes: readonly KeyChange[] } {
   const draft = new Draft(model);
-  model.evaluate(runNamed(`${args[0]}`), args, draft);
-  return (draft.changes ?? changesOf(args, draft.effects)).flatMap(({ events }) => events);
+  const reply = model.evaluate(runNamed(`${args[0]}`), args, draft);
+  return { reply, changes: draft.changes ?? changesOf(args, draft.effects) };
 }
+
+/** Runs the command, and gives its keyspace events. */
+export const eventsOf = (model: Model, line: string): readonly string[] =>
+  changesBy(model, argsOf(line)).changes.flatMap(({ events }) => events);
 
 export function pagesReadBy(model: Model, line: string): number {
   const args = argsOf(line);

@@ -1,0 +1,109 @@
+/** Blocked readers of streams, at a server that hears of each change and asks an owner. */
+import { expect } from 'chai';
+
+import type { Reply } from '../../../../src/common/reply.ts';
+import { BlockedClients } from '../../../../src/redis/blocking/blocked-clients.ts';
+import { block, type BlockingClient } from '../../../../src/redis/blocking/blocking-command.ts';
+import { commandOf, type CommandSpec } from '../../../../src/redis/commands/registry.ts';
+import { HandClock } from '../../../support/fakes/hand-clock.ts';
+import { argsOf, textOf } from '../model.ts';
+import { changesBy, filled } from './streams.ts';
+
+/** The stream `s` has the entry 1-0. */
+class Scene {
+  readonly blocked = new BlockedClients(new HandClock());
+  readonly told: string[] = [];
+  asked = 0;
+  readonly #owner = filled(1);
+  readonly #sent: (() => void)[] = [];
+
+  /** Other clients' commands, all before the owner hears from anybody who is blocked. */
+  run(...lines: readonly string[]): this {
+    for (const line of lines) this.#evaluate(argsOf(line));
+    while (this.#sent.length > 0) this.#sent.shift()?.();
+    return this;
+  }
+
+  wait(...lines: readonly string[]): this {
+    for (const args of lines.map(argsOf)) {
+      const reply = (answer: Reply): void => void this.told.push(textOf(answer));
+      const defer = (): unknown => ({ answer: reply });
+      const connection = {
+        database: 0,
+        reply,
+        defer,
+        holdBack() {},
+        letGo() {},
+      } as unknown as BlockingClient;
+      block({ connection }, { spec: commandOf(args[0] as Buffer) as CommandSpec, args }, this.blocked, {
+        ask: (_client, _spec, request, ticket) => {
+          this.asked += 1;
+          this.#sent.push(() => ticket.answer(this.#evaluate(request.args)));
+        },
+      });
+    }
+    return this.run();
+  }
+
+  #evaluate(args: readonly Buffer[]): Reply {
+    const { reply, changes } = changesBy(this.#owner, args);
+    this.blocked.changed(changes);
+    return reply;
+  }
+}
+
+const got = (name: string, ...ids: readonly number[]): string =>
+  `{${name}:[${ids.map((id) => `["${id}-0" ["f" "v"]]`).join(' ')}]}`;
+
+describe('a blocked XREAD', () => {
+  it('gets all that has come since it said $', () => {
+    const scene = new Scene().wait('XREAD BLOCK 0 STREAMS s $', 'XREAD BLOCK 0 STREAMS s t 9 $');
+    expect(scene.told).to.deep.equal([]);
+    scene.run('XADD s 2 f v', 'XADD s 3 f v', 'XADD t 1 f v');
+    expect(scene.told).to.deep.equal([got('s', 2, 3), got('t', 1)]);
+  });
+
+  it('gets nothing old for $ if the last entry was deleted', () => {
+    const scene = new Scene().run('XADD s 2 f v', 'XDEL s 2').wait('XREAD BLOCK 0 STREAMS s $');
+    expect(scene.run('XADD s 3 f v').told).to.deep.equal([got('s', 3)]);
+  });
+
+  it('is woken though a reader before it finds nothing', () => {
+    const scene = new Scene().wait('XREAD BLOCK 0 STREAMS s 9', 'XREAD BLOCK 0 STREAMS s 1');
+    expect(scene.run('XADD s 2 f v').told).to.deep.equal([got('s', 2)]);
+  });
+
+  it('waits on while its key is gone or of another type', () => {
+    const scene = new Scene().wait('XREAD BLOCK 0 STREAMS s $').run('DEL s').run('SET s 1').run('DEL s');
+    expect(scene.run('XADD s 2 f v').told).to.deep.equal([got('s', 2)]);
+  });
+});
+
+describe('a blocked XREADGROUP', () => {
+  const waiting = (...readers: readonly string[]): Scene =>
+    new Scene()
+      .run('XGROUP CREATE s g $', 'XGROUP CREATE s h $')
+      .wait(...readers.map((reader) => `XREADGROUP GROUP ${reader} BLOCK 0 STREAMS s >`));
+
+  it('takes turns with the consumers of its group, and with no others', () => {
+    const scene = waiting('g ann', 'g bob', 'g cid', 'h dan').run('XADD s 2 f v');
+    expect([scene.told, scene.blocked.size]).to.deep.equal([[got('s', 2), got('s', 2)], 2]);
+  });
+
+  it('is not woken by those who read, claim and acknowledge', () => {
+    const scene = waiting('g ann').run('XGROUP CREATECONSUMER s g bob');
+    const { asked } = scene;
+    scene.run('XCLAIM s g bob 0 1 FORCE', 'XREADGROUP GROUP g bob STREAMS s 0', 'XACK s g 1');
+    expect(scene.asked).to.equal(asked);
+  });
+
+  for (const [line, reply] of [
+    ['DEL s', 'NOGROUP'],
+    ['XGROUP DESTROY s g', 'NOGROUP'],
+    ['SET s 1', 'WRONGTYPE'],
+  ] as const)
+    it(`ends with ${reply} after ${line}, as do all behind it`, () => {
+      const { told } = waiting('g ann', 'g bob').run(line);
+      expect(told.map((text) => text.split(' ')[0])).to.deep.equal([reply, reply]);
+    });
+});
