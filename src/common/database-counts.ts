@@ -2,12 +2,14 @@
  * How many keys there are in each database, apart from database 0. That one has the rest: `in` says so, given the sum of
  * all. So nothing is counted here while only database 0 is used.
  */
-import { DATABASES_MAX } from './ids.ts';
+import { DATABASES_MAX, FIELD_NOTES } from './ids.ts';
 
 export interface KeyCount {
   readonly keys: number;
   /** How many of them have a time to live. */
   readonly expiring: number;
+  /** How many are hashes with fields that expire, if any are. */
+  readonly withFieldTimes?: number;
 }
 
 /** Each database that has keys, in order. */
@@ -55,6 +57,10 @@ export class DatabaseCounts {
       keys -= count.keys;
       expiring -= count.expiring;
     }
-    return keys > 0 ? [[0, { keys, expiring }], ...others] : others;
+    const all: Keyspace = keys > 0 ? [[0, { keys, expiring }], ...others] : others;
+    return all.map(([database, count]) => {
+      const withFieldTimes = this.#counts.get(FIELD_NOTES + database)?.keys ?? 0;
+      return [database, withFieldTimes > 0 ? { withFieldTimes, ...count } : count];
+    });
   }
 }

@@ -83,11 +83,13 @@ export const DATABASES_MAX = 256;
 
 /**
  * Behind the databases of clients are those that only slaves know. They have the pages of large collections, by their ids, and
- * the ids of pages that are to be removed with all below them.
+ * the ids of pages that are to be removed with all below them. Then there is one for each database of clients, with a note for each
+ * hash whose fields expire.
  */
 export const PAGES = DATABASES_MAX;
 export const ABANDONED = PAGES + 1;
-export const ALL_DATABASES = ABANDONED + 1;
+export const FIELD_NOTES = ABANDONED + 1;
+export const ALL_DATABASES = FIELD_NOTES + DATABASES_MAX;
 
 const FIRST_DATABASE = 0x100;
 
@@ -116,3 +118,10 @@ export function keyIn(database: number, name: Key): Key {
 
 export const keysIn = (database: number, names: readonly Key[]): readonly Key[] =>
   database === 0 ? names : names.map((name) => keyIn(database, name));
+
+export const fieldNoteOf = (hash: Key): Key => keyElsewhere(FIELD_NOTES + databaseOf(hash), nameOf(hash));
+
+export const isFieldNote = (name: Key): boolean => databaseOf(name) >= FIELD_NOTES;
+
+/** The hash of this note, as a command of any database names it. */
+export const hashOfNote = (note: Key): Key => keyElsewhere(databaseOf(note) - FIELD_NOTES, nameOf(note));

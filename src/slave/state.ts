@@ -260,6 +260,7 @@ export function init(config: Config, tables: TableStore, { now, wall }: Timed): 
     released: new Set(),
     news: undefined,
     expiredKeys: 0,
+    expiredFields: 0,
   };
   return {
     config,

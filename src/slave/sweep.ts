@@ -1,15 +1,16 @@
 /**
- * The sweep: an owner removes keys that have expired and that nobody asks for, and the pages of collections that are gone.
+ * The sweep: an owner removes keys and fields that have expired and that nobody asks for, and the pages of collections that are gone.
  *
  * One budget serves all partitions of a slave, in turn. While a sweep uses it up the next one follows soon, so a single partition
  * keeps up with its writers, and clients are served in between. A removal is a write like any other (W4).
  */
-import { isHidden } from '../common/ids.ts';
+import { isFieldNote, isHidden } from '../common/ids.ts';
 import { noteProgress } from '../common/progress.ts';
 import { Draft } from '../redis/keyspace/draft.ts';
 import { isHeldBack } from './migration/sender.ts';
 import { isAuthority, isOpen, type Replica, stampNow } from './replication/replica.ts';
 import { isPaused } from './serving/backup/pause.ts';
+import { removeFields } from './serving/field-notes.ts';
 import { Turn } from './serving/turn.ts';
 import { type State, URGENT_TICK_MS } from './state.ts';
 import { costOfKey, expiredKeys, nextExpiryOf } from './storage/expired.ts';
@@ -85,10 +86,17 @@ function removeFrom(state: State, turn: Turn, replica: Replica, budget: number):
   for (const key of keys) {
     if (cost >= budget) break;
     noteProgress();
+    if (isFieldNote(key)) continue;
     if (!isHidden(key)) draft.find(key);
     cost += isHidden(key) ? PAGE_COST * draft.removePage(key) : costOfKey(key);
   }
   turn.add(growing, draft, []);
+  for (const note of keys.filter(isFieldNote)) {
+    if (cost >= budget) break;
+    const part = new Draft(growing.ground);
+    cost += removeFields(part, note, budget - cost);
+    turn.add(growing, part, []);
+  }
   sweep.logged.set(replica.partition, turn.seqOf(growing));
   return cost;
 }

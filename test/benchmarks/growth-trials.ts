@@ -56,7 +56,14 @@ const hashes = [
   ),
   ...alone('HSCAN hash 0', 'HGETALL hash', 'HKEYS hash', 'HVALS hash'),
   ...undoneBy('HDEL hash new', 'HSET hash new 1', 'HMSET hash new 1', 'HSETNX hash new 1'),
-  ...following('HSET hash new 1', 'HDEL hash new'),
+  ...following('HSET hash new 1', 'HDEL hash new', 'HGETDEL hash FIELDS 1 new'),
+  ...undoneBy(
+    'HPERSIST hash FIELDS 1 m#',
+    'HEXPIRE hash 1000 FIELDS 1 m#',
+    'HGETEX hash EX 1000 FIELDS 1 m#',
+  ),
+  ...following('HEXPIRE hash 1000 FIELDS 1 m#', 'HTTL hash FIELDS 1 m#', 'HPERSIST hash FIELDS 1 m#'),
+  ...undoneBy('HDEL hash new', 'HSETEX hash EX 1000 FIELDS 1 new 1'),
 ];
 
 const sets = [

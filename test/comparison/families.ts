@@ -97,6 +97,18 @@ const list: Family = {
   ],
 };
 
+const fields = (names: Command): Command => ['FIELDS', ...counted(names)];
+
+/** Long ago, or far away: the two clocks differ. */
+const instant = (s: Scene): string => (s.dice.oneIn(5) ? '1' : `${4_102_444_800_000 + s.number()}`);
+
+function hsetex(s: Scene): Command {
+  const words = s.some(() => [s.member(), s.value()]);
+  const expiry = s.dice.pick([[], ['KEEPTTL'], ['PXAT', instant(s)], ['PXAT', instant(s)]]);
+  const condition = s.dice.oneIn(4) ? [s.dice.pick(['FNX', 'FXX'])] : [];
+  return ['HSETEX', s.key(), ...condition, ...expiry, 'FIELDS', `${words.length / 2}`, ...words];
+}
+
 const hash: Family = {
   element: (s, number) => [s.members.text(number), s.values.text(number)],
   adding: (key) => ['HSET', key],
@@ -108,9 +120,29 @@ const hash: Family = {
     (s) => [s.dice.pick(['HGET', 'HEXISTS', 'HSTRLEN']), s.key(), s.member()],
     (s) => [s.dice.pick(['HINCRBY', 'HINCRBYFLOAT']), s.key(), s.member(), `${s.index()}`],
     (s) => ['HLEN', s.key()],
+    hsetex,
+    (s) => [
+      'HPEXPIREAT',
+      s.key(),
+      instant(s),
+      ...s.dice.maybe(s.dice.pick(['NX', 'XX', 'GT', 'LT'])),
+      ...fields(someMembers(s)),
+    ],
+    (s) => [s.dice.pick(['HPEXPIRETIME', 'HPERSIST', 'HGETDEL']), s.key(), ...fields(someMembers(s))],
+    (s) => [
+      'HGETEX',
+      s.key(),
+      ...s.dice.pick([['PERSIST'], ['PXAT', instant(s)]]),
+      ...fields(someMembers(s)),
+    ],
   ],
   large: [(s) => [s.dice.pick(['HGETALL', 'HKEYS', 'HVALS']), s.key()]],
-  copying: [...onKeys, (s) => [s.dice.pick(['HDEL', 'HMGET']), s.key(), ...s.run()]],
+  copying: [
+    ...onKeys,
+    (s) => [s.dice.pick(['HDEL', 'HMGET']), s.key(), ...s.run()],
+    (s) => ['HPEXPIREAT', s.key(), instant(s), ...fields(s.run())],
+    (s) => [s.dice.pick(['HPEXPIRETIME', 'HPERSIST', 'HGETDEL']), s.key(), ...fields(s.run())],
+  ],
   waiting: [],
 };
 

@@ -6,6 +6,7 @@
  */
 import { partitionOf, slotOf } from '../../src/common/slot.ts';
 import { type CopyVerdict, judgeCopies } from '../judge/copies.ts';
+import { asOnKeys } from '../judge/fields.ts';
 import type { Operation } from '../judge/history.ts';
 import { type Impossible, judge } from '../judge/linearizability.ts';
 
@@ -31,7 +32,8 @@ const JUMPED = { earlyMs: 2 * 3_600_000, lateMs: 2 * 3_600_000 };
 const WORD_MAX = 40;
 const ANSWER_MAX = 120;
 
-export function verdictOn(history: readonly Operation[], haveClocksJumped: boolean): Verdict {
+export function verdictOn(operations: readonly Operation[], haveClocksJumped: boolean): Verdict {
+  const history = operations.flatMap(asOnKeys);
   const verdict = judge(history, haveClocksJumped ? JUMPED : { earlyMs: EARLY_MS, lateMs: LATE_MS });
   if (verdict.verdict === 'undecided') return { kind: 'undecided', why: verdict.why };
   if (verdict.verdict === 'impossible') return { kind: 'impossible', why: toldOrder(verdict) };

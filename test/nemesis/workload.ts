@@ -3,6 +3,7 @@
  *
  *     r3.0   a register: SET, SET NX, DEL        c1.0      a counter: INCR        a2.0   a text: APPEND
  *     e0.0   a register that expires: PEXPIRE    {m1.0}x   one of two keys that are written together: MSET
+ *     {f0.0} a hash whose fields expire (`judge/fields.ts`)
  *     queue0.0, lock1.0 …   collections and scripts, as in the simulation (`judge/jobs.ts`)
  *
  * A key is worn out after some operations, and sooner when the outcome of writes to it is not known: a long history
@@ -10,11 +11,12 @@
  */
 import { below, type Prng } from '../../src/common/util/prng.ts';
 import { keysOf } from '../judge/command-facts.ts';
+import { fieldKeysOf, lookAtField, onFields } from '../judge/fields.ts';
 import { type Build, failing, type Job, jobs, oneOfShares, type Shares } from '../judge/jobs.ts';
 
 type Command = readonly string[];
 
-const REGISTERS = { register: 'r', counter: 'c', text: 'a', pair: 'm', expiring: 'e' } as const;
+const REGISTERS = { register: 'r', counter: 'c', text: 'a', pair: 'm', expiring: 'e', fields: 'f' } as const;
 
 type Register = keyof typeof REGISTERS;
 type Family = Register | Job;
@@ -28,6 +30,7 @@ const COUNTS: Readonly<Record<Family, number>> = {
   text: 6,
   pair: 4,
   expiring: 3,
+  fields: 2,
   queue: 4,
   board: 1,
   crew: 1,
@@ -38,7 +41,8 @@ const COUNTS: Readonly<Record<Family, number>> = {
 
 /** How often each is chosen, out of a hundred. */
 const SHARES: readonly (readonly [Family, number])[] = [
-  ['register', 44],
+  ['register', 38],
+  ['fields', 6],
   ['counter', 10],
   ['text', 10],
   ['pair', 10],
@@ -69,6 +73,8 @@ const words =
 
 const set: Build = ([key = ''], _random, value) => ['SET', key, value()];
 
+const lifeOf = (random: Prng): string => `${TTL_MIN_MS + below(random, TTL_MAX_MS - TTL_MIN_MS)}`;
+
 /** How often each is asked of a kind of key, out of a hundred; for the rest it is GET. */
 const COMMANDS: Readonly<Record<Register, Shares>> = {
   register: [
@@ -92,8 +98,11 @@ const COMMANDS: Readonly<Record<Register, Shares>> = {
     [10, set],
   ],
   expiring: [
-    [30, ([key = ''], random) => ['PEXPIRE', key, `${TTL_MIN_MS + below(random, TTL_MAX_MS - TTL_MIN_MS)}`]],
+    [30, ([key = ''], random) => ['PEXPIRE', key, lifeOf(random)]],
     [30, set],
+  ],
+  fields: [
+    [100, ([hash = ''], random, value) => onFields(hash, { random, value, life: () => lifeOf(random) })],
   ],
 };
 
@@ -113,12 +122,14 @@ const hasTwoKeys = (family: Family): boolean => (isJob(family) ? jobs[family].ke
 
 const namesOf = (line: Line): readonly string[] => {
   const tag = tagOf(line);
+  if (line.family === 'fields') return [`{${tag}}`];
   return hasTwoKeys(line.family) ? [`{${tag}}x`, `{${tag}}y`] : [tag];
 };
 
 const looksOf = (line: Line): readonly Command[] => {
   const { family } = line;
-  return namesOf(line).map((key) => (isJob(family) ? jobs[family].look(key) : ['GET', key]));
+  const keys = family === 'fields' ? namesOf(line).flatMap(fieldKeysOf) : namesOf(line);
+  return keys.map((key) => (isJob(family) ? jobs[family].look(key) : (lookAtField(key) ?? ['GET', key])));
 };
 
 export class Workload {

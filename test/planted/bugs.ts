@@ -4,6 +4,7 @@ import { chain } from './bugs/chain.ts';
 import { busy } from './bugs/busy.ts';
 import { direct } from './bugs/direct.ts';
 import { fences } from './bugs/fences.ts';
+import { fields } from './bugs/fields.ts';
 import { flushes } from './bugs/flushes.ts';
 import { grow } from './bugs/grow.ts';
 import { journal } from './bugs/journal.ts';
@@ -23,6 +24,7 @@ export const bugs: readonly Bug[] = [
   ...direct,
   ...work,
   ...pages,
+  ...fields,
   ...busy,
   ...fences,
   ...leases,

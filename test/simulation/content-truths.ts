@@ -12,7 +12,7 @@ import { effectsOf } from '../../src/slave/log/entry.ts';
 import type { Replica } from '../../src/slave/replication/replica.ts';
 import { dataKey, dataSpan } from '../../src/slave/log/store-layout.ts';
 import { lookup } from '../../src/slave/storage/tables.ts';
-import { checkPages } from './page-truths.ts';
+import { checkFieldNotes, checkPages } from './page-truths.ts';
 import type { SlaveProcess } from './slave.ts';
 
 const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
@@ -42,7 +42,10 @@ export class ContentTruths {
       `partition ${partition} up to entry ${entry} is ${before}, and at ${id} ${content}`,
     );
     contents.set(entry, content);
-    if (before === undefined && table.hasPages) checkPages(partition, storedIn(directory, partition));
+    if (before !== undefined || !table.hasPages) return;
+    const records = storedIn(directory, partition);
+    checkPages(partition, records);
+    checkFieldNotes(partition, records);
   }
 
   /** A learner's log has got further. */

@@ -4,6 +4,7 @@
  *     hot        a handful that everybody reads and writes
  *     counted    counters
  *     mortal     keys with lives of every length, prolonged, shortened and spared
+ *     timed      hashes whose fields have such lives (`judge/fields.ts`)
  *     dated      given an instant at which they go, at the end, when all clocks are right: it comes after the last read
  *     @1:…       the same names in other databases (`databases.ts`)
  *     work       queues, leaderboards, locks and the like (`work.ts`)
@@ -12,6 +13,7 @@
  * Every value is written once, so a read tells which write it saw. Every third is long: an answer that shows it is kept
  * by the partition only until it has arrived.
  */
+import { fieldKeysOf, lookAtField, onFields } from '../judge/fields.ts';
 import { failing } from '../judge/jobs.ts';
 import { looks, Work } from './work.ts';
 import type { World } from './world.ts';
@@ -21,6 +23,7 @@ type Command = readonly string[];
 const HOT = ['k0', 'k0', 'k0', 'k1', 'k2', '@1:k0', '@1:k0', '@2:k1', '{h}1', '{h}2'];
 const COUNTED = ['c0', '@1:c0'];
 const MORTAL = ['e0', 'e1', 'e2', '@1:e0', '@1:e1', '@2:e0'];
+const TIMED = ['{f}0', '@1:{g}0'];
 export const COLD: readonly string[] = Array.from({ length: 150 }, (_, index) =>
   index % 3 === 0 ? `@1:cold${index + 1}` : `cold${index}`,
 );
@@ -30,12 +33,23 @@ export const DATED: readonly string[] = Array.from({ length: 16 }, (_, index) =>
 /** Of what clients want, this is work. */
 const WORK_PERCENT = 20;
 
+/** Of what is wanted of things that expire, this is about fields. */
+const FIELDS_PERCENT = 35;
+
 export const ALL_KEYS: readonly string[] = [
-  ...new Set([...HOT, ...COUNTED, ...MORTAL, ...DATED, ...COLD, ...looks.keys()]),
+  ...new Set([
+    ...HOT,
+    ...COUNTED,
+    ...MORTAL,
+    ...TIMED.flatMap(fieldKeysOf),
+    ...DATED,
+    ...COLD,
+    ...looks.keys(),
+  ]),
 ];
 
 /** How all of a key is read. */
-export const lookAt = (name: string): Command => looks.get(name) ?? ['GET', name];
+export const lookAt = (name: string): Command => looks.get(name) ?? lookAtField(name) ?? ['GET', name];
 
 const LONG_EVERY = 3;
 const LONG_BYTES = 1_100;
@@ -69,6 +83,7 @@ export class Wishes {
     const dice = world.between(1, 100);
     if (dice <= 60) return ['GET', world.pick(HOT)];
     if (dice <= 75) return ['GET', world.pick(COLD)];
+    if (dice <= 79) return lookAt(world.pick(TIMED.flatMap(fieldKeysOf)));
     return dice <= 85 ? ['GET', world.pick(MORTAL)] : ['MGET', '{h}1', '{h}2'];
   }
 
@@ -90,6 +105,12 @@ export class Wishes {
   /** Of a client that gives lives to keys and looks whether they are over. */
   mortal(): Command {
     const world = this.#world;
+    if (world.chance(FIELDS_PERCENT))
+      return onFields(world.pick(TIMED), {
+        random: world.random,
+        value: () => this.value(),
+        life: () => this.#life(),
+      });
     const name = world.pick(MORTAL);
     const dice = world.between(1, 100);
     if (dice <= 70) return ['GET', name];

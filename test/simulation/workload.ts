@@ -14,6 +14,7 @@
 import { uncertain } from '../../src/common/fault.ts';
 import { Failure, type Reply } from '../../src/common/reply.ts';
 import { isRead } from '../judge/command-facts.ts';
+import { asOnKeys } from '../judge/fields.ts';
 import type { Answer, Operation } from '../judge/history.ts';
 import { CALM_PATIENCE_MS } from './client-side.ts';
 import type { Cluster } from './cluster.ts';
@@ -128,10 +129,10 @@ export class Workload {
     if (outcome === 'unknown') {
       if (isRead(command)) return;
       this.wishes.work.leftOpen(command);
-      this.history.push({ id, client, command, began, ended: Infinity, reply: undefined });
+      this.history.push(...asOnKeys({ id, client, command, began, ended: Infinity, reply: undefined }));
       return;
     }
-    this.history.push({ id, client, command, began, ended: world.now, ...outcome });
+    this.history.push(...asOnKeys({ id, client, command, began, ended: world.now, ...outcome }));
   }
 
   /** Gives keys an hour, by the clock on the wall. Whatever the clocks have been through, they must be there. */

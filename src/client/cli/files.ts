@@ -4,7 +4,17 @@
  * It is written as FILE.tmp, flushed to the disk, and then renamed. If FILE is a device or a pipe, it is written
  * directly, since renaming would replace it.
  */
-import { constants, open, readFile, realpath, rename, stat, unlink, type FileHandle } from 'node:fs/promises';
+import {
+  constants,
+  open,
+  readFile,
+  realpath,
+  rename,
+  stat,
+  unlink,
+  writeFile,
+  type FileHandle,
+} from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { isUtf8, NOT_UTF8, plainBytes } from '../../common/io/plain-text.ts';
@@ -70,6 +80,7 @@ const directSink = (file: FileHandle): Sink => ({
 const renamedSink = (file: FileHandle, temporary: string, target: string): Sink => ({
   write: (bytes) => writeAll(file, bytes),
   truncate: (bytes) => orUsage(temporary, file.truncate(bytes)),
+  overwrite: (bytes) => orUsage(temporary, writeFile(temporary, bytes, { flag: 'r+' })),
   finish: async () => {
     await file.sync();
     await file.close();

@@ -75,6 +75,8 @@ export interface Sink {
   write(bytes: Buffer): Promise<void>;
   /** Goes on behind the first so many bytes. Pipes and devices cannot. */
   truncate?(bytes: number): Promise<void>;
+  /** Writes these bytes over the first ones. Pipes and devices cannot. */
+  overwrite?(bytes: Buffer): Promise<void>;
   finish(): Promise<void>;
   abandon(): Promise<void>;
 }

@@ -12,6 +12,11 @@ const EXPIRED: readonly string[] = ['expired'];
 /** The change of a key that was deleted because it had expired. */
 export const expired = ({ key }: Effect): KeyChange => ({ key, events: EXPIRED });
 
+const EMPTIED: readonly string[] = ['hexpired', 'del'];
+
+/** The same for a hash whose last field has expired. */
+export const emptied = ({ key }: Effect): KeyChange => ({ key, events: EMPTIED });
+
 /** `args` is the command, beginning with its name. */
 export function changesOf(
   args: readonly Buffer[],

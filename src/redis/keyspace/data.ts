@@ -37,6 +37,8 @@ export interface Data extends Time {
   beside(name: Key): Entry | undefined;
   /** @throws Refusal if they are in several partitions. */
   allKeys(): AllKeys;
+  /** It has taken a field for gone that expired at this time (protocol, H1). */
+  noteLapse(time: number): void;
   /** Which part of a long answer is wanted. Undefined: all of it. */
   readonly answerPart?: AnswerPart | undefined;
   /** Those to which an entry leads. */

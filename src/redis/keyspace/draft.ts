@@ -36,6 +36,7 @@ import { isLongKey, KEY_BYTES_MAX, RECORD_BYTES_MAX, WRITTEN_BYTES_MAX } from '.
 import type { AnswerPart } from '../types/answer-part.ts';
 import type { Elements, Kind } from './elements.ts';
 import type { AllKeys, Changed, Committed, Effect, Entry } from './entry.ts';
+import { isGone, lifetimeOf, withoutExpired } from './field-times.ts';
 import { Held } from './held.ts';
 import { type Borrowed, borrowed, type Open, Opened } from './opened.ts';
 import { removePage, type Under } from './pages/draft-pages.ts';
@@ -82,6 +83,8 @@ export interface Ground extends Time {
   readonly wantsChanges?: boolean | undefined;
   /** Whether all servers that may hold the data know this feature. Left out: yes. */
   supports?(feature: Feature): boolean;
+  /** A command has taken a field for gone that expired at this time. */
+  noteLapse?(time: number): void;
   /** Also finds what has expired. */
   find(key: Key): Entry | undefined;
   /** Whether the key is in the partition of this data. Left out: every key is. */
@@ -124,6 +127,10 @@ export class Draft implements Data, Ground {
   /** Only for the command itself, not for those that it calls. */
   answerPart: AnswerPart | undefined = undefined;
   isInScript = false;
+  /** The latest time of a field that it took for gone. No later owner's clock may be behind that (protocol, H1). */
+  lapsedAt = NEVER;
+  /** How many fields it has removed because their time had come. */
+  expiredFields = 0;
   readonly wantsChanges: boolean;
   readonly #ground: Ground;
   /** The last effect on each key. */
@@ -242,8 +249,10 @@ export class Draft implements Data, Ground {
 
   whole(name: Key): Entry | undefined {
     const found = this.entry(name);
-    if (found === undefined || !isLargeEntry(found)) return found;
-    return { ...found, value: asRecord(largeIn(found.value, this.pages)) };
+    if (found?.isCollection !== true) return found;
+    if (isPast(lifetimeOf(found).first, this.now)) this.noteLapse(this.now);
+    const record = isLarge(found.value) ? asRecord(largeIn(found.value, this.pages)) : found.value;
+    return { ...found, value: withoutExpired(record, this.now) };
   }
 
   /** What a second key can hold beside this one. */
@@ -305,7 +314,7 @@ export class Draft implements Data, Ground {
     const effect = this.#effects?.get(key);
     if (effect !== undefined) return effect.kind === 'put' ? effect : undefined;
     const found = this.#ground.find(key);
-    if (found === undefined || !isPast(found.expiresAt, this.now)) return found;
+    if (found === undefined || !isGone(found, this.now)) return found;
     (this.#expired ??= new KeyMap<Key>()).set(key, key);
     return undefined;
   }
@@ -357,6 +366,11 @@ export class Draft implements Data, Ground {
     return this.#ground.holds?.(key) ?? true;
   }
 
+  noteLapse(time: number): void {
+    this.lapsedAt = Math.max(this.lapsedAt, time);
+    this.#ground.noteLapse?.(time);
+  }
+
   stray(): void {
     this.#ground.stray?.();
   }
@@ -406,7 +420,7 @@ export class Draft implements Data, Ground {
   /** The command was refused. What it found expired remains so. */
   undo(): void {
     this.#effects = this.#opened = this.#changes = this.#messages = undefined;
-    this.#bytes = 0;
+    this.#bytes = this.expiredFields = 0;
   }
 
   /**
@@ -416,6 +430,7 @@ export class Draft implements Data, Ground {
    */
   adopt(part: Draft, changesIn: (effects: readonly Effect[]) => readonly KeyChange[] = () => NOTHING): void {
     part.end();
+    this.expiredFields += part.expiredFields;
     const onBorrowed = this.#takeBack(part);
     if (this.wantsChanges)
       addAll((this.#changes ??= []), part.#changes ?? changesIn([...part.effects, ...onBorrowed]));

@@ -5,7 +5,7 @@
  *
  * It never goes back, unless the cluster has no pages yet: then they exist only in memory, while a command works on them.
  */
-import { hasKnownForm, HEAD_BYTES, isOutgrown, putHead } from './record.ts';
+import { encodeContents, hasKnownForm, hasTimes, HEAD_BYTES, isOutgrown, putHead } from './record.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
 import { roomFor } from '../../common/util/short-copy.ts';
@@ -17,6 +17,9 @@ import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import { DAMAGED, Refusal } from './refusal.ts';
 import type { TypeDescriptor } from '../types/descriptor.ts';
+import { typeOfRecord } from '../types/table.ts';
+import { NEVER } from './time.ts';
+import { Tree } from './pages/tree.ts';
 import { asRecord } from './pages/whole-collection.ts';
 
 /** Where collections are kept. */
@@ -41,7 +44,7 @@ const TOO_LARGE = new Refusal(tooLarge);
 const TOO_MANY = new Refusal(tooMany);
 
 export class Held {
-  readonly type: TypeDescriptor;
+  type: TypeDescriptor;
   /** Grows with each change, by about its bytes. */
   changes = 0;
   readonly #keeping: Keeping;
@@ -56,11 +59,11 @@ export class Held {
    * @throws Refusal if it is damaged.
    */
   constructor(type: TypeDescriptor, record: Buffer | undefined, keeping: Keeping) {
-    this.type = type;
+    this.type = record !== undefined && hasTimes(record) ? (typeOfRecord(record) ?? type) : type;
     this.#keeping = keeping;
     this.#wasStored = record !== undefined;
     this.#hasPages = record !== undefined && isLarge(record);
-    this.#form = record && this.#hasPages ? largeIn(record, keeping.pages) : packedIn(type, record);
+    this.#form = record && this.#hasPages ? largeIn(record, keeping.pages) : packedIn(this.type, record);
   }
 
   /** To read it by places. */
@@ -94,6 +97,21 @@ export class Held {
     const form = this.#form;
     if (!(form instanceof Packed)) form.isOutgrown = true;
     else if (!isOutgrown(form.bytes)) putHead(form.writable(), this.type, true);
+  }
+
+  /** A hash gets room for the expiry times of its fields, and is of this type from now on. */
+  addTimes(type: TypeDescriptor): void {
+    const form = this.#form;
+    if (this.type === type) return;
+    this.type = type;
+    if (form instanceof Packed) {
+      const [texts, scores] = [[...form.elements()].flat(), new Array<number>(form.size).fill(NEVER)];
+      this.#form = packedIn(type, encodeContents(type, true, { texts, scores }));
+    } else if (type.pages.index !== undefined) {
+      const index = Tree.plant(this.#keeping.pages, type.pages.index);
+      this.#form = { ...form, type, index, isOutgrown: true };
+      this.#keeping.notePlanted([index.root]);
+    }
   }
 
   /**

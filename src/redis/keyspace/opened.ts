@@ -66,7 +66,7 @@ export class Opened implements Keeping {
   /** @throws Refusal if there is something of another type. */
   open(key: Key, { type }: Pick<Kind<Elements>, 'type'>): Open {
     const known = this.#open.get(key);
-    if (known?.held.type === type) return known;
+    if (known?.held.type.code === type.code) return known;
     const found = this.#under.find(key);
     const held = new Held(type, recordIn(found, type), this);
     const open = { key, held, expiresAt: found?.expiresAt ?? 0, isThere: found !== undefined, written: 0 };

@@ -1,11 +1,12 @@
 /**
  * The record of a collection. Larger collections are kept on pages (`pages/large.ts`).
  *
- *     u8 type │ u8 form │ element …          element = [f64 score] │ one or two texts
+ *     u8 type │ u8 form │ element …          element = [f64 score or time] │ one or two texts
  *
  * Each type says what its elements are (`types/descriptor.ts`). A text is its length, seven bits a byte and the lowest first, and
  * its bytes. Numbers are big-endian. Bit 1 of the form: the collection has outgrown what Redis calls a listpack or an intset, and
- * never goes back. The other bits are 0: whoever finds one of them set has a record of a later version.
+ * never goes back. Bit 2: it is a hash whose fields have expiry times (0: never). The other bits are 0: whoever finds one of them
+ * set has a record of a later version.
  */
 import { noteProgress } from '../../common/progress.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
@@ -29,6 +30,8 @@ export interface RecordForm {
   readonly outgrows: ((size: number, text: Buffer) => boolean) | undefined;
   /** Sorts a record that was built in another order, as from a dump. Undefined: elements stay in the order in which they came. */
   readonly inOrder: ((record: Buffer) => Buffer) | undefined;
+  /** Whether each element has an expiry time in the place of a score. */
+  readonly hasTimes?: true;
 }
 
 /** The elements of a record, decoded. Commands do not need them so: they search and change bytes (`packed.ts`). */
@@ -40,6 +43,7 @@ export interface Contents {
 
 export const HEAD_BYTES = 2;
 const OUTGROWN = 2;
+const TIMED = 4;
 export const SCORE_BYTES = 8;
 
 /** With a longer text, Redis would not keep a hash or a sorted set as a listpack. */
@@ -53,14 +57,16 @@ const LENGTH_BYTES_MAX = 4;
 
 export const TEXTS: Layout = { headBytes: HEAD_BYTES, fixedBytes: 0, width: 1 };
 export const PAIRS: Layout = { headBytes: HEAD_BYTES, fixedBytes: 0, width: 2 };
+export const TIMED_PAIRS: Layout = { headBytes: HEAD_BYTES, fixedBytes: SCORE_BYTES, width: 2 };
 export const SCORED_TEXTS: Layout = { headBytes: HEAD_BYTES, fixedBytes: SCORE_BYTES, width: 1 };
 
 export function encodeContents(type: RecordForm, isOutgrown: boolean, { texts, scores }: Contents): Buffer {
   const bytes = roomFor(sizeOf(texts) + SCORE_BYTES * scores.length);
+  const { width } = type.layout;
   let at = putHead(bytes, type, isOutgrown);
   for (const [index, text] of texts.entries()) {
     noteProgress();
-    const score = scores[index];
+    const score = index % width === 0 ? scores[index / width] : undefined;
     if (score !== undefined) at = bytes.writeDoubleBE(score, at);
     at = putText(bytes, at, text);
   }
@@ -68,9 +74,9 @@ export function encodeContents(type: RecordForm, isOutgrown: boolean, { texts, s
 }
 
 /** Returns the place behind it, as all that write do. */
-export function putHead(bytes: Buffer, { code }: RecordForm, isOutgrown: boolean): number {
-  bytes[0] = code;
-  bytes[1] = isOutgrown ? OUTGROWN : 0;
+export function putHead(bytes: Buffer, type: RecordForm, isOutgrown: boolean): number {
+  bytes[0] = type.code;
+  bytes[1] = (isOutgrown ? OUTGROWN : 0) | (type.hasTimes === true ? TIMED : 0);
   return HEAD_BYTES;
 }
 
@@ -105,8 +111,10 @@ function putLength(bytes: Buffer, from: number, length: number): number {
 /** Whether it has the mark of its form: see above. */
 export const isOutgrown = (bytes: Buffer): boolean => ((bytes[1] ?? 0) & OUTGROWN) > 0;
 
+export const hasTimes = (bytes: Buffer): boolean => ((bytes[1] ?? 0) & TIMED) > 0;
+
 /** Whether it is in no form of a later version. */
-export const hasKnownForm = (bytes: Buffer): boolean => bytes[1] === 0 || bytes[1] === OUTGROWN;
+export const hasKnownForm = (bytes: Buffer): boolean => ((bytes[1] ?? 1) & ~(OUTGROWN | TIMED)) === 0;
 
 /** Texts are parts of `bytes`. Undefined if these are damaged. */
 export function decodeContents({ fixedBytes, width }: Layout, bytes: Buffer): Contents | undefined {
@@ -115,7 +123,7 @@ export function decodeContents({ fixedBytes, width }: Layout, bytes: Buffer): Co
   const place = { at: HEAD_BYTES };
   while (place.at < bytes.length) {
     noteProgress();
-    if (fixedBytes > 0) {
+    if (fixedBytes > 0 && texts.length % width === 0) {
       if (place.at + SCORE_BYTES > bytes.length) return undefined;
       scores.push(bytes.readDoubleBE(place.at));
       place.at += SCORE_BYTES;
@@ -125,6 +133,20 @@ export function decodeContents({ fixedBytes, width }: Layout, bytes: Buffer): Co
     texts.push(text);
   }
   return texts.length % width === 0 ? { texts, scores } : undefined;
+}
+
+/** Calls back with the place of each field's time, in the record of a hash that has times. */
+export function forEachTime(record: Buffer, visit: (at: number) => void): void {
+  const place = { at: HEAD_BYTES };
+  while (place.at + SCORE_BYTES < record.length) {
+    noteProgress();
+    visit(place.at);
+    place.at += SCORE_BYTES;
+    for (let texts = 0; texts < TIMED_PAIRS.width; texts += 1) {
+      const length = lengthAt(record, place) ?? 0;
+      place.at += length;
+    }
+  }
 }
 
 /** Moves `place` behind the text. Undefined if there is none. */

@@ -1,5 +1,6 @@
 /** The time of a command, and when entries expire. */
 import type { Stamp } from '../../common/time.ts';
+import type { Packed } from './packed.ts';
 
 /** The time at which a command is evaluated. */
 export interface Time {
@@ -24,3 +25,9 @@ export function timeOf(now: Stamp, wall: Stamp): Time {
 
 /** Whether this instant has come. An entry that expires right now has expired. */
 export const isPast = (expiresAt: number, now: Stamp): boolean => expiresAt !== NEVER && expiresAt <= now;
+
+export const TIME_BYTES = 8;
+
+/** When this field expires, in the record of a hash with times. */
+export const timeInRecord = (record: Packed, place: number): number =>
+  record.bytes.readDoubleBE(record.startOf(place));

@@ -37,6 +37,15 @@ export class Crc64 {
   #high = 0;
   #low = 0;
 
+  /** As if it had got other bytes in the place of these, which so many have followed. Sums of equal length add up bit by bit. */
+  replace(before: Buffer, after: Buffer, followed: number): void {
+    const change = new Crc64().update(Buffer.from(before.map((byte, index) => byte ^ (after[index] ?? 0))));
+    const zeros = Buffer.alloc(1 << 16);
+    for (let left = followed; left > 0; left -= zeros.length) change.update(zeros.subarray(0, left));
+    this.#high = (this.#high ^ change.#high) >>> 0;
+    this.#low = (this.#low ^ change.#low) >>> 0;
+  }
+
   update(bytes: Buffer): this {
     let [h, l] = [this.#high, this.#low];
     const { length } = bytes;

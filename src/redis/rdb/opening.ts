@@ -20,13 +20,25 @@ const NAMES: Readonly<Record<Family, string>> = { redis: 'REDIS', valkey: 'VALKE
  * Redis 5 to 6.2 and Piazza write 9, Redis 7.0 and Piazza with functions 10, Redis 7.2 and Valkey 8 write 11, Redis 7.4 to 8.4 write
  * 12, 8.6 writes 13, and 8.8 writes 14. Valkey 9 goes on with 80.
  */
-export const VERSIONS = { firstWithChecksum: 5, ours: 9, redis: 14, valkey: 80 } as const;
+export const VERSIONS = {
+  firstWithChecksum: 5,
+  ours: 9,
+  withFunctions: 10,
+  withFieldTimes: 12,
+  redis: 14,
+  valkey: 80,
+} as const;
 
 /** Of a payload, which has only the version. */
 export const formatOf = (version: number): Format => ({
   family: version >= VERSIONS.valkey ? 'valkey' : 'redis',
   version,
 });
+
+export function openingOf(version: number): Buffer {
+  const name = NAMES[formatOf(version).family];
+  return Buffer.from(name + `${version}`.padStart(OPENING_BYTES - name.length, '0'));
+}
 
 /** Whether it may have types that are not known here. All others are read as ever: no format has changed an earlier type. */
 export const isLater = ({ family, version }: Format): boolean => version > VERSIONS[family];

@@ -1,6 +1,6 @@
 /** Writes a value of any type as a dump has it. Each collection type has its writer. */
 import { typeOfRecord } from '../types/table.ts';
-import { VERSIONS } from './opening.ts';
+import { type Family, VERSIONS } from './opening.ts';
 import { plainBytesMax, putText, type RdbWriter } from './plain.ts';
 
 export interface Value {
@@ -12,20 +12,23 @@ export interface Value {
 const STRING = 0;
 
 /** Undefined for a string. */
-const writerOf = ({ value, isCollection = false }: Value): RdbWriter | undefined =>
-  isCollection ? typeOfRecord(value)?.rdb.writer : undefined;
+function writerOf({ value, isCollection = false }: Value, family: Family = 'redis'): RdbWriter | undefined {
+  const form = isCollection ? typeOfRecord(value)?.rdb : undefined;
+  return (family === 'valkey' ? form?.writerForValkey : undefined) ?? form?.writer;
+}
 
 /** What stands before the key. */
-export const typeNumberOf = (stored: Value): number => writerOf(stored)?.numberOf(stored.value) ?? STRING;
+export const typeNumberOf = (stored: Value, family?: Family): number =>
+  writerOf(stored, family)?.numberOf(stored.value) ?? STRING;
 
 /** The first format in which it can be read. */
-export const formatFor = (stored: Value): number =>
-  writerOf(stored)?.formatOf?.(stored.value) ?? VERSIONS.ours;
+export const formatFor = (stored: Value, family?: Family): number =>
+  writerOf(stored, family)?.formatOf?.(stored.value) ?? VERSIONS.ours;
 
 /** How much room it needs at most. */
-export const valueBytesMax = (stored: Value): number =>
-  (writerOf(stored)?.bytesMax ?? plainBytesMax)(stored.value);
+export const valueBytesMax = (stored: Value, family?: Family): number =>
+  (writerOf(stored, family)?.bytesMax ?? plainBytesMax)(stored.value);
 
 /** Returns the place behind it. */
-export const putValue = (bytes: Buffer, at: number, stored: Value): number =>
-  (writerOf(stored)?.put ?? putText)(bytes, at, stored.value);
+export const putValue = (bytes: Buffer, at: number, stored: Value, family?: Family): number =>
+  (writerOf(stored, family)?.put ?? putText)(bytes, at, stored.value);

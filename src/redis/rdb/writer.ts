@@ -1,5 +1,6 @@
 /**
  * Writes a Redis dump (RDB, version 9), which Redis 5 and later load. With functions it is version 10, for Redis 7.0 and later.
+ * Only at the end is it known whether a value has needed a later one. Whoever can, then writes the first bytes again.
  *
  *     REDIS0009 │ AUX name value … │ FUNCTION2 text … │ SELECTDB 0 │ [expiry] key value … │ SELECTDB 1 … │ EOF │ CRC-64
  *
@@ -8,10 +9,10 @@
 import type { KeyRecord } from '../../common/key-record.ts';
 import { roomFor } from '../../common/util/short-copy.ts';
 import { Crc64 } from './crc64.ts';
+import { type Family, OPENING_BYTES, openingOf, VERSIONS } from './opening.ts';
 import { lengthOf, putText, textBytes, textOf } from './plain.ts';
-import { putValue, typeNumberOf, valueBytesMax } from './value-writer.ts';
+import { formatFor, putValue, typeNumberOf, valueBytesMax } from './value-writer.ts';
 
-const [MAGIC, MAGIC_WITH_FUNCTIONS] = [Buffer.from('REDIS0009'), Buffer.from('REDIS0010')];
 const OPCODE = { functions: 0xf5, aux: 0xfa, expiryMs: 0xfc, selectDb: 0xfe, end: 0xff } as const;
 
 const EXPIRY_BYTES = 9;
@@ -19,6 +20,17 @@ const EXPIRY_BYTES = 9;
 export class DumpWriter {
   #sum = new Crc64();
   #database = 0;
+  #length = 0;
+  readonly #family: Family;
+  /** The format that its opening names, and the one that its values need. */
+  #named: number;
+  #needed = 0;
+
+  /** `family`: whose encodings it takes where they differ. `version`: the earliest format that it names. */
+  constructor(family: Family = 'redis', version: number = VERSIONS.ours) {
+    this.#family = family;
+    this.#named = version;
+  }
 
   /** `about`: fields that Redis skips if it does not know them. `libraries`: the texts of those with functions. */
   begin(about: Readonly<Record<string, string | Buffer>>, libraries: readonly Buffer[] = []): Buffer {
@@ -28,7 +40,8 @@ export class DumpWriter {
       textOf(typeof value === 'string' ? Buffer.from(value) : value),
     ]);
     const functions = libraries.flatMap((text) => [Buffer.from([OPCODE.functions]), textOf(text)]);
-    const magic = libraries.length === 0 ? MAGIC : MAGIC_WITH_FUNCTIONS;
+    if (libraries.length > 0) this.#named = Math.max(this.#named, VERSIONS.withFunctions);
+    const magic = openingOf(this.#named);
     return this.#summed(Buffer.concat([magic, ...fields, ...functions, Buffer.from([OPCODE.selectDb, 0])]));
   }
 
@@ -41,7 +54,8 @@ export class DumpWriter {
   }
 
   #recordsOf(records: readonly KeyRecord[]): Buffer {
-    const bytes = roomFor(records.reduce((sum, record) => sum + bytesMaxOf(record), 0));
+    const family = this.#family;
+    const bytes = roomFor(records.reduce((sum, record) => sum + bytesMaxOf(record, family), 0));
     let at = 0;
     for (const record of records) {
       const { key, expiresAtMs } = record;
@@ -49,17 +63,28 @@ export class DumpWriter {
         bytes[at] = OPCODE.expiryMs;
         at = bytes.writeBigInt64LE(BigInt(expiresAtMs), at + 1);
       }
-      bytes[at] = typeNumberOf(record);
-      at = putValue(bytes, putText(bytes, at + 1, key), record);
+      bytes[at] = typeNumberOf(record, family);
+      at = putValue(bytes, putText(bytes, at + 1, key), record, family);
+      this.#needed = Math.max(this.#needed, formatFor(record, family));
     }
     return this.#summed(bytes.subarray(0, at));
   }
 
   /** A writer that goes on from here, whatever this one is given later. */
   copy(): DumpWriter {
-    const copy = new DumpWriter();
+    const copy = new DumpWriter(this.#family, this.#named);
     [copy.#sum, copy.#database] = [this.#sum.copy(), this.#database];
+    [copy.#length, copy.#needed] = [this.#length, this.#needed];
     return copy;
+  }
+
+  /** The bytes that the caller must write over the first ones; undefined if these are right. To be called before `end`. */
+  reopen(): Buffer | undefined {
+    if (this.#needed <= this.#named) return undefined;
+    const [before, opening] = [openingOf(this.#named), openingOf(this.#needed)];
+    this.#sum.replace(before, opening, this.#length - OPENING_BYTES);
+    this.#named = this.#needed;
+    return opening;
   }
 
   end(): Buffer {
@@ -69,6 +94,7 @@ export class DumpWriter {
 
   #summed(bytes: Buffer): Buffer {
     this.#sum.update(bytes);
+    this.#length += bytes.length;
     return bytes;
   }
 }
@@ -77,5 +103,5 @@ export class DumpWriter {
 const selecting = (database: number): Buffer =>
   Buffer.concat([Buffer.from([OPCODE.selectDb]), lengthOf(database)]);
 
-const bytesMaxOf = (record: KeyRecord): number =>
-  EXPIRY_BYTES + 1 + textBytes(record.key) + valueBytesMax(record);
+const bytesMaxOf = (record: KeyRecord, family: Family): number =>
+  EXPIRY_BYTES + 1 + textBytes(record.key) + valueBytesMax(record, family);

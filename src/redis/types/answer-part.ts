@@ -10,6 +10,8 @@ export interface AnswerPart {
   /** How many there are in all, and with which the next part begins. The command says it. */
   total: number;
   next: number;
+  /** The places of fields that have expired. The first part finds them, and they are kept for the others. */
+  skipped: readonly number[] | undefined;
 }
 
 export const partFrom = (from: number, limits: Pick<AnswerPart, 'elements' | 'bytes'>): AnswerPart => ({
@@ -18,6 +20,7 @@ export const partFrom = (from: number, limits: Pick<AnswerPart, 'elements' | 'by
   bytes: limits.bytes,
   total: 0,
   next: 0,
+  skipped: undefined,
 });
 
 /** The places that are listed, by default all. */

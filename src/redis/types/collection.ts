@@ -1,6 +1,6 @@
 /** A collection of any type, decoded from its record (`keyspace/record.ts`): for backups, exports, and commands that store a result. */
 import { decodeContents, encodeContents, hasKnownForm, isOutgrown } from '../keyspace/record.ts';
-import { type CollectionType, typeNamed, typeOfRecord } from './table.ts';
+import { type CollectionType, typeOfRecord, typeWith } from './table.ts';
 
 export interface Collection {
   readonly type: CollectionType;
@@ -8,12 +8,12 @@ export interface Collection {
   readonly isOutgrown: boolean;
   /** Of a hash, fields and values in turn. */
   readonly texts: readonly Buffer[];
-  /** Of a sorted set: as many as there are texts. */
+  /** Of a sorted set: as many as there are texts. Of a hash with fields that expire: the time of each, or 0. */
   readonly scores: readonly number[];
 }
 
 export const encodeCollection = (collection: Collection): Buffer =>
-  encodeContents(typeNamed(collection.type), collection.isOutgrown, collection);
+  encodeContents(typeWith(collection.type, collection.scores), collection.isOutgrown, collection);
 
 /** The type alone; undefined if it is one of a later version. */
 export const typeOfCollection = (bytes: Buffer): CollectionType | undefined => typeOfRecord(bytes)?.name;

@@ -65,6 +65,8 @@ export interface RdbForm {
   /** Redis and Valkey give the same numbers to different encodings. */
   readonly readers: Readonly<Record<Family, Encodings>>;
   readonly writer: RdbWriter;
+  /** Left out: Valkey reads what Redis does. */
+  readonly writerForValkey?: RdbWriter;
 }
 
 /** How a client stores a collection that is too large for one RESTORE. */

@@ -1,7 +1,8 @@
 /** The table of collection types. Everything that differs between them is in their descriptors (`descriptor.ts`). */
 import { invariant } from '../../common/invariant.ts';
+import { hasTimes } from '../keyspace/record.ts';
 import type { TypeDescriptor } from './descriptor.ts';
-import { hashType } from './hash/type.ts';
+import { hashType, timedHashType } from './hash/type.ts';
 import { listType } from './list/type.ts';
 import { setType } from './set/type.ts';
 import { streamType } from './stream/type.ts';
@@ -27,4 +28,12 @@ export const isCollectionType = (word: unknown): word is CollectionType => byNam
 export const typeNamed = (name: CollectionType): Descriptor => byName.get(name) as Descriptor; // Each name has one.
 
 /** Undefined if it is a type of a later version. */
-export const typeOfRecord = (record: Buffer): Descriptor | undefined => byCode[record[0] ?? 0];
+export function typeOfRecord(record: Buffer): Descriptor | undefined {
+  const type = byCode[record[0] ?? 0];
+  if (!hasTimes(record)) return type;
+  return type === hashType ? timedHashType : undefined;
+}
+
+/** Of a collection that has these scores. Those of a hash are the expiry times of its fields. */
+export const typeWith = (name: CollectionType, scores: readonly number[]): Descriptor =>
+  name === hashType.name && scores.length > 0 ? timedHashType : typeNamed(name);

@@ -28,7 +28,13 @@ export class SlaveInfo {
   sections({ pending, readsAsCopy, readPort }: ClientFigures): readonly InfoSection[] {
     const { view, isRegistered, host, config } = this.#state;
     return [
-      ['Stats', [['expired_keys', host.expiredKeys]]],
+      [
+        'Stats',
+        [
+          ['expired_keys', host.expiredKeys],
+          ['expired_fields', host.expiredFields],
+        ],
+      ],
       [
         'Piazza',
         [

@@ -90,6 +90,8 @@ export interface Host {
   news: News | undefined;
   /** How many keys this slave has removed since the start because their time was over. */
   expiredKeys: number;
+  /** The same for fields of hashes. */
+  expiredFields: number;
 }
 
 /** How much is on its way to learners, and how much may be (`migration/pace.ts`). */

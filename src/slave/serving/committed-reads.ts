@@ -31,7 +31,7 @@ export function readCommitted(state: State, reading: Reading, at: Timed): Reply 
 
 /**
  * Reads what is committed here. An expired key is gone only when its removal is committed (W4), and that is the owner's
- * task.
+ * task. An expired field is gone when an entry of its time or later is committed (H1).
  */
 export function readHere(
   state: State,
@@ -46,8 +46,9 @@ export function readHere(
   const draft = new Draft(ground, database, user);
   const reply = runInPart(state, draft, reading);
   const isStrong = state.host.protocol.strongReads !== undefined;
+  const isSettled = draft.expired.length === 0 && draft.lapsedAt <= replica.table.stamp;
   // Whether a key is current was asked only for those that the command names (L8).
-  if (draft.expired.length === 0 && !(isStrong && ground.hasStrayed))
+  if (isSettled && !(isStrong && ground.hasStrayed))
     return isLong(draft) ? promise(state, reading, ground, now) : reply;
   if (isOwner) return 'later';
   return isStrong ? redirect(state, partition, slot) : reply;

@@ -54,10 +54,13 @@ export function promise(state: State, reading: Reading, ground: PartitionGround,
   const name = `${config.nonce}-${longAnswers.count}`;
   const told = new Simple(`PARTS ${config.self.slave} ${name}`);
   const frozen = ground.freeze(reading.keys);
+  let skipped: readonly number[] | undefined;
   const read = (from: number): Failure | ListPart<Reply> => {
     const draft = new Draft(frozen, database, user);
     const part = (draft.answerPart = partFrom(from, host.limits.answer));
+    part.skipped = skipped;
     const list = evaluate(state, draft, run, reading);
+    ({ skipped } = part);
     return list instanceof Failure ? list : { next: part.next, total: part.total, list };
   };
   longAnswers.open.set(name, { told, usedAt: now, read, close: () => frozen.close() });

@@ -42,7 +42,8 @@ import { countKeys, lookup, storedRange, type Table } from '../storage/tables.ts
 import { snapshotPart } from '../storage/snapshot-part.ts';
 import { shiftedRecord } from '../../redis/types/collection.ts';
 import { toldInstant } from '../../redis/types/generic/expiry-time.ts';
-import { isPast, type Time } from '../../redis/keyspace/time.ts';
+import { isGone, withoutExpired } from '../../redis/keyspace/field-times.ts';
+import type { Time } from '../../redis/keyspace/time.ts';
 import { type Committed, typeOf } from '../../redis/keyspace/entry.ts';
 import { type EntryPart, partOfEntry } from '../../redis/keyspace/pages/whole-collection.ts';
 
@@ -76,7 +77,7 @@ export function pageOf(state: State, { partition, database, after, count }: Page
   const pageTo = (end: Buffer | undefined): Reply => [Buffer.from(end?.toString('base64') ?? ''), items];
   let left = PAGE_BYTES;
   for (const { key: name, stored } of records) {
-    if (isPast(stored.expiresAt, time.now)) continue;
+    if (isGone(stored, time.now)) continue;
     // All of it is of one moment, so it comes at once.
     const whole = partOfEntry(stored, { from: 0, bytes: WHOLE_BYTES_MAX }, find);
     if (whole instanceof Failure) return unreadable(name, whole);
@@ -107,7 +108,9 @@ const SHOWN_MAX = 100;
  * follows, the list says from which element on.
  */
 const toldEntry = ({ entry, next }: EntryPart, time: Time): readonly Reply[] => [
-  entry.isCollection ? [shiftedRecord(entry.value, -time.aheadMs), ...(next > 0 ? [next] : [])] : entry.value,
+  entry.isCollection
+    ? [shiftedRecord(withoutExpired(entry.value, time.now), -time.aheadMs), ...(next > 0 ? [next] : [])]
+    : entry.value,
   toldInstant(entry.expiresAt, time),
 ];
 
@@ -140,7 +143,7 @@ export function keysPageOf(
   for (const { key: name, stored } of records) {
     noteProgress();
     const isWanted = type === undefined || typeOf(stored) === type;
-    if (isWanted && (hasExpired || !isPast(stored.expiresAt, now)) && matchesExactly(match, nameOf(name)))
+    if (isWanted && (hasExpired || !isGone(stored, now)) && matchesExactly(match, nameOf(name)))
       keys.push(keyBytes(name));
   }
   return [last === undefined ? undefined : keyBytes(last), records.length, keys];
@@ -224,7 +227,7 @@ function toldStored(
   let [from, left] = [element, PAGE_BYTES];
   for (const record of records) {
     const stored = decodeRecord(record.key, record.value);
-    if (isPast(stored.expiresAt, part.time.now)) continue;
+    if (isGone(stored, part.time.now)) continue;
     const some = partOfEntry(stored, { from, bytes: left }, (page) => storedAt(part, page));
     if (some instanceof Failure) return unreadable(keyOfRecord(record), some);
     addAll(items, [keyBytes(keyOfRecord(record)), ...toldEntry(some, part.time)]);

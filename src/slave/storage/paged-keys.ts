@@ -1,11 +1,12 @@
 /**
- * Which keys of a table hold a collection on pages. Whoever overwrites such a key must read it first, to note that its pages are
- * useless (D2). All other keys are overwritten unread.
+ * Which keys of a table hold a collection on pages, or a hash with expiry times. Whoever overwrites such a key must read it first,
+ * to note that its pages are useless (D2), or to remove its note (H2). All other keys are overwritten unread.
  *
- * Invariant: `mayHave` is true for every committed key that has pages.
+ * Invariant: `mayHave` is true for every committed key that has pages or times.
  */
 import type { Key } from '../../common/ids.ts';
 import { isLarge } from '../../redis/keyspace/pages/large.ts';
+import { hasTimes } from '../../redis/keyspace/record.ts';
 import { isLongKey } from '../../redis/commands/limits.ts';
 import type { Written } from '../log/entry.ts';
 
@@ -14,6 +15,8 @@ const NAME_BYTES = 64;
 
 /** When the names of a table take more, they are given up, and any key may have pages. Each stands for kilobytes on disk. */
 const BYTES_MAX = 4 << 20;
+
+export const hasHiddenKeys = (record: Buffer): boolean => isLarge(record) || hasTimes(record);
 
 export class PagedKeys {
   /** Long keys are not among them. Undefined: there were too many. */
@@ -25,7 +28,7 @@ export class PagedKeys {
   }
 
   note(key: Key, { isDeleted, isCollection, buffer, from, to }: Written): void {
-    if (!isDeleted && isCollection && isLarge(buffer.subarray(from, to))) this.add(key);
+    if (!isDeleted && isCollection && hasHiddenKeys(buffer.subarray(from, to))) this.add(key);
     else if (this.#bytes > 0 && this.#names?.delete(key) === true) this.#bytes -= NAME_BYTES + key.length;
   }
 

@@ -2,8 +2,7 @@
 import type { Partition } from '../../common/ids.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
-import { isLargeEntry } from '../../redis/keyspace/pages/large.ts';
-import type { PagedKeys } from './paged-keys.ts';
+import { hasHiddenKeys, type PagedKeys } from './paged-keys.ts';
 import { decodeRecord, digestOf, keyOfRecord } from './record.ts';
 import { START } from '../log/position.ts';
 import { databaseOfData, dataSpan, type Span, sumKey } from '../log/store-layout.ts';
@@ -14,7 +13,7 @@ import { type Table, emptyTable } from './tables.ts';
 
 /**
  * Counts the records in one span of the store, and those with a time to live, and sums up the digests. Each record is
- * checked, and noted if it has pages.
+ * checked, and noted if it has pages or times.
  */
 function sumOf(
   store: OrderedStore,
@@ -31,7 +30,7 @@ function sumOf(
     for (const record of part) {
       const { key: storeKey, value } = record;
       const stored = decodeRecord(storeKey, value);
-      if (isLargeEntry(stored)) paged.add(keyOfRecord(record));
+      if (stored.isCollection && hasHiddenKeys(stored.value)) paged.add(keyOfRecord(record));
       const hasTime = Number(stored.expiresAt > 0);
       expiring += hasTime;
       elsewhere.note(databaseOfData(storeKey), 1, hasTime);

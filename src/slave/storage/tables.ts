@@ -52,7 +52,7 @@ export interface Table {
   /** What the gateways' writes were answered, as of `applied`. */
   readonly doneWrites: DoneWrites;
   longAccounts: StoredAccounts;
-  /** Whether it may have collections on pages. */
+  /** Whether it may have collections on pages, or other hidden keys. */
   hasPages: boolean;
   readonly paged: PagedKeys;
   /** How many records in the store have a time to live. */

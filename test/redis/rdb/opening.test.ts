@@ -39,13 +39,9 @@ const time = Buffer.alloc(8, 1);
 const metadata = [243, 2, Buffer.from('abcd'), 2, 5, 0, Buffer.from('efgh'), 5, 'text', 0];
 
 const lacking: readonly (readonly [string, number, string, readonly Part[]])[] = [
-  [REDIS, 22, 'hash with expiring fields', [2, 9, 'a', '1', 0, 'b', '2']],
-  [REDIS, 23, 'hash with expiring fields', [listpackOf(letter('a'), small(1), small(9))]],
-  [REDIS, 24, 'hash with expiring fields', [time, 2, 1, 'a', '1', 0, 'b', '2']],
-  [REDIS, 25, 'hash with expiring fields', [time, listpackOf(letter('a'), small(1), small(0), letter('b'), small(2), small(9))]],
+  [REDIS, 22, 'hash of a release candidate', [2, 9, 'a', '1', 0, 'b', '2']],
   [REDIS, 28, 'array', [4, 1, 3, 0, 0, 'text', 1, 1, time, 2, 2, time, lengthOf(500), 3, 'x']],
   [REDIS, 28, 'array', [1, 0, 7, 3, 'x']],
-  [VALKEY, 22, 'hash with expiring fields', [2, 'a', '1', time, 'b', '2', Buffer.alloc(8, 255)]],
 ]; // prettier-ignore
 
 describe('formats of dumps', () => {
@@ -73,6 +69,26 @@ describe('formats of dumps', () => {
       expect(valueIn(payload, 1_000)).to.include({ type, value: undefined });
     });
   }
+
+  it('give the times of fields, in the forms of Redis and of Valkey', () => {
+    const timesIn = (dump: Buffer): unknown =>
+      decodeCollection(recordsIn(dump)[0]?.value ?? Buffer.of())?.scores;
+    const nine = Buffer.of(9, 0, 0, 0, 0, 0, 0, 0);
+    const packed = listpackOf(letter('a'), small(1), small(9), letter('b'), small(2), small(0));
+    for (const dump of [
+      fileOf(REDIS, 24, 'key', nine, 2, 1, 'a', '1', 0, 'b', '2'),
+      fileOf(REDIS, 25, 'key', nine, packed),
+      fileOf(VALKEY, 22, 'key', 2, 'a', '1', nine, 'b', '2', Buffer.alloc(8, 255)),
+    ])
+      expect([textsIn(dump), timesIn(dump)]).to.deep.equal([
+        ['a', '1', 'b', '2'],
+        [9, 0],
+      ]);
+    expect(() => recordsIn(fileOf(VALKEY, 22, 'key', 1, 'a', '1', Buffer.alloc(8, 254)))).to.throw(
+      'an invalid time',
+    );
+    expect(() => recordsIn(fileOf(REDIS, 24, 'key', nine, 2, 1, 'a', '1', 0, 'a', '2'))).to.throw('twice');
+  });
 
   it('give a hash whose fields have no times any more', () => {
     const fields = listpackOf(letter('a'), small(0), small(0), letter('b'), small(2), small(0));

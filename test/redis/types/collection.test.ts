@@ -80,9 +80,9 @@ describe('a collection as a record', () => {
   it('is nothing if it has a form or a type that is not known here', () => {
     for (const [at, byte] of [
       [0, 0],
-      [0, 5],
+      [0, 99],
       [1, 1],
-      [1, 4],
+      [1, 8],
     ] as const) {
       const bytes = encodeCollection(hash());
       bytes[at] = byte;

@@ -15,6 +15,7 @@ import { ONLY_IN_REDIS } from '../../support/only-in-redis.ts';
 import { bitFieldMakers } from './random-bit-fields.ts';
 import { geoMakers } from './random-geo.ts';
 import { hyperLogLogMakers } from './random-hyperloglogs.ts';
+import { fieldMakers } from './random-fields.ts';
 import { listMakers } from './random-lists.ts';
 import { setMakers } from './random-sets.ts';
 import { sortedSetMakers } from './random-sorted-sets.ts';
@@ -76,6 +77,7 @@ export function randomCommands(random: Prng, namesDatabases = true): RandomComma
   const makers = {
     ...plainMakers(draw),
     ...makersOf(draw, namesDatabases),
+    ...fieldMakers(draw, anyKey),
     ...listMakers(draw, anyKey),
     ...setMakers(draw, anyKey),
     ...sortedSetMakers(draw, anyKey),

@@ -36,12 +36,10 @@ const storable: readonly Command[] = [
   ['XADD', 'stream', '1-1', 'field', 'value'],
   ['XGROUP', 'CREATE', 'stream', 'group', 0],
   ['XREADGROUP', 'GROUP', 'group', 'consumer', 'STREAMS', 'stream', '>'],
-];
-
-const lackingOfBoth: readonly Command[] = [
-  ['HSET', 'no: small hash', 'a', 1, 'b', 2],
-  ['HSET', 'no: large hash', 'a', 'x'.repeat(30_000), 'b', 2],
-  ...['small', 'large'].map((size) => ['HEXPIRE', `no: ${size} hash`, 1_000, 'FIELDS', 1, 'a']),
+  ['HSET', 'small hash', 'a', 1, 'b', 2, 'c', 3],
+  ['HSET', 'large hash', 'a', 'x'.repeat(30_000), 'b', 2, 'c', 3],
+  ...['small', 'large'].map((size) => ['HEXPIRE', `${size} hash`, 1_000, 'FIELDS', 1, 'a']),
+  ...['small', 'large'].map((size) => ['HPEXPIREAT', `${size} hash`, 4_000_000_000_123, 'FIELDS', 1, 'c']),
 ];
 
 const lackingOfRedis: readonly Command[] = [
@@ -56,7 +54,8 @@ const lackingOfRedis: readonly Command[] = [
 /** In a form that does not depend on the server. Adding 0 takes the sign from a score of -0. */
 async function valueOf(redis: Redis, key: string): Promise<unknown> {
   const type = await redis.type(key);
-  if (type === 'hash') return redis.hgetall(key);
+  if (type === 'hash')
+    return [await redis.hgetall(key), await redis.call('HPEXPIRETIME', key, 'FIELDS', 3, 'a', 'b', 'c')];
   if (type === 'list') return redis.lrange(key, 0, -1);
   if (type === 'set') return (await redis.smembers(key)).sort();
   if (type === 'stream')
@@ -70,8 +69,8 @@ const stateOf = (redis: Redis, keys: readonly string[]): Promise<unknown> =>
   Promise.all(keys.map(async (key) => [key, await valueOf(redis, key), await redis.pexpiretime(key)]));
 
 for (const [server, lacking, kinds] of [
-  [redis8(), [...lackingOfBoth, ...lackingOfRedis], ['1 array', '1 module value']],
-  [valkey9(), lackingOfBoth, []],
+  [redis8(), lackingOfRedis, ['1 array', '1 module value']],
+  [valkey9(), [], []],
 ] as const) {
   describeWith(server, `dumps of ${server.name} in cluster mode`, function (program) {
     this.timeout(60_000);
@@ -120,11 +119,11 @@ for (const [server, lacking, kinds] of [
     it('are restored from a file, and name the keys that Piazza cannot store', async () => {
       await from.save();
       const refused = await client('restore', join(dir, 'dump.rdb'));
-      expect(refused.status).to.equal(1);
-      for (const part of ['2 hashes with expiring fields', ...kinds, ...missing])
-        expect(refused.err).to.contain(part);
-      const { status, err } = await client('restore', join(dir, 'dump.rdb'), '--partly');
-      expect(err).to.contain(`restored ${keys.length} keys; 0 refused; ${missing.length} left out`);
+      expect(refused.status).to.equal(missing.length === 0 ? 0 : 1);
+      for (const part of [...kinds, ...missing]) expect(refused.err).to.contain(part);
+      const { status, err } =
+        missing.length === 0 ? refused : await client('restore', join(dir, 'dump.rdb'), '--partly');
+      expect(err).to.contain(`restored ${keys.length} keys; 0 refused`);
       expect([status, await to.fcall('seven', 0)]).to.deep.equal([0, 7]);
       expect(await stateOf(to, keys)).to.deep.equal(await stateOf(from, keys));
       expect(await to.zincrby('{z}minus', 1, 'm0')).to.equal('1');

@@ -5,6 +5,7 @@
  * to encrypt it. What is too large to be held is given out, and if that is torn, the backup fails before the dump has its end.
  */
 import { DumpWriter } from '../../../redis/rdb/writer.ts';
+import { type Family, VERSIONS } from '../../../redis/rdb/opening.ts';
 import { RefusedError } from '../../errors.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
 import type { Sink } from '../world.ts';
@@ -13,6 +14,8 @@ const HELD_BYTES_MAX = 64 * 1024 * 1024;
 
 /** So much is written at once. A slow pipe takes it well within the minute for which a snapshot waits. */
 const SLICE_BYTES = 256 * 1024;
+
+const LATEST = { redis: VERSIONS.withFieldTimes, valkey: VERSIONS.valkey };
 
 export interface Made {
   readonly keys: number;
@@ -27,7 +30,7 @@ interface Mark extends Made {
 export class BackupOutput {
   readonly #sink: Sink;
   readonly #onWritten: () => Promise<void>;
-  #writer = new DumpWriter();
+  #writer: DumpWriter;
   #mark: Mark;
   #keys = 0;
   #bytes = 0;
@@ -35,8 +38,18 @@ export class BackupOutput {
   #written = 0;
   #held: Buffer[] = [];
 
-  /** `begin` makes what comes before the keys. It is held with the first of them, so a backup that fails at once writes nothing. */
-  constructor(sink: Sink, begin: (writer: DumpWriter) => Buffer, onWritten: () => Promise<void>) {
+  /**
+   * `begin` makes what comes before the keys. It is held with the first of them, so a backup that fails at once writes nothing.
+   * `family`: who is to load it. A pipe cannot name a later format afterwards, so it then gets the latest from the start.
+   */
+  constructor(
+    sink: Sink,
+    begin: (writer: DumpWriter) => Buffer,
+    onWritten: () => Promise<void>,
+    family?: Family,
+  ) {
+    const isFinal = family !== undefined && sink.overwrite === undefined;
+    this.#writer = new DumpWriter(family, isFinal ? LATEST[family] : undefined);
     this.#sink = sink;
     this.#onWritten = onWritten;
     this.#hold(begin(this.#writer));
@@ -75,8 +88,10 @@ export class BackupOutput {
   }
 
   async end(): Promise<Made> {
+    const opening = this.#sink.overwrite === undefined ? undefined : this.#writer.reopen();
     this.#hold(this.#writer.end());
     await this.#write();
+    if (opening !== undefined) await this.#sink.overwrite?.(opening);
     return { keys: this.#keys, bytes: this.#bytes };
   }
 

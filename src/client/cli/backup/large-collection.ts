@@ -11,6 +11,7 @@ import { randomBytes } from 'node:crypto';
 
 import { decodeCollection } from '../../../redis/types/collection.ts';
 import type { DumpRecord } from '../../../redis/rdb/reader.ts';
+import { NEVER } from '../../../redis/keyspace/time.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { invariant } from '../../../common/invariant.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
@@ -21,7 +22,7 @@ import { RefusedError } from '../../errors.ts';
 import type { Words } from '../../words.ts';
 import type { Context } from '../commands/command.ts';
 import { clusterSupports } from './level.ts';
-import { typeNamed } from '../../../redis/types/table.ts';
+import { typeWith } from '../../../redis/types/table.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 
@@ -53,6 +54,8 @@ export class LargeCollection {
   readonly #key: Buffer;
   readonly #beside: Buffer;
   #count = 0;
+  /** So many of these are fields that may have expired by the end. Their key may go with them, and come again. */
+  #expiring = 0;
   #isKept = false;
 
   constructor(key: Buffer, to: Destination) {
@@ -68,10 +71,11 @@ export class LargeCollection {
     if (this.#isKept) return record.goesOn === true ? OK : undefined;
     const part = decodeCollection(record.value);
     invariant(part !== undefined, 'a record is whole');
-    const { restore } = typeNamed(part.type);
+    const { restore, hasTimes } = typeWith(part.type, part.scores);
+    if (hasTimes === true) this.#expiring += part.scores.filter((time) => time !== NEVER).length;
     for (const { words, added } of restore.commands(this.#beside, part)) {
       await send(words);
-      if (this.#count === 0) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
+      if (this.#count <= this.#expiring) await send(['PEXPIRE', this.#beside, `${DAY_MS}`]);
       this.#count += added;
     }
     return record.goesOn === true ? OK : this.#finish(restore.count, record.expiresAtMs);
@@ -80,8 +84,9 @@ export class LargeCollection {
   async #finish(countCommand: string, expiresAtMs: number | undefined): Promise<Reply> {
     const { send, keeps, wallMs } = this.#to;
     const count = await send([countCommand, this.#beside]);
-    if (count !== this.#count)
+    if (typeof count !== 'number' || count > this.#count || count < this.#count - this.#expiring)
       throw new RefusedError('ERR', `not all of its ${this.#count} elements were there at the end`);
+    if (count === 0 && this.#expiring > 0) return OK;
     if (expiresAtMs === undefined) await send(['PERSIST', this.#beside]);
     else if (expiresAtMs > wallMs()) await send(['PEXPIREAT', this.#beside, `${expiresAtMs}`]);
     else return send(['DEL', this.#beside]);

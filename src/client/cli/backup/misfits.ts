@@ -29,7 +29,7 @@ export const BAD_LIBRARY = 'function library that cannot be loaded';
 const kinds = {
   'module value': 'module values',
   array: 'arrays',
-  'hash with expiring fields': 'hashes with expiring fields',
+  'hash of a release candidate': 'hashes of a release candidate',
   'value of a later format': 'values of a later format',
   [BAD_LIBRARY]: 'function libraries that cannot be loaded',
   'key of a missing database': 'keys of missing databases',

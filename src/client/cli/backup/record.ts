@@ -11,13 +11,16 @@
  * milliseconds since 1970, and `db` the key's database, if that is not 0. Any bytes survive an export and import unchanged.
  * A hash, a list, a set or a sorted set (`zset`) has its texts as HGETALL, LRANGE, SMEMBERS or ZRANGE WITHSCORES give them in
  * RESP2: a value follows its field, and a score its member. A stream is an object (`stream/dumps/json.ts`).
+ * If fields of a hash expire, `"fieldsExpireAt":[null,1767225600000]` has a time for each.
  * Every line gives either a record or a complaint.
  *
  * Other programs write such lines, too. What can only mean one thing is read: a number stands for its digits, and a comma may
  * follow the object, as in an array with an object on each line.
  */
 import type { Collection } from '../../../redis/types/collection.ts';
-import { type CollectionType, isCollectionType, typeNamed } from '../../../redis/types/table.ts';
+import { type CollectionType, isCollectionType, typeNamed, typeWith } from '../../../redis/types/table.ts';
+import type { TypeDescriptor } from '../../../redis/types/descriptor.ts';
+import { NEVER } from '../../../redis/keyspace/time.ts';
 import { Items } from '../../../redis/rdb/values/items.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
 import { isUtf8 } from '../../../common/io/plain-text.ts';
@@ -48,6 +51,7 @@ const FIELDS: ReadonlySet<string> = new Set([
   'value',
   'encoding',
   'expiresAt',
+  'fieldsExpireAt',
   'db',
   'type',
 ]);
@@ -71,9 +75,15 @@ export function recordText(record: FoundKey & Pick<KeyRecord, 'database'>): stri
     value: written,
     encoding,
     ...(expiresAtMs === undefined ? {} : { expiresAt: expiresAtMs }),
+    ...(collection !== undefined && hasTimes(collection) ? { fieldsExpireAt: timesOf(collection) } : {}),
     ...(database === 0 ? {} : { db: database }),
   });
 }
+
+const hasTimes = ({ type, scores }: Collection): boolean => typeWith(type, scores).hasTimes === true;
+
+const timesOf = ({ scores }: Collection): readonly (number | null)[] =>
+  scores.map((time) => (time === NEVER ? null : time));
 
 type TextOf = (bytes: Buffer) => string;
 
@@ -101,8 +111,8 @@ export function libraryText(text: Buffer): string {
 }
 
 /** The score of a member follows it. */
-const textsOf = ({ texts, scores }: Collection): readonly Buffer[] =>
-  scores.length === 0
+const textsOf = ({ type, texts, scores }: Collection): readonly Buffer[] =>
+  typeNamed(type).layout.fixedBytes === 0
     ? texts
     : texts.flatMap((text, index) => [text, Buffer.from(general(scores[index] ?? 0, 17))]);
 
@@ -150,7 +160,12 @@ function whyNotJson(text: string, reason: string): string {
 function recordOf(fields: ReadonlyMap<string, unknown>, written: readonly Field[]): ParsedRecord {
   const key = bytesOf(fields.get('key'), fields.get('keyEncoding') ?? 'utf8');
   if (typeof key === 'string') return complaint(`has no valid "key", which ${key}`);
-  const values = valuesIn(fields, written);
+  const times = timesIn(fields);
+  if (times === undefined)
+    return complaint(
+      'has an invalid "fieldsExpireAt", which must have milliseconds since 1970, or null, for each field of a hash',
+    );
+  const values = valuesIn(fields, written, times);
   if (typeof values === 'string') return complaint(`has no valid "value", which ${values}`);
   const expiresAtMs = fields.get('expiresAt');
   if (expiresAtMs !== undefined && !isInstant(expiresAtMs)) {
@@ -169,6 +184,7 @@ type Value = Omit<Part, 'key' | 'expiresAtMs' | 'database'>;
 function valuesIn(
   fields: ReadonlyMap<string, unknown>,
   written: readonly Field[],
+  times: readonly number[],
 ): readonly Value[] | string {
   const [type, content, encoding = 'utf8'] = ['type', 'value', 'encoding'].map((name) => fields.get(name));
   const { source = '' } = written.find(({ name }) => name === 'value') ?? {};
@@ -176,13 +192,13 @@ function valuesIn(
     const value = textOf(content, source, encoding);
     return typeof value === 'string' ? value : [{ value }];
   }
-  const parts = partsOf(type, (items) => {
+  const parts = partsOf(typeWith(type, times), (items) => {
     const { json } = typeNamed(type);
     if (json !== undefined) return json.read(content, (text) => bytesOf(text, encoding), items);
     if (!Array.isArray(content)) return `must be a list, with the texts of the ${type}`;
     const sources = elementsIn(source);
     const texts = content.map((text, index) => textOf(text, sources[index] ?? '', encoding));
-    return addTexts(type, texts, items);
+    return addTexts(type, texts, items, times);
   });
   if (typeof parts === 'string') return parts;
   return parts.map((value, index) => ({
@@ -195,11 +211,11 @@ function valuesIn(
 
 /** The records of a collection, as it is restored from a dump. `fill` may say what is wrong with it. */
 function partsOf(
-  type: CollectionType,
+  type: TypeDescriptor,
   fill: (items: Items) => string | undefined,
 ): readonly Buffer[] | string {
   const parts: (Buffer | string)[] = [];
-  const items = new Items(typeNamed(type), VALUE_BYTES_MAX, {
+  const items = new Items(type, VALUE_BYTES_MAX, {
     textsMax: ELEMENTS_MAX,
     take: (part) => parts.push(part),
   });
@@ -208,7 +224,7 @@ function partsOf(
   parts.push(items.count === 0 ? 'nothing' : items.toRecord());
   const records: Buffer[] = [];
   for (const part of parts) {
-    if (typeof part === 'string') return `is a ${type} with ${part}`;
+    if (typeof part === 'string') return `is a ${type.name} with ${part}`;
     records.push(part);
   }
   return records;
@@ -219,6 +235,7 @@ function addTexts(
   type: CollectionType,
   texts: readonly (Buffer | string)[],
   items: Items,
+  times: readonly number[],
 ): string | undefined {
   const hasScores = typeNamed(type).layout.fixedBytes > 0;
   for (const [index, text] of texts.entries()) {
@@ -226,6 +243,7 @@ function addTexts(
     if (text.length > VALUE_BYTES_MAX) return 'has a text of more than 16 MiB';
     if (hasScores && index % 2 === 1) items.addScore(doubleOf(text) ?? NaN);
     else items.add(text);
+    if (times.length > 0 && index % 2 === 1) items.addScore(times[index >> 1] ?? NEVER);
   }
   return undefined;
 }
@@ -240,6 +258,17 @@ function placeIn(fields: ReadonlyMap<string, unknown>): Pick<KeyRecord, 'databas
   const isOne = typeof database === 'number' && Number.isInteger(database) && database >= 0;
   if (!isOne || database >= DATABASES_MAX) return undefined;
   return database === 0 ? {} : { database };
+}
+
+/** None unless a field expires. Undefined: they are no times, or not one for each field. */
+function timesIn(fields: ReadonlyMap<string, unknown>): readonly number[] | undefined {
+  const [times, type, texts] = ['fieldsExpireAt', 'type', 'value'].map((name) => fields.get(name));
+  if (times === undefined) return [];
+  if (type !== 'hash' || !Array.isArray(times) || !Array.isArray(texts)) return undefined;
+  const isValid =
+    2 * times.length === texts.length && times.every((time) => time === null || isInstant(time));
+  if (!isValid) return undefined;
+  return times.some(isInstant) ? times.map((time) => (isInstant(time) ? time : NEVER)) : [];
 }
 
 const isInstant = (value: unknown): value is number =>

@@ -1,5 +1,6 @@
 /** Puts the parts of large collections together, which come one after the other. */
 import { type Collection, decodeCollection, encodeCollection } from '../../../redis/types/collection.ts';
+import { NEVER } from '../../../redis/keyspace/time.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
 
 export async function* wholeRecords(
@@ -23,8 +24,10 @@ function joined(last: KeyRecord, parts: readonly KeyRecord[]): KeyRecord {
   const held = parts.map(({ value }) => decodeCollection(value)).filter((part) => part !== undefined);
   const [first] = held as [Collection, ...Collection[]]; // There are two parts or more.
   const texts = held.flatMap((part) => part.texts);
-  return {
-    ...last,
-    value: encodeCollection({ ...first, texts, scores: held.flatMap((part) => part.scores) }),
-  };
+  const scores = held.some((part) => part.scores.length > 0) ? held.flatMap(scoresOf) : [];
+  return { ...last, value: encodeCollection({ ...first, texts, scores }) };
 }
+
+/** A part of a hash has times only if one of its own fields expires. */
+const scoresOf = ({ texts, scores }: Collection): readonly number[] =>
+  scores.length > 0 ? scores : new Array<number>(texts.length / 2).fill(NEVER);

@@ -11,7 +11,7 @@ import type { DumpRecord } from '../../../redis/rdb/reader.ts';
 import { quoted } from '../../../common/text/quoted.ts';
 import { matchesExactly } from '../../../redis/commands/glob.ts';
 import type { Feature } from '../../../common/level.ts';
-import { isCollectionType, typeNamed } from '../../../redis/types/table.ts';
+import { typeOfRecord } from '../../../redis/types/table.ts';
 import { SHORT_KEY_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { UsageError } from '../../errors.ts';
 import { nameOf } from '../backup/batches.ts';
@@ -215,8 +215,8 @@ class Restore {
     return kind !== undefined || this.#isWithoutCluster ? kind : this.#misfitHere(record);
   }
 
-  async #takesType({ type }: DumpRecord): Promise<boolean> {
-    const feature = isCollectionType(type) ? typeNamed(type).feature : undefined;
+  async #takesType({ isCollection, value }: DumpRecord): Promise<boolean> {
+    const feature = isCollection && value !== undefined ? typeOfRecord(value)?.feature : undefined;
     if (feature === undefined) return true;
     const isTaken = this.#features.get(feature) ?? (await clusterSupports(this.#context, feature));
     this.#features.set(feature, isTaken);

@@ -1,17 +1,20 @@
 /**
  * A collection that is too large for one record. Its key holds only this:
  *
- *     u8 type │ u8 form │ u32 elements │ u32 version │ u64 root │ [u64 root of the index]
+ *     u8 type │ u8 form │ u32 elements │ u32 version │ [times] │ u64 root │ [u64 root of the index]
+ *
+ *     times, of a hash that has any:   u32 rows of the index │ f64 when the first field expires │ f64 when the hash does
  *
  * The type and the form are those of a record (`../record.ts`), but the lowest bit of the form is set. The elements are on pages
  * (`tree.ts`), as their type says. Each change makes a new version: whoever watches the key, or reads it at a replica, need look at
  * this record alone.
  */
-import { HEAD_BYTES, isOutgrown, putHead } from '../record.ts';
+import { hasTimes, HEAD_BYTES, isOutgrown, putHead } from '../record.ts';
 import { putText, roomFor } from '../../../common/util/short-copy.ts';
 import type { Entry } from '../entry.ts';
 import type { Pages } from './open-pages.ts';
 import { PAGE_ID_BYTES, type PageId } from './page.ts';
+import { type Lifetime, TimeIndex } from './time-index.ts';
 import { Tree } from './tree.ts';
 import type { TypeDescriptor } from '../../types/descriptor.ts';
 import { typeOfRecord } from '../../types/table.ts';
@@ -24,12 +27,23 @@ const SIZE_AT = HEAD_BYTES;
 const VERSION_AT = SIZE_AT + 4;
 const ROOTS_AT = VERSION_AT + 4;
 
+const ROWS_AT = ROOTS_AT;
+const FIRST_AT = ROWS_AT + 4;
+const LAST_AT = FIRST_AT + 8;
+const TIMED_ROOTS_AT = LAST_AT + 8;
+
 const VERSIONS = 2 ** 32;
 
 export const isLarge = (record: Buffer): boolean => ((record[1] ?? 0) & ON_PAGES) > 0;
 
 /** How many elements it has. */
-const sizeOfLarge = (record: Buffer): number => record.readUInt32BE(SIZE_AT);
+export const sizeOfLarge = (record: Buffer): number => record.readUInt32BE(SIZE_AT);
+
+/** Of a hash with times. */
+export const lifetimeOfLarge = (record: Buffer): Lifetime => ({
+  first: record.readDoubleBE(FIRST_AT),
+  last: record.readDoubleBE(LAST_AT),
+});
 
 export const isLargeEntry = ({ isCollection, value }: Entry): boolean => isCollection && isLarge(value);
 
@@ -39,7 +53,7 @@ export const rootsAt = (entry: Entry | undefined): readonly PageId[] =>
 
 export function rootsOf(record: Buffer): readonly PageId[] {
   const roots: PageId[] = [];
-  for (let at = ROOTS_AT; at < record.length; at += PAGE_ID_BYTES)
+  for (let at = hasTimes(record) ? TIMED_ROOTS_AT : ROOTS_AT; at < record.length; at += PAGE_ID_BYTES)
     roots.push(record.toString('latin1', at, at + PAGE_ID_BYTES));
   return roots;
 }
@@ -59,8 +73,9 @@ export function largeIn(record: Buffer, pages: Pages): Large {
   const form = type.pages;
   const [root = '', indexRoot] = rootsOf(record);
   const size = sizeOfLarge(record);
+  const rows = hasTimes(record) ? record.readUInt32BE(ROWS_AT) : size;
   const index =
-    form.index && indexRoot !== undefined ? new Tree(pages, form.index, indexRoot, size) : undefined;
+    form.index && indexRoot !== undefined ? new Tree(pages, form.index, indexRoot, rows) : undefined;
   // The keys of other trees begin with a checksum, so their lows are short.
   index?.checkHeight();
   return {
@@ -102,12 +117,24 @@ export function save(large: Large): Buffer {
 }
 
 /** What a key holds whose pages begin at these roots. */
-export function recordOf({ type, isOutgrown, elements, version }: Large, roots: readonly PageId[]): Buffer {
-  const record = roomFor(ROOTS_AT + PAGE_ID_BYTES * roots.length);
+export function recordOf(large: Large, roots: readonly PageId[]): Buffer {
+  const { type, isOutgrown, elements, version } = large;
+  const times = timesOf(large);
+  const rootsFrom = times === undefined ? ROOTS_AT : TIMED_ROOTS_AT;
+  const record = roomFor(rootsFrom + PAGE_ID_BYTES * roots.length);
   putHead(record, type, isOutgrown);
   record[1] = (record[1] ?? 0) | ON_PAGES;
   record.writeUInt32BE(elements.size, SIZE_AT);
   record.writeUInt32BE((version + 1) % VERSIONS, VERSION_AT);
-  for (const [index, root] of roots.entries()) putText(record, ROOTS_AT + PAGE_ID_BYTES * index, root);
+  for (const [index, root] of roots.entries()) putText(record, rootsFrom + PAGE_ID_BYTES * index, root);
+  if (times === undefined) return record;
+  const { first, last } = times.lifetime(elements.size);
+  record.writeUInt32BE(2 * times.size, ROWS_AT);
+  record.writeDoubleBE(first, FIRST_AT);
+  record.writeDoubleBE(last, LAST_AT);
   return record;
 }
+
+/** Undefined unless it is a hash with times. */
+export const timesOf = ({ type, index }: Large): TimeIndex | undefined =>
+  type.hasTimes === true ? index && new TimeIndex(index) : undefined;

@@ -8,7 +8,7 @@ import { bytesOfElement } from '../packed.ts';
 import { Refusal, TOO_MUCH } from '../refusal.ts';
 import { pagesOf } from './draft-pages.ts';
 import { isHeavier, ItemsOn } from './items.ts';
-import { isLargeEntry, type Large, largeIn, listedTreeOf, recordOf, treesOf } from './large.ts';
+import { isLargeEntry, type Large, largeIn, listedTreeOf, recordOf, timesOf, treesOf } from './large.ts';
 import type { Pages } from './open-pages.ts';
 import { encodeContents } from '../record.ts';
 
@@ -21,7 +21,11 @@ export function asRecord(large: Large, from = 0, to = large.elements.size): Buff
   const { decode } = type.pages;
   const texts: Buffer[] = [];
   const scores: number[] = [];
-  new ItemsOn(listedTreeOf(large), (page, place) => decode(page, place, texts, scores)).slice(from, to);
+  const times = timesOf(large);
+  new ItemsOn(listedTreeOf(large), (page, place) => {
+    decode(page, place, texts, scores);
+    if (times !== undefined) scores.push(times.timeOf(page.textAt(place)));
+  }).slice(from, to);
   return encodeContents(type, large.isOutgrown, { texts, scores });
 }
 

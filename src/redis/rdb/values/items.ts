@@ -43,11 +43,10 @@ export class Items {
   #end = HEAD_BYTES;
   #isOver = false;
   #count = 0;
-  /** Where the last member of a sorted set begins. Its score comes first. */
+  /** Where the last element begins that was added by itself. Its score or time comes first. */
   #last = HEAD_BYTES;
   #scored = 0;
   #hasOddScore = false;
-  #hasTimes = false;
 
   /** `bytesMax`: of the record. With `parts` it is that of a text, and only a single element makes a larger record. */
   constructor(type: RecordForm, bytesMax: number, parts?: Parts) {
@@ -63,11 +62,6 @@ export class Items {
   /** There are more than a record may have. */
   get isOver(): boolean {
     return this.#isOver;
-  }
-
-  /** A field of the hash expires. Then its items are forgotten, too. */
-  get hasTimes(): boolean {
-    return this.#hasTimes;
   }
 
   /** How long the next text may be. */
@@ -94,18 +88,15 @@ export class Items {
     this.#bytes = EMPTY;
   }
 
-  noteTime(): void {
-    this.#hasTimes = true;
-    this.giveUp();
-  }
-
   add(text: Buffer): void {
     noteProgress();
-    const scoreBytes = this.#type.layout.fixedBytes;
+    const { fixedBytes, width } = this.#type.layout;
+    const isFirst = this.#count % width === 0;
+    const scoreBytes = isFirst ? fixedBytes : 0;
     this.#giveAway(scoreBytes + textBytes(text));
     const from = this.#end + scoreBytes;
     if (!this.#hasRoom(from + textBytes(text))) return;
-    this.#last = this.#end;
+    if (isFirst) this.#last = this.#end;
     this.#end = putText(this.#bytes, from, text);
     this.#count += 1;
   }
@@ -117,7 +108,7 @@ export class Items {
     this.#count += count;
   }
 
-  /** Of the member that was added last. */
+  /** Of the member that was added last, or the expiry time of the field. */
   addScore(score: number): void {
     if (this.#isOver) return;
     this.#bytes.writeDoubleBE(score, this.#last);
@@ -130,8 +121,8 @@ export class Items {
     const [type, count] = [this.#type, this.#count];
     const { layout } = type;
     if (count % layout.width > 0) return 'a field without a value';
-    if (layout.fixedBytes > 0 && this.#scored < count) return 'a member without a score';
-    if (this.#hasOddScore) return 'a score that is no number';
+    if (layout.fixedBytes > 0 && this.#scored < count / layout.width) return 'a member without a score';
+    if (this.#hasOddScore) return type.hasTimes === true ? 'an invalid time' : 'a score that is no number';
     putHead(this.#bytes, type, false);
     const record = this.#bytes.subarray(0, this.#end);
     if (type.isUnique && hasTwice(record, layout, count)) return 'the same item twice';
@@ -153,11 +144,12 @@ export class Items {
     parts.take(this.toRecord());
     this.#bytes = roomFor(FIRST_BYTES + rest.length);
     this.#end = HEAD_BYTES + rest.copy(this.#bytes, HEAD_BYTES);
-    [this.#count, this.#scored] = [kept, 0];
+    [this.#count, this.#scored, this.#last] = [kept, 0, HEAD_BYTES];
   }
 
-  /** Where the last text begins. Not for sorted sets. */
+  /** Where the field begins that has no value yet. */
   #placeOfLast(): number {
+    if (this.#type.layout.fixedBytes > 0) return this.#last;
     const place = { at: HEAD_BYTES };
     for (let index = 1; index < this.#count; index += 1) {
       const length = lengthAt(this.#bytes, place) ?? 0;

@@ -6,12 +6,15 @@ import type { Family } from '../opening.ts';
 import { nonsense, readString } from '../strings.ts';
 import { arrays } from './array.ts';
 import type { Encodings, Read, Skip } from './encoding.ts';
-import { expiringHashesOfRedis, expiringHashesOfValkey } from '../../types/hash/rdb-expiring.ts';
+import { earlyHashesOfRedis } from '../../types/hash/rdb-expiring.ts';
+import { timedHashType } from '../../types/hash/type.ts';
+import { withoutExpired } from '../../keyspace/field-times.ts';
+import { stamp } from '../../../common/time.ts';
 import { Items } from './items.ts';
 import { moduleValues } from './module.ts';
 import type { TypeDescriptor } from '../../types/descriptor.ts';
 
-const LACKING = ['module value', 'array', 'hash with expiring fields', 'value of a later format'] as const;
+const LACKING = ['module value', 'array', 'hash of a release candidate', 'value of a later format'] as const;
 
 /** What Piazza does not store. */
 export type LackingType = (typeof LACKING)[number];
@@ -41,17 +44,19 @@ const OTHERS = [['module value', moduleValues]] as const;
 type Descriptor = TypeDescriptor<CollectionType>;
 
 const collectionsOf = (family: Family): ReadonlyMap<number, readonly [Descriptor, Read]> =>
-  byNumber<Descriptor, Read>(...COLLECTION_TYPES.map((type) => [type, type.rdb.readers[family]] as const));
+  byNumber<Descriptor, Read>(
+    ...[...COLLECTION_TYPES, timedHashType].map((type) => [type, type.rdb.readers[family]] as const),
+  );
 
 const collections = { redis: collectionsOf('redis'), valkey: collectionsOf('valkey') };
 
 const others = {
   redis: byNumber<LackingType, Skip>(
     ...OTHERS,
-    ['hash with expiring fields', expiringHashesOfRedis],
+    ['hash of a release candidate', earlyHashesOfRedis],
     ['array', arrays],
   ),
-  valkey: byNumber<LackingType, Skip>(...OTHERS, ['hash with expiring fields', expiringHashesOfValkey]),
+  valkey: byNumber<LackingType, Skip>(...OTHERS),
 };
 
 export const isType = (number: number, family: Family): boolean =>
@@ -91,13 +96,14 @@ function* readCollection(
 ): Reading<DumpValue | undefined> {
   const type = descriptor.name;
   const valueOf = (record: Buffer | string): DumpValue => {
-    if (typeof record !== 'string') return { type, value: record, isCollection: true };
+    // Redis keeps the form with times when the last one was taken away.
+    if (typeof record !== 'string')
+      return { type, value: withoutExpired(record, stamp(0)), isCollection: true };
     throw damaged(`is damaged: the ${type} that ends at byte ${bytes.place} has ${record}`);
   };
   const parts = take && { textsMax, take: (record: Buffer | string) => take(valueOf(record)) };
   const items = new Items(descriptor, bytesMax, parts);
   yield* read(bytes, items);
-  if (items.hasTimes) return { type: 'hash with expiring fields', value: undefined, isCollection: false };
   if (items.isOver) return { type, value: undefined, isCollection: true };
   return items.count === 0 && !descriptor.keepsEmpty ? undefined : valueOf(items.toRecord());
 }

@@ -61,9 +61,10 @@ const DAY_SECONDS = 86_400;
 /** `db0:…`, in the format that programs expect, for each database with keys. Their mean time to live is not computed. */
 export const keyspaceSection = (keyspace: Keyspace): InfoSection => [
   'Keyspace',
-  keyspace.map(([database, { keys, expiring }]) => [
+  keyspace.map(([database, { keys, expiring, withFieldTimes }]) => [
     `db${database}`,
-    `keys=${keys},expires=${Math.max(0, Math.min(keys, expiring))},avg_ttl=0`,
+    `keys=${keys},expires=${Math.max(0, Math.min(keys, expiring))},avg_ttl=0` +
+      (withFieldTimes === undefined ? '' : `,keys_with_volatile_items=${withFieldTimes}`),
   ]),
 ];
 

@@ -12,7 +12,7 @@ import { slotOf } from '../../../common/slot.ts';
 import { matchesExactly } from '../../commands/glob.ts';
 import { scanOptionsOf } from '../../commands/parse/scan-options.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
-import { isPast } from '../../keyspace/time.ts';
+import { isGone } from '../../keyspace/field-times.ts';
 import { type AllKeys, type Entry, typeOf } from '../../keyspace/entry.ts';
 import { TOO_MANY_KEYS } from '../../keyspace/refusal.ts';
 
@@ -36,7 +36,7 @@ function search(data: Data, wanted: Search): { readonly names: readonly Buffer[]
   const { match, type, from } = wanted;
   const names: Buffer[] = [];
   const look = (key: Key, entry: Entry | undefined): void => {
-    if (entry === undefined || isPast(entry.expiresAt, data.now)) return;
+    if (entry === undefined || isGone(entry, data.now)) return;
     const name = nameOf(key);
     const isWanted = (type === undefined || typeOf(entry) === type) && matchesExactly(match, name);
     if (isWanted && all.isVisible(name)) names.push(keyBytes(key));

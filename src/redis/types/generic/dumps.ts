@@ -13,6 +13,8 @@ import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import type { Entry, Write } from '../../keyspace/draft.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
+import { withoutExpired } from '../../keyspace/field-times.ts';
+import { HEAD_BYTES } from '../../keyspace/record.ts';
 import { tooEarly } from '../../keyspace/refusal.ts';
 import { shiftedRecord } from '../collection.ts';
 import { typeOfRecord } from '../table.ts';
@@ -58,8 +60,12 @@ const restore: Write = (args, draft) => {
     ttl === 0 ? NEVER : anyInstantOf(argument(args, 2), { form, time: draft, command: 'restore' });
   if (expiresAt instanceof Failure) return expiresAt;
   const type = found.isCollection ? typeOfRecord(found.value) : undefined;
-  if (type?.feature !== undefined && !draft.supports(type.feature)) throw tooEarly(type.name);
-  draft.put(name, { expiresAt, ...shifted(found, draft.aheadMs) });
+  if (type?.feature !== undefined && !draft.supports(type.feature))
+    throw tooEarly(type.hasTimes === true ? 'field that expires' : type.name);
+  const { value, isCollection } = shifted(found, draft.aheadMs);
+  const left = isCollection ? withoutExpired(value, draft.now) : value;
+  if (left !== value && left.length === HEAD_BYTES) draft.delete(name);
+  else draft.put(name, { value: left, isCollection, expiresAt });
   return OK;
 };
 

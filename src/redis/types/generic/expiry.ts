@@ -8,7 +8,7 @@ import { Failure, type Reply } from '../../../common/reply.ts';
 import { echoing, textOf } from '../../commands/errors.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { anyInstantOf, FORMS, type TimeForm, toldInstant } from './expiry-time.ts';
-import type { Draft, Entry, Write } from '../../keyspace/draft.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -37,7 +37,8 @@ const pexpire = expiringCommand('pexpire', FORMS.px);
 const expireat = expiringCommand('expireat', FORMS.exat);
 const pexpireat = expiringCommand('pexpireat', FORMS.pxat);
 
-function conditionsOf(args: readonly Buffer[]): ReadonlySet<Condition> | Failure {
+/** Those after `EXPIRE key time`. */
+export function conditionsOf(args: readonly Buffer[]): ReadonlySet<Condition> | Failure {
   if (args.length === 3) return NO_CONDITIONS;
   const conditions = new Set<Condition>();
   const parser = new ArgumentParser(args, 3);
@@ -59,15 +60,20 @@ function expireAt(args: readonly Buffer[], draft: Draft, { instant, conditions }
   const name = key(argument(args, 1));
   const existing = draft.entry(name);
   if (existing === undefined) return 0;
-  for (const condition of conditions) if (!holds(condition, existing, instant)) return 0;
+  if (!allHold(conditions, existing.expiresAt, instant)) return 0;
   // An instant of 0 is in 1970 here, but means "never" in an entry.
   if (instant <= draft.now) draft.delete(name);
   else if (instant !== existing.expiresAt) draft.put(name, { ...existing, expiresAt: instant });
   return 1;
 }
 
+export function allHold(conditions: ReadonlySet<Condition>, expiresAt: number, instant: number): boolean {
+  for (const condition of conditions) if (!holds(condition, expiresAt, instant)) return false;
+  return true;
+}
+
 /** For GT and LT, a key without an expiry time lives for ever. */
-function holds(condition: Condition, { expiresAt }: Entry, instant: number): boolean {
+function holds(condition: Condition, expiresAt: number, instant: number): boolean {
   const current = expiresAt === NEVER ? Infinity : expiresAt;
   switch (condition) {
     case 'nx':
@@ -81,11 +87,11 @@ function holds(condition: Condition, { expiresAt }: Entry, instant: number): boo
   }
 }
 
-const ABSENT = -2;
-const FOR_EVER = -1;
+export const ABSENT = -2;
+export const FOR_EVER = -1;
 
 /** Rounded to the nearest second, as in Redis. */
-const seconds = (ms: number): number => Math.floor((ms + 500) / 1000);
+export const seconds = (ms: number): number => Math.floor((ms + 500) / 1000);
 
 const expiryRead =
   (answer: (expiresAt: number, data: Data) => number): Read =>
@@ -95,7 +101,7 @@ const expiryRead =
     return existing.expiresAt === NEVER ? FOR_EVER : answer(existing.expiresAt, data);
   };
 
-const left = (expiresAt: number, { now }: Data): number => expiresAt - Math.floor(now);
+export const left = (expiresAt: number, { now }: Data): number => expiresAt - Math.floor(now);
 
 const ttl = expiryRead((expiresAt, data) => seconds(left(expiresAt, data)));
 const pttl = expiryRead(left);

@@ -8,6 +8,8 @@
  * Without a star they find nothing, and so they do where something of another type is.
  */
 import { Hash, valueOfField } from '../hash/hash.ts';
+import { withTimes } from '../hash/timed-hash.ts';
+import { hasTimes } from '../../keyspace/record.ts';
 import type { Key } from '../../../common/ids.ts';
 import type { Data } from '../../keyspace/data.ts';
 import { nameOf } from '../../keyspace/elements.ts';
@@ -52,5 +54,6 @@ const fieldAt =
   (name) => {
     const found = data.beside(name);
     if (found === undefined || !isOfType(found, Hash.type)) return undefined;
-    return isLarge(found.value) ? data.open(name, Hash).get(field) : valueOfField(found.value, field);
+    if (!isLarge(found.value) && !hasTimes(found.value)) return valueOfField(found.value, field);
+    return withTimes(data.open(name, Hash), data).get(field);
   };

@@ -18,6 +18,8 @@ import { listed } from '../answer-part.ts';
 import { scanOf } from '../element-scan.ts';
 import { chosenFrom, fitsTwice, oneOf, outOfRange, wantedOf } from '../random-choice.ts';
 import { type Field, Hash } from './hash.ts';
+import { fieldExpiry } from './expiry.ts';
+import { TimedHash, withTimes } from './timed-hash.ts';
 import { add, integerOf } from '../../commands/parse/integer.ts';
 import { addLongDoubles, formatLongDouble, longDoubleOf, ZERO } from '../string/long-double.ts';
 
@@ -25,7 +27,15 @@ const notFinite = new Failure('ERR value is NaN or Infinity');
 const fieldNotAnInteger = new Failure('ERR hash value is not an integer');
 const fieldNotAFloat = new Failure('ERR hash value is not a float');
 
-const hashOf = (args: readonly Buffer[], data: Data): Hash => data.open(key(argument(args, 1)), Hash);
+const hashOf = (args: readonly Buffer[], data: Data): Hash | TimedHash =>
+  withTimes(data.open(key(argument(args, 1)), Hash), data);
+
+/** If the command has replaced fields that had expired, that is told before its own event. */
+function tellExpired(args: readonly Buffer[], draft: Draft, hash: Hash | TimedHash, event: string): void {
+  if (!(hash instanceof TimedHash) || hash.expired === 0) return;
+  draft.tell(key(argument(args, 1)), ['hexpired', event]);
+  draft.expiredFields += hash.expired;
+}
 
 const hget: Read = (args, data) => hashOf(args, data).get(argument(args, 2));
 
@@ -81,6 +91,7 @@ function set(args: readonly Buffer[], draft: Draft, command: string): number | F
   const { size } = hash;
   for (let index = 2; index < args.length; index += 2)
     hash.set(argument(args, index), argument(args, index + 1));
+  tellExpired(args, draft, hash, 'hset');
   return hash.size - size;
 }
 
@@ -96,6 +107,7 @@ const hsetnx: Write = (args, draft) => {
   const field = argument(args, 2);
   if (hash.get(field) !== undefined) return 0;
   hash.set(field, argument(args, 3));
+  tellExpired(args, draft, hash, 'hset');
   return 1;
 };
 
@@ -114,7 +126,8 @@ const hincrby: Write = (args, draft) => {
   if (count === undefined) return fieldNotAnInteger;
   const sum = add(count, step);
   if (sum === undefined) return sumOverflows;
-  hash.set(field, Buffer.from(sum.toString(), 'latin1'));
+  hash.update(field, Buffer.from(sum.toString(), 'latin1'));
+  tellExpired(args, draft, hash, 'hincrby');
   return sum;
 };
 
@@ -130,7 +143,8 @@ const hincrbyfloat: Write = (args, draft): Reply => {
   const sum = addLongDoubles(count, step);
   if (sum === undefined) return sumNotFinite;
   const value = Buffer.from(formatLongDouble(sum), 'latin1');
-  hash.set(field, value);
+  hash.update(field, value);
+  tellExpired(args, draft, hash, 'hincrbyfloat');
   return value;
 };
 
@@ -151,4 +165,5 @@ export const hashCommands: readonly Row[] = [
   read('hstrlen', hstrlen, 'How long a field of a hash is'),
   read('hrandfield', hrandfield, 'Random fields of a hash', { shaped: true }),
   read('hscan', hscan, 'Iterate over the fields of a hash with a cursor'),
+  ...fieldExpiry,
 ];

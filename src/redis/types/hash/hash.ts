@@ -1,4 +1,8 @@
-/** A hash as commands see it. In a record its fields are in the order in which they came, as in a small hash of Redis. */
+/**
+ * A hash as commands see it. In a record its fields are in the order in which they came, as in a small hash of Redis.
+ *
+ * It knows nothing of expiry times: commands use it through `withTimes`.
+ */
 import type { Elements } from '../../keyspace/elements.ts';
 import type { Held } from '../../keyspace/held.ts';
 import { Packed } from '../../keyspace/packed.ts';
@@ -22,18 +26,18 @@ const onPage: ItemAt<Field> = (page, place) => [nameIn(page.textAt(place)), page
 
 export class Hash implements Elements {
   static readonly type = hashType;
-  readonly #held: Held;
+  readonly held: Held;
 
   constructor(held: Held) {
-    this.#held = held;
+    this.held = held;
   }
 
   get size(): number {
-    return this.#held.size;
+    return this.held.size;
   }
 
   get fields(): Items<Field> {
-    const { form } = this.#held;
+    const { form } = this.held;
     return form instanceof Packed
       ? new ItemsOn(asOnePage(form), inRecord)
       : new ItemsOn(form.elements, onPage);
@@ -41,40 +45,45 @@ export class Hash implements Elements {
 
   /** Some fields with their values, by and by all of them. */
   part(scan: Scan): Part<Field> {
-    const { form } = this.#held;
+    const { form } = this.held;
     return form instanceof Packed
       ? { next: 0, items: this.fields.slice() }
       : partOn(form.elements, scan, onPage);
   }
 
   get(field: Buffer): Buffer | undefined {
-    const form = this.#held.use();
+    const form = this.held.use();
     if (!(form instanceof Packed)) return form.elements.get(namedKey(field));
     const place = form.placeOf(field);
     return place < 0 ? undefined : form.valueAt(place);
   }
 
   set(field: Buffer, value: Buffer): void {
-    const form = this.#held.use();
+    const form = this.held.use();
     if (form instanceof Packed) {
       const place = form.placeOf(field);
       if (place < 0) form.put(form.size, form.size, [field, value]);
       else form.put(place, place + 1, [field, value]);
     } else form.elements.put([namedKey(field), value]);
-    if (outgrows(this.size, field.length > value.length ? field : value)) this.#held.outgrow();
-    this.#held.noteChange(field.length + value.length);
+    if (outgrows(this.size, field.length > value.length ? field : value)) this.held.outgrow();
+    this.held.noteChange(field.length + value.length);
+  }
+
+  /** The same for a command that leaves a field its expiry time. */
+  update(field: Buffer, value: Buffer): void {
+    this.set(field, value);
   }
 
   /** Returns whether the field was there. */
   delete(field: Buffer): boolean {
-    const form = this.#held.use();
+    const form = this.held.use();
     const wasThere = form instanceof Packed ? form.delete(field) : form.elements.delete(namedKey(field));
-    if (wasThere) this.#held.noteChange();
+    if (wasThere) this.held.noteChange();
     return wasThere;
   }
 }
 
-/** The value of a field, in the record of a hash. It makes no other part of it, so the record must be whole. */
+/** The value of a field, in the record of a hash without times. It makes no other part of it, so the record must be whole. */
 export function valueOfField(bytes: Buffer, field: Buffer): Buffer | undefined {
   const place = { at: HEAD_BYTES };
   while (place.at < bytes.length) {

@@ -6,7 +6,6 @@ import { type Encodings, packed, texts } from '../../rdb/values/encoding.ts';
 import { PAIRS } from '../../keyspace/record.ts';
 import { plainWriter } from '../../rdb/plain.ts';
 import type { RdbForm } from '../descriptor.ts';
-import { smallHashesOfRedis } from './rdb-expiring.ts';
 
 const readers: Encodings = [
   [4, texts(2)],
@@ -17,6 +16,6 @@ const readers: Encodings = [
 ];
 
 export const hashRdb: RdbForm = {
-  readers: { redis: [...readers, ...smallHashesOfRedis], valkey: readers },
+  readers: { redis: readers, valkey: readers },
   writer: plainWriter(4, PAIRS),
 };

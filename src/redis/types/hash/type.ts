@@ -3,12 +3,17 @@
  *
  *     record   field, value …                       in the order in which Redis shows them: a new one last
  *     pages    checksum and field, value …
+ *
+ * From its first expiry time on, each field in a record begins with its time, and pages have an index of times.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { byName, nameIn } from '../../keyspace/pages/names.ts';
-import { LISTPACK_BYTES_MAX, PAIRS } from '../../keyspace/record.ts';
+import { LISTPACK_BYTES_MAX, forEachTime, PAIRS, TIMED_PAIRS } from '../../keyspace/record.ts';
+import { timeRowsOf } from '../../keyspace/pages/time-index.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { batchesOf, inStoredOrder } from '../restore-commands.ts';
+import { NEVER } from '../../keyspace/time.ts';
+import { timedHashRdb } from './rdb-expiring.ts';
 import { hashRdb } from './rdb.ts';
 
 /** Above this, or with a longer text, Redis would keep it as a hash table. */
@@ -47,3 +52,43 @@ export const hashType: TypeDescriptor<'hash'> = {
     },
   },
 };
+
+export const timedHashType: TypeDescriptor<'hash'> = {
+  ...hashType,
+  layout: TIMED_PAIRS,
+  outgrows: () => true,
+  pages: { ...hashType.pages, index: { width: 2, isSorted: true, elementsOf: timeRowsOf } },
+  rdb: timedHashRdb,
+  restore: {
+    count: 'HLEN',
+    *commands(key, { texts, scores }) {
+      const names = texts.filter((_, index) => index % 2 === 0);
+      const elements = inStoredOrder(names, (name, index) => [
+        name,
+        texts[2 * index + 1] ?? EMPTY,
+        `${scores[index]}`,
+      ]);
+      for (const { words, added } of batchesOf('EVAL', key, elements))
+        yield { words: ['EVAL', RESTORING, '1', ...words.slice(1)], added };
+    },
+  },
+  feature: 'expiring-fields',
+  shifted,
+  hasTimes: true,
+};
+
+/** No command gives several fields different times. */
+const RESTORING = `
+for at = 1, #ARGV, 3 do
+  redis.call('HSET', KEYS[1], ARGV[at], ARGV[at + 1])
+  if ARGV[at + 2] ~= '0' then redis.call('HPEXPIREAT', KEYS[1], ARGV[at + 2], 'FIELDS', 1, ARGV[at]) end
+end`;
+
+function shifted(record: Buffer, ms: number): Buffer {
+  const copy = Buffer.from(record);
+  forEachTime(copy, (at) => {
+    const time = copy.readDoubleBE(at);
+    if (time !== NEVER) copy.writeDoubleBE(Math.min(time + ms, Number.MAX_SAFE_INTEGER), at);
+  });
+  return copy;
+}

@@ -8,7 +8,8 @@ import { Failure } from '../../../common/reply.ts';
 import { type FormName, FORMS, type TimeForm } from '../generic/expiry-time.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 
-type Expiry = 'keepttl' | 'persist' | { readonly form: TimeForm; readonly argument: Buffer } | undefined;
+export type Expiry =
+  'keepttl' | 'persist' | { readonly form: TimeForm; readonly argument: Buffer } | undefined;
 
 /** IFEQ or IFNE: the key must have this value, or must not. */
 export interface Comparison {
@@ -79,7 +80,7 @@ export function getexOptionsOf(args: readonly Buffer[]): Options | Failure {
 }
 
 /** Takes a time, or the command's option without one. It must be of the same kind as an earlier one. */
-function nextExpiry(parser: ArgumentParser, untimed: 'keepttl' | 'persist', earlier: Expiry): Expiry {
+export function nextExpiry(parser: ArgumentParser, untimed: 'keepttl' | 'persist', earlier: Expiry): Expiry {
   const name = parser.takeOneOf(TIMES, 1);
   if (name === undefined && !parser.take(untimed)) parser.fail();
   const expiry = name === undefined ? untimed : { form: FORMS[name], argument: parser.bytes() };

@@ -1,0 +1,58 @@
+/** What the record of a hash with expiry times says about them, for whoever does not open it. */
+import { noteProgress } from '../../common/progress.ts';
+import type { Stamp } from '../../common/time.ts';
+import { decodeCollection, encodeCollection } from '../types/collection.ts';
+import type { Entry } from './entry.ts';
+import { isLarge, lifetimeOfLarge, sizeOfLarge } from './pages/large.ts';
+import type { Lifetime } from './pages/time-index.ts';
+import { forEachTime, hasTimes } from './record.ts';
+import { isPast, NEVER } from './time.ts';
+
+const FOR_EVER: Lifetime = { first: NEVER, last: NEVER };
+
+export const isTimed = ({ isCollection, value }: Pick<Entry, 'isCollection' | 'value'>): boolean =>
+  isCollection && hasTimes(value);
+
+/** Whether the key has expired, or all its fields have. */
+export const isGone = (entry: Entry, now: Stamp): boolean =>
+  isPast(entry.expiresAt, now) || (isTimed(entry) && isPast(lifetimeOf(entry).last, now));
+
+/** How many fields a hash has that is gone because all of them have expired; otherwise 0. */
+export function expiredFieldsIn(entry: Entry | undefined, now: Stamp): number {
+  if (entry === undefined || isPast(entry.expiresAt, now) || !isGone(entry, now)) return 0;
+  return isLarge(entry.value)
+    ? sizeOfLarge(entry.value)
+    : (decodeCollection(entry.value)?.scores.length ?? 0);
+}
+
+export function lifetimeOf(entry: Entry | undefined): Lifetime {
+  if (entry === undefined || !isTimed(entry)) return FOR_EVER;
+  return isLarge(entry.value) ? lifetimeOfLarge(entry.value) : lifetimeOfRecord(entry.value);
+}
+
+function lifetimeOfRecord(record: Buffer): Lifetime {
+  let [first, last] = [Infinity, 0];
+  forEachTime(record, (at) => {
+    const time = record.readDoubleBE(at) || Infinity;
+    first = Math.min(first, time);
+    last = Math.max(last, time);
+  });
+  return { first: first === Infinity ? NEVER : first, last: last === Infinity ? NEVER : last };
+}
+
+/** A record without the fields that have expired. It has room for times only if one is left, and may have no fields. */
+export function withoutExpired(record: Buffer, now: Stamp): Buffer {
+  if (!hasTimes(record)) return record;
+  const { first } = lifetimeOfRecord(record);
+  const hash = first === NEVER || first <= now ? decodeCollection(record) : undefined;
+  if (hash === undefined) return record;
+  const texts: Buffer[] = [];
+  const times: number[] = [];
+  for (const [index, time] of hash.scores.entries()) {
+    noteProgress();
+    if (isPast(time, now)) continue;
+    texts.push(...hash.texts.slice(2 * index, 2 * index + 2));
+    times.push(time);
+  }
+  return encodeCollection({ ...hash, texts, scores: times.some((time) => time !== NEVER) ? times : [] });
+}

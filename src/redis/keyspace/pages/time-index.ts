@@ -1,0 +1,136 @@
+/**
+ * The expiry times of the fields of a large hash: a second tree beside its elements, with two rows for each field that has one.
+ *
+ *     00 key      → f64 time            `key`: of the field among the elements (`names.ts`)
+ *     01 f64 key  → nothing             positive doubles sort as their bytes do
+ *
+ * So the first time in a million fields rewrites none of them, and those that have expired are counted by one search.
+ */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
+import type { Element, Packed } from '../packed.ts';
+import { NEVER, TIME_BYTES, timeInRecord } from '../time.ts';
+import { byName } from './names.ts';
+import type { Tree } from './tree.ts';
+
+const [BY_NAME, BY_TIME] = [0, 1];
+
+/** When the fields of a hash expire. */
+export interface Lifetime {
+  /** The first of them; NEVER if none does. */
+  readonly first: number;
+  /** The last of them, and so the hash; NEVER if one stays. */
+  readonly last: number;
+}
+
+function nameRow(key: Buffer): Buffer {
+  const row = roomFor(1 + key.length);
+  row[0] = BY_NAME;
+  putBytes(row, 1, key);
+  return row;
+}
+
+function timeRow(time: number, key: Buffer): Buffer {
+  const row = roomFor(1 + TIME_BYTES + key.length);
+  row[0] = BY_TIME;
+  putBytes(row, row.writeDoubleBE(time, 1), key);
+  return row;
+}
+
+function bytesOf(time: number): Buffer {
+  const bytes = roomFor(TIME_BYTES);
+  bytes.writeDoubleBE(time);
+  return bytes;
+}
+
+/** The rows for the fields of a record, in their order. */
+export function* timeRowsOf(record: Packed): Iterable<Element> {
+  const later: Buffer[] = [];
+  for (const [key = EMPTY, bytes = EMPTY] of byName(record, (at) => bytesOf(timeInRecord(record, at)))) {
+    const time = bytes.readDoubleBE();
+    if (time === NEVER) continue;
+    yield [nameRow(key), bytes];
+    later.push(timeRow(time, key));
+  }
+  for (const row of later.sort((one, other) => one.compare(other))) yield [row, EMPTY];
+}
+
+export class TimeIndex {
+  readonly #rows: Tree;
+
+  constructor(rows: Tree) {
+    this.#rows = rows;
+  }
+
+  /** How many fields have a time. */
+  get size(): number {
+    return this.#rows.size / 2;
+  }
+
+  timeOf(key: Buffer): number {
+    return this.#rows.get(nameRow(key))?.readDoubleBE() ?? NEVER;
+  }
+
+  put(key: Buffer, time: number): void {
+    const before = this.timeOf(key);
+    if (before === time) return;
+    if (before !== NEVER) this.#rows.delete(timeRow(before, key));
+    if (time === NEVER) return void this.#rows.delete(nameRow(key));
+    this.#rows.put([nameRow(key), bytesOf(time)]);
+    this.#rows.put([timeRow(time, key), EMPTY]);
+  }
+
+  /** How many fields expire up to this time. Times are whole numbers. */
+  countUpTo(time: number): number {
+    return this.#rows.placeOf(timeRow(Math.floor(time) + 1, EMPTY)) - this.size;
+  }
+
+  /** Of the field that has this place in the order of expiry. */
+  timeAt(place: number): number {
+    return this.#rows.at(this.size + place)?.[0]?.readDoubleBE(1) ?? NEVER;
+  }
+
+  /** The keys of so many fields that expire first. */
+  earliest(count: number): readonly Buffer[] {
+    const rows = this.#rows.slice(this.size, this.size + count);
+    return rows.map(([row = EMPTY]) => row.subarray(1 + TIME_BYTES));
+  }
+
+  /** `fields`: how many the hash has. */
+  lifetime(fields: number): Lifetime {
+    const { size } = this;
+    return { first: this.timeAt(0), last: size > 0 && size === fields ? this.timeAt(size - 1) : NEVER };
+  }
+
+  /** The places among these elements of the fields that expire up to this time, in order. */
+  placesUpTo(time: number, elements: Tree): readonly number[] {
+    const count = this.countUpTo(time);
+    if (count * FIELDS_PER_SEARCH > elements.size) return this.#placesByWalk(time, elements);
+    const places = this.earliest(count).map((key) => elements.placeOf(key));
+    return places.sort((one, other) => one - other);
+  }
+
+  /** Both trees have the names in the same order. */
+  #placesByWalk(time: number, elements: Tree): readonly number[] {
+    const places: number[] = [];
+    let from = 0;
+    elements.visit({ from: 0, to: elements.size }, (page, _, end, before) => {
+      const to = this.#rows.placeOf(Buffer.concat([nameRow(page.textAt(end - 1)), ZERO]));
+      let place = 0;
+      for (const [row = EMPTY, bytes = EMPTY] of this.#rows.slice(from, to)) {
+        if (bytes.readDoubleBE() > time) continue;
+        place = page.placeOf(row.subarray(1), place);
+        places.push(before + place);
+      }
+      from = to;
+      return from < this.size;
+    });
+    return places;
+  }
+}
+
+/** To search for one field costs as much as to walk past so many. */
+const FIELDS_PER_SEARCH = 16;
+
+/** With it, a key is the next one that there can be. */
+const ZERO = Buffer.of(0);

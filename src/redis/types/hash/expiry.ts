@@ -1,0 +1,211 @@
+/**
+ * The commands for the expiry times of fields: HEXPIRE, HTTL and their relatives, HPERSIST, HGETEX, HSETEX and HGETDEL.
+ *
+ * An instant that has already passed deletes the field at once.
+ */
+import { type Key, key } from '../../../common/ids.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { KeyMap } from '../../../common/util/key-map.ts';
+import { syntaxError } from '../../commands/errors.ts';
+import { isWord } from '../../commands/parse/word.ts';
+import { repliesTo } from '../../commands/reply-size.ts';
+import { read, type Row, write } from '../../commands/row.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
+import { tooEarly } from '../../keyspace/refusal.ts';
+import { NEVER } from '../../keyspace/time.ts';
+import { FORMS, type TimeForm, toldInstant } from '../generic/expiry-time.ts';
+import { ABSENT, allHold, conditionsOf, FOR_EVER, left, seconds } from '../generic/expiry.ts';
+import { type Expiry, getexOptionsOf } from '../string/set-options.ts';
+import {
+  fieldInstantOf,
+  fieldsOf,
+  hsetexOptionsOf,
+  optionsAndFieldsOf,
+  type SetOptions,
+} from './expiry-options.ts';
+import { Hash } from './hash.ts';
+import { TimedHash } from './timed-hash.ts';
+
+const [NOT_MET, CHANGED, DELETED] = [0, 1, 2];
+
+const nameIn = (args: readonly Buffer[]): Key => key(argument(args, 1));
+
+const hashOf = (args: readonly Buffer[], data: Data): TimedHash =>
+  new TimedHash(data.open(nameIn(args), Hash), data);
+
+/** Before anything is changed: in a transaction, that could not be undone. */
+function checkLevel(draft: Draft): void {
+  if (!draft.supports('expiring-fields')) throw tooEarly('field that expires');
+}
+
+/** Gives a field that is there this time. Returns whether that deletes it. */
+function expire(hash: TimedHash, field: Buffer, instant: number, { now }: Draft): boolean {
+  if (instant > now) hash.setTime(field, instant);
+  else if (hash.delete(field)) hash.expired += 1;
+  return instant <= now;
+}
+
+/** Returns whether it had a time. */
+function persist(hash: TimedHash, field: Buffer): boolean {
+  const hadTime = (hash.timeOf(field) ?? NEVER) !== NEVER;
+  if (hadTime) hash.setTime(field, NEVER);
+  return hadTime;
+}
+
+/** Unless it has deleted fields, the command's row names its event. */
+function tellExpired(args: readonly Buffer[], draft: Draft, hash: TimedHash): void {
+  if (hash.expired === 0) return;
+  draft.tell(nameIn(args), hash.size === 0 ? ['hexpired', 'del'] : ['hexpired']);
+  draft.expiredFields += hash.expired;
+}
+
+const expiring =
+  (command: string, form: TimeForm): Write =>
+  (args, draft) => {
+    const parsed = optionsAndFieldsOf(args, { from: 3, width: 1, optionsOf: conditionsOf });
+    if (parsed instanceof Failure) return parsed;
+    const instant = fieldInstantOf(argument(args, 2), { form, time: draft, command });
+    if (instant instanceof Failure) return instant;
+    const hash = hashOf(args, draft);
+    checkLevel(draft);
+    const replies = parsed.words.map((field) => {
+      const time = hash.timeOf(field);
+      if (time === undefined) return ABSENT;
+      if (!allHold(parsed.options, time, instant)) return NOT_MET;
+      return expire(hash, field, instant, draft) ? DELETED : CHANGED;
+    });
+    tellExpired(args, draft, hash);
+    return replies;
+  };
+
+const reading =
+  (answer: (time: number, data: Data) => number): Read =>
+  (args, data) => {
+    const fields = fieldsOf(args, syntaxError);
+    if (fields instanceof Failure) return fields;
+    const hash = hashOf(args, data);
+    return fields.map((field) => {
+      const time = hash.timeOf(field);
+      if (time === undefined) return ABSENT;
+      return time === NEVER ? FOR_EVER : answer(time, data);
+    });
+  };
+
+const httl = reading((time, data) => seconds(left(time, data)));
+const hexpiretime = reading((time, data) => seconds(toldInstant(time, data)));
+
+const hpersist: Write = (args, draft) => {
+  const fields = fieldsOf(args);
+  if (fields instanceof Failure) return fields;
+  const hash = hashOf(args, draft);
+  return fields.map((field) => {
+    if (hash.timeOf(field) === undefined) return ABSENT;
+    return persist(hash, field) ? CHANGED : FOR_EVER;
+  });
+};
+
+/** Undefined if the option names no time. */
+function instantIn(expiry: Expiry, draft: Draft, command: string): number | Failure | undefined {
+  if (typeof expiry !== 'object') return undefined;
+  checkLevel(draft);
+  return fieldInstantOf(expiry.argument, { form: expiry.form, time: draft, command });
+}
+
+/** The values of these fields. They are weighed before anything is changed. `isTaken`: a field that is named again is gone. */
+function valuesOf(hash: TimedHash, fields: readonly Buffer[], isTaken: boolean): Reply {
+  const seen = new KeyMap<true>();
+  return repliesTo(fields, (field) => {
+    if (!isTaken) return hash.get(field);
+    const name = key(field);
+    if (seen.has(name)) return undefined;
+    seen.set(name, true);
+    return hash.get(field);
+  });
+}
+
+const hgetex: Write = (args, draft) => {
+  const parsed = optionsAndFieldsOf(args, { from: 2, width: 1, optionsOf: getexOptionsOf });
+  if (parsed instanceof Failure) return parsed;
+  const { options, words: fields } = parsed;
+  const hash = hashOf(args, draft);
+  const instant = instantIn(options.expiry, draft, 'hgetex');
+  if (instant instanceof Failure) return instant;
+  const values = valuesOf(hash, fields, instant !== undefined && instant <= draft.now);
+  if (values instanceof Failure) return values;
+  for (const field of fields) {
+    if (options.expiry === 'persist') persist(hash, field);
+    else if (instant !== undefined && hash.timeOf(field) !== undefined) expire(hash, field, instant, draft);
+  }
+  tellExpired(args, draft, hash);
+  return values;
+};
+
+/** Only the word after the key can be an option without a time. */
+const hgetexEvent = (args: readonly Buffer[]): string =>
+  isWord(argument(args, 2), 'persist') ? 'hpersist' : 'hexpire';
+
+const hgetdel: Write = (args, draft) => {
+  const fields = fieldsOf(args);
+  if (fields instanceof Failure) return fields;
+  const hash = hashOf(args, draft);
+  const values = valuesOf(hash, fields, true);
+  if (!(values instanceof Failure)) for (const field of fields) hash.delete(field);
+  return values;
+};
+
+const hsetex: Write = (args, draft) => {
+  const parsed = optionsAndFieldsOf(args, { from: 2, width: 2, optionsOf: hsetexOptionsOf });
+  if (parsed instanceof Failure) return parsed;
+  const { options, words } = parsed;
+  const hash = hashOf(args, draft);
+  if (options.onKey === (hash.size > 0 ? 'nx' : 'xx')) return 0;
+  const instant = instantIn(options.expiry, draft, 'hsetex');
+  if (instant instanceof Failure) return instant;
+  const fields = words.filter((_, index) => index % 2 === 0);
+  if (!fields.every((field) => maySet(hash, field, options))) return 0;
+  const isOver = instant !== undefined && instant <= draft.now;
+  for (const [index, field] of fields.entries()) {
+    const value = argument(words, 2 * index + 1);
+    if (isOver) hash.delete(field);
+    else if (options.expiry === 'keepttl') hash.update(field, value);
+    else hash.set(field, value, instant);
+  }
+  draft.tell(nameIn(args), hsetexEvents(hash, instant !== undefined, isOver));
+  draft.expiredFields += hash.expired + (isOver ? fields.length : 0);
+  return 1;
+};
+
+const maySet = (hash: TimedHash, field: Buffer, { onFields }: SetOptions): boolean =>
+  onFields === undefined || (hash.timeOf(field) === undefined) === (onFields === 'fnx');
+
+function hsetexEvents(hash: TimedHash, hasTime: boolean, isOver: boolean): readonly string[] {
+  if (isOver) return ['hset', 'hexpire', 'hexpired', ...(hash.size === 0 ? ['del'] : [])];
+  return [...(hash.expired > 0 ? ['hexpired'] : []), 'hset', ...(hasTime ? ['hexpire'] : [])];
+}
+
+const HEXPIRE = { event: 'hexpire' };
+
+export const fieldExpiry: readonly Row[] = [
+  write('hexpire', expiring('hexpire', FORMS.ex), 'Let fields expire after so many seconds', HEXPIRE),
+  write('hpexpire', expiring('hpexpire', FORMS.px), 'Let fields expire after so many milliseconds', HEXPIRE),
+  write('hexpireat', expiring('hexpireat', FORMS.exat), 'Let fields expire at a time in seconds', HEXPIRE),
+  write(
+    'hpexpireat',
+    expiring('hpexpireat', FORMS.pxat),
+    'Let fields expire at a time in milliseconds',
+    HEXPIRE,
+  ),
+  read('httl', httl, 'In how many seconds fields expire'),
+  read('hpttl', reading(left), 'In how many milliseconds fields expire'),
+  read('hexpiretime', hexpiretime, 'When fields expire, in seconds'),
+  read('hpexpiretime', reading(toldInstant), 'When fields expire, in milliseconds'),
+  write('hpersist', hpersist, 'Remove the expiry of fields', { event: 'hpersist' }),
+  write('hgetex', hgetex, 'Read fields, and change their expiry', {
+    event: hgetexEvent,
+    shaped: true,
+    takes: true,
+  }),
+  write('hgetdel', hgetdel, 'Read fields, and delete them', { event: 'hdel', shaped: true, takes: true }),
+  write('hsetex', hsetex, 'Set fields, with an expiry or on a condition', { event: 'hset' }),
+];

@@ -1,0 +1,101 @@
+/** The expiry times of an open hash, wherever they are: before each field of its record, or in the index of its pages. */
+import type { Stamp } from '../../../common/time.ts';
+import type { Held } from '../../keyspace/held.ts';
+import { Packed } from '../../keyspace/packed.ts';
+import { namedKey, nameIn } from '../../keyspace/pages/names.ts';
+import { timesOf } from '../../keyspace/pages/large.ts';
+import type { TimeIndex } from '../../keyspace/pages/time-index.ts';
+import type { Tree } from '../../keyspace/pages/tree.ts';
+import { isPast, NEVER, timeInRecord } from '../../keyspace/time.ts';
+
+export interface StoredTimes {
+  /** NEVER also if there is no such field. */
+  timeOf(field: Buffer): number;
+  /** Of a field that is stored. */
+  put(field: Buffer, time: number): void;
+  /** How many fields have expired, and when the last of them did. */
+  dueAt(now: Stamp): { readonly count: number; readonly latest: number };
+  /** Where they are among all stored fields, in order. */
+  placesDueAt(now: Stamp): readonly number[];
+  fieldsDueAt(now: Stamp, countMax: number): readonly Buffer[];
+}
+
+export function storedTimesOf({ form, type }: Held): StoredTimes {
+  if (form instanceof Packed) return type.hasTimes === true ? new InRecord(form) : NO_TIMES;
+  const index = timesOf(form);
+  return index === undefined ? NO_TIMES : new OnPages(form.elements, index);
+}
+
+const NO_TIMES: StoredTimes = {
+  timeOf: () => NEVER,
+  put: () => undefined,
+  dueAt: () => ({ count: 0, latest: NEVER }),
+  placesDueAt: () => [],
+  fieldsDueAt: () => [],
+};
+
+class InRecord implements StoredTimes {
+  readonly #record: Packed;
+
+  constructor(record: Packed) {
+    this.#record = record;
+  }
+
+  timeOf(field: Buffer): number {
+    const place = this.#record.placeOf(field);
+    return place < 0 ? NEVER : timeInRecord(this.#record, place);
+  }
+
+  put(field: Buffer, time: number): void {
+    const record = this.#record;
+    record.writable().writeDoubleBE(time, record.startOf(record.placeOf(field)));
+  }
+
+  dueAt(now: Stamp): ReturnType<StoredTimes['dueAt']> {
+    const times = this.placesDueAt(now).map((place) => timeInRecord(this.#record, place));
+    return { count: times.length, latest: Math.max(NEVER, ...times) };
+  }
+
+  placesDueAt(now: Stamp): readonly number[] {
+    const places: number[] = [];
+    for (let place = 0; place < this.#record.size; place += 1)
+      if (isPast(timeInRecord(this.#record, place), now)) places.push(place);
+    return places;
+  }
+
+  fieldsDueAt(now: Stamp, countMax: number): readonly Buffer[] {
+    const places = this.placesDueAt(now).slice(0, countMax);
+    return places.map((place) => this.#record.textAt(place));
+  }
+}
+
+class OnPages implements StoredTimes {
+  readonly #elements: Tree;
+  readonly #index: TimeIndex;
+
+  constructor(elements: Tree, index: TimeIndex) {
+    this.#elements = elements;
+    this.#index = index;
+  }
+
+  timeOf(field: Buffer): number {
+    return this.#index.timeOf(namedKey(field));
+  }
+
+  put(field: Buffer, time: number): void {
+    this.#index.put(namedKey(field), time);
+  }
+
+  dueAt(now: Stamp): ReturnType<StoredTimes['dueAt']> {
+    const count = this.#index.countUpTo(now);
+    return { count, latest: count === 0 ? NEVER : this.#index.timeAt(count - 1) };
+  }
+
+  placesDueAt(now: Stamp): readonly number[] {
+    return this.#index.placesUpTo(now, this.#elements);
+  }
+
+  fieldsDueAt(now: Stamp, countMax: number): readonly Buffer[] {
+    return this.#index.earliest(Math.min(countMax, this.#index.countUpTo(now))).map(nameIn);
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * How the sweep finds fields that have expired: a hash with expiry times has a note, a hidden key that expires with its first field.
+ *
+ * Notes follow from the effects of a write. If commands wrote them, RENAME, COPY, MOVE or RESTORE could forget one (protocol, H2).
+ *
+ * Invariant: a key has a note if and only if one of its fields has a time.
+ */
+import { fieldNoteOf, hashOfNote, isHidden, type Key } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { Failure } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { runOn } from '../../redis/commands/run.ts';
+import type { Draft, Effect, Entry } from '../../redis/keyspace/draft.ts';
+import { lifetimeOf } from '../../redis/keyspace/field-times.ts';
+import { NEVER } from '../../redis/keyspace/time.ts';
+import { Hash } from '../../redis/types/hash/hash.ts';
+import { TimedHash } from '../../redis/types/hash/timed-hash.ts';
+
+/** What these effects do to notes. `before`: what a key held, at least if that had times. */
+export function notesFor(effects: readonly Effect[], before: (key: Key) => Entry | undefined): Effect[] {
+  const notes: Effect[] = [];
+  for (const effect of effects) {
+    noteProgress();
+    if (isHidden(effect.key)) continue;
+    const { first } = lifetimeOf(effect.kind === 'put' ? effect : undefined);
+    if (first === lifetimeOf(before(effect.key)).first) continue;
+    const key = fieldNoteOf(effect.key);
+    if (first === NEVER) notes.push({ kind: 'delete', key });
+    else notes.push({ kind: 'put', key, value: EMPTY, isCollection: false, expiresAt: first });
+  }
+  return notes;
+}
+
+/** Removes expired fields of the hash whose note has expired, until they cost so much. Returns what they cost. */
+export function removeFields(draft: Draft, note: Key, budget: number): number {
+  const name = hashOfNote(note);
+  const write = (): number => {
+    const hash = new TimedHash(draft.open(name, Hash), draft);
+    const cost = hash.removeExpired(budget);
+    if (hash.expired > 0) draft.tell(name, ['hexpired']);
+    draft.expiredFields += hash.expired;
+    return cost;
+  };
+  const cost = runOn(draft, { kind: 'write', write }, []);
+  // The note of a damaged hash is removed like any key that has expired, or the sweep would come back to it for ever.
+  if (cost instanceof Failure || cost === 0) draft.find(note);
+  return typeof cost === 'number' ? Math.max(1, cost) : 1;
+}
