@@ -136,6 +136,16 @@ export class BlockedClients {
     return this.#queues.keys();
   }
 
+  /** For INFO: at how many keys clients are blocked, and at how many of them a deletion ends a wait. */
+  get keyCounts(): readonly (readonly [string, number])[] {
+    const all = [...this.#queues.values()];
+    const needed = all.filter((queues) => [...queues.values()].some(({ isWokenBy }) => isWokenBy(['del'])));
+    return [
+      ['total_blocking_keys', all.length],
+      ['total_blocking_keys_on_nokey', needed.length],
+    ];
+  }
+
   changed(changes: readonly KeyChange[]): void {
     if (this.size === 0) return;
     const woken: Queue[] = [];

@@ -142,7 +142,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   info(): readonly InfoSection[] {
     const connected = ['connected_clients', [...this.sessions()].length] as const;
     const blocked = ['blocked_clients', this.blocked.size + this.pause.waiting.size] as const;
-    const clients: InfoSection = ['Clients', [connected, blocked]];
+    const clients: InfoSection = ['Clients', [connected, blocked, ...this.blocked.keyCounts]];
     const loading: InfoSection = ['Persistence', [['loading', Number(this.accounts.isLoading)]]];
     return this.#options.info(this.#commands, [
       clients,

@@ -107,6 +107,13 @@ describe('commands at the gateway', () => {
     expect(client.heard()).to.deep.equal(['-CLUSTERDOWN gone', '+PONG']);
   });
 
+  it('are for the owner if their client blocks, though they only read', () => {
+    client.say('XREAD STREAMS s 0', 'XREAD BLOCK 0 STREAMS s $');
+    answer(1, '*0\r\n');
+    const marks = fed.flat().map((command) => command.kind === 'single' && command.isForOwner === true);
+    expect(marks).to.deep.equal([false, true, true]);
+  });
+
   it('reach the machine a batch at a time, and are answered in their order', () => {
     expect(client.say('SET a 1', 'PING', 'GET a')).to.deep.equal([]);
     expect(fed.map((batch) => batch.map(({ request }) => request))).to.deep.equal([[0, 1]]);

@@ -4,6 +4,7 @@
  * Reading takes nothing from other readers, so a new entry wakes each XREAD. The consumers of a group compete, so they are a queue.
  */
 import { Failure, isList, type Reply } from '../../../common/reply.ts';
+import { mayAddElements } from '../../blocking/pops.ts';
 import type { BlockingRule } from '../../blocking/rule.ts';
 import { argument } from '../../keyspace/data.ts';
 import { ID_MIN, idText, isSign } from './id.ts';
@@ -13,9 +14,6 @@ const timeout: BlockingRule['timeout'] = (args) => {
   const options = readOptionsOf(args);
   return options instanceof Failure ? options : options.blockMs;
 };
-
-/** Reading, claiming and acknowledging have no event. If they woke consumers, these would wake each other. */
-const isWokenBy = (events: readonly string[]): boolean => events.length > 0;
 
 const LAST_ENTRY = ['+', '-', 'COUNT', '1'].map((word) => Buffer.from(word));
 
@@ -48,7 +46,7 @@ const resolve: BlockingRule['resolve'] = (args, query, then) => {
 export const readerBlocking: BlockingRule = {
   timeout,
   wakes: 'all',
-  isWokenBy,
+  isWokenBy: mayAddElements,
   resolve,
   // A reader waits until its key is a stream again. With several keys, it would miss the entries of the others meanwhile.
   onWrongType: (keys, _query, hear) => hear(keys.length === 1 ? 'other-type' : 'answer'),
@@ -57,7 +55,8 @@ export const readerBlocking: BlockingRule = {
 export const groupBlocking: BlockingRule = {
   timeout,
   wakes: 'first',
-  isWokenBy,
+  // Reading, claiming and acknowledging have no event. If they woke consumers, these would wake each other.
+  isWokenBy: (events) => events.length > 0,
   queue(args) {
     const options = readOptionsOf(args);
     return `stream group ${options instanceof Failure ? '' : options.group?.toString('latin1')}`;

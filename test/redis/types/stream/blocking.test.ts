@@ -90,6 +90,11 @@ describe('a blocked XREADGROUP', () => {
     expect([scene.told, scene.blocked.size]).to.deep.equal([[got('s', 2), got('s', 2)], 2]);
   });
 
+  it('counts in INFO as one whom a deletion wakes', () => {
+    const { blocked } = waiting('g ann').wait('XREAD BLOCK 0 STREAMS s t $ $');
+    expect(Object.fromEntries(blocked.keyCounts)).to.deep.equal({ total_blocking_keys: 2, total_blocking_keys_on_nokey: 1 });
+  });
+
   it('is not woken by those who read, claim and acknowledge', () => {
     const scene = waiting('g ann').run('XGROUP CREATECONSUMER s g bob');
     const { asked } = scene;
