@@ -88,7 +88,7 @@ export const lastIdIn = (head: Buffer): Id => head.subarray(0, ID_BYTES);
 export const decodeHead = (value: Buffer): Head => ({
   lastId: lastIdIn(value),
   maxDeletedId: value.subarray(ID_BYTES, 2 * ID_BYTES),
-  removed: value.readBigInt64BE(2 * ID_BYTES),
+  removed: value.readBigUInt64BE(2 * ID_BYTES),
 });
 
 /** How far a group has read. */

@@ -9,6 +9,7 @@
 import { Failure, OK } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { wrongArity } from '../../commands/errors.ts';
+import { INTEGER_MAX } from '../../commands/parse/integer.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { Write } from '../../keyspace/draft.ts';
@@ -51,7 +52,7 @@ const SHAPES: Readonly<Record<number, Shape>> = {
   [ROW.head]: {
     names: 0,
     hasId: false,
-    isValue: (value) => value.length === HEAD_VALUE_BYTES && decodeHead(value).removed >= 0n,
+    isValue: (value) => value.length === HEAD_VALUE_BYTES && decodeHead(value).removed <= INTEGER_MAX,
   },
   [ROW.group]: { names: 1, hasId: false, isValue: (value) => value.length === POSITION_BYTES },
   [ROW.consumer]: {

@@ -61,6 +61,13 @@ describe('a payload with a stream', () => {
     expect([payload[0], payload.at(-10)]).to.deep.equal([19, 10]);
   });
 
+  it('is taken back though its count of entries has passed the highest integer', () => {
+    const from = expectTalk('XSETID s 9 ENTRIESADDED 9223372036854775807 → OK\nXADD s 10 f v → "10-0"', filled(1));
+    const to = new Model();
+    restore(to, from.answer(argsOf('DUMP s')) as Buffer);
+    expect(stateOf(to)).to.equal(stateOf(from));
+  });
+
   it('is refused, or makes a sound stream, whichever byte is damaged', () => {
     const content = (busy(5).answer(argsOf('DUMP s')) as Buffer).subarray(0, -8);
     let refused = 0;

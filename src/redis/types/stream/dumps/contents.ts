@@ -142,7 +142,7 @@ export class StreamBuilder {
 
   setHead({ lastId, maxDeletedId, entriesAdded }: Omit<Summary, 'length' | 'firstId'>): string | undefined {
     if (isBelow(lastId, this.#topId)) return 'an entry above its last id';
-    const removed = BigInt.asIntN(64, entriesAdded) - BigInt(this.length);
+    const removed = BigInt.asUintN(64, entriesAdded) - BigInt(this.length);
     if (removed < 0n) return 'more entries than were added';
     this.#add(HEAD_KEY, encodeHead({ lastId, maxDeletedId, removed }));
     return undefined;

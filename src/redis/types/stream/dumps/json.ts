@@ -20,7 +20,7 @@ const write: JsonForm['write'] = (contents, textOf) => {
     entries: entries.map(([key, value]) => [spelled(idIn(key)), ...decodeFields(value).map(textOf)]),
     lastId: spelled(summary.lastId),
     maxDeletedId: spelled(summary.maxDeletedId),
-    entriesAdded: `${summary.entriesAdded}`,
+    entriesAdded: `${BigInt.asIntN(64, summary.entriesAdded)}`,
     groups: groups.map(({ name, lastId, entriesRead, consumers, pending }) => ({
       name: textOf(name),
       lastId: spelled(lastId),
