@@ -14,6 +14,7 @@ import { pages } from './bugs/pages.ts';
 import { raft } from './bugs/raft.ts';
 import { reads } from './bugs/reads.ts';
 import { stores } from './bugs/stores.ts';
+import { streams } from './bugs/streams.ts';
 import { twoPhase } from './bugs/two-phase.ts';
 import { work } from './bugs/work.ts';
 import { writes } from './bugs/writes.ts';
@@ -24,6 +25,7 @@ export const bugs: readonly Bug[] = [
   ...direct,
   ...work,
   ...pages,
+  ...streams,
   ...fields,
   ...busy,
   ...fences,

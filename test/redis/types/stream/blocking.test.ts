@@ -92,7 +92,10 @@ describe('a blocked XREADGROUP', () => {
 
   it('counts in INFO as one whom a deletion wakes', () => {
     const { blocked } = waiting('g ann').wait('XREAD BLOCK 0 STREAMS s t $ $');
-    expect(Object.fromEntries(blocked.keyCounts)).to.deep.equal({ total_blocking_keys: 2, total_blocking_keys_on_nokey: 1 });
+    expect(Object.fromEntries(blocked.keyCounts)).to.deep.equal({
+      total_blocking_keys: 2,
+      total_blocking_keys_on_nokey: 1,
+    });
   });
 
   it('is not woken by those who read, claim and acknowledge', () => {

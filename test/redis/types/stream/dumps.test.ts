@@ -62,7 +62,10 @@ describe('a payload with a stream', () => {
   });
 
   it('is taken back though its count of entries has passed the highest integer', () => {
-    const from = expectTalk('XSETID s 9 ENTRIESADDED 9223372036854775807 → OK\nXADD s 10 f v → "10-0"', filled(1));
+    const from = expectTalk(
+      'XSETID s 9 ENTRIESADDED 9223372036854775807 → OK\nXADD s 10 f v → "10-0"',
+      filled(1),
+    );
     const to = new Model();
     restore(to, from.answer(argsOf('DUMP s')) as Buffer);
     expect(stateOf(to)).to.equal(stateOf(from));

@@ -1,0 +1,72 @@
+/** Streams without one of their rules. */
+import type { Bug } from '../bug.ts';
+
+const [SOURCES, TESTS] = ['src/redis/types/stream', 'test/redis/types/stream'];
+
+export const streams: readonly Bug[] = [
+  {
+    name: 'stream-ids-by-the-partition-clock',
+    rule: 'X1',
+    leavesOut: 'Ids follow the clock of the partition, which stays ahead once a machine was.',
+    test: `${TESTS}/entries.test.ts`,
+    edits: [{ file: `${SOURCES}/entries.ts`, find: 'Math.floor(now - aheadMs)', replace: 'Math.floor(now)' }],
+  },
+  {
+    name: 'stream-forgets-its-last-id',
+    rule: 'X1',
+    leavesOut: 'The last id is that of the last entry, so the id of a removed one is given again.',
+    test: `${TESTS}/entries.test.ts`,
+    edits: [
+      { file: `${SOURCES}/stream.ts`, find: 'higherOf(lastIdIn(head), this.topId)', replace: 'this.topId' },
+    ],
+  },
+  {
+    name: 'delivered-entries-not-kept',
+    rule: 'X3',
+    leavesOut: 'The answer to XREADGROUP is not kept, so with NOACK a failover loses its entries.',
+    test: `${TESTS}/groups.test.ts`,
+    edits: [{ file: `${SOURCES}/reading.ts`, find: '    takes: true,\n', replace: '' }],
+  },
+  {
+    name: 'dollar-sent-again',
+    rule: 'X4',
+    leavesOut: 'A woken reader says $ again, and so passes over the entry that has woken it.',
+    test: `${TESTS}/blocking.test.ts`,
+    edits: [{ file: `${SOURCES}/blocking.ts`, find: '  resolve,\n', replace: '' }],
+  },
+  {
+    name: 'readers-in-one-queue',
+    rule: 'X5',
+    leavesOut: 'Readers are woken in turns, so one that finds nothing keeps those behind it waiting.',
+    test: `${TESTS}/blocking.test.ts`,
+    edits: [{ file: `${SOURCES}/blocking.ts`, find: "wakes: 'all'", replace: "wakes: 'first'" }],
+  },
+  {
+    name: 'groups-in-one-queue',
+    rule: 'X5',
+    leavesOut: 'The consumers of all groups are one queue.',
+    test: `${TESTS}/blocking.test.ts`,
+    edits: [{ file: `${SOURCES}/blocking.ts`, find: "options.group?.toString('latin1')", replace: "''" }],
+  },
+  {
+    name: 'blocked-reader-asks-a-replica',
+    rule: 'X6',
+    leavesOut: 'A woken reader may ask a replica that does not have the entry yet, and sleeps on.',
+    test: 'test/gateway/commands/gateway-commands.test.ts',
+    edits: [{ file: 'src/gateway/commands/gateway-commands.ts', find: 'atOwner(routed)', replace: 'routed' }],
+  },
+  {
+    name: 'consumers-wake-each-other',
+    rule: 'X7',
+    leavesOut: 'A change without an event wakes consumers, too.',
+    test: `${TESTS}/blocking.test.ts`,
+    edits: [{ file: `${SOURCES}/blocking.ts`, find: 'events.length > 0', replace: 'true' }],
+  },
+  {
+    name: 'each-poll-is-a-write',
+    rule: 'X7',
+    leavesOut: 'A consumer that gets nothing is noted each time.',
+    test: `${TESTS}/groups.test.ts`,
+    edits: [{ file: `${SOURCES}/opening.ts`, find: 'const SEEN_MS = 1_000;', replace: 'const SEEN_MS = 0;' }],
+  },
+];
