@@ -2,7 +2,7 @@
  * The version of Redis that INFO, HELLO and scripts name. Clients decide by it which commands they can send, and 8 would promise
  * JSON and search.
  */
-export const REDIS_VERSION = '7.2.4';
+export const REDIS_VERSION = '7.4.0';
 
 /** A byte for each part. */
 export const REDIS_VERSION_NUMBER = REDIS_VERSION.split('.').reduce(

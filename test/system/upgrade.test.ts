@@ -100,10 +100,11 @@ describe('a cluster of several versions', function () {
     for (const id of cluster.ids) await restartSlave(cluster, id);
     expect(await cluster.status()).to.deep.include({ level: LEVEL - 1, upgrading: [] });
     const client = await PiazzaClient.connect({ addresses: [`${HOST}:${cluster.ports.port}`] });
-    const addMany = ['SADD', 'many', ...Array.from({ length: 70_000 }, (_, at) => String(at))];
-    expect(await client.command(addMany).catch(String)).to.include('until the upgrade is finished');
+    const add = ['XADD', 'events', '1-1', 'field', 'value'];
+    expect(await client.command(add).catch(String)).to.include('upgrade');
+    expect(await client.command(['EXISTS', 'events'])).to.equal(0);
     await client.finishUpgrade();
-    expect(await client.command(addMany)).to.equal(70_000);
+    expect(String(await client.command(add))).to.equal('1-1');
     await client.close();
     expect(await cluster.status())
       .to.include({ level: LEVEL })

@@ -48,6 +48,12 @@ const helps: ReadonlyMap<string, Reply> = new Map(
     ],
     memory: [
       'MEMORY <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
+      'DOCTOR',
+      '    Say where to look for problems with memory.',
+      'PURGE',
+      '    Accepted, without effect.',
+      'STATS',
+      '    Return the memory of this server, as in INFO.',
       'USAGE <key> [SAMPLES <count>]',
       '    Return about how many bytes a <key> and its value take at one slave.',
       'HELP',

@@ -5,11 +5,9 @@ const built = new Set(
   commands.flatMap((spec) => [spec, ...(spec.subcommands ?? [])]).map(({ name }) => name),
 );
 
-const TO_COME = /^(geo|pf|bitfield|hp?expire|hp?ttl|hpersist|hgetex|hsetex|hgetdel)/;
-
 /** Those of these names, as `COMMAND LIST` has them, that are neither built nor refused with advice. */
 export const withoutAnswer = (names: readonly string[]): readonly string[] =>
   names.filter((name) => {
     const advice = adviceFor(name) ?? adviceFor(name.replace(/\|.*/, ''));
-    return !built.has(name) && advice === undefined && !TO_COME.test(name);
+    return !built.has(name) && advice === undefined;
   });

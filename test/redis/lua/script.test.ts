@@ -15,7 +15,7 @@ describe('a script', () => {
 
   it('names the version of INFO, and gives numbers to commands with their shortest digits', () => {
     expect(wireOf('return {redis.REDIS_VERSION, redis.REDIS_VERSION_NUM}')).to.equal(
-      `*2\r\n$5\r\n7.2.4\r\n:${0x070204}\r\n`,
+      `*2\r\n$5\r\n7.4.0\r\n:${0x070400}\r\n`,
     );
     expect(wireOf("return redis.call('SET', 'k', 0.1) and redis.call('GET', 'k')")).to.equal('$3\r\n0.1\r\n');
   });

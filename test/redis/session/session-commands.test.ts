@@ -32,7 +32,7 @@ describe('PING, ECHO, SELECT, AUTH, ASKING', () => {
 describe('HELLO', () => {
   it('greets in the dialect it was asked for, and stays in it', () => {
     const session = fakeSession();
-    const facts = '$6 server $5 redis $7 version $5 7.2.4';
+    const facts = '$6 server $5 redis $7 version $5 7.4.0';
     expect(wireOf('HELLO 3', session)).to.equal(
       `%8 ${facts} $5 proto :3 $2 id :7 $4 mode $7 cluster $4 role $6 master $7 modules *0 $14 piazza_version $5 0.1.0`,
     );

@@ -67,7 +67,10 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
         'admin',
         rules.map((rule, index) => wordsOf(`ACL SETUSER u${index} ~* &* ${rule}`)),
       );
-      const all = commands.flatMap((spec) => [...(spec.subcommands ?? [spec])]);
+      // WAIT has been in the category `blocking` since Redis 7.2.
+      const all = commands
+        .flatMap((spec) => [...(spec.subcommands ?? [spec])])
+        .filter((spec) => spec.name !== 'wait');
       const found = await theirs.admin.ask(all.map((spec) => wordsOf(`COMMAND INFO ${spec.name}`)));
       const known = all.filter((_, index) => !/^\*1\r\n.-1/.test(found[index]?.toString() ?? ''));
       const tries = rules.flatMap((_, index) => known.map((spec) => dryRunOf(`u${index}`, spec)));
@@ -97,7 +100,9 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
       // Redis ends a key at its first zero when it names it.
       const plain = (word: Buffer): Buffer =>
         Buffer.from(word.toString('latin1').replaceAll('\0', '0'), 'latin1');
-      const asked = Array.from({ length: RANDOM }, () => random.next().map(plain)).filter(namesItsKeys);
+      const asked = Array.from({ length: RANDOM }, () => random.next().map(plain))
+        .filter(isOfRedis7)
+        .filter(namesItsKeys);
       await expectSame(
         'admin',
         asked.map((words) => [...wordsOf('ACL DRYRUN u'), ...words]),
@@ -108,7 +113,9 @@ const wordsOf = (line: string): Words => line.split(' ').map((word) => Buffer.fr
 
 function dryRunOf(user: string, { name: full, arity }: CommandSpec): Words {
   const words = full.split('|');
-  const rest = Array.from({ length: Math.max(0, Math.abs(arity) - words.length) }, () => '1');
+  // Redis 7.0 wants a word more for these.
+  const count = Math.abs(arity) + Number(full.startsWith('command|getkeys'));
+  const rest = Array.from({ length: Math.max(0, count - words.length) }, () => '1');
   return wordsOf(['ACL DRYRUN', user, ...words, ...rest].join(' '));
 }
 
@@ -239,6 +246,13 @@ admin: ACL SETUSER
 admin: ACL SETUSER
 admin: ACL WHOAMI x
 `;
+
+function isOfRedis7([name = Buffer.alloc(0), ...words]: Words): boolean {
+  const { since = '1.0.0', name: known } = commandOf(name) ?? {};
+  // It finds no key in a PFMERGE without sources.
+  if (known === 'pfmerge' && words.length === 1) return false;
+  return since >= '1' && since < '7.1' && !words.some((word) => /^(ifeq|withscore)$/i.test(`${word}`));
+}
 
 /** If there are fewer keys than a command says, Redis takes none for one, and lets it go on to its syntax error. */
 function namesItsKeys(words: Words): boolean {

@@ -104,6 +104,13 @@ describe('a slave server', function () {
       () => client.ask(`CLUSTER COUNTKEYSINSLOT ${slotOf('t')}`),
       ([count]) => count === ':3\r\n',
     );
+    const listed = await client.ask(
+      ...[2, 9].map((count) => `CLUSTER GETKEYSINSLOT ${slotOf('t')} ${count}`),
+    );
+    expect(listed.map((reply) => reply.match(/\{t\}\w+/g))).to.deep.equal([
+      ['{t}a', '{t}b'],
+      ['{t}a', '{t}b', '{t}c'],
+    ]);
     const index = Math.floor((slotOf('t') * PARTITIONS) / 16_384);
     const found: string[] = [];
     let after = '';

@@ -33,7 +33,7 @@ describe('INFO', () => {
   it('has the words by which clients decide', () => {
     const lines = renderInfo(infoSections(facts, []), []).split('\r\n');
     expect(lines).to.include.members([
-      'redis_version:7.2.4',
+      'redis_version:7.4.0',
       'redis_mode:cluster',
       'cluster_enabled:1',
       'role:master',
