@@ -2,6 +2,7 @@
  * The commands that `growth.ts` measures. Each leaves the collections as large as they were.
  *
  * `list`, `hash`, `set` and `zset` hold m0, m1 and so on, with their numbers as values and scores; in `lex` all scores are 0.
+ * `places` has them on a grid, a kilometre apart. `bitmap` has 100 bytes for each, and `visitors` has counted them.
  * `stream` has the ids 1-0, 2-0 and so on, all pending for the consumer `c` of the group `g`.
  * `set10` and `zset10` hold the first ten. `#` stands for half the size.
  */
@@ -150,6 +151,22 @@ const streams = [
   ),
 ];
 
+const places = [
+  ...alone('GEOPOS places m#', 'GEOHASH places m#', 'GEODIST places m1 m#'),
+  ...alone(
+    'GEOSEARCH places FROMMEMBER m# BYRADIUS 2 km ASC',
+    'GEORADIUSBYMEMBER places m# 9999 km COUNT 9 ANY',
+  ),
+  ...undoneBy('ZREM places new', 'GEOADD places 1 1 new'),
+];
+
+const strings = [
+  ...alone('STRLEN bitmap', 'GETBIT bitmap #', 'GETRANGE bitmap # #', 'BITPOS bitmap 1', 'BITCOUNT bitmap'),
+  ...alone('SETRANGE bitmap # x', 'APPEND bitmap x', 'BITFIELD bitmap INCRBY u8 # 1', 'GET bitmap'),
+  ...undoneBy('SETBIT bitmap # 0', 'SETBIT bitmap # 1'),
+  ...alone('PFADD visitors m#', 'PFCOUNT visitors'),
+];
+
 const keys = [
   ...alone('TYPE zset', 'EXISTS zset', 'OBJECT ENCODING zset', 'MEMORY USAGE zset', 'DUMP hash'),
   ...alone('SORT list ALPHA LIMIT 0 10', 'SORT_RO zset BY nosort LIMIT 0 10'),
@@ -168,6 +185,8 @@ export const trials: readonly Trial[] = [
   ...sets,
   ...sortedSets,
   ...streams,
+  ...places,
+  ...strings,
   ...keys,
   ...last,
 ];

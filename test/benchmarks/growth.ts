@@ -51,7 +51,7 @@ async function ask({ connection }: Server, line: string): Promise<void> {
 const ADDING = "for\t_,id\tin\tipairs(ARGV)do\tredis.call('XADD',KEYS[1],id,'f','v')end";
 
 async function fill(server: Server, size: number): Promise<void> {
-  await ask(server, 'DEL list hash set zset lex set10 zset10 stream');
+  await ask(server, 'DEL places bitmap visitors list hash set zset lex set10 zset10 stream');
   for (let first = 0; first < size; first += FILLED_AT_ONCE) {
     const all = (words: (number: number) => string): string =>
       times(Math.min(FILLED_AT_ONCE, size - first), (at) => words(first + at)).join(' ');
@@ -60,6 +60,9 @@ async function fill(server: Server, size: number): Promise<void> {
     await ask(server, `SADD set ${all((number) => `m${number}`)}`);
     await ask(server, `ZADD zset ${all((number) => `${number} m${number}`)}`);
     await ask(server, `ZADD lex ${all((number) => `0 m${number}`)}`);
+    await ask(server, `GEOADD places ${all((n) => `${(n % 100) / 100} ${Math.floor(n / 100) / 100} m${n}`)}`);
+    await ask(server, `APPEND bitmap ${all(() => 'x'.repeat(99))}`);
+    await ask(server, `PFADD visitors ${all((number) => `m${number}`)}`);
     await ask(server, `EVAL ${ADDING} 1 stream ${all((number) => `${number + 1}`)}`);
   }
   await ask(server, 'XGROUP CREATE stream g 0');

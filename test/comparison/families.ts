@@ -3,6 +3,8 @@
  *
  * Those that choose by chance, or need several requests, are in `probes.ts`.
  */
+import { inStrings } from './in-strings.ts';
+import { onPlaces } from './places.ts';
 import type { Command, Scene, Type } from './scene.ts';
 import { ALL_ZERO } from './shapes.ts';
 import { onStreams } from './streams.ts';
@@ -239,6 +241,7 @@ const zset: Family = {
       return [by === 'LEX' ? 'ZLEXCOUNT' : 'ZCOUNT', s.key(), ...bounds];
     },
     (s) => ['ZCARD', s.key()],
+    ...onPlaces.small,
   ],
   large: [
     (s) => ['ZRANGE', s.key(), ...s.range(), ...s.dice.maybe('REV'), ...withScores(s)],
@@ -261,6 +264,7 @@ const zset: Family = {
     (s) => ['ZDIFF', ...counted(inputsOf(s)), ...withScores(s)],
     (s) => ['ZDIFFSTORE', s.key(), ...counted(inputsOf(s))],
     (s) => ['ZINTERCARD', ...counted(inputsOf(s)), ...s.dice.maybe('LIMIT', s.many())],
+    ...onPlaces.copying,
   ],
   waiting: [
     (s) => [`BZPOP${end(s)}`, ...s.someKeys(), MOMENT],
@@ -280,9 +284,10 @@ const string: Family = {
     (s) => [s.dice.pick(['MSET', 'MSETNX']), ...s.some(() => [s.member(), s.value()])],
     (s) => [s.dice.pick(['MGET', 'DEL', 'EXISTS']), ...someMembers(s)],
     (s) => [s.dice.pick(['RENAME', 'RENAMENX', 'COPY']), s.member(), s.member()],
+    ...inStrings.small,
   ],
   large: [(s) => ['MGET', ...s.run()]],
-  copying: [(s) => [s.dice.pick(['DEL', 'EXISTS']), ...s.run()]],
+  copying: [(s) => [s.dice.pick(['DEL', 'EXISTS']), ...s.run()], ...inStrings.copying],
   waiting: [],
 };
 

@@ -13,6 +13,9 @@ export const isLongKey = (key: Key): boolean =>
 /** The longest value in bytes. Every copy holds a value in memory while it writes it. */
 export const VALUE_BYTES_MAX = 16 * 1024 * 1024;
 
+/** The longest string, as in Redis. Beyond `VALUE_BYTES_MAX` it is on pages, and is read and written in parts. */
+export const STRING_BYTES_MAX = 512 * 1024 * 1024;
+
 /** A larger collection is kept on pages (`data/pages`). Up to this size it is cheaper to write all of it. */
 export const RECORD_BYTES_MAX = 4_096;
 

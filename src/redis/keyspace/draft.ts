@@ -40,7 +40,7 @@ import { isGone, lifetimeOf, withoutExpired } from './field-times.ts';
 import { Held } from './held.ts';
 import { type Borrowed, borrowed, type Open, Opened } from './opened.ts';
 import { removePage, type Under } from './pages/draft-pages.ts';
-import { isLarge, isLargeEntry, largeIn, rootsOf } from './pages/large.ts';
+import { isLarge, isLargeEntry, type Large, largeIn, rootsOf, save } from './pages/large.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { PageId } from './pages/page.ts';
 import { asRecord, copyOf } from './pages/whole-collection.ts';
@@ -56,6 +56,8 @@ import {
 import { typeNamed, typeOfRecord } from '../types/table.ts';
 import type { Data } from './data.ts';
 import { isPast, NEVER, type Time } from './time.ts';
+import { joined } from '../types/string/paged-string.ts';
+import { isPagedString } from '../types/string/paged-type.ts';
 
 export type { Effect, Entry } from './entry.ts';
 
@@ -215,8 +217,9 @@ export class Draft implements Data, Ground {
 
   get(name: Key): Entry | undefined {
     const found = this.entry(name);
-    if (found?.isCollection === true) throw WRONG_TYPE;
-    return found;
+    if (found?.isCollection !== true) return found;
+    if (!isPagedString(found)) throw WRONG_TYPE;
+    return joined(found, this.pages);
   }
 
   entry(name: Key): Entry | undefined {
@@ -249,6 +252,7 @@ export class Draft implements Data, Ground {
 
   whole(name: Key): Entry | undefined {
     const found = this.entry(name);
+    if (found !== undefined && isPagedString(found)) return joined(found, this.pages);
     if (found?.isCollection !== true) return found;
     if (isPast(lifetimeOf(found).first, this.now)) this.noteLapse(this.now);
     const record = isLarge(found.value) ? asRecord(largeIn(found.value, this.pages)) : found.value;
@@ -335,6 +339,13 @@ export class Draft implements Data, Ground {
       isCollection,
       expiresAt,
     });
+  }
+
+  /** Puts what was changed on its pages, or moved there, without `open`. */
+  putLarge(name: Key, large: Large, expiresAt: number): void {
+    const value = save(large);
+    if (large.version === 0) this.#collections.notePlanted(rootsOf(value));
+    this.put(name, { value, isCollection: true, expiresAt });
   }
 
   /** Replaces whatever is there. */

@@ -41,6 +41,8 @@ export interface ReaderLimits {
   readonly bytesMax: number;
   /** A collection with more texts comes in parts, and so does one with more bytes than a string may have. */
   readonly textsMax?: number;
+  /** A string that is longer than `bytesMax`, but not than this, comes in parts, too. */
+  readonly stringBytesMax?: number;
 }
 
 /** Release candidates of Redis 4 wrote values of modules in a form that no release can read. */

@@ -16,15 +16,16 @@ export const encodeCollection = (collection: Collection): Buffer =>
   encodeContents(typeWith(collection.type, collection.scores), collection.isOutgrown, collection);
 
 /** The type alone; undefined if it is one of a later version. */
-export const typeOfCollection = (bytes: Buffer): CollectionType | undefined => typeOfRecord(bytes)?.name;
+export const typeOfCollection = (bytes: Buffer): CollectionType | 'string' | undefined =>
+  typeOfRecord(bytes)?.name;
 
 /** Whether it is of no type and in no form of a later version. */
 export const isKnown = (bytes: Buffer): boolean => typeOfRecord(bytes) !== undefined && hasKnownForm(bytes);
 
-/** Texts are parts of `bytes`. Undefined if these are damaged, or of a later version. */
+/** Texts are parts of `bytes`. Undefined if these are damaged, of a later version, or the pieces of a string. */
 export function decodeCollection(bytes: Buffer): Collection | undefined {
   const type = typeOfRecord(bytes);
-  if (type === undefined || !hasKnownForm(bytes)) return undefined;
+  if (type === undefined || type.name === 'string' || !hasKnownForm(bytes)) return undefined;
   const contents = decodeContents(type.layout, bytes);
   return contents && { type: type.name, isOutgrown: isOutgrown(bytes), ...contents };
 }

@@ -6,6 +6,7 @@ import { hashType, timedHashType } from './hash/type.ts';
 import { listType } from './list/type.ts';
 import { setType } from './set/type.ts';
 import { streamType } from './stream/type.ts';
+import { pagedStringType } from './string/paged-type.ts';
 import { sortedSetType } from './zset/type.ts';
 
 export const COLLECTION_TYPES = [hashType, listType, setType, sortedSetType, streamType] as const;
@@ -16,10 +17,13 @@ type Descriptor = TypeDescriptor<CollectionType>;
 
 const byName = new Map<unknown, Descriptor>(COLLECTION_TYPES.map((type) => [type.name, type]));
 
-const byCode = Array.from({ length: 256 }, (_, code) => COLLECTION_TYPES.find((type) => type.code === code));
+/** To clients, a string on pages is no collection. */
+const STORED_TYPES = [...COLLECTION_TYPES, pagedStringType];
+
+const byCode = Array.from({ length: 256 }, (_, code) => STORED_TYPES.find((type) => type.code === code));
 
 invariant(
-  COLLECTION_TYPES.every((type) => byCode[type.code] === type && byName.get(type.name) === type),
+  STORED_TYPES.every((type) => byCode[type.code] === type) && byName.size === COLLECTION_TYPES.length,
   'no two types share a name or a code',
 );
 
@@ -28,7 +32,7 @@ export const isCollectionType = (word: unknown): word is CollectionType => byNam
 export const typeNamed = (name: CollectionType): Descriptor => byName.get(name) as Descriptor; // Each name has one.
 
 /** Undefined if it is a type of a later version. */
-export function typeOfRecord(record: Buffer): Descriptor | undefined {
+export function typeOfRecord(record: Buffer): Descriptor | typeof pagedStringType | undefined {
   const type = byCode[record[0] ?? 0];
   if (!hasTimes(record)) return type;
   return type === hashType ? timedHashType : undefined;

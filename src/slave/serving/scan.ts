@@ -46,6 +46,7 @@ import { isGone, withoutExpired } from '../../redis/keyspace/field-times.ts';
 import type { Time } from '../../redis/keyspace/time.ts';
 import { type Committed, typeOf } from '../../redis/keyspace/entry.ts';
 import { type EntryPart, partOfEntry } from '../../redis/keyspace/pages/whole-collection.ts';
+import { isPagedString } from '../../redis/types/string/paged-type.ts';
 
 /** The most keys in one page. More would hold up all other clients. */
 export const PAGE_KEYS_MAX = 10_000;
@@ -81,7 +82,7 @@ export function pageOf(state: State, { partition, database, after, count }: Page
     // All of it is of one moment, so it comes at once.
     const whole = partOfEntry(stored, { from: 0, bytes: WHOLE_BYTES_MAX }, find);
     if (whole instanceof Failure) return unreadable(name, whole);
-    if (whole.next > 0) return tooLarge(name);
+    if (whole.next > 0 || isPagedString(whole.entry)) return tooLarge(name);
     addAll(items, [keyBytes(name), ...toldEntry(whole, time)]);
     left -= whole.entry.value.length - stored.value.length;
     if (left <= 0) return pageTo(dataKey(partition, name));
@@ -233,7 +234,8 @@ function toldStored(
     addAll(items, [keyBytes(keyOfRecord(record)), ...toldEntry(some, part.time)]);
     from = 0;
     left -= some.entry.value.length - stored.value.length;
-    if (some.next > 0 || left <= 0) return { items, end: record };
+    // A few pieces of a string may become 512 MiB in the client.
+    if (some.next > 0 || left <= 0 || isPagedString(some.entry)) return { items, end: record };
   }
   return { items };
 }

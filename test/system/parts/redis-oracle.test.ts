@@ -2,7 +2,7 @@
  * Beside a real Valkey, and a Redis 8 for what only that has: the same commands, the same answers, byte for byte, and the same keys left.
  *
  * What is left to differ on purpose: times to live may differ by the moment between two clocks (and by what a double cannot
- * hold, beyond the year 287,396), and a value that would grow past the limit is refused with Piazza's own word.
+ * hold, beyond the year 287,396).
  */
 import { readFileSync } from 'node:fs';
 
@@ -11,6 +11,7 @@ import { expect } from 'chai';
 import { checkCommand } from '../../../src/redis/commands/check.ts';
 import { sessionCommandOf } from '../../../src/redis/session/session-commands.ts';
 import { description } from '../../../src/redis/session/command-listing.ts';
+import { STRING_BYTES_MAX } from '../../../src/redis/commands/limits.ts';
 import { facts } from '../../../src/redis/commands/facts.ts';
 import { redisFacts } from '../../../src/redis/commands/redis-facts.ts';
 import { key, keyIn } from '../../../src/common/ids.ts';
@@ -55,7 +56,6 @@ const SHORT = 2_000;
 const BATCH = 50;
 const CLOCK_TOLERANCE_MS = 3_000;
 const FIRST_ABSOLUTE_MS = 4_102_444_800_000;
-const VALUE_LIMIT = 16 * 1024 * 1024;
 
 const keys = [
   ...generalKeys,
@@ -73,7 +73,7 @@ interface Redis {
 }
 
 async function startOracle(program: string): Promise<Redis> {
-  const redis = await startServer(program, '--proto-max-bulk-len', String(VALUE_LIMIT), '--maxmemory', '0');
+  const redis = await startServer(program, '--maxmemory', '0');
   const connection = new RedisConnection(await connected(redis.port));
   return {
     connection,
@@ -94,8 +94,6 @@ const UNIT_MS: Readonly<Record<string, number>> = { ttl: 1000, expiretime: 1000,
 
 /** What Redis said, or, where the two may differ and differ by no more than they may, what Piazza did. */
 function comparable(args: readonly Buffer[], theirs: string, mine: string): string {
-  const tooLarge =
-    theirs.startsWith('-ERR string exceeds maximum allowed size') && mine.startsWith('-LIMIT ');
   const word = args[0]?.toString().toLowerCase() ?? '';
   if (['hrandfield', 'srandmember', 'zrandmember'].includes(word) && args.length === 2)
     return theirs.slice(0, 1) === mine.slice(0, 1) ? mine : theirs;
@@ -104,7 +102,7 @@ function comparable(args: readonly Buffer[], theirs: string, mine: string): stri
   const form = args.some((arg) => /^no(values|scores)$/i.test(arg.toString())) ? 'sscan' : word;
   if (settled(form, theirs) === settled(form, mine)) return mine;
   const unitMs = UNIT_MS[word];
-  if (tooLarge || unitMs === undefined) return tooLarge ? mine : theirs;
+  if (unitMs === undefined) return theirs;
   return isNear(msOf(theirs, unitMs), msOf(mine, unitMs), word.endsWith('expiretime')) ? mine : theirs;
 }
 
@@ -340,18 +338,12 @@ describeWith(valkey9(), 'the commands beside a real Valkey', function (program) 
     ]);
   });
 
-  it('refuse alike what would grow past the limit, and take what just fits', async () => {
-    const model = new Model();
-    const last = VALUE_LIMIT - 1;
-    await expectSame(model, [
-      command('SETRANGE', 'k', String(last), 'xy'),
+  it('refuse alike what would grow past the limit', async () => {
+    await expectSame(new Model(), [
+      command('SETRANGE', 'k', String(STRING_BYTES_MAX - 1), 'xy'),
+      command('SETBIT', 'k', String(8 * STRING_BYTES_MAX), '1'),
+      command('GETBIT', 'k', String(8 * STRING_BYTES_MAX - 1)),
       command('EXISTS', 'k'),
-      command('SETRANGE', 'k', String(last), 'x'),
-      command('STRLEN', 'k'),
-      command('APPEND', 'k', 'y'),
-      command('APPEND', 'k', ''),
-      command('SETRANGE', 'k', '0', 'z'),
-      command('GETRANGE', 'k', '-2', '-1'),
     ]);
   });
 

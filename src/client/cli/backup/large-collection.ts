@@ -1,7 +1,7 @@
 /**
- * Stores a collection that is too large for one write.
+ * Stores a collection or a string that is too large for one write.
  *
- *     each part  ─► RPUSH, HSET, SADD or ZADD, to a key beside its own, in the same slot
+ *     each part  ─► RPUSH, HSET, SADD, ZADD or SETRANGE, to a key beside its own, in the same slot
  *     at the end ─► does it have all elements? ─► RENAME, or RENAMENX to keep what is there
  *
  * Invariant: a key has the whole collection, or what it had before. So whoever is interrupted can begin anew, with another key
@@ -9,7 +9,7 @@
  */
 import { randomBytes } from 'node:crypto';
 
-import { decodeCollection } from '../../../redis/types/collection.ts';
+import { decodeContents } from '../../../redis/keyspace/record.ts';
 import type { DumpRecord } from '../../../redis/rdb/reader.ts';
 import { NEVER } from '../../../redis/keyspace/time.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
@@ -22,7 +22,7 @@ import { RefusedError } from '../../errors.ts';
 import type { Words } from '../../words.ts';
 import type { Context } from '../commands/command.ts';
 import { clusterSupports } from './level.ts';
-import { typeWith } from '../../../redis/types/table.ts';
+import { typeOfRecord } from '../../../redis/types/table.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 
@@ -69,9 +69,10 @@ export class LargeCollection {
     const { send, keeps } = this.#to;
     if (this.#count === 0 && keeps) this.#isKept = (await send(['EXISTS', this.#key])) === 1;
     if (this.#isKept) return record.goesOn === true ? OK : undefined;
-    const part = decodeCollection(record.value);
-    invariant(part !== undefined, 'a record is whole');
-    const { restore, hasTimes } = typeWith(part.type, part.scores);
+    const type = typeOfRecord(record.value);
+    const part = type && decodeContents(type.layout, record.value);
+    invariant(type !== undefined && part !== undefined, 'a record is whole');
+    const { restore, hasTimes } = type;
     if (hasTimes === true) this.#expiring += part.scores.filter((time) => time !== NEVER).length;
     for (const { words, added } of restore.commands(this.#beside, part)) {
       await send(words);

@@ -21,6 +21,7 @@ import type { Collection } from '../../../redis/types/collection.ts';
 import { type CollectionType, isCollectionType, typeNamed, typeWith } from '../../../redis/types/table.ts';
 import type { TypeDescriptor } from '../../../redis/types/descriptor.ts';
 import { NEVER } from '../../../redis/keyspace/time.ts';
+import { partsOfString } from '../../../redis/types/string/paged-type.ts';
 import { Items } from '../../../redis/rdb/values/items.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
 import { isUtf8 } from '../../../common/io/plain-text.ts';
@@ -190,7 +191,8 @@ function valuesIn(
   const { source = '' } = written.find(({ name }) => name === 'value') ?? {};
   if (!isCollectionType(type)) {
     const value = textOf(content, source, encoding);
-    return typeof value === 'string' ? value : [{ value }];
+    if (typeof value === 'string') return value;
+    return value.length > VALUE_BYTES_MAX ? chained(partsOfString(value)) : [{ value }];
   }
   const parts = partsOf(typeWith(type, times), (items) => {
     const { json } = typeNamed(type);
@@ -200,7 +202,10 @@ function valuesIn(
     const texts = content.map((text, index) => textOf(text, sources[index] ?? '', encoding));
     return addTexts(type, texts, items, times);
   });
-  if (typeof parts === 'string') return parts;
+  return typeof parts === 'string' ? parts : chained(parts);
+}
+
+function chained(parts: readonly Buffer[]): readonly Value[] {
   return parts.map((value, index) => ({
     value,
     isCollection: true,

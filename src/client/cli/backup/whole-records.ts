@@ -1,5 +1,7 @@
-/** Puts the parts of large collections together, which come one after the other. */
+/** Puts the parts of large collections and long strings together, which come one after the other. */
 import { type Collection, decodeCollection, encodeCollection } from '../../../redis/types/collection.ts';
+import { isPagedString } from '../../../redis/types/string/paged-type.ts';
+import { HEAD_BYTES } from '../../../redis/keyspace/record.ts';
 import { NEVER } from '../../../redis/keyspace/time.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
 
@@ -21,6 +23,10 @@ export async function* wholeRecords(
 
 /** `last` says everything else about the key. */
 function joined(last: KeyRecord, parts: readonly KeyRecord[]): KeyRecord {
+  if (isPagedString(last)) {
+    const pieces = parts.map(({ value }, index) => value.subarray(index === 0 ? 0 : HEAD_BYTES));
+    return { ...last, value: Buffer.concat(pieces) };
+  }
   const held = parts.map(({ value }) => decodeCollection(value)).filter((part) => part !== undefined);
   const [first] = held as [Collection, ...Collection[]]; // There are two parts or more.
   const texts = held.flatMap((part) => part.texts);

@@ -226,8 +226,9 @@ class Restore {
   /** Why this cluster cannot store it. */
   async #misfitHere(record: DumpRecord): Promise<Kind | undefined> {
     const { database } = record;
+    if (!(await this.#takesType(record)))
+      return record.type === 'string' ? 'value of more than 16 MiB' : TYPE_TOO_EARLY;
     if (isPart(record) && !(this.#takesLarge ??= await takesLarge(this.#context))) return TOO_EARLY;
-    if (!(await this.#takesType(record))) return TYPE_TOO_EARLY;
     const isLong = record.key.length > SHORT_KEY_BYTES_MAX;
     if (isLong && !(this.#takesLongKeys ??= await clusterSupports(this.#context, 'long-keys')))
       return KEY_TOO_EARLY;

@@ -11,6 +11,9 @@ import { isHeavier, ItemsOn } from './items.ts';
 import { isLargeEntry, type Large, largeIn, listedTreeOf, recordOf, timesOf, treesOf } from './large.ts';
 import type { Pages } from './open-pages.ts';
 import { encodeContents } from '../record.ts';
+import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { pagedStringIn } from '../../types/string/paged-string.ts';
+import { isPagedString } from '../../types/string/paged-type.ts';
 
 /**
  * Some of its elements, as a record has them; by default all of them.
@@ -75,6 +78,10 @@ function wholePartOf(
 ): EntryPart {
   if (!isLargeEntry(entry)) return { entry, next: 0 };
   const pages = pagesOf({ find, random: prng(0), add: () => invariant(false, 'it is only read') });
+  const string = isPagedString(entry) ? pagedStringIn(entry, pages) : undefined;
+  // Only a string that no record could hold comes as its pieces.
+  if (string !== undefined && string.length <= Math.max(bytes, VALUE_BYTES_MAX))
+    return { entry: { ...entry, value: string.slice(0, Infinity, Infinity), isCollection: false }, next: 0 };
   const large = largeIn(entry.value, pages);
   const { size } = large.elements;
   let to = from;

@@ -13,6 +13,7 @@ import { stamp } from '../../../common/time.ts';
 import { Items } from './items.ts';
 import { moduleValues } from './module.ts';
 import type { TypeDescriptor } from '../../types/descriptor.ts';
+import { partsOfString } from '../../types/string/paged-type.ts';
 
 const LACKING = ['module value', 'array', 'hash of a release candidate', 'value of a later format'] as const;
 
@@ -66,6 +67,8 @@ export interface Limits {
   readonly family: Family;
   /** Of a string, or of a record. */
   readonly bytesMax: number;
+  /** A string that is longer than `bytesMax`, but not than this, comes in parts like a collection. */
+  readonly stringBytesMax?: number;
   /** The most texts in a record, and who takes the parts of a collection that has more; by default nobody. */
   readonly textsMax?: number;
   readonly take?: (part: DumpValue) => void;
@@ -85,8 +88,14 @@ export function* readValue(number: number, bytes: Arrivals, limits: Limits): Rea
     return { type, value: undefined, isCollection: false };
   }
   if (number !== STRING) throw nonsense(bytes);
-  const string = yield* readString(bytes, limits.bytesMax);
-  return { type: 'string', value: Buffer.isBuffer(string) ? string : undefined, isCollection: false };
+  const string = yield* readString(bytes, limits.stringBytesMax ?? limits.bytesMax);
+  if (!Buffer.isBuffer(string)) return { type: 'string', value: undefined, isCollection: false };
+  if (string.length <= limits.bytesMax) return { type: 'string', value: string, isCollection: false };
+  const parts = partsOfString(string).map(
+    (value) => ({ type: 'string', value, isCollection: true }) as const,
+  );
+  for (const part of parts.slice(0, -1)) limits.take?.(part);
+  return parts.at(-1);
 }
 
 function* readCollection(

@@ -15,6 +15,7 @@ import type { Data } from '../../keyspace/data.ts';
 import { nameOf } from '../../keyspace/elements.ts';
 import { isOfType } from '../../keyspace/entry.ts';
 import { isLarge } from '../../keyspace/pages/large.ts';
+import { stringIn } from '../string/paged-string.ts';
 
 /** @throws Refusal if the key is in another partition. */
 export type Search = (element: Buffer) => Buffer | undefined;
@@ -44,10 +45,8 @@ type Look = (name: Key) => Buffer | undefined;
 
 const stringAt =
   (data: Data): Look =>
-  (name) => {
-    const found = data.beside(name);
-    return found?.isCollection === false ? found.value : undefined;
-  };
+  (name) =>
+    stringIn(data.beside(name), data);
 
 const fieldAt =
   (field: Buffer, data: Data): Look =>

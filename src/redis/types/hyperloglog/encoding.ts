@@ -73,7 +73,14 @@ export function staleCopyOf(value: Buffer, length = value.length): Buffer {
  */
 export function mergeInto(registers: Uint8Array, value: Buffer): Uint8Array {
   if (!isDense(value)) return mergeSparse(registers, value);
-  for (let index = 0; index < REGISTERS; index += 1) raise(registers, index, rankAt(value, index));
+  // Three bytes have four registers.
+  for (let index = 0, at = HEAD_BYTES; at < DENSE_BYTES; index += 4, at += 3) {
+    const bits = (value[at] ?? 0) | ((value[at + 1] ?? 0) << 8) | ((value[at + 2] ?? 0) << 16);
+    raise(registers, index, bits & 0x3f);
+    raise(registers, index + 1, (bits >> 6) & 0x3f);
+    raise(registers, index + 2, (bits >> 12) & 0x3f);
+    raise(registers, index + 3, bits >> 18);
+  }
   return registers;
 }
 

@@ -3,16 +3,17 @@
  *
  * All bits after the end of a value are zero, and so are all bits of a key that does not exist.
  */
-import { EMPTY } from '../../../common/util/empty.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { type Integer, integerOf } from '../../commands/parse/integer.ts';
-import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { STRING_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import type { Write } from '../../keyspace/draft.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
+import { editString, stringAt } from './in-place.ts';
+import { NO_BYTES, type StringBytes } from './string-bytes.ts';
 
 export const badOffset = new Failure('ERR bit offset is not an integer or out of range');
 const badBit = new Failure('ERR bit is not an integer or out of range');
@@ -23,16 +24,25 @@ export const BITS = 8;
 /** The position of a bit, which is given in units of so many bits. Undefined if no string can be that long. */
 export function offsetOf(word: Buffer, unit = 1): number | undefined {
   const offset = unit * Number(integerOf(word) ?? -1);
-  return offset >= 0 && offset < VALUE_BYTES_MAX * BITS ? offset : undefined;
+  return offset >= 0 && offset < STRING_BYTES_MAX * BITS ? offset : undefined;
 }
 
 const bitAt = (bytes: Buffer, offset: number): number =>
   ((bytes[Math.floor(offset / BITS)] ?? 0) >> (BITS - 1 - (offset % BITS))) & 1;
 
+const byteAt = (string: StringBytes, place: number): number => string.slice(place, place + 1)[0] ?? 0;
+
+/** The byte that has this bit, and the mask for it there. */
+const locationOf = (offset: number): readonly [place: number, mask: number] => [
+  Math.floor(offset / BITS),
+  0x80 >> (offset % BITS),
+];
+
 const getbit: Read = (args, data) => {
   const offset = offsetOf(argument(args, 2));
   if (offset === undefined) return badOffset;
-  return bitAt(data.get(key(argument(args, 1)))?.value ?? EMPTY, offset);
+  const [place, mask] = locationOf(offset);
+  return Math.sign(byteAt(stringAt(key(argument(args, 1)), data) ?? NO_BYTES, place) & mask);
 };
 
 const setbit: Write = (args, draft) => {
@@ -40,23 +50,14 @@ const setbit: Write = (args, draft) => {
   if (offset === undefined) return badOffset;
   const bit = integerOf(argument(args, 3));
   if (bit !== 0 && bit !== 1) return badBit;
-  const name = key(argument(args, 1));
-  const existing = draft.get(name);
-  const before = existing?.value ?? EMPTY;
-  const was = bitAt(before, offset);
-  if (was === bit && offset < before.length * BITS) return was;
-  draft.set(name, withBit(before, offset, bit), existing?.expiresAt);
-  return was;
+  const [place, mask] = locationOf(offset);
+  return editString(key(argument(args, 1)), draft, place + 1, (string) => {
+    const byte = byteAt(string, place);
+    const was = Math.sign(byte & mask);
+    if (was !== bit) string.write(place, Buffer.of(byte ^ mask));
+    return was;
+  });
 };
-
-function withBit(before: Buffer, offset: number, bit: 0 | 1): Buffer {
-  const place = Math.floor(offset / BITS);
-  const mask = 1 << (BITS - 1 - (offset % BITS));
-  const value = Buffer.alloc(Math.max(before.length, place + 1));
-  before.copy(value);
-  value[place] = bit === 1 ? (value[place] ?? 0) | mask : (value[place] ?? 0) & ~mask;
-  return value;
-}
 
 /** A range of bits, both ends included. It is empty if `first` is greater than `last`. */
 interface Span {
@@ -100,10 +101,29 @@ function rangeOf([from, to, word, more]: readonly Buffer[]): Range | Failure {
 const bitcount: Read = (args, data) => {
   const range = rangeOf(args.slice(2));
   if (range instanceof Failure) return range;
-  const value = data.get(key(argument(args, 1)))?.value ?? EMPTY;
+  const string = stringAt(key(argument(args, 1)), data) ?? NO_BYTES;
   if (range.start < 0 && range.end < 0 && range.start > range.end) return 0;
-  return countIn(value, spanOf(value.length, range));
+  let count = 0;
+  visitPieces(string, spanOf(string.length, range), (piece, span) => {
+    count += countIn(piece, span);
+    return true;
+  });
+  return count;
 };
+
+/** `goesOn` gets each stored piece, the part of the span within it, and the offset of its first bit. */
+function visitPieces(
+  string: StringBytes,
+  { first, last }: Span,
+  goesOn: (piece: Buffer, span: Span, start: number) => boolean,
+): void {
+  if (first > last) return;
+  string.visit(Math.floor(first / BITS), Math.floor(last / BITS) + 1, (piece, offset) => {
+    const start = offset * BITS;
+    const span = { first: Math.max(0, first - start), last: Math.min(piece.length * BITS - 1, last - start) };
+    return goesOn(piece, span, start);
+  });
+}
 
 const ONES = Uint8Array.from({ length: 256 }, (_, byte) => byte.toString(2).replaceAll('0', '').length);
 
@@ -124,14 +144,36 @@ const bitpos: Read = (args, data) => {
   if (bit !== 0 && bit !== 1) return notABit;
   const range = rangeOf(args.slice(3));
   if (range instanceof Failure) return range;
-  const value = data.get(key(argument(args, 1)))?.value;
-  if (value === undefined) return bit === 1 ? -1 : 0;
-  const span = spanOf(value.length, range);
-  const found = firstOf(bit, value, span);
+  const string = stringAt(key(argument(args, 1)), data);
+  if (string === undefined) return bit === 1 ? -1 : 0;
+  const span = spanOf(string.length, range);
+  const found = (bit === 1 ? firstOneIn : firstZeroIn)(string, span);
   // If no end was given, the search goes on into the zeros after the value.
   const isOpen = args.length < 5 && span.first <= span.last;
-  return found === -1 && bit === 0 && isOpen ? value.length * BITS : found;
+  return found === -1 && bit === 0 && isOpen ? string.length * BITS : found;
 };
+
+function firstOneIn(string: StringBytes, whole: Span): number {
+  let found = -1;
+  visitPieces(string, whole, (piece, span, start) => {
+    const offset = firstOf(1, piece, span);
+    if (offset >= 0) found = start + offset;
+    return offset < 0;
+  });
+  return found;
+}
+
+/** It may also lie between two pieces. */
+function firstZeroIn(string: StringBytes, whole: Span): number {
+  let behindOnes = whole.first;
+  visitPieces(string, whole, (piece, span, start) => {
+    if (start > behindOnes) return false;
+    const offset = firstOf(0, piece, span);
+    behindOnes = Math.max(behindOnes, start + (offset < 0 ? piece.length * BITS : offset));
+    return offset < 0;
+  });
+  return behindOnes > whole.last ? -1 : behindOnes;
+}
 
 function firstOf(bit: 0 | 1, value: Buffer, { first, last }: Span): number {
   const dull = bit === 1 ? 0x00 : 0xff;

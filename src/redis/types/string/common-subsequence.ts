@@ -14,6 +14,8 @@ import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row } from '../../commands/row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
+import { stringIn } from './paged-string.ts';
+import { isPagedString } from './paged-type.ts';
 
 /**
  * A cell has four bytes, so the table may be as large as the largest value. Filling it takes some ten milliseconds,
@@ -34,10 +36,10 @@ const notStrings = new Failure('ERR The specified keys must contain string value
 
 const lcs: Read = (args, data) => {
   const found = [1, 2].map((index) => data.entry(key(argument(args, index))));
-  if (found.some((one) => one?.isCollection)) return notStrings;
+  if (found.some((one) => one?.isCollection === true && !isPagedString(one))) return notStrings;
   const options = optionsOf(args.slice(3));
   if (options instanceof Failure) return options;
-  const [a = EMPTY, b = EMPTY] = found.map((one) => one?.value);
+  const [a = EMPTY, b = EMPTY] = found.map((one) => stringIn(one, data));
   if ((a.length + 1) * (b.length + 1) > CELLS_MAX) return tooLong;
   const table = tableOf(a, b);
   const length = table.at(-1) ?? 0;

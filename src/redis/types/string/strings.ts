@@ -5,34 +5,35 @@
  * the limit is refused before anything is built.
  */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { key } from '../../../common/ids.ts';
+import { type Key, key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
-import { notAnInteger, tooLarge } from '../../commands/errors.ts';
+import { notAnInteger } from '../../commands/errors.ts';
 import { type Integer, integerOf } from '../../commands/parse/integer.ts';
-import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
+import { editString, stringAt } from './in-place.ts';
+import { NO_BYTES, type StringBytes } from './string-bytes.ts';
 
 const offsetOutOfRange = new Failure('ERR offset is out of range');
 
-const strlen: Read = (args, data) => data.get(key(argument(args, 1)))?.value.length ?? 0;
+const strlen: Read = (args, data) => stringAt(key(argument(args, 1)), data)?.length ?? 0;
 
 const getrange: Read = (args, data) => {
   const start = integerOf(argument(args, 2));
   const end = integerOf(argument(args, 3));
   if (start === undefined || end === undefined) return notAnInteger;
-  return partOf(data.get(key(argument(args, 1)))?.value ?? EMPTY, start, end);
+  return partOf(stringAt(key(argument(args, 1)), data) ?? NO_BYTES, start, end);
 };
 
 /** Both ends are included. Negative ones count from the end of the value. */
-function partOf(value: Buffer, start: Integer, end: Integer): Buffer {
+function partOf(value: StringBytes, start: Integer, end: Integer): Buffer {
   // If the ends are in the wrong order, the part is empty. This must be checked first: both ends may be so far before
   // the value that each would be moved to its first byte.
   if (start < 0 && end < 0 && start > end) return EMPTY;
   const first = positionOf(start, value.length);
   const last = positionOf(end, value.length);
-  return first > last ? EMPTY : value.subarray(first, last + 1);
+  return first > last ? EMPTY : value.slice(first, last + 1);
 }
 
 /** The position from the start of the value. One before the start becomes 0. */
@@ -44,14 +45,10 @@ function positionOf(index: Integer, length: number): number {
 const append: Write = (args, draft) => {
   const name = key(argument(args, 1));
   const tail = argument(args, 2);
-  const existing = draft.get(name);
-  const before = existing?.value ?? EMPTY;
-  const bytes = before.length + tail.length;
-  if (bytes > VALUE_BYTES_MAX) return tooLarge;
-  if (existing !== undefined && tail.length === 0) return bytes;
-  const value = existing === undefined ? tail : Buffer.concat([before, tail], bytes);
-  draft.set(name, value, existing?.expiresAt);
-  return bytes;
+  const length = stringAt(name, draft)?.length;
+  if (tail.length > 0) return patch(name, draft, length ?? 0, tail);
+  if (length === undefined) draft.set(name, EMPTY);
+  return length ?? 0;
 };
 
 const setrange: Write = (args, draft) => {
@@ -59,23 +56,18 @@ const setrange: Write = (args, draft) => {
   if (offset === undefined) return notAnInteger;
   if (offset < 0) return offsetOutOfRange;
   const name = key(argument(args, 1));
-  const patch = argument(args, 3);
-  const existing = draft.get(name);
-  const before = existing?.value ?? EMPTY;
-  if (patch.length === 0) return before.length;
-  if (Number(offset) + patch.length > VALUE_BYTES_MAX) return tooLarge;
-  const value = patched(before, patch, Number(offset));
-  draft.set(name, value, existing?.expiresAt);
-  return value.length;
+  const bytes = argument(args, 3);
+  return bytes.length === 0
+    ? (stringAt(name, draft)?.length ?? 0)
+    : patch(name, draft, Number(offset), bytes);
 };
 
-/** A gap between the old end and the patch is filled with zero bytes. */
-function patched(before: Buffer, patch: Buffer, offset: number): Buffer {
-  const value = Buffer.alloc(Math.max(before.length, offset + patch.length));
-  before.copy(value);
-  patch.copy(value, offset);
-  return value;
-}
+/** A gap between the old end and the new bytes is filled with zeros. Returns the new length. */
+const patch = (name: Key, draft: Draft, offset: number, bytes: Buffer): number =>
+  editString(name, draft, offset + bytes.length, (string) => {
+    string.write(offset, bytes);
+    return string.length;
+  });
 
 export const strings: readonly Row[] = [
   read('strlen', strlen, 'How long a value is'),

@@ -14,15 +14,12 @@ import type { Draft, Entry, Write } from '../../keyspace/draft.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { NEVER, type Time } from '../../keyspace/time.ts';
 import { getexOptionsOf, msetexOptionsOf, type Options, setOptionsOf } from './set-options.ts';
+import { stringIn } from './paged-string.ts';
 
 const get: Read = (args, data) => data.get(key(argument(args, 1)))?.value;
 
 /** What is no string counts as absent, as in Redis. */
-const mget: Read = (args, data) =>
-  repliesTo(args.slice(1), (name) => {
-    const found = data.entry(key(name));
-    return found?.isCollection === false ? found.value : undefined;
-  });
+const mget: Read = (args, data) => repliesTo(args.slice(1), (name) => stringIn(data.entry(key(name)), data));
 
 export const set: Write = (args, draft) => {
   if (args.length > 3) {
@@ -103,9 +100,10 @@ const getex: Write = (args, draft) => {
   const name = key(argument(args, 1));
   const existing = draft.get(name);
   if (existing === undefined) return undefined;
-  const { value, expiresAt } = existing;
-  if (instant !== undefined && instant !== expiresAt) draft.set(name, value, instant);
-  return value;
+  // A string on pages stays there.
+  if (instant !== undefined && instant !== existing.expiresAt)
+    draft.put(name, { ...(draft.entry(name) ?? existing), expiresAt: instant });
+  return existing.value;
 };
 
 const msetnx: Write = (args, draft) => {

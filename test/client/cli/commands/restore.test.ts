@@ -6,7 +6,7 @@ import { valueIn } from '../../../../src/redis/rdb/payload.ts';
 import { OK } from '../../../../src/common/reply.ts';
 import { dumpOf as libraryDumpOf, textsIn } from '../../../../src/redis/scripting/library-dump.ts';
 import { dumpOf, sealed } from '../../../redis/rdb/dump-bytes.ts';
-import { mapCluster } from '../string-world.ts';
+import { mapCluster, status as clusterStatus } from '../string-world.ts';
 import { instant, cluster, restored } from './restore-world.ts';
 
 const two = dumpOf(0, 'a', '1', 0, 'b', '2');
@@ -315,9 +315,10 @@ describe('restore', () => {
     expect(asked[1]).to.deep.equal(['RESTORE', 'user', '0', 'ABSTTL', 'name', 'Ada']);
   });
 
-  it('refuses a string that is too large, also if it takes only strings', async () => {
+  it('refuses a string that is too large before the upgrade is finished, also if it takes only strings', async () => {
     const dump = dumpOf(0, 'k'.repeat(65_537), '2', 0, 'big', 'v'.repeat(16 * 1024 * 1024 + 1));
-    const { status, err, text } = await restored(dump, cluster(), ['--strings-only'], {
+    const earlier = { ...cluster(), status: () => Promise.resolve({ ...clusterStatus, level: 4 }) };
+    const { status, err, text } = await restored(dump, earlier, ['--strings-only'], {
       keepSource: () =>
         Promise.resolve({ bytes: undefined, read: () => inOne(dump), close: () => Promise.resolve() }),
     });

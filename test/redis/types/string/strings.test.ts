@@ -1,11 +1,10 @@
 /** The commands that read or change a part of a string. */
 import { expect } from 'chai';
 
-import { VALUE_BYTES_MAX } from '../../../../src/redis/commands/limits.ts';
+import { STRING_BYTES_MAX } from '../../../../src/redis/commands/limits.ts';
 import { expectTalk, Model } from '../model.ts';
 
-const LIMIT =
-  'LIMIT too large: the limits are 64 KiB for a key, 16 MiB for a value, 2097152 arguments and 256 MiB for a command; nothing was done';
+const LIMIT = 'ERR string exceeds maximum allowed size (proto-max-bulk-len)';
 
 describe('GETRANGE and SUBSTR', () => {
   it('count from either end, and stay inside the value', () => {
@@ -87,11 +86,11 @@ describe('a value that would grow past its limit', () => {
     const model = new Model();
     expectTalk(
       `
-      SETRANGE a ${VALUE_BYTES_MAX - 1} x    → ${VALUE_BYTES_MAX}
-      SETRANGE a ${VALUE_BYTES_MAX} x        → ${LIMIT}
+      SETRANGE a ${STRING_BYTES_MAX - 1} x    → ${STRING_BYTES_MAX}
+      SETRANGE a ${STRING_BYTES_MAX} x        → ${LIMIT}
       SETRANGE b 9223372036854775807 x       → ${LIMIT}
       APPEND a x                             → ${LIMIT}
-      STRLEN a                               → ${VALUE_BYTES_MAX}
+      STRLEN a                               → ${STRING_BYTES_MAX}
       EXISTS b                               → 0
     `,
       model,

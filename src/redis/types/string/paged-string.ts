@@ -1,0 +1,103 @@
+/** A string on pages (`paged-type.ts`). Reading or changing a part of it costs only the pieces of that part. */
+import { fault } from '../../../common/fault.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import type { Entry } from '../../keyspace/entry.ts';
+import { type Large, largeIn } from '../../keyspace/pages/large.ts';
+import type { Pages } from '../../keyspace/pages/open-pages.ts';
+import { Refusal } from '../../keyspace/refusal.ts';
+import { isPagedString, isZeros, offsetOfPiece, PIECE_BYTES, pieceKeyOf } from './paged-type.ts';
+import type { WritableString } from './string-bytes.ts';
+
+const TOO_LONG_TO_READ = new Refusal(
+  fault('LIMIT', 'a command reads at most 16 MiB of a string: use GETRANGE to read it in parts'),
+);
+
+export class PagedString implements WritableString {
+  readonly large: Large;
+  length: number;
+  isChanged = false;
+
+  constructor(large: Large) {
+    const { elements } = large;
+    const [pieceKey, last = EMPTY] = elements.size === 0 ? [] : (elements.at(elements.size - 1) ?? []);
+    this.large = large;
+    this.length = pieceKey === undefined ? 0 : offsetOfPiece(pieceKey) + last.length;
+  }
+
+  /** @throws Refusal if it has more than `bytesMax`. */
+  slice(from: number, to: number, bytesMax = VALUE_BYTES_MAX): Buffer {
+    const end = Math.min(to, this.length);
+    if (end <= from) return EMPTY;
+    if (end - from > bytesMax) throw TOO_LONG_TO_READ;
+    const bytes = Buffer.alloc(end - from);
+    this.visit(from, end, (piece, offset) => {
+      piece.subarray(Math.max(0, from - offset)).copy(bytes, Math.max(0, offset - from));
+      return true;
+    });
+    return bytes;
+  }
+
+  visit(from: number, to: number, goesOn: (piece: Buffer, offset: number) => boolean): void {
+    const { elements } = this.large;
+    const placeOf = (offset: number): number => elements.placeOf(pieceKeyOf(offset));
+    elements.visit({ from: placeOf(from), to: placeOf(to + PIECE_BYTES - 1) }, (page, first, last) => {
+      for (let place = first; place < last; place += 1)
+        if (!goesOn(page.valueAt(place), offsetOfPiece(page.textAt(place)))) return false;
+      return true;
+    });
+  }
+
+  /** It may also make the string longer. */
+  write(offset: number, bytes: Buffer): void {
+    for (let done = 0; done < bytes.length;) {
+      noteProgress();
+      const part = bytes.subarray(done, done + PIECE_BYTES - ((offset + done) % PIECE_BYTES));
+      done += part.length;
+      this.#patch(offset + done - part.length, part, done === bytes.length);
+    }
+    this.length = Math.max(this.length, offset + bytes.length);
+    this.isChanged = true;
+  }
+
+  /** Fills it with zeros up to this length. */
+  extend(lengthMin: number): void {
+    if (lengthMin > this.length) this.write(lengthMin - 1, Buffer.of(0));
+  }
+
+  /** Within one piece. Zeros make no new piece, unless the string is to end with them. */
+  #patch(offset: number, part: Buffer, isLast: boolean): void {
+    const { elements } = this.large;
+    const [pieceKey, at] = [pieceKeyOf(offset), offset % PIECE_BYTES];
+    const before = elements.get(pieceKey);
+    if (before === undefined && isZeros(part) && !(isLast && offset + part.length > this.length)) return;
+    const piece = Buffer.alloc(Math.max(before?.length ?? 0, at + part.length));
+    before?.copy(piece);
+    part.copy(piece, at);
+    elements.swap(pieceKey, piece);
+  }
+}
+
+/** @throws Refusal if it is damaged. */
+export const pagedStringIn = ({ value }: Entry, pages: Pages): PagedString =>
+  new PagedString(largeIn(value, pages));
+
+/**
+ * What the key would hold if its string were one record.
+ * @throws Refusal if it is longer than a value may be.
+ */
+export const joined = (entry: Entry, pages: Pages): Entry => ({
+  value: pagedStringIn(entry, pages).slice(0, Infinity),
+  isCollection: false,
+  expiresAt: entry.expiresAt,
+});
+
+/**
+ * For commands to which other types count as absent.
+ * @throws Refusal if it is longer than a value may be.
+ */
+export function stringIn(entry: Entry | undefined, data: { readonly pages: Pages }): Buffer | undefined {
+  if (entry?.isCollection !== true) return entry?.value;
+  return isPagedString(entry) ? joined(entry, data.pages).value : undefined;
+}

@@ -1,0 +1,121 @@
+/**
+ * How a long string is stored once a part of it has been changed: like a collection of its pieces, which clients never see.
+ *
+ *     pages    u32 number, up to 4,000 bytes …      sorted by number; piece n begins at byte 4,000 n
+ *     record   the same                             only between a slave and `piazza-client`, for more than 16 MiB
+ *
+ * Invariants
+ *   1. What no piece covers is zeros.
+ *   2. The last piece ends where the string ends.
+ */
+import { invariant } from '../../../common/invariant.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { type Contents, decodeContents, encodeContents, PAIRS } from '../../keyspace/record.ts';
+import { lengthOf, type RdbWriter } from '../../rdb/plain.ts';
+import type { KeyRecord } from '../../../common/key-record.ts';
+import type { TypeDescriptor } from '../descriptor.ts';
+import type { RestoreCommand } from '../restore-commands.ts';
+
+/** A page with one piece still fits into a page of LMDB. */
+export const PIECE_BYTES = 4_000;
+
+const ZEROS = Buffer.alloc(PIECE_BYTES);
+
+export const isZeros = (piece: Buffer): boolean =>
+  ZEROS.compare(piece, 0, piece.length, 0, piece.length) === 0;
+
+/** Of the piece that has the byte at this offset. */
+export function pieceKeyOf(offset: number): Buffer {
+  const bytes = Buffer.allocUnsafe(4);
+  bytes.writeUInt32BE(Math.floor(offset / PIECE_BYTES));
+  return bytes;
+}
+
+export const offsetOfPiece = (pieceKey: Buffer): number => pieceKey.readUInt32BE() * PIECE_BYTES;
+
+type Piece = readonly [offset: number, bytes: Buffer];
+
+const piecesOf = ({ texts }: Contents): readonly Piece[] =>
+  Array.from({ length: texts.length / 2 }, (_, index) => [
+    offsetOfPiece(texts[2 * index] ?? EMPTY),
+    texts[2 * index + 1] ?? EMPTY,
+  ]);
+
+const endOf = ([offset, bytes]: Piece = [0, EMPTY]): number => offset + bytes.length;
+
+function piecesIn(record: Buffer): readonly Piece[] {
+  const contents = decodeContents(PAIRS, record);
+  invariant(contents !== undefined, 'a record is whole');
+  return piecesOf(contents);
+}
+
+/** A dump has it as an ordinary string. */
+const writer: RdbWriter = {
+  numberOf: () => 0,
+  bytesMax(record) {
+    const length = endOf(piecesIn(record).at(-1));
+    return lengthOf(length).length + length;
+  },
+  put(bytes, at, record) {
+    const pieces = piecesIn(record);
+    const length = endOf(pieces.at(-1));
+    const start = at + lengthOf(length).copy(bytes, at);
+    bytes.fill(0, start, start + length);
+    for (const [offset, piece] of pieces) piece.copy(bytes, start + offset);
+    return start + length;
+  },
+};
+
+/** One SETRANGE for each run of adjacent pieces. The part must have its first piece, or the zeros before it are not counted. */
+function* restoreCommands(key: Buffer, part: Contents): Iterable<RestoreCommand> {
+  const pieces = piecesOf(part);
+  let [first, length] = [0, pieces[0]?.[0] ?? 0];
+  for (const [index, piece] of pieces.entries()) {
+    if (pieces[index + 1]?.[0] === endOf(piece)) continue;
+    const run = Buffer.concat(pieces.slice(first, index + 1).map(([, bytes]) => bytes));
+    yield { words: ['SETRANGE', key, `${endOf(piece) - run.length}`, run], added: endOf(piece) - length };
+    [first, length] = [index + 1, endOf(piece)];
+  }
+}
+
+export const pagedStringType: TypeDescriptor<'string'> = {
+  code: 6,
+  layout: PAIRS,
+  isUnique: true,
+  outgrows: undefined,
+  inOrder: undefined,
+  name: 'string',
+  keepsEmpty: true,
+  encodings: ['raw', 'raw'],
+  pages: {
+    elements: { width: 2, isSorted: true, elementsOf: (record) => record.elements() },
+    index: undefined,
+    isListedByIndex: false,
+    copies: 1,
+    decode: (page, place, texts) => texts.push(page.textAt(place), page.valueAt(place)),
+  },
+  rdb: { readers: { redis: [], valkey: [] }, writer },
+  restore: { count: 'STRLEN', commands: restoreCommands },
+  feature: 'paged-strings',
+};
+
+export const isPagedString = ({ isCollection, value }: Pick<KeyRecord, 'isCollection' | 'value'>): boolean =>
+  isCollection === true && value[0] === pagedStringType.code;
+
+/** About a megabyte. Other clients wait while a slave writes so much. */
+const PART_BYTES = 256 * PIECE_BYTES;
+
+/** The records in which a client restores a long string. Each has its first and its last piece, and else no zeros. */
+export const partsOfString = (value: Buffer): readonly Buffer[] =>
+  Array.from({ length: Math.ceil(value.length / PART_BYTES) }, (_, index) => {
+    const [from, to] = [index * PART_BYTES, Math.min(value.length, (index + 1) * PART_BYTES)];
+    const texts: Buffer[] = [];
+    for (let offset = from; offset < to; offset += PIECE_BYTES) {
+      noteProgress();
+      const piece = value.subarray(offset, offset + PIECE_BYTES);
+      if (offset === from || offset + PIECE_BYTES >= to || !isZeros(piece))
+        texts.push(pieceKeyOf(offset), piece);
+    }
+    return encodeContents(pagedStringType, false, { texts, scores: [] });
+  });
