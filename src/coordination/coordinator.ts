@@ -173,6 +173,7 @@ const handlers: Handlers = {
   'login-refused': (state, slave, { who }) => noteRefusedLogin(state, slave, who),
   // It comes back as an order (`io/front.ts`).
   functions: () => undefined,
+  maxmemory: () => undefined,
   'cross-slot': (state, _slave, news) => noteCrossSlot(state, news),
   'hand-over': handOver,
   'step-down': onStepDown,

@@ -120,11 +120,12 @@ function startText({ server, lastNumber }: Journal): string {
 }
 
 function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {
-  const { version, lines, libraries, dump } = users;
+  const { version, lines, libraries, dump, maxmemory } = users;
   return {
     all: usersFrom(lines),
     libraries: librariesFrom(libraries),
     dump,
+    maxmemory,
     version,
     durable: users,
     orders: new Map(),

@@ -262,6 +262,7 @@ export interface State {
     all: Users;
     libraries: Libraries;
     dump: Shared['dump'];
+    maxmemory: Shared['maxmemory'];
     /** How often they have changed. */
     version: number;
     /** What slaves may be told. */

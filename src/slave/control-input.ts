@@ -8,6 +8,7 @@ import type { Epoch, Partition } from '../common/ids.ts';
 import type { FenceAnswer, ToSlave, Wish } from '../common/message/control.ts';
 import { after } from '../common/time.ts';
 import { changeView, viewOf } from '../common/view.ts';
+import { NO_MAXMEMORY } from '../common/maxmemory.ts';
 import { librariesFrom } from '../redis/scripting/libraries.ts';
 import { onConfiguration } from './configurations.ts';
 import { withElections } from './elected.ts';
@@ -56,9 +57,10 @@ const hearing: Hearing = {
     host.isVetoing = isOn;
     host.out.tell({ kind: 'vetoing', isOn });
   },
-  users(state, { version, lines, libraries }) {
+  users(state, { version, lines, libraries, maxmemory = NO_MAXMEMORY }) {
     const { scripts } = state.config;
     state.usersVersion = version;
+    state.maxmemory = maxmemory;
     scripts.libraries = librariesFrom(libraries, scripts.libraries);
     state.extra.push({ kind: 'users', lines });
     state.host.out.tell({ kind: 'users-heard', version });

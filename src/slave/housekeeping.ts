@@ -1,6 +1,6 @@
 /**
  * What a slave does without being asked: it renews leases, reminds silent peers, gives up late requests, fills tables,
- * shortens the log, removes expired keys, and reports to the coordination server.
+ * shortens the log, removes expired keys, evicts, and reports to the coordination server.
  *
  * All of this runs on the tick, each task at its own pace. Safety needs none of it. The work in one tick is bounded, so
  * that it never holds up a turn.
@@ -8,6 +8,7 @@
 import type { SlaveId } from '../common/ids.ts';
 import { scaledToMemory } from '../common/memory-limit.ts';
 import { after, FOREVER, type Instant, sooner } from '../common/time.ts';
+import { evictSome, isEvictionDue } from './eviction/eviction.ts';
 import { sendWaiting, tickGrow } from './migration/sender.ts';
 import { fillSome } from './replication/filling.ts';
 import { trimRecords } from './log/record-log.ts';
@@ -75,6 +76,7 @@ export function tick(state: State): void {
   sendWaiting(host);
   renewLeases(state, replicas);
   sweepSome(state, replicas);
+  evictSome(state);
   fillTables(state, replicas);
   discardRetired(state, replicas);
   report(state, replicas);
@@ -87,7 +89,7 @@ export const nextTickOf = (state: State): Instant =>
 function nextWorkAt(state: State): Instant {
   const { host, parked, calming, replicas } = state;
   const isUrgent = parked.size > 0 || calming.size > 0 || replicas.some(isChanging);
-  if (isUrgent) return after(host.now, URGENT_TICK_MS);
+  if (isUrgent || isEvictionDue(state)) return after(host.now, URGENT_TICK_MS);
   const isWaiting = replicas.some((replica) => replica !== undefined && isBusy(replica, host));
   if (isWaiting) return after(host.now, state.sweep.isBehind ? URGENT_TICK_MS : TICK_MS);
   const isDue =

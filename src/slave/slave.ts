@@ -17,6 +17,7 @@ import { after, type Instant, sooner } from '../common/time.ts';
 import { askToStop, endCalm, onControl, onLeave } from './control-input.ts';
 import { onPeer, onPeerOpened } from './peer-input.ts';
 import { spreadElected } from './elected.ts';
+import { checkTallies } from './eviction/eviction.ts';
 import { nextTickOf, tick } from './housekeeping.ts';
 import { newsFor } from './replication/key-changes.ts';
 import { addRecord } from './log/record-log.ts';
@@ -195,4 +196,5 @@ function commitOf(state: State, effects: Effect[]): void {
 /** Checks the invariants of every replica. For tests and the simulator. */
 export function checkInvariants(state: State): void {
   for (const replica of state.replicas) if (replica !== undefined) checkReplica(replica);
+  checkTallies(state);
 }

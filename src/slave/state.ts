@@ -17,6 +17,8 @@ import type { Happening } from '../common/runner.ts';
 import type { Change, RangeLimit, TableStore } from '../common/store/ordered-store.ts';
 import { type Instant, NEVER, type Stamp } from '../common/time.ts';
 import type { Member, View } from '../common/view.ts';
+import { type Maxmemory, NO_MAXMEMORY } from '../common/maxmemory.ts';
+import type { Share } from './eviction/share.ts';
 import type { Request } from './serving/request.ts';
 import { type Limits, LIMITS } from './limits.ts';
 import { newPace } from './migration/pace.ts';
@@ -214,6 +216,11 @@ export interface State {
   /** Whether anything has happened since the last report. */
   isReportDue: boolean;
   readonly sweep: Sweep;
+  /** The cluster's bound, and this slave's share while there is one. */
+  maxmemory: Maxmemory;
+  share: Share | undefined;
+  /** Replicas whose requests are parked until more is evicted. */
+  readonly evicting: Set<Replica>;
   filledAt: Instant;
   /** Effects that do not come from a replica. */
   extra: Effect[];
@@ -261,6 +268,8 @@ export function init(config: Config, tables: TableStore, { now, wall }: Timed): 
     news: undefined,
     expiredKeys: 0,
     expiredFields: 0,
+    evictedKeys: 0,
+    recency: undefined,
   };
   return {
     config,
@@ -291,6 +300,9 @@ export function init(config: Config, tables: TableStore, { now, wall }: Timed): 
     reportedAt: now,
     isReportDue: true,
     sweep: { at: now, last: -1, isBehind: false, logged: new Map() },
+    maxmemory: NO_MAXMEMORY,
+    share: undefined,
+    evicting: new Set(),
     filledAt: now,
     extra: [],
     usersVersion: undefined,

@@ -82,6 +82,7 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
   fc.record({ ...kind('outdated'), partition: partitions, epoch: epochs }),
   fc.record({ ...kind('users-heard'), version: safe }),
   fc.record({ ...kind('functions'), number: safe, by: phrases, change: phrases }),
+  fc.record({ ...kind('maxmemory'), number: safe, by: phrases, change: phrases }),
   fc.record({ ...kind('serving'), items: lists(fc.record({ partition: partitions, epoch: epochs })) }),
   fc.record({ ...kind('grown'), ...adopted }),
   fc.record({ ...kind('grow-dropped'), partition: partitions, epoch: epochs, why: phrases }),

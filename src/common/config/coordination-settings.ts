@@ -7,6 +7,7 @@ import { journalSettings } from './journal-settings.ts';
 import { dashboardSettings } from './dashboard-settings.ts';
 import { divisionSettings } from './division-settings.ts';
 import { logSettings } from './log-settings.ts';
+import { maxmemorySettings } from './maxmemory-settings.ts';
 import { secretSettings } from './secret-settings.ts';
 import { sentinelSettings } from './sentinel-settings.ts';
 import { usersSettings } from './users-settings.ts';
@@ -199,6 +200,7 @@ export const coordinationSettings = {
     what: 'ms of CPU time that a script or a transaction may use before it is rolled back',
     why: 'Other clients of its slave wait meanwhile, as in Redis.',
   },
+  ...maxmemorySettings,
   ...journalSettings,
   ...childrenSettings,
   ...socketsSettings,

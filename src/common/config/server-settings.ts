@@ -4,6 +4,7 @@ import { coordinationSettings } from './coordination-settings.ts';
 import { dashboardSettings } from './dashboard-settings.ts';
 import { divisionSettings } from './division-settings.ts';
 import { logSettings } from './log-settings.ts';
+import { maxmemorySettings } from './maxmemory-settings.ts';
 import { secretSettings } from './secret-settings.ts';
 import { sentinelPortSetting, sentinelSettings } from './sentinel-settings.ts';
 import type { Settings } from './setting.ts';
@@ -73,6 +74,7 @@ export const serverSettings = {
     why: 'Never restore an old version of it: the cluster would take it for current.',
   },
   durability,
+  ...maxmemorySettings,
   partitions: {
     ...divisionSettings.partitions,
     preset: 1,

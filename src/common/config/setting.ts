@@ -56,6 +56,8 @@ export interface IntegerSetting extends Common {
   readonly max: number;
   readonly unit?: 'ms' | 'bytes';
   readonly powerOfTwo?: true;
+  /** Bytes, also with the units of Redis: `100mb`. */
+  readonly isMemoryValue?: true;
 }
 
 export interface IntegerOrAllSetting extends Common {

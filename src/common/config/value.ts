@@ -8,6 +8,7 @@
 import { isName, NAME_WANTED } from '../ids.ts';
 import { unreachable } from '../invariant.ts';
 import { type Address, isHost, parseAddress, parseRedisAddress, PORT_MAX } from '../address.ts';
+import { memoryValueOf } from '../maxmemory.ts';
 import type { ChoiceSetting, FlagSetting, ListSetting, Setting, TextForm, Value } from './setting.ts';
 
 export type Parsed =
@@ -27,6 +28,7 @@ export function parseValue(setting: Setting, raw: unknown): Parsed {
 export function wanted(setting: Setting): string {
   switch (setting.kind) {
     case 'integer': {
+      if (setting.isMemoryValue === true) return 'a memory value, such as 1048576, 100mb or 2gb';
       const number = setting.powerOfTwo === true ? 'a power of two' : 'a whole number';
       const unit = setting.unit === undefined ? '' : ` (${setting.unit})`;
       return `${number} from ${setting.min} to ${setting.max}${unit}`;
@@ -79,7 +81,10 @@ export function portsOf(text: string): readonly number[] | undefined {
 function parseScalar(setting: Exclude<Setting, ListSetting | FlagSetting>, raw: string | number): Parsed {
   switch (setting.kind) {
     case 'integer': {
-      const number = wholeNumber(raw, setting);
+      const number = wholeNumber(
+        setting.isMemoryValue === true ? `${memoryValueOf(`${raw}`)}` : raw,
+        setting,
+      );
       const fits = number !== undefined && (setting.powerOfTwo !== true || isPowerOfTwo(number));
       return fits ? { kind: 'value', value: number } : complaint(`must be ${wanted(setting)}`);
     }

@@ -9,6 +9,7 @@
  * not know whether the sender may send such a message, or how it is answered.
  */
 import { dumpLoad } from '../dump-load.ts';
+import { maxmemory } from '../maxmemory.ts';
 import { USERS_BYTES_MAX } from './control.ts';
 import { PORT_MAX } from '../address.ts';
 import { DATABASES_MAX, type Epoch, isName, type Partition, SLOTS, slaveId, storeId } from '../ids.ts';
@@ -245,6 +246,7 @@ const fromSlave = union<FromSlave>({
   'login-refused': { who: phrase },
   'cross-slot': { command: phrase, client: phrase },
   functions: { number: count, by: phrase, change: text(WORD_MAX) },
+  maxmemory: { number: count, by: phrase, change: phrase },
   'hand-over': {},
   'step-down': {},
   leaving: {},
@@ -284,7 +286,13 @@ const toSlave = union<ToSlave>({
   wish: { partitions: perPartition(wish) },
   confirmed: { askedAt, partitions: perPartition(partition) },
   veto: { isOn: flag },
-  users: { version: count, lines, libraries: optional(lines), dump: optional(dumpLoad) },
+  users: {
+    version: count,
+    lines,
+    libraries: optional(lines),
+    dump: optional(dumpLoad),
+    maxmemory: optional(maxmemory),
+  },
   drain: {},
   'drain-refused': { why: phrase },
   drained: {},
@@ -322,6 +330,7 @@ const TYPES = {
   'login-refused': TO_SERVER,
   'cross-slot': TO_SERVER,
   functions: TO_SERVER,
+  maxmemory: TO_SERVER,
   'functions-done': FROM_SERVER,
   vetoing: TO_SERVER,
   'hand-over': TO_SERVER,

@@ -10,6 +10,7 @@
 import type { DumpLoad } from '../dump-load.ts';
 import type { Epoch, Partition, SlaveId, StoreId } from '../ids.ts';
 import type { Mark } from '../journal/votes.ts';
+import type { Maxmemory } from '../maxmemory.ts';
 import type { Instant } from '../time.ts';
 import type { Boot, Configuration, Member, ViewChange, WireView } from '../view.ts';
 import type { WriteTimes } from './trace.ts';
@@ -177,6 +178,8 @@ export type FromSlave =
   | { readonly kind: 'login-refused'; readonly who: string }
   /** A client wants to change the libraries of functions. `change`: as JSON. The release before does not answer. */
   | { readonly kind: 'functions'; readonly number: number; readonly by: string; readonly change: string }
+  /** The same for `maxmemory`. It is answered with `functions-done`, too. */
+  | { readonly kind: 'maxmemory'; readonly number: number; readonly by: string; readonly change: string }
   | ({ readonly kind: 'cross-slot' } & CrossSlot)
   /** The slave goes by the users and the functions of this version. */
   | { readonly kind: 'users-heard'; readonly version: number }
@@ -241,6 +244,7 @@ export type ToSlave =
       readonly lines: readonly string[];
       readonly libraries?: readonly string[] | undefined;
       readonly dump?: DumpLoad | undefined;
+      readonly maxmemory?: Maxmemory | undefined;
     }
   /** An operator wants the slave to leave the cluster. Until it has left, it says so whenever it registers. */
   | { readonly kind: 'drain' }

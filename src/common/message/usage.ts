@@ -36,6 +36,8 @@ export interface Usage {
   readonly disk?: Space | undefined;
   /** What its keys take in the store, copies included. Left out without a disk. This and what follows is only a slave's. */
   readonly dataBytes?: number | undefined;
+  /** What its own partitions count against `maxmemory`. Left out if there is no bound. */
+  readonly usedBytes?: number | undefined;
   readonly evictedKeys?: number | undefined;
   readonly expiredKeys?: number | undefined;
   /** The mean time of a write to the log, with its fsync, in the last minute. Left out if there was none. */
@@ -66,6 +68,7 @@ export const usage = record<Usage>({
   unknownCommands: namedCounts,
   disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes })),
   dataBytes: optional(bytes),
+  usedBytes: optional(bytes),
   evictedKeys: optional(count),
   expiredKeys: optional(count),
   fsyncMs: optional(number(0, Number.MAX_VALUE)),

@@ -5,6 +5,7 @@
  *     USERS change       a change of the users, as JSON
  *     FUNCTIONS change   the same for the libraries of functions
  *     DUMP change        the same for the stage of a dump
+ *     MAXMEMORY change   the same for `maxmemory` and its policy
  *     PROBE kind store   whether that server's machine is `ready`, or `safe` (`probes.ts`)
  *     PAGE …             a page of its HTTP port (`web/proxied-pages.ts`)
  *     CROSSSLOT command client   for the events
@@ -14,6 +15,7 @@ import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { flag, list, oneOf, REFUSED, text, union } from '../../common/wire/shape.ts';
 import { USERS_BYTES_MAX } from '../../common/message/control.ts';
+import { maxmemoryChange } from '../../common/maxmemory.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { UsersChange } from '../../redis/users/change.ts';
 import type { Refusal, SharedOrder } from '../membership/order.ts';
@@ -35,8 +37,9 @@ const sharedOrder = union<SharedOrder>({
   users: { change: usersChange },
   functions: { change: librariesChange },
   dump: { change: dumpLoad },
+  maxmemory: { change: maxmemoryChange },
 });
-const ORDER_KINDS: readonly SharedOrder['kind'][] = ['users', 'functions', 'dump'];
+const ORDER_KINDS: readonly SharedOrder['kind'][] = ['users', 'functions', 'dump', 'maxmemory'];
 
 export const errandOf = ({ kind, change }: SharedOrder): readonly Buffer[] => [
   Buffer.from(kind.toUpperCase()),

@@ -21,6 +21,8 @@ import { type OwnDirectory, takeDirectory } from '../../common/journal/io/own-di
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import type { View } from '../../common/view.ts';
+import type { Maxmemory } from '../../common/maxmemory.ts';
+import type { FromSlave } from '../../common/message/control.ts';
 import { type ClusterFacts, type Gateway, isServedAlike } from '../../gateway/io/port.ts';
 import { serveGateway } from '../../gateway/io/gateway-server.ts';
 import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
@@ -49,6 +51,8 @@ export interface Shown {
   readonly view: View;
   readonly lost: ReadonlySet<Partition>;
 }
+
+export type SlaveOrder = FromSlave & { readonly kind: 'functions' | 'maxmemory' };
 
 interface FrontOptions {
   readonly config: CoordinationConfig;
@@ -87,6 +91,9 @@ export class Front {
     const { view, lost } = runner.state;
     this.#shown = { view, lost: new Set(lost.keys()) };
     this.#configuration = configurationOf(config);
+    this.#configuration.changeMaxmemory = (change, by, then) =>
+      void this.#order({ kind: 'maxmemory', change }, by).then(then);
+    this.learnMaxmemory(runner.state.users.maxmemory);
     this.sentinels = new Sentinels({ ...options, view: () => this.#shown.view, gateway: () => this.gateway });
     this.messages = new Messages({
       leader: options.leader,
@@ -163,6 +170,10 @@ export class Front {
     return this.#files.change(request, by);
   }
 
+  learnMaxmemory(maxmemory: Maxmemory | undefined): void {
+    this.#configuration.learnMaxmemory(maxmemory);
+  }
+
   changeDump(change: DumpLoad): Promise<Refusal> {
     return this.#order({ kind: 'dump', change }, change.by);
   }
@@ -172,9 +183,10 @@ export class Front {
   }
 
   /** `change`: as JSON. Cluster clients send the same one to every slave, and expect each to do it. */
-  async changeLibrariesForSlave(change: string, by: string): Promise<Refusal> {
-    const order = orderErrandIn([Buffer.from('FUNCTIONS'), Buffer.from(change)]);
-    if (order?.kind !== 'functions') return 'the coordination server does not know this change of functions';
+  async changeForSlave({ kind, change, by }: SlaveOrder): Promise<Refusal> {
+    const order = orderErrandIn([Buffer.from(kind.toUpperCase()), Buffer.from(change)]);
+    if (order?.kind === 'maxmemory') return this.#order(order, by);
+    if (order?.kind !== 'functions') return `the coordination server does not know this change of ${kind}`;
     return this.changeLibraries(repeatable(this.#options.runner.state.users.libraries, order.change), by);
   }
 

@@ -22,6 +22,8 @@ import { type Change, type OrderedStore, StoreFailure } from '../../common/store
 import { type Replication, REPLICATIONS } from '../../common/replication.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import type { ClusterSettings } from '../../common/view.ts';
+import { isSameMaxmemory, type Maxmemory, NO_MAXMEMORY } from '../../common/maxmemory.ts';
+import { withMaxmemoryOptions } from '../membership/maxmemory.ts';
 import { usersAtStart } from './users-files.ts';
 import {
   headChange,
@@ -89,7 +91,8 @@ export function journalOfStart(
       : areOptionsNew
         ? withSettings(known, wanted, warn)
         : known;
-  const users = (isNew ? usersAtStart(config, known?.users) : undefined) ?? known?.users;
+  const given = (isNew ? usersAtStart(config, known?.users) : undefined) ?? known?.users;
+  const users = isNew ? withMaxmemoryOptions(given, maxmemoryOf(config)) : given;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   return { ...startedAt(current, wallNow()), heartbeatSecret, ...(users && { users }) };
 }
@@ -97,8 +100,17 @@ export function journalOfStart(
 /** Different for all options that change the cluster. */
 export const markOfOptions = (config: CoordinationConfig): string =>
   createHash('sha256')
-    .update(JSON.stringify([clusterSettingsOf(config), usersAtStart(config)?.lines]))
+    .update(JSON.stringify([clusterSettingsOf(config), usersAtStart(config)?.lines, ...boundOf(config)]))
     .digest('hex');
+
+const maxmemoryOf = ({ maxmemoryBytes: bytes, maxmemoryPolicy: policy }: CoordinationConfig): Maxmemory => ({
+  bytes,
+  policy,
+});
+
+/** Without these options, the mark is that of versions that do not have them. */
+const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
+  [maxmemoryOf(config)].filter((options) => !isSameMaxmemory(options, NO_MAXMEMORY));
 
 interface Around {
   /** A takeover changes no setting and no user (J14). Only a server does that was started with other options than before. */

@@ -6,7 +6,7 @@
  */
 import { textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
-import { type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
+import { evictionSections, type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
 import { keyRangesOf } from '../../redis/commands/cluster/key-ranges.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
 import { slaveId } from '../../common/ids.ts';
@@ -14,6 +14,7 @@ import { admin, type Keeping, type SlaveStatus, type Status } from '../../common
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import type { View } from '../../common/view.ts';
+import { NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { eventsSince } from '../reporting/event-log.ts';
 import { orderOf } from '../membership/order-words.ts';
 import type { Order } from '../membership/order.ts';
@@ -157,6 +158,11 @@ export class Observer {
     const { elsewhere } = this.#leader;
     if (elsewhere !== undefined) return elsewhere.info;
     const { epoch, state, slaves, healing, waiting, lost } = this.#status.at(this.#runner.version);
+    const { maxmemory = NO_MAXMEMORY } = this.#runner.state.users.durable;
+    const contacts = this.#leader.roster.contacts(this.#runner.state).slaves;
+    const alive = slaves.filter((slave) => slave.state !== 'dead');
+    const sumOf = (figure: 'usedBytes' | 'evictedKeys'): number =>
+      alive.reduce((sum, { id }) => sum + (contacts.get(slaveId(id))?.usage?.[figure] ?? 0), 0);
     return [
       [
         'Piazza',
@@ -172,6 +178,11 @@ export class Observer {
       ],
       // The sum of what the slaves last reported. DBSIZE counts exactly.
       keyspaceSection(keyspaceOf(slaves)),
+      ...evictionSections(
+        maxmemory,
+        maxmemory.bytes > 0 ? sumOf('usedBytes') : undefined,
+        sumOf('evictedKeys'),
+      ),
     ];
   }
 }

@@ -38,6 +38,7 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   'login-refused': none,
   'cross-slot': none,
   functions: none,
+  maxmemory: none,
   'hand-over': none,
   'step-down': none,
   leaving: none,

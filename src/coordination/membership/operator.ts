@@ -29,6 +29,7 @@ import {
   type State,
   changeStage,
 } from '../state.ts';
+import { maxmemoryText } from './maxmemory.ts';
 import { finishUpgrade } from './upgrade.ts';
 import { librariesText, noteRefusedLogin, orderUsers, usersText } from './users.ts';
 import { noteBackup } from '../reporting/backups.ts';
@@ -47,7 +48,12 @@ export function onGateway(
 
 function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }): void {
   if (by !== undefined) note(state, 'ordered', `${by}: ${textOf(order)}`);
-  if (order.kind === 'users' || order.kind === 'functions' || order.kind === 'dump')
+  if (
+    order.kind === 'users' ||
+    order.kind === 'functions' ||
+    order.kind === 'dump' ||
+    order.kind === 'maxmemory'
+  )
     return orderUsers(state, request, order);
   if (order.kind === 'upgrade') return finishUpgrade(state, request);
   const refusal = order.kind === 'veto' ? orderVeto(state, request, order) : carryOut(state, order);
@@ -67,6 +73,8 @@ function textOf(order: Order): string {
       return usersText(order.change);
     case 'functions':
       return librariesText(order.change);
+    case 'maxmemory':
+      return maxmemoryText(order.change);
     case 'dump':
       return `set the stage of the dump to "${order.change.stage}"`;
     case 'forfeit':

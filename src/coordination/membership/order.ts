@@ -5,6 +5,7 @@ import type { Users } from '../../redis/users/users.ts';
 import type { DumpLoad } from '../../common/dump-load.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { Instant } from '../../common/time.ts';
+import type { Maxmemory, MaxmemoryChange } from '../../common/maxmemory.ts';
 
 export type Order =
   /** The slave hands everything over and leaves the cluster. */
@@ -26,12 +27,14 @@ export interface Shared {
   readonly all: Users;
   readonly libraries: Libraries;
   readonly dump: DumpLoad | undefined;
+  readonly maxmemory: Maxmemory | undefined;
 }
 
 /** Changes one of them. */
 export type SharedOrder =
   | { readonly kind: 'users'; readonly change: UsersChange }
   | { readonly kind: 'functions'; readonly change: LibrariesChange }
+  | { readonly kind: 'maxmemory'; readonly change: MaxmemoryChange }
   | { readonly kind: 'dump'; readonly change: DumpLoad };
 
 /** The change is durable, but somebody has not confirmed it in time. */
@@ -40,8 +43,8 @@ export const unconfirmedText = (
   who: 'slaves' | 'coordination servers',
   names: readonly string[],
 ): string =>
-  kind === 'dump'
-    ? `some ${who} have not confirmed the stage of the dump: ${names.join(', ')}`
+  kind === 'dump' || kind === 'maxmemory'
+    ? `some ${who} have not confirmed ${kind === 'dump' ? 'the stage of the dump' : 'the new maxmemory'}: ${names.join(', ')}`
     : `the ${kind} have changed, but some ${who} have not confirmed it and may go by the old ${kind === 'users' ? 'rules' : 'ones'}: ${names.join(', ')}`;
 
 /** Such a change that is durable, and that not all slaves have confirmed yet. */

@@ -5,7 +5,7 @@
  *     order ─► the change is durable ─► sent to the gateway here, and to all slaves ─► all have heard ─► answered
  *                                                                                      └─► 2 s ─► it names the others
  *
- * Both are one record with one version, together with the stage of a dump. A slave that is not heard goes by the old one until it registers again, or is declared
+ * Both are one record with one version, together with the stage of a dump and `maxmemory`. A slave that is not heard goes by the old one until it registers again, or is declared
  * dead and stops serving.
  */
 import { changedUsers, type UsersChange } from '../../redis/users/change.ts';
@@ -14,8 +14,9 @@ import { linesOf } from '../../redis/users/users.ts';
 import { mayFollow } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
-import { levelHas, levelOf } from '../../common/level.ts';
+import { levelHas, levelOf, supports } from '../../common/level.ts';
 import { Failure } from '../../common/reply.ts';
+import { changedMaxmemory, NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { changedLibraries, type LibrariesChange, libraryNameIn } from '../../redis/scripting/libraries.ts';
 import { usersChange, type UsersRecord } from '../journal.ts';
 import { noteSeldom, sendTo, type State } from '../state.ts';
@@ -23,8 +24,8 @@ import { type Shared, type SharedOrder, unconfirmedText } from './order.ts';
 
 const ANSWER_MS = 2_000;
 
-const TOO_EARLY =
-  'functions need all servers of the cluster to be of this version: upgrade the others first, and finish the upgrade';
+const tooEarly = (what: string): string =>
+  `${what} all servers of the cluster to be of this version: upgrade the others first, and finish the upgrade`;
 
 export function orderUsers(state: State, request: number, order: SharedOrder): void {
   const { users } = state;
@@ -36,7 +37,7 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
   // The next order builds on this one, although neither is durable yet. They become durable in this order.
   Object.assign(users, changed);
   users.version += 1;
-  const record = recordOf(users.version, changed);
+  const record = recordOf(users.version, changed, users.durable);
   state.changes.push(usersChange(record));
   state.continuations.push(() => {
     users.durable = record;
@@ -55,29 +56,40 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
 
 /** What all servers go by when the order is carried out, or why it is refused. Undefined: they do already. */
 function changedBy({ users, view }: State, order: SharedOrder): Shared | string | undefined {
-  const { all, libraries, dump } = users;
+  const { all, libraries, dump, maxmemory } = users;
+  const shared = { all, libraries, dump, maxmemory };
+  if (order.kind === 'maxmemory')
+    return supports(view, 'eviction')
+      ? { ...shared, maxmemory: changedMaxmemory(maxmemory ?? NO_MAXMEMORY, order.change) }
+      : tooEarly('maxmemory needs');
   if (order.kind === 'dump')
     return mayFollow(dump, order.change)
-      ? { all, libraries, dump: order.change }
+      ? { ...shared, dump: order.change }
       : 'the cluster has decided on its dump';
   if (order.kind === 'users') {
     const changed = changedUsers(all, order.change);
-    return changed instanceof Mistake ? changed.text : { all: changed, libraries, dump };
+    return changed instanceof Mistake ? changed.text : { ...shared, all: changed };
   }
   const changed = changedLibraries(libraries, order.change);
   if (changed instanceof Failure) return changed.text.replace(/^ERR /, '');
   const isInForce = users.orders.size === 0 && users.durable.version === users.version;
   if (changed === libraries && isInForce) return undefined;
   const isTooEarly = changed.all.size > 0 && !levelHas(levelOf(view), 'functions');
-  return isTooEarly ? TOO_EARLY : { all, libraries: changed, dump };
+  return isTooEarly ? tooEarly('functions need') : { ...shared, libraries: changed };
 }
 
 /** Earlier versions do not know the field, and would lose it: they must neither lead nor serve. */
-const recordOf = (version: number, { all, libraries, dump }: Shared): UsersRecord => ({
+const recordOf = (
+  version: number,
+  { all, libraries, dump, maxmemory }: Shared,
+  { maxmemoryOptions }: UsersRecord,
+): UsersRecord => ({
   version,
   lines: linesOf(all),
   ...(libraries.all.size > 0 && { libraries: libraries.texts }),
   ...(dump && { dump }),
+  ...(maxmemory && { maxmemory }),
+  ...(maxmemoryOptions && { maxmemoryOptions }),
 });
 
 export function librariesText(change: LibrariesChange): string {

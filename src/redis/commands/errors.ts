@@ -82,3 +82,7 @@ export function textOf(bytes: Buffer | undefined): string {
   const end = bytes.indexOf(0);
   return bytes.toString('utf8', 0, end === -1 ? bytes.length : end);
 }
+
+/** The data has reached `maxmemory`, and nothing can be evicted. */
+export const oom = new Failure("OOM command not allowed when used memory > 'maxmemory'.");
+export const oomInExec = new Failure(`EXECABORT Transaction discarded because of: ${oom.text}`);

@@ -8,6 +8,7 @@ import { commandOf, type CommandSpec } from './registry.ts';
 import { isWord } from './parse/word.ts';
 
 const EXPIRED: readonly string[] = ['expired'];
+const EVICTED: readonly string[] = ['evicted'];
 
 /** The change of a key that was deleted because it had expired. */
 export const expired = ({ key }: Effect): KeyChange => ({ key, events: EXPIRED });
@@ -16,6 +17,8 @@ const EMPTIED: readonly string[] = ['hexpired', 'del'];
 
 /** The same for a hash whose last field has expired. */
 export const emptied = ({ key }: Effect): KeyChange => ({ key, events: EMPTIED });
+
+export const evicted = ({ key }: Effect): KeyChange => ({ key, events: EVICTED });
 
 /** `args` is the command, beginning with its name. */
 export function changesOf(

@@ -14,6 +14,7 @@ import { EMPTY } from '../../common/util/empty.ts';
 import { isUncertain, refusalIn } from '../../common/fault.ts';
 import type { Key } from '../../common/ids.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
+import { oom } from '../commands/errors.ts';
 import { keysOf } from '../commands/check.ts';
 import type { Part } from '../commands/part.ts';
 import type { Draft, Scripts } from '../keyspace/draft.ts';
@@ -109,7 +110,7 @@ export class Interpreter {
     this.rest = new Rest(options.clock);
   }
 
-  /** For scripts that may use so much processor time. `refusalToGrow`: the disk is nearly full. */
+  /** For scripts that may use so much processor time. `refusalToGrow`: the disk is nearly full, or `maxmemory` is reached. */
   within(timeMs: number, refusalToGrow?: Failure): Scripts {
     return { run: (args, draft) => this.#run(args, draft, { timeMs, refusalToGrow, onEnd: outOfTime }) };
   }
@@ -151,6 +152,7 @@ export class Interpreter {
     const isTimeOver = (): boolean => isOwnOver() || draft.timer()();
     const wanted = functionIn(args) === undefined ? this.#scriptIn(args) : this.#functionIn(args);
     if (wanted instanceof Failure) return wanted;
+    if (refusalToGrow === oom && needsMemory(wanted.code.flags)) return oom;
     const own = draft.begin();
     own.limitTo(isTimeOver);
     const { keys, code, isReadOnly: onlyReads } = wanted;
@@ -237,3 +239,7 @@ function inOwnWords(reply: Reply): Reply {
     refusalIn(reply.text) !== undefined || isUncertain(reply) || reply.text.startsWith('ASK ');
   return isServers ? new Failure(`ERR ${reply.text}`) : reply;
 }
+
+/** As in Redis, a script that declares its flags does not even begin above `maxmemory`, unless they allow it. */
+const needsMemory = (flags: readonly string[] | undefined): boolean =>
+  flags !== undefined && !flags.includes('allow-oom') && !flags.includes('no-writes');

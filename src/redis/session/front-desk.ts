@@ -41,6 +41,7 @@ import { ClientPause } from './client/client-pause.ts';
 import { isUsersChange } from './acl-command.ts';
 import { CommandFigures } from './info/command-figures.ts';
 import { passwordChangeIn } from './config/config-command.ts';
+import { passOnMaxmemoryChange } from './config/maxmemory-change.ts';
 import { Doorkeeper } from './doorkeeper.ts';
 import { isLibrariesChange } from './functions.ts';
 import { replyInScript } from './in-scripts.ts';
@@ -398,6 +399,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     if (passwordChange !== undefined) return this.#role.onUsersChange(client, passwordChange);
     if (this.#role.onLibrariesChange !== undefined && isLibrariesChange(spec, args))
       return this.#role.onLibrariesChange(client, args);
+    if (passOnMaxmemoryChange(client.connection, { spec, args }, this.settings)) return;
     const reply = this.#replyTo(client, { spec, args });
     if (isShared(spec, args)) this.audience.confirm(client.connection);
     client.connection.reply(reply);

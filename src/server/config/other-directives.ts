@@ -77,7 +77,7 @@ export const passedOver: ReadonlySet<string> = new Set(
   list-max-ziplist-value loading-process-events-interval-bytes locale-collate log-timestamp-format lookahead
   lua-enable-deprecated-api lua-enable-insecure-api lua-replicate-commands lua-time-limit masterauth masteruser
   max-new-connections-per-cycle max-new-tls-connections-per-cycle maxmemory-clients maxmemory-eviction-tenacity
-  maxmemory-policy maxmemory-samples min-io-threads-avoid-copy-reply min-replicas-max-lag min-slaves-max-lag
+  maxmemory-samples min-io-threads-avoid-copy-reply min-replicas-max-lag min-slaves-max-lag
   min-string-size-avoid-copy-reply min-string-size-avoid-copy-reply-threaded mptcp no-appendfsync-on-rewrite
   oom-score-adj oom-score-adj-values prefetch-batch-max-size primaryauth primaryuser proc-title-template
   propagation-error-behavior proto-max-bulk-len rdb-del-sync-files rdb-key-save-delay rdb-save-incremental-fsync

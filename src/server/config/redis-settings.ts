@@ -9,7 +9,6 @@ import {
   integer,
   oneOf,
   type Reader,
-  size,
   yesOrNo,
 } from '../../redis/session/config/setting-values.ts';
 import { isText } from './directives.ts';
@@ -54,7 +53,6 @@ const table = {
   maxclients: [integer(1, 2 ** 32 - 1), ''],
   timeout: [integer(0, INT_MAX), '0'],
   'notify-keyspace-events': [events, 'AKE'],
-  maxmemory: [size(0, 2n ** 64n - 1n), '0'],
   logfile: [text, ''],
   loglevel: [oneOf('debug', 'verbose', 'notice', 'warning', 'nothing'), 'notice'],
   pidfile: [text, ''],

@@ -135,12 +135,7 @@ function usersOf(sorted: Sorted, config: ServerConfig, hash: Hash): UsersChange 
     : usersChangeOf(sorted.redis.get('requirepass')?.value, sorted.users, hash);
 }
 
-const warningsOf = ({ maxmemory, aclfile, requirepass }: RedisSettings): readonly string[] => [
-  ...(maxmemory === '0'
-    ? []
-    : [
-        `maxmemory ${maxmemory} has no effect: no key is evicted, whatever maxmemory-policy says, and the data grows on disk. Give keys a time to live`,
-      ]),
+const warningsOf = ({ aclfile, requirepass }: RedisSettings): readonly string[] => [
   ...(aclfile === '' || requirepass === ''
     ? []
     : [

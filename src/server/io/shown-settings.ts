@@ -26,12 +26,12 @@ export function applySettings(setup: Setup, { server, settings, log, host }: Aro
       `maxclients is ${allowed} instead of ${maxclients}, because this process may not open more files: raise ulimit -n, or LimitNOFILE=`,
     );
   server.closeIdleAfter(Number(timeout) * 1_000);
-  // What has no effect is shown as it was given, as after CONFIG SET. No bound of memory is, since somebody might rely on it.
+  // What has no effect is shown as it was given, as after CONFIG SET.
   const idleValues = idle.flatMap(([name, , read]) => {
     const found = passedOver.has(name) ? read(Buffer.from(passedOver.get(name) ?? '')) : undefined;
     return found !== undefined && 'value' in found ? [[name, found.value] as const] : [];
   });
-  const shown = redisNames.filter((name) => name !== 'maxmemory' && !secretNames.includes(name));
+  const shown = redisNames.filter((name) => !secretNames.includes(name));
   settings.takeOver({
     facts: [
       ...idleValues,

@@ -35,6 +35,8 @@ import type { UncertainCount } from '../../common/message/uncertain-count.ts';
 import { type ClientUsage, clientUsageOf } from '../../redis/session/info/client-usage.ts';
 import { type InfoSection, infoSections } from '../../redis/session/info/info.ts';
 import { type ClusterSettings, isFounded, type View } from '../../common/view.ts';
+import type { MaxmemoryChange } from '../../common/maxmemory.ts';
+import type { ToSlave } from '../../common/message/control.ts';
 import { askTheGateway } from '../serving/commands/piazza-commands.ts';
 import { SlaveCommands, type SlaveOptions } from '../serving/commands/slave-commands.ts';
 import type { Fingerprint } from '../serving/transaction.ts';
@@ -51,6 +53,7 @@ export interface ClientServerOptions extends Pick<
   /** How often this slave's store was started. */
   readonly boots: number;
   readonly changeLibraries: Coordination['changeLibraries'];
+  readonly changeMaxmemory: (change: MaxmemoryChange, by: string) => Promise<string | undefined>;
   readonly crossSlot: (news: CrossSlot) => void;
   /** How many coordination servers with clients of their own there should be. */
   readonly gateways: number;
@@ -112,8 +115,14 @@ export class ClientServer {
       pubsub: this.#mesh.pubsub,
       changeLibraries: (change, by, then) => void options.changeLibraries(change, by).then(then),
       info: (commands, own) =>
-        infoSections(process.facts(this.#server, commands), [...own, ...this.#sections()]),
+        infoSections(process.facts(this.#server, commands), [
+          ...own,
+          ...this.#sections(),
+          ...this.#info.eviction,
+        ]),
     });
+    options.configuration.changeMaxmemory = (change, by, then) =>
+      void options.changeMaxmemory(change, by).then(then);
     this.commands.data.onUncertain = (what) => this.#noteUncertain(what);
     this.sentinel = options.coordination === undefined ? this.#newSentinel() : undefined;
   }
@@ -187,6 +196,12 @@ export class ClientServer {
       this.#gateway?.updateView(this.#view, new Set(this.#options.coordination?.facts.lost));
   }
 
+  /** What the cluster shares besides its users. */
+  learn({ dump, maxmemory }: ToSlave & { readonly kind: 'users' }): void {
+    this.#options.accounts.dump = dump;
+    this.#options.configuration.learnMaxmemory(maxmemory);
+  }
+
   setUsers(lines: readonly string[]): void {
     const { accounts } = this.#options;
     const isFirst = accounts.replace(usersFrom(lines, accounts.users));
@@ -238,7 +253,7 @@ export class ClientServer {
   #gatewaySections(): readonly InfoSection[] {
     const ours = this.#sections();
     const theirs = this.#options.coordination?.facts.info;
-    if (theirs === undefined) return ours;
+    if (theirs === undefined) return [...ours, ...this.#info.eviction];
     const others = (sections: readonly InfoSection[]): readonly InfoSection[] =>
       sections.filter(([title]) => title !== 'Keyspace');
     const { self } = this.#options.runner.state.config;
@@ -246,7 +261,9 @@ export class ClientServer {
     const hasAll = view?.configurations.every(
       (configuration) => configuration.members[0]?.slave === self.slave,
     );
-    return hasAll === true ? [...others(theirs), ...ours] : [...theirs, ...others(ours)];
+    return hasAll === true
+      ? [...others(theirs), ...ours, ...this.#info.eviction]
+      : [...theirs, ...others(ours)];
   }
 
   #sections(): readonly InfoSection[] {

@@ -28,7 +28,7 @@ export interface Found {
 /** What that server needs of the rest of the process. */
 interface Wiring extends Pick<
   ConstructorParameters<typeof ClientServer>[0],
-  'runner' | 'changeLibraries' | 'isAlone' | 'isReached'
+  'runner' | 'changeLibraries' | 'changeMaxmemory' | 'isAlone' | 'isReached'
 > {
   readonly tell: (message: FromSlave) => void;
 }

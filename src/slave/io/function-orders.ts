@@ -1,6 +1,7 @@
-/** Passes changes of the libraries of functions on to the coordination server, and waits for its answers. */
+/** Passes changes of the libraries of functions, and of `maxmemory`, on to the coordination server, and waits for its answers. */
 import { CONTROL_TEXT_MAX } from '../../common/message/control-codec.ts';
 import type { FromSlave, ToSlave } from '../../common/message/control.ts';
+import type { MaxmemoryChange } from '../../common/maxmemory.ts';
 import { LIBRARIES_BYTES_MAX, type LibrariesChange } from '../../redis/scripting/libraries.ts';
 
 /** Longer than the coordination server waits for all others to confirm a change. */
@@ -12,7 +13,12 @@ const ORDERS_MAX = 64;
 /** JSON has up to six characters for a byte. What is longer cannot be loaded, and must not hold up the control link. */
 const CHANGE_LENGTH_MAX = 7 * LIBRARIES_BYTES_MAX;
 
-const UNANSWERED = 'the coordination server has not answered: see with FUNCTION LIST whether it was done';
+type Kind = 'functions' | 'maxmemory';
+
+const SHOWN_BY = { functions: 'FUNCTION LIST', maxmemory: 'CONFIG GET' } as const;
+
+const unanswered = (kind: Kind): string =>
+  `the coordination server has not answered: see with ${SHOWN_BY[kind]} whether it was done`;
 
 /** Undefined: it is done. */
 type Refusal = string | undefined;
@@ -24,7 +30,7 @@ interface Control {
 
 export class FunctionOrders {
   readonly #control: () => Control;
-  readonly #open = new Map<number, (refusal: Refusal) => void>();
+  readonly #open = new Map<number, { readonly kind: Kind; readonly answer: (refusal: Refusal) => void }>();
   #last = 0;
 
   constructor(control: () => Control) {
@@ -33,15 +39,24 @@ export class FunctionOrders {
 
   /** `by`: the client, as events name it. */
   async order(wanted: LibrariesChange, by: string): Promise<Refusal> {
-    const [control, change] = [this.#control(), JSON.stringify(wanted)];
+    const change = JSON.stringify(wanted);
     if (change.length > CHANGE_LENGTH_MAX)
       return `all libraries together can have at most ${LIBRARIES_BYTES_MAX} bytes`;
-    if (!control.isRegistered) return 'functions cannot be changed while no coordination server is reached';
-    if (this.#open.size >= ORDERS_MAX) return 'too many changes of functions are under way: try again';
+    return this.#pass('functions', change, by);
+  }
+
+  orderMaxmemory(wanted: MaxmemoryChange, by: string): Promise<Refusal> {
+    return this.#pass('maxmemory', JSON.stringify(wanted), by);
+  }
+
+  async #pass(kind: Kind, change: string, by: string): Promise<Refusal> {
+    const control = this.#control();
+    if (!control.isRegistered) return `${kind} cannot be changed while no coordination server is reached`;
+    if (this.#open.size >= ORDERS_MAX) return `too many changes of ${kind} are under way: try again`;
     const number = (this.#last += 1);
-    const answer = new Promise<Refusal>((resolve) => this.#open.set(number, resolve));
-    const timer = setTimeout(() => this.#open.get(number)?.(UNANSWERED), ANSWER_MS_MAX).unref();
-    control.tell({ kind: 'functions', number, by: by.slice(0, CONTROL_TEXT_MAX), change });
+    const answer = new Promise<Refusal>((resolve) => this.#open.set(number, { kind, answer: resolve }));
+    const timer = setTimeout(() => this.#open.get(number)?.answer(unanswered(kind)), ANSWER_MS_MAX).unref();
+    control.tell({ kind, number, by: by.slice(0, CONTROL_TEXT_MAX), change });
     const refusal = await answer;
     clearTimeout(timer);
     this.#open.delete(number);
@@ -49,11 +64,11 @@ export class FunctionOrders {
   }
 
   done({ number, refusal }: ToSlave & { readonly kind: 'functions-done' }): void {
-    this.#open.get(number)?.(refusal);
+    this.#open.get(number)?.answer(refusal);
   }
 
   /** The link on which the answers would come has closed. */
   closed(): void {
-    for (const answer of this.#open.values()) answer(UNANSWERED);
+    for (const { kind, answer } of this.#open.values()) answer(unanswered(kind));
   }
 }

@@ -1,5 +1,5 @@
 /** What INFO says about a slave, besides what it says about every process. */
-import { type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
+import { evictionSections, type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
 import { now } from '../../common/io/clock.ts';
 import type { Keyspace } from '../../common/database-counts.ts';
 import { ownedKeys } from '../serving/scan.ts';
@@ -50,6 +50,14 @@ export class SlaveInfo {
       ],
       keyspaceSection(this.#countKeys()),
     ];
+  }
+
+  /** Its own share of `maxmemory`. */
+  get eviction(): readonly InfoSection[] {
+    const { maxmemory, share, host } = this.#state;
+    // Of one that owns nothing, 0 would say that there is no bound.
+    const bytes = share === undefined || share.bytes === 0 ? maxmemory.bytes : share.bytes;
+    return evictionSections({ ...maxmemory, bytes }, share?.usedBytes, host.evictedKeys);
   }
 
   #countKeys(): Keyspace {

@@ -5,7 +5,6 @@ import { type Usage, USAGE_EVERY_MS, type UsageReport } from '../../common/messa
 import type { DurableStore } from '../../common/store/io/durable-store.ts';
 import { after, LONG_AGO } from '../../common/time.ts';
 import type { OwnFigures } from '../../gateway/io/port.ts';
-import { EVICTED_KEYS } from '../../redis/session/info/info.ts';
 import { RecentMean } from '../control/recent-mean.ts';
 import type { ClientServer } from './client-server.ts';
 import type { MachineRunner } from './machine-runner.ts';
@@ -34,11 +33,13 @@ export class UsageMeter {
 
   get #usage(): Usage {
     const { dir, store, runner, clients } = this.#sources;
-    const { expiredKeys, heldBytes, samples } = runner.state.host;
+    const { expiredKeys, evictedKeys, heldBytes, samples } = runner.state.host;
+    const { share } = runner.state;
     const usage = {
       ...clients.usage,
       expiredKeys,
-      evictedKeys: EVICTED_KEYS,
+      evictedKeys,
+      ...(share && { usedBytes: share.usedBytes }),
       writeDurations: samples.durations,
     };
     const { tablesBytes } = store;

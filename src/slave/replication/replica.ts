@@ -24,6 +24,7 @@ import type { RangeLimit, TableStore } from '../../common/store/ordered-store.ts
 import type { Reply } from '../../common/reply.ts';
 import { type Instant, NEVER, type Stamp, stamp } from '../../common/time.ts';
 import type { Configuration, Member } from '../../common/view.ts';
+import type { Recency } from '../eviction/recency.ts';
 import type { StoredValue } from '../storage/record.ts';
 import { emptyTable, type Table } from '../storage/tables.ts';
 import { PartitionLog } from '../log/partition-log.ts';
@@ -92,6 +93,9 @@ export interface Host {
   expiredKeys: number;
   /** The same for fields of hashes. */
   expiredFields: number;
+  evictedKeys: number;
+  /** When keys were last used, while the eviction policy asks for that. */
+  recency: Recency | undefined;
 }
 
 /** How much is on its way to learners, and how much may be (`migration/pace.ts`). */

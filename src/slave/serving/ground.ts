@@ -103,8 +103,10 @@ export class PartitionGround implements Ground {
     const { prepared, table } = this.#replica;
     const latest = this.#isCommitted ? undefined : prepared.get(key);
     if (latest !== undefined) return latest.stored;
-    const { cache, tables } = this.#state.host;
-    return cache.read(tables, table, key);
+    const { cache, tables, recency } = this.#state.host;
+    const stored = cache.read(tables, table, key);
+    if (stored !== undefined) recency?.touch(key);
+    return stored;
   }
 
   /** What it shows now of these keys and their pages, for as long as it is needed. */

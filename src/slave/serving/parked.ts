@@ -3,6 +3,7 @@
  *
  *     held back      while a learner catches up, a hand-over begins, or too much is on its way to the copies
  *     resting        after a slice of slow commands (`redis/scripting/rest.ts`)
+ *     no room        until more is evicted (`eviction/eviction.ts`)
  *     not yet sure   while others are asked whether this slave may still answer (`authority.ts`)
  *
  * Nothing has been done for any of them. So when their time is over, they get a definite refusal (W2).

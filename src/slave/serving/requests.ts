@@ -13,6 +13,10 @@ import type { Message } from '../../redis/pubsub/channels.ts';
 import { fault, refusalIn } from '../../common/fault.ts';
 import { invariant } from '../../common/invariant.ts';
 import { type Failure, OK, type Reply } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { oom, oomInExec } from '../../redis/commands/errors.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
+import { evictionFor } from '../eviction/eviction.ts';
 import { weightOf } from '../../redis/protocol/writer.ts';
 import { isHeldBack } from '../migration/sender.ts';
 import { isFull, TRYAGAIN } from '../replication/history.ts';
@@ -36,6 +40,7 @@ const NOSPACE = fault('NOSPACE');
 
 export function onRequests(state: State, requests: readonly Request[]): void {
   const turn = new Turn(state);
+  turn.eviction = evictionFor(state, turn);
   for (const request of requests) onRequest(state, turn, request);
   turn.propose();
 }
@@ -124,7 +129,7 @@ function evaluateWrite(state: State, turn: Turn, replica: Replica, request: Requ
   // What it did may be in an entry that is not committed yet. Like any answer, this one waits for that (W1, E2).
   if (verdict.kind === 'done')
     return wait(state, replica, waitingOf(request, turn.seqOf(growing), verdict.answer, true));
-  const permission = permissionFor(replica, request, state.host);
+  const permission = admit(turn, replica, request, state.host);
   if (permission === 'later') return park(state, replica, request);
   const refusal = permission === 'granted' ? evaluateNew(state, turn, replica, request) : permission;
   if (refusal === undefined) return;
@@ -142,8 +147,6 @@ function evaluateNew(state: State, turn: Turn, replica: Replica, request: Reques
   const growing = turn.growing(replica);
   const { now } = growing.ground;
   const draft = new Draft(growing.ground, request.database, request.user);
-  const growth = permissionFor(replica, { at: request.at, grows: true }, state.host);
-  growing.ground.refusalToGrow = typeof growth === 'string' ? undefined : growth;
   const reply = evaluate(state, draft, run, request);
   const isKept = turn.kept.admit(doneWrites, request, reply, draft.effects);
   if (typeof isKept !== 'boolean') return isKept;
@@ -184,7 +187,19 @@ const publishing = (waiting: Waiting, messages: readonly Message[]): Waiting => 
   },
 });
 
-/** Whether a write may be evaluated now. `later`: the members are being asked. */
+/** Whether a write may be evaluated now. If so, there is room for it, or its scripts are told why there is none. */
+function admit(turn: Turn, replica: Replica, request: Request, host: Host): Failure | 'granted' | 'later' {
+  const permission = permissionFor(replica, request, host);
+  if (permission !== 'granted') return permission;
+  const room = turn.eviction?.makeRoom(replica);
+  if (room === 'later') return room;
+  if (room === 'full' && request.grows) return isWord(request.args[0] ?? EMPTY, 'exec') ? oomInExec : oom;
+  const growth = room === 'full' ? oom : permissionFor(replica, { at: request.at, grows: true }, host);
+  turn.growing(replica).ground.refusalToGrow = typeof growth === 'string' ? undefined : growth;
+  return permission;
+}
+
+/** Whether the replicas allow a write now. `later`: the members are being asked. */
 function permissionFor(
   replica: Replica,
   { at, grows }: Pick<Request, 'at' | 'grows'>,

@@ -55,6 +55,8 @@ export const NONE = -1;
 
 export class AnswerCache {
   readonly records: RecordCache;
+  /** The hash of the key that `find` was last asked for. */
+  lastHash = 0;
   readonly #ring: Buffer;
   /** The same memory, for the heads. */
   readonly #words: Uint32Array;
@@ -80,6 +82,7 @@ export class AnswerCache {
   /** The entry of the key that is between these offsets, or NONE. It is valid until the next entry is made. */
   find(bytes: Buffer, from: number, to: number): number {
     const hash = hashOf(bytes, from, to);
+    this.lastHash = hash | 0;
     const place = this.#placeOf(hash, bytes, from, to);
     return place === NONE ? NONE : (this.#index[place + 2] as number); // Every place has four words.
   }

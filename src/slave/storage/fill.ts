@@ -17,7 +17,7 @@ import type { Position } from '../log/position.ts';
 import { dataKey, expiryKey, restOfName, sumKey } from '../log/store-layout.ts';
 import { storeLongAccounts } from './long-accounts.ts';
 import { type Held, Overlay } from './overlay.ts';
-import { digestOf, encodeRecord, expiryOf, type StoredValue } from './record.ts';
+import { dataBytesOf, digestOf, encodeRecord, expiryOf, type StoredValue } from './record.ts';
 import { encodeSum } from './table-sum.ts';
 import type { Table } from './tables.ts';
 
@@ -43,6 +43,7 @@ export class Fill {
   #advancedAt: number;
   #count: number;
   #expiring: number;
+  #bytes: number;
   #digest: number;
   readonly #elsewhere = new DatabaseCounts();
 
@@ -60,6 +61,7 @@ export class Fill {
     this.#keysLeft = table.overlay.size;
     this.#count = table.count;
     this.#expiring = table.expiring;
+    this.#bytes = table.bytes;
     this.#digest = table.digest;
     this.#elsewhere.add(table.elsewhere);
     storeLongAccounts(table, this.changes);
@@ -109,8 +111,8 @@ export class Fill {
     const storeKey = dataKey(this.table.partition, key);
     const before = this.#isFirst ? undefined : this.#store.get(storeKey);
     held.isIncluded = true;
-    held.wasThere = before !== undefined;
-    held.lookedAt = this.table.fills;
+    held.noteStored(storeKey, before, this.table.fills);
+    this.#bytes += (stored === undefined ? 0 : dataBytesOf(key, stored.value.length)) - held.storedBytes;
     if (before !== undefined) this.#replace(key, before);
     if (stored !== undefined) this.#put(key, storeKey, stored);
     else if (before !== undefined) this.changes.push({ kind: 'delete', key: storeKey });
@@ -154,6 +156,7 @@ export class Fill {
     table.count = this.#count;
     table.expiring = this.#expiring;
     table.elsewhere = this.#elsewhere;
+    table.bytes = this.#bytes;
     table.digest = this.#digest;
     table.passed = [];
     const later = new Overlay(table.partition);

@@ -10,7 +10,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { SortedMap } from '../../common/store/sorted-map.ts';
 import type { Written } from '../log/entry.ts';
 import { dataKey, type Span } from '../log/store-layout.ts';
-import type { StoredValue } from './record.ts';
+import { dataBytesOf, expiryOf, type StoredValue, valueBytesOf } from './record.ts';
 
 /** What a key costs in memory besides its bytes, roughly. */
 const HELD_BYTES = 128;
@@ -28,8 +28,9 @@ export class Held {
   #expiresAt = 0;
   /** The number of the change that wrote it (`Table.changes`). */
   change = 0;
-  /** Whether the key was in the store after `lookedAt` fills. This is looked up when keys are counted, and by a fill. */
-  wasThere = false;
+  /** Its `dataBytesOf` in the store after `lookedAt` fills; 0: it was not there. It is looked up for a count, and by a fill. */
+  storedBytes = 0;
+  wasExpiring = false;
   lookedAt = -1;
   /** Whether the fill that is under way has its value. */
   isIncluded = false;
@@ -58,6 +59,13 @@ export class Held {
   /** 0: never. */
   get expiresAt(): number {
     return this.isDeleted ? 0 : this.#expiresAt;
+  }
+
+  /** `record`: what the store has after so many fills. */
+  noteStored(storeKey: Buffer, record: Buffer | undefined, fills: number): void {
+    this.storedBytes = record === undefined ? 0 : dataBytesOf(this.key, valueBytesOf(storeKey, record));
+    this.wasExpiring = record !== undefined && expiryOf(record) > 0;
+    this.lookedAt = fills;
   }
 
   write({ isDeleted, buffer, from, to, isCollection, expiresAt }: Written, change: number): void {

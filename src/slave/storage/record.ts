@@ -72,5 +72,15 @@ export function decodeRecord(storeKey: Buffer, bytes: Buffer): StoredValue {
 /** When a stored record expires, without decoding the rest. */
 export const expiryOf = (record: Buffer): number => Math.abs(record.readDoubleBE(4));
 
+/** The approximate size of a record without its key and value: checksum, expiry time, and its place in the tree. */
+const OVERHEAD_BYTES = 64;
+
+/** What a record counts for `maxmemory`. */
+export const dataBytesOf = (key: Key, valueBytes: number): number => OVERHEAD_BYTES + key.length + valueBytes;
+
+/** The length of a stored record's value. */
+export const valueBytesOf = (storeKey: Buffer, record: Buffer): number =>
+  record.length - valueStartIn(storeKey, record);
+
 /** What a record contributes to its partition's digest. */
 export const digestOf = (record: Buffer): number => record.readUInt32BE(0);

@@ -3,7 +3,7 @@ import type { Partition } from '../../common/ids.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
 import { hasHiddenKeys, type PagedKeys } from './paged-keys.ts';
-import { decodeRecord, digestOf, keyOfRecord } from './record.ts';
+import { dataBytesOf, decodeRecord, digestOf, keyOfRecord } from './record.ts';
 import { START } from '../log/position.ts';
 import { databaseOfData, dataSpan, type Span, sumKey } from '../log/store-layout.ts';
 import { DatabaseCounts } from '../../common/database-counts.ts';
@@ -19,10 +19,11 @@ function sumOf(
   store: OrderedStore,
   span: Span,
   paged: PagedKeys,
-): Pick<Table, 'count' | 'expiring' | 'elsewhere' | 'digest'> {
+): Pick<Table, 'count' | 'expiring' | 'elsewhere' | 'bytes' | 'digest'> {
   const elsewhere = new DatabaseCounts();
   let count = 0;
   let expiring = 0;
+  let bytes = 0;
   let digest = 0;
   let { from } = span;
   for (;;) {
@@ -30,7 +31,9 @@ function sumOf(
     for (const record of part) {
       const { key: storeKey, value } = record;
       const stored = decodeRecord(storeKey, value);
-      if (stored.isCollection && hasHiddenKeys(stored.value)) paged.add(keyOfRecord(record));
+      const key = keyOfRecord(record);
+      if (stored.isCollection && hasHiddenKeys(stored.value)) paged.add(key);
+      bytes += dataBytesOf(key, stored.value.length);
       const hasTime = Number(stored.expiresAt > 0);
       expiring += hasTime;
       elsewhere.note(databaseOfData(storeKey), 1, hasTime);
@@ -38,7 +41,7 @@ function sumOf(
     }
     count += part.length;
     const last = part.at(-1)?.key;
-    if (last === undefined) return { count, expiring, elsewhere, digest };
+    if (last === undefined) return { count, expiring, elsewhere, bytes, digest };
     from = keyAbove(last);
   }
 }
@@ -69,12 +72,13 @@ export function recoverTable(store: OrderedStore, index: Partition, incarnation:
     table.doneWrites.take(bytes, SUM_BYTES, bytes.length, sum.stamp);
     recoverLongAccounts(store, table);
   }
-  const { count, expiring, elsewhere, digest } = sumOf(store, dataSpan(index), table.paged);
+  const { count, expiring, elsewhere, bytes: dataBytes, digest } = sumOf(store, dataSpan(index), table.paged);
   if (table.count !== count || table.digest !== digest) {
     throw new BrokenStore(
       `partition ${index} holds ${count} records (digest ${digest}), its sum says ${table.count} (${table.digest})`,
     );
   }
+  table.bytes = dataBytes;
   table.expiring = expiring;
   table.elsewhere = elsewhere;
   table.hasPages = elsewhere.hidden.keys > 0;

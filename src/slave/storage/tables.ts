@@ -59,6 +59,8 @@ export interface Table {
   expiring: number;
   /** The part of both that is not in database 0. */
   elsewhere: DatabaseCounts;
+  /** What the records in the store count for `maxmemory`. */
+  bytes: number;
   digest: number;
   overlay: Overlay;
   /** How many changes the overlay has taken. */
@@ -91,6 +93,7 @@ export const emptyTable = (partition: Partition, at: Position = START, incarnati
   paged: new PagedKeys(),
   expiring: 0,
   elsewhere: new DatabaseCounts(),
+  bytes: 0,
   digest: 0,
   overlay: new Overlay(partition),
   changes: 0,
@@ -218,6 +221,13 @@ export const leftovers = ({ partition }: Table): readonly Change[] => [
   { kind: 'delete', key: sumKey(partition) },
 ];
 
+/** Notes what the store has of a key of the overlay. A fill notes this for its own keys, before the store can show them. */
+export function lookAt(store: OrderedStore, table: Table, held: Held): void {
+  if (held.lookedAt === table.fills) return;
+  const storeKey = dataKey(table.partition, held.key);
+  held.noteStored(storeKey, storedBytes(store, table, storeKey), table.fills);
+}
+
 /**
  * How many keys a table holds, including those that are not stored yet. Each key that is new since the last count is
  * looked up. Adds to `elsewhere` how many are not in database 0.
@@ -228,12 +238,8 @@ export function countKeys(store: OrderedStore, table: Table, elsewhere?: Databas
   for (const held of table.overlay.values()) {
     noteProgress();
     const name = held.key;
-    if (held.lookedAt !== table.fills) {
-      // A fill notes this for its own keys, before the store can show it.
-      held.wasThere = storedBytes(store, table, dataKey(table.partition, name)) !== undefined;
-      held.lookedAt = table.fills;
-    }
-    const more = (held.isDeleted ? 0 : 1) - (held.wasThere ? 1 : 0);
+    lookAt(store, table, held);
+    const more = (held.isDeleted ? 0 : 1) - (held.storedBytes > 0 ? 1 : 0);
     count += more;
     elsewhere?.note(databaseOf(name), more, 0);
   }

@@ -32,7 +32,7 @@ export const pages: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/storage/table-recovery.ts',
-        find: '      if (stored.isCollection && hasHiddenKeys(stored.value)) paged.add(keyOfRecord(record));\n',
+        find: '      if (stored.isCollection && hasHiddenKeys(stored.value)) paged.add(key);\n',
         replace: '',
       },
     ],

@@ -59,13 +59,13 @@ describe('the setup of piazza-server', () => {
       expect(setup('unixsocket r.sock').redis.unixsocket).to.equal('/cwd/r.sock');
     });
 
-    it('lists what it passes over, and warns of a bound on memory', () => {
-      const { passedOver, warnings } = setup(
+    it('lists what it passes over, and takes a bound on memory', () => {
+      const { passedOver, config } = setup(
         'save 60 1\nhz 10\nsave ""\nreplicaof NO ONE\ncluster-enabled no\nmaxmemory 2kb',
       );
       expect([...passedOver.keys()]).to.deep.equal(['save', 'hz', 'replicaof', 'cluster-enabled']);
-      expect(warnings.join()).to.match(/^maxmemory 2048 has no effect/);
-      expect(setup('maxmemory 0\nmaxmemory-policy allkeys-lru').warnings).to.deep.equal([]);
+      expect(config.maxmemoryBytes).to.equal(2_048);
+      expect(setup('maxmemory-policy ALLKEYS-LFU').config.maxmemoryPolicy).to.equal('allkeys-lfu');
     });
 
     for (const [line, expected] of [

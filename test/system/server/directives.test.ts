@@ -118,17 +118,15 @@ describe('piazza-server with a redis.conf', () => {
       unixsocketperm: 770,
       databases: 3,
       hz: 20,
-      maxmemory: 0,
+      maxmemory: 1_048_576,
     };
     for (const [name, value] of Object.entries({ ...expected, 'notify-keyspace-events': '' }))
       expect(all).to.include(` ${name} $${`${value}`.length} ${value} `);
     expect(all).to.include(`${first} -203.0.113.9 ${second}`).and.not.include('sesame');
   });
 
-  it('logs what it passes over, the bound on memory and the lines of both threads, but no password', () => {
-    expect(logged())
-      .to.match(/no effect here: masterauth hz save\n/)
-      .and.match(/warn +maxmemory 1048576/);
+  it('logs what it passes over and the lines of both threads, but no password', () => {
+    expect(logged()).to.match(/no effect here: masterauth hz save\n/);
     expect(logged()).to.include('looking for a coordination server').and.include('the cluster is healthy');
     expect(logged()).to.not.include('sesame');
     expect(program.errors).to.deep.equal([]);

@@ -161,7 +161,7 @@ const help: Reply = [
   'PAUSE <timeout> [WRITE|ALL]',
   '    Suspend all, or just write, clients for <timeout> milliseconds.',
   'NO-EVICT (ON|OFF)',
-  '    Nothing is ever evicted.',
+  '    No client is ever evicted.',
   'NO-TOUCH (ON|OFF)',
   '    Accepted, without effect.',
   'CAPA <option> [<option> ...]',

@@ -44,7 +44,7 @@ const help: Reply = [
   'GET <pattern>',
   '    Return parameters matching the glob-like <pattern> and their values.',
   'SET <directive> <value>',
-  '    Take a value that changes nothing here. Others are refused, with the reason.',
+  '    Set maxmemory or its policy, or take a value that changes nothing. Others are refused.',
   'RESETSTAT',
   '    Reset what INFO counts by command, by error, and of keys found.',
   'REWRITE',

@@ -2,6 +2,7 @@
  * The kinds of values that Redis' settings have. Each reader returns the normal form, in which CONFIG GET shows a value, or
  * what is wrong with it, in the words of Redis. No normal form is longer than what was read.
  */
+import { memoryValueOf } from '../../../common/maxmemory.ts';
 import { type Integer, INTEGER_MAX, integerOf } from '../../commands/parse/integer.ts';
 import { isWord } from '../../commands/parse/word.ts';
 
@@ -24,25 +25,12 @@ export const integer =
       : within(found, min, max);
   };
 
-const UNITS: Readonly<Record<string, bigint>> = {
-  '': 1n,
-  b: 1n,
-  k: 1_000n,
-  kb: 1n << 10n,
-  m: 1_000_000n,
-  mb: 1n << 20n,
-  g: 1_000_000_000n,
-  gb: 1n << 30n,
-};
-
-/** Bytes, such as `100mb`. As in Redis, no digits are 0. */
+/** Bytes, such as `100mb`. */
 export const size =
   (min: Integer = 0, max: Integer = INTEGER_MAX): Reader =>
   (bytes) => {
-    const found = /^(\d{0,20})([kmg]?b?)$/i.exec(bytes.toString('latin1'));
-    if (found === null) return { why: 'argument must be a memory value' };
-    const [, digits = '', unit = ''] = found;
-    return within(BigInt(digits) * (UNITS[unit.toLowerCase()] ?? 1n), min, max);
+    const found = memoryValueOf(bytes.toString('latin1'));
+    return found === undefined ? { why: 'argument must be a memory value' } : within(found, min, max);
   };
 
 const wordIn = (words: readonly string[], bytes: Buffer, why: string): Found => {

@@ -8,6 +8,7 @@ import { ENTRIES_MAX, SLOWER_THAN_MS } from '../info/slow-log.ts';
 import { TRACKED_MAX } from '../tracking/tracking.ts';
 import { CLIENTS_MAX, VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { INTEGER_MAX } from '../../commands/parse/integer.ts';
+import { POLICIES } from '../../../common/maxmemory.ts';
 
 /** The first value is that of Redis 7.0, or what is so here. */
 type Idle = readonly [name: string, preset: string, read: Reader];
@@ -97,30 +98,20 @@ export const idle: readonly Idle[] = [
 
 const UINT_MAX = 2 ** 32 - 1;
 const SYNCS = oneOf('everysec', 'always', 'no');
-const POLICIES = [
-  'volatile-lru',
-  'volatile-lfu',
-  'volatile-random',
-  'volatile-ttl',
-  'allkeys-lru',
-  'allkeys-lfu',
-  'allkeys-random',
-  'noeviction',
-];
 
-const NO_EVICTION = 'no key is ever evicted: give keys a time to live instead, with EXPIRE';
+const FOR_ALL = 'it changes the whole cluster, which cannot be done here or in a transaction';
 const SLOW = `SLOWLOG always has the last ${ENTRIES_MAX} commands that took ${SLOWER_THAN_MS} ms or more`;
 
 const TRACKED = 'beyond that, all client-side caches are invalidated';
 
-/** These are always so. Other values are refused, and the reason says what to use instead. */
+/** These are always so, unless the cluster changes them (`maxmemory-change.ts`). Other values are refused, and the reason says what to use instead. */
 export const fixed: readonly Fixed[] = [
   ['save', '', savePoints, 'there are no snapshots: make backups with piazza-client backup'],
   ['appendonly', 'yes', yesOrNo, 'start the slaves with --storage lmdb instead', 'no'],
   ['appendfsync', 'everysec', SYNCS, 'slaves do so unless they have --durability os', 'everysec', 'no'],
-  ['maxmemory', '0', size(0, 2n ** 64n - 1n), NO_EVICTION],
+  ['maxmemory', '0', size(0, 2n ** 64n - 1n), FOR_ALL],
   ['maxmemory-clients', '0', size(0, 2n ** 64n - 1n), 'it follows from the memory of the server'],
-  ['maxmemory-policy', 'noeviction', oneOf(...POLICIES), NO_EVICTION],
+  ['maxmemory-policy', 'noeviction', oneOf(...POLICIES), FOR_ALL],
   ['maxclients', `${CLIENTS_MAX}`, integer(1, UINT_MAX), 'it follows from the limit of open files'],
   ['timeout', '0', int, 'idle clients are never closed: use CLIENT KILL instead'],
   ['proto-max-bulk-len', `${VALUE_BYTES_MAX}`, size(1 << 20), 'the largest value is always the same'],

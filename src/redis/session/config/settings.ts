@@ -2,14 +2,16 @@
  * The settings of one server, as CONFIG shows and takes them.
  *
  * What clients set has no effect, except on the events that they are sent and on live settings, because only such values are taken.
- * It is kept as a Redis keeps it: by this server, until it ends. Only the events are shared with other servers.
+ * It is kept as a Redis keeps it: by this server, until it ends. Only the events are shared with other servers, and
+ * `maxmemory` with its policy is the cluster's.
  *
  * Invariant: at most one value is kept for each line of the table, and none is longer than a number or a few words.
  */
 import { echoing, syntaxError, textOf } from '../../commands/errors.ts';
 import { matchesGlob } from '../../commands/glob.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { type Failure, OK, type Reply } from '../../../common/reply.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { type Maxmemory, type MaxmemoryChange, NO_MAXMEMORY, POLICIES } from '../../../common/maxmemory.ts';
 import type { Found, Reader } from './setting-values.ts';
 import { elsewhere, EVENTS, fixed, idle, immutable, otherNames } from './settings-table.ts';
 
@@ -29,6 +31,8 @@ const settable: ReadonlyMap<string, Settable> = new Map<string, Settable>([
 
 const presets: readonly Named[] = [...fixed, ...immutable, ...idle].map(([name, value]) => [name, value]);
 
+const OF_CLUSTER: readonly string[] = ['maxmemory', 'maxmemory-policy'];
+
 const failed = (name: string, why: string): Failure =>
   echoing(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);
 
@@ -47,6 +51,9 @@ interface TakenOver {
 export class Settings {
   /** Called when a client has set the events, which all servers share. */
   onEventsSet: () => void = () => undefined;
+  /** Asks the leader. `then` hears why it is refused. Undefined where nobody can be asked. */
+  changeMaxmemory:
+    ((change: MaxmemoryChange, by: string, then: (refusal: string | undefined) => void) => void) | undefined;
   /** What is so here, whatever clients set. */
   readonly #facts: Map<string, string>;
   #live: TakenOver['live'] | undefined;
@@ -82,22 +89,55 @@ export class Settings {
 
   /** Takes `name value …` as a whole, or returns the first error. */
   set(words: readonly Buffer[]): Reply {
+    const taken = this.#readAll(words, []);
+    if (taken instanceof Failure) return taken;
+    this.#keep(taken);
+    return OK;
+  }
+
+  /** What `name value …` wants of the cluster, and how to set the rest. Undefined: nothing but what is so already. */
+  maxmemoryChangeIn(
+    words: readonly Buffer[],
+  ): { readonly change: MaxmemoryChange; readonly setOthers: () => void } | Failure | undefined {
+    const taken = this.#readAll(words, OF_CLUSTER);
+    if (taken instanceof Failure) return taken;
+    if (OF_CLUSTER.every((name) => !taken.has(name) || taken.get(name) === this.#valueOf(name)))
+      return undefined;
+    const [bytes, policy] = OF_CLUSTER.map((name) => taken.get(name));
+    const change = {
+      bytes: bytes === undefined ? undefined : Math.min(Number(bytes), Number.MAX_SAFE_INTEGER),
+      policy: POLICIES.find((one) => one === policy),
+    };
+    return { change, setOthers: () => this.#keep(taken) };
+  }
+
+  /** What the cluster has said last. */
+  learnMaxmemory({ bytes, policy }: Maxmemory = NO_MAXMEMORY): void {
+    this.#facts.set('maxmemory', `${bytes}`).set('maxmemory-policy', policy);
+  }
+
+  /** The values in their normal form, or the first error. Those named `free` may have any value. */
+  #readAll(words: readonly Buffer[], free: readonly string[]): ReadonlyMap<string, string> | Failure {
     if (words.length % 2 !== 0) return syntaxError;
     const names = words.filter((_, index) => index % 2 === 0).map(textOf);
     const refusal = this.#refusalOf(names);
     if (refusal !== undefined) return refusal;
     const taken = new Map<string, string>();
     for (const [index, name] of names.map((typed) => typed.toLowerCase()).entries()) {
-      const found = this.#read(firstNameOf(name), words[2 * index + 1] ?? EMPTY);
+      const found = this.#read(firstNameOf(name), words[2 * index + 1] ?? EMPTY, free.includes(name));
       if ('why' in found) return failed(name, found.why);
       taken.set(firstNameOf(name), found.value);
     }
+    return taken;
+  }
+
+  #keep(taken: ReadonlyMap<string, string>): void {
     for (const [name, value] of taken) {
+      if (OF_CLUSTER.includes(name)) continue;
       this.#kept.set(name, value);
       this.#live?.[name]?.apply(value);
     }
     if (taken.has(EVENTS)) this.onEventsSet();
-    return OK;
   }
 
   /** A client of another server has set the events. */
@@ -127,10 +167,10 @@ export class Settings {
   }
 
   /** The value in its normal form, or why it is not taken. */
-  #read(name: string, bytes: Buffer): Found {
+  #read(name: string, bytes: Buffer, isFree: boolean): Found {
     const { read, refusal, less = [] } = settable.get(name) as Settable; // #refusalOf has looked.
     const found = read(bytes);
-    if ('why' in found || refusal === undefined) return found;
+    if ('why' in found || refusal === undefined || isFree) return found;
     const live = this.#live?.[name];
     if (live !== undefined) {
       const why = live.refusalOf?.(found.value);

@@ -8,6 +8,7 @@
 
 import type { Keyspace } from '../../../common/database-counts.ts';
 import { REDIS_VERSION } from '../../../common/redis-version.ts';
+import type { Maxmemory } from '../../../common/maxmemory.ts';
 
 /** The name of a section as it is printed (`Server`), and its fields in order. */
 export type InfoSection = readonly [name: string, fields: readonly InfoField[]];
@@ -53,9 +54,6 @@ export interface ProcessFacts {
   readonly processor: { readonly user: number; readonly system: number };
 }
 
-/** No key is ever evicted. */
-export const EVICTED_KEYS = 0;
-
 const DAY_SECONDS = 86_400;
 
 /** `db0:…`, in the format that programs expect, for each database with keys. Their mean time to live is not computed. */
@@ -68,11 +66,28 @@ export const keyspaceSection = (keyspace: Keyspace): InfoSection => [
   ]),
 ];
 
-/** The common sections, with the additions of this program. */
+/** Under a bound, `used_memory` is the data that counts against it, and no longer the memory of the process. */
+export const evictionSections = (
+  { bytes, policy }: Maxmemory,
+  usedBytes: number | undefined,
+  evictedKeys: number,
+): readonly InfoSection[] => [
+  [
+    'Memory',
+    [
+      ...(usedBytes === undefined ? [] : withHuman('used_memory', usedBytes)),
+      ...withHuman('maxmemory', bytes),
+      ['maxmemory_policy', policy],
+    ],
+  ],
+  ['Stats', [['evicted_keys', evictedKeys]]],
+];
+
+/** The common sections, with the additions of this program. Of two fields with one name, the later has the value. */
 export function infoSections(facts: ProcessFacts, extra: readonly InfoSection[]): readonly InfoSection[] {
   const found = new Map<string, InfoField[]>();
   for (const [name, fields] of [...commonSections(facts), ...extra]) {
-    found.set(name, [...(found.get(name) ?? []), ...fields]);
+    found.set(name, [...new Map([...(found.get(name) ?? []), ...fields])]);
   }
   return [...found];
 }
@@ -143,7 +158,7 @@ const statsFields = (facts: ProcessFacts): readonly InfoField[] => [
   ['instantaneous_input_kbps', kibibytes(facts.trafficPerSecond.read)],
   ['instantaneous_output_kbps', kibibytes(facts.trafficPerSecond.written)],
   ['rejected_connections', facts.connectionsRejected],
-  ['evicted_keys', EVICTED_KEYS],
+  ['evicted_keys', 0],
 ];
 
 /** As Redis prints them, although it calls them `kbps`. */

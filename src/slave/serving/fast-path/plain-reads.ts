@@ -164,7 +164,9 @@ export class PlainReads {
     if (entry === NONE) return 0;
     if (!this.#hasFound(entry)) return this.#put(this.#nothing, next);
     if (this.#output.length - this.#at < ANSWER_BYTES_MAX) return 0;
-    this.#at = this.#state.host.cache.copyAnswer(entry, this.#output, this.#at);
+    const { cache, recency } = this.#state.host;
+    recency?.touchHash(cache.lastHash);
+    this.#at = cache.copyAnswer(entry, this.#output, this.#at);
     return next;
   }
 

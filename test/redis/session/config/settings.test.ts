@@ -55,8 +55,10 @@ describe('the settings of a server', () => {
   });
 
   it('refuse what Piazza cannot do, with the reason', () => {
-    expect(set('maxmemory', '100mb')).to.match(/^maxmemory: no key is ever evicted: .* EXPIRE$/);
-    expect(set('maxmemory-policy', 'allkeys-lru')).to.match(/^maxmemory-policy: no key is ever evicted/);
+    expect(set('maxmemory', '100mb')).to.match(/^maxmemory: it changes the whole cluster/);
+    expect(set('maxmemory-policy', 'allkeys-lru')).to.match(
+      /^maxmemory-policy: it changes the whole cluster/,
+    );
     expect(set('save', '900 1 300 10')).to.match(/^save: there are no snapshots/);
     expect(set('requirepass', 'x')).to.match(/^requirepass: use ACL SETUSER/);
     expect(get('requirepass', 'maxmemory')).to.deep.equal({ maxmemory: '0' });

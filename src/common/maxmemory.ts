@@ -1,0 +1,63 @@
+/** `maxmemory` and its policy: the bound on the data of a whole cluster. Owners keep to it (`slave/eviction`). */
+import { integer, oneOf, optional, record } from './wire/shape.ts';
+
+/** In the order in which Redis names them. */
+export const POLICIES = [
+  'volatile-lru',
+  'volatile-lfu',
+  'volatile-random',
+  'volatile-ttl',
+  'allkeys-lru',
+  'allkeys-lfu',
+  'allkeys-random',
+  'noeviction',
+] as const;
+
+export type Policy = (typeof POLICIES)[number];
+
+export interface Maxmemory {
+  /** 0: no bound. */
+  readonly bytes: number;
+  readonly policy: Policy;
+}
+
+/** What `CONFIG SET` names. */
+export interface MaxmemoryChange {
+  readonly bytes?: number | undefined;
+  readonly policy?: Policy | undefined;
+}
+
+export const NO_MAXMEMORY: Maxmemory = { bytes: 0, policy: 'noeviction' };
+
+export const isSameMaxmemory = (a: Maxmemory, b: Maxmemory): boolean =>
+  a.bytes === b.bytes && a.policy === b.policy;
+
+export const changedMaxmemory = (before: Maxmemory, { bytes, policy }: MaxmemoryChange): Maxmemory => ({
+  bytes: bytes ?? before.bytes,
+  policy: policy ?? before.policy,
+});
+
+const bytes = integer(0, Number.MAX_SAFE_INTEGER);
+const policy = oneOf(...POLICIES);
+
+export const maxmemory = record<Maxmemory>({ bytes, policy });
+export const maxmemoryChange = record<MaxmemoryChange>({ bytes: optional(bytes), policy: optional(policy) });
+
+const UNITS: Readonly<Record<string, bigint>> = {
+  '': 1n,
+  b: 1n,
+  k: 1_000n,
+  kb: 1n << 10n,
+  m: 1_000_000n,
+  mb: 1n << 20n,
+  g: 1_000_000_000n,
+  gb: 1n << 30n,
+};
+
+/** The bytes of a memory value of Redis, such as `100mb`. As there, no digits are 0. */
+export function memoryValueOf(text: string): bigint | undefined {
+  const found = /^(\d{0,20})([kmg]?b?)$/i.exec(text);
+  if (found === null) return undefined;
+  const [, digits = '', unit = ''] = found;
+  return BigInt(digits) * (UNITS[unit.toLowerCase()] ?? 1n);
+}

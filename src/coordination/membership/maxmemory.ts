@@ -1,0 +1,41 @@
+/**
+ * How the options `--maxmemory` and `--maxmemory-policy` relate to `CONFIG SET`: for each of the two, the later change wins.
+ *
+ * A server restarts whenever its machine does, which must not undo what an operator has set. But an option with another value
+ * than before is a new wish. So the journal has the options, too.
+ */
+import {
+  isSameMaxmemory,
+  type Maxmemory,
+  type MaxmemoryChange,
+  NO_MAXMEMORY,
+} from '../../common/maxmemory.ts';
+import { linesOf, openUsers } from '../../redis/users/users.ts';
+import type { UsersRecord } from '../journal.ts';
+
+/** The record after a start with these options. */
+export function withMaxmemoryOptions(
+  record: UsersRecord | undefined,
+  options: Maxmemory,
+): UsersRecord | undefined {
+  const { maxmemory = NO_MAXMEMORY, maxmemoryOptions: before = NO_MAXMEMORY } = record ?? {};
+  if (isSameMaxmemory(options, before)) return record;
+  return {
+    lines: linesOf(openUsers),
+    ...record,
+    version: (record?.version ?? 0) + 1,
+    maxmemoryOptions: options,
+    maxmemory: {
+      bytes: options.bytes === before.bytes ? maxmemory.bytes : options.bytes,
+      policy: options.policy === before.policy ? maxmemory.policy : options.policy,
+    },
+  };
+}
+
+export function maxmemoryText({ bytes, policy }: MaxmemoryChange): string {
+  const parts = [
+    bytes !== undefined && `maxmemory to ${bytes}`,
+    policy !== undefined && `maxmemory-policy to ${policy}`,
+  ];
+  return `set ${parts.filter((part) => part !== false).join(' and ')}`;
+}

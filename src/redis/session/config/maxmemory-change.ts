@@ -1,0 +1,32 @@
+/** `CONFIG SET maxmemory` and `maxmemory-policy`: the leader journals the change, and brings it to every server. */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { Failure, OK } from '../../../common/reply.ts';
+import { isWord } from '../../commands/parse/word.ts';
+import { clientNameOf } from '../client/client-line.ts';
+import type { DeskConnection } from '../role.ts';
+import type { Queued } from '../transactions/transaction.ts';
+import type { Settings } from './settings.ts';
+
+/** Returns false for any other command. The client's later commands wait until the change is in force at every server. */
+export function passOnMaxmemoryChange(
+  connection: DeskConnection,
+  { spec, args: [, word = EMPTY, ...words] }: Queued,
+  settings: Settings,
+): boolean {
+  const { changeMaxmemory } = settings;
+  if (spec.name !== 'config' || !isWord(word, 'set') || changeMaxmemory === undefined) return false;
+  const wanted = settings.maxmemoryChangeIn(words);
+  if (wanted === undefined) return false;
+  if (wanted instanceof Failure) {
+    connection.reply(wanted);
+    return true;
+  }
+  const ticket = connection.defer();
+  connection.holdBack();
+  changeMaxmemory(wanted.change, clientNameOf(connection), (refusal) => {
+    if (refusal === undefined) wanted.setOthers();
+    ticket.answer(refusal === undefined ? OK : new Failure(`ERR ${refusal}`));
+    connection.letGo();
+  });
+  return true;
+}

@@ -1,0 +1,157 @@
+/**
+ * Eviction: an owner keeps its data within its share of `maxmemory`.
+ *
+ *     a write ─► above the share? ─► abandoned pages go, then victims ─┬─► below it: the write is done
+ *                                                                      ├─► more can go, but not in this step: it is parked
+ *                                                                      └─► nothing can go: OOM, if it needs space
+ *
+ * An eviction is a deletion in the log like any other, so no replica chooses for itself, and no failover brings the key back.
+ * The pages of an evicted collection go before the next victim does. Otherwise other keys would pay for them. A low disk evicts nothing.
+ *
+ * Invariant: a write that needs space begins only while no more is used than the share and the backlog.
+ */
+import { invariant } from '../../common/invariant.ts';
+import { supports } from '../../common/level.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { evicted } from '../../redis/commands/events.ts';
+import { Draft } from '../../redis/keyspace/draft.ts';
+import { isHeldBack } from '../migration/sender.ts';
+import { isFull } from '../replication/history.ts';
+import { isAuthority, isOpen, type Replica } from '../replication/replica.ts';
+import { isPaused } from '../serving/backup/pause.ts';
+import { Turn } from '../serving/turn.ts';
+import type { State } from '../state.ts';
+import { Share } from './share.ts';
+import { Tally } from './tally.ts';
+import type { Budget, Victim } from './victims.ts';
+
+/** How many records one step reads for eviction. That takes some milliseconds. */
+const BUDGET = 16_384;
+
+/** What it costs to delete a record, counted in those that are read. */
+const DELETION_COST = 4;
+
+/** The share as it is now. Undefined: there is no bound. */
+export function currentShare(state: State): Share | undefined {
+  const { host, view, maxmemory } = state;
+  if (maxmemory.bytes === 0 || view === undefined || !supports(view, 'eviction')) {
+    state.share = host.recency = undefined;
+    return undefined;
+  }
+  const share = state.share?.maxmemory.policy === maxmemory.policy ? state.share : new Share(maxmemory, host);
+  share.maxmemory = maxmemory;
+  share.refresh(view, state.replicas);
+  state.share = share;
+  host.recency = share.victims.recency;
+  return share;
+}
+
+/** The evictions of one turn. */
+export class Eviction {
+  readonly #state: State;
+  readonly #share: Share;
+  readonly #turn: Turn;
+  readonly #budget: Budget = { left: BUDGET };
+  #writable: ReadonlySet<Tally> | undefined;
+
+  constructor(state: State, share: Share, turn: Turn) {
+    this.#state = state;
+    this.#share = share;
+    this.#turn = turn;
+  }
+
+  /** Makes room for a write to this partition. `later`: it is to be parked, and is released at the next tick. */
+  makeRoom(replica: Replica): 'room' | 'later' | 'full' {
+    const share = this.#share;
+    if (share.excessBytes === 0) return 'room';
+    const toleratedBytes = share.maxmemory.policy === 'noeviction' ? 0 : share.backlogBytes;
+    this.freeDownTo(toleratedBytes);
+    if (share.excessBytes > 0 && !share.canFree) return 'full';
+    if (share.excessBytes <= toleratedBytes) return 'room';
+    this.#state.evicting.add(replica);
+    return 'later';
+  }
+
+  /** Until no more than so many bytes are too much, as far as this step can. */
+  freeDownTo(excessBytes: number): void {
+    while (this.#share.excessBytes > excessBytes && this.#budget.left > 0) {
+      noteProgress();
+      const tallies = (this.#writable ??= this.#findWritable());
+      if (this.#removeAbandoned(tallies)) continue;
+      const victim = this.#share.victims.next(tallies, this.#budget);
+      if (victim === undefined) return;
+      this.#evict(victim);
+    }
+  }
+
+  #findWritable(): ReadonlySet<Tally> {
+    const { host } = this.#state;
+    // Deleting a key needs leases, like any write.
+    this.#state.usedAt = host.now;
+    const isWritable = ({ replica }: Tally): boolean =>
+      isAuthority(replica, host.now) && !isHeldBack(replica) && !isFull(replica, host);
+    return new Set([...this.#share.tallies.values()].filter(isWritable));
+  }
+
+  /** Returns whether there was a page to remove. */
+  #removeAbandoned(tallies: ReadonlySet<Tally>): boolean {
+    for (const { replica, abandoned } of tallies) {
+      if (abandoned.size === 0) continue;
+      const [note] = abandoned;
+      invariant(note !== undefined, 'it has one');
+      const growing = this.#turn.growing(replica);
+      const draft = new Draft(growing.ground);
+      this.#budget.left -= DELETION_COST * draft.removePage(note);
+      this.#turn.add(growing, draft, []);
+      this.#turn.endIfLarge(growing);
+      return true;
+    }
+    return false;
+  }
+
+  #evict({ tally, key }: Victim): void {
+    const growing = this.#turn.growing(tally.replica);
+    const draft = new Draft(growing.ground);
+    // If it has expired, it goes as that.
+    draft.delete(key);
+    const changes = draft.effects.map(evicted);
+    this.#turn.add(growing, draft, [], changes);
+    this.#turn.endIfLarge(growing);
+    this.#state.host.evictedKeys += changes.length;
+    this.#budget.left -= DELETION_COST;
+  }
+}
+
+/** Undefined: there is no bound. */
+export function evictionFor(state: State, turn: Turn): Eviction | undefined {
+  const share = currentShare(state);
+  return share && new Eviction(state, share, turn);
+}
+
+/** On each tick: evicts what is too much, and lets the parked writes try again. */
+export function evictSome(state: State): void {
+  for (const replica of state.evicting) state.host.released.add(replica);
+  state.evicting.clear();
+  const share = currentShare(state);
+  if (share === undefined || isPaused(state)) return;
+  const turn = new Turn(state);
+  new Eviction(state, share, turn).freeDownTo(0);
+  turn.propose();
+  share.backlogBytes = Math.min(share.backlogBytes, share.excessBytes);
+}
+
+/** Whether the next tick has something to evict. */
+export const isEvictionDue = ({ share }: State): boolean =>
+  share !== undefined && share.excessBytes > 0 && share.canFree;
+
+/** For tests and the simulator. */
+export function checkTallies({ share, host }: State): void {
+  for (const tally of share?.tallies.values() ?? []) {
+    if (!tally.isCurrent || !isOpen(tally.replica)) continue;
+    const { bytes, keys, expiring } = new Tally(host.tables, tally.replica);
+    invariant(
+      bytes === tally.bytes && keys === tally.keys && expiring === tally.expiring,
+      () => `partition ${tally.replica.partition} has ${bytes} bytes, and its tally says ${tally.bytes}`,
+    );
+  }
+}

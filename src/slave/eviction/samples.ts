@@ -1,0 +1,73 @@
+/**
+ * Walks over the committed keys of a table, some at a time, to find candidates for eviction. It passes no hidden key.
+ *
+ * The table may change between two samples. Then a key may come twice or wait for the next walk, and some are gone already.
+ */
+import { isHidden, type Key, PAGES } from '../../common/ids.ts';
+import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
+import { databaseSpan, dataSpan, expirySpans, instantOfExpiry, keyOfExpiry } from '../log/store-layout.ts';
+import { expiryOf, keyOfRecord } from '../storage/record.ts';
+import { storedRange, type Table } from '../storage/tables.ts';
+
+export interface Sampled {
+  readonly key: Key;
+  /** 0: never. */
+  readonly expiresAt: number;
+}
+
+export interface Sample {
+  readonly keys: readonly Sampled[];
+  /** What it has taken to read them, counted in small records. */
+  readonly cost: number;
+}
+
+export type Walk = Iterator<Sample, void>;
+
+const LIMIT = { records: 128, bytes: 1 << 20 };
+
+/** Reading so many bytes takes as long as all the rest of a record. */
+const BYTES_A_RECORD = 4_096;
+
+/** In the order of the store, which is by a hash: so each sample has old and new keys. */
+export function* allKeysOf(store: OrderedStore, table: Table): Walk {
+  const end = databaseSpan(table.partition, PAGES).from;
+  for (let { from } = dataSpan(table.partition); from !== end;) {
+    const records = storedRange(store, table, { from, to: end }, LIMIT);
+    const last = records.at(-1)?.key;
+    let to = last === undefined ? end : keyAbove(last);
+    const keys: Sampled[] = [];
+    let cost = 1;
+    for (const [place, { key, isDeleted, expiresAt }] of table.overlay.within({ from, to })) {
+      if (!isDeleted) keys.push({ key, expiresAt });
+      if ((cost += 1) <= LIMIT.records) continue;
+      to = keyAbove(Buffer.from(place, 'latin1'));
+      break;
+    }
+    for (const record of records) {
+      cost += 1 + Math.floor(record.value.length / BYTES_A_RECORD);
+      const key = keyOfRecord(record);
+      if (record.key.compare(to) < 0 && !table.overlay.has(key))
+        keys.push({ key, expiresAt: expiryOf(record.value) });
+    }
+    from = to;
+    yield { keys, cost };
+  }
+}
+
+/** Only the keys that expire, the earliest first. For a table in which they are rare. */
+export function* expiringKeysOf(store: OrderedStore, table: Table): Walk {
+  for (const span of expirySpans(table.partition))
+    for (let { from } = span; ;) {
+      const records = storedRange(store, table, { from, to: span.to }, LIMIT);
+      const last = records.at(-1)?.key;
+      if (last === undefined) break;
+      from = keyAbove(last);
+      const keys = records.map((record) => ({
+        key: keyOfExpiry(record),
+        expiresAt: instantOfExpiry(record.key),
+      }));
+      yield { keys: keys.filter(({ key }) => !isHidden(key) && !table.overlay.has(key)), cost: keys.length };
+    }
+  const held = [...table.overlay.values()].filter(({ key, expiresAt }) => expiresAt > 0 && !isHidden(key));
+  yield { keys: held, cost: 1 + held.length };
+}

@@ -1,0 +1,144 @@
+/**
+ * The eviction policy: which key goes next. As in Redis it is the worst of a sample, not of all keys.
+ *
+ *     a walk over the partitions in turn ─► samples ─► a pool of the worst candidates ─► one victim for eight sampled keys
+ *
+ * Frequencies are not counted, so `…-lfu` chooses as `…-lru` does.
+ *
+ * Invariant: a victim is a key that clients see and that the policy allows, as of the uncommitted writes.
+ */
+import type { Key } from '../../common/ids.ts';
+import type { Policy } from '../../common/maxmemory.ts';
+import { noteProgress } from '../../common/progress.ts';
+import type { OrderedStore } from '../../common/store/ordered-store.ts';
+import { KeyMap } from '../../common/util/key-map.ts';
+import { below, type Prng } from '../../common/util/prng.ts';
+import { Recency } from './recency.ts';
+import { allKeysOf, expiringKeysOf, type Sampled, type Walk } from './samples.ts';
+import type { Tally } from './tally.ts';
+
+const SAMPLED_A_VICTIM = 8;
+const SAMPLED_AT_ONCE = 256;
+const POOL_MAX = 1_024;
+
+/** If fewer keys than one in so many expire, they are found by the index. */
+const RARE = 16;
+
+export interface Victim {
+  readonly tally: Tally;
+  readonly key: Key;
+  /** The lowest goes first. */
+  readonly rank: number;
+}
+
+/** How much more work a step may do, counted in records that are read. */
+export interface Budget {
+  left: number;
+}
+
+export class Victims {
+  /** Undefined if the policy does not ask. */
+  readonly recency: Recency | undefined;
+  readonly #policy: Policy;
+  readonly #isVolatile: boolean;
+  readonly #store: OrderedStore;
+  readonly #random: Prng;
+  /** The next one is last. */
+  readonly #pool: Victim[] = [];
+  readonly #pooled = new KeyMap<Victim>();
+  /** How many may be taken before more are sampled. */
+  #due = 0;
+  #walk: { readonly tally: Tally; readonly samples: Walk } | undefined;
+  #walkedLast = -1;
+
+  constructor(policy: Policy, store: OrderedStore, random: Prng) {
+    this.recency = /-l[rf]u$/.test(policy) ? new Recency() : undefined;
+    this.#policy = policy;
+    this.#isVolatile = policy.startsWith('volatile-');
+    this.#store = store;
+    this.#random = random;
+  }
+
+  /** How many of its keys may be evicted. */
+  countIn({ keys, expiring }: Tally): number {
+    if (this.#policy === 'noeviction') return 0;
+    return this.#isVolatile ? expiring : keys;
+  }
+
+  /** `tallies`: of the partitions that can be written, in order. Undefined: none is found in this step. */
+  next(tallies: ReadonlySet<Tally>, budget: Budget): Victim | undefined {
+    for (let hasSampled = false; budget.left > 0; budget.left -= 1) {
+      if (this.#due === 0 || this.#pool.length === 0) {
+        // What is committed may all be deleted by writes that are not.
+        if (hasSampled && this.#pool.length === 0 && this.#walk === undefined) return undefined;
+        this.#sample(tallies, budget);
+        hasSampled = true;
+      }
+      const victim = this.#pool.pop();
+      if (victim === undefined) continue;
+      this.#pooled.delete(victim.key);
+      if (!tallies.has(victim.tally) || !this.#isStillFit(victim)) continue;
+      this.#due -= 1;
+      return victim;
+    }
+    return undefined;
+  }
+
+  #isStillFit({ tally, key, rank }: Victim): boolean {
+    const expiresAt = tally.find(key)?.expiresAt;
+    if (expiresAt === undefined || (this.#isVolatile && expiresAt === 0)) return false;
+    return this.#policy.endsWith('-random') || this.#rankOf({ key, expiresAt }) <= rank;
+  }
+
+  #rankOf({ key, expiresAt }: Sampled): number {
+    if (this.recency !== undefined) return this.recency.usedAt(key);
+    return this.#policy === 'volatile-ttl' ? expiresAt : below(this.#random, 1 << 30);
+  }
+
+  /** Goes on with the walk, once around at most. */
+  #sample(tallies: ReadonlySet<Tally>, budget: Budget): void {
+    const worthwhile = [...tallies].filter((tally) => this.countIn(tally) > 0);
+    if (this.#walk !== undefined && !tallies.has(this.#walk.tally)) this.#walk = undefined;
+    let sampled = 0;
+    for (let walks = worthwhile.length; sampled < SAMPLED_AT_ONCE && budget.left > 0;) {
+      noteProgress();
+      if (this.#walk === undefined && (walks -= 1) >= 0) this.#walkNext(worthwhile);
+      if (this.#walk === undefined) break;
+      const { done, value: sample } = this.#walk.samples.next();
+      if (done === true) this.#walk = undefined;
+      else {
+        sampled += this.#consider(this.#walk.tally, sample.keys);
+        budget.left -= sample.cost;
+      }
+    }
+    this.#pool.sort((a, b) => b.rank - a.rank);
+    for (const { key } of this.#pool.splice(0, this.#pool.length - POOL_MAX)) this.#pooled.delete(key);
+    this.#due = Math.max(1, Math.floor(Math.min(sampled, 2 * SAMPLED_AT_ONCE) / SAMPLED_A_VICTIM));
+  }
+
+  #walkNext(tallies: readonly Tally[]): void {
+    const tally = tallies.find(({ replica }) => replica.partition > this.#walkedLast) ?? tallies[0];
+    if (tally === undefined) return;
+    const { partition, table } = tally.replica;
+    const walk = this.countIn(tally) * RARE < tally.keys ? expiringKeysOf : allKeysOf;
+    this.#walk = { tally, samples: walk(this.#store, table) };
+    this.#walkedLast = partition;
+  }
+
+  /** Returns how many of them the policy allows. */
+  #consider(tally: Tally, keys: readonly Sampled[]): number {
+    const { prepared } = tally.replica;
+    const isDeleted = (key: Key): boolean => prepared.has(key) && prepared.get(key)?.stored === undefined;
+    const allowed = keys.filter(
+      ({ key, expiresAt }) => (expiresAt > 0 || !this.#isVolatile) && !isDeleted(key),
+    );
+    for (const sampled of allowed) {
+      const { key } = sampled;
+      if (this.#pooled.has(key)) continue;
+      const victim = { tally, key, rank: this.#rankOf(sampled) };
+      this.#pooled.set(key, victim);
+      this.#pool.push(victim);
+    }
+    return allowed.length;
+  }
+}

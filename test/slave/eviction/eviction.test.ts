@@ -1,0 +1,156 @@
+/** An owner keeps to `maxmemory`, by each policy. */
+import { expect } from 'chai';
+
+import type { Policy } from '../../../src/common/maxmemory.ts';
+import { checkTallies } from '../../../src/slave/eviction/eviction.ts';
+import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
+import { cluster, configuration, exchange, P, type SlaveBench } from '../../support/fakes/slave-bench.ts';
+import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
+
+const OOM = "-OOM command not allowed when used memory > 'maxmemory'.";
+
+/** With a name of five letters, a key counts 100 bytes. */
+const VALUE = 'v'.repeat(31);
+
+const names = (letter: string, count: number): readonly string[] =>
+  Array.from({ length: count }, (_, at) => `${letter}${`${at}`.padStart(4, '0')}`);
+
+const bound = (bench: SlaveBench, bytes: number, policy: Policy): void =>
+  bench.control({ kind: 'users', version: 1, lines: [], maxmemory: { bytes, policy } });
+
+function deskWith(bytes: number, policy: Policy): SlaveDesk {
+  const desk = new SlaveDesk();
+  bound(desk.bench, bytes, policy);
+  return desk;
+}
+
+/** Twenty at a time. Each must be done. */
+function write(desk: SlaveDesk, keys: readonly string[], options = ''): void {
+  for (let at = 0; at < keys.length; at += 20) {
+    const sets = keys.slice(at, at + 20).map((key) => `SET ${key} ${VALUE}${options}`);
+    expect(desk.say(...sets)).to.deep.equal(sets.map(() => '+OK'));
+  }
+  checkTallies(desk.bench.state);
+}
+
+const countOf = (desk: SlaveDesk, keys: readonly string[]): number =>
+  Number(desk.say(`EXISTS ${keys.join(' ')}`)[0]?.slice(1));
+
+const usedBy = ({ bench }: SlaveDesk): number | undefined => bench.state.share?.usedBytes;
+
+describe('maxmemory', () => {
+  it('is not looked after without a bound, or before all servers know it', () => {
+    const early = new SlaveDesk({ level: 4 });
+    bound(early.bench, 100, 'noeviction');
+    for (const desk of [early, deskWith(0, 'allkeys-lru')]) {
+      write(desk, names('k', 5));
+      expect([desk.bench.state.share, desk.bench.state.host.recency]).to.deep.equal([undefined, undefined]);
+    }
+  });
+
+  it('refuses what needs space with noeviction, also in scripts and transactions', () => {
+    const desk = deskWith(250, 'noeviction');
+    write(desk, names('k', 3));
+    expect(desk.say('SET a 1', 'RPUSH a 1', 'STRLEN k0000')).to.deep.equal([OOM, OOM, ':31']);
+    expect(desk.say('MULTI', 'DEL k0000', 'SET a 1', 'EXEC').at(-1)).to.equal(
+      `-EXECABORT Transaction discarded because of: ${OOM.slice(1)}`,
+    );
+    expect(desk.say("EVAL redis.call('set','a',1) 0")[0]).to.include(OOM);
+    expect(desk.say('EVAL #!lua\nreturn(1) 1 a')).to.deep.equal([OOM]);
+    expect(desk.say("EVAL #!lua\tflags=allow-oom\nreturn(redis.call('incr','a')) 0")).to.deep.equal([':1']);
+    expect(desk.say('DEL k0000 a', 'SET b 1')).to.deep.equal([':2', '+OK']);
+  });
+
+  for (const policy of ['allkeys-lru', 'allkeys-lfu', 'allkeys-random'] as const)
+    it(`keeps the data at the bound with ${policy}, before and after checkpoints`, () => {
+      const desk = deskWith(20_000, policy);
+      for (const letter of 'abcd') {
+        write(desk, names(letter, 300));
+        expect(usedBy(desk)).to.be.within(20_000, 20_100);
+        if (letter > 'a') desk.bench.fill();
+      }
+      desk.bench.fill();
+      expect([desk.say('DBSIZE'), desk.bench.state.host.evictedKeys]).to.deep.equal([[':200'], 1_000]);
+      expect(recoverTable(desk.bench.tables, P, desk.bench.replica.table.incarnation).bytes).to.equal(20_000);
+    });
+
+  it('keeps the keys that are read with allkeys-lru', () => {
+    const desk = deskWith(40_000, 'allkeys-lru');
+    const hot = names('h', 40);
+    write(desk, hot);
+    for (const letter of 'abcdefghij'.toUpperCase()) {
+      write(desk, names(letter, 100));
+      desk.say(`MGET ${hot.join(' ')}`);
+    }
+    expect(countOf(desk, hot)).to.equal(40);
+    expect(countOf(desk, names('A', 100))).to.be.below(10);
+  });
+
+  for (const lasting of [20, 600])
+    it(`evicts only keys that expire with volatile-lru, among ${lasting} others, and then refuses`, () => {
+      const desk = deskWith(100 * (lasting + 20), 'volatile-lru');
+      write(desk, names('k', lasting));
+      write(desk, names('a', 60), ' EX 1000');
+      desk.bench.fill();
+      write(desk, names('b', 10), ' EX 1000');
+      write(desk, names('c', 21));
+      expect(desk.say('SET a 1', 'DBSIZE')).to.deep.equal([OOM, `:${lasting + 21}`]);
+      expect(countOf(desk, [...names('k', lasting), ...names('c', 21)])).to.equal(lasting + 21);
+    });
+
+  it('evicts what expires first with volatile-ttl', () => {
+    const desk = deskWith(20_000, 'volatile-ttl');
+    write(desk, names('a', 100), ' EX 9000');
+    write(desk, names('b', 100), ' EX 1000');
+    write(desk, names('c', 90), ' EX 5000');
+    expect([countOf(desk, names('a', 100)), countOf(desk, names('c', 90))]).to.deep.equal([100, 90]);
+  });
+
+  it('frees the pages of an evicted collection before it takes another key', () => {
+    const desk = deskWith(300_000, 'volatile-ttl');
+    desk.say("EVAL for\ti=1,250\tdo\tredis.call('rpush','q',string.rep('x',1000))end 0", 'EXPIRE q 100');
+    write(desk, names('k', 1_000), ' EX 1000');
+    expect([countOf(desk, names('k', 1_000)), desk.bench.state.host.evictedKeys]).to.deep.equal([1_000, 1]);
+  });
+
+  it('evicts in other databases, and tells the event', () => {
+    const desk = deskWith(150, 'allkeys-lru');
+    desk.say('SELECT 3', `SET k0000 ${VALUE}`, 'SELECT 0', `SET k0001 ${VALUE}`);
+    desk.bench.feed({ kind: 'news', wanted: 'all' });
+    bound(desk.bench, 1, 'allkeys-lru');
+    desk.bench.tick();
+    desk.bench.persist();
+    const changes = desk.bench.effects.flatMap((effect) => (effect.kind === 'news' ? effect.changes : []));
+    expect(changes.map(({ events }) => events)).to.deep.equal([['evicted'], ['evicted']]);
+  });
+
+  it('takes writes at once when the bound is lowered far, and comes down by and by', () => {
+    const desk = deskWith(0, 'allkeys-lru');
+    desk.say("EVAL for\ti=10000,15999\tdo\tredis.call('set',i,string.rep('v',31))end 0");
+    bound(desk.bench, 10_000, 'allkeys-lru');
+    write(desk, names('k', 20));
+    expect(usedBy(desk)).to.be.within(600_000, 600_100);
+    for (let ticks = 0; ticks < 20; ticks += 1) {
+      desk.bench.tick();
+      desk.bench.persist();
+    }
+    expect(usedBy(desk)).to.equal(10_000);
+  });
+
+  it('parks a write while all victims are uncommitted, and evicts the same keys at every replica', () => {
+    const benches = cluster(configuration(3, 'abc'));
+    const [owner] = benches as [SlaveBench];
+    bound(owner, 1_000 * owner.settings.partitions, 'allkeys-lru');
+    owner.ask(...names('{f}', 8).map((key) => `SET ${key} ${VALUE.repeat(12)}`));
+    expect(owner.state.parked.size).to.equal(1);
+    for (let ticks = 0; ticks < 12; ticks += 1) {
+      exchange(benches);
+      for (const bench of benches) bench.wait(20);
+      owner.tick();
+    }
+    expect([owner.state.parked.size, owner.state.host.evictedKeys]).to.deep.equal([0, 6]);
+    const live = ({ replica }: SlaveBench): readonly string[] =>
+      [...replica.table.overlay.values()].filter(({ isDeleted }) => !isDeleted).map(({ key }) => key);
+    expect(benches.map(live)).to.deep.equal([live(owner), live(owner), live(owner)]);
+  });
+});
