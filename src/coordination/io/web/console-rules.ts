@@ -40,7 +40,7 @@ export function refusalOf(args: readonly Buffer[], mayWrite: boolean): string | 
   const [first = '', second = ''] = args.slice(0, 2).map(lowerCase);
   const isAmong = (names: readonly string[]): boolean =>
     names.includes(first) || names.includes(`${first}|${second}`);
-  const name = (first === 'client' || first === 'piazza' ? `${first} ${second}` : first).toUpperCase();
+  const name = (['client', 'piazza'].includes(first) ? `${first} ${second}` : first).toUpperCase();
   const [, why] = REFUSED.find(([names]) => isAmong(names)) ?? [];
   if (why !== undefined) return `ERR ${name} ${why}`;
   if (first === 'piazza' && !isPublic(second)) return `ERR ${name} is not available in the dashboard`;
