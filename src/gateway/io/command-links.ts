@@ -9,30 +9,6 @@ import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import { isLargeLink, largeLinkOf, type LinkName, slaveOf } from '../state.ts';
 import { SlaveConnections } from './slave-connections.ts';
 
-/** Which gateway this is. Slaves know by it which writes they have done already (protocol, E1). */
-export interface GatewayName {
-  /** The id of its directory, in hex digits. */
-  readonly id: string;
-  /** Which start of it: never the same number twice for one id, and always higher than before. */
-  readonly start: number;
-}
-
-const ID_DIGITS = 16;
-
-/**
- * What it says first on a link for commands. The last words: it will say which answers it has (`gateway/heard.ts`), asks for
- * the parts of long ones, and may let its clients' scripts and transactions delete all keys.
- */
-export const greetingOf = ({ id, start }: GatewayName, allowFlush = false): readonly string[] => [
-  'PIAZZA',
-  'GATEWAY',
-  id.slice(0, ID_DIGITS),
-  `${start}`,
-  'HEARD',
-  'PARTS',
-  ...(allowFlush ? ['FLUSH'] : []),
-];
-
 /** As in `slave-connections.ts`. */
 export interface LinkEvents {
   opened(link: LinkName): void;

@@ -22,7 +22,7 @@ import type { LocalSlave } from '../../redis/session/local-slave.ts';
 import type { Settings } from '../../redis/session/config/settings.ts';
 import type { Instant } from '../../common/time.ts';
 import type { ClusterSettings, View } from '../../common/view.ts';
-import type { GatewayName } from './command-links.ts';
+import type { GatewayName } from '../greeting.ts';
 
 export interface GatewayCallbacks {
   /**

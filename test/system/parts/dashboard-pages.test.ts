@@ -48,6 +48,10 @@ describe('the pages of the dashboard', () => {
     expect(bytes).to.be.below(DASHBOARD_BYTES_MAX);
   });
 
+  it('have a simulator that imports no module of Node, which a browser lacks', () => {
+    expect(readFileSync('dist/dashboard/world.js', 'utf8').match(/from"node:\w+"/g)).to.equal(null);
+  });
+
   it('are for browsers; programs get the status as text', async () => {
     const page = await fetch(`${address}/`, html);
     expect(await page.text()).to.match(/^<!doctype html>/);
