@@ -5,13 +5,13 @@
  */
 import { isIntact, payloadOf, valueIn } from '../../rdb/payload.ts';
 import { isLacking } from '../../rdb/values/types.ts';
-import { key } from '../../../common/ids.ts';
+import { type Key, key } from '../../../common/ids.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { notAnInteger, tooLarge } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
-import type { Entry, Write } from '../../keyspace/draft.ts';
+import type { Draft, Entry, Write } from '../../keyspace/draft.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { withoutExpired } from '../../keyspace/field-times.ts';
 import { HEAD_BYTES } from '../../keyspace/record.ts';
@@ -59,6 +59,12 @@ const restore: Write = (args, draft) => {
   const expiresAt =
     ttl === 0 ? NEVER : anyInstantOf(argument(args, 2), { form, time: draft, command: 'restore' });
   if (expiresAt instanceof Failure) return expiresAt;
+  store(draft, name, found, expiresAt);
+  return OK;
+};
+
+/** @throws Refusal if a server of the cluster does not know such a value. */
+function store(draft: Draft, name: Key, found: Value, expiresAt: number): void {
   const type = found.isCollection ? typeOfRecord(found.value) : undefined;
   if (type?.feature !== undefined && !draft.supports(type.feature))
     throw tooEarly(type.hasTimes === true ? 'field that expires' : type.name);
@@ -66,8 +72,7 @@ const restore: Write = (args, draft) => {
   const left = isCollection ? withoutExpired(value, draft.now) : value;
   if (left !== value && left.length === HEAD_BYTES) draft.delete(name);
   else draft.put(name, { value: left, isCollection, expiresAt });
-  return OK;
-};
+}
 
 interface Options {
   readonly replaces: boolean;

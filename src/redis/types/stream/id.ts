@@ -75,8 +75,9 @@ const SPELLING_BYTES_MAX = 127;
 
 /** `ms-sequence`, or `ms` alone, which gets this sequence. */
 export function parseId(word: Buffer, missingSequence = 0n): Id | Failure {
-  const found = word.length > SPELLING_BYTES_MAX ? null : SPELLING.exec(word.toString('latin1'));
-  if (found === null) return invalidId;
+  const found =
+    word.length > SPELLING_BYTES_MAX ? undefined : (SPELLING.exec(word.toString('latin1')) ?? undefined);
+  if (found === undefined) return invalidId;
   const [ms, sequence] = [BigInt(found[1] ?? 0), BigInt(found[2] ?? missingSequence)];
   return ms > PART_MAX || sequence > PART_MAX ? invalidId : idOf(ms, sequence);
 }

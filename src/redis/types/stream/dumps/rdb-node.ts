@@ -24,13 +24,11 @@ type Add = (id: Id, fields: readonly Buffer[]) => void;
 
 /** Gives the entries that are not deleted. Returns false if no Redis has written it. */
 export function unpackNode(base: Id, node: Buffer, add: Add): boolean {
-  const taking = takeNode(base, add);
+  const taking: Taking<boolean | undefined> = takeNode(base, add);
   taking.next();
-  let isOpen = true;
-  const isPacked = listpack(node, (item) => {
-    isOpen &&= taking.next(item).done !== true;
-  });
-  return isPacked && isOpen && taking.next(undefined).value === true;
+  const isPacked = listpack(node, (item) => void taking.next(item));
+  // If it has ended before, its result is gone.
+  return isPacked && taking.next(undefined).value === true;
 }
 
 /** -1 if it is none. */
