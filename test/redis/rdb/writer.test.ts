@@ -5,6 +5,7 @@ import type { CollectionType } from '../../../src/redis/types/table.ts';
 import { Crc64 } from '../../../src/redis/rdb/crc64.ts';
 import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
 import type { KeyRecord } from '../../../src/common/key-record.ts';
+import { recordsIn } from './dump-bytes.ts';
 
 const record = (key: string, value: string, expiresAtMs?: number): KeyRecord => ({
   key: Buffer.from(key, 'latin1'),
@@ -33,6 +34,22 @@ describe('the writer of a dump', () => {
     expect(bytes.toString('latin1')).to.equal(
       'REDIS0010\xfa\x01a\x01b\xf5\x0d#!lua name=c\n\xf5\x01d\xfe\x00',
     );
+  });
+
+  it('names a later format only if fields expire, and then has the checksum for that', () => {
+    const openingAfter = (family: 'redis' | 'valkey', scores: readonly number[]): string => {
+      const texts = ['a', 'x'.repeat(70_000)].map((text) => Buffer.from(text));
+      const value = encodeCollection({ type: 'hash', isOutgrown: true, texts, scores });
+      const writer = new DumpWriter(family);
+      const parts = [writer.begin({}), writer.records([{ ...record('h', ''), value, isCollection: true }])];
+      const opening = writer.reopen();
+      const bytes = Buffer.concat([...parts, writer.end()]);
+      opening?.copy(bytes);
+      expect(recordsIn(bytes, bytes.length, 1 << 20)[0]?.value).to.deep.equal(value);
+      return bytes.toString('latin1', 0, 9);
+    };
+    expect([openingAfter('redis', []), openingAfter('valkey', [])]).to.eql(['REDIS0009', 'REDIS0009']);
+    expect([openingAfter('redis', [5]), openingAfter('valkey', [5])]).to.eql(['REDIS0012', 'VALKEY080']);
   });
 
   it('writes collections in the forms that every Redis loads', () => {

@@ -129,6 +129,20 @@ for (const [server, lacking, kinds] of [
       expect(await to.zincrby('{z}minus', 1, 'm0')).to.equal('1');
     });
 
+    it('are made by a backup, with the times of fields', async () => {
+      for (const key of keys) await to.restore(key, 0, await from.dumpBuffer(key));
+      const family = /valkey/i.test(server.name) ? 'valkey' : 'redis';
+      expect((await client('backup', '--for', family, join(dir, 'back.rdb'))).status).to.equal(0);
+      const back = await startServer(program, '--dir', dir, '--dbfilename', 'back.rdb');
+      const loaded = new Redis({ host: HOST, port: back.port });
+      try {
+        expect(await stateOf(loaded, keys)).to.deep.equal(await stateOf(to, keys));
+      } finally {
+        loaded.disconnect();
+        back.stop();
+      }
+    });
+
     it('are restored from payloads', async () => {
       const restore = async (key: string): Promise<string> => {
         const [payload, instant] = [await from.dumpBuffer(key), await from.pexpiretime(key)];

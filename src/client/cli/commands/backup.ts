@@ -8,6 +8,7 @@
 import { randomBytes } from 'node:crypto';
 
 import { isKnown } from '../../../redis/types/collection.ts';
+import type { Family } from '../../../redis/rdb/opening.ts';
 import { RefusedError, UsageError } from '../../errors.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
 import { BackupOutput, type Made } from '../backup/backup-output.ts';
@@ -35,6 +36,7 @@ const STDOUT = '-';
 interface Wish {
   readonly isExact: boolean;
   readonly hasUsers: boolean;
+  readonly family: Family | undefined;
   /** In bytes per second; 0: as fast as it goes. */
   readonly rate: number;
 }
@@ -58,6 +60,11 @@ export const backup: Command = (parser, run) =>
           describe: 'write the rest if partitions are lost, and end with status 1',
         })
         .option('without-users', { type: 'boolean', describe: 'leave out the users and their passwords' })
+        .option('for', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'redis or valkey: who is to load it, if hash fields expire; Piazza loads both',
+        })
         .option('rate', {
           type: 'string',
           requiresArg: true,
@@ -68,6 +75,7 @@ export const backup: Command = (parser, run) =>
       exact: isExact = false,
       'without-lost': mayMiss = false,
       'without-users': noUsers,
+      for: family,
       rate,
       ...global
     }) =>
@@ -79,6 +87,7 @@ export const backup: Command = (parser, run) =>
         const made = await make(context, path, lost, {
           isExact,
           hasUsers: noUsers !== true,
+          family: familyOf(family),
           rate: rateOf(rate),
         });
         const tookMs = Math.round(world.monotonicMs() - begunMs);
@@ -92,6 +101,12 @@ export const backup: Command = (parser, run) =>
         return exit.refused;
       }),
   );
+
+function familyOf(word: string | readonly string[] | undefined): Family | undefined {
+  const text = word === undefined ? undefined : plainWord(String(word));
+  if (text === undefined || text === 'redis' || text === 'valkey') return text;
+  throw new UsageError('--for must be redis or valkey');
+}
 
 function rateOf(word: string | readonly string[] | undefined): number {
   if (word === undefined) return 0;
@@ -120,6 +135,7 @@ async function make(context: Context, path: string, lost: LostPartitions, wish: 
         sink,
         (writer) => writer.begin(about, libraries),
         () => words.renew(),
+        wish.family,
       );
       const made = await pour(context, output, snapshots.records(), total);
       await sink.finish();

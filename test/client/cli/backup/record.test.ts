@@ -23,6 +23,15 @@ describe('a record', () => {
     );
   });
 
+  it('has the times of fields that expire, one for each', () => {
+    const lineWith = (times: string): string =>
+      `{"key":"h","type":"hash","value":["a","1","b","2"],"encoding":"utf8","fieldsExpireAt":${times}}`;
+    const parsed = parseRecord(lineWith('[null,5]'));
+    const collection = parsed.kind === 'records' ? decodeCollection(parsed.records[0]!.value) : undefined;
+    expect(recordText({ key: Buffer.from('h'), expiresAtMs: undefined, collection: collection! })).to.equal(lineWith('[null,5]'));
+    for (const times of ['[5]', '[0,5]', '["5",5]', '5']) expect(parseRecord(lineWith(times)).kind).to.equal('complaint');
+  });
+
   it('is readable where its bytes are text', () => {
     const record = { key: Buffer.from('ß'), value: Buffer.from('ochre'), expiresAtMs: undefined };
     expect(recordText(record)).to.equal('{"key":"ß","value":"ochre","encoding":"utf8"}');
