@@ -96,6 +96,26 @@ export class TimeIndex {
     return rows.map(([row = EMPTY]) => row.subarray(1 + TIME_BYTES));
   }
 
+  /**
+   * The keys of up to so many fields that expire up to this time. Where such fields are common, they are neighbours, which share
+   * their pages; the earliest is among them. Undefined: they are rare.
+   */
+  neighboursUpTo(time: number, countMax: number): readonly Buffer[] | undefined {
+    const [first] = this.earliest(1);
+    if (first === undefined || this.countUpTo(time) * FIELDS_PER_SEARCH <= this.size) return undefined;
+    const keys: Buffer[] = [];
+    const from = this.#rows.placeOf(nameRow(first));
+    this.#rows.visit(
+      { from, to: Math.min(this.size, from + countMax * FIELDS_PER_SEARCH) },
+      (page, start, end) => {
+        for (let place = start; place < end; place += 1)
+          if (page.valueAt(place).readDoubleBE() <= time) keys.push(page.textAt(place).subarray(1));
+        return keys.length < countMax;
+      },
+    );
+    return keys.slice(0, countMax);
+  }
+
   /** `fields`: how many the hash has. */
   lifetime(fields: number): Lifetime {
     const { size } = this;

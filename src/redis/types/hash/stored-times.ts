@@ -8,6 +8,13 @@ import type { TimeIndex } from '../../keyspace/pages/time-index.ts';
 import type { Tree } from '../../keyspace/pages/tree.ts';
 import { isPast, NEVER, timeInRecord } from '../../keyspace/time.ts';
 
+/** Fields that have expired. */
+interface Due {
+  readonly fields: readonly Buffer[];
+  /** Whether each is on other pages. */
+  readonly areScattered: boolean;
+}
+
 export interface StoredTimes {
   /** NEVER also if there is no such field. */
   timeOf(field: Buffer): number;
@@ -17,7 +24,7 @@ export interface StoredTimes {
   dueAt(now: Stamp): { readonly count: number; readonly latest: number };
   /** Where they are among all stored fields, in order. */
   placesDueAt(now: Stamp): readonly number[];
-  fieldsDueAt(now: Stamp, countMax: number): readonly Buffer[];
+  fieldsDueAt(now: Stamp, countMax: number): Due;
 }
 
 export function storedTimesOf({ form, type }: Held): StoredTimes {
@@ -31,7 +38,7 @@ const NO_TIMES: StoredTimes = {
   put: () => undefined,
   dueAt: () => ({ count: 0, latest: NEVER }),
   placesDueAt: () => [],
-  fieldsDueAt: () => [],
+  fieldsDueAt: () => ({ fields: [], areScattered: false }),
 };
 
 class InRecord implements StoredTimes {
@@ -63,9 +70,9 @@ class InRecord implements StoredTimes {
     return places;
   }
 
-  fieldsDueAt(now: Stamp, countMax: number): readonly Buffer[] {
+  fieldsDueAt(now: Stamp, countMax: number): Due {
     const places = this.placesDueAt(now).slice(0, countMax);
-    return places.map((place) => this.#record.textAt(place));
+    return { fields: places.map((place) => this.#record.textAt(place)), areScattered: false };
   }
 }
 
@@ -95,7 +102,10 @@ class OnPages implements StoredTimes {
     return this.#index.placesUpTo(now, this.#elements);
   }
 
-  fieldsDueAt(now: Stamp, countMax: number): readonly Buffer[] {
-    return this.#index.earliest(Math.min(countMax, this.#index.countUpTo(now))).map(nameIn);
+  fieldsDueAt(now: Stamp, countMax: number): Due {
+    const index = this.#index;
+    const neighbours = index.neighboursUpTo(now, countMax);
+    const keys = neighbours ?? index.earliest(Math.min(countMax, index.countUpTo(now)));
+    return { fields: keys.map(nameIn), areScattered: neighbours === undefined };
   }
 }

@@ -17,8 +17,9 @@ import { ItemsWithout } from './items-without.ts';
 import { type StoredTimes, storedTimesOf } from './stored-times.ts';
 import { timedHashType } from './type.ts';
 
-/** What it costs to remove a field, counted in keys: it is on three pages. */
+/** What it costs to remove a field, counted in keys; and one that shares none of its three pages with the others. */
 const FIELD_COST = 2;
+const SCATTERED_FIELD_COST = 8;
 
 /** So many bytes of a field cost as much as a key. */
 const COST_BYTES = 512;
@@ -101,15 +102,24 @@ export class TimedHash {
     return true;
   }
 
-  /** Removes fields that have expired, the earliest first, until they cost so much. Returns what they cost. */
+  /** Removes fields that have expired, until they cost so much. Returns what they cost. */
   removeExpired(budget: number): number {
     let cost = 0;
-    for (const field of this.#times.fieldsDueAt(this.#data.now, Math.ceil(budget / FIELD_COST))) {
-      if (cost >= budget) break;
-      const bytes = field.length + (this.#stored.get(field)?.length ?? 0);
-      cost += FIELD_COST + Math.floor(bytes / COST_BYTES);
-      this.#remove(field);
-      this.expired += 1;
+    while (cost < budget) {
+      const { fields, areScattered } = this.#times.fieldsDueAt(
+        this.#data.now,
+        Math.ceil((budget - cost) / FIELD_COST),
+      );
+      if (fields.length === 0) break;
+      // Each search leads to other pages.
+      if (cost > 0) cost += SCATTERED_FIELD_COST;
+      for (const field of fields) {
+        const bytes = field.length + (this.#stored.get(field)?.length ?? 0);
+        cost += (areScattered ? SCATTERED_FIELD_COST : FIELD_COST) + Math.floor(bytes / COST_BYTES);
+        this.#remove(field);
+        this.expired += 1;
+        if (cost >= budget) break;
+      }
     }
     return cost;
   }

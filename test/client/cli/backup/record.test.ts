@@ -28,8 +28,11 @@ describe('a record', () => {
       `{"key":"h","type":"hash","value":["a","1","b","2"],"encoding":"utf8","fieldsExpireAt":${times}}`;
     const parsed = parseRecord(lineWith('[null,5]'));
     const collection = parsed.kind === 'records' ? decodeCollection(parsed.records[0]!.value) : undefined;
-    expect(recordText({ key: Buffer.from('h'), expiresAtMs: undefined, collection: collection! })).to.equal(lineWith('[null,5]'));
-    for (const times of ['[5]', '[0,5]', '["5",5]', '5']) expect(parseRecord(lineWith(times)).kind).to.equal('complaint');
+    expect(recordText({ key: Buffer.from('h'), expiresAtMs: undefined, collection: collection! })).to.equal(
+      lineWith('[null,5]'),
+    );
+    for (const times of ['[5]', '[0,5]', '["5",5]', '5'])
+      expect(parseRecord(lineWith(times)).kind).to.equal('complaint');
   });
 
   it('is readable where its bytes are text', () => {
