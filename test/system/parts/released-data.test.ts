@@ -9,6 +9,7 @@
  *     format-5    commit 1528019: collections on pages, also on too many, and answers that are kept
  *     format-6    commit 9cc481a: long keys, and long answers that are kept
  *     format-7    commit 20deb18: one `piazza-server`, beside a dump that it has loaded, of which a key was deleted since
+ *     format-8    commit 60165cd: streams with groups, fields with expiry times, strings on pages, and a `maxmemory`
  */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -141,12 +142,50 @@ async function checkLong(redis: Redis): Promise<void> {
   expect(lengths).to.have.members([...range(0, 6).map(() => 2_048), ...range(0, 4).map(() => 65_536)]);
 }
 
+/** Entries `1-0` and so on, without the second. Anna has read three and acknowledged the first; Bert has read the fourth. */
+async function checkStream(redis: Redis, name: string, count: number): Promise<void> {
+  const numbers = range(1, count + 1).filter((number) => number !== 2);
+  const entries = numbers.map((number) => [`${number}-0`, ['job', `${number}`]]);
+  expect(await redis.xrange(name, '-', '+')).to.deep.equal(entries);
+  const consumers = [['anna', '2'], ['bert', '1']];
+  expect(await redis.xpending(name, 'workers')).to.deep.equal([3, '2-0', '4-0', consumers]);
+  const read = await redis.xreadgroup('GROUP', 'workers', 'anna', 'COUNT', 1, 'STREAMS', name, '>');
+  expect(read).to.deep.equal([[name, [['5-0', ['job', '5']]]]]);
+  expect(await redis.xadd(name, `${count}-*`, 'job', 'new')).to.equal(`${count}-1`);
+}
+
+/** The first field has a time in 2100, and one more field had a few seconds to live. */
+async function checkFieldTimes(redis: Redis, name: string, count: number): Promise<void> {
+  await until('the brief field has expired', async () => (await redis.hlen(name)) === count);
+  const fields = range(0, count).map((number) => [`field ${number}`, `value ${number}`]);
+  expect(await redis.hgetall(name)).to.deep.equal(Object.fromEntries(fields));
+  const times = await redis.call('HPEXPIRETIME', name, 'FIELDS', 3, 'field 0', 'field 1', 'brief');
+  expect(times).to.deep.equal([4_102_444_800_000, -1, -2]);
+}
+
+/** What level 5 has brought: `stored:…` in the tables, `logged:…` only in the log; each in one record, and on pages. */
+async function checkLevel5(redis: Redis): Promise<void> {
+  expect(await redis.config('GET', 'maxmemory')).to.deep.equal(['maxmemory', `${2 ** 30}`]);
+  await redis.select(5);
+  for (const prefix of ['stored', 'logged']) {
+    for (const count of [5, 600]) {
+      await checkStream(redis, `${prefix}:stream:${count}`, count);
+      await checkFieldTimes(redis, `${prefix}:hash:${count}`, count);
+    }
+    const name = `${prefix}:bits`;
+    expect([await redis.type(name), await redis.strlen(name)]).to.deep.equal(['string', 2 ** 29]);
+    expect(await redis.getrange(name, 3_990, 4_019)).to.equal('across two pages'.padEnd(30, '\0'));
+    expect([await redis.setbit(name, 2 ** 32 - 1, 0), await redis.getbit(name, 2 ** 32 - 1)]).to.deep.equal([1, 0]);
+  }
+}
+
 /** What each archive has besides the strings. */
 const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)[]>> = {
   'format-4.tar.gz': [checkDatabase],
   'format-5.tar.gz': [checkLarge, checkDamaged, checkDatabase],
   'format-6.tar.gz': [checkLarge, checkLong, checkDatabase],
   'format-7.tar.gz': [checkDatabase],
+  'format-8.tar.gz': [checkLevel5],
 };
 
 /** Answers are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */
