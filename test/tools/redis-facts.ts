@@ -17,6 +17,7 @@ const HEAD = `/**
  * All commands of Valkey 9.1, and a few of Redis 8.8, as they describe them. \`npm run facts\` writes this file, and
  * \`facts.ts\` reads it.
  */
+/* eslint-disable max-lines -- A line for each command. */
 export const redisFacts = \`
 `;
 

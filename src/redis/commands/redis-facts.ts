@@ -2,6 +2,7 @@
  * All commands of Valkey 9.1, and a few of Redis 8.8, as they describe them. `npm run facts` writes this file, and
  * `facts.ts` reads it.
  */
+/* eslint-disable max-lines -- A line for each command. */
 export const redisFacts = `
 acl -2 server 6.0.0 @slow
 acl|cat -2 server 6.0.0 noscript loading stale @slow

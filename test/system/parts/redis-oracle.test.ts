@@ -92,15 +92,20 @@ const wireOf = (reply: Reply, protocol: Protocol = 2): string =>
 
 const UNIT_MS: Readonly<Record<string, number>> = { ttl: 1000, expiretime: 1000, pttl: 1, pexpiretime: 1 };
 
+function saysTheSame(args: readonly Buffer[], theirs: string, mine: string): boolean {
+  // Piazza calls itself Redis.
+  if (theirs === mine.replace(' Redis command ', ' command ')) return true;
+  const isNamesOnly = args.some((arg) => /^no(values|scores)$/i.test(arg.toString()));
+  const form = isNamesOnly ? 'sscan' : `${args[0]}`.toLowerCase();
+  return settled(form, theirs) === settled(form, mine);
+}
+
 /** What Redis said, or, where the two may differ and differ by no more than they may, what Piazza did. */
 function comparable(args: readonly Buffer[], theirs: string, mine: string): string {
   const word = args[0]?.toString().toLowerCase() ?? '';
   if (['hrandfield', 'srandmember', 'zrandmember'].includes(word) && args.length === 2)
     return theirs.slice(0, 1) === mine.slice(0, 1) ? mine : theirs;
-  // Piazza calls itself Redis.
-  if (theirs === mine.replace(' Redis command ', ' command ')) return mine;
-  const form = args.some((arg) => /^no(values|scores)$/i.test(arg.toString())) ? 'sscan' : word;
-  if (settled(form, theirs) === settled(form, mine)) return mine;
+  if (saysTheSame(args, theirs, mine)) return mine;
   const unitMs = UNIT_MS[word];
   if (unitMs === undefined) return theirs;
   return isNear(msOf(theirs, unitMs), msOf(mine, unitMs), word.endsWith('expiretime')) ? mine : theirs;

@@ -3,7 +3,7 @@
  *
  * A plain SET does not look at the data at all, so it needs no read.
  */
-import { key } from '../../../common/ids.ts';
+import { type Key, key } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { syntaxError, wrongArity } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
@@ -125,13 +125,13 @@ const msetex: Write = (args, draft) => {
   if (options instanceof Failure) return options;
   const instant = givenInstantOf(options, draft, 'msetex');
   if (instant instanceof Failure) return instant;
-  for (let index = 2; index < end && options.condition !== undefined; index += 2)
-    if (!conditionHolds(options, draft.entry(key(argument(args, index))))) return 0;
-  for (let index = 2; index < end; index += 2) {
-    const name = key(argument(args, index));
+  const names = Array.from({ length: count }, (_, at) => key(argument(args, 2 + 2 * at)));
+  const isBarred = (name: Key): boolean => !conditionHolds(options, draft.entry(name));
+  if (options.condition !== undefined && names.some(isBarred)) return 0;
+  names.forEach((name, at) => {
     const expiresAt = options.expiry === 'keepttl' ? draft.entry(name)?.expiresAt : instant;
-    draft.set(name, argument(args, index + 1), expiresAt);
-  }
+    draft.set(name, argument(args, 3 + 2 * at), expiresAt);
+  });
   return 1;
 };
 
