@@ -5,6 +5,7 @@ import { longDoubleOf } from '../types/string/long-double.ts';
 
 const badTimeout = new Failure('ERR timeout is not a float or out of range');
 const negative = new Failure('ERR timeout is negative');
+const outOfRange = new Failure('ERR timeout is out of range');
 
 /** Redis counts milliseconds in a signed integer of 64 bits. */
 const MS_MAX = 2 ** 63;
@@ -16,6 +17,6 @@ export function timeoutOf(word: Buffer = EMPTY): number | Failure {
   const seconds = found?.kind === 'infinite' ? Infinity : found && Number(text);
   if (seconds === undefined || Number.isNaN(seconds)) return badTimeout;
   const ms = Math.ceil(seconds * 1_000);
-  // Redis says so of too large ones, too.
-  return ms < 0 || ms >= MS_MAX ? negative : Math.abs(ms);
+  if (ms >= MS_MAX) return outOfRange;
+  return ms < 0 ? negative : Math.abs(ms);
 }

@@ -5,6 +5,7 @@ import { matchesExactly } from '../commands/glob.ts';
 import { piazzaSubcommands } from '../commands/piazza/subcommands.ts';
 import { type CommandSpec, nameOf, specIn } from '../commands/registry.ts';
 import { sortOptionsOf } from '../types/generic/sort-options.ts';
+import { ArgumentParser } from '../commands/parse/argument-parser.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { key } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
@@ -85,7 +86,18 @@ const followsAllKeys = (name: string, args: readonly Buffer[]): boolean =>
 /** What a command does with a key. */
 function useOf({ flags }: KeySearch, name: string, args: readonly Buffer[]): Use {
   const reads = comparesOrReturns(name, args) ?? flags.includes('access');
+  if (name === 'bitfield' && onlyGets(args)) return { reads, writes: false };
   return { reads, writes: ['insert', 'update', 'delete'].some((flag) => flags.includes(flag)) };
+}
+
+/** Whether a BITFIELD has nothing but `GET type offset` and `OVERFLOW mode`. */
+function onlyGets(args: readonly Buffer[]): boolean {
+  const parser = new ArgumentParser(args, 2);
+  for (;;) {
+    if (parser.take('get', 2)) parser.several(2);
+    else if (parser.take('overflow', 1)) parser.bytes();
+    else return !parser.hasMore;
+  }
 }
 
 /** Whoever compares a value learns it by trying. Undefined if the arguments make no difference to what is read. */

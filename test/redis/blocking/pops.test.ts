@@ -29,7 +29,7 @@ describe('a command that could wait', () => {
       SET s x                   → OK
       BLPOP s x                 → ${badTime}
       BLPOP s -1                → ERR timeout is negative
-      BLPOP s inf               → ERR timeout is negative
+      BLPOP s inf               → ERR timeout is out of range
       BLPOP s 1                 → ${wrongType}
       BLMPOP x 0 a LEFT         → ERR numkeys should be greater than 0
       BLMPOP x 1 a UP           → ERR syntax error

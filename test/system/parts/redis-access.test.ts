@@ -251,6 +251,8 @@ function isOfRedis7([name = Buffer.alloc(0), ...words]: Words): boolean {
   const { since = '1.0.0', name: known } = commandOf(name) ?? {};
   // It finds no key in a PFMERGE without sources.
   if (known === 'pfmerge' && words.length === 1) return false;
+  // It takes a group that is named `streams` for the option.
+  if (words.filter((word) => /^streams$/i.test(`${word}`)).length > 1) return false;
   return since >= '1' && since < '7.1' && !words.some((word) => /^(ifeq|withscore)$/i.test(`${word}`));
 }
 

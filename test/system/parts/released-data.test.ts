@@ -147,7 +147,10 @@ async function checkStream(redis: Redis, name: string, count: number): Promise<v
   const numbers = range(1, count + 1).filter((number) => number !== 2);
   const entries = numbers.map((number) => [`${number}-0`, ['job', `${number}`]]);
   expect(await redis.xrange(name, '-', '+')).to.deep.equal(entries);
-  const consumers = [['anna', '2'], ['bert', '1']];
+  const consumers = [
+    ['anna', '2'],
+    ['bert', '1'],
+  ];
   expect(await redis.xpending(name, 'workers')).to.deep.equal([3, '2-0', '4-0', consumers]);
   const read = await redis.xreadgroup('GROUP', 'workers', 'anna', 'COUNT', 1, 'STREAMS', name, '>');
   expect(read).to.deep.equal([[name, [['5-0', ['job', '5']]]]]);
@@ -175,7 +178,9 @@ async function checkLevel5(redis: Redis): Promise<void> {
     const name = `${prefix}:bits`;
     expect([await redis.type(name), await redis.strlen(name)]).to.deep.equal(['string', 2 ** 29]);
     expect(await redis.getrange(name, 3_990, 4_019)).to.equal('across two pages'.padEnd(30, '\0'));
-    expect([await redis.setbit(name, 2 ** 32 - 1, 0), await redis.getbit(name, 2 ** 32 - 1)]).to.deep.equal([1, 0]);
+    expect([await redis.setbit(name, 2 ** 32 - 1, 0), await redis.getbit(name, 2 ** 32 - 1)]).to.deep.equal([
+      1, 0,
+    ]);
   }
 }
 
