@@ -5,7 +5,7 @@
  * It is held against what the members really sent, not against what the owner believes that they said. A member that
  * lacks space still agrees to writes that need none, such as EXPIRE, so only a veto counts as a no here.
  */
-import type { SlaveId } from '../../src/common/ids.ts';
+import { isFieldNote, type SlaveId } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
 import { effectsOf } from '../../src/slave/log/entry.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
@@ -32,7 +32,10 @@ export class VoteTruths {
     const ballot = role.kind === 'owner' ? role.ballot : undefined;
     for (const entry of log.between(Math.max(from, log.base.seq), log.end.seq, Infinity)) {
       const isNew = isOpen(replica) && entry.epoch === configuration.epoch;
-      if (!isNew || !effectsOf(entry).some(({ kind }) => kind === 'put')) continue;
+      const effects = isNew ? effectsOf(entry) : [];
+      // Nobody votes on expiry. That of fields puts what is left of their hash, and moves or deletes its note.
+      const mayBeExpiry = effects.some(({ key }) => isFieldNote(key));
+      if (mayBeExpiry || !effects.some(({ kind }) => kind === 'put')) continue;
       const number = ballot?.number ?? 0;
       // The same step may have begun the next vote already.
       const isAgreed = [number, number - 1].some((one) => {
