@@ -13,6 +13,7 @@ import { slotOf } from '../../src/common/slot.ts';
 import { answerOf } from '../judge/answer.ts';
 import { isRead, keysOf } from '../judge/command-facts.ts';
 import type { Answer } from '../judge/history.ts';
+import { lookAtStream, StreamClient } from '../judge/stream-client.ts';
 import { pause } from '../support/processes/program.ts';
 import type { Cluster } from './cluster.ts';
 import type { Heard, History } from './history.ts';
@@ -43,6 +44,13 @@ const THINK_MAX_MS = 24;
 /** Who was refused waits a little, as a client would. */
 const REFUSED_MS = 50;
 
+const STREAMS = ['stream0', 'stream1', 'stream2'];
+const STREAM_SHARE = 0.15;
+
+/** Every third entry is so long that a reply with it is kept only until it has arrived (E10). */
+const LONG_EVERY = 3;
+const LONG_BYTES = 1_100;
+
 const HOPS_MAX = 5;
 
 /** A reader of copies goes to another slave now and then. */
@@ -66,6 +74,7 @@ export class Clients {
   readonly #clients: Client[] = [];
   #workers: readonly Promise<void>[] = [];
   #isStopping = false;
+  #entries = 0;
 
   constructor(plan: LoadPlan) {
     this.#plan = plan;
@@ -101,7 +110,7 @@ export class Clients {
     const { cluster, workload, seed } = this.#plan;
     const slaves = [...cluster.slaves.values()].map((slave) => slave.seat);
     const unread: string[] = [];
-    const looks = [...workload.looks];
+    const looks = [...workload.looks, ...STREAMS.map(lookAtStream)];
     const reader = async (number: number): Promise<void> => {
       const both = [
         gatewayClient(`last-gateway-${number}`, gatewaysFrom(cluster, number)),
@@ -128,16 +137,26 @@ export class Clients {
     }
   }
 
+  #entryValue(): string {
+    const number = (this.#entries += 1);
+    return `v${number}`.padEnd(number % LONG_EVERY === 0 ? LONG_BYTES : 0, '.');
+  }
+
   async #work(client: Client, random: Prng): Promise<void> {
     const { history, workload, replication } = this.#plan;
     const connection = client.connection ?? ((): string => client.name);
+    const key = STREAMS[this.#clients.indexOf(client) % STREAMS.length] ?? '';
+    const stream = new StreamClient(key, client.name, random, () => this.#entryValue());
+    const writer = (): Workload | StreamClient => (random.next() < STREAM_SHARE ? stream : workload);
     while (!this.#isStopping) {
-      const command = client.copy === undefined ? workload.next() : workload.nextRead();
+      const source = client.copy === undefined ? writer() : undefined;
+      const command = source?.next() ?? workload.nextRead();
       const copy = client.copy?.();
       // Where every member answers strongly, its answer is judged like any other.
       const at = copy === undefined || traits[replication].isReadAnywhere ? {} : { copy };
       const heard = await history.record({ client: connection, command, ...at }, client.ask);
       if (heard.kind === 'unknown' && !isRead(command)) workload.leftOpen(command);
+      if (heard.kind === 'answer' && source === stream) stream.hear(command, heard.answer);
       const thinkMs = THINK_MIN_MS + below(random, THINK_MAX_MS - THINK_MIN_MS);
       await pause(heard.kind === 'answer' ? thinkMs : REFUSED_MS);
     }

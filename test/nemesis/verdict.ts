@@ -9,6 +9,8 @@ import { type CopyVerdict, judgeCopies } from '../judge/copies.ts';
 import { asOnKeys } from '../judge/fields.ts';
 import type { Operation } from '../judge/history.ts';
 import { type Impossible, judge } from '../judge/linearizability.ts';
+import { isOnStream } from '../judge/stream-client.ts';
+import { judgeStreams } from '../judge/streams.ts';
 
 export interface Verdict {
   readonly kind: 'possible' | 'impossible' | 'undecided';
@@ -33,7 +35,10 @@ const WORD_MAX = 40;
 const ANSWER_MAX = 120;
 
 export function verdictOn(operations: readonly Operation[], haveClocksJumped: boolean): Verdict {
-  const history = operations.flatMap(asOnKeys);
+  const [violation] = judgeStreams(operations);
+  if (violation !== undefined) return { kind: 'impossible', why: `${violation.why}\n  ${lineOf(violation.failed)}` };
+  const others = operations.filter(({ command }) => !isOnStream(command));
+  const history = others.flatMap(asOnKeys);
   const verdict = judge(history, haveClocksJumped ? JUMPED : { earlyMs: EARLY_MS, lateMs: LATE_MS });
   if (verdict.verdict === 'undecided') return { kind: 'undecided', why: verdict.why };
   if (verdict.verdict === 'impossible') return { kind: 'impossible', why: toldOrder(verdict) };
@@ -41,7 +46,7 @@ export function verdictOn(operations: readonly Operation[], haveClocksJumped: bo
   if (copies.verdict === 'impossible') return { kind: 'impossible', why: toldCopy(copies) };
   return {
     kind: 'possible',
-    why: `${history.length} operations, of them ${copies.judged} reads of copies; ${copies.unjudged} reads of copies tell nothing`,
+    why: `${history.length} operations, of them ${copies.judged} reads of copies; ${copies.unjudged} reads of copies tell nothing; ${operations.length - others.length} more on streams`,
   };
 }
 

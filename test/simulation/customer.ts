@@ -11,6 +11,7 @@ import { slaveId } from '../../src/common/ids.ts';
 import { traits } from '../../src/common/replication.ts';
 import type { Reply } from '../../src/common/reply.ts';
 import { isRead } from '../judge/command-facts.ts';
+import type { StreamClient } from '../judge/stream-client.ts';
 import {
   asReadAt,
   connect,
@@ -38,6 +39,10 @@ const NEW_CONNECTION_PERCENT = 5;
 /** For so long a server may do a numbered write. Clocks on walls may be far apart. */
 const UNTIL_MS = 60_000;
 
+/** Of the operations of a client that may write anything, so many are on its stream. */
+const STREAM_PERCENT = 20;
+const WITH_STREAMS: readonly Manner[] = ['gateway', 'direct', 'numbered'];
+
 interface Wish extends Asked {
   /** What is sent. */
   readonly words: readonly string[];
@@ -54,6 +59,7 @@ export class Customer {
   readonly #isAtGateway: boolean;
   #server: Server | undefined;
   #connection: Connection | undefined;
+  #stream: StreamClient | undefined;
   #name = '';
   #waiting: Wish | undefined;
   #sent: Sent | undefined;
@@ -70,13 +76,21 @@ export class Customer {
     if (this.#workload.isOver) return;
     if (this.#manner === 'reader' && this.#cluster.world.chance(NEW_CONNECTION_PERCENT)) this.#leave();
     this.#cluster.world.in(this.#workload.thinkingMs(), () => {
-      this.operate(this.#wish(), () => {
+      const stream = this.#streamInTurn();
+      const command = stream?.next() ?? this.#wish();
+      this.operate(command, (outcome) => {
+        if (typeof outcome === 'object') stream?.hear(command, outcome.reply);
         this.next();
       });
     });
   }
 
-  operate(command: readonly string[], then: (isKnown: boolean) => void): void {
+  #streamInTurn(): StreamClient | undefined {
+    if (!WITH_STREAMS.includes(this.#manner) || !this.#cluster.world.chance(STREAM_PERCENT)) return undefined;
+    return (this.#stream ??= this.#workload.wishes.streamClient());
+  }
+
+  operate(command: readonly string[], then: (outcome: Outcome) => void): void {
     let isSettled = false;
     const asked = this.#workload.asked(command);
     const isNumbered = this.#manner === 'numbered' && !isRead(command);
@@ -91,7 +105,7 @@ export class Customer {
         isSettled = true;
         this.#waiting = undefined;
         this.#workload.note(this.#name, wish, outcome);
-        then(typeof outcome === 'object');
+        then(outcome);
       },
     };
     this.#attempt(wish);

@@ -13,6 +13,8 @@ import type { ClusterSettings } from '../../src/common/view.ts';
 import { judgeCopies } from '../judge/copies.ts';
 import type { Operation } from '../judge/history.ts';
 import { judge } from '../judge/linearizability.ts';
+import { isOnStream } from '../judge/stream-client.ts';
+import { judgeStreams } from '../judge/streams.ts';
 import { slotOfName } from './databases.ts';
 import { Cluster } from './cluster.ts';
 import type { Coverage } from './coverage.ts';
@@ -257,7 +259,15 @@ const LEAPS_MAX = 120;
 
 type Verdict = Pick<Outcome, 'violations' | 'failedAt'>;
 
-function verdictOn(history: readonly Operation[], { faults, partitions, pace }: Plan): Verdict {
+function verdictOn(history: readonly Operation[], plan: Plan): Verdict {
+  const [first] = judgeStreams(history);
+  if (first !== undefined)
+    return { violations: [`${first.why}: ${lineOf(first.failed)}`], failedAt: first.failed.began };
+  const others = history.filter(({ command }) => !isOnStream(command));
+  return verdictOnOrder(others, plan);
+}
+
+function verdictOnOrder(history: readonly Operation[], { faults, partitions, pace }: Plan): Verdict {
   const hasJumps = faults.some(({ kind }) => CLOCK_FAULTS.has(kind));
   // A clock may leap by a promise at each hand-over, and falls back when all who knew of it were down at once.
   const leapsMs = LEAPS_MAX * pace.promiseMs;

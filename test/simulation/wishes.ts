@@ -8,6 +8,7 @@
  *     dated      given an instant at which they go, at the end, when all clocks are right: it comes after the last read
  *     @1:…       the same names in other databases (`databases.ts`)
  *     work       queues, leaderboards, locks and the like (`work.ts`)
+ *     streams    with readers and groups (`judge/stream-client.ts`)
  *     cold       written once, early; seldom read, and once more at the end: they live in tables and snapshots only
  *
  * Every value is written once, so a read tells which write it saw. Every third is long: an answer that shows it is kept
@@ -15,6 +16,7 @@
  */
 import { fieldKeysOf, lookAtField, onFields } from '../judge/fields.ts';
 import { failing } from '../judge/jobs.ts';
+import { lookAtStream, StreamClient } from '../judge/stream-client.ts';
 import { looks, Work } from './work.ts';
 import type { World } from './world.ts';
 
@@ -24,6 +26,7 @@ const HOT = ['k0', 'k0', 'k0', 'k1', 'k2', '@1:k0', '@1:k0', '@2:k1', '{h}1', '{
 const COUNTED = ['c0', '@1:c0'];
 const MORTAL = ['e0', 'e1', 'e2', '@1:e0', '@1:e1', '@2:e0'];
 const TIMED = ['{f}0', '@1:{g}0'];
+const STREAMS = ['stream0', '@1:stream0'];
 export const COLD: readonly string[] = Array.from({ length: 150 }, (_, index) =>
   index % 3 === 0 ? `@1:cold${index + 1}` : `cold${index}`,
 );
@@ -44,12 +47,13 @@ export const ALL_KEYS: readonly string[] = [
     ...TIMED.flatMap(fieldKeysOf),
     ...DATED,
     ...COLD,
+    ...STREAMS,
     ...looks.keys(),
   ]),
 ];
 
 /** How all of a key is read. */
-export const lookAt = (name: string): Command => looks.get(name) ?? lookAtField(name) ?? ['GET', name];
+export const lookAt = (name: string): Command => (STREAMS.includes(name) ? lookAtStream(name) : looks.get(name)) ?? lookAtField(name) ?? ['GET', name];
 
 const LONG_EVERY = 3;
 const LONG_BYTES = 1_100;
@@ -58,6 +62,7 @@ export class Wishes {
   readonly work: Work;
   readonly #world: World;
   #values = 0;
+  #consumers = 0;
 
   constructor(world: World) {
     this.#world = world;
@@ -75,6 +80,14 @@ export class Wishes {
     if (dice <= 48) return ['SET', name, this.value()];
     if (dice <= 66) return this.#conditional(name);
     return dice <= 83 ? this.#counted(dice) : this.#rare(dice);
+  }
+
+  /** Most are on the first stream, so that they compete. */
+  streamClient(): StreamClient {
+    const [first = '', second = ''] = STREAMS;
+    const number = (this.#consumers += 1);
+    const key = number % 4 === 0 ? second : first;
+    return new StreamClient(key, `consumer${number}`, this.#world.random, () => this.value());
   }
 
   /** Of a client that reads at a copy. */

@@ -146,8 +146,8 @@ export class Workload {
   readAll(done: (unanswered: readonly string[]) => void): void {
     const waiting = new Set(ALL_KEYS);
     for (const name of waiting) {
-      this.#anybody().operate(lookAt(name), (isKnown) => {
-        if (isKnown) waiting.delete(name);
+      this.#anybody().operate(lookAt(name), (outcome) => {
+        if (typeof outcome === 'object') waiting.delete(name);
       });
     }
     this.#cluster.world.in(CALM_PATIENCE_MS + RETRIES_MS, () => {
