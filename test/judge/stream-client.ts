@@ -30,7 +30,8 @@ export const isOnStream = (command: Command): boolean => /stream\d+$/.test(keysO
 
 export const lookAtStream = (key: string): Command => ['XRANGE', key, '-', '+'];
 
-export const itemsOf = (answer: Answer | undefined): readonly Answer[] => (Array.isArray(answer) ? answer : []);
+export const itemsOf = (answer: Answer | undefined): readonly Answer[] =>
+  Array.isArray(answer) ? answer : [];
 
 export const textOf = (answer: Answer | undefined): string => (typeof answer === 'string' ? answer : '');
 
@@ -88,7 +89,8 @@ export class StreamClient {
 
   #upkeep(dice: number): Command {
     const key = this.#key;
-    if (dice < 91 && this.#toAcknowledge.length > 0) return ['XACK', key, ACKED, ...this.#toAcknowledge.splice(0, 3)];
+    if (dice < 91 && this.#toAcknowledge.length > 0)
+      return ['XACK', key, ACKED, ...this.#toAcknowledge.splice(0, 3)];
     if (dice < 94) return ['XAUTOCLAIM', key, ACKED, this.#name, '500', '0-0', 'COUNT', '3'];
     if (dice < 97) return ['XPENDING', key, ACKED, '-', '+', PENDING_MAX];
     const [oldest = '0-0'] = this.#read.length === KEPT ? this.#read : [];

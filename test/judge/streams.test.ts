@@ -8,11 +8,21 @@ type Step = readonly [command: string, reply?: Answer];
 
 /** Entry n has the id n-0 and the value vn. */
 const entries = (numbers: readonly number[]): Answer => numbers.map((n) => [`${n}-0`, ['v', `v${n}`]]);
-const found = (numbers: readonly number[]): Answer => (numbers.length === 0 ? null : [['stream0', entries(numbers)]]);
+const found = (numbers: readonly number[]): Answer =>
+  numbers.length === 0 ? null : [['stream0', entries(numbers)]];
 const add = (n: number, id = `${n}-0`): Step => [`XADD stream0 * v v${n}`, id];
-const read = (from: string, ...numbers: number[]): Step => [`XREAD COUNT 2 STREAMS stream0 ${from}`, found(numbers)];
-const take = (...numbers: number[]): Step => ['XREADGROUP GROUP acked c COUNT 1 STREAMS stream0 >', found(numbers)];
-const pending = (...numbers: number[]): Step => ['XPENDING stream0 acked - + 9', numbers.map((n) => [`${n}-0`, 'c', 0, 1])];
+const read = (from: string, ...numbers: number[]): Step => [
+  `XREAD COUNT 2 STREAMS stream0 ${from}`,
+  found(numbers),
+];
+const take = (...numbers: number[]): Step => [
+  'XREADGROUP GROUP acked c COUNT 1 STREAMS stream0 >',
+  found(numbers),
+];
+const pending = (...numbers: number[]): Step => [
+  'XPENDING stream0 acked - + 9',
+  numbers.map((n) => [`${n}-0`, 'c', 0, 1]),
+];
 const unknown = ([command]: Step): Step => [command];
 const ACK: Step = ['XACK stream0 acked 1-0', 1];
 
@@ -47,7 +57,11 @@ const CASES: readonly (readonly [string, readonly Step[], string])[] = [
   ['two deliveries', [take(1), take(1)], '1-0 is delivered twice'],
   ['no delivery', [take(1), take(3)], '2-0 has reached no consumer'],
   ['a delivery of unknown outcome', [take(1), unknown(take()), take(3)], 'possible'],
-  ['that delivery, not pending', [unknown(take()), take(2), pending(2)], '1-0 is neither pending nor acknowledged'],
+  [
+    'that delivery, not pending',
+    [unknown(take()), take(2), pending(2)],
+    '1-0 is neither pending nor acknowledged',
+  ],
   ['a lost XACK', [take(1), ACK, pending(1)], '1-0 was acknowledged, and is pending again'],
 ];
 

@@ -63,7 +63,8 @@ const named = (operations: readonly Operation[], ...names: readonly string[]): r
 
 const isAnswered = ({ reply }: Operation): boolean => reply !== undefined;
 
-const idsIn = ({ command, reply }: Operation): readonly string[] => entriesIn(command, reply).map(({ id }) => id);
+const idsIn = ({ command, reply }: Operation): readonly string[] =>
+  entriesIn(command, reply).map(({ id }) => id);
 
 const countOf = ({ command }: Operation): number =>
   command.includes('COUNT') ? Number(command[command.indexOf('COUNT') + 1]) : Infinity;
@@ -81,7 +82,8 @@ function entriesOf(operations: readonly Operation[]): readonly Known[] {
   const known = new Map<Operation, Known>();
   for (const one of operations.filter(isAnswered)) {
     const { command, reply, ended } = one;
-    const shown = command[0] === 'XADD' ? [{ id: textOf(reply), value: command.at(-1) }] : entriesIn(command, reply);
+    const shown =
+      command[0] === 'XADD' ? [{ id: textOf(reply), value: command.at(-1) }] : entriesIn(command, reply);
     for (const { id, value } of shown) {
       const add = adds.get(value);
       if (add === undefined) throw new Impossible(one, `nobody has added ${id}`);
@@ -105,7 +107,10 @@ class Stream {
     this.#operations = operations;
     this.#entries = entriesOf(operations);
     this.#places = new Map(this.#entries.map(({ id }, place) => [id, place]));
-    this.#trims = named(operations, 'XTRIM').map(({ command, began }) => ({ began, place: this.#placeOf(command.at(-1)) }));
+    this.#trims = named(operations, 'XTRIM').map(({ command, began }) => ({
+      began,
+      place: this.#placeOf(command.at(-1)),
+    }));
   }
 
   check(): void {
@@ -122,7 +127,10 @@ class Stream {
 
   /** The entries from this place on are not trimmed until then. */
   #firstKept(until: number): number {
-    return this.#trims.reduce((first, { began, place }) => (began <= until ? Math.max(first, place) : first), 0);
+    return this.#trims.reduce(
+      (first, { began, place }) => (began <= until ? Math.max(first, place) : first),
+      0,
+    );
   }
 
   #readsOf(group: string): readonly Operation[] {
@@ -132,7 +140,8 @@ class Stream {
   #checkIds(): void {
     let latest: Known | undefined;
     for (const [place, entry] of this.#entries.entries()) {
-      if (this.#placeOf(entry.id) !== place) throw new Impossible(entry.add, `two entries have the id ${entry.id}`);
+      if (this.#placeOf(entry.id) !== place)
+        throw new Impossible(entry.add, `two entries have the id ${entry.id}`);
       if (latest !== undefined && entry.heardAt < latest.add.began)
         throw new Impossible(latest.add, `it has the id ${latest.id}, although ${entry.id} was there`);
       if (latest === undefined || entry.add.began > latest.add.began) latest = entry;
@@ -160,11 +169,13 @@ class Stream {
     const next = this.#placeOf(from) + 1;
     const due = Math.max(next, this.#firstKept(read.ended));
     if (start !== undefined && start < next) throw new Impossible(read, 'an entry comes twice');
-    if (start !== undefined && start > due) throw new Impossible(read, `${this.#entries[due]?.id} is left out`);
+    if (start !== undefined && start > due)
+      throw new Impossible(read, `${this.#entries[due]?.id} is left out`);
     const count = idsIn(read).length;
     if (read.copy !== undefined || count === countOf(read)) return;
     const missing = this.#entries[Math.max(due, (start ?? 0) + count)];
-    if (missing !== undefined && missing.heardAt < read.began) throw new Impossible(read, `${missing.id} is missing`);
+    if (missing !== undefined && missing.heardAt < read.began)
+      throw new Impossible(read, `${missing.id} is missing`);
   }
 
   /** Entries that no consumer has heard of must have gone to one whose outcome is not known. */
@@ -196,7 +207,10 @@ class Stream {
         acks.set(id, { began: Math.min(began, ack.began), ended: Math.min(ended, ack.ended) });
       }
     }
-    const reads = this.#readsOf(ACKED).map((read) => ({ ended: read.ended, end: this.#placeOf(idsIn(read).at(-1)) + 1 }));
+    const reads = this.#readsOf(ACKED).map((read) => ({
+      ended: read.ended,
+      end: this.#placeOf(idsIn(read).at(-1)) + 1,
+    }));
     for (const one of named(this.#operations, 'XPENDING', 'XAUTOCLAIM')) {
       if (!isAnswered(one) || one.copy !== undefined) continue;
       const isList = one.command[0] === 'XPENDING';
@@ -204,7 +218,10 @@ class Stream {
       const back = ids.find((id) => (acks.get(id)?.ended ?? Infinity) < one.began);
       if (back !== undefined) throw new Impossible(one, `${back} was acknowledged, and is pending again`);
       if (!isList) continue;
-      const delivered = reads.reduce((most, { ended, end }) => (ended < one.began ? Math.max(most, end) : most), 0);
+      const delivered = reads.reduce(
+        (most, { ended, end }) => (ended < one.began ? Math.max(most, end) : most),
+        0,
+      );
       const lost = this.#entries
         .slice(this.#firstKept(one.ended), delivered)
         .find(({ id }) => !ids.includes(id) && (acks.get(id)?.began ?? Infinity) > one.ended);

@@ -36,7 +36,8 @@ const ANSWER_MAX = 120;
 
 export function verdictOn(operations: readonly Operation[], haveClocksJumped: boolean): Verdict {
   const [violation] = judgeStreams(operations);
-  if (violation !== undefined) return { kind: 'impossible', why: `${violation.why}\n  ${lineOf(violation.failed)}` };
+  if (violation !== undefined)
+    return { kind: 'impossible', why: `${violation.why}\n  ${lineOf(violation.failed)}` };
   const others = operations.filter(({ command }) => !isOnStream(command));
   const history = others.flatMap(asOnKeys);
   const verdict = judge(history, haveClocksJumped ? JUMPED : { earlyMs: EARLY_MS, lateMs: LATE_MS });

@@ -53,7 +53,8 @@ export const ALL_KEYS: readonly string[] = [
 ];
 
 /** How all of a key is read. */
-export const lookAt = (name: string): Command => (STREAMS.includes(name) ? lookAtStream(name) : looks.get(name)) ?? lookAtField(name) ?? ['GET', name];
+export const lookAt = (name: string): Command =>
+  (STREAMS.includes(name) ? lookAtStream(name) : looks.get(name)) ?? lookAtField(name) ?? ['GET', name];
 
 const LONG_EVERY = 3;
 const LONG_BYTES = 1_100;
