@@ -11,7 +11,7 @@ export class DataPage {
     this.page = page;
     this.panel = page.getByRole('region', { name: 'Key', exact: true });
     this.dialog = page.locator('dialog');
-    this.rows = this.panel.locator('tbody tr');
+    this.rows = this.panel.locator('.rows tbody tr');
   }
 
   async select(database: number): Promise<void> {

@@ -131,6 +131,36 @@ describe('the data browser', function () {
           ['1', HOSTILE, '7.5'],
         ]);
       });
+
+      it('shows and changes a stream, with its groups and their lag', async () => {
+        for (let id = 1; id <= 60; id += 1) await redis.xadd('stream', `${id}-0`, HOSTILE, own, 'id', id);
+        await redis.xgroup('CREATE', 'stream', HOSTILE, 0);
+        await redis.xreadgroup('GROUP', HOSTILE, own, 'COUNT', 7, 'STREAMS', 'stream', '>');
+        await data.page.locator('.keys').getByRole('searchbox').fill('stream');
+        await data.open('stream');
+        const groups = data.panel.locator('.groups tbody tr');
+        await groups.click();
+        await groups.nth(1).waitFor();
+        expect(await groups.first().locator('td').allTextContents()).to.deep.equal([
+          HOSTILE,
+          '1',
+          '7',
+          '53',
+          '7-0',
+        ]);
+        expect((await groups.last().locator('td').allTextContents()).slice(0, 2)).to.deep.equal([own, '7']);
+        await data.press('Next');
+        await data.see('Page 2 · 10 shown');
+        expect((await data.cells())[0]).to.deep.equal(['10-0', `${HOSTILE} ${own} id 10 `]);
+        await data.remove('9-0');
+        expect(await redis.xrange('stream', '9', '9')).to.deep.equal([]);
+        await data.press('Add');
+        await data.dialog.getByLabel('Field').fill('first');
+        await data.press('Another field', data.dialog);
+        await data.save({ Field: HOSTILE, Value: own });
+        const [[, added]] = await redis.xrevrange('stream', '+', '-', 'COUNT', 1);
+        expect(added).to.deep.equal(['first', '', HOSTILE, own]);
+      });
     });
 
   describe('with data that is hard to handle', () => {

@@ -41,6 +41,8 @@ export interface Kind {
   /** The heading of `Row.id`. */
   readonly id?: string;
   readonly columns: readonly string[];
+  /** An element has its two columns any number of times. */
+  readonly hasPairs?: true;
   /** What can be typed to find elements. */
   readonly searchHint: string;
   reader(key: string, search: string, size: number): Reader;
@@ -48,6 +50,7 @@ export interface Kind {
   add(key: string, cells: readonly string[], place: string | undefined): Edit;
   /** Where a new element can go, if there is a choice. */
   readonly places?: readonly string[];
-  change(key: string, chosen: Chosen, cells: readonly string[]): Edit;
+  /** Left out if elements never change. */
+  change?(key: string, chosen: Chosen, cells: readonly string[]): Edit;
   remove(key: string, chosen: Chosen): Edit;
 }

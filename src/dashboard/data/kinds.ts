@@ -4,6 +4,7 @@ import { inGroupsOf, isCut, listOf, scalarOf, startOf, type Text, textsOf, wordO
 import { compareKeys, isPattern } from '../keys.ts';
 import { type Check, type Edit, markOf, unchanged } from './edit.ts';
 import type { Chosen, Kind, Reader, Row } from './kind.ts';
+import { stream } from './stream.ts';
 
 export const SCORE = 'Score';
 
@@ -95,7 +96,7 @@ const HEAD = 'at the head';
 /** Redis cannot remove by index. So the element gets this value, which is then removed. It is random, so no list has it. */
 const TOMBSTONE = 'piazza:removed:5c1f0a7e9b3d4c62a8e4d0f7b6193e2d';
 
-const list: Kind = {
+const list: Kind & Required<Pick<Kind, 'change'>> = {
   units: ['element', 'elements'],
   count: 'LLEN',
   id: 'Index',
@@ -126,7 +127,7 @@ const list: Kind = {
 };
 
 /** By what TYPE says. */
-export const KINDS: ReadonlyMap<string, Kind> = new Map(Object.entries({ hash, list, set, zset }));
+export const KINDS: ReadonlyMap<string, Kind> = new Map(Object.entries({ hash, list, set, zset, stream }));
 
 /** The element, its equal neighbours, and the first other one on each side. An equal element may have moved to its index. */
 function unmoved(key: string, { row, rows }: Chosen): readonly Check[] {

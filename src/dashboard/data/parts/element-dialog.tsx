@@ -10,7 +10,7 @@ import type { Located } from '../io/keyspace.ts';
 import type { Chosen, Kind } from '../kind.ts';
 import { cellOf } from '../kinds.ts';
 import { type Draft, draftOf, valuesOf } from '../value-draft.ts';
-import { BLANK, Delete, Fields } from './fields.tsx';
+import { BLANK, Delete, Fields, PairButtons } from './fields.tsx';
 
 interface ElementDialogProps {
   readonly located: Located;
@@ -38,19 +38,18 @@ export function ElementDialog({ located, kind, chosen, onChanged, onClose }: Ele
       onClose();
     });
   const saving = (): Edit =>
-    chosen === undefined
-      ? kind.add(key, valuesOf(drafts), place)
-      : kind.change(key, chosen, valuesOf(drafts));
+    (chosen && kind.change?.(key, chosen, valuesOf(drafts))) ?? kind.add(key, valuesOf(drafts), place);
   const isUntouched = chosen !== undefined && drafts.every(({ text }, at) => text === untouched[at]?.text);
-  const isFixed = stored?.some(isCut) === true;
+  const isFixed = stored !== undefined && (kind.change === undefined || stored.some(isCut));
   return (
     <Dialog
       class="wide"
-      title={titleOf(units[0], chosen)}
+      title={titleOf(units[0], chosen, isFixed)}
       onClose={onClose}
       onSubmit={() => carryOut(saving)}
     >
       <Fields names={columns} drafts={drafts} stored={stored} onChange={isFixed ? undefined : setDrafts} />
+      {kind.hasPairs && !isFixed ? <PairButtons drafts={drafts} onChange={setDrafts} /> : undefined}
       <Refusal text={error} />
       <footer>
         {chosen === undefined ? (
@@ -62,7 +61,7 @@ export function ElementDialog({ located, kind, chosen, onChanged, onClose }: Ele
         <button type="button" onClick={onClose}>
           Cancel
         </button>
-        <button class="main" disabled={isUntouched || isRunning}>
+        <button class="main" hidden={isFixed} disabled={isUntouched || isRunning}>
           Save
         </button>
       </footer>
@@ -70,8 +69,8 @@ export function ElementDialog({ located, kind, chosen, onChanged, onClose }: Ele
   );
 }
 
-const titleOf = (unit: string, chosen: Chosen | undefined): string =>
-  chosen === undefined ? `New ${unit}` : `Edit ${unit} ${chosen.row.id ?? ''}`;
+const titleOf = (unit: string, chosen: Chosen | undefined, isFixed: boolean): string =>
+  chosen === undefined ? `New ${unit}` : `${isFixed ? 'View' : 'Edit'} ${unit} ${chosen.row.id ?? ''}`;
 
 interface PlacesProps {
   readonly places: readonly string[];

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 
 import { bytesText } from '../../../common/text/amounts.ts';
-import { isCut, shownText, type Text } from '../../answers.ts';
+import { inGroupsOf, isCut, shownText, type Text } from '../../answers.ts';
 import { useAction, useAsked } from '../../io/asking.ts';
 import { bytesOf } from '../../keys.ts';
 import { Form, Refusal } from '../../parts/widgets.tsx';
@@ -98,14 +98,14 @@ interface TableProps {
   readonly onOpen: (row: ReadRow) => void;
 }
 
-function Table({ kind: { id, columns }, rows, onOpen }: TableProps) {
+function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
   const hasIds = rows[0]?.id !== undefined;
   return (
     <table aria-label="Elements">
       <thead>
         <tr>
-          {hasIds ? <th class="id">{id}</th> : undefined}
-          {columns.map((name) => (
+          {hasIds ? <th class={hasPairs ? 'id long' : 'id'}>{id}</th> : undefined}
+          {(hasPairs ? ['Fields'] : columns).map((name) => (
             <th key={name} class={name.toLowerCase()}>
               {name}
             </th>
@@ -117,11 +117,15 @@ function Table({ kind: { id, columns }, rows, onOpen }: TableProps) {
         {rows.map((row) => (
           <tr key={`${row.id ?? ''} ${markOf(row.cells[0])}`} onClick={() => onOpen(row)}>
             {hasIds ? <td class="key soft">{row.id}</td> : undefined}
-            {columns.map((name, column) => (
-              <td key={name} class="key">
-                <Cell text={cellOf(name, row.cells[column] ?? '')} />
-              </td>
-            ))}
+            {hasPairs ? (
+              <Pairs cells={row.cells} />
+            ) : (
+              columns.map((name, column) => (
+                <td key={name} class="key">
+                  <Cell text={cellOf(name, row.cells[column] ?? '')} />
+                </td>
+              ))
+            )}
             <td>
               <button class="soft">Open</button>
             </td>
@@ -137,6 +141,22 @@ const Cell = ({ text }: { readonly text: Text }) => (
     {isCut(text) ? <small class="cut">{bytesText(text.bytes)}</small> : undefined}
     <bdi>{shownText(text)}</bdi>
   </>
+);
+
+/** More than a line shows. */
+const PAIRS_SHOWN = 12;
+
+const Pairs = ({ cells }: Pick<ReadRow, 'cells'>) => (
+  <td class="key">
+    {inGroupsOf(2, cells.slice(0, 2 * PAIRS_SHOWN)).map(([field = '', value = ''], at) => (
+      <span key={at} class="pair">
+        <span class="soft">
+          <Cell text={field} />
+        </span>{' '}
+        <Cell text={value} />{' '}
+      </span>
+    ))}
+  </td>
 );
 
 interface PagerProps {

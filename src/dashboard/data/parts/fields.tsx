@@ -73,6 +73,24 @@ export const Fields = ({ names, drafts, stored, onChange }: FieldsProps) => (
 
 export const BLANK: Draft = { form: 'text', text: '' };
 
+interface PairButtonsProps {
+  readonly drafts: readonly Draft[];
+  readonly onChange: (drafts: readonly Draft[]) => void;
+}
+
+export const PairButtons = ({ drafts, onChange }: PairButtonsProps) => (
+  <div class="tools">
+    <button type="button" onClick={() => onChange([...drafts, BLANK, BLANK])}>
+      Another field
+    </button>
+    {drafts.length > 2 ? (
+      <button type="button" onClick={() => onChange(drafts.slice(0, -2))}>
+        Remove the last one
+      </button>
+    ) : undefined}
+  </div>
+);
+
 interface SecondsProps {
   readonly value: string;
   readonly onChange: (seconds: string) => void;

@@ -13,6 +13,7 @@ import { deleteKey, type Facts, factsOf, type Located, setExpiry } from '../io/k
 import { KINDS } from '../kinds.ts';
 import { Elements } from './elements.tsx';
 import { Delete, Seconds, Type } from './fields.tsx';
+import { Groups } from './groups.tsx';
 import { StringValue } from './string-value.tsx';
 
 interface KeyPanelProps {
@@ -47,6 +48,7 @@ export function KeyPanel({ scene, theme, located, onEdited, onDeleted }: KeyPane
             {scene.settings.partitions > 1 ? <Place scene={scene} theme={theme} name={key} /> : undefined}
           </p>
           <Lifetime located={located} facts={facts} onChanged={reload} onDeleted={onDeleted} />
+          {facts.type === 'stream' ? <Groups located={located} facts={facts} /> : undefined}
           <Value located={located} facts={facts} onChanged={reload} />
         </>
       )}

@@ -7,7 +7,7 @@ import { apply } from '../io/elements.ts';
 import { STRING } from '../io/keyspace.ts';
 import { KINDS } from '../kinds.ts';
 import { type Draft, valuesOf } from '../value-draft.ts';
-import { BLANK, Field, Fields, Seconds } from './fields.tsx';
+import { BLANK, Field, Fields, PairButtons, Seconds } from './fields.tsx';
 
 interface NewKeyProps {
   readonly database: number;
@@ -23,7 +23,8 @@ export function NewKey({ database, onAdded, onClose }: NewKeyProps) {
   const { start, isRunning, error } = useAction();
   const kind = KINDS.get(type);
   const columns = kind?.columns ?? ['Value'];
-  const drafts = columns.map((_, at) => typed[at] ?? BLANK);
+  const drafts =
+    kind?.hasPairs && typed.length > columns.length ? typed : columns.map((_, at) => typed[at] ?? BLANK);
   const save = async (): Promise<void> => {
     const [key = '', ...cells] = valuesOf([name, ...drafts]);
     const writes = kind?.add(key, cells, undefined).writes ?? [['SET', key, ...cells]];
@@ -54,6 +55,7 @@ export function NewKey({ database, onAdded, onClose }: NewKeyProps) {
         <Seconds value={seconds} onChange={setSeconds} />
       </div>
       <Fields names={columns} drafts={drafts} onChange={setTyped} />
+      {kind?.hasPairs ? <PairButtons drafts={drafts} onChange={setTyped} /> : undefined}
       <Refusal text={error} />
       <footer>
         <button type="button" onClick={onClose}>

@@ -1,0 +1,37 @@
+/** Streams in the data browser: their entries, the newest first, and their consumer groups. */
+import type { Answer } from '../../common/message/console.ts';
+import { inGroupsOf, isList, listOf, scalarOf, type Text, textsOf, wordOf } from '../answers.ts';
+import type { Kind } from './kind.ts';
+
+const NEWEST = '+';
+
+export const stream: Kind = {
+  units: ['entry', 'entries'],
+  count: 'XLEN',
+  id: 'ID',
+  columns: ['Field', 'Value'],
+  hasPairs: true,
+  searchHint: 'Go to ID, or to a time in ms',
+  reader: (key, search, size) => ({
+    first: search === '' ? NEWEST : search,
+    command: (from, count) => ['XREVRANGE', key, from, '-', 'COUNT', `${count}`],
+    page(answer, from, count) {
+      const rows = listOf(answer)
+        .map(listOf)
+        .map(([id, pairs]) => ({ id: wordOf(id), cells: textsOf(pairs) }));
+      const isLast = rows.length < count || (from === NEWEST && size <= count);
+      return { rows, next: isLast ? undefined : `(${rows.at(-1)?.id ?? ''}` };
+    },
+  }),
+  add: (key, cells) => ({ checks: [], writes: [['XADD', key, '*', ...cells]] }),
+  // An entry never changes, and its id is never used again.
+  remove: (key, { row }) => ({ checks: [], writes: [['XDEL', key, row.id ?? '']] }),
+};
+
+/** A group or a consumer, by the names of XINFO. Nil, such as a lag that is not known, is undefined. */
+export type Info = ReadonlyMap<string, Text | undefined>;
+
+export const infosOf = (answer: Answer): readonly Info[] =>
+  listOf(answer)
+    .filter(isList)
+    .map((pairs) => new Map(inGroupsOf(2, pairs).map(([name, value]) => [wordOf(name), scalarOf(value)])));
