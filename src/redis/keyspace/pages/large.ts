@@ -10,6 +10,7 @@
  * this record alone.
  */
 import { hasTimes, HEAD_BYTES, isOutgrown, putHead } from '../record.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
 import { putText, roomFor } from '../../../common/util/short-copy.ts';
 import type { Entry } from '../entry.ts';
 import type { Pages } from './open-pages.ts';
@@ -50,6 +51,15 @@ export const isLargeEntry = ({ isCollection, value }: Entry): boolean => isColle
 /** Where the pages of what a key holds begin. */
 export const rootsAt = (entry: Entry | undefined): readonly PageId[] =>
   entry !== undefined && isLargeEntry(entry) ? rootsOf(entry.value) : [];
+
+/** For entries without expiry times of fields. Also true if neither has pages. */
+export function haveSameRoots(one: Entry | undefined, other: Entry | undefined): boolean {
+  const first = one !== undefined && isLargeEntry(one) ? one.value : EMPTY;
+  const second = other !== undefined && isLargeEntry(other) ? other.value : EMPTY;
+  if (first.length !== second.length) return false;
+  for (let at = ROOTS_AT; at < first.length; at += 1) if (first[at] !== second[at]) return false;
+  return true;
+}
 
 export function rootsOf(record: Buffer): readonly PageId[] {
   const roots: PageId[] = [];
