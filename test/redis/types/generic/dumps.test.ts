@@ -73,7 +73,7 @@ describe('RESTORE', () => {
 
   it('refuses by name what cannot be stored', () => {
     expectTalk(`
-      RESTORE a 0 ${sealed('\x0f\0\0\0\0\0')}   → ERR this stream cannot be restored: Piazza has no such type
+      RESTORE a 0 ${sealed('\x07\x01\0')}   → ERR this module value cannot be restored: Piazza has no such type
     `);
   });
 });
