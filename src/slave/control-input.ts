@@ -4,6 +4,7 @@
  * Each configuration in a view is an announcement (`configurations.ts`). Messages may come twice or late.
  */
 import { addTo } from '../common/util/add-to.ts';
+import { isLoading } from '../common/dump-load.ts';
 import type { Epoch, Partition } from '../common/ids.ts';
 import type { FenceAnswer, ToSlave, Wish } from '../common/message/control.ts';
 import { after } from '../common/time.ts';
@@ -57,10 +58,11 @@ const hearing: Hearing = {
     host.isVetoing = isOn;
     host.out.tell({ kind: 'vetoing', isOn });
   },
-  users(state, { version, lines, libraries, maxmemory = NO_MAXMEMORY }) {
+  users(state, { version, lines, libraries, dump, maxmemory = NO_MAXMEMORY }) {
     const { scripts } = state.config;
     state.usersVersion = version;
-    state.maxmemory = maxmemory;
+    // As in Redis, a dump is loaded whole.
+    state.maxmemory = isLoading(dump) ? NO_MAXMEMORY : maxmemory;
     scripts.libraries = librariesFrom(libraries, scripts.libraries);
     state.extra.push({ kind: 'users', lines });
     state.host.out.tell({ kind: 'users-heard', version });
