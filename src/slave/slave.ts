@@ -196,5 +196,6 @@ function commitOf(state: State, effects: Effect[]): void {
 /** Checks the invariants of every replica. For tests and the simulator. */
 export function checkInvariants(state: State): void {
   for (const replica of state.replicas) if (replica !== undefined) checkReplica(replica);
-  checkTallies(state);
+  // That takes long, and they change only with writes.
+  if (state.host.commitsUnderWay > 0) checkTallies(state);
 }

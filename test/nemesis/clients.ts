@@ -4,6 +4,7 @@
  *     gateway    a connection to a gateway, which finds the slaves; when it fails, one to the next gateway
  *     cluster    connections to slaves, following MOVED by itself
  *     library    Piazza's own library
+ *     cache      under `maxmemory`: writes new keys at a gateway, and asks again and again whether they are still there
  *     copy       READONLY connections to slaves: reads that may be older, where copies are not as good as owners
  */
 import { PiazzaClient, PiazzaError } from '../../src/client/index.ts';
@@ -30,10 +31,15 @@ interface Client {
   readonly ask: Ask;
   /** The copy that the next question goes to. */
   readonly copy?: () => string;
+  /** Left out: the workload says what it asks. */
+  readonly next?: (random: Prng) => readonly string[];
   end(): void;
 }
 
 const COUNTS = { gateway: 6, cluster: 6, library: 2, copy: 3 } as const;
+
+/** Of the `recent` keys of a client, some are still there under a bound of a few megabytes. */
+const CACHE = { clients: 3, value: 'c'.repeat(16_384), recent: 200 } as const;
 
 /** Above what the gateway gives itself (3 s), so that its own answer comes first where there is one. */
 const PATIENCE_MS = 5_000;
@@ -67,6 +73,7 @@ export interface LoadPlan {
   readonly workload: Workload;
   readonly seed: number;
   readonly replication: Replication;
+  readonly isCache: boolean;
 }
 
 export class Clients {
@@ -90,6 +97,9 @@ export class Clients {
           this.#clients.push(libraryClient(name, [...gatewaysFrom(cluster, number), ...slaves]));
         else this.#clients.push(copyReader(name, slaves, random));
       }
+    if (plan.isCache)
+      for (let number = 1; number <= CACHE.clients; number += 1)
+        this.#clients.push(cacheClient(`cache-${number}`, gatewaysFrom(cluster, number)));
   }
 
   start(): void {
@@ -149,8 +159,8 @@ export class Clients {
     const stream = new StreamClient(key, client.name, random, () => this.#entryValue());
     const writer = (): Workload | StreamClient => (random.next() < STREAM_SHARE ? stream : workload);
     while (!this.#isStopping) {
-      const source = client.copy === undefined ? writer() : undefined;
-      const command = source?.next() ?? workload.nextRead();
+      const source = client.copy === undefined && client.next === undefined ? writer() : undefined;
+      const command = source?.next() ?? client.next?.(random) ?? workload.nextRead();
       const copy = client.copy?.();
       // Where every member answers strongly, its answer is judged like any other.
       const at = copy === undefined || traits[replication].isReadAnywhere ? {} : { copy };
@@ -176,6 +186,15 @@ function gatewayClient(name: string, gateways: readonly Seat[]): Client {
     ask: (command) => connection.ask(command, PATIENCE_MS),
     end: () => connection.end(),
   };
+}
+
+function cacheClient(name: string, gateways: readonly Seat[]): Client {
+  let written = 0;
+  const next = (random: Prng): readonly string[] =>
+    written === 0 || below(random, 3) === 0
+      ? ['SET', `${name}:${(written += 1)}`, CACHE.value, 'PX', '3600000']
+      : ['EXISTS', `${name}:${written - below(random, Math.min(written, CACHE.recent))}`];
+  return { ...gatewayClient(name, gateways), next };
 }
 
 /** Knows slots by what it was told; goes anywhere with those of which it knows nothing. */

@@ -1,6 +1,7 @@
 /** What the command line asks of a run. */
 import { parseArgs } from 'node:util';
 
+import { memoryValueOf } from '../../src/common/maxmemory.ts';
 import { below, prng } from '../../src/common/util/prng.ts';
 import type { Durability } from '../../src/common/store/io/lmdb-environment.ts';
 import { type Replication, REPLICATIONS, traits } from '../../src/common/replication.ts';
@@ -20,6 +21,8 @@ export interface RunPlan {
   readonly replicas: number;
   readonly replication: Replication;
   readonly durability: Durability;
+  /** With a bound, such as `4mb`, further clients use the cluster as a cache, and keys that expire may go early. */
+  readonly maxmemory?: string;
   /** Names or families; empty: all. */
   readonly faults: readonly string[];
   /** Keep history and logs also when all is well. */
@@ -45,6 +48,7 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
       replicas: { type: 'string' },
       replication: { type: 'string', default: 'successor' },
       durability: { type: 'string', default: 'fsync' },
+      maxmemory: { type: 'string' },
       faults: { type: 'string', default: '' },
       keep: { type: 'boolean', default: false },
     },
@@ -64,6 +68,7 @@ export function planOf(args: readonly string[], anySeed: number): RunPlan {
     replicas: whole('replicas', values.replicas ?? (hasThreeCopies ? '3' : '2'), [2, 3]),
     replication,
     durability: oneOf('durability', values.durability, ['fsync', 'os'] as const),
+    ...(values.maxmemory !== undefined && { maxmemory: memoryValue(values.maxmemory) }),
     faults: values.faults.split(',').filter((name) => name !== ''),
     keep: values.keep,
   };
@@ -93,6 +98,11 @@ function oneOf<Word extends string>(name: string, text: string, words: readonly 
   const found = words.find((word) => word === text);
   if (found === undefined) throw new Error(`--${name} is one of ${words.join(', ')}, not "${text}"`);
   return found;
+}
+
+function memoryValue(text: string): string {
+  if ((memoryValueOf(text) ?? 0n) === 0n) throw new Error(`--maxmemory is a size such as 4mb, not "${text}"`);
+  return text;
 }
 
 function whole(name: string, text: string, [min, max]: readonly [number, number]): number {

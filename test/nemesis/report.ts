@@ -40,6 +40,7 @@ export async function conclude(ending: Ending): Promise<boolean> {
   const verdict = verdictOn(
     history.operations,
     outcome.made.some(({ name }) => name === 'clock-jump'),
+    ending.plan.maxmemory !== undefined,
   );
   const isWell = verdict.kind === 'possible' && story.findings.length === 0;
   const lines = [

@@ -24,6 +24,7 @@ const definite = new Set([
     .filter(([, fault]) => fault.definite)
     .map(([code]) => code),
   'MOVED',
+  'OOM',
 ]);
 
 export const codeOf = (text: string): string => text.split(' ', 1)[0] ?? '';

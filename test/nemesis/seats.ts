@@ -12,7 +12,7 @@ import type { Seat } from './server.ts';
 
 export interface SeatPlan extends Pick<
   RunPlan,
-  'program' | 'partitions' | 'replicas' | 'replication' | 'durability'
+  'program' | 'partitions' | 'replicas' | 'replication' | 'durability' | 'maxmemory'
 > {
   readonly dir: string;
   readonly coordination: readonly string[];
@@ -64,13 +64,14 @@ export async function seatsOf(
   }));
 }
 
-const shapeOf = ({ replicas, replication, partitions }: SeatPlan): readonly string[] => [
+const shapeOf = ({ replicas, replication, partitions, maxmemory }: SeatPlan): readonly string[] => [
   '--replicas',
   `${replicas}`,
   '--replication',
   replication,
   '--partitions',
   `${partitions}`,
+  ...(maxmemory === undefined ? [] : ['--maxmemory', maxmemory, '--maxmemory-policy', 'volatile-lru']),
 ];
 
 function machinesOf(plan: SeatPlan, network: Network | undefined): readonly Place[] {

@@ -19,6 +19,7 @@ import { disksOf } from './faults/power.ts';
 import { History } from './history.ts';
 import type { RunPlan } from './plan.ts';
 import { conclude, keep } from './report.ts';
+import { RespClient } from './resp-client.ts';
 import { scheduleOf, type Strike } from './schedule.ts';
 import { Story } from './story.ts';
 import { Workload } from './workload.ts';
@@ -79,6 +80,7 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
       workload,
       seed: plan.seed,
       replication: plan.replication,
+      isCache: plan.maxmemory !== undefined,
     });
     clients.start();
     const outcome = await attacked({ plan, story, cluster, had, means });
@@ -87,6 +89,7 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
     await clients.stop();
     story.tell('clients have ended; every key is read');
     for (const unread of await clients.readAll()) story.finding(`could not be read in the end: ${unread}`);
+    if (plan.maxmemory !== undefined) await tellEvictions(cluster, story);
     await cluster.end();
     return await conclude({ plan, dir, story, cluster, history, skipped, outcome });
   } catch (error) {
@@ -96,6 +99,14 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
   } finally {
     await cluster.end();
   }
+}
+
+async function tellEvictions({ gateways }: Cluster, story: Story): Promise<void> {
+  const client = new RespClient(gateways);
+  const heard = await client.ask(['INFO'], START_MS);
+  client.end();
+  const fields = JSON.stringify(heard).match(/(used_memory|maxmemory|evicted_keys):\d+/g);
+  story.tell(`as a cache: ${fields?.join(', ') ?? JSON.stringify(heard)}`);
 }
 
 function tellSkipped(story: Story, skipped: readonly Skipped[]): void {

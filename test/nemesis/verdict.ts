@@ -34,13 +34,19 @@ const JUMPED = { earlyMs: 2 * 3_600_000, lateMs: 2 * 3_600_000 };
 const WORD_MAX = 40;
 const ANSWER_MAX = 120;
 
-export function verdictOn(operations: readonly Operation[], haveClocksJumped: boolean): Verdict {
+export function verdictOn(
+  operations: readonly Operation[],
+  haveClocksJumped: boolean,
+  isEvicting = false,
+): Verdict {
   const [violation] = judgeStreams(operations);
   if (violation !== undefined)
     return { kind: 'impossible', why: `${violation.why}\n  ${lineOf(violation.failed)}` };
   const others = operations.filter(({ command }) => !isOnStream(command));
   const history = others.flatMap(asOnKeys);
-  const verdict = judge(history, haveClocksJumped ? JUMPED : { earlyMs: EARLY_MS, lateMs: LATE_MS });
+  // Whatever expires may be evicted, but must never come back.
+  const earlyMs = isEvicting ? JUMPED.earlyMs : EARLY_MS;
+  const verdict = judge(history, haveClocksJumped ? JUMPED : { earlyMs, lateMs: LATE_MS });
   if (verdict.verdict === 'undecided') return { kind: 'undecided', why: verdict.why };
   if (verdict.verdict === 'impossible') return { kind: 'impossible', why: toldOrder(verdict) };
   const copies = judgeCopies(history, { partitionOf: (key) => `${partitionOf(slotOf(key), PARTITIONS)}` });

@@ -3,6 +3,7 @@ import type { Bug } from './bug.ts';
 import { chain } from './bugs/chain.ts';
 import { busy } from './bugs/busy.ts';
 import { direct } from './bugs/direct.ts';
+import { eviction } from './bugs/eviction.ts';
 import { fences } from './bugs/fences.ts';
 import { fields } from './bugs/fields.ts';
 import { flushes } from './bugs/flushes.ts';
@@ -27,6 +28,7 @@ export const bugs: readonly Bug[] = [
   ...pages,
   ...streams,
   ...fields,
+  ...eviction,
   ...busy,
   ...fences,
   ...leases,

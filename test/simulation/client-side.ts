@@ -25,7 +25,7 @@ export const CALM_PATIENCE_MS = 4_500;
 const LOOK_MS = 50;
 
 const DEFINITE =
-  /^(CLUSTERDOWN|TRYAGAIN|MOVED|NOREPLICAS|NOSPACE|ABORTED|NOTONCE|ERR there is only database 0)/;
+  /^(CLUSTERDOWN|TRYAGAIN|MOVED|NOREPLICAS|NOSPACE|OOM|EXECABORT .* OOM|ABORTED|NOTONCE|ERR there is only database 0)/;
 const MOVED = /^MOVED \d+ (.+):\d+$/;
 
 export const isSlave = (server: Server | undefined): server is SlaveProcess =>

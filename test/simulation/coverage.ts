@@ -66,6 +66,8 @@ export interface Coverage {
   commandsDirect: number;
   refusedAndForwarded: number;
   readsAsTransactions: number;
+  /** By slaves that have not restarted since. */
+  evictedKeys: number;
 }
 
 export const newCoverage = (): Coverage => ({
@@ -116,6 +118,7 @@ export const newCoverage = (): Coverage => ({
   commandsDirect: 0,
   refusedAndForwarded: 0,
   readsAsTransactions: 0,
+  evictedKeys: 0,
 });
 
 export function addCoverage(sum: Coverage, one: Coverage): void {
@@ -125,6 +128,7 @@ export function addCoverage(sum: Coverage, one: Coverage): void {
 const FENCES: readonly (keyof Coverage)[] = ['fencesAnswered', 'fencesThatWaited', 'restartsInMidPlan'];
 const VERSIONS: readonly (keyof Coverage)[] = ['versionsTold'];
 const DIRECT: readonly (keyof Coverage)[] = ['commandsDirect', 'refusedAndForwarded'];
+const CACHES: readonly (keyof Coverage)[] = ['evictedKeys'];
 const ONE_PARTITION: readonly (keyof Coverage)[] = [...DIRECT, 'readsAsTransactions'];
 
 /** What cannot happen with each replication; undefined: with all of them. */
@@ -142,7 +146,11 @@ export function neverHappened(
   replication: Replication | undefined,
   partitions = 1,
 ): readonly (keyof Coverage)[] {
-  const impossible = [...impossibleWith(replication), ...(partitions > 1 ? ONE_PARTITION : [])];
+  const impossible = [
+    ...impossibleWith(replication),
+    ...(partitions > 1 ? ONE_PARTITION : []),
+    ...(partitions > 8 ? CACHES : []),
+  ];
   return (Object.keys(coverage) as (keyof Coverage)[]) // Its own names.
     .filter((name) => coverage[name] === 0 && !impossible.includes(name));
 }

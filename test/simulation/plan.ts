@@ -33,6 +33,8 @@ export interface Plan {
   readonly zones: number;
   /** What waits after a death, and after a return. */
   readonly graces: Policy;
+  /** With a bound, further clients use the cluster as a cache (`cache-clients.ts`). */
+  readonly maxmemoryBytes?: number | undefined;
   /** Simulated milliseconds of trouble, before peace is made. */
   readonly troubledMs: number;
   readonly faults: readonly Fault[];
@@ -150,6 +152,9 @@ const STOPS_SEED = 0x8eed_0000;
 const ONE_PARTITION_EVERY = 6;
 const SENDING_AHEAD: readonly Manner[] = ['gateway-ahead', 'gateway-ahead'];
 
+const CACHE_EVERY = 7;
+const CACHE_BYTES = 180_000;
+
 const ZONES = [0, 0, 2, 3];
 
 const GRACES: readonly Policy[] = [
@@ -172,6 +177,7 @@ export interface Choice {
   readonly clients?: readonly Manner[];
   /** How long it is from one fault to the next, on average. */
   readonly everyMs?: number;
+  readonly maxmemoryBytes?: number;
   /** How long there is trouble. */
   readonly troubledMs?: number;
 }
@@ -218,6 +224,7 @@ export function planOf(seed: number, choice: Choice = {}): Plan {
     readFrom,
     zones,
     graces,
+    maxmemoryBytes: choice.maxmemoryBytes ?? maxmemoryOf(seed, choice, partitions),
     troubledMs,
     faults: [...faults, ...more, ...ofServers, ...busy, ...stops].sort((one, other) => one.at - other.at),
   };
@@ -228,6 +235,12 @@ function partitionsOf(seed: number, between: Between): number {
   const drawn = between(0, 7) === 0 ? 64 : 8;
   return seed % ONE_PARTITION_EVERY === 0 ? 1 : drawn;
 }
+
+/** Whoever has chosen clients or faults gets no cache. With many partitions, a share would be smaller than what never expires. */
+const maxmemoryOf = (seed: number, { clients, kinds }: Choice, partitions: number): number | undefined =>
+  seed % CACHE_EVERY === 4 && clients === undefined && kinds === undefined && partitions <= 8
+    ? CACHE_BYTES
+    : undefined;
 
 const aheadOf = ({ clients }: Choice, partitions: number): readonly Manner[] =>
   partitions === 1 && clients === undefined ? SENDING_AHEAD : [];

@@ -16,6 +16,7 @@ import { judge } from '../judge/linearizability.ts';
 import { isOnStream } from '../judge/stream-client.ts';
 import { judgeStreams } from '../judge/streams.ts';
 import { slotOfName } from './databases.ts';
+import { startCacheClients } from './cache-clients.ts';
 import { Cluster } from './cluster.ts';
 import type { Coverage } from './coverage.ts';
 import { makePeace, strike } from './faults.ts';
@@ -130,7 +131,7 @@ export class Trial {
       events: cluster.world.happened,
       story: cluster.story,
       history,
-      coverage: cluster.coverage,
+      coverage: { ...cluster.coverage, evictedKeys: evictedIn(cluster) },
     };
   }
 
@@ -147,6 +148,7 @@ export class Trial {
     for (const fault of plan.faults) cluster.world.at(fault.at, () => strike(cluster, fault));
     yield { until: QUIET_MS - 500 };
     workload.start(plan.clients);
+    if (plan.maxmemoryBytes !== undefined) startCacheClients(workload, cluster, plan.maxmemoryBytes);
     cluster.peers.weather = plan.weather;
     yield { until: QUIET_MS + plan.troubledMs };
     makePeace(cluster);
@@ -235,7 +237,8 @@ export class Trial {
   *#lookBack(): Generator<Leg, void> {
     const { world } = this.cluster;
     this.#workload.stop();
-    this.#workload.writeDated();
+    // They would be evicted.
+    if (this.#plan.maxmemoryBytes === undefined) this.#workload.writeDated();
     yield { until: world.now + SETTLING_MS };
     this.#unread = ['nobody was asked'];
     this.#workload.readAll((names) => {
@@ -244,6 +247,9 @@ export class Trial {
     yield { until: world.now + READING_MS };
   }
 }
+
+const evictedIn = ({ slaves }: Cluster): number =>
+  [...slaves.values()].reduce((sum, { state }) => sum + state.host.evictedKeys, 0);
 
 function run(cluster: Cluster, until: number, isOver: () => boolean): void {
   cluster.world.runUntil(until, isOver);
@@ -267,12 +273,16 @@ function verdictOn(history: readonly Operation[], plan: Plan): Verdict {
   return verdictOnOrder(others, plan);
 }
 
-function verdictOnOrder(history: readonly Operation[], { faults, partitions, pace }: Plan): Verdict {
+function verdictOnOrder(
+  history: readonly Operation[],
+  { faults, partitions, pace, maxmemoryBytes }: Plan,
+): Verdict {
   const hasJumps = faults.some(({ kind }) => CLOCK_FAULTS.has(kind));
   // A clock may leap by a promise at each hand-over, and falls back when all who knew of it were down at once.
   const leapsMs = LEAPS_MAX * pace.promiseMs;
   const clock = hasJumps ? { earlyMs: FOR_EVER, lateMs: FOR_EVER } : { earlyMs: leapsMs, lateMs: leapsMs };
-  const strong = judge(history, clock);
+  // Whatever expires may be evicted.
+  const strong = judge(history, maxmemoryBytes === undefined ? clock : { ...clock, earlyMs: FOR_EVER });
   const found: string[] = [];
   if (strong.verdict === 'undecided') found.push(`undecided: ${strong.why}`);
   if (strong.verdict === 'impossible') {

@@ -1,0 +1,45 @@
+/** Eviction, without one of its rules. */
+import type { Bug } from '../bug.ts';
+import { CRASHES } from '../worlds.ts';
+
+const EVICTION = 'src/slave/eviction/eviction.ts';
+
+export const eviction: readonly Bug[] = [
+  {
+    name: 'eviction-not-logged',
+    rule: 'C2',
+    leavesOut: 'An owner evicts for itself alone, so the key is back after a failover.',
+    worlds: { ...CRASHES, maxmemoryBytes: 120_000, troubledMs: 20_000 },
+    edits: [
+      {
+        file: EVICTION,
+        find: '    this.#turn.add(growing, draft, [], changes);\n',
+        replace: `    this.#turn.add(growing, draft, [], changes);
+    growing.effects.delete(key);
+    const deletion = { key, isDeleted: true, buffer: Buffer.alloc(0), from: 0, to: 0, isCollection: false, expiresAt: 0 };
+    hold(tally.replica.table, deletion, this.#state.host.cache);
+    this.#state.host.cache.forget(key);
+`,
+      },
+      {
+        file: EVICTION,
+        find: 'import { Share }',
+        replace: "import { hold } from '../storage/tables.ts';\nimport { Share }",
+      },
+      { file: 'src/slave/storage/tables.ts', find: 'function hold(', replace: 'export function hold(' },
+      // The owner's own check would find it before any client does.
+      {
+        file: 'src/slave/slave.ts',
+        find: '  if (state.host.commitsUnderWay > 0) checkTallies(state);\n',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'pages-of-a-victim-wait-for-the-sweep',
+    rule: 'C2',
+    leavesOut: 'The pages of an evicted collection still count, so other keys are evicted for them.',
+    test: 'test/slave/eviction/eviction.test.ts',
+    edits: [{ file: EVICTION, find: '      if (this.#removeAbandoned(tallies)) continue;\n', replace: '' }],
+  },
+];
