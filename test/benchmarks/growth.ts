@@ -61,7 +61,7 @@ async function fill(server: Server, size: number): Promise<void> {
     await ask(server, `ZADD zset ${all((number) => `${number} m${number}`)}`);
     await ask(server, `ZADD lex ${all((number) => `0 m${number}`)}`);
     await ask(server, `GEOADD places ${all((n) => `${(n % 100) / 100} ${Math.floor(n / 100) / 100} m${n}`)}`);
-    await ask(server, `APPEND bitmap ${all(() => 'x'.repeat(99))}`);
+    await ask(server, `APPEND bitmap ${all(() => 'x'.repeat(99)).replaceAll(' ', 'x')}`);
     await ask(server, `PFADD visitors ${all((number) => `m${number}`)}`);
     await ask(server, `EVAL ${ADDING} 1 stream ${all((number) => `${number + 1}`)}`);
   }
