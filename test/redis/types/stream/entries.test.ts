@@ -113,6 +113,7 @@ describe('a long stream with many pending ids', () => {
       'XINFO STREAM s',
       'XINFO STREAM s FULL',
       'XINFO GROUPS s',
+      'XTRIM s MAXLEN 2500',
     ])
       expect(pagesReadBy(model, line), line).to.be.within(2, 20);
     const summary = model.answer(argsOf('XPENDING s g'));
