@@ -253,7 +253,8 @@ function isOfRedis7([name = Buffer.alloc(0), ...words]: Words): boolean {
   if (known === 'pfmerge' && words.length === 1) return false;
   // It takes a group that is named `streams` for the option.
   if (words.filter((word) => /^streams$/i.test(`${word}`)).length > 1) return false;
-  return since >= '1' && since < '7.1' && !words.some((word) => /^(ifeq|withscore)$/i.test(`${word}`));
+  if (/^z(rev)?rank$/.test(known ?? '') && words.length > 2) return false;
+  return since >= '1' && since < '7.1' && !words.some((word) => /^ifeq$/i.test(`${word}`));
 }
 
 /** If there are fewer keys than a command says, Redis takes none for one, and lets it go on to its syntax error. */
