@@ -146,7 +146,9 @@ export class Wishes {
     if (dice <= 4) return ['DEL', name];
     if (dice <= 9) return ['SET', name, this.value(), 'NX'];
     if (dice <= 12) return ['SET', name, this.value(), 'XX'];
-    if (dice <= 15) return ['GETSET', name, this.value()];
+    if (dice <= 14) return ['GETSET', name, this.value()];
+    // Where the slaves' sizes are small, this moves the string to pages.
+    if (dice <= 15) return ['APPEND', name, this.value()];
     if (dice <= 16) return ['GETDEL', name];
     return dice <= 17 ? ['EXISTS', name] : failing([name], this.#world.random, () => this.value());
   }
