@@ -234,9 +234,9 @@ export const TICK_MS = 100;
 /** The same while a partition changes hands or is copied, since clients may wait for that. */
 export const URGENT_TICK_MS = 20;
 
-export function init(config: Config, tables: TableStore, { now, wall }: Timed): State {
+function newHost(config: Config, tables: TableStore, { now, wall }: Timed): Host {
   const { limits = LIMITS } = config;
-  const host: Host = {
+  return {
     self: config.self,
     nonce: config.nonce,
     tables,
@@ -271,9 +271,13 @@ export function init(config: Config, tables: TableStore, { now, wall }: Timed): 
     evictedKeys: 0,
     recency: undefined,
   };
+}
+
+export function init(config: Config, tables: TableStore, at: Timed): State {
+  const { now } = at;
   return {
     config,
-    host,
+    host: newHost(config, tables, at),
     view: undefined,
     replicas: [],
     links: new Map(),

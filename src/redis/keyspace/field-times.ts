@@ -1,6 +1,7 @@
 /** What the record of a hash with expiry times says about them, for whoever does not open it. */
 import { noteProgress } from '../../common/progress.ts';
 import type { Stamp } from '../../common/time.ts';
+import { addAll } from '../../common/util/add-to.ts';
 import { decodeCollection, encodeCollection } from '../types/collection.ts';
 import type { Entry } from './entry.ts';
 import { isLarge, lifetimeOfLarge, sizeOfLarge } from './pages/large.ts';
@@ -51,7 +52,7 @@ export function withoutExpired(record: Buffer, now: Stamp): Buffer {
   for (const [index, time] of hash.scores.entries()) {
     noteProgress();
     if (isPast(time, now)) continue;
-    texts.push(...hash.texts.slice(2 * index, 2 * index + 2));
+    addAll(texts, hash.texts.slice(2 * index, 2 * index + 2));
     times.push(time);
   }
   return encodeCollection({ ...hash, texts, scores: times.some((time) => time !== NEVER) ? times : [] });

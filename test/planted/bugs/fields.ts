@@ -41,10 +41,9 @@ export const fields: readonly Bug[] = [
     edits: [
       {
         file: TURN,
-        find: '    for (const effect of effects) {\n      noteProgress();\n      const replaced',
-        replace: `    for (const effect of effects) {
-      if (args[0]?.toString() === 'COPY' && isFieldNote(effect.key)) continue;
-      const replaced`,
+        find: 'of effects) this.#put(growing, effect, seq);',
+        replace:
+          "of effects) if (`${args[0]}` !== 'COPY' || !isFieldNote(effect.key)) this.#put(growing, effect, seq);",
       },
       { file: TURN, find: 'import { isHidden,', replace: 'import { isFieldNote, isHidden,' },
     ],

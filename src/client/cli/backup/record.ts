@@ -83,8 +83,9 @@ export function recordText(record: FoundKey & Pick<KeyRecord, 'database'>): stri
 
 const hasTimes = ({ type, scores }: Collection): boolean => typeWith(type, scores).hasTimes === true;
 
-const timesOf = ({ scores }: Collection): readonly (number | null)[] =>
-  scores.map((time) => (time === NEVER ? null : time));
+/** In a list, JSON has null for what is undefined. */
+const timesOf = ({ scores }: Collection): readonly (number | undefined)[] =>
+  scores.map((time) => (time === NEVER ? undefined : time));
 
 type TextOf = (bytes: Buffer) => string;
 

@@ -27,10 +27,10 @@ describe('a record', () => {
     const lineWith = (times: string): string =>
       `{"key":"h","type":"hash","value":["a","1","b","2"],"encoding":"utf8","fieldsExpireAt":${times}}`;
     const parsed = parseRecord(lineWith('[null,5]'));
-    const collection = parsed.kind === 'records' ? decodeCollection(parsed.records[0]!.value) : undefined;
-    expect(recordText({ key: Buffer.from('h'), expiresAtMs: undefined, collection: collection! })).to.equal(
-      lineWith('[null,5]'),
-    );
+    const [record] = parsed.kind === 'records' ? parsed.records : [];
+    const collection = record && decodeCollection(record.value);
+    const line = collection && recordText({ key: Buffer.from('h'), expiresAtMs: undefined, collection });
+    expect(line).to.equal(lineWith('[null,5]'));
     for (const times of ['[5]', '[0,5]', '["5",5]', '5'])
       expect(parseRecord(lineWith(times)).kind).to.equal('complaint');
   });

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
 import { key } from '../../../../src/common/ids.ts';
+import { invariant } from '../../../../src/common/invariant.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { below, prng } from '../../../../src/common/util/prng.ts';
 import { runOf, commandOf } from '../../../../src/redis/commands/registry.ts';
@@ -11,7 +12,10 @@ import { argsOf, expectTalk, Model, textOf } from '../model.ts';
 function draftAfter(model: Model, line: string): Draft {
   const args = argsOf(line);
   const draft = new Draft(model);
-  model.evaluate(runOf(commandOf(args[0]!)!)!, args, draft);
+  const spec = args[0] && commandOf(args[0]);
+  const run = spec && runOf(spec);
+  invariant(run !== undefined, 'it is a command on data');
+  model.evaluate(run, args, draft);
   return draft;
 }
 
