@@ -149,6 +149,7 @@ describe('the house', () => {
         'src/common/reply.ts',
         'src/common/invariant.ts',
         'src/common/progress.ts',
+        'src/common/redis-version.ts',
         'src/common/util/add-to.ts',
         'src/common/util/short-copy.ts',
       ];
