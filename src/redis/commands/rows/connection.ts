@@ -13,7 +13,7 @@ export const connection: readonly Row[] = [
   command('connection', 'auth', 'Authenticate the connection'),
   command('connection', 'client', 'Commands about connections', {
     remark:
-      '`PAUSE` affects only this server, and never holds an `UNPAUSE`. `TRACKING` covers every key at the gateway, and at a slave the keys read there; `NOLOOP` has no effect ([client-side caching](#client-side-caching)). `NO-EVICT` has no effect: there is no eviction',
+      '`PAUSE` affects only this server, and never holds an `UNPAUSE`. `TRACKING` covers every key at the gateway, and at a slave the keys read there; `NOLOOP` has no effect ([client-side caching](#client-side-caching)). `NO-EVICT` and `NO-TOUCH` have no effect',
     subcommands: {
       id: 'The client ID of this connection',
       getname: 'The name that this connection was given',
