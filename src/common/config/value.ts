@@ -9,7 +9,15 @@ import { isName, NAME_WANTED } from '../ids.ts';
 import { unreachable } from '../invariant.ts';
 import { type Address, isHost, parseAddress, parseRedisAddress, PORT_MAX } from '../address.ts';
 import { memoryValueOf } from '../maxmemory.ts';
-import type { ChoiceSetting, FlagSetting, ListSetting, Setting, TextForm, Value } from './setting.ts';
+import type {
+  ChoiceSetting,
+  FlagSetting,
+  IntegerSetting,
+  ListSetting,
+  Setting,
+  TextForm,
+  Value,
+} from './setting.ts';
 
 export type Parsed =
   { readonly kind: 'value'; readonly value: Value } | { readonly kind: 'complaint'; readonly text: string };
@@ -27,12 +35,8 @@ export function parseValue(setting: Setting, raw: unknown): Parsed {
 /** What a valid value looks like, as in "must be …". */
 export function wanted(setting: Setting): string {
   switch (setting.kind) {
-    case 'integer': {
-      if (setting.isMemoryValue === true) return 'a memory value, such as 1048576, 100mb or 2gb';
-      const number = setting.powerOfTwo === true ? 'a power of two' : 'a whole number';
-      const unit = setting.unit === undefined ? '' : ` (${setting.unit})`;
-      return `${number} from ${setting.min} to ${setting.max}${unit}`;
-    }
+    case 'integer':
+      return wantedInteger(setting);
     case 'integer-or-all':
       return `a whole number from ${setting.min} to ${setting.max}, or all`;
     case 'text':
@@ -50,6 +54,12 @@ export function wanted(setting: Setting): string {
     default:
       return unreachable(setting);
   }
+}
+
+function wantedInteger({ isMemoryValue, powerOfTwo, unit, min, max }: IntegerSetting): string {
+  if (isMemoryValue === true) return 'a memory value, such as 1048576, 100mb or 2gb';
+  const number = powerOfTwo === true ? 'a power of two' : 'a whole number';
+  return `${number} from ${min} to ${max}${unit === undefined ? '' : ` (${unit})`}`;
 }
 
 /** As in Redis. */
@@ -80,14 +90,8 @@ export function portsOf(text: string): readonly number[] | undefined {
 
 function parseScalar(setting: Exclude<Setting, ListSetting | FlagSetting>, raw: string | number): Parsed {
   switch (setting.kind) {
-    case 'integer': {
-      const number = wholeNumber(
-        setting.isMemoryValue === true ? `${memoryValueOf(`${raw}`)}` : raw,
-        setting,
-      );
-      const fits = number !== undefined && (setting.powerOfTwo !== true || isPowerOfTwo(number));
-      return fits ? { kind: 'value', value: number } : complaint(`must be ${wanted(setting)}`);
-    }
+    case 'integer':
+      return parseInteger(setting, raw);
     case 'integer-or-all': {
       const value = raw === 'all' ? raw : wholeNumber(raw, setting);
       return value === undefined ? complaint(`must be ${wanted(setting)}`) : { kind: 'value', value };
@@ -101,6 +105,13 @@ function parseScalar(setting: Exclude<Setting, ListSetting | FlagSetting>, raw: 
     default:
       return unreachable(setting);
   }
+}
+
+function parseInteger(setting: IntegerSetting, raw: string | number): Parsed {
+  const digits = setting.isMemoryValue === true ? (memoryValueOf(`${raw}`)?.toString() ?? '') : raw;
+  const number = wholeNumber(digits, setting);
+  const fits = number !== undefined && (setting.powerOfTwo !== true || isPowerOfTwo(number));
+  return fits ? { kind: 'value', value: number } : complaint(`must be ${wanted(setting)}`);
 }
 
 function parseChoice(setting: ChoiceSetting, raw: string | number): Parsed {

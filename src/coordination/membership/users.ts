@@ -55,7 +55,8 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
 }
 
 /** What all servers go by when the order is carried out, or why it is refused. Undefined: they do already. */
-function changedBy({ users, view }: State, order: SharedOrder): Shared | string | undefined {
+function changedBy(state: State, order: SharedOrder): Shared | string | undefined {
+  const { users, view } = state;
   const { all, libraries, dump, maxmemory } = users;
   const shared = { all, libraries, dump, maxmemory };
   if (order.kind === 'maxmemory')
@@ -70,7 +71,16 @@ function changedBy({ users, view }: State, order: SharedOrder): Shared | string 
     const changed = changedUsers(all, order.change);
     return changed instanceof Mistake ? changed.text : { ...shared, all: changed };
   }
-  const changed = changedLibraries(libraries, order.change);
+  return withLibraries(state, shared, order.change);
+}
+
+function withLibraries(
+  { users, view }: State,
+  shared: Shared,
+  change: LibrariesChange,
+): Shared | string | undefined {
+  const { libraries } = shared;
+  const changed = changedLibraries(libraries, change);
   if (changed instanceof Failure) return changed.text.replace(/^ERR /, '');
   const isInForce = users.orders.size === 0 && users.durable.version === users.version;
   if (changed === libraries && isInForce) return undefined;

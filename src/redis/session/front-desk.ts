@@ -41,7 +41,7 @@ import { ClientPause } from './client/client-pause.ts';
 import { isUsersChange } from './acl-command.ts';
 import { CommandFigures } from './info/command-figures.ts';
 import { passwordChangeIn } from './config/config-command.ts';
-import { passOnMaxmemoryChange } from './config/maxmemory-change.ts';
+import { passOnMaxmemoryChange } from './maxmemory-change.ts';
 import { Doorkeeper } from './doorkeeper.ts';
 import { isLibrariesChange } from './functions.ts';
 import { replyInScript } from './in-scripts.ts';

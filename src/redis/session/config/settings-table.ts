@@ -104,7 +104,7 @@ const SLOW = `SLOWLOG always has the last ${ENTRIES_MAX} commands that took ${SL
 
 const TRACKED = 'beyond that, all client-side caches are invalidated';
 
-/** These are always so, unless the cluster changes them (`maxmemory-change.ts`). Other values are refused, and the reason says what to use instead. */
+/** These are always so, unless the cluster changes them (`../maxmemory-change.ts`). Other values are refused, and the reason says what to use instead. */
 export const fixed: readonly Fixed[] = [
   ['save', '', savePoints, 'there are no snapshots: make backups with piazza-client backup'],
   ['appendonly', 'yes', yesOrNo, 'start the slaves with --storage lmdb instead', 'no'],

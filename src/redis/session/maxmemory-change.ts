@@ -1,11 +1,11 @@
 /** `CONFIG SET maxmemory` and `maxmemory-policy`: the leader journals the change, and brings it to every server. */
-import { EMPTY } from '../../../common/util/empty.ts';
-import { Failure, OK } from '../../../common/reply.ts';
-import { isWord } from '../../commands/parse/word.ts';
-import { clientNameOf } from '../client/client-line.ts';
-import type { DeskConnection } from '../role.ts';
-import type { Queued } from '../transactions/transaction.ts';
-import type { Settings } from './settings.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { Failure, OK } from '../../common/reply.ts';
+import { isWord } from '../commands/parse/word.ts';
+import { clientNameOf } from './client/client-line.ts';
+import type { DeskConnection } from './role.ts';
+import type { Queued } from './transactions/transaction.ts';
+import type { Settings } from './config/settings.ts';
 
 /** Returns false for any other command. The client's later commands wait until the change is in force at every server. */
 export function passOnMaxmemoryChange(
