@@ -11,6 +11,7 @@
 import { invariant } from '../../../common/invariant.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
+import { roomFor } from '../../../common/util/short-copy.ts';
 import { type Contents, decodeContents, encodeContents, PAIRS } from '../../keyspace/record.ts';
 import { lengthOf, type RdbWriter } from '../../rdb/plain.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
@@ -27,7 +28,7 @@ export const isZeros = (piece: Buffer): boolean =>
 
 /** Of the piece that has the byte at this offset. */
 export function pieceKeyOf(offset: number): Buffer {
-  const bytes = Buffer.allocUnsafe(4);
+  const bytes = roomFor(4);
   bytes.writeUInt32BE(Math.floor(offset / PIECE_BYTES));
   return bytes;
 }

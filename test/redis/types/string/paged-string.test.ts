@@ -5,8 +5,6 @@ import { isHidden, key } from '../../../../src/common/ids.ts';
 import { below, prng } from '../../../../src/common/util/prng.ts';
 import { Draft } from '../../../../src/redis/keyspace/draft.ts';
 import { rootsAt } from '../../../../src/redis/keyspace/pages/large.ts';
-import { runOf } from '../../../../src/redis/commands/registry.ts';
-import { checkCommand, type Checked } from '../../../../src/redis/commands/check.ts';
 import { argsOf, expectTalk, Model, textOf } from '../model.ts';
 
 const withoutPages = (): Model => Object.assign(new Model(), { supports: () => false });
@@ -117,7 +115,7 @@ describe('a string on pages', () => {
     const model = new Model();
     const args = [...argsOf('EVAL'), Buffer.from("redis.call('SETBIT', 'a', 1e6, 1)"), ...argsOf('0')];
     const draft = new Draft(model);
-    model.evaluate(runOf((checkCommand(args) as Checked).spec)!, args, draft);
+    model.evaluate({ kind: 'write', write: (words, on) => on.script(words) }, args, draft);
     expect(draft.planted)
       .to.have.length(1)
       .and.deep.equal(rootsAt(model.find(key(Buffer.from('a')))));
