@@ -200,7 +200,6 @@ describe('a line of export with a stream', () => {
     [{ entries: [['2', 'f', 'v']], lastId: '1' }, 'an entry above its last id'],
     [{ entries: [], groups: [{ name: 'g', lastId: '$' }] }, 'an id that is missing or not valid'],
   ] as const)
-    // prettier-ignore
     it(`is refused with ${complaint}`, () => {
       expect(imported(lineOf(value))).to.contain(complaint);
     });
