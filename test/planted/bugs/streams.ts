@@ -1,5 +1,6 @@
 /** Streams without one of their rules. */
 import type { Bug } from '../bug.ts';
+import { RESENDING } from '../worlds.ts';
 
 const [SOURCES, TESTS] = ['src/redis/types/stream', 'test/redis/types/stream'];
 
@@ -10,6 +11,13 @@ export const streams: readonly Bug[] = [
     leavesOut: 'Ids follow the clock of the partition, which stays ahead once a machine was.',
     test: `${TESTS}/entries.test.ts`,
     edits: [{ file: `${SOURCES}/entries.ts`, find: 'Math.floor(now - aheadMs)', replace: 'Math.floor(now)' }],
+  },
+  {
+    name: 'stream-ids-by-the-clock-alone',
+    rule: 'X1',
+    leavesOut: 'An id is the time, also if the last one is not lower.',
+    worlds: { ...RESENDING, kinds: ['wall-jump', 'crash', 'rush'], troubledMs: 20_000 },
+    edits: [{ file: `${SOURCES}/entries.ts`, find: 'if (isBelow(last, id)) return id;', replace: "if (wanted === 'any' || isBelow(last, id)) return id;" }],
   },
   {
     name: 'stream-forgets-its-last-id',
