@@ -69,6 +69,10 @@ const idsIn = ({ command, reply }: Operation): readonly string[] =>
 const countOf = ({ command }: Operation): number =>
   command.includes('COUNT') ? Number(command[command.indexOf('COUNT') + 1]) : Infinity;
 
+/** Whether the entry was certainly there when the read began. */
+const wasBefore = (entry: Known | undefined, { began, copy }: Operation): boolean =>
+  entry !== undefined && copy === undefined && entry.heardAt < began;
+
 /** The ids of these runs are exact as numbers. */
 function compareIds(one: string, other: string): number {
   const [ms = 0, sequence = 0] = one.split('-').map(Number);
@@ -160,22 +164,24 @@ class Stream {
   #checkRead(read: Operation): void {
     const from = read.command.at(-1);
     const start = this.#startOf(read);
-    if (from === '$') {
-      const first = this.#entries[start ?? -1];
-      if (read.copy === undefined && first !== undefined && first.heardAt < read.began)
-        throw new Impossible(read, `${first.id} is not new`);
-      return;
-    }
+    if (from === '$') return this.#checkNew(read, this.#entries[start ?? -1]);
     const next = this.#placeOf(from) + 1;
     const due = Math.max(next, this.#firstKept(read.ended));
-    if (start !== undefined && start < next) throw new Impossible(read, 'an entry comes twice');
-    if (start !== undefined && start > due)
-      throw new Impossible(read, `${this.#entries[due]?.id} is left out`);
+    if (start === undefined) return this.#checkEnd(read, due);
+    if (start < next) throw new Impossible(read, 'an entry comes twice');
+    if (start > due) throw new Impossible(read, `${this.#entries[due]?.id} is left out`);
     const count = idsIn(read).length;
-    if (read.copy !== undefined || count === countOf(read)) return;
-    const missing = this.#entries[Math.max(due, (start ?? 0) + count)];
-    if (missing !== undefined && missing.heardAt < read.began)
-      throw new Impossible(read, `${missing.id} is missing`);
+    if (count < countOf(read)) this.#checkEnd(read, Math.max(due, start + count));
+  }
+
+  #checkNew(read: Operation, first: Known | undefined): void {
+    if (wasBefore(first, read)) throw new Impossible(read, `${first?.id} is not new`);
+  }
+
+  /** It says that the stream ends before this place. */
+  #checkEnd(read: Operation, place: number): void {
+    const entry = this.#entries[place];
+    if (wasBefore(entry, read)) throw new Impossible(read, `${entry?.id} is missing`);
   }
 
   /** Entries that no consumer has heard of must have gone to one whose outcome is not known. */

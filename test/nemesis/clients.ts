@@ -153,23 +153,30 @@ export class Clients {
   }
 
   async #work(client: Client, random: Prng): Promise<void> {
-    const { history, workload, replication } = this.#plan;
-    const connection = client.connection ?? ((): string => client.name);
+    const { workload } = this.#plan;
     const key = STREAMS[this.#clients.indexOf(client) % STREAMS.length] ?? '';
     const stream = new StreamClient(key, client.name, random, () => this.#entryValue());
-    const writer = (): Workload | StreamClient => (random.next() < STREAM_SHARE ? stream : workload);
+    const other = (): readonly string[] =>
+      client.copy === undefined ? workload.next() : workload.nextRead();
     while (!this.#isStopping) {
-      const source = client.copy === undefined && client.next === undefined ? writer() : undefined;
-      const command = source?.next() ?? client.next?.(random) ?? workload.nextRead();
-      const copy = client.copy?.();
-      // Where every member answers strongly, its answer is judged like any other.
-      const at = copy === undefined || traits[replication].isReadAnywhere ? {} : { copy };
-      const heard = await history.record({ client: connection, command, ...at }, client.ask);
-      if (heard.kind === 'unknown' && !isRead(command)) workload.leftOpen(command);
-      if (heard.kind === 'answer' && source === stream) stream.hear(command, heard.answer);
+      const isOnStream = client.copy === undefined && random.next() < STREAM_SHARE;
+      const command = isOnStream ? stream.next() : other();
+      const heard = await this.#operate(client, command);
+      if (isOnStream && heard.kind === 'answer') stream.hear(command, heard.answer);
       const thinkMs = THINK_MIN_MS + below(random, THINK_MAX_MS - THINK_MIN_MS);
       await pause(heard.kind === 'answer' ? thinkMs : REFUSED_MS);
     }
+  }
+
+  async #operate(client: Client, command: readonly string[]): Promise<Heard> {
+    const { history, workload, replication } = this.#plan;
+    const connection = client.connection ?? ((): string => client.name);
+    const copy = client.copy?.();
+    // Where every member answers strongly, its answer is judged like any other.
+    const at = copy === undefined || traits[replication].isReadAnywhere ? {} : { copy };
+    const heard = await history.record({ client: connection, command, ...at }, client.ask);
+    if (heard.kind === 'unknown' && !isRead(command)) workload.leftOpen(command);
+    return heard;
   }
 }
 

@@ -17,7 +17,13 @@ export const streams: readonly Bug[] = [
     rule: 'X1',
     leavesOut: 'An id is the time, also if the last one is not lower.',
     worlds: { ...RESENDING, kinds: ['wall-jump', 'crash', 'rush'], troubledMs: 20_000 },
-    edits: [{ file: `${SOURCES}/entries.ts`, find: 'if (isBelow(last, id)) return id;', replace: "if (wanted === 'any' || isBelow(last, id)) return id;" }],
+    edits: [
+      {
+        file: `${SOURCES}/entries.ts`,
+        find: 'if (isBelow(last, id)) return id;',
+        replace: "if (wanted === 'any' || isBelow(last, id)) return id;",
+      },
+    ],
   },
   {
     name: 'stream-forgets-its-last-id',
