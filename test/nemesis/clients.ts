@@ -156,10 +156,11 @@ export class Clients {
     const { workload } = this.#plan;
     const key = STREAMS[this.#clients.indexOf(client) % STREAMS.length] ?? '';
     const stream = new StreamClient(key, client.name, random, () => this.#entryValue());
+    const isWriter = client.copy === undefined && client.next === undefined;
     const other = (): readonly string[] =>
-      client.copy === undefined ? workload.next() : workload.nextRead();
+      client.next?.(random) ?? (isWriter ? workload.next() : workload.nextRead());
     while (!this.#isStopping) {
-      const isOnStream = client.copy === undefined && random.next() < STREAM_SHARE;
+      const isOnStream = isWriter && random.next() < STREAM_SHARE;
       const command = isOnStream ? stream.next() : other();
       const heard = await this.#operate(client, command);
       if (isOnStream && heard.kind === 'answer') stream.hear(command, heard.answer);
