@@ -38,7 +38,7 @@ export const streams: readonly Bug[] = [
     name: 'delivered-entries-not-kept',
     rule: 'X3',
     leavesOut: 'The answer to XREADGROUP is not kept, so with NOACK a failover loses its entries.',
-    test: `${TESTS}/groups.test.ts`,
+    test: `${TESTS}/group-commands.test.ts`,
     edits: [{ file: `${SOURCES}/reading.ts`, find: '    takes: true,\n', replace: '' }],
   },
   {
@@ -80,7 +80,7 @@ export const streams: readonly Bug[] = [
     name: 'each-poll-is-a-write',
     rule: 'X7',
     leavesOut: 'A consumer that gets nothing is noted each time.',
-    test: `${TESTS}/groups.test.ts`,
+    test: `${TESTS}/group-commands.test.ts`,
     edits: [{ file: `${SOURCES}/opening.ts`, find: 'const SEEN_MS = 1_000;', replace: 'const SEEN_MS = 0;' }],
   },
 ];
