@@ -43,7 +43,7 @@ export const fields: readonly Bug[] = [
         file: TURN,
         find: 'of effects) this.#put(growing, effect, seq);',
         replace:
-          "of effects) if (`${args[0]}` !== 'COPY' || !isFieldNote(effect.key)) this.#put(growing, effect, seq);",
+          "of effects) if (String(args[0]) !== 'COPY' || !isFieldNote(effect.key)) this.#put(growing, effect, seq);",
       },
       { file: TURN, find: 'import { isHidden,', replace: 'import { isFieldNote, isHidden,' },
     ],

@@ -214,7 +214,7 @@ describe('an owner that copies much at once', () => {
     const [a, c] = pair();
     orderGrow(a);
     exchange([a, c], but('copy-part'));
-    a.run(`SETRANGE ${K2} ${8 << 20} x`);
+    a.run(`SET ${K2} ${'x'.repeat(8 << 20)}`);
     a.wait(600);
     a.tick();
     exchange([a, c], but('append'));

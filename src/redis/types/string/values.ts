@@ -100,9 +100,10 @@ const getex: Write = (args, draft) => {
   const name = key(argument(args, 1));
   const existing = draft.get(name);
   if (existing === undefined) return undefined;
-  // A string on pages stays there.
-  if (instant !== undefined && instant !== existing.expiresAt)
-    draft.put(name, { ...(draft.entry(name) ?? existing), expiresAt: instant });
+  if (instant === undefined || instant === existing.expiresAt) return existing.value;
+  // A string on pages stays there. Any other is put back as the very buffer of the reply, which then needs no caching.
+  const stored = draft.entry(name);
+  draft.put(name, { ...(stored?.isCollection === true ? stored : existing), expiresAt: instant });
   return existing.value;
 };
 
