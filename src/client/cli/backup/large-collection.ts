@@ -88,6 +88,9 @@ export class LargeCollection {
     if (typeof count !== 'number' || count > this.#count || count < this.#count - this.#expiring)
       throw new RefusedError('ERR', `not all of its ${this.#count} elements were there at the end`);
     if (count === 0 && this.#expiring > 0) return OK;
+    // A later SETRANGE gives an evicted string its whole length again, but not its expiry time.
+    if (this.#expiring === 0 && (await send(['PTTL', this.#beside])) === -1)
+      throw new RefusedError('ERR', 'it was evicted before all its parts were stored');
     if (expiresAtMs === undefined) await send(['PERSIST', this.#beside]);
     else if (expiresAtMs > wallMs()) await send(['PEXPIREAT', this.#beside, `${expiresAtMs}`]);
     else return send(['DEL', this.#beside]);

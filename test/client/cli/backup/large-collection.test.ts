@@ -34,7 +34,7 @@ const commands: Readonly<Record<string, (held: Held, name: string, rest: readonl
 };
 
 /** After `last` commands it takes no more. */
-function clusterOf(held: Held, { level = 3, last = Infinity } = {}) {
+function clusterOf(held: Held, { level = 3, last = Infinity, ttl = 1_000 } = {}) {
   const asked: string[] = [];
   const cluster = mapCluster({
     status: () => Promise.resolve({ ...status, level }),
@@ -43,6 +43,7 @@ function clusterOf(held: Held, { level = 3, last = Infinity } = {}) {
       if (word === 'DBSIZE') return Promise.resolve(0);
       if (asked.length >= last) return Promise.reject(new RefusedError('NOSPACE', 'full'));
       asked.push(word);
+      if (word === 'PTTL') return Promise.resolve(ttl);
       return Promise.resolve(commands[word]?.(held, name, rest));
     },
   });
@@ -80,6 +81,13 @@ describe('a collection that is too large for one write', () => {
         await restored(clusterOf(held), '--merge', merge);
         expect(held.get('jobs')).to.deep.equal(names);
       }
+  });
+
+  it('is refused if it was evicted and made anew on the way', async () => {
+    const held: Held = new Map();
+    const { err } = await restored(clusterOf(held, { ttl: -1 }));
+    expect(err.join()).to.contain('evicted');
+    expect(held.has('jobs')).to.equal(false);
   });
 
   it('replaces what is there, or leaves it', async () => {
