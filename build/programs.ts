@@ -27,7 +27,7 @@ const ENTRIES = [
 /** An expression for the folder of all programs, in any of the entries. */
 const ROOT = String.raw`import.meta.url.replace(/[^/]+\/(io\/)?[^/]+$/, '')`;
 
-/** Node's globals of these names are getters, which V8 calls at each use. */
+/** Node's globals of these names are getters, which V8 calls at each use. So the source does not import them. */
 const IMPORTED_GLOBALS = `import { Buffer } from 'node:buffer'; import { performance } from 'node:perf_hooks';`;
 
 /** Modules find other files by their own address, so each is told the one that it would have if it stood alone. */

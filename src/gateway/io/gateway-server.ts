@@ -11,7 +11,6 @@
  * `gateway-commands.ts` decides what clients are answered. The machine decides which slave gets a command, and when.
  * Questions about the cluster (`PIAZZA STATUS` and others) go to the process that started the gateway.
  */
-import { performance } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { textOf } from '../../redis/commands/errors.ts';

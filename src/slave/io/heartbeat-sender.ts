@@ -9,7 +9,6 @@
  * is noticed. The same timer measures how late the loop is, and serves for everything else that the slave must look
  * after this often: each time an idle process wakes up costs more than the work that it does then.
  */
-import { performance } from 'node:perf_hooks';
 import { Worker } from 'node:worker_threads';
 
 import type { Address } from '../../common/address.ts';
