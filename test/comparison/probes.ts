@@ -72,6 +72,9 @@ const scanning =
     pair.expectAlike(command, ours, theirs, 'all pages of ');
   };
 
+/** The RDB type of a hash whose fields expire, in Redis and Piazza. Valkey has a type of its own, and refuses this one. */
+const HASH_WITH_TIMES = 24;
+
 /** Each restores what the other has dumped. */
 const dumping: Probe = async (scene, pair) => {
   const key = (): string => (scene.type === 'string' ? scene.member() : scene.dice.pick(scene.keys));
@@ -83,7 +86,7 @@ const dumping: Probe = async (scene, pair) => {
   const restore = (payload: string): Command => ['RESTORE', target, '0', payload, 'REPLACE'];
   const restored = await Promise.all([
     pair.ours.ask(restore(fromTheirs)),
-    pair.theirs.ask(restore(fromOurs)),
+    pair.theirs.ask(restore(fromOurs.charCodeAt(0) === HASH_WITH_TIMES ? fromTheirs : fromOurs)),
   ]);
   if (restored.some((answer) => answer !== '+OK'))
     throw new Error(
