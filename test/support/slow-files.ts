@@ -27,6 +27,7 @@ export const slowFiles = {
     'redis-dumps',
     'released-data',
     'script-oracle',
+    'shapes',
     'silent-coordination',
     'unread-answers',
     'wrong-clock',
@@ -64,7 +65,7 @@ export const slowFiles = {
     'upgrade',
     'zones',
   ]),
-  browser: below('browser', ['lab', 'machines', 'million']),
+  browser: below('browser', ['data', 'lab', 'machines', 'million']),
   alone: below('system/alone', ['busy-machine']),
 } as const;
 
