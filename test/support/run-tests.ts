@@ -14,7 +14,10 @@ import { isSuite, runSuite, stopSuites, type SuiteName, suiteNames } from './sui
 type Rounds = readonly (readonly (readonly SuiteName[])[])[];
 
 const USUAL: Rounds = [
-  [['unit'], ['parts', 'simulation', 'server']],
+  [
+    ['unit', 'simulation'],
+    ['parts', 'server'],
+  ],
   // Tests of faults often wait, and seldom for a processor. So the tests of what does not fail run beside them.
   [['system'], ['clients']],
   [['browser']],
@@ -27,10 +30,9 @@ const QUICK: Rounds = [[['quick-unit'], ['types', 'quick-simulation']]];
 
 const LONG: Rounds = [
   [
-    ['slow-system', 'slow-unit'],
+    ['slow-system', 'slow-unit', 'slow-browser'],
     ['slow-parts', 'slow-clients', 'long'],
   ],
-  [['slow-browser']],
   [['slow-alone']],
 ];
 
