@@ -15,7 +15,7 @@ import { keysOf } from '../../src/redis/commands/check.ts';
 import { commandOf } from '../../src/redis/commands/registry.ts';
 import type { Partition, SlaveId } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
-import { Failure, type Reply } from '../../src/common/reply.ts';
+import { Failure, NO_LIST, type Reply } from '../../src/common/reply.ts';
 import { traits } from '../../src/common/replication.ts';
 import { partitionOf, slotOf } from '../../src/common/slot.ts';
 import { after } from '../../src/common/time.ts';
@@ -89,7 +89,8 @@ export class LeaseTruths {
 
   /** An answer is given to a client. */
   checkAnswer(slave: SlaveProcess, { args, reply, readOnly, cameAt }: Given): void {
-    const partition = reply instanceof Failure ? undefined : partitionRead(slave, args);
+    // The timeout of a blocked reader tells only what it had read before.
+    const partition = reply instanceof Failure || reply === NO_LIST ? undefined : partitionRead(slave, args);
     if (partition === undefined) return;
     const replica = slave.state.replicas[partition];
     if (replica !== undefined && isAuthority(replica, slave.now())) return;
