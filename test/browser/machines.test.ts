@@ -51,6 +51,17 @@ describe('the dashboard of three machines', function () {
     expect(await page.locator('.x-axis').last().innerText()).to.match(/^\d\d:\d\d:[03]0/);
   });
 
+  it('counts the commands of a client of the master', async () => {
+    const master = new Redis(await servers[0].namedMaster());
+    const writing = setInterval(() => void master.set('key', 'value'), 5);
+    try {
+      await page.getByText(/Commands per second [1-9]\d/).waitFor();
+    } finally {
+      clearInterval(writing);
+      await master.quit();
+    }
+  });
+
   it('has the slow commands of every machine, each once', async () => {
     for (const server of servers) await runSlowly(server);
     await go('Slow log');

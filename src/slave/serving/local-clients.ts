@@ -24,6 +24,8 @@ interface Parts {
 
 export class LocalClients implements LocalSlave {
   wantsChanges = false;
+  /** Their commands pass no front desk of the slave, so they are counted here. */
+  commandCount = 0;
   /** Also those of the gateway's links to this slave, since WATCH may come on one way and EXEC on the other. */
   readonly watches = new Watches();
   readonly #parts: Parts;
@@ -49,14 +51,21 @@ export class LocalClients implements LocalSlave {
     client.mayFlush = allowFlush;
     client.watches = this.watches;
     return {
-      command: (spec, args) => data.take(client, spec, args),
-      transaction: (step) => transactions.take(client, step),
+      command: (spec, args) => {
+        this.commandCount += 1;
+        return data.take(client, spec, args);
+      },
+      transaction: (step) => {
+        this.commandCount += step.kind === 'execute' ? step.commands.length : 1;
+        return transactions.take(client, step);
+      },
       takeInPlace: (input, accept) => {
         const start = input.at;
         const write = this.#writes.next(input);
         const isTaken = write !== undefined && accept(write.args, input.at - start);
         if (isTaken) data.write(client, write);
         else input.at = start;
+        this.commandCount += Number(isTaken);
         return isTaken;
       },
     };
@@ -71,6 +80,7 @@ export class LocalClients implements LocalSlave {
       },
       answer: (input, output, protocol) => {
         const count = reads.answer(input, output, protocol);
+        this.commandCount += count;
         if (count > 0) data.tellUse(host.now());
         return count;
       },
