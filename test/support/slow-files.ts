@@ -11,9 +11,11 @@ export const slowFiles = {
   unit: [
     ...below('contract', ['chain', 'raft', 'return', 'successor', 'two-phase']),
     ...below('judge', ['linearizability-law']),
-    ...below('redis/lua', ['budget']),
+    ...below('redis/lua', ['budget', 'script']),
+    ...below('client/cli/backup', ['large-collection']),
   ],
   parts: below('system/parts', [
+    'backup',
     'children',
     'client-cli',
     'coordination-server',
@@ -25,6 +27,7 @@ export const slowFiles = {
     'passwords',
     'process',
     'redis-dumps',
+    'redis-oracle',
     'released-data',
     'script-oracle',
     'shapes',
@@ -76,13 +79,7 @@ export const notQuick: readonly string[] = [
   'test/client/cli/**',
   ...below('coordination', ['leading/writer']),
   ...below('gateway', ['direct/direct']),
-  ...below('redis', [
-    'commands/part',
-    'keyspace/opened',
-    'keyspace/pages/tree',
-    'lua/script',
-    'types/gathering',
-  ]),
+  ...below('redis', ['commands/part', 'keyspace/opened', 'keyspace/pages/tree', 'types/gathering']),
   ...below('slave', [
     'control-input',
     'migration/sender',
