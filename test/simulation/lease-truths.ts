@@ -89,8 +89,7 @@ export class LeaseTruths {
 
   /** An answer is given to a client. */
   checkAnswer(slave: SlaveProcess, { args, reply, readOnly, cameAt }: Given): void {
-    // The timeout of a blocked reader tells only what it had read before.
-    const partition = reply instanceof Failure || reply === NO_LIST ? undefined : partitionRead(slave, args);
+    const partition = tellsNothing(reply) ? undefined : partitionRead(slave, args);
     if (partition === undefined) return;
     const replica = slave.state.replicas[partition];
     if (replica !== undefined && isAuthority(replica, slave.now())) return;
@@ -154,6 +153,9 @@ function partitionRead({ state: { view } }: SlaveProcess, said: readonly Buffer[
   if (first === undefined || view === undefined) return undefined;
   return partitionOf(slotOf(first), view.settings.partitions);
 }
+
+/** The timeout of a blocked reader tells only what it had read before. */
+const tellsNothing = (reply: Reply): boolean => reply instanceof Failure || reply === NO_LIST;
 
 /** Promises of the start before may still run. */
 const isYoung = ({ process: { clock }, state: { host } }: SlaveProcess): boolean =>
