@@ -10,11 +10,24 @@ export const memoryLimitBytes = Math.min(totalmem(), process.constrainedMemory()
 
 export const hasMemoryLimit = memoryLimitBytes < totalmem();
 
+let lastResidentBytes = 0;
+
+/** On Linux this opens a file. While the process has no descriptor left, the last figure stands. */
+export function residentBytes(): number {
+  try {
+    lastResidentBytes = process.memoryUsage.rss();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException; // It is that of a system call.
+    if (code !== 'EMFILE' && code !== 'ENFILE') throw error;
+  }
+  return lastResidentBytes;
+}
+
 /** `dir`: undefined if it keeps nothing on disk. */
 export const resourcesOf = (
   dir: string | undefined,
 ): Pick<Usage, 'memoryBytes' | 'memoryLimitBytes' | 'disk'> => ({
-  memoryBytes: process.memoryUsage.rss(),
+  memoryBytes: residentBytes(),
   memoryLimitBytes,
   disk: dir === undefined ? undefined : spaceAt(dir),
 });

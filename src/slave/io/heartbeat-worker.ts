@@ -16,6 +16,7 @@ import { EMPTY } from '../../common/util/empty.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { invariant, unreachable } from '../../common/invariant.ts';
 import { processorMs } from '../../common/io/clock.ts';
+import { residentBytes } from '../../common/io/resources.ts';
 import { contentOf, isSignedWith, signed } from '../../common/io/signed-datagram.ts';
 import { openUdp } from '../../common/io/udp.ts';
 import { progressIn } from '../../common/progress.ts';
@@ -124,7 +125,7 @@ function look(looksPerBeat: number): void {
   if (looks % looksPerBeat === 0 || (isBusy && !wasBusy)) beat();
 }
 
-const usage = (): Usage => ({ processorMs: processorMs(), residentBytes: process.memoryUsage.rss() });
+const usage = (): Usage => ({ processorMs: processorMs(), residentBytes: residentBytes() });
 
 function beat(): void {
   if (identity === undefined || target === undefined) return;

@@ -4,9 +4,11 @@
  */
 import { randomBytes } from 'node:crypto';
 import { arch, release, totalmem, type } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
 
 import type { ProcessFacts, Traffic } from '../info/info.ts';
 import { now, wallNow } from '../../../common/io/clock.ts';
+import { residentBytes } from '../../../common/io/resources.ts';
 import type { RespServer } from '../../protocol/io/server.ts';
 
 /** The shortest time over which rates are computed. Until then the last ones are reported again. */
@@ -45,7 +47,8 @@ export class ProcessInfo {
 
   facts(server: Clients | undefined, commandsProcessed: number): ProcessFacts {
     const { port, sockets, connectionsMax, accepted, rejected, traffic } = server ?? NO_CLIENTS;
-    const { heapUsed, external, rss } = process.memoryUsage();
+    const { used_heap_size: heapUsed, external_memory: external } = getHeapStatistics();
+    const rss = residentBytes();
     const { user, system } = process.cpuUsage();
     const { commands, ...trafficPerSecond } = this.#ratesOf({ commands: commandsProcessed, ...traffic });
     return {
