@@ -14,6 +14,7 @@ import { fillSome } from './replication/filling.ts';
 import { trimRecords } from './log/record-log.ts';
 import { discard } from './replication/oath.ts';
 import { giveUpLate } from './replication/history.ts';
+import { remindSource } from './replication/copy.ts';
 import { remindPeers } from './replication/owner.ts';
 import { renew } from './replication/renewal.ts';
 import { growOf, type Host, isLevelCopy, isOpen, isRetired, type Replica } from './replication/replica.ts';
@@ -63,6 +64,7 @@ export function tick(state: State): void {
   const { host } = state;
   const replicas = replicasOf(state);
   for (const replica of replicas) {
+    remindSource(replica, host);
     if (!isBusy(replica, host)) continue;
     giveUpLate(replica, host);
     remindPeers(replica, host);

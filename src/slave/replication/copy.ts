@@ -36,6 +36,9 @@ import {
 } from './replica.ts';
 import type { Learning } from './role.ts';
 
+/** A source that misses an answer asks again after one lease. A copy waits longer, so that both do not ask at once. */
+const LEVEL_WAIT_LEASES = 4;
+
 /**
  * Its source, or an owner that looks for the best log, tells this copy the configuration and asks where its log ends.
  */
@@ -61,6 +64,7 @@ export function onProbe(replica: Replica, { from, sentAt }: Sent, item: ProbeIte
   if (isSource) {
     role.isLevel = false;
     role.levelRound = round;
+    role.waitingSince = host.now;
   }
   const { epoch } = configuration;
   const { end } = replica.log;
@@ -87,6 +91,7 @@ export function onLevel(replica: Replica, from: SlaveId, item: LevelItem, host: 
   const { role } = replica;
   if (role.kind !== 'copy' || role.levelRound !== item.round || !isOfSource(replica, from, item, host))
     return;
+  role.waitingSince = host.now;
   if (!merge(replica, item.entries, host)) return;
   if (item.end === undefined) return;
   if (!replica.log.has(item.end)) return;
@@ -97,6 +102,20 @@ export function onLevel(replica: Replica, from: SlaveId, item: LevelItem, host: 
   // The source may have missed what was acknowledged before, so it is told again.
   replica.committedTold = NOT_TOLD;
   acknowledge(replica, from, item.sentAt, host);
+}
+
+/**
+ * Reports a gap if its position or the `level` for it was lost, so that the source asks again. The source of an idle
+ * partition misses no acknowledgement, and would notice only at the next write.
+ */
+export function remindSource(replica: Replica, host: Host): void {
+  const { role, partition, configuration } = replica;
+  if (role.kind !== 'copy' || role.levelRound === undefined || isFenced(replica)) return;
+  if (host.now - role.waitingSince <= LEVEL_WAIT_LEASES * host.leaseMs) return;
+  role.waitingSince = host.now;
+  const source = host.protocol.sourceOf(configuration, host.self.slave);
+  if (source === undefined) return;
+  host.out.ack(source, { partition, epoch: configuration.epoch, seq: replica.durable, echo: 0, isGap: true });
 }
 
 /** Acknowledges the log up to its present end as soon as that is durable. */

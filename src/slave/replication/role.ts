@@ -43,6 +43,8 @@ export interface Copy {
   rounds: number;
   /** The position that its source has not answered yet. */
   levelRound: number | undefined;
+  /** Since when it has waited for that answer, or for its next part. */
+  waitingSince: Instant;
   /** Where the log ended when it was last brought in sync. Other members may know that more of it is committed. */
   levelledTo: number;
 }
@@ -140,6 +142,7 @@ export const newCopy = (): Copy => ({
   isLevel: false,
   rounds: 0,
   levelRound: undefined,
+  waitingSince: NEVER,
   levelledTo: 0,
 });
 

@@ -147,6 +147,24 @@ describe('a copy that is levelled', () => {
     expect(copy.end).to.equal('3.3');
   });
 
+  it('reports a gap while no level answers its position, though nothing is written', () => {
+    const copy = levelled(entries('3'));
+    const patience = 4 * copy.bench.state.host.leaseMs;
+    copy.probe(2);
+    copy.bench.persist();
+    copy.bench.wait(patience);
+    copy.bench.tick();
+    expect(copy.acks).to.deep.equal([]);
+    copy.bench.wait(1);
+    copy.bench.tick();
+    expect(copy.acks).to.deep.equal(['gap 1']);
+    copy.level([]);
+    copy.bench.persist();
+    copy.bench.wait(patience + 1);
+    copy.bench.tick();
+    expect(copy.acks).to.deep.equal(['gap 1', '1']);
+  });
+
   it('cuts nothing for a level that comes twice', () => {
     const copy = levelled(entries('3'));
     copy.append(entry(2, 3, 3));
