@@ -10,12 +10,20 @@ const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
 /** The hash of a text's UTF-16 units, 0 ≤ hash < 2^32. */
-export function hash32(text: string): number {
-  let mixed = FNV_OFFSET;
-  for (let index = 0; index < text.length; index += 1) {
-    mixed = Math.imul(mixed ^ text.charCodeAt(index), FNV_PRIME);
-  }
-  return finalise(mixed);
+export const hash32 = (text: string): number => finalise(fnv1a(text));
+
+/** FNV-1a alone. */
+export function fnv1a(text: string): number {
+  let hash = FNV_OFFSET;
+  for (let at = 0; at < text.length; at += 1) hash = Math.imul(hash ^ text.charCodeAt(at), FNV_PRIME);
+  return hash >>> 0;
+}
+
+/** The same value as for a text that has one character for each of these bytes. */
+export function fnv1aOfBytes(bytes: Buffer, from: number, to: number): number {
+  let hash = FNV_OFFSET;
+  for (let at = from; at < to; at += 1) hash = Math.imul(hash ^ (bytes[at] as number), FNV_PRIME); // In bounds.
+  return hash >>> 0;
 }
 
 /**

@@ -6,6 +6,7 @@
  * The age is no time: it rises as data is written. Keys that share a cell seem as recent as the most recent of them.
  */
 import type { Key } from '../../common/ids.ts';
+import { fnv1a } from '../../common/util/hash.ts';
 import { scaledToMemory } from '../../common/memory-limit.ts';
 
 const CELLS_MIN = 1 << 12;
@@ -24,18 +25,18 @@ export class Recency {
   /** Since the age has risen. */
   #writtenBytes = 0;
 
-  /** `hash`: as `AnswerCache` computes it. */
+  /** `hash`: the key's FNV-1a. */
   touchHash(hash: number): void {
     this.#cells[this.#cellOf(hash)] = this.#age;
   }
 
   touch(key: Key): void {
-    this.touchHash(hashOf(key));
+    this.touchHash(fnv1a(key));
   }
 
   /** The age at its last use. */
   usedAt(key: Key): number {
-    return this.#age - ((this.#age - (this.#cells[this.#cellOf(hashOf(key))] ?? 0)) & AGE_MASK);
+    return this.#age - ((this.#age - (this.#cells[this.#cellOf(fnv1a(key))] ?? 0)) & AGE_MASK);
   }
 
   noteWritten(bytes: number, shareBytes: number): void {
@@ -58,11 +59,4 @@ export class Recency {
   #cellOf(hash: number): number {
     return (hash ^ (hash >>> 15)) & (this.#cells.length - 1);
   }
-}
-
-/** FNV-1a. */
-function hashOf(key: Key): number {
-  let hash = 0x811c9dc5;
-  for (let at = 0; at < key.length; at += 1) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193);
-  return hash;
 }

@@ -12,6 +12,7 @@
  * of a table that was wiped have another incarnation, and no longer count.
  */
 import { copyOfPart, putBytes, putText } from '../../common/util/short-copy.ts';
+import { fnv1aOfBytes } from '../../common/util/hash.ts';
 import { scaledToMemory } from '../../common/memory-limit.ts';
 import { databaseOf, type Key, type Slot } from '../../common/ids.ts';
 import { NEVER } from '../../redis/keyspace/time.ts';
@@ -81,7 +82,7 @@ export class AnswerCache {
 
   /** The entry of the key that is between these offsets, or NONE. It is valid until the next entry is made. */
   find(bytes: Buffer, from: number, to: number): number {
-    const hash = hashOf(bytes, from, to);
+    const hash = fnv1aOfBytes(bytes, from, to);
     this.lastHash = hash | 0;
     const place = this.#placeOf(hash, bytes, from, to);
     return place === NONE ? NONE : (this.#index[place + 2] as number); // Every place has four words.
@@ -159,7 +160,7 @@ export class AnswerCache {
   forgetAt(bytes: Buffer, from: number, to: number): void {
     if (this.#lap === 1 && this.#end === 0) return;
     if (to - from > SHORT_KEY_BYTES_MAX) return;
-    const place = this.#placeOf(hashOf(bytes, from, to), bytes, from, to);
+    const place = this.#placeOf(fnv1aOfBytes(bytes, from, to), bytes, from, to);
     if (place !== NONE) this.#index[place + 1] = 0;
   }
 
@@ -175,7 +176,7 @@ export class AnswerCache {
   /** Enters it in the index, in the place of the oldest entry of its bucket or of its own key's last one. */
   #note(entry: number, from: number, to: number): void {
     const index = this.#index;
-    const hash = hashOf(this.#ring, from, to);
+    const hash = fnv1aOfBytes(this.#ring, from, to);
     let chosen = this.#placeOf(hash, this.#ring, from, to);
     if (chosen === NONE) {
       const bucket = this.#bucketOf(hash);
@@ -243,10 +244,3 @@ export class AnswerCache {
 }
 
 const isRemembered = (name: Key): boolean => databaseOf(name) === 0 && name.length <= SHORT_KEY_BYTES_MAX;
-
-/** FNV-1a. */
-function hashOf(bytes: Buffer, from: number, to: number): number {
-  let hash = 0x811c9dc5;
-  for (let at = from; at < to; at += 1) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193); // In bounds.
-  return hash >>> 0;
-}
