@@ -1,0 +1,26 @@
+/** What an applier says about itself. */
+
+export interface ApplyProgress {
+  /** The dump is read twice: nothing is written before all of it was checked. */
+  readonly phase: 'checking' | 'copying' | 'following';
+  /** How much of the dump was read in this phase. */
+  readonly dumpBytes: number;
+  /** All up to this replication offset is committed in all partitions. Undefined before `following`. */
+  readonly offset: number | undefined;
+  /** Of the dump in this phase, with those that an earlier start has stored. */
+  readonly keys: number;
+  /** Of the stream, since this start. */
+  readonly commands: number;
+  /** Commands and transactions that were divided among partitions. */
+  readonly divided: number;
+  /** Keys and commands that `--skip` has left out. */
+  readonly skipped: number;
+}
+
+export type ApplyEnd =
+  /** The signal has aborted. */
+  | { readonly kind: 'stopped' }
+  /** The stream has FLUSHALL, FLUSHDB or SWAPDB: the move must begin anew. */
+  | { readonly kind: 'flushed'; readonly command: string }
+  /** `why` is one line for the operator. */
+  | { readonly kind: 'failed'; readonly why: string };
