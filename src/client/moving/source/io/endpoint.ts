@@ -1,0 +1,96 @@
+/** The options that name a Redis which is not this cluster: `--from URL`, `--from-password-file`, `--from-tls-ca` and so on. */
+import { resolve } from 'node:path';
+
+import { formatAddress, parseRedisAddress } from '../../../../common/address.ts';
+import { secretLinesIn } from '../../../../common/io/secret-lines.ts';
+import { withoutUrls } from '../../../cli/redis-url.ts';
+import { plainWord } from '../../../cli/shield.ts';
+import type { World } from '../../../cli/world.ts';
+import { UsageError } from '../../../errors.ts';
+import type { Endpoint } from './server.ts';
+
+/** A Redis answers nothing while it forks for a dump, or deletes a large key. */
+const SILENCE_MS_MIN = 30_000;
+
+const FILES = {
+  'password-file': 'file whose first line is the password',
+  'tls-ca': 'CA certificate file (PEM) to verify it with',
+  'tls-cert': 'client certificate file (PEM), for mutual TLS',
+  'tls-key': 'private key file (PEM) of that certificate',
+} as const;
+
+type FileName = keyof typeof FILES;
+
+/** All that is needed to reach a server again, except a password that was in its URL. It may be written to a file. */
+export type Access = { readonly url: string } & { readonly [Name in FileName]?: string };
+
+/** For yargs: `--NAME URL`, described by `what`, and the options for its files. */
+export function endpointOptions(name: string, what: string) {
+  const option = (describe: string) => ({ type: 'string', requiresArg: true, describe }) as const;
+  const files = Object.entries(FILES).map(
+    ([file, text]) => [`${name}-${file}`, option(`for --${name}: ${text}`)] as const,
+  );
+  const url = option(`${what}: redis://[[USER:]PASSWORD@]HOST[:PORT], or rediss:// for TLS`);
+  return Object.fromEntries([[name, url] as const, ...files]);
+}
+
+/** Reads the options of `endpointOptions`. `kept` stands in for those that are not given. */
+export async function endpointOf(
+  name: string,
+  words: Readonly<Record<string, unknown>>,
+  { world, call }: { readonly world: World; readonly call: { readonly timeoutMs: number } },
+  kept?: Access,
+): Promise<{ readonly endpoint: Endpoint; readonly access: Access }> {
+  const url = textOf(words, name) ?? kept?.url;
+  if (url === undefined) throw new UsageError(`--${name} is needed`);
+  const { connect, options } = withoutUrls([url.includes('://') ? url : `redis://${url}`]);
+  const address = connect.length === 1 ? parseRedisAddress(connect[0] ?? '') : undefined;
+  if (address === undefined)
+    throw new UsageError(`--${name} must name one server, with a port from 1 to 65535`);
+  if (Number(options['database'] ?? 0) !== 0)
+    throw new UsageError(`--${name} takes all databases, so its URL cannot name one`);
+  const files = filesOf(name, words, kept);
+  const read = (path: string | undefined) =>
+    path === undefined ? undefined : world.readText(path, 'latin1');
+  const [ca, cert, key] = [
+    await read(files['tls-ca']),
+    await read(files['tls-cert']),
+    await read(files['tls-key']),
+  ];
+  if ((cert === undefined) !== (key === undefined))
+    throw new UsageError(`--${name}-tls-cert and --${name}-tls-key are needed together`);
+  const isSecure = (options['tls'] ?? ca ?? cert) !== undefined;
+  const { user, password = passwordIn(await read(files['password-file'])) } = options;
+  const timeoutMs = Math.max(SILENCE_MS_MIN, call.timeoutMs);
+  const login = user === undefined ? '' : `${encodeURIComponent(user)}:@`;
+  return {
+    endpoint: { ...address, user, password, timeoutMs, tls: isSecure ? { ca, cert, key } : undefined },
+    access: { url: `redis${isSecure ? 's' : ''}://${login}${formatAddress(address)}`, ...files },
+  };
+}
+
+function filesOf(
+  name: string,
+  words: Readonly<Record<string, unknown>>,
+  kept: Access | undefined,
+): Omit<Access, 'url'> {
+  const names = Object.keys(FILES) as FileName[]; // These are its keys.
+  return Object.fromEntries(
+    names.flatMap((file) => {
+      const path = textOf(words, `${name}-${file}`) ?? kept?.[file];
+      return path === undefined ? [] : [[file, resolve(path)]];
+    }),
+  );
+}
+
+function passwordIn(text: string | undefined): Buffer | undefined {
+  const [first] = secretLinesIn(Buffer.from(text ?? '', 'latin1')).lines;
+  return first === undefined ? undefined : Buffer.from(first, 'latin1');
+}
+
+function textOf(words: Readonly<Record<string, unknown>>, option: string): string | undefined {
+  const value = words[option];
+  // The parser makes a list of an option that is given twice.
+  if (Array.isArray(value)) throw new UsageError(`--${option} can be given only once`);
+  return typeof value === 'string' ? plainWord(value) : undefined;
+}
