@@ -52,6 +52,8 @@ const FEATURE_LEVELS = {
   'paged-strings': 5,
   /** Owners delete keys to keep the data below `maxmemory`. */
   eviction: 5,
+  /** Data is moved in from a running Redis, or out, while clients may only read. */
+  moves: 5,
 } as const;
 
 export type Feature = keyof typeof FEATURE_LEVELS;

@@ -104,6 +104,27 @@ export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
   return pieces;
 }
 
+/** The same for a client, whose commands nobody has checked. */
+export function packedPieces(
+  commands: readonly { readonly database: number; readonly words: readonly (Buffer | string)[] }[],
+): readonly Buffer[] {
+  let length = HEAD_BYTES * commands.length;
+  for (const { words } of commands)
+    for (const word of words) length += LENGTH_BYTES + Buffer.byteLength(word);
+  const bytes = Buffer.allocUnsafe(length);
+  let at = 0;
+  for (const { database, words } of commands) {
+    at = bytes.writeUInt32BE(words.length, bytes.writeUInt16BE(database, at));
+    for (const word of words) {
+      at = bytes.writeUInt32BE(Buffer.byteLength(word), at);
+      at = typeof word === 'string' ? at + bytes.write(word, at) : putBytes(bytes, at, word);
+    }
+  }
+  return Array.from({ length: Math.ceil(length / VALUE_BYTES_MAX) }, (_, index) =>
+    bytes.subarray(index * VALUE_BYTES_MAX, (index + 1) * VALUE_BYTES_MAX),
+  );
+}
+
 /** The commands in such pieces. Undefined if they are invalid. */
 export function commandsIn(pieces: readonly Buffer[]): readonly Part[] | undefined {
   const bytes = pieces.length > 1 ? joined(pieces) : (pieces[0] ?? EMPTY);

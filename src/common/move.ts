@@ -1,0 +1,126 @@
+/**
+ * How far a cluster has come with a move from or to another server. It is in the journal, and all servers hear of it with the users.
+ *
+ *            BEGIN             OPEN        END
+ *     none ────────► checking ──────► in ──────► ended ◄────── out ◄──────── none
+ *                       │       ANEW │ ▲ OPEN             END        FENCE
+ *                       │            ▼ │
+ *                GIVEUP │          emptying
+ *                       ▼             │ GIVEUP, also from `in`
+ *                   given-up ◄─── giving-up
+ *                             END
+ *
+ * Invariants (protocol T1)
+ *   1. Until it is `ended` or `given-up`, clients' writes are refused.
+ *   2. Keys are deleted only after `in`, which begins when the cluster had none although clients could not write.
+ *   3. A step that is repeated or late never takes a move back, and never changes another one.
+ */
+import { isName, NAME_WANTED } from './ids.ts';
+import { Failure } from './reply.ts';
+import { oneOf, optional, record, text } from './wire/shape.ts';
+
+const STAGES = ['checking', 'in', 'emptying', 'giving-up', 'out', 'ended', 'given-up'] as const;
+const STEPS = ['begin', 'open', 'anew', 'giveup', 'end', 'fence'] as const;
+
+export type MoveStage = (typeof STAGES)[number];
+
+export interface Move {
+  readonly id: string;
+  readonly stage: MoveStage;
+}
+
+export interface MoveChange {
+  readonly step: (typeof STEPS)[number];
+  readonly id: string;
+  /** For `anew`: the move that this one replaces. */
+  readonly previous?: string | undefined;
+}
+
+const name = text(64);
+
+/** As they come from another server. */
+export const move = record<Move>({ id: name, stage: oneOf(...STAGES) });
+export const moveChange = record<MoveChange>({ step: oneOf(...STEPS), id: name, previous: optional(name) });
+
+/** `words`: what follows `PIAZZA MOVE`. */
+export function moveChangeIn([word = '', ...ids]: readonly string[]): MoveChange | Failure {
+  const step = STEPS.find((one) => one === word.toLowerCase());
+  const [id, previous] = ids;
+  if (step === undefined || id === undefined || ids.length !== (step === 'anew' ? 2 : 1))
+    return new Failure(
+      'ERR a step of a move is BEGIN, OPEN, GIVEUP, END or FENCE with an id, or ANEW with two',
+    );
+  return ids.every(isName) ? { step, id, previous } : new Failure(`ERR the id of a move is ${NAME_WANTED}`);
+}
+
+export const isUnderWay = (one: Move | undefined): one is Move =>
+  one !== undefined && one.stage !== 'ended' && one.stage !== 'given-up';
+
+/** For each step, the stage that follows each stage of the same move. At other stages it is refused. */
+const NEXT: Readonly<Record<MoveChange['step'], Partial<Record<MoveStage, MoveStage>>>> = {
+  begin: { checking: 'checking', in: 'in', emptying: 'emptying' },
+  open: { checking: 'in', emptying: 'in', in: 'in' },
+  anew: { emptying: 'emptying', in: 'in' },
+  giveup: {
+    checking: 'given-up',
+    in: 'giving-up',
+    emptying: 'giving-up',
+    'giving-up': 'giving-up',
+    'given-up': 'given-up',
+  },
+  end: { in: 'ended', out: 'ended', ended: 'ended', 'giving-up': 'given-up', 'given-up': 'given-up' },
+  fence: { out: 'out' },
+};
+
+/** The move after this change, or why it is refused. `last`: the move that is under way, or else the last one. */
+export function moveAfter(last: Move | undefined, { step, id, previous }: MoveChange): Move | string {
+  const stage = last?.id === id ? NEXT[step][last.stage] : firstStage(last, step, previous);
+  return stage === undefined ? mismatchText(last, previous ?? id) : { id, stage };
+}
+
+function firstStage(last: Move | undefined, step: MoveChange['step'], previous = ''): MoveStage | undefined {
+  if (step === 'anew')
+    return last?.id === previous && (last.stage === 'in' || last.stage === 'emptying')
+      ? 'emptying'
+      : undefined;
+  if (isUnderWay(last)) return undefined;
+  return step === 'begin' ? 'checking' : step === 'fence' ? 'out' : undefined;
+}
+
+const STAGE_TEXTS: Readonly<Record<MoveStage, string>> = {
+  checking: 'is about to begin',
+  in: 'is copying data into this cluster',
+  emptying: 'is emptying this cluster to begin anew',
+  'giving-up': 'is being given up',
+  out: 'is copying the data out of this cluster',
+  ended: 'has ended',
+  'given-up': 'was given up',
+};
+
+export const moveText = ({ id, stage }: Move): string => `the move ${id} ${STAGE_TEXTS[stage]}`;
+
+/** Why something that is meant for the move `id` does not fit the cluster. */
+export function mismatchText(last: Move | undefined, id: string): string {
+  if (last?.id === id) return moveText(last);
+  return isUnderWay(last) ? `another move is under way: ${moveText(last)}` : `no move ${id} is under way`;
+}
+
+/** What a client's write is answered while a move is under way. */
+export const readOnlyDuring = ({ stage }: Move): Failure =>
+  new Failure(
+    stage === 'out'
+      ? "READONLY You can't write against this cluster: its data is being moved to another server."
+      : "READONLY You can't write against this cluster until the move into it is cut over.",
+  );
+
+/** The error of a batch in which a command has failed. `index`: from 0. */
+export const failedInBatch = (index: number, error: string): Failure =>
+  new Failure(`ERR command ${index} of the batch failed: ${error}`);
+
+/** Undefined for any other error. */
+export function failureInBatch(
+  error: string,
+): { readonly index: number; readonly error: string } | undefined {
+  const [, index, inner] = /^ERR command (\d+) of the batch failed: (.*)$/s.exec(error) ?? [];
+  return inner === undefined ? undefined : { index: Number(index), error: inner };
+}
