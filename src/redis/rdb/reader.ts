@@ -79,6 +79,11 @@ const NAME_BYTES_MAX = 60;
 /** It is 1 in the dump with which an append-only directory begins. */
 const BASE_FIELD = 'aof-base';
 
+/** In a dump for a replica: the database that is selected where the replication stream begins. */
+const STREAM_DATABASE_FIELD = 'repl-stream-db';
+
+const FIELD_NAME_BYTES_MAX = Math.max(USERS_FIELD.length, STREAM_DATABASE_FIELD.length);
+
 const IS_BASE =
   'is only the base of an append-only directory, without the writes since then (redis-cli --rdb gets a whole dump)';
 const IS_IMPORTING =
@@ -96,6 +101,7 @@ export class DumpReader {
   #opening = EMPTY;
   #isWhole = false;
   #users: Buffer | undefined;
+  #streamDatabase = 0;
   #hasChecksum = false;
   #gap: string | undefined;
   #unknown: string | undefined;
@@ -130,6 +136,11 @@ export class DumpReader {
   /** What a backup of Piazza has before its first key. */
   get users(): Buffer | undefined {
     return this.#users;
+  }
+
+  /** The database in which the replication stream behind this dump begins. */
+  get streamDatabase(): number {
+    return this.#streamDatabase;
   }
 
   /** After `end`: whether it is proven to be as it was written. Redis can be told to write no checksum. */
@@ -290,11 +301,12 @@ export class DumpReader {
 
   /** What the dump says about itself. */
   *#field(): Reading<void> {
-    const name = (yield* readString(this.#bytes, USERS_FIELD.length)).toString();
+    const name = (yield* readString(this.#bytes, FIELD_NAME_BYTES_MAX)).toString();
     const value = yield* readString(this.#bytes, this.#limits.bytesMax);
     if (!Buffer.isBuffer(value)) return;
     // A copy, because the chunk may be written over.
     if (name === USERS_FIELD) this.#users = Buffer.from(value);
+    if (name === STREAM_DATABASE_FIELD) this.#streamDatabase = Math.max(0, Number(value.toString()) || 0);
     if (name === BASE_FIELD && value.toString() === '1') this.#gap = IS_BASE;
   }
 

@@ -1,6 +1,29 @@
-/** Applies the spool of one source to Piazza. */
+/**
+ * Applies the spool of one source to Piazza: the dump, and then the stream for as long as it grows.
+ *
+ *     spool ─► `dump-passes.ts`, `stream-reader.ts` ─► `partition-queues.ts` ─► `batch-sender.ts` ─► PIAZZA APPLY
+ *
+ * It keeps nothing itself. A start reads the marks, reads the spool from its resume point, and passes over what the marks cover.
+ *
+ * Invariant: the resume point is at or below all marks. So a mark below it shows that a partition has lost its data.
+ */
+import { setMaxListeners } from 'node:events';
+
+import { EMPTY } from '../../../../common/util/empty.ts';
+import { isWord } from '../../../../redis/commands/parse/word.ts';
 import type { Context } from '../../../cli/commands/command.ts';
+import { PiazzaError, RefusedError } from '../../../errors.ts';
+import type { Words } from '../../../words.ts';
+import { Target } from '../../io/target.ts';
+import { type IsSkipped, skipping } from '../../skipped-keys.ts';
+import { ApplyError } from '../apply-error.ts';
+import { limitsFor, PartitionQueues, type QueueLimits } from '../partition-queues.ts';
+import { offsetAt, positionInStream, type ResumePoint } from '../positions.ts';
 import type { ApplyEnd, ApplyProgress } from '../progress.ts';
+import { StreamReader } from '../stream-reader.ts';
+import { BatchSender } from './batch-sender.ts';
+import { databaseCount } from './database-count.ts';
+import { DumpPass } from './dump-passes.ts';
 import type { SpoolReader } from './spool-reader.ts';
 
 export interface ApplyOptions {
@@ -12,23 +35,173 @@ export interface ApplyOptions {
   readonly skip: readonly string[];
   /** Called when `progress.offset` has grown. */
   readonly onCommit?: () => void;
+  /** By default they follow from the numbers of partitions and sources. */
+  readonly limits?: QueueLimits;
 }
 
-export class Applier {
-  readonly progress: ApplyProgress = {
-    phase: 'checking',
-    dumpBytes: 0,
-    offset: undefined,
-    keys: 0,
-    commands: 0,
-    divided: 0,
-    skipped: 0,
-  };
+/** How often it looks for idle partitions whose marks are due, and how often it lets the spool delete. */
+const TICK_MS = 50;
+const RELEASE_MS = 1_000;
 
-  constructor(_context: Context, _spool: SpoolReader, _options: ApplyOptions) {}
+/** How long a batch may take, at least. It comes behind megabytes of others, perhaps on a slow disk. */
+const BATCH_MS = 30_000;
+
+/** It runs once. */
+export class Applier {
+  readonly #context: Context;
+  readonly #spool: SpoolReader;
+  readonly #options: ApplyOptions;
+  readonly #isSkipped: IsSkipped;
+  /** Its reason is the first failure. */
+  readonly #halt = new AbortController();
+  #isChecked: boolean;
+  #dump: DumpPass | undefined;
+  #stream: StreamReader | undefined;
+  #offset: number | undefined;
+
+  constructor(context: Context, spool: SpoolReader, options: ApplyOptions) {
+    const { signal } = this.#halt;
+    // Each batch that pauses between its attempts listens.
+    setMaxListeners(0, signal);
+    this.#context = { ...context, call: { signal, timeoutMs: Math.max(context.call.timeoutMs, BATCH_MS) } };
+    this.#spool = spool;
+    this.#options = options;
+    this.#isSkipped = skipping(options.skip);
+    this.#isChecked = spool.resumePoint !== undefined;
+  }
+
+  get progress(): ApplyProgress {
+    const { dumpBytes = 0, keys = 0, skipped: keysSkipped = 0 } = this.#dump?.counts ?? {};
+    const { commands = 0, divided = 0, skipped = 0 } = this.#stream?.counts ?? {};
+    const offset = this.#offset;
+    const phase = offset !== undefined ? 'following' : this.#isChecked ? 'copying' : 'checking';
+    return { phase, dumpBytes, offset, keys, commands, divided, skipped: keysSkipped + skipped };
+  }
 
   /** Runs until the signal aborts, or it cannot go on. Rejects only with what the spool throws, or with a bug. */
-  run(_signal: AbortSignal): Promise<ApplyEnd> {
-    return Promise.resolve({ kind: 'failed', why: 'the applier is not built yet' });
+  async run(signal: AbortSignal): Promise<ApplyEnd> {
+    const stop = (): void => this.#halt.abort(STOPPED);
+    signal.addEventListener('abort', stop);
+    if (signal.aborted) stop();
+    await this.#apply().catch((error: unknown) => this.#halt.abort(error));
+    signal.removeEventListener('abort', stop);
+    const reason: unknown = this.#halt.signal.reason;
+    if (reason instanceof Ended) return reason.end;
+    if (!(reason instanceof ApplyError || reason instanceof PiazzaError)) throw reason;
+    return { kind: 'failed', why: `cannot apply what ${this.#spool.name} has sent: ${reason.message}` };
   }
+
+  /** It ends only when it is halted, or throws. */
+  async #apply(): Promise<void> {
+    const target = await Target.open(this.#context);
+    const { resumePoint } = this.#spool;
+    const sender = await this.#senderTo(target, resumePoint);
+    const from = resumePoint ?? (await this.#copyDump(target, sender));
+    const stream = (this.#stream = new StreamReader(from, sender.queues, this.#isSkipped));
+    const tasks = [this.#follow(target, sender, stream), this.#keepHouse(sender, stream)];
+    await Promise.all(tasks.map((task) => task.catch((error: unknown) => this.#halt.abort(error))));
+  }
+
+  async #senderTo(target: Target, resumePoint: ResumePoint | undefined): Promise<BatchSender> {
+    const { moveId: id, sources, limits = limitsFor(target.partitions, sources) } = this.#options;
+    const source = `${this.#options.source}`;
+    const position = resumePoint === undefined ? 0 : positionInStream(resumePoint.offset);
+    const queues = new PartitionQueues(await target.marks(id, source), position, limits);
+    return new BatchSender(queues, {
+      target,
+      id,
+      source,
+      signal: this.#halt.signal,
+      nowMs: () => this.#context.world.monotonicMs(),
+      onAnswer: () => this.#noteCommitted(queues),
+      onFailure: (error) => this.#halt.abort(error),
+    });
+  }
+
+  async #copyDump(target: Target, sender: BatchSender): Promise<ResumePoint> {
+    const databases = await databaseCount(this.#context);
+    const means = { spool: this.#spool, signal: this.#halt.signal, isSkipped: this.#isSkipped, databases };
+    // An earlier start has checked it before it wrote anything.
+    if (sender.queues.markMax === 0) await (this.#dump = new DumpPass(means)).check();
+    this.#isChecked = true;
+    this.#dump = new DumpPass(means);
+    const database = await this.#dump.copy(sender, (text) =>
+      this.#changeFunctions(target, ['LOAD', 'REPLACE', text]),
+    );
+    return { offset: this.#spool.dumpOffset, database };
+  }
+
+  async #follow(target: Target, sender: BatchSender, stream: StreamReader): Promise<void> {
+    const { signal } = this.#halt;
+    this.#noteCommitted(sender.queues);
+    for await (const chunk of this.#spool.readStream(stream.point.offset, signal)) {
+      signal.throwIfAborted();
+      stream.push(chunk);
+      for (let pause = stream.read(); pause.kind !== 'hungry'; pause = stream.read()) {
+        if (pause.kind === 'flushed') throw new Ended(pause);
+        if (pause.kind !== 'functions') await sender.untilRoom();
+        else {
+          // Then a later start repeats at most these, which can be repeated, and no earlier ones.
+          await sender.untilSettled();
+          for (const args of pause.commands) await this.#changeFunctions(target, repeatable(args));
+        }
+      }
+      sender.sendDue();
+      this.#noteCommitted(sender.queues);
+    }
+    this.#halt.abort(new ApplyError('its spool has ended'));
+  }
+
+  /** Advances the marks of idle partitions, and lets the spool delete what lies below all marks. */
+  async #keepHouse(sender: BatchSender, stream: StreamReader): Promise<void> {
+    const { world, call } = this.#context;
+    let [released, next, releasedAtMs] = [this.#spool.resumePoint, stream.point, -Infinity];
+    for (; !call.signal.aborted; await world.sleep(TICK_MS, call.signal)) {
+      sender.sendDue();
+      if (next.offset === released?.offset) next = stream.point;
+      const isDue = next.offset !== released?.offset && world.monotonicMs() >= releasedAtMs + RELEASE_MS;
+      if (!isDue || sender.queues.markMin < positionInStream(next.offset)) continue;
+      await this.#spool.release(next);
+      [released, releasedAtMs] = [next, world.monotonicMs()];
+    }
+  }
+
+  async #changeFunctions(target: Target, words: Words): Promise<void> {
+    try {
+      await target.changeFunctions(this.#options.moveId, words);
+    } catch (error) {
+      if (!(error instanceof RefusedError)) throw error;
+      // An earlier attempt has deleted it.
+      if (error.message === 'Library not found') return;
+      throw new ApplyError(`Piazza refuses FUNCTION ${String(words[0]).toUpperCase()}: ${error.message}`);
+    }
+  }
+
+  #noteCommitted({ committed }: PartitionQueues): void {
+    const offset = offsetAt(committed);
+    if (offset === this.#offset) return;
+    this.#offset = offset;
+    this.#options.onCommit?.();
+  }
+}
+
+/** An end that is no failure. */
+class Ended extends Error {
+  override readonly name = 'Ended';
+  readonly end: ApplyEnd;
+
+  constructor(end: ApplyEnd) {
+    super(end.kind);
+    this.end = end;
+  }
+}
+
+const STOPPED = new Ended({ kind: 'stopped' });
+
+/** The words after FUNCTION, so that they have the same effect the second time. */
+function repeatable([, word = EMPTY, ...rest]: readonly Buffer[]): Words {
+  if (isWord(word, 'load')) return [word, 'REPLACE', rest.at(-1) ?? EMPTY];
+  const [payload = EMPTY, policy = EMPTY] = rest;
+  if (isWord(word, 'restore') && !isWord(policy, 'flush')) return [word, payload, 'REPLACE'];
+  return [word, ...rest];
 }

@@ -1,0 +1,88 @@
+/** Sends the batches that are due, and lets the reader of the spool wait for their answers. It knows neither dump nor stream. */
+import { invariant, unreachable } from '../../../../common/invariant.ts';
+import type { Target } from '../../io/target.ts';
+import { ApplyError, commandText } from '../apply-error.ts';
+import type { Batch, PartitionQueues } from '../partition-queues.ts';
+
+export interface Sending {
+  readonly target: Pick<Target, 'apply'>;
+  readonly id: string;
+  readonly source: string;
+  readonly signal: AbortSignal;
+  nowMs(): number;
+  onAnswer(): void;
+  /** It must abort the signal. */
+  onFailure(error: unknown): void;
+}
+
+export class BatchSender {
+  readonly queues: PartitionQueues;
+  readonly #sending: Sending;
+  #wake: (() => void) | undefined;
+
+  constructor(queues: PartitionQueues, sending: Sending) {
+    this.queues = queues;
+    this.#sending = sending;
+    sending.signal.addEventListener('abort', () => this.#wake?.(), { once: true });
+  }
+
+  sendDue(): void {
+    const sending = this.#sending;
+    while (!sending.signal.aborted) {
+      const batch = this.queues.take(sending.nowMs());
+      if (batch === undefined) return;
+      this.#send(batch).catch((error: unknown) => sending.onFailure(error));
+    }
+  }
+
+  /** Resolves when more may be added to the queues. */
+  untilRoom(): Promise<void> {
+    return this.#until(() => !this.queues.isFull);
+  }
+
+  /** Resolves when all marks have reached what was read. */
+  untilSettled(): Promise<void> {
+    return this.#until(() => this.queues.isSettled);
+  }
+
+  /** For one caller at a time. It throws when the signal aborts. */
+  async #until(isReached: () => boolean): Promise<void> {
+    const { signal } = this.#sending;
+    this.sendDue();
+    while (!signal.aborted && !isReached()) await new Promise<void>((resolve) => (this.#wake = resolve));
+    signal.throwIfAborted();
+  }
+
+  async #send(batch: Batch): Promise<void> {
+    const { target, id, source } = this.#sending;
+    const { partition, from, to } = batch;
+    const commands = batch.commands.map(({ args, database = 0 }) => ({ database, words: args }));
+    const answer = await target.apply({ id, source, partition, from, to, commands });
+    switch (answer.kind) {
+      case 'done':
+        this.queues.onMark(partition, to);
+        break;
+      case 'other-mark':
+        this.queues.onMark(partition, answer.mark);
+        break;
+      case 'too-large':
+        if (!this.queues.onTooLarge(batch)) throw refused(batch, 0, answer.error);
+        break;
+      case 'failed':
+        throw refused(batch, answer.index, answer.error);
+      default:
+        return unreachable(answer);
+    }
+    // The slave has its next batch before the reader goes on.
+    this.sendDue();
+    this.#sending.onAnswer();
+    this.#wake?.();
+  }
+}
+
+/** The source has done the command, so to go on without it would mean other data. */
+function refused({ commands }: Batch, index: number, error: string): ApplyError {
+  const command = commands[index];
+  invariant(command !== undefined, 'only a command of the batch can fail');
+  return new ApplyError(`Piazza refuses ${commandText(command)}: ${error}`);
+}

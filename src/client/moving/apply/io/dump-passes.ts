@@ -1,0 +1,129 @@
+/** The two passes over the dump of a spool: one that checks all of it and writes nothing, and one that copies it. */
+import { key } from '../../../../common/ids.ts';
+import { invariant } from '../../../../common/invariant.ts';
+import { commandOf } from '../../../../redis/commands/registry.ts';
+import type { Part } from '../../../../redis/commands/part.ts';
+import { DumpError } from '../../../../redis/rdb/dump-error.ts';
+import type { DumpRecord } from '../../../../redis/rdb/reader.ts';
+import { EMPTY } from '../../../../common/util/empty.ts';
+import { newReader } from '../../../cli/backup/dump-file.ts';
+import { DumpedLibraries } from '../../../cli/backup/dumped-libraries.ts';
+import { BAD_LIBRARY, type Kind, misfitOf, Misfits, MISSING } from '../../../cli/backup/misfits.ts';
+import type { Words } from '../../../words.ts';
+import type { IsSkipped } from '../../skipped-keys.ts';
+import { ApplyError } from '../apply-error.ts';
+import { COMMANDS_PER_RECORD_MAX, offsetAt, positionInDump } from '../positions.ts';
+import { partitionOfKey } from '../routing.ts';
+import type { BatchSender } from './batch-sender.ts';
+import { commandsOf } from './record-commands.ts';
+import type { SpoolReader } from './spool-reader.ts';
+
+export interface DumpMeans {
+  readonly spool: SpoolReader;
+  readonly signal: AbortSignal;
+  readonly isSkipped: IsSkipped;
+  /** How many the cluster has. */
+  readonly databases: number;
+}
+
+const isLibrary = ({ type }: DumpRecord): boolean => type === 'function library';
+
+export class DumpPass {
+  readonly counts = { dumpBytes: 0, keys: 0, skipped: 0 };
+  readonly #means: DumpMeans;
+  readonly #reader = newReader();
+  readonly #libraries = new DumpedLibraries();
+  readonly #misfits = new Misfits();
+
+  constructor(means: DumpMeans) {
+    this.#means = means;
+  }
+
+  /** @throws ApplyError if the dump is damaged, or has what Piazza cannot hold. */
+  async check(): Promise<void> {
+    await this.#read((records) => {
+      for (const record of records) if (record.goesOn !== true && this.#isWanted(record)) this.#fits(record);
+    });
+    if (this.#misfits.count > 0) throw this.#unfit();
+  }
+
+  /** Resolves when all of it is in the queues, with the database in which the stream begins. */
+  async copy(sender: BatchSender, load: (library: Buffer) => Promise<void>): Promise<number> {
+    const { queues } = sender;
+    // The stream may have replaced them since.
+    const hasLibraries = offsetAt(queues.markMax) !== undefined;
+    let number = -1;
+    await this.#read(async (records) => {
+      for (const record of records) {
+        number += 1;
+        if (!this.#isWanted(record)) continue;
+        if (!this.#fits(record)) throw this.#unfit();
+        if (isLibrary(record)) {
+          if (!hasLibraries) await load(record.value ?? EMPTY);
+          continue;
+        }
+        const partition = partitionOfKey(key(record.key), queues.partitions);
+        if (queues.markOf(partition) >= positionInDump(number + 1, -1)) continue;
+        let index = 0;
+        for (const words of commandsOf(record)) {
+          invariant(index < COMMANDS_PER_RECORD_MAX, 'the commands of a record have positions');
+          queues.add(partition, partOf(words, record.database));
+          queues.endAt(positionInDump(number, index));
+          index += 1;
+          if (queues.isFull) await sender.untilRoom();
+        }
+      }
+      sender.sendDue();
+    });
+    return this.#reader.streamDatabase;
+  }
+
+  /** `take` gets the records of each chunk. A promise for each record would cost as much as to read it. */
+  async #read(take: (records: Iterable<DumpRecord>) => Promise<void> | void): Promise<void> {
+    const { spool, signal } = this.#means;
+    try {
+      for await (const chunk of spool.readDump(signal)) {
+        signal.throwIfAborted();
+        await take(this.#reader.push(chunk));
+        this.counts.dumpBytes += chunk.length;
+      }
+      signal.throwIfAborted();
+      this.#reader.end();
+    } catch (error) {
+      throw error instanceof DumpError ? new ApplyError(`the dump ${error.message}`) : error;
+    }
+    const lack = this.#reader.unknown ?? this.#reader.gap;
+    if (lack !== undefined) throw new ApplyError(`the dump ${lack}`);
+  }
+
+  /** It also counts the key. */
+  #isWanted(record: DumpRecord): boolean {
+    if (isLibrary(record)) return true;
+    const isSkipped = this.#means.isSkipped(key(record.key));
+    if (record.goesOn !== true) this.counts[isSkipped ? 'skipped' : 'keys'] += 1;
+    return !isSkipped;
+  }
+
+  /** It notes why not. */
+  #fits(record: DumpRecord): boolean {
+    const refusal = this.#libraries.refusalOf(record);
+    const kind = refusal === undefined ? this.#misfitOf(record) : BAD_LIBRARY;
+    if (kind !== undefined) this.#misfits.add(kind, record.key, refusal);
+    return kind === undefined;
+  }
+
+  #misfitOf(record: DumpRecord): Kind | undefined {
+    return record.database >= this.#means.databases ? MISSING : misfitOf(record);
+  }
+
+  #unfit(): ApplyError {
+    return new ApplyError(`Piazza cannot hold ${this.#misfits.text}; --skip leaves keys out`);
+  }
+}
+
+function partOf(words: Words, database: number): Part {
+  const args = words.map((word) => (typeof word === 'string' ? Buffer.from(word, 'latin1') : word));
+  const spec = commandOf(args[0] ?? EMPTY);
+  invariant(spec !== undefined, 'a record is stored with known commands');
+  return { spec, args, database };
+}

@@ -1,0 +1,47 @@
+/**
+ * The commands that store a record of a dump. A large value goes straight to its key, part by part: nobody reads it before the move
+ * ends, and marks see to it that each part is added once.
+ *
+ * Invariant: a record gives the same commands in the same order at each start, since their positions are their numbers.
+ */
+import { invariant } from '../../../../common/invariant.ts';
+import { EMPTY } from '../../../../common/util/empty.ts';
+import { type Contents, decodeContents } from '../../../../redis/keyspace/record.ts';
+import { NEVER } from '../../../../redis/keyspace/time.ts';
+import type { DumpRecord } from '../../../../redis/rdb/reader.ts';
+import { batchesOf, inStoredOrder } from '../../../../redis/types/restore-commands.ts';
+import { typeOfRecord } from '../../../../redis/types/table.ts';
+import { isPart } from '../../../cli/backup/large-collection.ts';
+import { restoring } from '../../../cli/backup/restoring.ts';
+import type { Words } from '../../../words.ts';
+
+export function commandsOf(record: DumpRecord): Iterable<Words> {
+  const { key, value = EMPTY, isCollection } = record;
+  // Commands take no instant before 1970.
+  const expiresAtMs = record.expiresAtMs === undefined ? undefined : Math.max(1, record.expiresAtMs);
+  if (!isPart(record)) return [restoring({ key, value, isCollection, expiresAtMs })];
+  return commandsOfPart(key, value, record.goesOn === true ? undefined : expiresAtMs);
+}
+
+function* commandsOfPart(key: Buffer, value: Buffer, expiresAtMs: number | undefined): Generator<Words> {
+  const type = typeOfRecord(value);
+  const part = type && decodeContents(type.layout, value);
+  invariant(type !== undefined && part !== undefined, 'a record is whole');
+  if (type.hasTimes === true) yield* commandsOfTimedHash(key, part);
+  else for (const { words } of type.restore.commands(key, part)) yield words;
+  if (expiresAtMs !== undefined) yield ['PEXPIREAT', key, `${expiresAtMs}`];
+}
+
+/** `restore` uses a script for these, which a batch cannot have. */
+function* commandsOfTimedHash(key: Buffer, { texts, scores }: Contents): Generator<Words> {
+  const names = texts.filter((_, index) => index % 2 === 0);
+  const fields = inStoredOrder(names, (name, index) => [
+    `${scores[index]}`,
+    name,
+    texts[2 * index + 1] ?? EMPTY,
+  ]);
+  const lasting = fields.filter(([time]) => time === `${NEVER}`).map((field) => field.slice(1));
+  if (lasting.length > 0) for (const { words } of batchesOf('HSET', key, lasting)) yield words;
+  for (const [time = '', ...field] of fields)
+    if (time !== `${NEVER}`) yield ['HSETEX', key, 'PXAT', time, 'FIELDS', '1', ...field];
+}
