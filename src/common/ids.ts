@@ -84,12 +84,13 @@ export const DATABASES_MAX = 256;
 /**
  * Behind the databases of clients are those that only slaves know. They have the pages of large collections, by their ids, and
  * the ids of pages that are to be removed with all below them. Then there is one for each database of clients, with a note for each
- * hash whose fields expire.
+ * hash whose fields expire. The last one has the marks of a move, by source.
  */
 export const PAGES = DATABASES_MAX;
 export const ABANDONED = PAGES + 1;
 export const FIELD_NOTES = ABANDONED + 1;
-export const ALL_DATABASES = FIELD_NOTES + DATABASES_MAX;
+export const MARKS = FIELD_NOTES + DATABASES_MAX;
+export const ALL_DATABASES = MARKS + 1;
 
 const FIRST_DATABASE = 0x100;
 
@@ -121,7 +122,9 @@ export const keysIn = (database: number, names: readonly Key[]): readonly Key[] 
 
 export const fieldNoteOf = (hash: Key): Key => keyElsewhere(FIELD_NOTES + databaseOf(hash), nameOf(hash));
 
-export const isFieldNote = (name: Key): boolean => databaseOf(name) >= FIELD_NOTES;
+export const isFieldNote = (name: Key): boolean => databaseOf(name) >= FIELD_NOTES && !isMark(name);
+
+export const isMark = (name: Key): boolean => databaseOf(name) === MARKS;
 
 /** The hash of this note, as a command of any database names it. */
 export const hashOfNote = (note: Key): Key => keyElsewhere(databaseOf(note) - FIELD_NOTES, nameOf(note));

@@ -17,7 +17,7 @@
  */
 import { isName, NAME_WANTED } from './ids.ts';
 import { Failure } from './reply.ts';
-import { oneOf, optional, record, text } from './wire/shape.ts';
+import { oneOf, record, text } from './wire/shape.ts';
 
 const STAGES = ['checking', 'in', 'emptying', 'giving-up', 'out', 'ended', 'given-up'] as const;
 const STEPS = ['begin', 'open', 'anew', 'giveup', 'end', 'fence'] as const;
@@ -36,11 +36,10 @@ export interface MoveChange {
   readonly previous?: string | undefined;
 }
 
-const name = text(64);
+const ID_LENGTH_MAX = 64;
 
-/** As they come from another server. */
-export const move = record<Move>({ id: name, stage: oneOf(...STAGES) });
-export const moveChange = record<MoveChange>({ step: oneOf(...STEPS), id: name, previous: optional(name) });
+/** As it comes from another server. */
+export const move = record<Move>({ id: text(ID_LENGTH_MAX), stage: oneOf(...STAGES) });
 
 /** `words`: what follows `PIAZZA MOVE`. */
 export function moveChangeIn([word = '', ...ids]: readonly string[]): MoveChange | Failure {
@@ -55,6 +54,9 @@ export function moveChangeIn([word = '', ...ids]: readonly string[]): MoveChange
 
 export const isUnderWay = (one: Move | undefined): one is Move =>
   one !== undefined && one.stage !== 'ended' && one.stage !== 'given-up';
+
+/** While data comes in, the source says when a key has expired (protocol T2). */
+export const keepsExpired = (one: Move | undefined): boolean => isUnderWay(one) && one.stage !== 'out';
 
 /** For each step, the stage that follows each stage of the same move. At other stages it is refused. */
 const NEXT: Readonly<Record<MoveChange['step'], Partial<Record<MoveStage, MoveStage>>>> = {
@@ -98,6 +100,8 @@ const STAGE_TEXTS: Readonly<Record<MoveStage, string>> = {
 };
 
 export const moveText = ({ id, stage }: Move): string => `the move ${id} ${STAGE_TEXTS[stage]}`;
+
+export const readOnlyText = (one: Move): string => `clients may only read: ${moveText(one)}`;
 
 /** Why something that is meant for the move `id` does not fit the cluster. */
 export function mismatchText(last: Move | undefined, id: string): string {

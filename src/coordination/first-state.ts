@@ -120,12 +120,13 @@ function startText({ server, lastNumber }: Journal): string {
 }
 
 function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {
-  const { version, lines, libraries, dump, maxmemory } = users;
+  const { version, lines, libraries, dump, maxmemory, move } = users;
   return {
     all: usersFrom(lines),
     libraries: librariesFrom(libraries),
     dump,
     maxmemory,
+    move,
     version,
     durable: users,
     orders: new Map(),

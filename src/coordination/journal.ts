@@ -7,7 +7,7 @@
  *     e │ u48        an event, by its number; only the newest are kept
  *     b              when the last backup finished; earlier versions copy this record without reading it
  *     h              the secret from which the keys of heartbeats are derived
- *     u              the users, as lines of a users file, the libraries of functions, `maxmemory`, and how often they have changed
+ *     u              the users, as lines of a users file, the libraries of functions, `maxmemory`, a move, and how often they have changed
  *
  * Each record has a checksum. Only one coordination server at a time can open a journal: the directory is locked.
  */
@@ -21,6 +21,7 @@ import { seal, unseal } from '../common/store/sealed.ts';
 import type { Stamp } from '../common/time.ts';
 import type { ClusterSettings, Configuration, SlaveRecord } from '../common/view.ts';
 import type { Maxmemory } from '../common/maxmemory.ts';
+import type { Move } from '../common/move.ts';
 import type { Intention } from './reconfiguration/situation.ts';
 
 export interface Journal {
@@ -59,6 +60,8 @@ export interface UsersRecord {
   /** What is in force, and what the options last said. Each is left out if it was never set. */
   readonly maxmemory?: Maxmemory | undefined;
   readonly maxmemoryOptions?: Maxmemory | undefined;
+  /** The move that is under way, or else the last one. */
+  readonly move?: Move | undefined;
 }
 
 type Head = Pick<Journal, 'clusterId' | 'settings' | 'lastNumber' | 'failedStores' | 'start' | 'level'>;

@@ -263,6 +263,7 @@ export interface State {
     libraries: Libraries;
     dump: Shared['dump'];
     maxmemory: Shared['maxmemory'];
+    move: Shared['move'];
     /** How often they have changed. */
     version: number;
     /** What slaves may be told. */

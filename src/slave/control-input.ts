@@ -10,6 +10,7 @@ import type { FenceAnswer, ToSlave, Wish } from '../common/message/control.ts';
 import { after } from '../common/time.ts';
 import { changeView, viewOf } from '../common/view.ts';
 import { NO_MAXMEMORY } from '../common/maxmemory.ts';
+import { isUnderWay } from '../common/move.ts';
 import { librariesFrom } from '../redis/scripting/libraries.ts';
 import { onConfiguration } from './configurations.ts';
 import { withElections } from './elected.ts';
@@ -58,11 +59,12 @@ const hearing: Hearing = {
     host.isVetoing = isOn;
     host.out.tell({ kind: 'vetoing', isOn });
   },
-  users(state, { version, lines, libraries, dump, maxmemory = NO_MAXMEMORY }) {
+  users(state, { version, lines, libraries, dump, move, maxmemory = NO_MAXMEMORY }) {
     const { scripts } = state.config;
     state.usersVersion = version;
-    // As in Redis, a dump is loaded whole.
-    state.maxmemory = isLoading(dump) ? NO_MAXMEMORY : maxmemory;
+    state.move = isUnderWay(move) ? move : undefined;
+    // As in Redis, a dump is loaded whole, and a replica evicts nothing.
+    state.maxmemory = isLoading(dump) || isUnderWay(move) ? NO_MAXMEMORY : maxmemory;
     scripts.libraries = librariesFrom(libraries, scripts.libraries);
     state.extra.push({ kind: 'users', lines });
     state.host.out.tell({ kind: 'users-heard', version });

@@ -18,6 +18,7 @@ import type { Change, RangeLimit, TableStore } from '../common/store/ordered-sto
 import { type Instant, NEVER, type Stamp } from '../common/time.ts';
 import type { Member, View } from '../common/view.ts';
 import { type Maxmemory, NO_MAXMEMORY } from '../common/maxmemory.ts';
+import type { Move } from '../common/move.ts';
 import type { Share } from './eviction/share.ts';
 import type { Request } from './serving/request.ts';
 import { type Limits, LIMITS } from './limits.ts';
@@ -219,6 +220,8 @@ export interface State {
   /** The cluster's bound, and this slave's share while there is one. */
   maxmemory: Maxmemory;
   share: Share | undefined;
+  /** Only while it is under way. */
+  move: Move | undefined;
   /** Replicas whose requests are parked until more is evicted. */
   readonly evicting: Set<Replica>;
   filledAt: Instant;
@@ -305,6 +308,7 @@ export function init(config: Config, tables: TableStore, at: Timed): State {
     isReportDue: true,
     sweep: { at: now, last: -1, isBehind: false, logged: new Map() },
     maxmemory: NO_MAXMEMORY,
+    move: undefined,
     share: undefined,
     evicting: new Set(),
     filledAt: now,

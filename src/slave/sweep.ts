@@ -4,8 +4,10 @@
  * One budget serves all partitions of a slave, in turn. While a sweep uses it up the next one follows soon, so a single partition
  * keeps up with its writers, and clients are served in between. A removal is a write like any other (W4).
  */
-import { isFieldNote, isHidden } from '../common/ids.ts';
+import { ABANDONED, databaseOf, isFieldNote, type Key } from '../common/ids.ts';
 import { noteProgress } from '../common/progress.ts';
+import { keepsExpired } from '../common/move.ts';
+import { stamp, type Stamp } from '../common/time.ts';
 import { Draft } from '../redis/keyspace/draft.ts';
 import { isHeldBack } from './migration/sender.ts';
 import { isAuthority, isOpen, type Replica, stampNow } from './replication/replica.ts';
@@ -14,6 +16,7 @@ import { removeFields } from './serving/field-notes.ts';
 import { Turn } from './serving/turn.ts';
 import { type State, URGENT_TICK_MS } from './state.ts';
 import { costOfKey, expiredKeys, nextExpiryOf } from './storage/expired.ts';
+import { LONG_AGO } from '../redis/keyspace/pages/draft-pages.ts';
 
 /** The most keys that one sweep removes. That takes some milliseconds. */
 const BUDGET = 2_048;
@@ -27,13 +30,21 @@ const SWEEP_EVERY_MS = 80;
 
 const pauseOf = ({ sweep }: State): number => (sweep.isBehind ? URGENT_TICK_MS : SWEEP_EVERY_MS);
 
+/** During a move in, only abandoned pages are removed (T2). A slave without a view does not know whether there is one. */
+const removesPagesOnly = ({ move, view }: State): boolean => view === undefined || keepsExpired(move);
+
+/** What expires before this time is due. */
+const dueBefore = (state: State, now: Stamp): Stamp => (removesPagesOnly(state) ? stamp(LONG_AGO + 1) : now);
+
+const isAbandoned = (key: Key): boolean => databaseOf(key) === ABANDONED;
+
 /** In how many ms the next sweep is due. */
 export function sweepWithin(state: State): number {
   const { host, replicas } = state;
   let least = Infinity;
   for (const replica of replicas) {
     if (replica === undefined || !isOpen(replica)) continue;
-    least = Math.min(least, nextExpiryOf(replica.table) - stampNow(replica, host));
+    least = Math.min(least, nextExpiryOf(replica.table) - dueBefore(state, stampNow(replica, host)));
   }
   return Math.max(pauseOf(state), least);
 }
@@ -58,7 +69,7 @@ export function sweepSome(state: State, replicas: readonly Replica[]): void {
 /** The partitions that may have expired keys, and that this slave may write to. */
 function dueAmong(state: State, replicas: readonly Replica[]): readonly Replica[] {
   const { host } = state;
-  const hasExpired = ({ table }: Replica): boolean => host.wall > nextExpiryOf(table);
+  const hasExpired = ({ table }: Replica): boolean => dueBefore(state, host.wall) > nextExpiryOf(table);
   const due = replicas.filter((replica) => isOpen(replica) && hasExpired(replica) && !isHeldBack(replica));
   const owned = due.filter((replica) => isAuthority(replica, host.now));
   // Removing a key needs leases, like any write.
@@ -78,7 +89,8 @@ const inTurn = (replicas: readonly Replica[], last: number): readonly Replica[] 
 /** Returns how much of the budget that takes. */
 function removeFrom(state: State, turn: Turn, replica: Replica, budget: number): number {
   const { host, sweep } = state;
-  const keys = expiredKeys(host.tables, replica.table, stampNow(replica, host), budget);
+  const due = expiredKeys(host.tables, replica.table, dueBefore(state, stampNow(replica, host)), budget);
+  const keys = removesPagesOnly(state) ? due.filter(isAbandoned) : due;
   if (keys.length === 0) return 0;
   const growing = turn.growing(replica);
   const draft = new Draft(growing.ground);
@@ -87,8 +99,8 @@ function removeFrom(state: State, turn: Turn, replica: Replica, budget: number):
     if (cost >= budget) break;
     noteProgress();
     if (isFieldNote(key)) continue;
-    if (!isHidden(key)) draft.find(key);
-    cost += isHidden(key) ? PAGE_COST * draft.removePage(key) : costOfKey(key);
+    if (!isAbandoned(key)) draft.find(key);
+    cost += isAbandoned(key) ? PAGE_COST * draft.removePage(key) : costOfKey(key);
   }
   turn.add(growing, draft, []);
   for (const note of keys.filter(isFieldNote)) {

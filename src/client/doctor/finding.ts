@@ -17,6 +17,7 @@ export type Check =
   | 'fsync'
   | 'memory'
   | 'backups'
+  | 'move'
   | 'crossslot'
   | 'unknown-commands'
   | 'errors'

@@ -1,8 +1,9 @@
-/** Findings about what an operator has left undone: upgrades and backups. */
+/** Findings about what an operator has left undone: upgrades, moves and backups. */
 import type { Status } from '../../common/message/admin.ts';
 import { processReportsOf } from '../../common/message/process-reports.ts';
 import { durationText } from '../../common/text/amounts.ts';
 import { upgradeText } from '../../common/text/upgrade-text.ts';
+import { readOnlyText } from '../../common/move.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations } from './observations.ts';
 
@@ -11,6 +12,7 @@ const BACKUP_AGE_MS_MAX = 26 * 3_600_000;
 
 export const maintenanceFindings = (seen: Observations): readonly Finding[] => [
   ...versions(seen.status),
+  ...moves(seen.status),
   ...backups(seen),
 ];
 
@@ -37,6 +39,15 @@ function versions(status: Status): readonly Finding[] {
         },
       ]
     : [{ level: 'note', check: 'versions', text, advice: 'new features can be used after that' }];
+}
+
+function moves({ move }: Status): readonly Finding[] {
+  if (move === undefined) return [];
+  const advice =
+    move.stage === 'out'
+      ? `switch the applications to the other server; to write here again, send PIAZZA MOVE END ${move.id}`
+      : 'finish it with piazza-client move-in --dir SPOOL --cut-over, or delete what it has copied with piazza-client move-in --give-up';
+  return [{ level: 'warning', check: 'move', text: readOnlyText(move), advice }];
 }
 
 function backups({ status, events, now }: Observations): readonly Finding[] {

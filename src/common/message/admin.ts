@@ -37,6 +37,7 @@
  */
 import type { Waiting } from '../text/waiting-text.ts';
 import { flag, list, number, oneOf, optional, record, REFUSED, type Shape, text } from '../wire/shape.ts';
+import { type Move, move } from '../move.ts';
 import { decoderOf } from './json.ts';
 import { type WriteTimes, writeTimes } from './trace.ts';
 import { type DatabaseCount, databaseCounts } from './database-count.ts';
@@ -184,6 +185,8 @@ export interface Status {
   readonly keys?: number | undefined;
   /** When the last complete backup finished, in milliseconds since 1970 by the leader's clock; 0: never. Left out by earlier versions. */
   readonly lastBackupAt?: number;
+  /** Only while a move is under way. Clients may not write then. */
+  readonly move?: Move;
 }
 
 /** Where a key is stored: the reply to `PIAZZA WHERE key`. */
@@ -374,6 +377,7 @@ const status = record<Status>({
   safety: optional(record<Safety>({ isSafe: flag, why: optional(phrase) })),
   keys: optional(count),
   lastBackupAt: optional(count),
+  move: optional(move),
 });
 const where = record<Where>({
   key: phrase,

@@ -36,6 +36,7 @@ import {
 } from '../wire/shape.ts';
 import { isSound, MEMBERS_MAX } from '../wire/sound.ts';
 import type { Boot, ClusterSettings, Configuration, Member, SlaveRecord, WireView } from '../view.ts';
+import { move } from '../move.ts';
 import { writeTimes } from './trace.ts';
 import { databaseCounts } from './database-count.ts';
 import { uncertainCounts } from './uncertain-count.ts';
@@ -292,6 +293,7 @@ const toSlave = union<ToSlave>({
     libraries: optional(lines),
     dump: optional(dumpLoad),
     maxmemory: optional(maxmemory),
+    move: optional(move),
   },
   drain: {},
   'drain-refused': { why: phrase },

@@ -13,6 +13,7 @@ import type { Mark } from '../journal/votes.ts';
 import type { Maxmemory } from '../maxmemory.ts';
 import type { Instant } from '../time.ts';
 import type { Boot, Configuration, Member, ViewChange, WireView } from '../view.ts';
+import type { Move } from '../move.ts';
 import type { WriteTimes } from './trace.ts';
 import type { CrossSlot } from './cross-slot.ts';
 import type { DatabaseCount } from './database-count.ts';
@@ -245,6 +246,7 @@ export type ToSlave =
       readonly libraries?: readonly string[] | undefined;
       readonly dump?: DumpLoad | undefined;
       readonly maxmemory?: Maxmemory | undefined;
+      readonly move?: Move | undefined;
     }
   /** An operator wants the slave to leave the cluster. Until it has left, it says so whenever it registers. */
   | { readonly kind: 'drain' }

@@ -33,7 +33,8 @@ const librariesChange = union<LibrariesChange>({
   flush: {},
   restore: { texts: words, policy: oneOf('append', 'replace', 'flush') },
 });
-const sharedOrder = union<SharedOrder>({
+/** The steps of a move come as `PIAZZA MOVE …`. */
+const sharedOrder = union<Exclude<SharedOrder, { readonly kind: 'move' }>>({
   users: { change: usersChange },
   functions: { change: librariesChange },
   dump: { change: dumpLoad },

@@ -15,6 +15,8 @@ import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import type { View } from '../../common/view.ts';
 import { NO_MAXMEMORY } from '../../common/maxmemory.ts';
+import { moveChangeIn } from '../../common/move.ts';
+import { fault } from '../../common/fault.ts';
 import { eventsSince } from '../reporting/event-log.ts';
 import { orderOf } from '../membership/order-words.ts';
 import type { Order } from '../membership/order.ts';
@@ -124,6 +126,8 @@ export class Observer {
         return alone(args, () => this.#ring.at(view));
       case 'events':
         return this.#events(words);
+      case 'move':
+        return words.length === 0 ? this.#move : this.#changeMove(words, by);
       case 'rescue':
         return this.#rescue(words);
       default:
@@ -135,6 +139,21 @@ export class Observer {
     if (more.length > 0) return wrongArity('piazza|events');
     if (!/^\d{1,15}$/.test(since)) return new Failure('ERR invalid event number');
     return jsonOf(eventsSince(this.#runner.state.chronicle, Number(since)));
+  }
+
+  /** `[id, stage]` of the move that is under way, or else of the last one. */
+  get #move(): Reply {
+    if (!this.#leader.isLeading) return fault('CLUSTERDOWN', 'no coordination server leads');
+    const { move } = this.#runner.state.users.durable;
+    return move && [Buffer.from(move.id), Buffer.from(move.stage)];
+  }
+
+  async #changeMove(words: readonly string[], by: string): Promise<Reply> {
+    const change = moveChangeIn(words);
+    if (change instanceof Failure) return change;
+    const refusal =
+      (await this.#runner.order({ kind: 'move', change }, by)) ?? (await this.#leader.usersUnheard('move'));
+    return refusal === undefined ? this.#move : new Failure(`ERR ${refusal}`);
   }
 
   /** Not an order to the coordinator, which has not begun when this is needed. */

@@ -48,13 +48,7 @@ export function onGateway(
 
 function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }): void {
   if (by !== undefined) note(state, 'ordered', `${by}: ${textOf(order)}`);
-  if (
-    order.kind === 'users' ||
-    order.kind === 'functions' ||
-    order.kind === 'dump' ||
-    order.kind === 'maxmemory'
-  )
-    return orderUsers(state, request, order);
+  if ('change' in order) return orderUsers(state, request, order);
   if (order.kind === 'upgrade') return finishUpgrade(state, request);
   const refusal = order.kind === 'veto' ? orderVeto(state, request, order) : carryOut(state, order);
   // The slave must hear of a veto before the order is answered.
@@ -75,6 +69,8 @@ function textOf(order: Order): string {
       return librariesText(order.change);
     case 'maxmemory':
       return maxmemoryText(order.change);
+    case 'move':
+      return `${order.change.step.toUpperCase()} of the move ${order.change.id}`;
     case 'dump':
       return `set the stage of the dump to "${order.change.stage}"`;
     case 'forfeit':

@@ -6,6 +6,7 @@ import type { DumpLoad } from '../../common/dump-load.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { Instant } from '../../common/time.ts';
 import type { Maxmemory, MaxmemoryChange } from '../../common/maxmemory.ts';
+import type { Move, MoveChange } from '../../common/move.ts';
 
 export type Order =
   /** The slave hands everything over and leaves the cluster. */
@@ -28,6 +29,7 @@ export interface Shared {
   readonly libraries: Libraries;
   readonly dump: DumpLoad | undefined;
   readonly maxmemory: Maxmemory | undefined;
+  readonly move: Move | undefined;
 }
 
 /** Changes one of them. */
@@ -35,7 +37,14 @@ export type SharedOrder =
   | { readonly kind: 'users'; readonly change: UsersChange }
   | { readonly kind: 'functions'; readonly change: LibrariesChange }
   | { readonly kind: 'maxmemory'; readonly change: MaxmemoryChange }
+  | { readonly kind: 'move'; readonly change: MoveChange }
   | { readonly kind: 'dump'; readonly change: DumpLoad };
+
+const UNCONFIRMED = {
+  dump: 'the stage of the dump',
+  maxmemory: 'the new maxmemory',
+  move: 'the stage of the move',
+};
 
 /** The change is durable, but somebody has not confirmed it in time. */
 export const unconfirmedText = (
@@ -43,8 +52,8 @@ export const unconfirmedText = (
   who: 'slaves' | 'coordination servers',
   names: readonly string[],
 ): string =>
-  kind === 'dump' || kind === 'maxmemory'
-    ? `some ${who} have not confirmed ${kind === 'dump' ? 'the stage of the dump' : 'the new maxmemory'}: ${names.join(', ')}`
+  kind !== 'users' && kind !== 'functions'
+    ? `some ${who} have not confirmed ${UNCONFIRMED[kind]}: ${names.join(', ')}`
     : `the ${kind} have changed, but some ${who} have not confirmed it and may go by the old ${kind === 'users' ? 'rules' : 'ones'}: ${names.join(', ')}`;
 
 /** Such a change that is durable, and that not all slaves have confirmed yet. */
@@ -52,6 +61,8 @@ export interface UsersOrder {
   readonly kind: SharedOrder['kind'];
   readonly version: number;
   readonly unheard: Set<SlaveId>;
+  /** Whether members that were declared dead must confirm it, too. */
+  readonly needsDeadMembers: boolean;
   readonly until: Instant;
 }
 

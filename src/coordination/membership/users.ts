@@ -5,7 +5,7 @@
  *     order ─► the change is durable ─► sent to the gateway here, and to all slaves ─► all have heard ─► answered
  *                                                                                      └─► 2 s ─► it names the others
  *
- * Both are one record with one version, together with the stage of a dump and `maxmemory`. A slave that is not heard goes by the old one until it registers again, or is declared
+ * Both are one record with one version, together with the stages of a dump and a move, and `maxmemory`. A slave that is not heard goes by the old one until it registers again, or is declared
  * dead and stops serving.
  */
 import { changedUsers, type UsersChange } from '../../redis/users/change.ts';
@@ -17,6 +17,9 @@ import { after } from '../../common/time.ts';
 import { levelHas, levelOf, supports } from '../../common/level.ts';
 import { Failure } from '../../common/reply.ts';
 import { changedMaxmemory, NO_MAXMEMORY } from '../../common/maxmemory.ts';
+import { moveAfter, type MoveChange } from '../../common/move.ts';
+import { hasMember } from '../../common/view.ts';
+import { traits } from '../../common/replication.ts';
 import { changedLibraries, type LibrariesChange, libraryNameIn } from '../../redis/scripting/libraries.ts';
 import { usersChange, type UsersRecord } from '../journal.ts';
 import { noteSeldom, sendTo, type State } from '../state.ts';
@@ -42,23 +45,34 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
   state.continuations.push(() => {
     users.durable = record;
     state.effects.push({ kind: 'users-changed', ...changed });
-    const slaves = [...state.view.slaves.values()].filter(({ stage }) => stage !== 'dead');
-    for (const { id } of slaves) sendTo(state, id, { kind: 'users', ...record });
+    const slaves = [...state.view.slaves.values()];
+    for (const { id, stage } of slaves) if (stage !== 'dead') sendTo(state, id, { kind: 'users', ...record });
     users.orders.set(request, {
       kind: order.kind,
       version: record.version,
       until: after(state.now, ANSWER_MS),
       unheard: new Set(slaves.map(({ id }) => id)),
+      needsDeadMembers:
+        order.kind === 'move' &&
+        isFirstStage(changed) &&
+        traits[state.view.settings.replication].isSelfGoverned,
     });
     answerThose(state);
   });
 }
 
+/**
+ * Where members elect their owner, one that is only cut off from this server could be elected without knowing of the move. It would
+ * take writes, and let keys expire (T1).
+ */
+const isFirstStage = ({ move }: Shared): boolean => move?.stage === 'checking' || move?.stage === 'out';
+
 /** What all servers go by when the order is carried out, or why it is refused. Undefined: they do already. */
 function changedBy(state: State, order: SharedOrder): Shared | string | undefined {
   const { users, view } = state;
-  const { all, libraries, dump, maxmemory } = users;
-  const shared = { all, libraries, dump, maxmemory };
+  const { all, libraries, dump, maxmemory, move } = users;
+  const shared = { all, libraries, dump, maxmemory, move };
+  if (order.kind === 'move') return withMove(state, shared, order.change);
   if (order.kind === 'maxmemory')
     return supports(view, 'eviction')
       ? { ...shared, maxmemory: changedMaxmemory(maxmemory ?? NO_MAXMEMORY, order.change) }
@@ -72,6 +86,13 @@ function changedBy(state: State, order: SharedOrder): Shared | string | undefine
     return changed instanceof Mistake ? changed.text : { ...shared, all: changed };
   }
   return withLibraries(state, shared, order.change);
+}
+
+/** A step that is repeated is journaled and confirmed again: the first time may have ended without confirmation. */
+function withMove({ view }: State, shared: Shared, change: MoveChange): Shared | string {
+  if (!levelHas(levelOf(view), 'moves')) return tooEarly('a move needs');
+  const move = moveAfter(shared.move, change);
+  return typeof move === 'string' ? move : { ...shared, move };
 }
 
 function withLibraries(
@@ -91,7 +112,7 @@ function withLibraries(
 /** Earlier versions do not know the field, and would lose it: they must neither lead nor serve. */
 const recordOf = (
   version: number,
-  { all, libraries, dump, maxmemory }: Shared,
+  { all, libraries, dump, maxmemory, move }: Shared,
   { maxmemoryOptions }: UsersRecord,
 ): UsersRecord => ({
   version,
@@ -99,6 +120,7 @@ const recordOf = (
   ...(libraries.all.size > 0 && { libraries: libraries.texts }),
   ...(dump && { dump }),
   ...(maxmemory && { maxmemory }),
+  ...(move && { move }),
   ...(maxmemoryOptions && { maxmemoryOptions }),
 });
 
@@ -144,11 +166,19 @@ export function onUsersHeard(state: State, slave: SlaveId, version: number): voi
 
 /** Answers the orders that are in force everywhere, or whose time is over. To be called on each tick, too. */
 export function answerThose(state: State): void {
-  for (const [request, { kind, unheard, until }] of state.users.orders) {
-    const silent = [...unheard].filter((id) => (state.view.slaves.get(id)?.stage ?? 'dead') !== 'dead');
+  for (const [request, { kind, unheard, until, needsDeadMembers }] of state.users.orders) {
+    const silent = [...unheard].filter((id) => mustConfirm(state, id, needsDeadMembers));
     if (silent.length > 0 && state.now < until) continue;
     state.users.orders.delete(request);
     const refusal = silent.length === 0 ? undefined : unconfirmedText(kind, 'slaves', silent);
     state.effects.push({ kind: 'order-answer', request, refusal });
   }
+}
+
+function mustConfirm({ view }: State, slave: SlaveId, needsDeadMembers: boolean): boolean {
+  const record = view.slaves.get(slave);
+  if (record?.stage !== 'dead') return record !== undefined;
+  return (
+    needsDeadMembers && view.configurations.some((one) => hasMember(one, { slave, store: record.store }))
+  );
 }

@@ -14,6 +14,7 @@ import { keepingText } from '../../common/text/keeping-text.ts';
 import { machineRows, safetyText } from '../../common/text/machines-text.ts';
 import { slaveColumns } from '../../common/text/slave-columns.ts';
 import { upgradeText } from '../../common/text/upgrade-text.ts';
+import { readOnlyText } from '../../common/move.ts';
 import { meaningOf } from './status.ts';
 
 /** Lost partitions beyond this number are only counted. */
@@ -31,6 +32,7 @@ export function statusPage(status: Status): string {
     healing,
     journal,
     upgrading,
+    move,
   } = status;
   const copies = replicas === 'all' ? 'a replica on every slave' : `${replicas} replicas of each key`;
   const safety = safetyText(status);
@@ -45,6 +47,7 @@ export function statusPage(status: Status): string {
     ...lostLines(lost),
     ...(journal === undefined ? [] : [keepingText(journal)]),
     ...(upgrading === undefined ? [] : [upgradeText(upgrading)]),
+    ...(move === undefined ? [] : [readOnlyText(move)]),
     '',
     ...(slaves.length === 0 ? ['no slave has joined yet'] : tableOf(status)),
     ...(machines.length === 0 ? [] : ['', ...machines]),

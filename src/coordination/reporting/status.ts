@@ -25,6 +25,7 @@ import {
   type View,
 } from '../../common/view.ts';
 import { type Waiting, waitingText } from '../../common/text/waiting-text.ts';
+import { isUnderWay } from '../../common/move.ts';
 import { compareNames } from './machines.ts';
 import { isRead } from './outages.ts';
 import { perSecond } from './reported-sum.ts';
@@ -113,6 +114,7 @@ export function statusOf(state: State): Status {
   const { view, lost } = state;
   const { replication, replicas, partitions } = settingsOf(state);
   const held = heldOf(view);
+  const { move } = state.users.durable;
   return {
     epoch: view.epoch,
     replication,
@@ -125,6 +127,7 @@ export function statusOf(state: State): Status {
     level: levelOf(view),
     keys: keysOf(state, held),
     lastBackupAt: state.lastBackupAt,
+    ...(isUnderWay(move) && { move }),
     ...(levelOf(view) < LEVEL && isFounded(view) && { upgrading: laggardsOf(state) }),
     ...(lost.size === 0 ? {} : { lost: [...lost].map(([partition, slaves]) => ({ partition, slaves })) }),
   };

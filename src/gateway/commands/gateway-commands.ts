@@ -117,6 +117,8 @@ export class GatewayCommands implements RoleCommands<GatewayClient> {
         forward: (...call) => this.#forward(...call),
         onScript: (...call) => this.#onScript(...call),
         shaped: (...call) => this.#shaped(...call),
+        changeLibraries: (connection, args) =>
+          askForLibraries(host, { connection, args }, this.desk.libraries),
       },
       options,
     );

@@ -1,14 +1,18 @@
 /** The handlers of `PIAZZA …` at the gateway (`redis/commands/piazza/subcommands.ts`). The leader gets all others. */
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
-import { textOf, wrongArity } from '../../redis/commands/errors.ts';
+import { type Batch, batchIn, clearingIn } from '../../redis/commands/piazza/batch.ts';
+import { syntaxError, textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
+import { checkCommand } from '../../redis/commands/check.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure } from '../../common/reply.ts';
+import { mismatchText } from '../../common/move.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
 import { isScript } from '../../redis/scripting/script-words.ts';
 import type { DeskConnection as Connection, DeskOptions } from '../../redis/session/front-desk.ts';
 import { readOnlyReplica } from '../../redis/session/standalone.ts';
 import type { Queued } from '../../redis/session/transactions/transaction.ts';
+import { isLibrariesChange } from '../../redis/session/functions.ts';
 import { type Carried, numberedCommandIn, type PassingOn, tracedCommandIn } from '../carried.ts';
 import type { GatewayHost } from './gateway-host.ts';
 import { route, type Routed, routeScan, routeSnapshot } from '../route.ts';
@@ -21,9 +25,10 @@ interface Router extends Pick<GatewayHost, 'admin'> {
   forward(connection: Connection, routed: Routed | Failure, done?: readonly Queued[], around?: Around): void;
   onScript(connection: Connection, head: readonly Buffer[], command: Queued, passing: PassingOn): void;
   shaped(connection: Connection, words: readonly Buffer[]): Buffer;
+  changeLibraries(connection: Connection, args: readonly Buffer[]): void;
 }
 
-type Options = Pick<DeskOptions, 'clock'> & { readonly partitions: number };
+type Options = Pick<DeskOptions, 'clock' | 'accounts'> & { readonly partitions: number };
 
 export class PiazzaCommands {
   readonly #router: Router;
@@ -47,6 +52,15 @@ export class PiazzaCommands {
           routeSnapshot(this.#router.nextRequest(), args, this.#options.partitions),
         );
     },
+    apply: (connection, args) =>
+      this.#toOwner(connection, args, batchIn(args.slice(2), this.#options.partitions)),
+    move: (connection, args) => {
+      const [, word = EMPTY, step = EMPTY] = args;
+      if (isWord(step, 'clear'))
+        this.#toOwner(connection, args, clearingIn(args.slice(2), this.#options.partitions));
+      else if (isWord(step, 'function')) this.#changeLibraries(connection, args.slice(2));
+      else this.#router.admin(connection, word, args);
+    },
     scan: (connection, args) => {
       if (args.length !== 4) return connection.reply(wrongArity('piazza|scan'));
       const texts = [textOf(args[2]), textOf(args[3])] as const;
@@ -66,6 +80,35 @@ export class PiazzaCommands {
     const row = piazzaSubcommandOf(word);
     if (isHandledAt(row, 'gateway')) this.#handlers[row.name](connection, args);
     else this.#router.admin(connection, word, args);
+  }
+
+  /** For a write of a move. */
+  #toOwner(
+    connection: Connection,
+    words: readonly Buffer[],
+    place: Pick<Batch, 'partition'> | Failure,
+  ): void {
+    if (place instanceof Failure) return connection.reply(place);
+    if (connection.isForReads) return connection.reply(readOnlyReplica);
+    const [request, { partition }] = [this.#router.nextRequest(), place];
+    this.#router.forward(connection, {
+      kind: 'single',
+      request,
+      write: true,
+      partition,
+      bytes: encodeCommand(words),
+    });
+  }
+
+  /** `FUNCTION id LOAD …` and the like, which clients may not send during a move. */
+  #changeLibraries(connection: Connection, [name = EMPTY, word, ...rest]: readonly Buffer[]): void {
+    const [id, args, { move }] = [textOf(word), [name, ...rest], this.#options.accounts];
+    const checked = checkCommand(args);
+    if (checked instanceof Failure) return connection.reply(checked);
+    if (!isLibrariesChange(checked.spec, args)) return connection.reply(syntaxError);
+    if (move?.id !== id || move.stage !== 'in')
+      return connection.reply(new Failure(`ERR ${mismatchText(move, id)}`));
+    this.#router.changeLibraries(connection, args);
   }
 
   /** The slave gets the words as they came, in their place among the other commands. */

@@ -3,6 +3,7 @@ import type { Key } from '../../common/ids.ts';
 import type { Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import type { Prng } from '../../common/util/prng.ts';
+import type { Stamp } from '../../common/time.ts';
 import type { AnswerPart } from '../types/answer-part.ts';
 import type { Elements, Kind } from './elements.ts';
 import type { AllKeys, Entry } from './entry.ts';
@@ -11,6 +12,8 @@ import type { Time } from './time.ts';
 
 /** What a command that only reads needs. */
 export interface Data extends Time {
+  /** What expires then or earlier is gone. It is `now`, except for the commands of a move. */
+  readonly expiredUpTo: Stamp;
   /** For commands whose answer is left to chance. */
   readonly random: Prng;
   /**

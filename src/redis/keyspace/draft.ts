@@ -17,7 +17,7 @@
  *
  * Invariants
  *   1. A command that fails has changed nothing: it checks first.
- *   2. No effect puts a value that has already expired. It deletes the key instead, or there is no effect.
+ *   2. No effect puts a value that has already expired. It deletes the key instead, or there is no effect (but see `isFromSource`).
  *   3. No effect puts an empty collection, unless its type has `keepsEmpty`.
  */
 import { addAll } from '../../common/util/add-to.ts';
@@ -55,7 +55,7 @@ import {
 } from './refusal.ts';
 import { typeNamed, typeOfRecord } from '../types/table.ts';
 import type { Data } from './data.ts';
-import { isPast, NEVER, type Time } from './time.ts';
+import { isPast, NEVER, NO_TIME, type Time } from './time.ts';
 import { joined } from '../types/string/paged-string.ts';
 import { isPagedString } from '../types/string/paged-type.ts';
 
@@ -83,6 +83,7 @@ export interface Ground extends Time {
   readonly writtenBytesMax?: number | undefined;
   /** Whether anybody hears what commands do to keys. Left out: yes. */
   readonly wantsChanges?: boolean | undefined;
+  readonly isFromSource?: boolean | undefined;
   /** Whether all servers that may hold the data know this feature. Left out: yes. */
   supports?(feature: Feature): boolean;
   /** A command has taken a field for gone that expired at this time. */
@@ -129,6 +130,8 @@ export class Draft implements Data, Ground {
   /** Only for the command itself, not for those that it calls. */
   answerPart: AnswerPart | undefined = undefined;
   isInScript = false;
+  /** Its commands come from the source of a move, which says when keys and fields have expired (protocol T2). */
+  isFromSource: boolean;
   /** The latest time of a field that it took for gone. No later owner's clock may be behind that (protocol, H1). */
   lapsedAt = NEVER;
   /** How many fields it has removed because their time had come. */
@@ -152,11 +155,16 @@ export class Draft implements Data, Ground {
     this.#ground = ground;
     this.database = database;
     this.user = user;
+    this.isFromSource = ground.isFromSource === true;
     this.wantsChanges = ground.wantsChanges ?? true;
   }
 
   get now(): Stamp {
     return this.#ground.now;
+  }
+
+  get expiredUpTo(): Stamp {
+    return this.isFromSource ? NO_TIME : this.#ground.now;
   }
 
   get aheadMs(): number {
@@ -254,9 +262,9 @@ export class Draft implements Data, Ground {
     const found = this.entry(name);
     if (found !== undefined && isPagedString(found)) return joined(found, this.pages);
     if (found?.isCollection !== true) return found;
-    if (isPast(lifetimeOf(found).first, this.now)) this.noteLapse(this.now);
+    if (isPast(lifetimeOf(found).first, this.expiredUpTo)) this.noteLapse(this.now);
     const record = isLarge(found.value) ? asRecord(largeIn(found.value, this.pages)) : found.value;
-    return { ...found, value: withoutExpired(record, this.now) };
+    return { ...found, value: withoutExpired(record, this.expiredUpTo) };
   }
 
   /** What a second key can hold beside this one. */
@@ -318,7 +326,7 @@ export class Draft implements Data, Ground {
     const effect = this.#effects?.get(key);
     if (effect !== undefined) return effect.kind === 'put' ? effect : undefined;
     const found = this.#ground.find(key);
-    if (found === undefined || !isGone(found, this.now)) return found;
+    if (found === undefined || !isGone(found, this.expiredUpTo)) return found;
     (this.#expired ??= new KeyMap<Key>()).set(key, key);
     return undefined;
   }
@@ -329,7 +337,7 @@ export class Draft implements Data, Ground {
   }
 
   put(name: Key, { value, isCollection, expiresAt }: Entry): void {
-    if (isPast(expiresAt, this.now)) return void this.delete(name);
+    if (isPast(expiresAt, this.expiredUpTo)) return void this.delete(name);
     const key = keyIn(this.database, name);
     this.#opened?.forget(key);
     this.#add({

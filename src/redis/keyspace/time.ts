@@ -1,5 +1,5 @@
 /** The time of a command, and when entries expire. */
-import type { Stamp } from '../../common/time.ts';
+import { type Stamp, stamp } from '../../common/time.ts';
 import type { Packed } from './packed.ts';
 
 /** The time at which a command is evaluated. */
@@ -14,6 +14,9 @@ export interface Time {
 }
 
 export const NEVER = 0;
+
+/** Nothing has expired by then. */
+export const NO_TIME = stamp(0);
 
 /** Smaller differences are taken for none, so that clients read the instants that they have written. */
 const AHEAD_MS_MIN = 100;

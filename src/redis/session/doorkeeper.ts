@@ -14,6 +14,7 @@ import { type CommandSpec, specIn } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { Failure } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
+import { readOnlyDuring } from '../../common/move.ts';
 import { describe } from './client/client-line.ts';
 import type { Patient } from './client/client-pause.ts';
 import type { Session, Standing } from './session.ts';
@@ -72,8 +73,11 @@ export class Doorkeeper {
     const { user } = connection;
     const denial = user?.mayDoAll === true ? undefined : this.#accounts.denialOf(connection, spec, args);
     if (denial !== undefined) return this.#errorFor(guest, denial);
-    if (!this.#accounts.isLoading || user === SERVER) return undefined;
-    return specIn(spec, args).flags.includes('loading') ? undefined : loading;
+    const { isLoading, move } = this.#accounts;
+    if ((!isLoading && move === undefined) || user === SERVER) return undefined;
+    const { flags } = specIn(spec, args);
+    if (isLoading && !flags.includes('loading')) return loading;
+    return move !== undefined && flags.includes('write') ? readOnlyDuring(move) : undefined;
   }
 
   /** The same for a command that Redis has and Piazza does not. */
@@ -85,7 +89,7 @@ export class Doorkeeper {
   /** The same for `PIAZZA word …`. */
   refusalOfOurs(guest: Guest, word: Buffer, args: readonly Buffer[]): Failure | undefined {
     const { user } = guest.connection;
-    const isFree = user?.mayDoAll === true && !this.#accounts.isLoading;
+    const isFree = user?.mayDoAll === true && !this.#accounts.isLoading && this.#accounts.move === undefined;
     // Whether a greeting does come from a server is checked where it is handled.
     if (isFree || piazzaSubcommandOf(word)?.isGreeting === true) return undefined;
     if (user === undefined) return this.#accounts.whyNobody();

@@ -12,6 +12,7 @@ import type { CommandSpec } from '../commands/registry.ts';
 import { type DumpLoad, isLoading } from '../../common/dump-load.ts';
 import { quoted } from '../../common/text/quoted.ts';
 import { Failure } from '../../common/reply.ts';
+import { isUnderWay, type Move } from '../../common/move.ts';
 import { AccessLog, type Refused } from './access-log.ts';
 import { type Denial, denialOf, refusalOfPatterns } from './permission.ts';
 import { LoginBrake } from './login-brake.ts';
@@ -61,6 +62,8 @@ export class Accounts {
   #isKnown = false;
   /** What the cluster has said last. */
   dump: DumpLoad | undefined;
+  /** Only while it is under way. Clients may not write then. */
+  move: Move | undefined;
   /** This machine has found a dump, and the cluster has not decided on it yet. */
   isDumpPending = false;
   /** The hash of the password of this process' own client. */
@@ -86,6 +89,12 @@ export class Accounts {
     this.#users = users;
     this.#isKnown = true;
     return isFirst;
+  }
+
+  /** Takes what the cluster says with its users. */
+  learn({ dump, move }: { readonly dump?: DumpLoad | undefined; readonly move?: Move | undefined }): void {
+    this.dump = dump;
+    this.move = isUnderWay(move) ? move : undefined;
   }
 
   /** Whether clients get LOADING. */

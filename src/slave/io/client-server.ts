@@ -197,8 +197,8 @@ export class ClientServer {
   }
 
   /** What the cluster shares besides its users. */
-  learn({ dump, maxmemory }: ToSlave & { readonly kind: 'users' }): void {
-    this.#options.accounts.dump = dump;
+  learn({ dump, maxmemory, move }: ToSlave & { readonly kind: 'users' }): void {
+    this.#options.accounts.learn({ dump, move });
     this.#options.configuration.learnMaxmemory(maxmemory);
   }
 

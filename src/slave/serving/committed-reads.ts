@@ -9,6 +9,7 @@ import type { Run } from '../../redis/commands/row.ts';
 import { invariant } from '../../common/invariant.ts';
 import type { Reply } from '../../common/reply.ts';
 import type { Stamp } from '../../common/time.ts';
+import { keepsExpired } from '../../common/move.ts';
 import { TRYAGAIN } from '../replication/history.ts';
 import { clockOf, type Replica } from '../replication/replica.ts';
 import type { State, Timed } from '../state.ts';
@@ -31,7 +32,7 @@ export function readCommitted(state: State, reading: Reading, at: Timed): Reply 
 
 /**
  * Reads what is committed here. An expired key is gone only when its removal is committed (W4), and that is the owner's
- * task. An expired field is gone when an entry of its time or later is committed (H1).
+ * task. An expired field is gone when an entry of its time or later is committed (H1). During a move in, both are only hidden (T2).
  */
 export function readHere(
   state: State,
@@ -48,7 +49,7 @@ export function readHere(
   const isStrong = state.host.protocol.strongReads !== undefined;
   const isSettled = draft.expired.length === 0 && draft.lapsedAt <= replica.table.stamp;
   // Whether a key is current was asked only for those that the command names (L8).
-  if (isSettled && !(isStrong && ground.hasStrayed))
+  if ((isSettled || keepsExpired(state.move)) && !(isStrong && ground.hasStrayed))
     return isLong(draft) ? promise(state, reading, ground, now) : reply;
   if (isOwner) return 'later';
   return isStrong ? redirect(state, partition, slot) : reply;

@@ -14,6 +14,7 @@ import { fault, refusalIn } from '../../common/fault.ts';
 import { invariant } from '../../common/invariant.ts';
 import { type Failure, OK, type Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
+import { type Move, readOnlyDuring } from '../../common/move.ts';
 import { oom, oomInExec } from '../../redis/commands/errors.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
 import { evictionFor } from '../eviction/eviction.ts';
@@ -147,7 +148,8 @@ function evaluateNew(state: State, turn: Turn, replica: Replica, request: Reques
   const growing = turn.growing(replica);
   const { now } = growing.ground;
   const draft = new Draft(growing.ground, request.database, request.user);
-  const reply = evaluate(state, draft, run, request);
+  const found = evaluate(state, draft, run, request);
+  const reply = state.move === undefined ? found : duringMove(state.move, draft, found);
   const isKept = turn.kept.admit(doneWrites, request, reply, draft.effects);
   if (typeof isKept !== 'boolean') return isKept;
   // A write that its client has numbered is logged even if it did nothing. Otherwise another gateway, which still has it,
@@ -166,6 +168,13 @@ function evaluateNew(state: State, turn: Turn, replica: Replica, request: Reques
   if (isKept) turn.count(growing, weightOf(reply));
   turn.endIfLarge(growing);
   return undefined;
+}
+
+/** Only now is it known whether a script or a transaction writes. Those that only read go on (T1). */
+function duringMove(move: Move, draft: Draft, reply: Reply): Reply {
+  if (draft.isFromSource || draft.effects.length === 0) return reply;
+  draft.undo();
+  return readOnlyDuring(move);
 }
 
 const waitingOf = ({ ticket, from, at }: Request, seq: number, reply: Reply, isLogged: boolean): Waiting => ({

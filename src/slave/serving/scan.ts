@@ -312,7 +312,7 @@ export function databasesIn(state: State, partition: Partition, hasCounts = fals
   return counts.map(([database, { keys }]) => (hasCounts ? [database, keys] : database));
 }
 
-function countIn({ host }: State, replicas: readonly (Replica | undefined)[]): Keyspace {
+export function countIn({ host }: State, replicas: readonly (Replica | undefined)[]): Keyspace {
   const elsewhere = new DatabaseCounts();
   let keys = 0;
   let expiring = 0;

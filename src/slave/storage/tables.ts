@@ -20,7 +20,7 @@
  *   4. While an earlier incarnation may have left something, the store is neither read nor written.
  */
 import { EMPTY } from '../../common/util/empty.ts';
-import { databaseOf, isHidden, type Key, type Partition } from '../../common/ids.ts';
+import { databaseOf, isHidden, isMark, type Key, type Partition } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Change, OrderedStore, RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
@@ -191,7 +191,7 @@ function hold(table: Table, written: Written, memory: Memory): void {
   const { overlay } = table;
   const { key } = written;
   memory.records.forget(key);
-  table.hasPages ||= isHidden(key);
+  table.hasPages ||= isHidden(key) && !isMark(key);
   table.paged.note(key, written);
   let held = overlay.get(key);
   if (held === undefined) overlay.add((held = new Held(key)));

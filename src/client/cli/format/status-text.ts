@@ -26,6 +26,7 @@ import { machineRows, safetyText } from '../../../common/text/machines-text.ts';
 import { isMixed, slaveColumns } from '../../../common/text/slave-columns.ts';
 import { upgradeText } from '../../../common/text/upgrade-text.ts';
 import { waitingText } from '../../../common/text/waiting-text.ts';
+import { readOnlyText } from '../../../common/move.ts';
 import type { Color, Paint } from './paint.ts';
 import { columns } from './table.ts';
 
@@ -52,7 +53,7 @@ const PROGRAM_COLORS: Readonly<Record<SlaveState | ServerState, Color>> = {
 
 /** `progress`: a line about the progress of the healing. */
 export function statusText(status: Status, paint: Paint, progress?: string): string {
-  const { epoch, replication, replicas, partitions, state, upgrading } = status;
+  const { epoch, replication, replicas, partitions, state, upgrading, move } = status;
   const copies =
     replicas === 'all'
       ? 'a replica on every slave'
@@ -68,6 +69,7 @@ export function statusText(status: Status, paint: Paint, progress?: string): str
     ...lostLines(status.lost ?? [], paint),
     ...journalLines(status, paint),
     ...(upgrading === undefined ? [] : [paint(upgradeText(upgrading), 'yellow')]),
+    ...(move === undefined ? [] : [paint(readOnlyText(move), 'yellow')]),
     '',
   ];
   return `${lines.join('\n')}\n${slaveTable(status, paint)}${machineTable(status, paint)}`;

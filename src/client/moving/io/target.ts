@@ -8,7 +8,7 @@ import { randomInt } from 'node:crypto';
 
 import { type Key, type Partition, partition as partitionAt } from '../../../common/ids.ts';
 import { levelHas, levelOf } from '../../../common/level.ts';
-import { failureInBatch, type Move, moveAfter, type MoveChange } from '../../../common/move.ts';
+import { failureInBatch, type Move, move, moveAfter, type MoveChange } from '../../../common/move.ts';
 import type { Reply } from '../../../common/reply.ts';
 import { partitionOf, slotOf } from '../../../common/slot.ts';
 import { packedPieces } from '../../../redis/session/transactions/packed-commands.ts';
@@ -17,6 +17,7 @@ import type { Context } from '../../cli/commands/command.ts';
 import { AbortedError, AnswerError, PiazzaError, RefusedError } from '../../errors.ts';
 import { judge } from '../../retry.ts';
 import type { Words } from '../../words.ts';
+import { REFUSED } from '../../../common/wire/shape.ts';
 
 export type { Move };
 
@@ -95,10 +96,7 @@ export class Target {
   /** The move that is under way (`isUnderWay`), or else the last one. Undefined: there never was one. */
   async state(): Promise<Move | undefined> {
     const reply = await this.#ask(['MOVE']);
-    if (reply === undefined) return undefined;
-    if (!Array.isArray(reply)) throw strange('MOVE');
-    const [id, stage] = reply.map(String);
-    return { id, stage } as Move; // The server has checked both.
+    return reply === undefined ? undefined : moveIn(reply);
   }
 
   /**
@@ -225,12 +223,13 @@ export class Target {
     const { step, id, previous } = change;
     const words = ['MOVE', step.toUpperCase(), id, ...(previous === undefined ? [] : [previous])];
     const isAllowed = async (): Promise<boolean> => typeof moveAfter(await this.state(), change) !== 'string';
-    await this.#patiently(
+    const reply = await this.#patiently(
       () => this.#send(words),
       // If the step fits, then the leader has changed, or a server has not confirmed it in time.
       async (error) => isPassing(error) || (error.code === 'ERR' && (await isAllowed())),
     );
-    const now = moveAfter(await this.state(), change);
+    // Another order may have followed at once.
+    const now = moveAfter(moveIn(reply), change);
     if (typeof now === 'string') throw new RefusedError('ERR', now);
     return now;
   }
@@ -276,6 +275,13 @@ function isPassing(error: PiazzaError): boolean {
   if (error instanceof RefusedError)
     return judge({ kind: 'refused', text: `${error.code} ${error.message}` }, 'read') === 'again';
   return !(error instanceof AbortedError) && ['UNREACHABLE', 'TIMEOUT', 'UNCERTAIN'].includes(error.code);
+}
+
+function moveIn(reply: Reply): Move {
+  const [id, stage] = Array.isArray(reply) ? reply.map(String) : [];
+  const found = move({ id, stage });
+  if (found === REFUSED) throw strange('MOVE');
+  return found;
 }
 
 const notEmpty = (): RefusedError =>

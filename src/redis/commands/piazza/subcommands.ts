@@ -50,6 +50,8 @@ const greeting = (syntax: string, summary: string) =>
 
 const ALL_KEYS = { categories: ['keyspace', 'read', 'slow', 'dangerous'], needsAllKeys: true } as const;
 
+const MOVING = { needsAllKeys: true, isInternal: true } as const;
+
 const rows = {
   status: query('', 'The state of the cluster and its slaves, as JSON'),
   where: query('key', "The key's slot, partition, owner and replicas, as JSON"),
@@ -82,6 +84,16 @@ const rows = {
     'Forces a new metadata quorum after the majority is lost (unsafe)',
   ),
   upgrade: order('FINISH', 'Finishes a rolling upgrade now: earlier versions are refused from then on'),
+  move: {
+    ...order('[step id ...]', 'Shows or changes the stage of a move, for piazza-client move-in and move-out'),
+    ...MOVING,
+    at: ['gateway', 'leader', 'slave'],
+  },
+  apply: {
+    ...order('id source partition from to ...', 'Writes a batch of a move once, for piazza-client move-in'),
+    ...MOVING,
+    at: ['gateway', 'slave'],
+  },
 
   trace: {
     syntax: 'command ...',

@@ -12,7 +12,7 @@ export const pageKey = (id: PageId): Key => keyElsewhere(PAGES, id as Key); // I
 const abandonedKey = (id: PageId): Key => keyElsewhere(ABANDONED, id as Key);
 
 /** Before any time that there is. */
-const LONG_AGO = 1;
+export const LONG_AGO = 1;
 
 /** Notes that a page and all below it are to be removed. It has expired: so its owner soon comes upon it, and calls `removePage`. */
 export const abandonment = (id: PageId): Effect => ({

@@ -141,6 +141,22 @@ export function commandsIn(pieces: readonly Buffer[]): readonly Part[] | undefin
   return commands;
 }
 
+/** A command of which nothing is known yet. */
+export type Unchecked = Required<Pick<Part, 'args' | 'database'>>;
+
+/** The same for whoever checks them one by one. Undefined if the last one is not whole. */
+export function uncheckedIn(pieces: readonly Buffer[]): readonly Unchecked[] | undefined {
+  const bytes = pieces.length > 1 ? joined(pieces) : (pieces[0] ?? EMPTY);
+  const commands: Unchecked[] = [];
+  for (let from = 0; from < bytes.length;) {
+    const to = endOf(bytes, from);
+    if (to > bytes.length) return undefined;
+    commands.push({ args: wordsAt({ bytes, from, to }), database: bytes.readUInt16BE(from) });
+    from = to;
+  }
+  return commands;
+}
+
 /** Where the command ends that begins here. Behind the buffer: it is not whole. */
 function endOf(bytes: Buffer, from: number): number {
   let at = from + HEAD_BYTES;

@@ -69,7 +69,7 @@ function store(draft: Draft, name: Key, found: Value, expiresAt: number): void {
   if (type?.feature !== undefined && !draft.supports(type.feature))
     throw tooEarly(type.hasTimes === true ? 'field that expires' : type.name);
   const { value, isCollection } = shifted(found, draft.aheadMs);
-  const left = isCollection ? withoutExpired(value, draft.now) : value;
+  const left = isCollection ? withoutExpired(value, draft.expiredUpTo) : value;
   if (left !== value && left.length === HEAD_BYTES) draft.delete(name);
   else draft.put(name, { value: left, isCollection, expiresAt });
 }

@@ -62,7 +62,7 @@ function expireAt(args: readonly Buffer[], draft: Draft, { instant, conditions }
   if (existing === undefined) return 0;
   if (!allHold(conditions, existing.expiresAt, instant)) return 0;
   // An instant of 0 is in 1970 here, but means "never" in an entry.
-  if (instant <= draft.now) draft.delete(name);
+  if (instant <= draft.expiredUpTo) draft.delete(name);
   else if (instant !== existing.expiresAt) draft.put(name, { ...existing, expiresAt: instant });
   return 1;
 }

@@ -40,10 +40,10 @@ function checkLevel(draft: Draft): void {
 }
 
 /** Gives a field that is there this time. Returns whether that deletes it. */
-function expire(hash: TimedHash, field: Buffer, instant: number, { now }: Draft): boolean {
-  if (instant > now) hash.setTime(field, instant);
+function expire(hash: TimedHash, field: Buffer, instant: number, { expiredUpTo }: Draft): boolean {
+  if (instant > expiredUpTo) hash.setTime(field, instant);
   else if (hash.delete(field)) hash.expired += 1;
-  return instant <= now;
+  return instant <= expiredUpTo;
 }
 
 /** Returns whether it had a time. */
@@ -131,7 +131,7 @@ const hgetex: Write = (args, draft) => {
   const hash = hashOf(args, draft);
   const instant = instantIn(options.expiry, draft, 'hgetex');
   if (instant instanceof Failure) return instant;
-  const values = valuesOf(hash, fields, instant !== undefined && instant <= draft.now);
+  const values = valuesOf(hash, fields, instant !== undefined && instant <= draft.expiredUpTo);
   if (values instanceof Failure) return values;
   for (const field of fields) {
     if (options.expiry === 'persist') persist(hash, field);
@@ -164,7 +164,7 @@ const hsetex: Write = (args, draft) => {
   if (instant instanceof Failure) return instant;
   const fields = words.filter((_, index) => index % 2 === 0);
   if (!fields.every((field) => maySet(hash, field, options))) return 0;
-  const isOver = instant !== undefined && instant <= draft.now;
+  const isOver = instant !== undefined && instant <= draft.expiredUpTo;
   for (const [index, field] of fields.entries()) {
     const value = argument(words, 2 * index + 1);
     if (isOver) hash.delete(field);

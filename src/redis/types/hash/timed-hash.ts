@@ -33,7 +33,7 @@ export class TimedHash {
   expired = 0;
   readonly #stored: Hash;
   readonly #held: Held;
-  readonly #data: Pick<Data, 'now' | 'answerPart' | 'noteLapse'>;
+  readonly #data: Pick<Data, 'expiredUpTo' | 'answerPart' | 'noteLapse'>;
 
   /** The hash need not have times yet. */
   constructor(stored: Hash, data: Data) {
@@ -43,7 +43,7 @@ export class TimedHash {
   }
 
   get size(): number {
-    const { count, latest } = this.#times.dueAt(this.#data.now);
+    const { count, latest } = this.#times.dueAt(this.#data.expiredUpTo);
     if (count > 0) this.#data.noteLapse(latest);
     return this.#stored.size - count;
   }
@@ -51,8 +51,8 @@ export class TimedHash {
   get fields(): Items<Field> {
     const { fields } = this.#stored;
     if (this.size === fields.length) return fields;
-    const { now, answerPart } = this.#data;
-    const skipped = answerPart?.skipped ?? this.#times.placesDueAt(now);
+    const { expiredUpTo, answerPart } = this.#data;
+    const skipped = answerPart?.skipped ?? this.#times.placesDueAt(expiredUpTo);
     if (answerPart !== undefined) answerPart.skipped = skipped;
     return new ItemsWithout(fields, skipped);
   }
@@ -107,7 +107,7 @@ export class TimedHash {
     let cost = 0;
     while (cost < budget) {
       const { fields, areScattered } = this.#times.fieldsDueAt(
-        this.#data.now,
+        this.#data.expiredUpTo,
         Math.ceil((budget - cost) / FIELD_COST),
       );
       if (fields.length === 0) break;
@@ -130,7 +130,7 @@ export class TimedHash {
   }
 
   #isPast(time: number): boolean {
-    if (!isPast(time, this.#data.now)) return false;
+    if (!isPast(time, this.#data.expiredUpTo)) return false;
     this.#data.noteLapse(time);
     return true;
   }

@@ -29,6 +29,9 @@ import type { Snapshots } from '../backup/snapshots.ts';
 import type { Transactions } from '../transactions.ts';
 import type { ChangeListeners } from '../change-listeners.ts';
 import { type Asked, lookOf } from './whole-partitions.ts';
+import { batchWrite } from '../move/batches.ts';
+import { clearingWrite } from '../move/clearing.ts';
+import type { Wanted } from '../request.ts';
 
 export const askTheGateway = new Failure(
   'ERR slaves do not support this command: send it to the gateway, on the coordination server',
@@ -70,6 +73,7 @@ export class PiazzaCommands {
   /** `rest`: what follows the name. */
   readonly #handlers: Record<NameAt<'slave'>, (client: SlaveClient, rest: readonly Buffer[]) => void> = {
     again: (client, rest) => client.connection.reply(this.#repeat(client, rest)),
+    apply: (client, rest) => this.#write(client, batchWrite(this.#state, rest)),
     as: (client, rest) => this.#as(client, rest),
     blocked: ({ connection }, rest) => connection.reply(this.#listeners.subscribe(connection, rest)),
     changes: ({ connection }, rest) => connection.reply(this.#listeners.listen(connection, rest)),
@@ -78,6 +82,11 @@ export class PiazzaCommands {
     gateway: (client, rest) => this.#greet(client, 'gateway', rest),
     heard: (client, rest) => client.connection.reply(this.#hear(client, rest)),
     keyspart: (client, rest) => this.#look(client, 'keyspart', rest),
+    move: (client, rest) =>
+      this.#write(
+        client,
+        isWord(rest[0] ?? EMPTY, 'clear') ? clearingWrite(this.#state, rest) : askTheGateway,
+      ),
     once: (client, rest) => this.#once(client, rest),
     part: ({ connection }, rest) => connection.reply(this.#role.data.parts.partFor(rest)),
     reader: (client, rest) => this.#greet(client, 'reader', rest),
@@ -115,6 +124,13 @@ export class PiazzaCommands {
     if (found instanceof Failure) return connection.reply(found);
     const { look, ...place } = found;
     this.#role.data.ask(client, { args, keys: [], run: { kind: 'look', look }, grows: false, ...place });
+  }
+
+  /** For a write of a move. */
+  #write(client: SlaveClient, write: Wanted | Failure): void {
+    if (client.connection.isForReads) client.connection.reply(askTheGateway);
+    else if (write instanceof Failure) client.connection.reply(write);
+    else this.#role.data.write(client, write);
   }
 
   /** The gateway sends these to the main port. */

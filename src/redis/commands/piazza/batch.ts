@@ -1,0 +1,52 @@
+/** The words of `PIAZZA APPLY id source partition from to commands…`, which the gateway and the owner both read. */
+import type { Partition } from '../../../common/ids.ts';
+import { Failure } from '../../../common/reply.ts';
+import { wrongArity } from '../errors.ts';
+import { partitionIn } from '../parse/place-words.ts';
+
+export interface Batch {
+  /** Of the move. */
+  readonly id: string;
+  readonly source: Buffer;
+  readonly partition: Partition;
+  readonly from: number;
+  readonly to: number;
+  /** Its commands, packed like those of a transaction. */
+  readonly pieces: readonly Buffer[];
+}
+
+const NAME_BYTES_MAX = 256;
+
+const tooLong = new Failure(`ERR an id or a source has at most ${NAME_BYTES_MAX} bytes`);
+const badMark = new Failure('ERR a mark is a whole number from 0 to 2^53 - 1');
+
+/** `words`: what follows APPLY. */
+export function batchIn(words: readonly Buffer[], partitions: number | undefined): Batch | Failure {
+  const [id, source, index, before, after, ...pieces] = words;
+  if (!id || !source || !before || !after) return wrongArity('piazza|apply');
+  if (Math.max(id.length, source.length) > NAME_BYTES_MAX) return tooLong;
+  const partition = partitionIn(index, partitions);
+  if (partition instanceof Failure) return partition;
+  const [from, to] = [markIn(before), markIn(after)];
+  if (from === undefined || to === undefined) return badMark;
+  // Nothing would tell that such a batch was done.
+  if (from === to && pieces.length > 0) return new Failure('ERR a batch with commands must change the mark');
+  return { id: id.toString('latin1'), source, partition, from, to, pieces };
+}
+
+function markIn(word: Buffer): number | undefined {
+  const text = word.toString('latin1', 0, NAME_BYTES_MAX);
+  return /^\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined;
+}
+
+/** `words`: what follows `PIAZZA MOVE`, which is `CLEAR id partition`. */
+export function clearingIn(
+  words: readonly Buffer[],
+  partitions: number | undefined,
+): Pick<Batch, 'id' | 'partition'> | Failure {
+  const [, id, index] = words;
+  if (id === undefined || words.length !== 3) return wrongArity('piazza|move');
+  if (id.length > NAME_BYTES_MAX) return tooLong;
+  const partition = partitionIn(index, partitions);
+  return partition instanceof Failure ? partition : { id: id.toString('latin1'), partition };
+}

@@ -1,0 +1,99 @@
+/**
+ * `PIAZZA APPLY`: commands that the source of a move has done, as one write together with the partition's mark for that source.
+ *
+ * A mark is a hidden record that has expired from the start. So it lasts while nothing expires, and the sweep removes it afterwards.
+ *
+ * Invariants (protocol T3, T4)
+ *   1. The commands are done if and only if the mark changes from `from` to `to`, in the same log entry.
+ *   2. The reply is the mark afterwards, or an error, and then nothing was done.
+ */
+import { key, type Key, keyElsewhere, MARKS } from '../../../common/ids.ts';
+import { failedInBatch, mismatchText, type MoveStage } from '../../../common/move.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { slotsOf } from '../../../common/slot.ts';
+import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
+import { runPart } from '../../../redis/commands/part.ts';
+import { type Batch, batchIn } from '../../../redis/commands/piazza/batch.ts';
+import type { Draft } from '../../../redis/keyspace/draft.ts';
+import { Refusal, TOO_MUCH, TOO_SLOW } from '../../../redis/keyspace/refusal.ts';
+import { isScript } from '../../../redis/scripting/script-words.ts';
+import { type Unchecked, uncheckedIn } from '../../../redis/session/transactions/packed-commands.ts';
+import type { State } from '../../state.ts';
+import type { Wanted } from '../request.ts';
+
+const APPLY = Buffer.from('APPLY');
+
+/** A move out writes markers, whose reports tell it that it has heard of all changes. Its marks expire at once. */
+const TAKES_BATCHES: readonly MoveStage[] = ['in', 'out'];
+
+const malformed = new Failure('ERR the commands of this batch are not packed correctly');
+const notOnKeys = new Failure('ERR a batch takes only commands on keys, and no scripts');
+const elsewhere = new Failure('CROSSSLOT one of its keys is in another partition');
+const noDatabase = new Failure('ERR DB index is out of range');
+
+/** `words`: what follows APPLY. */
+export function batchWrite(state: State, words: readonly Buffer[]): Wanted | Failure {
+  const partitions = state.view?.settings.partitions;
+  const batch = batchIn(words, partitions);
+  if (batch instanceof Failure) return batch;
+  const { partition, pieces } = batch;
+  return {
+    partition,
+    slot: slotsOf(partition, partitions ?? 1).first,
+    keys: [],
+    args: [APPLY, ...words],
+    run: { kind: 'write', write: (_, draft) => apply(state, batch, draft) },
+    grows: pieces.length > 0,
+  };
+}
+
+function apply(state: State, batch: Batch, draft: Draft): Reply {
+  const { move, view } = state;
+  const { id, from, to, pieces } = batch;
+  // One that changes nothing reads the mark, and waits for the writes before it. That is needed at every stage.
+  if (move?.id !== id || (from !== to && !TAKES_BATCHES.includes(move.stage)))
+    return new Failure(`ERR ${mismatchText(move, id)}`);
+  draft.isFromSource = true;
+  const mark = markOf(draft, batch);
+  if (mark !== from || from === to) return mark;
+  const commands = uncheckedIn(pieces);
+  if (commands === undefined) return malformed;
+  runAll(draft, commands, view?.settings.partitions === 1);
+  draft.set(markKey(batch), Buffer.from(`${id} ${to}`), Math.floor(draft.now));
+  return to;
+}
+
+const markKey = ({ source }: Batch): Key => keyElsewhere(MARKS, key(source));
+
+/** That of an earlier move does not count. */
+function markOf(draft: Draft, batch: Batch): number {
+  const [id, mark] = draft.get(markKey(batch))?.value.toString('latin1').split(' ') ?? [];
+  return id === batch.id ? Number(mark) : 0;
+}
+
+/** @throws Refusal if the batch must be undone. */
+function runAll(draft: Draft, commands: readonly Unchecked[], holdsAll: boolean): void {
+  const isLate = draft.timer();
+  for (const [index, command] of commands.entries()) {
+    // A single command cannot be halved, so it may take as long as it needs.
+    if (index > 0 && isLate()) throw TOO_SLOW;
+    const reply = run(draft, command, holdsAll);
+    if (reply instanceof Failure) throw new Refusal(failedInBatch(index, reply.text));
+  }
+}
+
+function run(draft: Draft, { args, database }: Unchecked, holdsAll: boolean): Reply {
+  const checked = checkCommand(args);
+  if (checked instanceof Failure) return checked;
+  const { spec } = checked;
+  if ((spec.kind !== 'write' && spec.kind !== 'read') || isScript(spec)) return notOnKeys;
+  if (database > 0 && database >= (draft.databases ?? 0)) return noDatabase;
+  if (!holdsAll && !keysOf(spec, args).every((name) => draft.holds(name))) return elsewhere;
+  try {
+    return runPart(draft, { spec, args, database });
+  } catch (error) {
+    // Too much is the fault of all commands together.
+    if (!(error instanceof Refusal) || error === TOO_MUCH) throw error;
+    return error.failure;
+  }
+}

@@ -1,0 +1,57 @@
+/** `PIAZZA MOVE CLEAR id partition`: deletes some of what a move has copied, when it begins anew or is given up. */
+import { databaseOf, isHidden, type Key, keyElsewhere, nameOf } from '../../../common/ids.ts';
+import { mismatchText } from '../../../common/move.ts';
+import { Failure, type Reply } from '../../../common/reply.ts';
+import { slotsOf } from '../../../common/slot.ts';
+import { type Batch, clearingIn } from '../../../redis/commands/piazza/batch.ts';
+import type { Draft } from '../../../redis/keyspace/draft.ts';
+import { CLUSTERDOWN } from '../../replication/history.ts';
+import type { Replica } from '../../replication/replica.ts';
+import type { State } from '../../state.ts';
+import { costOfKey } from '../../storage/expired.ts';
+import type { Wanted } from '../request.ts';
+import { committedOf, countIn } from '../scan.ts';
+
+/** How many short keys one such write deletes. That takes some milliseconds. */
+const BUDGET = 4_096;
+
+/** `words`: what follows MOVE. The reply is the number of deleted keys: 0 once the partition is empty. */
+export function clearingWrite(state: State, words: readonly Buffer[]): Wanted | Failure {
+  const partitions = state.view?.settings.partitions;
+  const clearing = clearingIn(words, partitions);
+  if (clearing instanceof Failure) return clearing;
+  const { partition } = clearing;
+  return {
+    partition,
+    slot: slotsOf(partition, partitions ?? 1).first,
+    keys: [],
+    args: words,
+    run: { kind: 'write', write: (_, draft) => clear(state, clearing, draft) },
+    grows: false,
+  };
+}
+
+function clear(state: State, { id, partition }: Pick<Batch, 'id' | 'partition'>, draft: Draft): Reply {
+  const { move } = state;
+  const isWanted = move?.id === id && (move.stage === 'emptying' || move.stage === 'giving-up');
+  if (!isWanted) return new Failure(`ERR ${mismatchText(move, id)}`);
+  const replica = state.replicas[partition];
+  if (replica === undefined) return CLUSTERDOWN;
+  draft.isFromSource = true;
+  let [deleted, cost] = [0, 0];
+  for (const key of keysOf(state, replica)) {
+    if (!draft.delete(keyElsewhere(databaseOf(key), nameOf(key)))) continue;
+    deleted += 1;
+    cost += costOfKey(key);
+    if (cost >= BUDGET) break;
+  }
+  return deleted;
+}
+
+/** Also those that have expired, and those of batches that are not committed yet. Some may be deleted already. */
+function* keysOf(state: State, replica: Replica): Iterable<Key> {
+  for (const [key] of replica.prepared) if (!isHidden(key)) yield key;
+  const committed = committedOf(state, replica);
+  for (const [database] of countIn(state, [replica]))
+    for (const [key] of committed.entriesIn(database, 0)) yield key;
+}
