@@ -9,6 +9,7 @@ import { fields } from './bugs/fields.ts';
 import { flushes } from './bugs/flushes.ts';
 import { grow } from './bugs/grow.ts';
 import { journal } from './bugs/journal.ts';
+import { moves } from './bugs/moves.ts';
 import { once } from './bugs/once.ts';
 import { leases } from './bugs/leases.ts';
 import { pages } from './bugs/pages.ts';
@@ -29,6 +30,7 @@ export const bugs: readonly Bug[] = [
   ...streams,
   ...fields,
   ...eviction,
+  ...moves,
   ...busy,
   ...fences,
   ...leases,

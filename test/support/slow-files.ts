@@ -11,6 +11,7 @@ export const slowFiles = {
   unit: [
     ...below('contract', ['chain', 'raft', 'return', 'successor', 'two-phase']),
     ...below('judge', ['linearizability-law']),
+    ...below('simulation', ['moving']),
     ...below('redis/lua', ['budget', 'script']),
     ...below('client/cli/backup', ['large-collection']),
   ],

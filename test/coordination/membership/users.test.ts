@@ -6,10 +6,13 @@ import { expect } from 'chai';
 
 import type { DumpLoad } from '../../../src/common/dump-load.ts';
 import { LEVEL } from '../../../src/common/level.ts';
+import type { MoveChange } from '../../../src/common/move.ts';
+import type { ClusterSettings } from '../../../src/common/view.ts';
 import { PROTOCOL } from '../../../src/common/wire/protocol.ts';
 import type { LibrariesChange } from '../../../src/redis/scripting/libraries.ts';
 import type { UsersChange } from '../../../src/redis/users/change.ts';
 import type { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
+import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 import { cast } from '../../support/fakes/coordinator-scenes.ts';
 
 const change: UsersChange = { kind: 'set', name: 'app', words: ['on'] };
@@ -37,8 +40,8 @@ const orderFunctions = (bench: CoordinatorBench, change: LibrariesChange, reques
 const NEW = { program: { version: '0.6.0', protocol: PROTOCOL, level: LEVEL } };
 
 /** All slaves can do what is new, and the upgrade is finished. */
-function upgraded(): CoordinatorBench {
-  const { bench } = cast();
+function upgraded(settings?: ClusterSettings): CoordinatorBench {
+  const { bench } = cast('abc', settings);
   for (const name of 'abc') {
     bench.reboot(name);
     bench.register(name, NEW);
@@ -268,5 +271,47 @@ describe('the stage of a dump', () => {
     order(bench);
     bench.persist();
     expect(bench.lastSent('b', 'users')).to.deep.include({ version: 2, dump: { by: 'a', stage: 'claimed' } });
+  });
+});
+
+describe('a step of a move', () => {
+  function step(bench: CoordinatorBench, name: MoveChange['step'], id = 'm'): void {
+    bench.feed({ kind: 'order', request: 1, order: { kind: 'move', change: { step: name, id } } });
+    bench.persist();
+  }
+
+  it('needs a finished upgrade', () => {
+    const { bench } = cast();
+    step(bench, 'begin');
+    expect(answers(bench).join()).to.include('finish the upgrade');
+  });
+
+  it('is confirmed again when it is repeated, and stays when the users change', () => {
+    const bench = upgraded();
+    step(bench, 'fence');
+    bench.wait(2_100);
+    step(bench, 'fence');
+    hears(bench, 'a', 'b', 'c');
+    step(bench, 'begin', 'other');
+    expect(answers(bench).map((text) => text.slice(0, 14))).to.eql([
+      '1 some slaves ',
+      '1 done',
+      '1 another move',
+    ]);
+    order(bench);
+    bench.persist();
+    expect(bench.lastSent('b', 'users').move).to.eql({ id: 'm', stage: 'out' });
+  });
+
+  it('waits for a dead member that could be elected, but only at the start (T1)', () => {
+    const bench = upgraded({ ...SETTINGS, partitions: 1, replicas: 3, replication: 'raft' });
+    bench.kill('c');
+    bench.persist();
+    for (const name of ['fence', 'end'] as const) {
+      step(bench, name);
+      hears(bench, 'a', 'b');
+      bench.wait(2_100);
+    }
+    expect(answers(bench)).to.eql(['1 some slaves have not confirmed the stage of the move: c', '1 done']);
   });
 });

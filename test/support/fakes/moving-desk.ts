@@ -1,0 +1,51 @@
+/** A slave's desk during a move. It hears of the move as its machine does, so only the owner's own checks are at work. */
+import type { MoveStage } from '../../../src/common/move.ts';
+import { packedPieces } from '../../../src/redis/session/transactions/packed-commands.ts';
+import { wakeAt } from '../../../src/slave/slave.ts';
+import { countKeys } from '../../../src/slave/storage/tables.ts';
+import { SlaveDesk } from './slave-desk.ts';
+
+export class MovingDesk extends SlaveDesk {
+  #mark = 0;
+
+  /** Hidden ones, too. */
+  get records(): number {
+    return countKeys(this.bench.tables, this.bench.replica.table);
+  }
+
+  at(stage: MoveStage, id = 'm'): this {
+    this.bench.control({ kind: 'users', version: 1, lines: [], move: { id, stage } });
+    return this;
+  }
+
+  /** `head`: what follows APPLY. A line that begins with a number is for that database. */
+  batch(head: string, ...lines: readonly string[]): string | undefined {
+    const commands = lines.map((line) => {
+      const [, database = 0, command = line] = /^(\d+) (.*)/.exec(line) ?? [];
+      return { database: Number(database), words: command.split(' ') };
+    });
+    const words = [
+      ...`PIAZZA APPLY ${head}`.split(' ').map((word) => Buffer.from(word)),
+      ...packedPieces(commands),
+    ];
+    return [...this.client.sayWords(words), ...this.say()][0];
+  }
+
+  /** The next batch of the move `m`. It must be done. */
+  apply(...lines: readonly string[]): this {
+    const reply = this.batch(`m source 0 ${this.#mark} ${(this.#mark += 1)}`, ...lines);
+    if (reply !== `:${this.#mark}`) throw new Error(`the batch was answered with ${reply}`);
+    return this;
+  }
+
+  /** Gives the sweep time. */
+  rest(): this {
+    const { bench } = this;
+    for (let ticks = 0; ticks < 10; ticks += 1) {
+      bench.wait(Math.max(1, wakeAt(bench.state) - bench.now));
+      bench.tick();
+      bench.persist();
+    }
+    return this;
+  }
+}
