@@ -22,8 +22,8 @@ import { offsetAt, positionInStream, type ResumePoint } from '../positions.ts';
 import type { ApplyEnd, ApplyProgress } from '../progress.ts';
 import { StreamReader } from '../stream-reader.ts';
 import { BatchSender } from './batch-sender.ts';
-import { databaseCount } from './database-count.ts';
 import { DumpPass } from './dump-passes.ts';
+import { numberSetting } from './number-setting.ts';
 import type { SpoolReader } from './spool-reader.ts';
 
 export interface ApplyOptions {
@@ -119,7 +119,7 @@ export class Applier {
   }
 
   async #copyDump(target: Target, sender: BatchSender): Promise<ResumePoint> {
-    const databases = await databaseCount(this.#context);
+    const databases = await numberSetting(this.#context, 'databases');
     const means = { spool: this.#spool, signal: this.#halt.signal, isSkipped: this.#isSkipped, databases };
     // An earlier start has checked it before it wrote anything.
     if (sender.queues.markMax === 0) await (this.#dump = new DumpPass(means)).check();
