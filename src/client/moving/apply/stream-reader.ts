@@ -89,6 +89,9 @@ export class StreamReader {
       const parsed = this.#parser.next();
       if (parsed === undefined) return { kind: 'hungry' };
       if (parsed.kind !== 'request') throw this.#damaged(parsed.why);
+      // An inline command is shorter than its array. No server sends one.
+      if (parsed.request.raw.length !== parsed.request.size)
+        throw this.#damaged('it has text that is no command');
       const pause = this.#take(parsed.request.args) ?? (this.#isInMulti ? undefined : this.#endOrWait());
       if (pause !== undefined) return pause;
     }

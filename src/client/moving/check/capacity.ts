@@ -20,7 +20,9 @@ export function capacityFindings(
   cluster: ClusterFacts,
   spoolFreeBytes: number | undefined,
 ): readonly CheckFinding[] {
-  const keys = sources.flatMap((one) => [...keyCountsOf(one).values()]).reduce((sum, count) => sum + count, 0);
+  const keys = sources
+    .flatMap((one) => [...keyCountsOf(one).values()])
+    .reduce((sum, count) => sum + count, 0);
   const bytes = sumOf(sources, 'used_memory');
   const seconds = Math.ceil(Math.max(keys / KEYS_PER_SECOND, bytes / BYTES_PER_SECOND));
   const spoolBytes = bytes + seconds * inputRateOf(sources);
@@ -40,7 +42,8 @@ export function capacityFindings(
 }
 
 /** In bytes a second. Reads count, too, so the replication stream is rarely faster. */
-const inputRateOf = (sources: readonly SourceFacts[]): number => 1_024 * sumOf(sources, 'instantaneous_input_kbps');
+const inputRateOf = (sources: readonly SourceFacts[]): number =>
+  1_024 * sumOf(sources, 'instantaneous_input_kbps');
 
 const freeBytesOf = ({ usage }: SlaveStatus): number | undefined => usage?.disk?.freeBytes;
 
@@ -54,12 +57,22 @@ function maxmemoryFindings(sources: readonly SourceFacts[], maxmemory: number): 
   const [bytes, bound] = [sumOf(sources, 'used_memory_dataset'), sumOf(sources, 'maxmemory')];
   if (maxmemory > 0 && maxmemory < bytes) {
     const what = `maxmemory is ${bytesText(maxmemory)} here, and the data takes ${bytesText(bytes)} at the source`;
-    return [{ severity: 'warning', text: `${what}: raise it, or after the cut-over keys are evicted or writes refused` }];
+    return [
+      {
+        severity: 'warning',
+        text: `${what}: raise it, or after the cut-over keys are evicted or writes refused`,
+      },
+    ];
   }
   const policy = sources[0]?.info.get('maxmemory_policy') ?? 'noeviction';
   if (maxmemory > 0 || bound === 0 || policy === 'noeviction') return [];
   const what = `the source evicts keys at ${bytesText(bound)} (${policy}), and Piazza has no maxmemory`;
-  return [{ severity: 'warning', text: `${what}: set both with CONFIG SET, or the cache grows until the disk is full` }];
+  return [
+    {
+      severity: 'warning',
+      text: `${what}: set both with CONFIG SET, or the cache grows until the disk is full`,
+    },
+  ];
 }
 
 function backlogFindings(source: SourceFacts): readonly CheckFinding[] {

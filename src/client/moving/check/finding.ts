@@ -31,5 +31,7 @@ export const sumOf = (sources: readonly SourceFacts[], field: string): number =>
 /** The number of keys by database, of those that have any. */
 export function keyCountsOf({ info }: SourceFacts): ReadonlyMap<number, number> {
   const lines = [...info].filter(([field]) => /^db\d+$/.test(field));
-  return new Map(lines.map(([field, value]) => [Number(field.slice(2)), Number(/keys=(\d+)/.exec(value)?.[1] ?? 0)]));
+  return new Map(
+    lines.map(([field, value]) => [Number(field.slice(2)), Number(/keys=(\d+)/.exec(value)?.[1] ?? 0)]),
+  );
 }

@@ -13,7 +13,10 @@ const OF_REPLICAS = new Set(['psync', 'sync', 'replconf']);
 
 type Calls = readonly (readonly [name: string, calls: number])[];
 
-export function commandFindings(sources: readonly SourceFacts[], partitions: number): readonly CheckFinding[] {
+export function commandFindings(
+  sources: readonly SourceFacts[],
+  partitions: number,
+): readonly CheckFinding[] {
   const used = callsAt(sources);
   const lacking = used.filter(([name]) => specOf(name) === undefined && !OF_REPLICAS.has(name));
   // The applications of a Redis Cluster keep the keys of a command in one slot already.
@@ -43,7 +46,8 @@ function specOf(name: string): CommandSpec | undefined {
 function lackingFindings(lacking: Calls): readonly CheckFinding[] {
   const byAdvice = new Map<string, Calls>();
   for (const used of lacking) {
-    const advice = adviceFor(used[0]) ?? adviceFor(used[0].split('|')[0] ?? '') ?? 'it is not a command that Piazza knows';
+    const advice =
+      adviceFor(used[0]) ?? adviceFor(used[0].split('|')[0] ?? '') ?? 'it is not a command that Piazza knows';
     byAdvice.set(advice, [...(byAdvice.get(advice) ?? []), used]);
   }
   return [...byAdvice].map(([advice, calls]) => ({
@@ -62,7 +66,13 @@ function ringFindings(used: Calls): readonly CheckFinding[] {
 }
 
 const mayCrossPartitions = (spec: CommandSpec | undefined): boolean =>
-  spec !== undefined && spec.kind !== 'pubsub' && spec.keys.length > 0 && spec.onlyKey === 0 && spec.splits === undefined;
+  spec !== undefined &&
+  spec.kind !== 'pubsub' &&
+  spec.keys.length > 0 &&
+  spec.onlyKey === 0 &&
+  spec.splits === undefined;
 
 const callsText = (calls: Calls): string =>
-  calls.map(([name, count]) => `${name.replace('|', ' ').toUpperCase()} (${counted(count, 'call', 'calls')})`).join(', ');
+  calls
+    .map(([name, count]) => `${name.replace('|', ' ').toUpperCase()} (${counted(count, 'call', 'calls')})`)
+    .join(', ');

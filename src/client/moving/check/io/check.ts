@@ -36,12 +36,18 @@ const SEVERITIES: readonly CheckFinding['severity'][] = ['obstacle', 'warning', 
 export async function checkMove(context: Context, options: CheckOptions): Promise<readonly CheckFinding[]> {
   const move = await (await Target.open(context)).state();
   const cluster = await clusterFacts(context);
-  const sampling = { databases: cluster.databases, isSkipped: skipping(options.skip), misfits: new Misfits() };
+  const sampling = {
+    databases: cluster.databases,
+    isSkipped: skipping(options.skip),
+    misfits: new Misfits(),
+  };
   const checked = await Promise.all(options.sources.map((server) => checkSource(server, sampling)));
   const sources = checked.flatMap(({ facts }) => facts ?? []);
   const { misfits } = sampling;
   const obstacles = [
-    ...(!isUnderWay(move) && (cluster.status.keys ?? 0) > 0 ? ['a move needs an empty cluster, and this one has keys'] : []),
+    ...(!isUnderWay(move) && (cluster.status.keys ?? 0) > 0
+      ? ['a move needs an empty cluster, and this one has keys']
+      : []),
     ...(misfits.count > 0 ? [`Piazza cannot hold ${misfits.text}; --skip leaves keys out`] : []),
   ];
   const findings = [
@@ -71,7 +77,10 @@ async function checkSource(server: CheckedSource, sampling: Omit<Sampling, 'used
     facts = await sourceFacts(server);
     findings = sourceFindings(facts, sampling.databases);
     if (!(await sampleKeys(server, { ...sampling, used: [...keyCountsOf(facts).keys()] })))
-      findings.push({ severity: 'note', text: `only some keys of ${server.name} were looked at: the move itself checks all` });
+      findings.push({
+        severity: 'note',
+        text: `only some keys of ${server.name} were looked at: the move itself checks all`,
+      });
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error;
     findings.push({ severity: 'warning', text: `the check is not complete: ${error.message}` });

@@ -39,7 +39,8 @@ async function sampleDatabase(server: SampledServer, database: number, sampling:
   for (let pages = KEYS_MAX / PAGE_KEYS / used.length; pages > 0; pages -= 1) {
     const reply = await server.demand(['SCAN', cursor, 'COUNT', `${PAGE_KEYS}`]);
     const [next, found] = isList(reply) ? reply : [];
-    if (!Buffer.isBuffer(next) || !isList(found)) throw new AnswerError(`${server.name} does not answer SCAN as Redis does`);
+    if (!Buffer.isBuffer(next) || !isList(found))
+      throw new AnswerError(`${server.name} does not answer SCAN as Redis does`);
     const names = found.filter((name) => Buffer.isBuffer(name)).filter((name) => !isSkipped(key(name)));
     const types = await Promise.all(names.map((name) => server.demand(['TYPE', name])));
     for (const [index, name] of names.entries()) {
