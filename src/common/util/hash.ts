@@ -22,7 +22,7 @@ export function hash32(text: string): number {
  * The final step of Murmur3. It maps 32-bit numbers one to one, and every bit of the input changes about half of the
  * output.
  */
-function finalise(bits: number): number {
+export function finalise(bits: number): number {
   let mixed = bits;
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);

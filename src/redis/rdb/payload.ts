@@ -7,10 +7,10 @@ import { roomFor } from '../../common/util/short-copy.ts';
 import { Arrivals, type Reading } from './arrivals.ts';
 import { Crc64 } from './crc64.ts';
 import { DumpError } from './dump-error.ts';
-import { formatOf, isLater } from './opening.ts';
+import { type Format, formatOf, isLater } from './opening.ts';
 import { formatFor, putValue, typeNumberOf, type Value, valueBytesMax } from './value-writer.ts';
 import { KEY_METADATA, skipKeyMetadata } from './values/module.ts';
-import { type DumpValue, isType, readValue } from './values/types.ts';
+import { type DumpValue, isType, type Limits, readValue } from './values/types.ts';
 
 const VERSION_BYTES = 2;
 const CHECKSUM_BYTES = 8;
@@ -37,19 +37,25 @@ export function isIntact(payload: Buffer): boolean {
 /** What stands before the version. */
 export const contentOf = (payload: Buffer): Buffer => payload.subarray(0, -FOOTER_BYTES);
 
+export const formatOfPayload = (payload: Buffer): Format =>
+  formatOf(payload.readUInt16LE(payload.length - FOOTER_BYTES));
+
+/** Who takes the parts of a large value, all but the last. */
+type InParts = Omit<Limits, 'family' | 'bytesMax'>;
+
 /** Of a payload that is intact; undefined if no Redis has such a value. `bytesMax`: of a string, or of a record. */
-export function valueIn(payload: Buffer, bytesMax: number): DumpValue | undefined {
+export function valueIn(payload: Buffer, bytesMax: number, inParts?: InParts): DumpValue | undefined {
   try {
     // It only pauses if bytes are missing.
-    return readPayload(payload, bytesMax).next().value;
+    return readPayload(payload, bytesMax, inParts).next().value;
   } catch (error) {
     if (error instanceof DumpError) return undefined;
     throw error;
   }
 }
 
-function* readPayload(payload: Buffer, bytesMax: number): Reading<DumpValue | undefined> {
-  const format = formatOf(payload.readUInt16LE(payload.length - FOOTER_BYTES));
+function* readPayload(payload: Buffer, bytesMax: number, inParts?: InParts): Reading<DumpValue | undefined> {
+  const format = formatOfPayload(payload);
   const { family } = format;
   const bytes = new Arrivals();
   bytes.push(contentOf(payload));
@@ -60,5 +66,5 @@ function* readPayload(payload: Buffer, bytesMax: number): Reading<DumpValue | un
   }
   if (isLater(format) && !isType(number, family))
     return { type: 'value of a later format', value: undefined, isCollection: false };
-  return yield* readValue(number, bytes, { bytesMax, family });
+  return yield* readValue(number, bytes, { bytesMax, family, ...inParts });
 }

@@ -1,6 +1,7 @@
 /** All commands, in the order in which help lists them. */
 import { backup } from './backup.ts';
 import type { Command } from './command.ts';
+import { compare } from './compare.ts';
 import { completion } from './completion.ts';
 import { remove } from './delete.ts';
 import { doctor } from './doctor.ts';
@@ -37,6 +38,7 @@ export const commands: readonly Command[] = [
   exportFile,
   restore,
   backup,
+  compare,
   events,
   trace,
   drain,
@@ -63,6 +65,7 @@ export const commandNames: readonly string[] = [
   'export',
   'restore',
   'backup',
+  'compare',
   'events',
   'trace',
   'drain',

@@ -1,6 +1,21 @@
-/** The comparison of a cut-over: the numbers of keys, and a sample of them. */
+/** The comparison of a cut-over: the numbers of keys, and a sample of them. Its time does not grow with the data. */
+import { type Key, key as keyOf } from '../../../../common/ids.ts';
+import { KeyMap } from '../../../../common/util/key-map.ts';
 import type { Context } from '../../../cli/commands/command.ts';
+import { skipping } from '../../skipped-keys.ts';
 import type { Endpoint } from '../../source/io/server.ts';
+import type { Database } from '../../store/io/database.ts';
+import { inScope } from '../../store/io/scope.ts';
+import { type KeyCount, ownEndpoints, Store } from '../../store/io/store.ts';
+import { sizesOf } from '../../store/io/values.ts';
+import { keyText } from '../../store/key-text.ts';
+import { countDifference } from '../counts.ts';
+import { Sides } from './sides.ts';
+
+const SAMPLE_KEYS = 1_000;
+
+/** The smallest keys of the sample are taken, up to so much. Writers wait meanwhile. */
+const SAMPLE_BYTES_MAX = 2 << 20;
 
 export interface SampleWish {
   /** Any node of the other side. */
@@ -10,9 +25,100 @@ export interface SampleWish {
   readonly skip: readonly string[];
   /** Resolves when all that the source has done before the call is at the target: keys go on expiring while writers stand still. */
   readonly catchUp: () => Promise<void>;
+  /** Whether the target may count keys that have expired, and that the source has removed. */
+  readonly mayKeepExpired?: boolean;
 }
 
+type Keyspace = ReadonlyMap<number, KeyCount>;
+
 /** One line for each difference, and none if all is well. Writers must stand still. `context.call.signal` ends it. */
-export function sampleDifferences(_context: Context, _wish: SampleWish): Promise<readonly string[]> {
-  return Promise.resolve([]);
+export function sampleDifferences(context: Context, wish: SampleWish): Promise<readonly string[]> {
+  return inScope(context.call.signal, async (signal) => {
+    const [here, there] = await Promise.all([
+      Store.open(ownEndpoints(context), signal),
+      Store.open([wish.other], signal),
+    ]);
+    const [source, target] = wish.direction === 'in' ? [there, here] : [here, there];
+    const sides = new Sides({
+      here,
+      there,
+      signal,
+      catchUp: wish.catchUp,
+      wallMs: () => context.world.wallMs(),
+    });
+    const counts = await source.counts();
+    const lines = [...(await countDifferences(source, target, counts, wish))];
+    const inAll = [...counts.values()].reduce((sum, { keys }) => sum + keys, 0);
+    for (const [number, { keys }] of counts) {
+      const database = await source.database(number);
+      const sample = database === undefined ? [] : await sampleOf(database, keys / inAll, inAll, wish);
+      const { differences, changing } = await sides.verdict(number, await sides.suspects(number, sample));
+      for (const { key, what } of differences) lines.push(`${keyText(number, key)}: ${what}`);
+      for (const key of changing) lines.push(`${keyText(number, key)}: it is still being written`);
+    }
+    return [...lines, ...((await sides.libraries()) ?? [])];
+  });
+}
+
+async function countDifferences(
+  source: Store,
+  target: Store,
+  before: Keyspace,
+  { catchUp, direction, skip, mayKeepExpired = false }: SampleWish,
+): Promise<readonly string[]> {
+  await catchUp();
+  const copied = await target.counts();
+  const after = await source.counts();
+  // A replica and a Piazza count keys that have expired, although they do not show them.
+  const isExact = direction === 'in' && !source.isPiazza && !(await isReplica(source));
+  return [...new Set([...before.keys(), ...copied.keys()])].flatMap((database) => {
+    const keysIn = (counts: Keyspace): number => counts.get(database)?.keys ?? 0;
+    const expiring = isExact ? 0 : (before.get(database)?.expiring ?? Infinity);
+    const difference = countDifference({
+      database,
+      before: keysIn(before),
+      after: keysIn(after),
+      target: keysIn(copied),
+      missingMax: skip.length > 0 ? Infinity : expiring,
+      surplusMax: mayKeepExpired ? (copied.get(database)?.expiring ?? Infinity) : 0,
+    });
+    return difference ?? [];
+  });
+}
+
+const isReplica = async ({ main }: Store): Promise<boolean> =>
+  (await main.first.info('replication')).get('role') === 'slave';
+
+/** `share`: that of this database in the keys of all, which are `inAll`. */
+async function sampleOf(
+  database: Database,
+  share: number,
+  inAll: number,
+  { skip }: SampleWish,
+): Promise<readonly Key[]> {
+  const isSkipped = skipping(skip);
+  const drawn = await (inAll <= SAMPLE_KEYS ? allKeys(database) : randomKeys(database, share * SAMPLE_KEYS));
+  const keys = [...KeyMap.of(drawn).keys()].filter((key) => !isSkipped(key));
+  if (!database.abilities.hasSizes) return keys;
+  const sizes = await sizesOf(database, keys);
+  let room = share * SAMPLE_BYTES_MAX;
+  return keys
+    .map((key, index) => ({ key, bytes: sizes[index] ?? 0 }))
+    .sort((one, other) => one.bytes - other.bytes)
+    .filter(({ bytes }) => (room -= bytes) >= 0)
+    .map(({ key }) => key);
+}
+
+async function allKeys(database: Database): Promise<readonly Key[]> {
+  const keys: Key[] = [];
+  for await (const page of database.scan()) keys.push(...page);
+  return keys;
+}
+
+async function randomKeys({ servers }: Database, count: number): Promise<readonly Key[]> {
+  const length = Math.ceil(count / servers.length);
+  const replies = await Promise.all(
+    servers.flatMap((server) => Array.from({ length }, () => server.demand(['RANDOMKEY']))),
+  );
+  return replies.filter((name) => Buffer.isBuffer(name)).map(keyOf);
 }

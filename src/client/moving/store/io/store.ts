@@ -1,0 +1,201 @@
+/**
+ * One side of a comparison or of a move by scan: a Redis, a Redis Cluster, or a Piazza through its gateway.
+ *
+ * Its connections are never opened again. Whoever goes on after an error opens another store.
+ */
+import { parseRedisAddress } from '../../../../common/address.ts';
+import { DATABASES_MAX } from '../../../../common/ids.ts';
+import { invariant } from '../../../../common/invariant.ts';
+import { Failure } from '../../../../common/reply.ts';
+import { textsIn } from '../../../../redis/scripting/library-dump.ts';
+import type { Context } from '../../../cli/commands/command.ts';
+import { AnswerError, RefusedError, UnreachableError } from '../../../errors.ts';
+import { type Endpoint, type Master, mastersOf, refusalOf, Server } from '../../source/io/server.ts';
+import { type Abilities, Database, NO_KEY } from './database.ts';
+
+/** A gateway answers late during a failover. */
+const SILENCE_MS_MIN = 30_000;
+
+/** So many databases of a Piazza are counted together: as many as it has by default, and one more. */
+const COUNTED_TOGETHER = 17;
+
+export interface KeyCount {
+  readonly keys: number;
+  /** How many of them can expire. Undefined: the server does not say. */
+  readonly expiring: number | undefined;
+}
+
+/** Those of the cluster that the command line names. */
+export function ownEndpoints({ target }: Pick<Context, 'target'>): readonly Endpoint[] {
+  const { addresses, user, password, tls } = target;
+  const login = password === undefined ? {} : { user, password };
+  return addresses.map((text) => {
+    const address = parseRedisAddress(text);
+    invariant(address, 'the settings have been checked');
+    return { ...address, ...login, tls, timeoutMs: Math.max(SILENCE_MS_MIN, target.timeoutMs) };
+  });
+}
+
+/** Opens the first that can be reached. */
+export async function firstOpened(
+  endpoints: readonly Endpoint[],
+  opening: Parameters<typeof Server.open>[1],
+): Promise<Server> {
+  const [first, ...others] = endpoints;
+  invariant(first, 'there is an address');
+  try {
+    return await Server.open(first, opening);
+  } catch (error) {
+    if (others.length === 0 || !(error instanceof UnreachableError)) throw error;
+    return firstOpened(others, opening);
+  }
+}
+
+interface Facts {
+  readonly isPiazza: boolean;
+  readonly masters: readonly Master[];
+  readonly abilities: Abilities;
+}
+
+export class Store {
+  /** `host:port`, as it was reached. */
+  readonly name: string;
+  readonly isPiazza: boolean;
+  readonly masters: readonly Master[];
+  /** Database 0, which every store has. */
+  readonly main: Database;
+  readonly #abilities: Abilities;
+  readonly #signal: AbortSignal;
+  readonly #databases = new Map<number, Promise<Database | undefined>>();
+
+  /** `endpoints` are tried in turn. Only the signal closes it, also if this fails. */
+  static async open(endpoints: readonly Endpoint[], signal: AbortSignal): Promise<Store> {
+    const first = await firstOpened(endpoints, { signal });
+    const isPiazza = (await first.info('server')).has('piazza_version');
+    if (isPiazza) await checkGateway(first);
+    const masters = isPiazza
+      ? [{ endpoint: first.endpoint, slots: undefined, replicas: [] }]
+      : await mastersOf(first);
+    const isSingle = masters[0]?.slots === undefined;
+    const servers = isSingle ? [first] : await connectionsTo(masters, signal);
+    const abilities = await abilitiesOf(first);
+    if (!isSingle) first.close();
+    return new Store(first.name, { isPiazza, masters, abilities }, servers, signal);
+  }
+
+  private constructor(name: string, facts: Facts, servers: readonly Server[], signal: AbortSignal) {
+    this.name = name;
+    this.isPiazza = facts.isPiazza;
+    this.masters = facts.masters;
+    this.#abilities = facts.abilities;
+    this.#signal = signal;
+    this.main = new Database(0, servers, facts);
+  }
+
+  /** Undefined if it has no such database. */
+  database(number: number): Promise<Database | undefined> {
+    if (number === 0) return Promise.resolve(this.main);
+    const database = this.#databases.get(number) ?? this.#select(number);
+    this.#databases.set(number, database);
+    return database;
+  }
+
+  /** Each database that has keys. */
+  counts(): Promise<ReadonlyMap<number, KeyCount>> {
+    return this.isPiazza ? this.#countsOfPiazza() : this.#countsOfRedis();
+  }
+
+  /** The sum of a number in a section of INFO, over all masters. A field may go on behind its number, as in `calls=3,…`. */
+  async sumOf(section: string, field: string): Promise<number> {
+    const infos = await Promise.all(this.main.servers.map((server) => server.info(section)));
+    return infos.reduce((sum, info) => sum + Number(/\d+/.exec(info.get(field) ?? '')?.[0] ?? 0), 0);
+  }
+
+  /** The texts of its function libraries, sorted. Undefined: this user may not see them. */
+  async libraries(): Promise<readonly string[] | undefined> {
+    const reply = await this.main.first.ask(['FUNCTION', 'DUMP']);
+    if (reply instanceof Failure && reply.text.includes('unknown command')) return [];
+    if (reply instanceof Failure && reply.text.startsWith('NOPERM')) return undefined;
+    if (reply instanceof Failure) throw refusalOf(this.main.first.endpoint, 'FUNCTION DUMP', reply.text);
+    const texts = reply instanceof Buffer ? textsIn(reply) : undefined;
+    if (texts === undefined || texts instanceof Failure)
+      throw new AnswerError(`${this.name} does not answer FUNCTION DUMP as Redis does`);
+    return [...texts].sort();
+  }
+
+  /** @throws RefusedError with the code MOVED if a slot has another master by now. */
+  async checkMasters(): Promise<void> {
+    if (this.masters[0]?.slots === undefined) return;
+    const textOf = (masters: readonly Master[]): string =>
+      JSON.stringify(masters.map(({ endpoint, slots }) => [endpoint.host, endpoint.port, slots]));
+    if (textOf(await mastersOf(this.main.first)) !== textOf(this.masters))
+      throw new RefusedError('MOVED', `slots of ${this.name} have another master`);
+  }
+
+  async #select(number: number): Promise<Database | undefined> {
+    const servers = await connectionsTo(this.masters, this.#signal);
+    for (const server of servers) {
+      const reply = await server.ask(['SELECT', `${number}`]);
+      if (!(reply instanceof Failure)) continue;
+      for (const one of servers) one.close();
+      if (reply.text.startsWith('ERR')) return undefined;
+      throw refusalOf(server.endpoint, 'SELECT', reply.text);
+    }
+    return new Database(number, servers, { masters: this.masters, abilities: this.#abilities });
+  }
+
+  async #countsOfRedis(): Promise<ReadonlyMap<number, KeyCount>> {
+    const counts = new Map<number, KeyCount>();
+    const infos = await Promise.all(this.main.servers.map((server) => server.info('keyspace')));
+    for (const [name, text] of infos.flatMap((info) => [...info])) {
+      const figure = (field: string): number => Number(new RegExp(`\\b${field}=(\\d+)`).exec(text)?.[1] ?? 0);
+      const number = Number(name.slice('db'.length));
+      const { keys = 0, expiring = 0 } = counts.get(number) ?? {};
+      const timed = figure('expires') + figure('subexpiry') + figure('keys_with_volatile_items');
+      if (figure('keys') > 0) counts.set(number, { keys: keys + figure('keys'), expiring: expiring + timed });
+    }
+    return counts;
+  }
+
+  /** The INFO of a gateway has only what the slaves last reported. */
+  async #countsOfPiazza(): Promise<ReadonlyMap<number, KeyCount>> {
+    const { first } = this.main;
+    const counts = new Map<number, KeyCount>();
+    for (let from = 0; from < DATABASES_MAX; from += COUNTED_TOGETHER) {
+      const numbers = Array.from({ length: COUNTED_TOGETHER }, (_, index) => from + index);
+      const replies = await Promise.all(
+        numbers.map((number) =>
+          first.ask(number === 0 ? ['DBSIZE'] : ['PIAZZA', 'IN', `${number}`, 'DBSIZE']),
+        ),
+      );
+      for (const [index, keys] of replies.entries()) {
+        if (keys instanceof Failure && from + index > 0 && keys.text.startsWith('ERR')) return counts;
+        if (keys instanceof Failure) throw refusalOf(first.endpoint, 'DBSIZE', keys.text);
+        if (keys !== 0) counts.set(from + index, { keys: Number(keys), expiring: undefined });
+      }
+    }
+    return counts;
+  }
+}
+
+const connectionsTo = (masters: readonly Master[], signal: AbortSignal): Promise<readonly Server[]> =>
+  Promise.all(masters.map(({ endpoint }) => Server.open(endpoint, { signal })));
+
+/** A slave of a ring would show only its own keys. */
+async function checkGateway(server: Server): Promise<void> {
+  const reply = await server.ask(['PIAZZA', 'WHERE', NO_KEY]);
+  if (reply instanceof Failure && reply.text.includes('send it to the gateway'))
+    throw new RefusedError('ERR', `${server.name} is a slave, which has only some keys: name the gateway`);
+}
+
+async function abilitiesOf(server: Server): Promise<Abilities> {
+  const has = async (...words: readonly string[]): Promise<boolean> => {
+    const reply = await server.ask(words);
+    return !(reply instanceof Failure && /^(ERR|NOPERM)/.test(reply.text));
+  };
+  return {
+    hasSizes: await has('MEMORY', 'USAGE', NO_KEY),
+    hasInstants: await has('PEXPIRETIME', NO_KEY),
+    hasFieldTimes: await has('HPEXPIRETIME', NO_KEY, 'FIELDS', '1', NO_KEY),
+  };
+}
