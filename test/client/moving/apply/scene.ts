@@ -172,10 +172,11 @@ export class Scene implements SpoolReader {
     throw new TimeoutError('the batch is late');
   }
 
-  #changeFunctions(line: string): Reply {
+  async #changeFunctions(line: string): Promise<Reply> {
     const error = this.#setting.errorOf(line);
     if (error !== undefined) throw new RefusedError('ERR', error);
     this.functions.push(line);
+    await this.#later();
     return OK;
   }
 

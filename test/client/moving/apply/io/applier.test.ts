@@ -304,7 +304,7 @@ describe('the applier', () => {
         'FUNCTION RESTORE two',
         'INCR b',
       );
-      for (let events = 0; events < 200; events += 7) {
+      for (let events = 0; events < 100; events += 1) {
         const scene = new Scene({ stream, partitions: 4, seed: events, dump: dumpOf([], {}, [LIBRARY]) });
         await scene.run({}, events);
         await scene.run();
