@@ -75,13 +75,22 @@ async function move(sourcePort: number, { host, port, pids }: Destination): Prom
   const serversMs = (): number => pids.reduce((sum, pid) => sum + processorMsOf(pid), 0);
   const [beganMs, serversBeforeMs] = [performance.now(), serversMs()];
   const from = ['--from', `redis://${HOST}:${sourcePort}`];
-  const mover = new Program('piazza-client', ['--connect', `${host}:${port}`, 'move-in', ...from, '--dir', dir]);
+  const mover = new Program('piazza-client', [
+    '--connect',
+    `${host}:${port}`,
+    'move-in',
+    ...from,
+    '--dir',
+    dir,
+  ]);
   try {
     const isDone = (): boolean => mover.isOver || mover.tail.includes('caught up');
     await until('caught up', isDone, { now: () => mover.tail, withinMs: MOVE_MS_MAX });
     if (mover.isOver) throw new Error(mover.tail);
     const seconds = (performance.now() - beganMs) / 1_000;
-    const usPerKey = [processorMsOf(mover.pid), serversMs() - serversBeforeMs].map((ms) => (1_000 * ms) / KEYS);
+    const usPerKey = [processorMsOf(mover.pid), serversMs() - serversBeforeMs].map(
+      (ms) => (1_000 * ms) / KEYS,
+    );
     return [seconds, KEYS / seconds, ...usPerKey, memoryOf(mover.pid).peak / 2 ** 20];
   } finally {
     await mover.kill();
@@ -91,7 +100,9 @@ async function move(sourcePort: number, { host, port, pids }: Destination): Prom
 
 async function main(): Promise<void> {
   const facts = { ...machineFacts(), keys: `${KEYS}` };
-  const rows = [['into', 'seconds', 'keys a second', 'client, µs a key', 'servers, µs a key', 'client, MiB at most']];
+  const rows = [
+    ['into', 'seconds', 'keys a second', 'client, µs a key', 'servers, µs a key', 'client, MiB at most'],
+  ];
   const source = await startRedis('--repl-diskless-sync-delay', '0');
   try {
     await fill(source.port);

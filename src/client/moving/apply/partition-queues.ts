@@ -6,7 +6,7 @@
  * A command stays in its queue until its partition's mark has reached it. So it does not matter whether the mark was moved by this
  * batch, by an earlier attempt whose answer was lost, or by a late batch of an earlier start.
  *
- * Invariants
+ * Invariants (protocol T5)
  *   1. A queue has exactly the commands of its partition that end behind its mark, up to the position that was read.
  *   2. A batch has all commands of its partition between `from` and `to`. So those of one MULTI, which end together, stay together.
  *   3. A partition has at most one batch on its way.
