@@ -14,6 +14,7 @@ import { forget } from './forget.ts';
 import { get } from './get.ts';
 import { importFile } from './import.ts';
 import { keyrange, keyrangeRead } from './keyrange.ts';
+import { moveIn } from './move-in.ts';
 import { notBuilt } from './not-built.ts';
 import { put } from './put.ts';
 import { restore } from './restore.ts';
@@ -38,6 +39,7 @@ export const commands: readonly Command[] = [
   exportFile,
   restore,
   backup,
+  moveIn,
   compare,
   events,
   trace,
@@ -65,6 +67,7 @@ export const commandNames: readonly string[] = [
   'export',
   'restore',
   'backup',
+  'move-in',
   'compare',
   'events',
   'trace',

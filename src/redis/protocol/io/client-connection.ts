@@ -197,5 +197,5 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** An error of OpenSSL has a phrase of its own, without numbers around it. */
-const reasonOf = (error: Error & { readonly reason?: string }): string =>
+export const reasonOf = (error: Error & { readonly reason?: string }): string =>
   REASONS[codeOf(error) ?? ''] ?? error.reason ?? messageOf(error);

@@ -1,12 +1,15 @@
 /** The options that name a Redis which is not this cluster: `--from URL`, `--from-password-file`, `--from-tls-ca` and so on. */
 import { resolve } from 'node:path';
+import { createSecureContext } from 'node:tls';
 
 import { formatAddress, parseRedisAddress } from '../../../../common/address.ts';
 import { secretLinesIn } from '../../../../common/io/secret-lines.ts';
+import { messageOf } from '../../../../common/util/thrown.ts';
 import { withoutUrls } from '../../../cli/redis-url.ts';
 import { plainWord } from '../../../cli/shield.ts';
 import type { World } from '../../../cli/world.ts';
 import { UsageError } from '../../../errors.ts';
+import type { Access } from '../../spool/records.ts';
 import type { Endpoint } from './server.ts';
 
 /** A Redis answers nothing while it forks for a dump, or deletes a large key. */
@@ -20,9 +23,7 @@ const FILES = {
 } as const;
 
 type FileName = keyof typeof FILES;
-
-/** All that is needed to reach a server again, except a password that was in its URL. It may be written to a file. */
-export type Access = { readonly url: string } & { readonly [Name in FileName]?: string };
+type Read = (file: FileName) => Promise<string | undefined>;
 
 /** For yargs: `--NAME URL`, described by `what`, and the options for its files. */
 export function endpointOptions(name: string, what: string) {
@@ -34,14 +35,31 @@ export function endpointOptions(name: string, what: string) {
   return Object.fromEntries([[name, url] as const, ...files]);
 }
 
-/** Reads the options of `endpointOptions`. `kept` stands in for those that are not given. */
+/** Reads the options of `endpointOptions`. If no URL is given, `kept` stands in for it and for the files. */
 export async function endpointOf(
   name: string,
   words: Readonly<Record<string, unknown>>,
   { world, call }: { readonly world: World; readonly call: { readonly timeoutMs: number } },
   kept?: Access,
 ): Promise<{ readonly endpoint: Endpoint; readonly access: Access }> {
-  const url = textOf(words, name) ?? kept?.url;
+  const given = textOf(words, name);
+  const known = given === undefined ? kept : undefined;
+  const { address, options } = urlIn(name, given ?? known?.url);
+  const files = filesOf(name, words, known);
+  const read: Read = async (file) => files[file] && (await world.readText(files[file], 'latin1'));
+  const { user, password = passwordIn(await read('password-file')) } = options;
+  if (known?.hasPassword === true && password === undefined)
+    throw new UsageError(`a password in a URL is not kept: give --${name} again, or --${name}-password-file`);
+  const tls = await tlsIn(name, read, options['tls'] !== undefined);
+  const timeoutMs = Math.max(SILENCE_MS_MIN, call.timeoutMs);
+  const hasPassword = password !== undefined;
+  return {
+    endpoint: { ...address, user, password, tls, timeoutMs },
+    access: { url: urlOf({ ...address, user, tls }), hasPassword, ...files },
+  };
+}
+
+function urlIn(name: string, url: string | undefined) {
   if (url === undefined) throw new UsageError(`--${name} is needed`);
   const { connect, options } = withoutUrls([url.includes('://') ? url : `redis://${url}`]);
   const address = connect.length === 1 ? parseRedisAddress(connect[0] ?? '') : undefined;
@@ -49,31 +67,31 @@ export async function endpointOf(
     throw new UsageError(`--${name} must name one server, with a port from 1 to 65535`);
   if (Number(options['database'] ?? 0) !== 0)
     throw new UsageError(`--${name} takes all databases, so its URL cannot name one`);
-  const files = filesOf(name, words, kept);
-  const read = (path: string | undefined) =>
-    path === undefined ? undefined : world.readText(path, 'latin1');
-  const [ca, cert, key] = [
-    await read(files['tls-ca']),
-    await read(files['tls-cert']),
-    await read(files['tls-key']),
-  ];
+  return { address, options };
+}
+
+function urlOf({ user, tls, ...address }: Omit<Endpoint, 'password' | 'timeoutMs'>): string {
+  const login = user === undefined ? '' : `${encodeURIComponent(user)}:@`;
+  return `${tls === undefined ? 'redis' : 'rediss'}://${login}${formatAddress(address)}`;
+}
+
+async function tlsIn(name: string, read: Read, isWanted: boolean): Promise<Endpoint['tls']> {
+  const [ca, cert, key] = [await read('tls-ca'), await read('tls-cert'), await read('tls-key')];
   if ((cert === undefined) !== (key === undefined))
     throw new UsageError(`--${name}-tls-cert and --${name}-tls-key are needed together`);
-  const isSecure = (options['tls'] ?? ca ?? cert) !== undefined;
-  const { user, password = passwordIn(await read(files['password-file'])) } = options;
-  const timeoutMs = Math.max(SILENCE_MS_MIN, call.timeoutMs);
-  const login = user === undefined ? '' : `${encodeURIComponent(user)}:@`;
-  return {
-    endpoint: { ...address, user, password, timeoutMs, tls: isSecure ? { ca, cert, key } : undefined },
-    access: { url: `redis${isSecure ? 's' : ''}://${login}${formatAddress(address)}`, ...files },
-  };
+  try {
+    createSecureContext({ cert, key });
+  } catch (error) {
+    throw new UsageError(`--${name}-tls-cert and --${name}-tls-key cannot be used: ${messageOf(error)}`);
+  }
+  return isWanted || (ca ?? cert) !== undefined ? { ca, cert, key } : undefined;
 }
 
 function filesOf(
   name: string,
   words: Readonly<Record<string, unknown>>,
   kept: Access | undefined,
-): Omit<Access, 'url'> {
+): Pick<Access, FileName> {
   const names = Object.keys(FILES) as FileName[]; // These are its keys.
   return Object.fromEntries(
     names.flatMap((file) => {

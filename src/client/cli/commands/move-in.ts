@@ -1,0 +1,125 @@
+import { AbortedError, PiazzaError, UsageError } from '../../errors.ts';
+import { giveUpWithoutSpool } from '../../moving/in/io/endings.ts';
+import { MoveIn, type MoveInWish, reportDone } from '../../moving/in/io/move-in.ts';
+import { findingsAbout, findingText, hasObstacle } from '../../moving/in/io/start.ts';
+import { moveError } from '../../moving/move-error.ts';
+import { millisecondsOf, orderOf, ORDER_OPTIONS } from '../../moving/run/io/options.ts';
+import { Orders, sendOrder } from '../../moving/run/io/orders.ts';
+import { Reporter } from '../../moving/run/io/reporter.ts';
+import { endpointOf, endpointOptions } from '../../moving/source/io/endpoint.ts';
+import { Sources } from '../../moving/source/io/sources.ts';
+import { Spool } from '../../moving/spool/io/spool.ts';
+import { Misuse } from '../run-errors.ts';
+import { plainWord } from '../shield.ts';
+import { exit, type ExitStatus } from '../world.ts';
+import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';
+
+const LISTEN_SECONDS = 60;
+
+const OPTIONS = {
+  dir: {
+    type: 'string',
+    requiresArg: true,
+    describe: 'the spool: a new directory, or that of a move to go on with or to end',
+  },
+  check: {
+    type: 'boolean',
+    describe: 'only say what stands in the way, and how much disk and time it takes',
+  },
+  force: { type: 'boolean', describe: 'begin although the check finds an obstacle' },
+  by: {
+    choices: ['psync', 'scan'],
+    requiresArg: true,
+    describe: 'copy as a replica, or key by key; without this, by scan if PSYNC is refused',
+  },
+  skip: {
+    type: 'string',
+    array: true,
+    requiresArg: true,
+    describe: 'leave out the keys that match this pattern, as in KEYS; repeat it for several',
+  },
+  ...ORDER_OPTIONS,
+  listen: {
+    type: 'string',
+    requiresArg: true,
+    describe: 'seconds for which late writes at the source are named after the cut-over',
+    defaultDescription: `${LISTEN_SECONDS}; with --cut-over, 0`,
+  },
+} as const;
+
+export const moveIn: Command = (parser, run) =>
+  parser.command(
+    'move-in',
+    'Copy a running Redis into an empty cluster, and follow it until the cut-over',
+    (args) =>
+      args.options({ ...endpointOptions('from', 'the source, or any node of a Redis Cluster'), ...OPTIONS }),
+    (words) =>
+      run(ofAllDatabases(words), async (context) => {
+        // The parser makes a list of an option that is given twice.
+        if ([words.dir, words.by].some(Array.isArray))
+          throw new UsageError('--dir and --by can be given only once');
+        const dir = words.dir === undefined ? undefined : plainWord(words.dir);
+        const order = orderOf(words);
+        const wish: MoveInWish = {
+          source: (kept) => endpointOf('from', words, context, kept),
+          by: words.by,
+          skip: words.skip?.map(plainWord),
+          isForced: words.force === true,
+          order,
+          listenMs: millisecondsOf('listen', words.listen ?? `${order === undefined ? LISTEN_SECONDS : 0}`),
+        };
+        if (words.check === true) return check(context, dir, wish);
+        if (dir !== undefined) return move(context, dir, wish);
+        if (order?.kind !== 'give-up') throw new Misuse('move-in needs --dir, or --check');
+        await giveUpWithoutSpool(context, new Reporter(context).say);
+        return exit.done;
+      }),
+  );
+
+async function check(context: Context, dir: string | undefined, wish: MoveInWish): Promise<ExitStatus> {
+  if (wish.order !== undefined) throw new Misuse(`--check and --${wish.order.kind} cannot be given together`);
+  const { endpoint } = await wish.source(undefined);
+  const sources = await Sources.open(endpoint, context.call.signal);
+  const findings = await findingsAbout(sources, { skip: wish.skip ?? [], dir }, context);
+  const verdict = hasObstacle(findings) ? 'the move cannot begin' : 'the move can begin';
+  if (context.json) await printJson(context, { findings });
+  else await context.world.out([...findings.map(findingText), verdict, ''].join('\n'));
+  return hasObstacle(findings) ? exit.refused : exit.done;
+}
+
+async function move(context: Context, dir: string, wish: MoveInWish): Promise<ExitStatus> {
+  const [reporter, { order }] = [new Reporter(context), wish];
+  const record = await Spool.recordIn(dir);
+  if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
+  // Wrong options leave no directory behind.
+  if (record === undefined) await wish.source(undefined);
+  if (record?.stage === 'done') {
+    reportDone(record, order, reporter.say);
+    return exit.done;
+  }
+  const orders = new Orders(reporter, order);
+  const spool = await Spool.open(dir, orders.accept);
+  if (!(spool instanceof Spool)) {
+    if (order === undefined) {
+      spool.destroy();
+      throw moveError(`another move-in is running with ${dir}`);
+    }
+    await sendOrder(spool, order, reporter.say, context.call.signal);
+    return exit.done;
+  }
+  try {
+    if (!(await new MoveIn({ context, reporter, orders }, spool, wish).run())) throw new AbortedError(true);
+    orders.end();
+    return exit.done;
+  } catch (error) {
+    if (!(error instanceof PiazzaError)) throw error;
+    const told =
+      error instanceof AbortedError
+        ? moveError('interrupted: run it again to go on, or with --give-up')
+        : error;
+    orders.end(told);
+    throw told;
+  } finally {
+    await spool.close();
+  }
+}

@@ -1,0 +1,186 @@
+/**
+ * The mover by PSYNC: a link and an applier for each source, with its spool between them.
+ *
+ * `receive` runs the links, and `run` the appliers, because the links go on for a while after the cut-over.
+ */
+import type { Context } from '../../../cli/commands/command.ts';
+import { AbortedError } from '../../../errors.ts';
+import { Applier } from '../../apply/io/applier.ts';
+import type { ApplyProgress } from '../../apply/progress.ts';
+import { moveError } from '../../move-error.ts';
+import { Changes } from '../../run/io/changes.ts';
+import type { Mover } from '../../run/io/plan.ts';
+import { firstOf, unlessAborted } from '../../run/io/tasks.ts';
+import type { MoveProgress } from '../../run/progress.ts';
+import { Link } from '../../source/io/link.ts';
+import { replicationOf, type Source, type Sources, withoutAnswer } from '../../source/io/sources.ts';
+import { Lag } from '../../source/lag.ts';
+import { RestartError } from '../../source/restart.ts';
+import { SourceSpool } from '../../spool/io/source-spool.ts';
+import type { Spool } from '../../spool/io/spool.ts';
+import type { MoveRecord } from '../../spool/records.ts';
+
+/** How often a source is asked for its offset. The lag is too large by as much. */
+const SAMPLE_MS = 200;
+const SAMPLES_PER_SLOT_CHECK = 5;
+
+const PHASES = ['receiving', 'checking', 'copying', 'following'] as const;
+
+export interface ReplicaMeans {
+  readonly context: Context;
+  readonly sources: Sources;
+  readonly spool: Spool;
+  readonly say: (line: string) => void;
+}
+
+/** All that belongs to one source. */
+export interface Feed {
+  readonly source: Source;
+  readonly link: Link;
+  readonly lag: Lag;
+  /** Whether an earlier start has received its dump. */
+  readonly isResumed: boolean;
+  readonly keysInAll: number;
+  applier?: Applier;
+}
+
+export class Replica implements Mover {
+  readonly feeds: readonly Feed[];
+  readonly #means: ReplicaMeans;
+  readonly #record: MoveRecord;
+  readonly #commits = new Changes();
+  #running = AbortSignal.abort();
+
+  /** `isNew`: no earlier start has asked for a dump in this move. */
+  static async open(means: ReplicaMeans, record: MoveRecord, isNew: boolean): Promise<Replica> {
+    const { context, sources, spool, say } = means;
+    const { world } = context;
+    const feedOf = async (source: Source, index: number): Promise<Feed> => {
+      const folder = spool.folderOf(record.id, index);
+      const kept = await SourceSpool.open(folder, source.name);
+      if (kept === undefined && !isNew)
+        throw new RestartError(`the last start did not get the whole dump of ${source.name}`);
+      const link = new Link({ source, folder, world, say }, kept);
+      return {
+        source,
+        link,
+        lag: new Lag(world.monotonicMs()),
+        isResumed: !isNew,
+        keysInAll: await keysAt(source),
+      };
+    };
+    return new Replica(means, record, await Promise.all(sources.all.map(feedOf)));
+  }
+
+  private constructor(means: ReplicaMeans, record: MoveRecord, feeds: readonly Feed[]) {
+    this.#means = means;
+    this.#record = record;
+    this.feeds = feeds;
+  }
+
+  /** That of the slowest source. One that has left a phase behind counts with all its keys. */
+  get progress(): MoveProgress {
+    const nowMs = this.#means.context.world.monotonicMs();
+    const phase = PHASES.find((one) => this.feeds.some((feed) => phaseOf(feed) === one)) ?? 'following';
+    const sum = (count: (feed: Feed) => number): number =>
+      this.feeds.reduce((all, feed) => all + count(feed), 0);
+    const lags = this.feeds.map(({ lag, applier }) => lag.at(nowMs, applier?.progress.offset ?? -1));
+    return {
+      phase,
+      keys: sum((feed) => (phaseOf(feed) === phase ? (feed.applier?.progress.keys ?? 0) : feed.keysInAll)),
+      keysInAll: sum(({ keysInAll }) => keysInAll),
+      lagMs: phase === 'following' ? Math.max(...lags) : undefined,
+    };
+  }
+
+  /** Since this start. */
+  count(what: keyof Pick<ApplyProgress, 'divided' | 'skipped'>): number {
+    return this.feeds.reduce((all, { applier }) => all + (applier?.progress[what] ?? 0), 0);
+  }
+
+  receive(signal: AbortSignal): Promise<void> {
+    const links = this.feeds.map(
+      ({ link }) =>
+        (stop: AbortSignal) =>
+          link.run(stop),
+    );
+    return firstOf(signal, [
+      ...links,
+      ...this.feeds.map((feed) => (stop: AbortSignal) => this.#watch(feed, stop)),
+    ]);
+  }
+
+  run(signal: AbortSignal): Promise<void> {
+    this.#running = signal;
+    return firstOf(
+      signal,
+      this.feeds.map((feed) => (stop: AbortSignal) => this.#apply(feed, stop)),
+    );
+  }
+
+  async catchUp(): Promise<void> {
+    const reach = async (feed: Feed): Promise<void> => {
+      const offset = await offsetOf(feed);
+      const isReached = (): boolean => (feed.applier?.progress.offset ?? -1) >= offset;
+      if (!(await this.#commits.until(isReached, this.#running))) throw new AbortedError(true);
+    };
+    await Promise.all(this.feeds.map(reach));
+  }
+
+  finish(): Promise<void> {
+    return this.catchUp();
+  }
+
+  async #apply(feed: Feed, signal: AbortSignal): Promise<void> {
+    const { link } = feed;
+    const spool = await link.untilSpool(signal);
+    if (spool === undefined) return;
+    const applier = new Applier(this.#means.context, spool, {
+      moveId: this.#record.id,
+      source: this.feeds.indexOf(feed),
+      sources: this.feeds.length,
+      skip: this.#record.skip,
+      onCommit: () => {
+        link.acknowledge(applier.progress.offset ?? 0);
+        this.#commits.notify();
+      },
+    });
+    feed.applier = applier;
+    const end = await applier.run(signal);
+    if (end.kind === 'flushed') throw new RestartError(`${spool.name} has done ${end.command}`);
+    if (end.kind !== 'failed') return;
+    // The next start must not meet the same damage, or a key that is deleted by then.
+    if (!feed.isResumed && applier.progress.phase === 'checking') await spool.forget();
+    throw moveError(end.why);
+  }
+
+  async #watch(feed: Feed, signal: AbortSignal): Promise<void> {
+    const { context, sources } = this.#means;
+    for (let round = 1; !signal.aborted; round += 1) {
+      const askedMs = context.world.monotonicMs();
+      const offset = await unlessAborted(offsetOf(feed), signal).catch(withoutAnswer);
+      if (offset !== undefined) feed.lag.add(askedMs, offset);
+      if (offset === undefined || round % SAMPLES_PER_SLOT_CHECK === 0)
+        await unlessAborted(sources.locate(feed.source), signal).catch((error: unknown) => {
+          if (!signal.aborted) throw error;
+        });
+      await context.world.sleep(SAMPLE_MS, signal);
+    }
+  }
+}
+
+function phaseOf({ link, applier }: Feed): (typeof PHASES)[number] {
+  return link.spool?.hasWholeDump === true ? (applier?.progress.phase ?? 'checking') : 'receiving';
+}
+
+/** The present replication offset of the source. It means nothing unless the spool has the same history. */
+export async function offsetOf({ source, link }: Feed): Promise<number> {
+  const { id, offset } = await replicationOf(await source.server());
+  if (id !== link.spool?.replicationId) throw moveError(`the move is not linked to ${source.name}`);
+  return offset;
+}
+
+async function keysAt(source: Source): Promise<number> {
+  const databases = await (await source.server()).info('keyspace');
+  return [...databases.values()].reduce((sum, text) => sum + Number(/keys=(\d+)/.exec(text)?.[1] ?? 0), 0);
+}

@@ -1,0 +1,39 @@
+/** What comes before a move begins: the check of its sources, and its first record. */
+import { randomBytes } from 'node:crypto';
+
+import type { Context } from '../../../cli/commands/command.ts';
+import { type CheckFinding, checkMove } from '../../check/io/check.ts';
+import { type Endpoint, Server } from '../../source/io/server.ts';
+import type { Sources } from '../../source/io/sources.ts';
+import { freeBytesAt } from '../../spool/io/spool.ts';
+
+export const newMoveId = (): string => randomBytes(8).toString('hex');
+
+export interface CheckWish {
+  readonly skip: readonly string[];
+  /** Of the spool; undefined if there is none. */
+  readonly dir: string | undefined;
+}
+
+/** The check selects databases, so it has connections of its own. */
+export async function findingsAbout(
+  sources: Sources,
+  { skip, dir }: CheckWish,
+  context: Context,
+): Promise<readonly CheckFinding[]> {
+  const open = (endpoint: Endpoint): Promise<Server> =>
+    Server.open(endpoint, { signal: context.call.signal });
+  const servers: Server[] = [];
+  try {
+    for (const { endpoint } of sources.all) servers.push(await open(endpoint));
+    const spoolFreeBytes = dir === undefined ? undefined : await freeBytesAt(dir);
+    return await checkMove(context, { sources: servers, skip, spoolFreeBytes });
+  } finally {
+    for (const server of servers) server.close();
+  }
+}
+
+export const findingText = ({ severity, text }: CheckFinding): string => `${severity}: ${text}`;
+
+export const hasObstacle = (findings: readonly CheckFinding[]): boolean =>
+  findings.some(({ severity }) => severity === 'obstacle');
