@@ -9,6 +9,7 @@ import { EMPTY } from '../../../../common/util/empty.ts';
 import { type Contents, decodeContents } from '../../../../redis/keyspace/record.ts';
 import { NEVER } from '../../../../redis/keyspace/time.ts';
 import type { DumpRecord } from '../../../../redis/rdb/reader.ts';
+import type { TypeDescriptor } from '../../../../redis/types/descriptor.ts';
 import { batchesOf, inStoredOrder } from '../../../../redis/types/restore-commands.ts';
 import { typeOfRecord } from '../../../../redis/types/table.ts';
 import { isPart } from '../../../cli/backup/large-collection.ts';
@@ -27,9 +28,14 @@ function* commandsOfPart(key: Buffer, value: Buffer, expiresAtMs: number | undef
   const type = typeOfRecord(value);
   const part = type && decodeContents(type.layout, value);
   invariant(type !== undefined && part !== undefined, 'a record is whole');
+  yield* commandsOfContents(key, type, part);
+  if (expiresAtMs !== undefined) yield ['PEXPIREAT', key, `${expiresAtMs}`];
+}
+
+/** They add these elements to the key. */
+export function* commandsOfContents(key: Buffer, type: TypeDescriptor, part: Contents): Generator<Words> {
   if (type.hasTimes === true) yield* commandsOfTimedHash(key, part);
   else for (const { words } of type.restore.commands(key, part)) yield words;
-  if (expiresAtMs !== undefined) yield ['PEXPIREAT', key, `${expiresAtMs}`];
 }
 
 /** `restore` uses a script for these, which a batch cannot have. */
