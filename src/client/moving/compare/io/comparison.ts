@@ -55,15 +55,15 @@ export class Comparison {
   }
 
   async #compare(number: number): Promise<void> {
-    const [here, there] = [await this.#wish.here.database(number), await this.#wish.there.database(number)];
-    for await (const page of there?.scan() ?? []) {
+    const { here, there } = this.#wish;
+    for await (const page of there.scan(number)) {
       const keys = this.#wanted(page);
       this.#found.keys += keys.length;
       await this.#suspect(number, await this.#sides.suspects(number, keys));
     }
-    for await (const page of here?.scan() ?? []) {
+    for await (const page of here.scan(number)) {
       const keys = this.#wanted(page);
-      const onlyHere = (await there?.missing(keys)) ?? keys;
+      const onlyHere = await there.missing(number, keys);
       this.#found.keys += onlyHere.length;
       await this.#suspect(number, onlyHere);
     }

@@ -1,31 +1,21 @@
-/** The scan mover of a move into this cluster. */
+/** The scan mover with its ends, for a move in and for a move out. */
 import type { Context } from '../../../cli/commands/command.ts';
+import { Target } from '../../io/target.ts';
+import { skipping } from '../../skipped-keys.ts';
 import type { Endpoint } from '../../source/io/server.ts';
+import { ownEndpoints, Store } from '../../store/io/store.ts';
+import type { OpenEnds } from './ends.ts';
+import { Markers } from './markers.ts';
+import { ScanMover } from './mover.ts';
+import { PiazzaWriter } from './piazza-writer.ts';
+import { RedisWriter } from './redis-writer.ts';
+import { StoreDestination } from './store-destination.ts';
+import { StoreSource } from './store-source.ts';
 
-export interface ScanProgress {
-  /** `waiting`: the source reports no changes, so the one copy is made by `finish`. */
-  readonly phase: 'copying' | 'following' | 'waiting';
-  /** Found by the present scan, and how many the source had at its start. */
-  readonly keys: number;
-  readonly keysInAll: number;
-  /** The age of the oldest report whose key is not copied yet. Undefined unless it is following. */
-  readonly lagMs: number | undefined;
-}
+export type { ScanMover };
 
-export interface ScanMover {
-  readonly progress: ScanProgress;
-  /** Resolves when the signal aborts. It repairs broken links by itself. Rejects with a one-line `PiazzaError` if it cannot go on. */
-  run(signal: AbortSignal): Promise<void>;
-  /** While it runs: resolves when all that the source has done before this call is copied. */
-  catchUp(): Promise<void>;
-  /** The same once writers stand still, with what no source reports: groups of streams, and functions. */
-  finish(): Promise<void>;
-}
-
-export interface MoveInWish {
-  /** Any node of the source. */
-  readonly from: Endpoint;
-  /** The move must have begun. */
+interface Wish {
+  /** If the target is a Piazza, this move must have begun there. */
   readonly moveId: string;
   /** Patterns of keys to leave out, as in KEYS. */
   readonly skip: readonly string[];
@@ -33,6 +23,69 @@ export interface MoveInWish {
   readonly say: (line: string) => void;
 }
 
-export function scanMoverIn(_context: Context, _wish: MoveInWish): ScanMover {
-  throw new Error('the scan mover is not built yet');
+export interface MoveInWish extends Wish {
+  /** Any node of the source. */
+  readonly from: Endpoint;
+}
+
+export interface MoveOutWish extends Wish {
+  /** Any node of the target. */
+  readonly to: Endpoint;
+  /** If that is a Piazza. */
+  readonly piazza: Context | undefined;
+  /** That of the fence, whenever `finish` is called. */
+  readonly fenceId: () => string | undefined;
+}
+
+export function scanMoverIn(context: Context, wish: MoveInWish): ScanMover {
+  const openSource = reopening(wish.from);
+  return moverOf(context, wish, async (listener, signal) => {
+    const own = await Store.open(ownEndpoints(context), signal);
+    const writer = await PiazzaWriter.open(await targetOf(context, signal), wish.moveId);
+    const [store, wallMs] = [await openSource(signal), () => context.world.wallMs()];
+    const source = await StoreSource.open({ store, listener, wallMs, signal });
+    return { source, target: new StoreDestination(own, writer) };
+  });
+}
+
+export function scanMoverOut(context: Context, wish: MoveOutWish): ScanMover {
+  const { moveId, piazza, fenceId } = wish;
+  const openTarget = reopening(wish.to);
+  return moverOf(context, wish, async (listener, signal) => {
+    const other = await openTarget(signal);
+    const writer = await (piazza === undefined
+      ? RedisWriter.open(other, moveId)
+      : PiazzaWriter.open(await targetOf(piazza, signal), moveId));
+    const markers = new Markers(listener, await targetOf(context, signal));
+    const source = await StoreSource.open({
+      store: await Store.open(ownEndpoints(context), signal),
+      listener: markers,
+      wallMs: () => context.world.wallMs(),
+      signal,
+      awaitLastReports: () => markers.awaitReports(fenceId),
+    });
+    return { source, target: new StoreDestination(other, writer) };
+  });
+}
+
+const moverOf = ({ world }: Context, { skip, say }: Wish, open: OpenEnds): ScanMover =>
+  new ScanMover({ open, world, say, isSkipped: skipping(skip) });
+
+/** It repeats no write after the signal, so none can overtake those of the next ends. */
+const targetOf = (context: Context, signal: AbortSignal): Promise<Target> =>
+  Target.open({ ...context, call: { ...context.call, signal } });
+
+/** The node that was named may be the one that has failed, so the nodes that were seen last are tried after it. */
+function reopening(named: Endpoint): (signal: AbortSignal) => Promise<Store> {
+  let known: readonly Endpoint[] = [];
+  return async (signal) => {
+    const store = await Store.open([named, ...known], signal);
+    known = store.masters
+      .filter(({ slots }) => slots !== undefined)
+      .flatMap(({ endpoint, replicas }) => [
+        endpoint,
+        ...replicas.map((replica) => ({ ...named, ...replica })),
+      ]);
+    return store;
+  };
 }

@@ -4,7 +4,7 @@
  * Its connections are never opened again. Whoever goes on after an error opens another store.
  */
 import { parseRedisAddress } from '../../../../common/address.ts';
-import { DATABASES_MAX } from '../../../../common/ids.ts';
+import { DATABASES_MAX, type Key } from '../../../../common/ids.ts';
 import { invariant } from '../../../../common/invariant.ts';
 import { Failure } from '../../../../common/reply.ts';
 import { textsIn } from '../../../../redis/scripting/library-dump.ts';
@@ -52,7 +52,8 @@ export async function firstOpened(
 }
 
 interface Facts {
-  readonly isPiazza: boolean;
+  /** The section `server` of its INFO. */
+  readonly about: ReadonlyMap<string, string>;
   readonly masters: readonly Master[];
   readonly abilities: Abilities;
 }
@@ -61,6 +62,9 @@ export class Store {
   /** `host:port`, as it was reached. */
   readonly name: string;
   readonly isPiazza: boolean;
+  readonly isValkey: boolean;
+  /** That of the Redis which it is, or stands for. */
+  readonly version: string;
   readonly masters: readonly Master[];
   /** Database 0, which every store has. */
   readonly main: Database;
@@ -71,7 +75,8 @@ export class Store {
   /** `endpoints` are tried in turn. Only the signal closes it, also if this fails. */
   static async open(endpoints: readonly Endpoint[], signal: AbortSignal): Promise<Store> {
     const first = await firstOpened(endpoints, { signal });
-    const isPiazza = (await first.info('server')).has('piazza_version');
+    const about = await first.info('server');
+    const isPiazza = about.has('piazza_version');
     if (isPiazza) await checkGateway(first);
     const masters = isPiazza
       ? [{ endpoint: first.endpoint, slots: undefined, replicas: [] }]
@@ -80,12 +85,14 @@ export class Store {
     const servers = isSingle ? [first] : await connectionsTo(masters, signal);
     const abilities = await abilitiesOf(first);
     if (!isSingle) first.close();
-    return new Store(first.name, { isPiazza, masters, abilities }, servers, signal);
+    return new Store(first.name, { about, masters, abilities }, servers, signal);
   }
 
   private constructor(name: string, facts: Facts, servers: readonly Server[], signal: AbortSignal) {
     this.name = name;
-    this.isPiazza = facts.isPiazza;
+    this.isPiazza = facts.about.has('piazza_version');
+    this.isValkey = facts.about.has('valkey_version');
+    this.version = facts.about.get('redis_version') ?? '';
     this.masters = facts.masters;
     this.#abilities = facts.abilities;
     this.#signal = signal;
@@ -98,6 +105,16 @@ export class Store {
     const database = this.#databases.get(number) ?? this.#select(number);
     this.#databases.set(number, database);
     return database;
+  }
+
+  /** Every key that is in a database all the time, perhaps twice. */
+  async *scan(number: number, type?: string): AsyncGenerator<readonly Key[]> {
+    yield* (await this.database(number))?.scan(...(type === undefined ? [] : ['TYPE', type])) ?? [];
+  }
+
+  /** Those of the keys that a database does not have. */
+  async missing(number: number, keys: readonly Key[]): Promise<readonly Key[]> {
+    return (await this.database(number))?.missing(keys) ?? keys;
   }
 
   /** Each database that has keys. */

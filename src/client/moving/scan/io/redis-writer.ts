@@ -1,0 +1,71 @@
+/** Writes into a Redis, a Valkey or a Redis Cluster, with plain commands. */
+import { Failure } from '../../../../common/reply.ts';
+import { RefusedError } from '../../../errors.ts';
+import type { Server } from '../../source/io/server.ts';
+import type { Store } from '../../store/io/store.ts';
+import type { Dialect } from './replacing.ts';
+import { type KeyCommand, notStored, type Writer } from './store-destination.ts';
+
+export class RedisWriter implements Writer {
+  readonly dialect: Dialect;
+  readonly #store: Store;
+  /** Of the connections that write. */
+  readonly #name: string;
+  readonly #named = new WeakSet<Server>();
+  /** How many keys it had evicted at first. */
+  readonly #evicted: number;
+
+  /** It closes the connections of earlier writers of this move, whose last commands may still be on their way. */
+  static async open(store: Store, id: string): Promise<RedisWriter> {
+    const name = `piazza-move-${id}`;
+    await Promise.all(store.main.servers.map((server) => closeNamed(server, name)));
+    return new RedisWriter(store, name, await evictedAt(store));
+  }
+
+  private constructor(store: Store, name: string, evicted: number) {
+    this.#store = store;
+    this.#name = name;
+    this.#evicted = evicted;
+    this.dialect = store.main.abilities.hasFieldTimes && !store.isValkey ? 'redis-with-field-times' : 'redis';
+  }
+
+  async send(number: number, commands: readonly KeyCommand[]): Promise<void> {
+    if (commands.length === 0) return;
+    const database = await this.#store.database(number);
+    if (database === undefined)
+      throw new RefusedError('ERR', `${this.#store.name} has no database ${number}`);
+    const unnamed = database.servers.filter((server) => !this.#named.has(server));
+    for (const server of unnamed) this.#named.add(server);
+    await Promise.all([
+      ...unnamed.map((server) => server.ask(['CLIENT', 'SETNAME', this.#name])),
+      ...commands.map(async (command) => {
+        const reply = await database.serverOf(command.key).ask(command.words);
+        if (reply instanceof Failure) throw notStored(number, command, reply.text);
+      }),
+    ]);
+  }
+
+  async restoreFunctions(dump: Buffer): Promise<void> {
+    const { servers } = this.#store.main;
+    await Promise.all(servers.map((server) => server.demand(['FUNCTION', 'RESTORE', dump, 'FLUSH'])));
+  }
+
+  async check(): Promise<void> {
+    await this.#store.checkMasters();
+    if ((await evictedAt(this.#store)) > this.#evicted)
+      throw new RefusedError(
+        'OOM',
+        `${this.#store.name} has evicted keys: raise its maxmemory, and run this again`,
+      );
+  }
+}
+
+const evictedAt = (store: Store): Promise<number> => store.sumOf('stats', 'evicted_keys');
+
+/** Where CLIENT is forbidden, a late write is found only by `compare`. */
+async function closeNamed(server: Server, name: string): Promise<void> {
+  const list = await server.ask(['CLIENT', 'LIST', 'TYPE', 'NORMAL']);
+  const lines = list instanceof Buffer ? list.toString().split('\n') : [];
+  for (const line of lines.filter((one) => one.includes(` name=${name} `)))
+    await server.ask(['CLIENT', 'KILL', 'ID', /^id=(\d+)/.exec(line)?.[1] ?? '0']);
+}

@@ -1,0 +1,61 @@
+/**
+ * The commands that give a key at the target the value that was read. They may be repeated from the first one on.
+ *
+ * A key gets its expiry time with its value. If it expires at the target while the source prolongs it, nothing is lost: that change is
+ * reported, and the whole value is written again.
+ */
+import { keyBytes } from '../../../../common/ids.ts';
+import { VERSIONS } from '../../../../redis/rdb/opening.ts';
+import { formatOfPayload } from '../../../../redis/rdb/payload.ts';
+import { RefusedError } from '../../../errors.ts';
+import type { Words } from '../../../words.ts';
+import { commandsOfContents } from '../../apply/io/record-commands.ts';
+import type { Found, Value } from '../../store/io/values.ts';
+import { keyText } from '../../store/key-text.ts';
+import { type Part, unpacked } from '../../store/parts.ts';
+
+/** However well it is compressed, a shorter payload fits into one write of Piazza. */
+const SURE_BYTES_MAX = 32 << 10;
+
+/** Whose RESTORE takes what. Redis has field times since 7.4; Valkey writes them in another way. */
+export type Dialect = 'piazza' | 'redis-with-field-times' | 'redis';
+
+/** One command, or the steps of a longer way. Each step is read when the one before is written. */
+export type Replacement = { readonly words: Words } | { readonly steps: AsyncIterable<readonly Words[]> };
+
+export function replacementOf(database: number, { key, value }: Found, dialect: Dialect): Replacement {
+  const name = keyBytes(key);
+  if (value === undefined) return { words: ['UNLINK', name] };
+  if ('pages' in value) return { steps: stepsOf(name, value.pages, value) };
+  const { payload, expiresAtMs = 0 } = value;
+  const restore = { words: ['RESTORE', name, `${expiresAtMs}`, payload, 'REPLACE', 'ABSTTL'] };
+  if (surelyTakes(dialect, payload)) return restore;
+  const found = unpacked(payload);
+  if (found.kind === 'unknown')
+    throw new RefusedError(
+      'ERR',
+      `${keyText(database, key)} cannot be moved (${found.what}); --skip leaves it out`,
+    );
+  if (found.kind === 'string' || (dialect === 'piazza' && found.count === 1)) return restore;
+  return { steps: stepsOf(name, found.parts, value) };
+}
+
+function surelyTakes(dialect: Dialect, payload: Buffer): boolean {
+  if (dialect === 'piazza') return payload.length <= SURE_BYTES_MAX;
+  const newest = dialect === 'redis' ? VERSIONS.withFunctions : VERSIONS.withFieldTimes;
+  return formatOfPayload(payload).version <= newest;
+}
+
+/** The key is built in place: nobody reads the target before the cut-over. */
+async function* stepsOf(
+  name: Buffer,
+  parts: Iterable<Part> | AsyncIterable<Part>,
+  { expiresAtMs }: Value,
+): AsyncGenerator<readonly Words[]> {
+  let start: readonly Words[] = [['UNLINK', name]];
+  for await (const part of parts) {
+    yield [...start, ...commandsOfContents(name, part.type, part)];
+    start = [];
+  }
+  yield expiresAtMs === undefined ? start : [...start, ['PEXPIREAT', name, `${expiresAtMs}`]];
+}
