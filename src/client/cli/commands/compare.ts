@@ -4,6 +4,7 @@ import { counted } from '../../../common/text/amounts.ts';
 import { RefusedError } from '../../errors.ts';
 import { awaitBarrier } from '../../moving/compare/io/barrier.ts';
 import { Comparison, type Outcome } from '../../moving/compare/io/comparison.ts';
+import { SKIP_OPTION } from '../../moving/run/io/options.ts';
 import { skipping } from '../../moving/skipped-keys.ts';
 import { endpointOf, endpointOptions } from '../../moving/source/io/endpoint.ts';
 import type { Endpoint } from '../../moving/source/io/server.ts';
@@ -23,12 +24,7 @@ export const compare: Command = (parser, run) =>
     'compare',
     'Compare every key with a Redis, also during a move; status 1 names what differs',
     (args) =>
-      args.options(endpointOptions('with', 'the other side') as Record<never, never>).option('skip', {
-        type: 'string',
-        array: true,
-        requiresArg: true,
-        describe: 'leave out the keys that match this pattern, as in KEYS; may be repeated',
-      }),
+      args.options({ ...endpointOptions('with', 'the other side, or any node of a Redis Cluster'), ...SKIP_OPTION }),
     ({ skip = [], ...words }) =>
       run(ofAllDatabases(words), async (context) => {
         const { endpoint } = await endpointOf('with', words, context);

@@ -1,10 +1,9 @@
-import { AbortedError, PiazzaError, UsageError } from '../../errors.ts';
+import { UsageError } from '../../errors.ts';
 import { giveUpWithoutSpool } from '../../moving/in/io/endings.ts';
 import { MoveIn, type MoveInWish, reportDone } from '../../moving/in/io/move-in.ts';
-import { findingsAbout, findingText, hasObstacle } from '../../moving/in/io/start.ts';
-import { moveError } from '../../moving/move-error.ts';
-import { millisecondsOf, orderOf, ORDER_OPTIONS } from '../../moving/run/io/options.ts';
-import { Orders, sendOrder } from '../../moving/run/io/orders.ts';
+import { findingsAbout } from '../../moving/in/io/start.ts';
+import { holdOrOrder, reportCheck } from '../../moving/run/io/launch.ts';
+import { millisecondsOf, orderOf, ORDER_OPTIONS, SKIP_OPTION } from '../../moving/run/io/options.ts';
 import { Reporter } from '../../moving/run/io/reporter.ts';
 import { endpointOf, endpointOptions } from '../../moving/source/io/endpoint.ts';
 import { Sources } from '../../moving/source/io/sources.ts';
@@ -12,7 +11,7 @@ import { Spool } from '../../moving/spool/io/spool.ts';
 import { Misuse } from '../run-errors.ts';
 import { plainWord } from '../shield.ts';
 import { exit, type ExitStatus } from '../world.ts';
-import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';
+import { type Command, type Context, ofAllDatabases } from './command.ts';
 
 const LISTEN_SECONDS = 60;
 
@@ -32,12 +31,7 @@ const OPTIONS = {
     requiresArg: true,
     describe: 'copy as a replica, or key by key; without this, by scan if PSYNC is refused',
   },
-  skip: {
-    type: 'string',
-    array: true,
-    requiresArg: true,
-    describe: 'leave out the keys that match this pattern, as in KEYS; repeat it for several',
-  },
+  ...SKIP_OPTION,
   ...ORDER_OPTIONS,
   listen: {
     type: 'string',
@@ -80,46 +74,22 @@ async function check(context: Context, dir: string | undefined, wish: MoveInWish
   if (wish.order !== undefined) throw new Misuse(`--check and --${wish.order.kind} cannot be given together`);
   const { endpoint } = await wish.source(undefined);
   const sources = await Sources.open(endpoint, context.call.signal);
-  const findings = await findingsAbout(sources, { skip: wish.skip ?? [], dir }, context);
-  const verdict = hasObstacle(findings) ? 'the move cannot begin' : 'the move can begin';
-  if (context.json) await printJson(context, { findings });
-  else await context.world.out([...findings.map(findingText), verdict, ''].join('\n'));
-  return hasObstacle(findings) ? exit.refused : exit.done;
+  return reportCheck(context, await findingsAbout(sources, { skip: wish.skip ?? [], dir }, context));
 }
 
 async function move(context: Context, dir: string, wish: MoveInWish): Promise<ExitStatus> {
-  const [reporter, { order }] = [new Reporter(context), wish];
+  const { order } = wish;
   const record = await Spool.recordIn(dir);
   if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
   // Wrong options leave no directory behind.
   if (record === undefined) await wish.source(undefined);
-  if (record?.stage === 'done') {
-    reportDone(record, order, reporter.say);
-    return exit.done;
-  }
-  const orders = new Orders(reporter, order);
-  const spool = await Spool.open(dir, orders.accept);
-  if (!(spool instanceof Spool)) {
-    if (order === undefined) {
-      spool.destroy();
-      throw moveError(`another move-in is running with ${dir}`);
-    }
-    await sendOrder(spool, order, reporter.say, context.call.signal);
-    return exit.done;
-  }
-  try {
-    if (!(await new MoveIn({ context, reporter, orders }, spool, wish).run())) throw new AbortedError(true);
-    orders.end();
-    return exit.done;
-  } catch (error) {
-    if (!(error instanceof PiazzaError)) throw error;
-    const told =
-      error instanceof AbortedError
-        ? moveError('interrupted: run it again to go on, or with --give-up')
-        : error;
-    orders.end(told);
-    throw told;
-  } finally {
-    await spool.close();
-  }
+  if (record?.stage === 'done') reportDone(record, order, new Reporter(context).say);
+  else
+    await holdOrOrder(context, {
+      order,
+      running: `another move-in is running with ${dir}`,
+      open: (accept) => Spool.open(dir, accept),
+      run: (around, spool) => new MoveIn(around, spool, wish).run(),
+    });
+  return exit.done;
 }

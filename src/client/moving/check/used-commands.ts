@@ -11,7 +11,7 @@ const PREFIX = 'cmdstat_';
 /** Replicas send these, and so does a move. */
 const OF_REPLICAS = new Set(['psync', 'sync', 'replconf']);
 
-type Calls = readonly (readonly [name: string, calls: number])[];
+export type Calls = readonly (readonly [name: string, calls: number])[];
 
 export function commandFindings(
   sources: readonly SourceFacts[],
@@ -25,7 +25,7 @@ export function commandFindings(
 }
 
 /** The most frequent come first. */
-function callsAt(sources: readonly SourceFacts[]): Calls {
+export function callsAt(sources: readonly Pick<SourceFacts, 'info'>[]): Calls {
   const sums = new Map<string, number>();
   for (const [field, value] of sources.flatMap(({ info }) => [...info])) {
     const calls = field.startsWith(PREFIX) ? Number(/^calls=(\d+)/.exec(value)?.[1] ?? 0) : 0;
@@ -72,7 +72,7 @@ const mayCrossPartitions = (spec: CommandSpec | undefined): boolean =>
   spec.onlyKey === 0 &&
   spec.splits === undefined;
 
-const callsText = (calls: Calls): string =>
+export const callsText = (calls: Calls): string =>
   calls
     .map(([name, count]) => `${name.replace('|', ' ').toUpperCase()} (${counted(count, 'call', 'calls')})`)
     .join(', ');

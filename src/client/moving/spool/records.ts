@@ -65,19 +65,21 @@ const anyText = text(TEXT_MAX);
 /** It is a part of the names of folders. */
 const id = such(anyText, (value) => /^[0-9a-f]+$/.test(value));
 
-const moveShape = record<MoveRecord>({
-  format: oneOf(FORMAT),
-  id,
-  previousId: optional(id),
-  stage: oneOf('beginning', 'moving', 'done'),
-  from: record<Access>({
+export const accessShape = record<Access>({
     url: anyText,
     hasPassword: flag,
     'password-file': optional(anyText),
     'tls-ca': optional(anyText),
     'tls-cert': optional(anyText),
     'tls-key': optional(anyText),
-  }),
+  });
+
+const moveShape = record<MoveRecord>({
+  format: oneOf(FORMAT),
+  id,
+  previousId: optional(id),
+  stage: oneOf('beginning', 'moving', 'done'),
+  from: accessShape,
   by: optional(oneOf('psync', 'scan')),
   skip: list(anyText, TEXT_MAX),
   slots: list(anyText, MASTERS_MAX),

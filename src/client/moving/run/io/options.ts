@@ -1,10 +1,19 @@
-/** The options that end a move, in or out. */
+/** The options that a move in and a move out have in common. */
 import { Misuse } from '../../../cli/run-errors.ts';
 import { UsageError } from '../../../errors.ts';
 import type { Wish } from './orders.ts';
 
 const PAUSE_SECONDS = 3;
 const SECONDS_MAX = 86_400;
+
+export const SKIP_OPTION = {
+  skip: {
+    type: 'string',
+    array: true,
+    requiresArg: true,
+    describe: 'leave out the keys that match this pattern, as in KEYS; repeat it for several',
+  },
+} as const;
 
 export const ORDER_OPTIONS = {
   'cut-over': {

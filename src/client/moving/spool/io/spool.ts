@@ -21,8 +21,8 @@ import { isLockName, lockDirectory } from './lock.ts';
 const RECORD_FILE = 'move.json';
 
 /** A file system has the last at its top. */
-const isAllowedWithoutRecord = (name: string): boolean =>
-  isLockName(name) || name === RECORD_FILE + UNFINISHED || name === 'lost+found';
+const isAllowedWithout = (recordFile: string, name: string): boolean =>
+  isLockName(name) || name === recordFile + UNFINISHED || name === 'lost+found';
 
 const isSourceFolder = (name: string): boolean => /^[0-9a-f]{16}-\d+$/.test(name);
 
@@ -48,7 +48,7 @@ export class Spool {
   /** Makes the directory if it is missing. If another process has it open, this returns a connection to that. */
   static open(dir: string, onConnection: (socket: Socket) => void): Promise<Spool | Socket> {
     return inSpool(dir, async () => {
-      if ((await Spool.recordIn(dir)) === undefined) await prepare(dir);
+      if ((await Spool.recordIn(dir)) === undefined) await prepare(dir, RECORD_FILE);
       const lock = await lockDirectory(dir, onConnection);
       if (lock.kind === 'taken') return lock.holder;
       return new Spool(dir, await Spool.recordIn(dir), () => lock.release());
@@ -105,11 +105,12 @@ export class Spool {
   }
 }
 
-async function prepare(dir: string): Promise<void> {
+/** Makes the directory of a new move. */
+export async function prepare(dir: string, recordFile: string): Promise<void> {
   await mkdir(dir, { recursive: true, mode: FOLDER_MODE });
   const names = await readdir(dir);
   // Another process may have made it a spool meanwhile.
-  if (!names.includes(RECORD_FILE) && !names.every(isAllowedWithoutRecord))
+  if (!names.includes(recordFile) && !names.every((name) => isAllowedWithout(recordFile, name)))
     throw new UsageError(`${dir} is no spool, and is not empty: name a new directory with --dir`);
   // It may be a volume that belongs to another user. What is in it is private anyway.
   await chmod(dir, FOLDER_MODE).catch((error: unknown) => {
