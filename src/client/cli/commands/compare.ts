@@ -24,7 +24,10 @@ export const compare: Command = (parser, run) =>
     'compare',
     'Compare every key with a Redis, also during a move; status 1 names what differs',
     (args) =>
-      args.options({ ...endpointOptions('with', 'the other side, or any node of a Redis Cluster'), ...SKIP_OPTION }),
+      args.options({
+        ...endpointOptions('with', 'the other side, or any node of a Redis Cluster'),
+        ...SKIP_OPTION,
+      }),
     ({ skip = [], ...words }) =>
       run(ofAllDatabases(words), async (context) => {
         const { endpoint } = await endpointOf('with', words, context);

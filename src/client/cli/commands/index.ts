@@ -15,6 +15,7 @@ import { get } from './get.ts';
 import { importFile } from './import.ts';
 import { keyrange, keyrangeRead } from './keyrange.ts';
 import { moveIn } from './move-in.ts';
+import { moveOut } from './move-out.ts';
 import { notBuilt } from './not-built.ts';
 import { put } from './put.ts';
 import { restore } from './restore.ts';
@@ -40,6 +41,7 @@ export const commands: readonly Command[] = [
   restore,
   backup,
   moveIn,
+  moveOut,
   compare,
   events,
   trace,
@@ -68,6 +70,7 @@ export const commandNames: readonly string[] = [
   'restore',
   'backup',
   'move-in',
+  'move-out',
   'compare',
   'events',
   'trace',

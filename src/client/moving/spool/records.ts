@@ -66,13 +66,13 @@ const anyText = text(TEXT_MAX);
 const id = such(anyText, (value) => /^[0-9a-f]+$/.test(value));
 
 export const accessShape = record<Access>({
-    url: anyText,
-    hasPassword: flag,
-    'password-file': optional(anyText),
-    'tls-ca': optional(anyText),
-    'tls-cert': optional(anyText),
-    'tls-key': optional(anyText),
-  });
+  url: anyText,
+  hasPassword: flag,
+  'password-file': optional(anyText),
+  'tls-ca': optional(anyText),
+  'tls-cert': optional(anyText),
+  'tls-key': optional(anyText),
+});
 
 const moveShape = record<MoveRecord>({
   format: oneOf(FORMAT),

@@ -40,7 +40,9 @@ export async function holdOrOrder<Directory extends { close(): Promise<void> }>(
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;
     const told =
-      error instanceof AbortedError ? moveError('interrupted: run it again to go on, or with --give-up') : error;
+      error instanceof AbortedError
+        ? moveError('interrupted: run it again to go on, or with --give-up')
+        : error;
     orders.end(told);
     throw told;
   } finally {

@@ -1,0 +1,71 @@
+/** move-out --to URL --dir DIR: copies this cluster into a Redis, a Valkey or another Piazza, and follows it until the cut-over. */
+import { UsageError } from '../../errors.ts';
+import { checkMoveOut } from '../../moving/out/io/check.ts';
+import { OutDirectory } from '../../moving/out/io/directory.ts';
+import { liftAnyFence, MoveOut, type MoveOutWish, reportDone } from '../../moving/out/io/move-out.ts';
+import { holdOrOrder, reportCheck } from '../../moving/run/io/launch.ts';
+import { ORDER_OPTIONS, orderOf, SKIP_OPTION } from '../../moving/run/io/options.ts';
+import { Reporter } from '../../moving/run/io/reporter.ts';
+import { endpointOf, endpointOptions } from '../../moving/source/io/endpoint.ts';
+import { Misuse } from '../run-errors.ts';
+import { plainWord } from '../shield.ts';
+import { exit, type ExitStatus } from '../world.ts';
+import { type Command, type Context, ofAllDatabases } from './command.ts';
+
+const OPTIONS = {
+  dir: {
+    type: 'string',
+    requiresArg: true,
+    describe: 'for the state of the move: a new directory, or that of a move to go on with or to end',
+  },
+  check: { type: 'boolean', describe: 'only say what stands in the way' },
+  ...SKIP_OPTION,
+  ...ORDER_OPTIONS,
+} as const;
+
+export const moveOut: Command = (parser, run) =>
+  parser.command(
+    'move-out',
+    'Copy this cluster into an empty Redis, Valkey or Piazza, and follow it until the cut-over',
+    (args) =>
+      args.options({ ...endpointOptions('to', 'the target, or any node of a Redis Cluster'), ...OPTIONS }),
+    (words) =>
+      run(ofAllDatabases(words), async (context) => {
+        // The parser makes a list of an option that is given twice.
+        if (Array.isArray(words.dir)) throw new UsageError('--dir can be given only once');
+        const order = orderOf(words);
+        const wish: MoveOutWish = {
+          target: (kept) => endpointOf('to', words, context, kept),
+          skip: words.skip?.map(plainWord),
+          order,
+        };
+        if (words.check === true) return check(context, wish);
+        if (words.dir !== undefined) return move(context, plainWord(words.dir), wish);
+        if (order?.kind !== 'give-up') throw new Misuse('move-out needs --dir, or --check');
+        await liftAnyFence(context, new Reporter(context).say);
+        return exit.done;
+      }),
+  );
+
+async function check(context: Context, wish: MoveOutWish): Promise<ExitStatus> {
+  if (wish.order !== undefined) throw new Misuse(`--check and --${wish.order.kind} cannot be given together`);
+  const { endpoint } = await wish.target(undefined);
+  return reportCheck(context, await checkMoveOut(context, endpoint, wish.skip ?? []));
+}
+
+async function move(context: Context, dir: string, wish: MoveOutWish): Promise<ExitStatus> {
+  const { order } = wish;
+  const record = await OutDirectory.recordIn(dir);
+  if (record === undefined && order !== undefined) throw new UsageError(`there is no move in ${dir}`);
+  // Wrong options leave no directory behind.
+  if (record === undefined) await wish.target(undefined);
+  if (record?.isCutOver === true) reportDone(order, new Reporter(context).say);
+  else
+    await holdOrOrder(context, {
+      order,
+      running: `another move-out is running with ${dir}`,
+      open: (accept) => OutDirectory.open(dir, accept),
+      run: (around, directory) => new MoveOut(around, directory, wish).run(),
+    });
+  return exit.done;
+}
