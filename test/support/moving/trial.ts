@@ -1,0 +1,105 @@
+/**
+ * A whole move in under load: the link is cut, the client and an owner are killed, both sides are compared, and it is cut over from a
+ * second terminal. Whatever is not as it must be is thrown.
+ */
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { type ClusterProcesses, HOST } from '../processes/cluster-processes.ts';
+import { pause, Program, programFile, until } from '../processes/program.ts';
+import { runTool, type ToolEnd } from '../processes/tools.ts';
+import { MixedWriters } from './mixed-writers.ts';
+import type { OldRedis } from './old-redis.ts';
+
+export interface Trial {
+  readonly old: OldRedis;
+  readonly cluster: ClusterProcesses;
+  readonly perSecond: number;
+  /** How often each of the three faults happens, and the time after each. */
+  readonly faults: number;
+  readonly calmMs: number;
+  /** Further options of move-in. */
+  readonly options?: readonly string[];
+  readonly tell: (line: string) => void;
+}
+
+const STANDSTILL_MS_MAX = 3_000;
+
+export const runClient = (port: number, ...args: readonly string[]): Promise<ToolEnd> =>
+  runTool(process.execPath, [programFile('piazza-client'), '-p', `${port}`, ...args]);
+
+export const startClient = (port: number, ...args: readonly string[]): Program =>
+  new Program('piazza-client', ['-p', `${port}`, ...args]);
+
+export async function moveInUnderLoad(trial: Trial): Promise<void> {
+  const { old, cluster, tell, options = [] } = trial;
+  const { port } = cluster.ports;
+  const dir = ['--dir', join(cluster.dir, 'spool')];
+  const writers = new MixedWriters(old.client());
+  const piazza = new Redis({ host: HOST, port });
+  const starts: Program[] = [];
+  const start = (...args: readonly string[]): Program => {
+    starts.unshift(startClient(port, 'move-in', ...dir, '--listen', '1', ...args));
+    return starts[0] as Program; // It was just put there.
+  };
+  try {
+    await writers.start(trial.perSecond);
+    const beganMs = performance.now();
+    await pause(trial.calmMs);
+    await start(...old.optionsAs('from'), ...options).line('caught up');
+    tell('caught up');
+    for (let count = 0; count < trial.faults; count += 1) await disturb(trial, starts, start);
+    await expectEqual(trial, 'under load');
+    tell(`${Math.round((1_000 * writers.acknowledged) / (performance.now() - beganMs))} writes a second so far`);
+    const [cutOver, stillMs] = await Promise.all([runClient(port, 'move-in', ...dir, '--cut-over').then(expectDone), standstill(piazza, writers)]);
+    tell(`${cutOver.split('\n').find((line) => line.startsWith('cut over'))}; writers stood still for ${Math.round(stillMs)} ms`);
+    expect(stillMs).to.be.below(STANDSTILL_MS_MAX);
+    expect((await starts[0]?.ended)?.status, starts[0]?.tail).to.equal(0);
+    await writers.stop();
+    await expectEqual(trial, 'after the cut-over');
+    expect(writers.errors).to.deep.equal([]);
+    for (const [key, count] of writers.counters) expect(await piazza.get(key), key).to.equal(`${count}`);
+    expect(starts.flatMap(({ lines }) => lines).join('\n')).not.to.contain('beginning anew');
+  } catch (error) {
+    for (const { lines, tail } of starts.toReversed()) tell([...lines, tail].join('\n'));
+    throw error;
+  } finally {
+    await Promise.all([writers.stop(), ...starts.map((one) => one.kill())]);
+    piazza.disconnect();
+  }
+}
+
+async function disturb({ old, cluster, calmMs, tell }: Trial, starts: readonly Program[], start: () => Program): Promise<void> {
+  const cut = await Promise.all(old.nodes.map((node) => node.call('CLIENT', 'KILL', 'TYPE', 'replica')));
+  tell(`links that were cut: ${cut.join(', ')}`);
+  await pause(calmMs);
+  const { owner } = await cluster.where('{group 0}counter');
+  await cluster.kill(owner.id);
+  tell(`the owner ${owner.id} is killed`);
+  // The client dies while its batches wait for the failover.
+  await pause(calmMs / 10);
+  await starts[0]?.kill();
+  tell('the client is killed');
+  await Promise.all([start().line('caught up'), cluster.startAll()]);
+  tell('caught up again');
+  await pause(calmMs);
+}
+
+async function expectEqual({ old, cluster, tell }: Trial, when: string): Promise<void> {
+  const { status, out, err } = await runClient(cluster.ports.port, 'compare', ...old.optionsAs('with'));
+  tell(`compare ${when}: ${(out + err).trim()}`);
+  expect(status).to.equal(0);
+}
+
+function expectDone({ status, out, err }: ToolEnd): string {
+  expect(status, out + err).to.equal(0);
+  return out;
+}
+
+/** From the last write that the source has taken to the first that the cluster takes. */
+async function standstill(piazza: Redis, writers: MixedWriters): Promise<number> {
+  await until('writable', async () => (await piazza.set('probe', 1, 'PX', 1)) === 'OK');
+  return performance.now() - writers.lastWriteMs;
+}
