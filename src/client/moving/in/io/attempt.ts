@@ -175,8 +175,7 @@ export class Attempt {
 
 const namesOf = ({ all }: Sources): string => all.map(({ name }) => name).join();
 
-function notesAbout(replica: Replica): readonly string[] {
-  const divided = replica.count('divided');
+function notesAbout({ divided }: Replica): readonly string[] {
   if (divided === 0) return [];
   return [
     `${counted(divided, 'command or transaction', 'commands or transactions')} had keys in several partitions`,

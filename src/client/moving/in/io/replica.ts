@@ -6,7 +6,8 @@
 import type { Context } from '../../../cli/commands/command.ts';
 import { AbortedError } from '../../../errors.ts';
 import { Applier } from '../../apply/io/applier.ts';
-import type { ApplyProgress } from '../../apply/progress.ts';
+import { offsetAt } from '../../apply/positions.ts';
+import { Target } from '../../io/target.ts';
 import { moveError } from '../../move-error.ts';
 import { Changes } from '../../run/io/changes.ts';
 import type { Mover } from '../../run/io/plan.ts';
@@ -54,13 +55,15 @@ export class Replica implements Mover {
   /** `isNew`: no earlier start has asked for a dump in this move. */
   static async open(means: ReplicaMeans, record: MoveRecord, isNew: boolean): Promise<Replica> {
     const { context, sources, spool, say } = means;
-    const { world } = context;
+    const [{ world }, target] = [context, await Target.open(context)];
     const feedOf = async (source: Source, index: number): Promise<Feed> => {
       const folder = spool.folderOf(record.id, index);
       const kept = await SourceSpool.open(folder, source.name);
       if (kept === undefined && !isNew)
         throw new RestartError(`the last start did not get the whole dump of ${source.name}`);
-      const link = new Link({ source, folder, world, say }, kept);
+      const marks = isNew ? [] : await target.marks(record.id, `${index}`);
+      const appliedOffset = offsetAt(Math.max(0, ...marks)) ?? 0;
+      const link = new Link({ source, folder, appliedOffset, world, say }, kept);
       return {
         source,
         link,
@@ -93,9 +96,9 @@ export class Replica implements Mover {
     };
   }
 
-  /** Since this start. */
-  count(what: keyof Pick<ApplyProgress, 'divided' | 'skipped'>): number {
-    return this.feeds.reduce((all, { applier }) => all + (applier?.progress[what] ?? 0), 0);
+  /** The commands and transactions that were divided among partitions since this start. */
+  get divided(): number {
+    return this.feeds.reduce((all, { applier }) => all + (applier?.progress.divided ?? 0), 0);
   }
 
   receive(signal: AbortSignal): Promise<void> {

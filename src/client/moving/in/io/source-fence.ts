@@ -60,11 +60,11 @@ export class SourceFence implements Fence {
     const unknown = this.#masters.filter((server) => this.#recordOf(server) === undefined);
     const found = await unlessAborted(Promise.all(unknown.map(settingsOf)), signal);
     if (found.includes(undefined) && !areWritersStopped) throw cannotFence(unknown[found.indexOf(undefined)]);
+    if (!areWritersStopped)
+      say('fencing the writers of the source; if this process dies now, run it again at once');
     await spool.update({
       fences: [...spool.record.fences, ...found.filter((record) => record !== undefined)],
     });
-    if (!areWritersStopped)
-      say('fencing the writers of the source; if this process dies now, run it again at once');
   }
 
   async raise(signal: AbortSignal): Promise<void> {

@@ -38,6 +38,8 @@ export interface LinkMeans {
   readonly source: { readonly endpoint: Endpoint };
   /** For the spool. */
   readonly folder: string;
+  /** The highest replication offset in the cluster at the start. */
+  readonly appliedOffset: number;
   readonly world: Pick<World, 'monotonicMs' | 'sleep'>;
   readonly say: (line: string) => void;
 }
@@ -124,8 +126,7 @@ export class Link {
     );
     const answer = await socket.next();
     if (answer.kind === 'continue' && spool !== undefined) {
-      const { replicationId = spool.replicationId } = answer;
-      if (replicationId !== spool.replicationId) await spool.changeReplicationId(replicationId);
+      await this.#adopt(spool, answer.replicationId ?? spool.replicationId);
       this.#online = socket;
       return spool;
     }
@@ -138,6 +139,14 @@ export class Link {
     this.#spool = await SourceSpool.create(this.#means.folder, name, start);
     this.#changes.notify();
     return this.#spool;
+  }
+
+  /** A spool that has lost its end gets the same bytes again, unless a failover has changed the history behind that end. */
+  async #adopt(spool: SourceSpool, replicationId: string): Promise<void> {
+    if (replicationId === spool.replicationId) return;
+    if (spool.end < this.#means.appliedOffset)
+      throw new RestartError(`the spool has lost its end, and ${spool.name} has had a failover`);
+    await spool.changeReplicationId(replicationId);
   }
 
   async #store(
