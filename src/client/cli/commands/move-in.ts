@@ -25,7 +25,6 @@ const OPTIONS = {
     type: 'boolean',
     describe: 'only say what stands in the way, and how much disk and time it takes',
   },
-  force: { type: 'boolean', describe: 'begin although the check finds an obstacle' },
   by: {
     choices: ['psync', 'scan'],
     requiresArg: true,
@@ -58,7 +57,6 @@ export const moveIn: Command = (parser, run) =>
           source: (kept) => endpointOf('from', words, context, kept),
           by: words.by,
           skip: words.skip?.map(plainWord),
-          isForced: words.force === true,
           order,
           listenMs: millisecondsOf('listen', words.listen ?? `${order === undefined ? LISTEN_SECONDS : 0}`),
         };

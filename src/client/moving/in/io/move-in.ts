@@ -32,8 +32,6 @@ export interface MoveInWish {
   /** Undefined: as in the spool. */
   readonly by: MoveRecord['by'];
   readonly skip: readonly string[] | undefined;
-  /** Begin although the check finds an obstacle. */
-  readonly isForced: boolean;
   readonly order: Wish | undefined;
   readonly listenMs: number;
 }
@@ -103,7 +101,7 @@ export class MoveIn {
   }
 
   async #start(sources: Sources, from: Access): Promise<void> {
-    const [{ context, reporter }, spool, { by, skip = [], isForced }] = [
+    const [{ context, reporter }, spool, { by, skip = [] }] = [
       this.#around,
       this.#spool,
       this.#wish,
@@ -114,8 +112,8 @@ export class MoveIn {
       context,
     );
     for (const finding of findings) reporter.say(findingText(finding));
-    if (hasObstacle(findings) && !isForced)
-      throw moveError('the move has not begun: remove each obstacle, or give --force');
+    if (hasObstacle(findings))
+      throw moveError('the move has not begun: remove each obstacle first');
     await spool.save({
       format: FORMAT,
       id: newMoveId(),
