@@ -141,11 +141,11 @@ export class Observer {
     return jsonOf(eventsSince(this.#runner.state.chronicle, Number(since)));
   }
 
-  /** `[id, stage]` of the move that is under way, or else of the last one. */
+  /** `[id, stage]` of the move that is under way, or else of the last one; empty if there was none. */
   get #move(): Reply {
     if (!this.#leader.isLeading) return fault('CLUSTERDOWN', 'no coordination server leads');
     const { move } = this.#runner.state.users.durable;
-    return move && [Buffer.from(move.id), Buffer.from(move.stage)];
+    return move === undefined ? [] : [Buffer.from(move.id), Buffer.from(move.stage)];
   }
 
   async #changeMove(words: readonly string[], by: string): Promise<Reply> {

@@ -61,15 +61,25 @@ export class OldRedis {
   optionsAs(name: string): readonly string[] {
     const address = `${HOST}:${this.first.options.port}`;
     if (this.#authority === undefined) return [`--${name}`, `redis://${address}`];
-    const files = { 'password-file': 'password', 'tls-ca': 'authority.crt', 'tls-cert': 'client.crt', 'tls-key': 'client.key' };
-    const options = Object.entries(files).flatMap(([option, file]) => [`--${name}-${option}`, this.#file(file)]);
+    const files = {
+      'password-file': 'password',
+      'tls-ca': 'authority.crt',
+      'tls-cert': 'client.crt',
+      'tls-key': 'client.key',
+    };
+    const options = Object.entries(files).flatMap(([option, file]) => [
+      `--${name}-${option}`,
+      this.#file(file),
+    ]);
     return [`--${name}`, `rediss://mover:@${address}`, ...options];
   }
 
   /** As an application has it. */
   client(): Redis | Cluster {
     const [port = 0, redisOptions] = [this.first.options.port, this.#entry];
-    const client = this.#isCluster ? new Cluster([{ host: HOST, port }], { redisOptions }) : new Redis({ port, ...redisOptions });
+    const client = this.#isCluster
+      ? new Cluster([{ host: HOST, port }], { redisOptions })
+      : new Redis({ port, ...redisOptions });
     this.#clients.push(client);
     return client;
   }
@@ -85,7 +95,9 @@ export class OldRedis {
 
   get #entry(): RedisOptions {
     if (this.#authority === undefined) return { host: HOST };
-    const [ca, cert, key] = ['authority.crt', 'client.crt', 'client.key'].map((name) => readFileSync(this.#file(name)));
+    const [ca, cert, key] = ['authority.crt', 'client.crt', 'client.key'].map((name) =>
+      readFileSync(this.#file(name)),
+    );
     return { host: HOST, password: 'of the default user', tls: { ca, cert, key } };
   }
 
@@ -111,7 +123,8 @@ export class OldRedis {
     this.servers.push(server);
     const node = new Redis({ port: this.#authority === undefined ? server.port : tlsPort, ...this.#entry });
     this.nodes.push(node);
-    if (this.#authority !== undefined) await node.call('ACL', 'SETUSER', 'mover', 'on', `>${PASSWORD}`, '~*', '&*', ...rules);
+    if (this.#authority !== undefined)
+      await node.call('ACL', 'SETUSER', 'mover', 'on', `>${PASSWORD}`, '~*', '&*', ...rules);
   }
 
   async #join(): Promise<void> {
@@ -125,7 +138,8 @@ export class OldRedis {
       const [, busPort] = (await node.config('GET', 'cluster-port')) as string[];
       await first.call('CLUSTER', 'MEET', HOST, `${node.options.port}`, `${busPort}`);
     }
-    const isWhole = async (node: Redis): Promise<boolean> => /cluster_state:ok[^]*slots_ok:16384/.test(await node.cluster('INFO'));
+    const isWhole = async (node: Redis): Promise<boolean> =>
+      /cluster_state:ok[^]*slots_ok:16384/.test(await node.cluster('INFO'));
     await until('a Redis Cluster', async () => (await Promise.all(nodes.map(isWhole))).every(Boolean));
   }
 }

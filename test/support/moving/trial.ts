@@ -52,9 +52,16 @@ export async function moveInUnderLoad(trial: Trial): Promise<void> {
     tell('caught up');
     for (let count = 0; count < trial.faults; count += 1) await disturb(trial, starts, start);
     await expectEqual(trial, 'under load');
-    tell(`${Math.round((1_000 * writers.acknowledged) / (performance.now() - beganMs))} writes a second so far`);
-    const [cutOver, stillMs] = await Promise.all([runClient(port, 'move-in', ...dir, '--cut-over').then(expectDone), standstill(piazza, writers)]);
-    tell(`${cutOver.split('\n').find((line) => line.startsWith('cut over'))}; writers stood still for ${Math.round(stillMs)} ms`);
+    tell(
+      `${Math.round((1_000 * writers.acknowledged) / (performance.now() - beganMs))} writes a second so far`,
+    );
+    const [cutOver, stillMs] = await Promise.all([
+      runClient(port, 'move-in', ...dir, '--cut-over').then(expectDone),
+      standstill(piazza, writers),
+    ]);
+    tell(
+      `${cutOver.split('\n').find((line) => line.startsWith('cut over'))}; writers stood still for ${Math.round(stillMs)} ms`,
+    );
     expect(stillMs).to.be.below(STANDSTILL_MS_MAX);
     expect((await starts[0]?.ended)?.status, starts[0]?.tail).to.equal(0);
     await writers.stop();
@@ -71,7 +78,11 @@ export async function moveInUnderLoad(trial: Trial): Promise<void> {
   }
 }
 
-async function disturb({ old, cluster, calmMs, tell }: Trial, starts: readonly Program[], start: () => Program): Promise<void> {
+async function disturb(
+  { old, cluster, calmMs, tell }: Trial,
+  starts: readonly Program[],
+  start: () => Program,
+): Promise<void> {
   const cut = await Promise.all(old.nodes.map((node) => node.call('CLIENT', 'KILL', 'TYPE', 'replica')));
   tell(`links that were cut: ${cut.join(', ')}`);
   await pause(calmMs);

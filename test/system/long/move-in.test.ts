@@ -19,8 +19,10 @@ describeWith(redis7(), 'a move in', function (program) {
   let old: OldRedis;
   let follower: Program | undefined;
 
-  const moveIn = (...args: readonly string[]) => runClient(cluster.ports.port, 'move-in', '--dir', dir, ...args);
-  const fenceOf = async (node: Redis): Promise<unknown> => ((await node.config('GET', 'min-replicas-to-write')) as string[])[1];
+  const moveIn = (...args: readonly string[]) =>
+    runClient(cluster.ports.port, 'move-in', '--dir', dir, ...args);
+  const fenceOf = async (node: Redis): Promise<unknown> =>
+    ((await node.config('GET', 'min-replicas-to-write')) as string[])[1];
 
   async function follow(wish: Partial<OldRedisWish>, ...args: readonly string[]): Promise<Program> {
     old = await OldRedis.start({ program, ...wish });
@@ -51,9 +53,14 @@ describeWith(redis7(), 'a move in', function (program) {
   it('loses and repeats nothing under load, through a cut link and kills of the client and an owner', async () => {
     old = await OldRedis.start({ program });
     const told: string[] = [];
-    await moveInUnderLoad({ old, cluster, perSecond: 1_000, faults: 1, calmMs: 200, tell: (line) => told.push(line) }).catch(
-      (error: Error) => expect.fail([...told, error.stack].join('\n')),
-    );
+    await moveInUnderLoad({
+      old,
+      cluster,
+      perSecond: 1_000,
+      faults: 1,
+      calmMs: 200,
+      tell: (line) => told.push(line),
+    }).catch((error: Error) => expect.fail([...told, error.stack].join('\n')));
   });
 
   it('begins anew after FLUSHALL, and lifts the fence of a process that was killed in the cut-over', async () => {
@@ -93,7 +100,9 @@ describeWith(redis7(), 'a move in', function (program) {
   it('goes by scan without PSYNC, and without CONFIG only once the writers stand still', async () => {
     const running = await follow({ secretsDir: cluster.dir, rules: ['+@all', '-@admin'] }, '--listen', '30');
     await running.line(`${HOST}:${old.first.options.port} refuses REPLCONF`);
-    expect((await moveIn('--cut-over')).err).to.contain('stop the writers, and run this again with --writers-stopped');
+    expect((await moveIn('--cut-over')).err).to.contain(
+      'stop the writers, and run this again with --writers-stopped',
+    );
     const writer = setInterval(() => void old.first.incr('counter'), 50);
     const refused = await moveIn('--cut-over', '--writers-stopped').finally(() => clearInterval(writer));
     expect(refused.err).to.contain('not cut over: the writers do not stand still');

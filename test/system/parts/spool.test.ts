@@ -1,5 +1,14 @@
 /** The spool of a move on a real disk: what a crash leaves, what is deleted, and who may use it. */
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +22,11 @@ import { SmallDisk } from '../../support/processes/small-disk.ts';
 const START = { replicationId: 'a'.repeat(40), dumpOffset: 100 };
 const MIB = 1024 * 1024;
 
-const failureOf = (work: Promise<unknown>): Promise<string> => work.then(() => 'no failure', ({ message }: Error) => message);
+const failureOf = (work: Promise<unknown>): Promise<string> =>
+  work.then(
+    () => 'no failure',
+    ({ message }: Error) => message,
+  );
 
 async function withDump(folder: string): Promise<SourceSpool> {
   const spool = await SourceSpool.create(folder, 'old', START);
@@ -33,7 +46,8 @@ async function streamOf(spool: SourceSpool, offset: number): Promise<string> {
 describe('the spool of a move', () => {
   let dir: string;
   let folder: string;
-  const reopened = async (): Promise<SourceSpool> => (await SourceSpool.open(folder, 'old')) ?? expect.fail('it is gone');
+  const reopened = async (): Promise<SourceSpool> =>
+    (await SourceSpool.open(folder, 'old')) ?? expect.fail('it is gone');
 
   beforeEach(() => {
     dir = mkdtempSync(join(tmpdir(), 'piazza-spool-'));
@@ -111,7 +125,8 @@ describe('the spool of a move', () => {
     const spool = await withDump(folder);
     await spool.appendStream(Buffer.from('stream'));
     await spool.close();
-    for (const name of ['', ...readdirSync(folder)]) expect(statSync(join(folder, name)).mode & 0o077, name).to.equal(0);
+    for (const name of ['', ...readdirSync(folder)])
+      expect(statSync(join(folder, name)).mode & 0o077, name).to.equal(0);
   });
 
   it('is open in one place at a time, however long its path is', async () => {

@@ -9,7 +9,7 @@ import { randomInt } from 'node:crypto';
 import { type Key, type Partition, partition as partitionAt } from '../../../common/ids.ts';
 import { levelHas, levelOf } from '../../../common/level.ts';
 import { failureInBatch, type Move, move, moveAfter, type MoveChange } from '../../../common/move.ts';
-import type { Reply } from '../../../common/reply.ts';
+import { isList, type Reply } from '../../../common/reply.ts';
 import { partitionOf, slotOf } from '../../../common/slot.ts';
 import { packedPieces } from '../../../redis/session/transactions/packed-commands.ts';
 import { keysIn } from '../../cli/backup/databases.ts';
@@ -96,7 +96,7 @@ export class Target {
   /** The move that is under way (`isUnderWay`), or else the last one. Undefined: there never was one. */
   async state(): Promise<Move | undefined> {
     const reply = await this.#ask(['MOVE']);
-    return reply === undefined ? undefined : moveIn(reply);
+    return isList(reply) && reply.length === 0 ? undefined : moveIn(reply);
   }
 
   /**

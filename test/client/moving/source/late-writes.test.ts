@@ -9,7 +9,9 @@ const namedIn = (...commands: readonly string[]): readonly string[] => [
 
 describe('writes behind a fence', () => {
   it('are not what a source does by itself', () => {
-    expect(namedIn('ping', 'SELECT 1', 'MULTI', 'UNLINK a', 'HDEL h f', 'EXEC', 'PUBLISH c m')).to.deep.equal([]);
+    expect(namedIn('ping', 'SELECT 1', 'MULTI', 'UNLINK a', 'HDEL h f', 'EXEC', 'PUBLISH c m')).to.deep.equal(
+      [],
+    );
   });
 
   it('are named with their key, and without their value', () => {

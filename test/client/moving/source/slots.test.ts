@@ -12,7 +12,11 @@ describe('the shards of a Redis Cluster', () => {
       [300, 400, node('b', 2)],
       [0, 99, node('?', 1), node('c', 3)],
     ];
-    const shards = shardsIn(reply, 'a')?.map(({ master, replicas, slots }) => [master, replicas, slotsText(slots)]);
+    const shards = shardsIn(reply, 'a')?.map(({ master, replicas, slots }) => [
+      master,
+      replicas,
+      slotsText(slots),
+    ]);
     expect(shards).to.deep.equal([
       [{ host: 'a', port: 1 }, [{ host: 'c', port: 3 }], '0-199'],
       [{ host: 'b', port: 2 }, [], '200 300-400'],

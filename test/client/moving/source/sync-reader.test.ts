@@ -19,19 +19,23 @@ function read(text: string, size = Infinity): readonly string[] {
 }
 
 function expectInAnyPieces(text: string, lines: readonly string[]): void {
-  for (let size = 1; size <= text.length; size += 1) expect(read(text, size), `by ${size}`).to.deep.equal(lines);
+  for (let size = 1; size <= text.length; size += 1)
+    expect(read(text, size), `by ${size}`).to.deep.equal(lines);
 }
 
 describe('what a source sends to its replica', () => {
   it('is a dump with a length, and the stream right behind it', () => {
-    expectInAnyPieces(`+OK\r\n-ERR no version\r\n\n\n+FULLRESYNC ${ID} 7\r\n\n$6\r\nRE\r\nIS*1\r\n$4\r\nping`, [
-      'reply',
-      'reply ERR no version',
-      `full-resync ${ID} 7`,
-      'dump RE\r\nIS',
-      'dump-end',
-      'stream *1\r\n$4\r\nping',
-    ]);
+    expectInAnyPieces(
+      `+OK\r\n-ERR no version\r\n\n\n+FULLRESYNC ${ID} 7\r\n\n$6\r\nRE\r\nIS*1\r\n$4\r\nping`,
+      [
+        'reply',
+        'reply ERR no version',
+        `full-resync ${ID} 7`,
+        'dump RE\r\nIS',
+        'dump-end',
+        'stream *1\r\n$4\r\nping',
+      ],
+    );
   });
 
   it('is a dump with an end mark, which may have the start of that mark in it', () => {

@@ -101,19 +101,14 @@ export class MoveIn {
   }
 
   async #start(sources: Sources, from: Access): Promise<void> {
-    const [{ context, reporter }, spool, { by, skip = [] }] = [
-      this.#around,
-      this.#spool,
-      this.#wish,
-    ];
+    const [{ context, reporter }, spool, { by, skip = [] }] = [this.#around, this.#spool, this.#wish];
     const findings = await findingsAbout(
       sources,
       { skip, dir: by === 'scan' ? undefined : spool.dir },
       context,
     );
     for (const finding of findings) reporter.say(findingText(finding));
-    if (hasObstacle(findings))
-      throw moveError('the move has not begun: remove each obstacle first');
+    if (hasObstacle(findings)) throw moveError('the move has not begun: remove each obstacle first');
     await spool.save({
       format: FORMAT,
       id: newMoveId(),

@@ -52,7 +52,7 @@ async function allLinesOf(sides: Sides): Promise<readonly string[]> {
   }));
   const status = { level: LEVEL, partitions: 1, replicas: 2, keys: 0, slaves, ...sides.status };
   const command = (words: Words): Promise<Reply> => {
-    if (words.join(' ') === 'PIAZZA MOVE') return Promise.resolve(move);
+    if (words.join(' ') === 'PIAZZA MOVE') return Promise.resolve(move ?? []);
     expect(words.slice(0, 2)).to.deep.equal(['CONFIG', 'GET']);
     return Promise.resolve([OK, Buffer.from(`${words[2] === 'databases' ? 16 : maxmemory}`)]);
   };

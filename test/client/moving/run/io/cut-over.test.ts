@@ -17,7 +17,11 @@ interface Scene {
 const never = (): Promise<never> => new Promise(() => undefined);
 
 /** The steps that were taken, and at last the error. Time passes only when all else waits. */
-async function stepsOf({ instead = {}, progressAt = () => ({}), areWritersStopped = false }: Scene): Promise<readonly string[]> {
+async function stepsOf({
+  instead = {},
+  progressAt = () => ({}),
+  areWritersStopped = false,
+}: Scene): Promise<readonly string[]> {
   const [taken, stop] = [[] as string[], new AbortController()];
   let nowMs = 0;
   const step = (name: Step) => (): Promise<never> => {
@@ -42,9 +46,12 @@ async function stepsOf({ instead = {}, progressAt = () => ({}), areWritersStoppe
     differences: step('differences'),
     commit: step('commit'),
   };
-  const sleep = (ms: number): Promise<void> => new Promise((wake) => setImmediate(() => wake(void (nowMs += ms))));
+  const sleep = (ms: number): Promise<void> =>
+    new Promise((wake) => setImmediate(() => wake(void (nowMs += ms))));
   const means = { world: { monotonicMs: () => nowMs, sleep }, say: () => undefined, signal: stop.signal };
-  await cutOver(plan, { kind: 'cut-over', areWritersStopped, pauseMs: 3_000 }, means).catch(({ message }: Error) => taken.push(message));
+  await cutOver(plan, { kind: 'cut-over', areWritersStopped, pauseMs: 3_000 }, means).catch(
+    ({ message }: Error) => taken.push(message),
+  );
   return taken;
 }
 
@@ -68,14 +75,21 @@ describe('a cut-over', () => {
   it('is undone when a step outlasts the pause', async () => {
     for (const name of ['raise', 'finish', 'differences', 'verify']) {
       const steps = await stepsOf({ instead: { [name]: never } });
-      expect(steps.slice(-3).join()).to.match(new RegExp(`^${name},lift,it would hold writers for more than 3.0 s`));
+      expect(steps.slice(-3).join()).to.match(
+        new RegExp(`^${name},lift,it would hold writers for more than 3.0 s`),
+      );
     }
   });
 
   it('is undone by an interrupt, except during the commit', async () => {
     const interrupt = (stop: AbortController): Promise<[]> => (stop.abort(), Promise.resolve([]));
-    expect((await stepsOf({ instead: { prepare: interrupt } })).slice(0, 2)).to.deep.equal(['prepare', 'lift']);
-    expect(await stepsOf({ instead: { verify: interrupt } })).to.include('lift').and.not.include('commit');
+    expect((await stepsOf({ instead: { prepare: interrupt } })).slice(0, 2)).to.deep.equal([
+      'prepare',
+      'lift',
+    ]);
+    expect(await stepsOf({ instead: { verify: interrupt } }))
+      .to.include('lift')
+      .and.not.include('commit');
     expect(await stepsOf({ instead: { commit: interrupt } })).to.deep.equal(STEPS);
   });
 

@@ -49,7 +49,9 @@ describe('the progress of a move', () => {
   it('is a bar on a terminal, with the lag and an estimate', async () => {
     const { out, err } = await shown(true);
     expect(out).to.deep.equal(['caught up', 'behind by more than 5.0 s', 'caught up']);
-    expect(err).to.include(`\rcopying  [${'#'.repeat(15)}${'.'.repeat(15)}]   50%  10000 keys  about 10 s left\x1b[K`);
+    expect(err).to.include(
+      `\rcopying  [${'#'.repeat(15)}${'.'.repeat(15)}]   50%  10000 keys  about 10 s left\x1b[K`,
+    );
     expect(err).to.include('\rfollowing  lag 5.0 s  about 5 s left\x1b[K');
   });
 
