@@ -70,7 +70,7 @@ function misfitsOf({ missingDatabases, lacksFieldTimes, skips }: OutFacts): read
     [
       lacksFieldTimes,
       severity,
-      'cannot hold fields that expire, which this cluster has: take Redis 8 or Valkey 9',
+      'cannot hold fields that expire, which this cluster has: take Redis 7.4 or Valkey 9',
     ],
   ];
 }

@@ -10,7 +10,7 @@ import { type Contents, decodeContents } from '../../../../redis/keyspace/record
 import { NEVER } from '../../../../redis/keyspace/time.ts';
 import type { DumpRecord } from '../../../../redis/rdb/reader.ts';
 import type { TypeDescriptor } from '../../../../redis/types/descriptor.ts';
-import { batchesOf, inStoredOrder } from '../../../../redis/types/restore-commands.ts';
+import { hashType } from '../../../../redis/types/hash/type.ts';
 import { typeOfRecord } from '../../../../redis/types/table.ts';
 import { isPart } from '../../../cli/backup/large-collection.ts';
 import { restoring } from '../../../cli/backup/restoring.ts';
@@ -38,16 +38,9 @@ export function* commandsOfContents(key: Buffer, type: TypeDescriptor, part: Con
   else for (const { words } of type.restore.commands(key, part)) yield words;
 }
 
-/** `restore` uses a script for these, which a batch cannot have. */
+/** `restore` uses a script for these, which a batch cannot have. Redis 7.4 lacks HSETEX, and Valkey's misreads a key named `fields`. */
 function* commandsOfTimedHash(key: Buffer, { texts, scores }: Contents): Generator<Words> {
-  const names = texts.filter((_, index) => index % 2 === 0);
-  const fields = inStoredOrder(names, (name, index) => [
-    `${scores[index]}`,
-    name,
-    texts[2 * index + 1] ?? EMPTY,
-  ]);
-  const lasting = fields.filter(([time]) => time === `${NEVER}`).map((field) => field.slice(1));
-  if (lasting.length > 0) for (const { words } of batchesOf('HSET', key, lasting)) yield words;
-  for (const [time = '', ...field] of fields)
-    if (time !== `${NEVER}`) yield ['HSETEX', key, 'PXAT', time, 'FIELDS', '1', ...field];
+  for (const { words } of hashType.restore.commands(key, { texts, scores: [] })) yield words;
+  for (const [index, time] of scores.entries())
+    if (time !== NEVER) yield ['HPEXPIREAT', key, `${time}`, 'FIELDS', '1', texts[2 * index] ?? EMPTY];
 }

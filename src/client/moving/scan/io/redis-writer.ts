@@ -3,11 +3,10 @@ import { Failure } from '../../../../common/reply.ts';
 import { RefusedError } from '../../../errors.ts';
 import type { Server } from '../../source/io/server.ts';
 import type { Store } from '../../store/io/store.ts';
-import type { Dialect } from './replacing.ts';
 import { type KeyCommand, notStored, type Writer } from './store-destination.ts';
 
 export class RedisWriter implements Writer {
-  readonly dialect: Dialect;
+  readonly dialect = 'redis';
   readonly #store: Store;
   /** Of the connections that write. */
   readonly #name: string;
@@ -26,7 +25,6 @@ export class RedisWriter implements Writer {
     this.#store = store;
     this.#name = name;
     this.#evicted = evicted;
-    this.dialect = store.main.abilities.hasFieldTimes && !store.isValkey ? 'redis-with-field-times' : 'redis';
   }
 
   async send(number: number, commands: readonly KeyCommand[]): Promise<void> {

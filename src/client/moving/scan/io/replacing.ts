@@ -17,8 +17,8 @@ import { type Part, unpacked } from '../../store/parts.ts';
 /** However well it is compressed, a shorter payload fits into one write of Piazza. */
 const SURE_BYTES_MAX = 32 << 10;
 
-/** Whose RESTORE takes what. Redis has field times since 7.4; Valkey writes them in another way. */
-export type Dialect = 'piazza' | 'redis-with-field-times' | 'redis';
+/** The RESTORE of Piazza takes every format, up to a size. That of Redis and Valkey takes every size, up to a format. */
+export type Dialect = 'piazza' | 'redis';
 
 /** One command, or the steps of a longer way. Each step is read when the one before is written. */
 export type Replacement = { readonly words: Words } | { readonly steps: AsyncIterable<readonly Words[]> };
@@ -42,8 +42,7 @@ export function replacementOf(database: number, { key, value }: Found, dialect: 
 
 function surelyTakes(dialect: Dialect, payload: Buffer): boolean {
   if (dialect === 'piazza') return payload.length <= SURE_BYTES_MAX;
-  const newest = dialect === 'redis' ? VERSIONS.withFunctions : VERSIONS.withFieldTimes;
-  return formatOfPayload(payload).version <= newest;
+  return formatOfPayload(payload).version <= VERSIONS.withFunctions;
 }
 
 /** The key is built in place: nobody reads the target before the cut-over. */

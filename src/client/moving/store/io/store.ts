@@ -62,7 +62,6 @@ export class Store {
   /** `host:port`, as it was reached. */
   readonly name: string;
   readonly isPiazza: boolean;
-  readonly isValkey: boolean;
   /** That of the Redis which it is, or stands for. */
   readonly version: string;
   readonly masters: readonly Master[];
@@ -91,7 +90,6 @@ export class Store {
   private constructor(name: string, facts: Facts, servers: readonly Server[], signal: AbortSignal) {
     this.name = name;
     this.isPiazza = facts.about.has('piazza_version');
-    this.isValkey = facts.about.has('valkey_version');
     this.version = facts.about.get('redis_version') ?? '';
     this.masters = facts.masters;
     this.#abilities = facts.abilities;
