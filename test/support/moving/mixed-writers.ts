@@ -56,7 +56,8 @@ export class MixedWriters {
 
   async start(perSecond: number): Promise<void> {
     for (let group = 0; group < GROUPS; group += 1)
-      await this.#client.xgroup('CREATE', `${tagOf(group)}stream`, 'group', '$', 'MKSTREAM');
+      if ((await this.#client.exists(`${tagOf(group)}stream`)) === 0)
+        await this.#client.xgroup('CREATE', `${tagOf(group)}stream`, 'group', '$', 'MKSTREAM');
     this.#running = this.#run(perSecond);
   }
 
@@ -87,7 +88,7 @@ export class MixedWriters {
     for (const [index, [error]] of (results ?? []).entries()) {
       if (error === null)
         this.#note(commands[index] as Command); // There is a result for each.
-      else if (!/NOREPLICAS|EXECABORT/.test(error.message)) this.errors.push(error.message);
+      else if (!/NOREPLICAS|READONLY|EXECABORT/.test(error.message)) this.errors.push(error.message);
     }
   }
 

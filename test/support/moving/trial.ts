@@ -22,10 +22,12 @@ export interface Trial {
   readonly calmMs: number;
   /** Further options of move-in. */
   readonly options?: readonly string[];
+  /** Which clients of `old` are the move's, as for CLIENT KILL; by default its replicas. */
+  readonly links?: readonly string[];
   readonly tell: (line: string) => void;
 }
 
-const STANDSTILL_MS_MAX = 3_000;
+export const STANDSTILL_MS_MAX = 3_000;
 
 export const runClient = (port: number, ...args: readonly string[]): Promise<ToolEnd> =>
   runTool(process.execPath, [programFile('piazza-client'), '-p', `${port}`, ...args]);
@@ -78,12 +80,12 @@ export async function moveInUnderLoad(trial: Trial): Promise<void> {
   }
 }
 
-async function disturb(
-  { old, cluster, calmMs, tell }: Trial,
+export async function disturb(
+  { old, cluster, calmMs, tell, links = ['TYPE', 'replica'] }: Trial,
   starts: readonly Program[],
   start: () => Program,
 ): Promise<void> {
-  const cut = await Promise.all(old.nodes.map((node) => node.call('CLIENT', 'KILL', 'TYPE', 'replica')));
+  const cut = await Promise.all(old.nodes.map((node) => node.call('CLIENT', 'KILL', ...links)));
   tell(`links that were cut: ${cut.join(', ')}`);
   await pause(calmMs);
   const { owner } = await cluster.where('{group 0}counter');
@@ -98,19 +100,19 @@ async function disturb(
   await pause(calmMs);
 }
 
-async function expectEqual({ old, cluster, tell }: Trial, when: string): Promise<void> {
+export async function expectEqual({ old, cluster, tell }: Trial, when: string): Promise<void> {
   const { status, out, err } = await runClient(cluster.ports.port, 'compare', ...old.optionsAs('with'));
   tell(`compare ${when}: ${(out + err).trim()}`);
   expect(status).to.equal(0);
 }
 
-function expectDone({ status, out, err }: ToolEnd): string {
+export function expectDone({ status, out, err }: ToolEnd): string {
   expect(status, out + err).to.equal(0);
   return out;
 }
 
 /** From the last write that the source has taken to the first that the cluster takes. */
-async function standstill(piazza: Redis, writers: MixedWriters): Promise<number> {
+export async function standstill(piazza: Redis, writers: MixedWriters): Promise<number> {
   await until('writable', async () => (await piazza.set('probe', 1, 'PX', 1)) === 'OK');
   return performance.now() - writers.lastWriteMs;
 }
