@@ -5,8 +5,8 @@
  *     order ─► the change is durable ─► sent to the gateway here, and to all slaves ─► all have heard ─► answered
  *                                                                                      └─► 2 s ─► it names the others
  *
- * Both are one record with one version, together with the stages of a dump and a move, and `maxmemory`. A slave that is not heard goes by the old one until it registers again, or is declared
- * dead and stops serving.
+ * Both are one record with one version, together with `maxmemory` and the stages of a dump and of a move. A slave that is not heard
+ * goes by the old one until it registers again, or is declared dead and stops serving.
  */
 import { changedUsers, type UsersChange } from '../../redis/users/change.ts';
 import { Mistake } from '../../redis/users/rules.ts';

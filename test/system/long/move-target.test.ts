@@ -118,6 +118,15 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       expect([await redis.dbsize(), await redis.keys('*')]).to.deep.equal([1, ['{t}list']]);
     });
 
+    it('needs the rights of an admin', async () => {
+      await redis.acl('SETUSER', 'app', 'on', '>secret', '~*', '+@all', '-@admin');
+      const app = new Redis({ host: shape.host, port: shape.port, username: 'app', password: 'secret' });
+      const lines = ['MOVE END first', 'MOVE CLEAR first 0', 'APPLY first a 0 0 1'];
+      const errors = await Promise.all(lines.map((line) => errorOf(app.call('PIAZZA', line.split(' ')))));
+      app.disconnect();
+      for (const error of errors) expect(error).to.include('NOPERM');
+    });
+
     it('loads functions for the move alone', async () => {
       expect(await errorOf(target.changeFunctions('other', ['LOAD', LIBRARY]))).to.include('another move');
       await target.changeFunctions('first', ['LOAD', 'REPLACE', LIBRARY]);
