@@ -23,7 +23,10 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['NOSPACE', 'a disk was almost full: free space, or delete keys'],
   ['OOM', 'the data has reached maxmemory: raise it, or choose a maxmemory-policy that evicts'],
   ['LIMIT', 'keys, values or commands are too large: split them'],
-  ['READONLY', 'a client writes at a port for reads, or during a move: give it the port for clients, or end the move'],
+  [
+    'READONLY',
+    'a client writes at a port for reads, or during a move: give it the port for clients, or end the move',
+  ],
   ['NOAUTH', LOG_IN],
   ['WRONGPASS', LOG_IN],
   ['NOPERM', 'a user lacks a permission: ACL LOG shows which'],

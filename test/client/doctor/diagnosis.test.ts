@@ -130,7 +130,10 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     { c: { slave: { version: '1.1.0' } } },
     /^warning versions: .*1\.0\.0 at machine a:6379, machine b:6379; 1\.1\.0 at machine c:6379/,
   ],
-  'a move in': [{ status: { move: { id: 'm', stage: 'in' } } }, /^warning move: clients may only read: the move m/],
+  'a move in': [
+    { status: { move: { id: 'm', stage: 'in' } } },
+    /^warning move: clients may only read: the move m/,
+  ],
   'an upgrade that waits': [{ status: { upgrading: ['d'] } }, /^warning versions: .*waits for d/],
   'an earlier version, which says nothing and knows no echo': [
     { c: { slave: { usage: undefined } }, reaches: { 'udp c:16379': 'silent' } },

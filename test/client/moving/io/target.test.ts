@@ -25,7 +25,11 @@ class FakeCluster {
       command: (words: Words, { database = 0 }) => Promise.resolve().then(() => this.#take(words, database)),
     };
     const sleep = (ms: number): Promise<void> => Promise.resolve(void (this.nowMs += ms));
-    return Target.open({ cluster, call: {}, world: { monotonicMs: () => this.nowMs, sleep } } as unknown as Means);
+    return Target.open({
+      cluster,
+      call: {},
+      world: { monotonicMs: () => this.nowMs, sleep },
+    } as unknown as Means);
   }
 
   #take(words: Words, database: number): Reply {
