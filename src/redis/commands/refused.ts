@@ -13,7 +13,7 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
   ],
   [
     'replicaof slaveof psync migrate restore-asking client|import-source',
-    'Piazza does not replicate with Redis: copy data with piazza-client move-in and move-out, or backup and restore',
+    'Piazza does not replicate with Redis: copy data with piazza-client backup and restore, or move-in and move-out',
   ],
   [
     `failover trimslots cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|cancelslotmigrations cluster|delslots
