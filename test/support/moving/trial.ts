@@ -95,8 +95,11 @@ export async function disturb(
   await pause(calmMs / 10);
   await starts[0]?.kill();
   tell('the client is killed');
-  await Promise.all([start().line('caught up'), cluster.startAll()]);
+  await start().line('caught up');
   tell('caught up again');
+  await cluster.reach('healed', ({ state }) => state === 'healthy');
+  // Partitions move back to it during all that follows.
+  await cluster.startSlave(owner.id);
   await pause(calmMs);
 }
 

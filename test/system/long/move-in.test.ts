@@ -33,7 +33,10 @@ describeWith(redis7(), 'a move in', function (program) {
   }
 
   before(async () => {
-    cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--partitions', '16'] });
+    cluster = await ClusterProcesses.start({
+      slaves: 3,
+      coordination: ['--partitions', '16', '--allow-flush', 'yes'],
+    });
     piazza = new Redis({ host: HOST, port: cluster.ports.port });
     dir = join(cluster.dir, 'spool');
   });
