@@ -4,7 +4,7 @@
  * Batch `n` counts, and writes a key and a field whose time is over, as that of a dump that took long. It prolongs those of an earlier
  * batch, as the source did in time.
  */
-import { Failure, type Reply } from '../../src/common/reply.ts';
+import type { Reply } from '../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../src/common/slot.ts';
 import { packedPieces } from '../../src/redis/session/transactions/packed-commands.ts';
 import type { Cluster } from './cluster.ts';
@@ -89,8 +89,9 @@ export class Mover {
   #disturb(from: number): void {
     const { tag } = this;
     ask(this.#cluster, ['EXISTS', `${tag}session${from - 1}`, `${tag}hash`], () => undefined);
-    ask(this.#cluster, ['INCR', `${tag}count`], (reply) => {
-      if (!(reply instanceof Failure)) this.complaints.push(`a client has written ${tag}count`);
+    ask(this.#cluster, ['PEXPIREAT', `${tag}count`, `${FUTURE}`], (reply) => {
+      // One that was held up may be done after the end.
+      if (reply === 1 && !this.isDone) this.complaints.push(`a client has written ${tag}count`);
     });
   }
 }

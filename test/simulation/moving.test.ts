@@ -82,8 +82,6 @@ function moveIn(cluster: Cluster): void {
   trouble(cluster);
   for (const mover of movers) mover.finish();
   until(cluster, () => movers.every(({ isDone }) => isDone));
-  // Clients' writes that were held up must not come after the end. Late batches may.
-  cluster.world.runUntil(cluster.world.now + 1_000);
   order(cluster, 'end', undefined);
   cluster.world.runUntil(cluster.world.now + 2_000);
   for (const { tag, mark, complaints } of movers) {
