@@ -71,7 +71,7 @@ export const moveIn: Command = (parser, run) =>
 async function check(context: Context, dir: string | undefined, wish: MoveInWish): Promise<ExitStatus> {
   if (wish.order !== undefined) throw new Misuse(`--check and --${wish.order.kind} cannot be given together`);
   const { endpoint } = await wish.source(undefined);
-  const sources = await Sources.open(endpoint, context.call.signal);
+  const sources = await Sources.open(endpoint, context.call);
   return reportCheck(context, await findingsAbout(sources, { skip: wish.skip ?? [], dir }, context));
 }
 

@@ -99,7 +99,7 @@ export class Attempt {
     // Slots may move during a scan, so the masters are looked for anew.
     let { sources } = this.#means;
     const masters = async (): Promise<readonly Server[]> => {
-      const now = await Sources.open(endpoint, context.call.signal);
+      const now = await Sources.open(endpoint, context.call);
       if (namesOf(now) !== namesOf(sources)) {
         sources.close();
         sources = now;

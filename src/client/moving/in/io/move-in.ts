@@ -90,7 +90,7 @@ export class MoveIn {
   async #move(): Promise<Outcome> {
     const [{ context }, spool] = [this.#around, this.#spool];
     const { endpoint, access } = await this.#wish.source(spool.hasMove ? spool.record.from : undefined);
-    const sources = await Sources.open(endpoint, context.call.signal);
+    const sources = await Sources.open(endpoint, context.call);
     try {
       const target = await Target.open(context);
       await (spool.hasMove ? this.#resume(target, access) : this.#start(sources, access));

@@ -173,6 +173,7 @@ export class Replica implements Mover {
 }
 
 function phaseOf({ link, applier }: Feed): (typeof PHASES)[number] {
+  if (link.spool?.resumePoint !== undefined) return 'following';
   return link.spool?.hasWholeDump === true ? (applier?.progress.phase ?? 'checking') : 'receiving';
 }
 

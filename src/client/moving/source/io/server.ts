@@ -146,9 +146,11 @@ export class Server {
   #onSilence(): void {
     const { receivedBytes } = this.#wire;
     const [isDue, { timeoutMs }] = [this.#waiting.length > 0, this.endpoint];
+    // A Redis without TLS waits for the rest of what it takes for a command.
+    const hint = receivedBytes === 0 && this.endpoint.tls !== undefined ? '; does it use TLS?' : '';
     setImmediate(() => {
       if (isDue && this.#wire.receivedBytes === receivedBytes)
-        this.#wire.close(`no answer in ${timeoutMs} ms`);
+        this.#wire.close(`no answer in ${timeoutMs} ms${hint}`);
     });
   }
 

@@ -3,6 +3,7 @@
  * which is opened again when it is needed, and outlives an interrupt, so that a fence can still be lifted.
  */
 import { type Address, formatAddress } from '../../../../common/address.ts';
+import type { Context } from '../../../cli/commands/command.ts';
 import { AnswerError, PiazzaError } from '../../../errors.ts';
 import { moveError } from '../../move-error.ts';
 import { controllerWithin } from '../../run/io/tasks.ts';
@@ -110,9 +111,11 @@ export class Sources {
   readonly slots: readonly string[];
   readonly #closing: AbortController;
 
-  /** The signal ends only the opening. */
-  static async open(endpoint: Endpoint, signal: AbortSignal): Promise<Sources> {
-    return new Sources(await mastersAt(endpoint, signal));
+  /** Signal and timeout are only for the opening, so that a wrong address shows soon. */
+  static async open(endpoint: Endpoint, { signal, timeoutMs }: Context['call']): Promise<Sources> {
+    const masters = await mastersAt({ ...endpoint, timeoutMs }, signal);
+    const patient = { timeoutMs: endpoint.timeoutMs };
+    return new Sources(masters.map((master) => ({ ...master, endpoint: { ...master.endpoint, ...patient } })));
   }
 
   private constructor(masters: readonly Master[]) {
