@@ -87,8 +87,7 @@ export class Attempt {
         (stop) => this.#supervise(way, stop),
       ]);
     } finally {
-      // A part of a dump is of no use, and may have filled the disk.
-      if (replica.feeds.some(({ link }) => link.spool?.hasWholeDump !== true)) await spool.deleteSources();
+      if (!replica.isResumable) await spool.deleteSources();
     }
   }
 

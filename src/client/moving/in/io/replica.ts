@@ -39,8 +39,8 @@ export interface Feed {
   readonly source: Source;
   readonly link: Link;
   readonly lag: Lag;
-  /** Whether an earlier start has received its dump. */
-  readonly isResumed: boolean;
+  /** Whether an earlier start has applied some of its dump. */
+  readonly isBegun: boolean;
   readonly keysInAll: number;
   applier?: Applier;
 }
@@ -51,6 +51,7 @@ export class Replica implements Mover {
   readonly #record: MoveRecord;
   readonly #commits = new Changes();
   #running = AbortSignal.abort();
+  #hasBadDump = false;
 
   /** `isNew`: no earlier start has asked for a dump in this move. */
   static async open(means: ReplicaMeans, record: MoveRecord, isNew: boolean): Promise<Replica> {
@@ -60,7 +61,7 @@ export class Replica implements Mover {
       const folder = spool.folderOf(record.id, index);
       const kept = await SourceSpool.open(folder, source.name);
       if (kept === undefined && !isNew)
-        throw new RestartError(`the last start did not get the whole dump of ${source.name}`);
+        throw new RestartError(`the last start has left no usable dump of ${source.name}`);
       const marks = isNew ? [] : await target.marks(record.id, `${index}`);
       const appliedOffset = offsetAt(Math.max(0, ...marks)) ?? 0;
       const link = new Link({ source, folder, appliedOffset, world, say }, kept);
@@ -68,7 +69,7 @@ export class Replica implements Mover {
         source,
         link,
         lag: new Lag(world.monotonicMs()),
-        isResumed: !isNew,
+        isBegun: marks.some((mark) => mark > 0),
         keysInAll: await keysAt(source),
       };
     };
@@ -94,6 +95,11 @@ export class Replica implements Mover {
       keysInAll: sum(({ keysInAll }) => keysInAll),
       lagMs: phase === 'following' ? Math.max(...lags) : undefined,
     };
+  }
+
+  /** Whether the next start can go on. Not with a part of a dump, or with one that has failed its check: another may pass. */
+  get isResumable(): boolean {
+    return !this.#hasBadDump && this.feeds.every(({ link }) => link.spool?.hasWholeDump === true);
   }
 
   /** The commands and transactions that were divided among partitions since this start. */
@@ -152,8 +158,7 @@ export class Replica implements Mover {
     const end = await applier.run(signal);
     if (end.kind === 'flushed') throw new RestartError(`${spool.name} has done ${end.command}`);
     if (end.kind !== 'failed') return;
-    // The next start must not meet the same damage, or a key that is deleted by then.
-    if (!feed.isResumed && applier.progress.phase === 'checking') await spool.forget();
+    this.#hasBadDump = !feed.isBegun && applier.progress.phase === 'checking';
     throw moveError(end.why);
   }
 

@@ -7,8 +7,9 @@
  */
 import { formatAddress } from '../../../../common/address.ts';
 import type { World } from '../../../cli/world.ts';
-import { AnswerError, PiazzaError, RefusedError } from '../../../errors.ts';
+import { PiazzaError, RefusedError } from '../../../errors.ts';
 import { ConnectionError } from '../../../io/replies.ts';
+import { moveError } from '../../move-error.ts';
 import { Changes } from '../../run/io/changes.ts';
 import { SourceSpool } from '../../spool/io/source-spool.ts';
 import { RestartError } from '../restart.ts';
@@ -188,7 +189,7 @@ export class Link {
   #errorOf(received: Received, command: string, endpoint: Endpoint): Error {
     if (received.kind !== 'reply' || received.error === undefined) {
       const what = received.kind === 'unknown' ? received.line : 'a reply out of turn';
-      return new AnswerError(`${formatAddress(endpoint)} was asked for ${command}, and sent ${what}`);
+      return moveError(`${formatAddress(endpoint)} was asked for ${command}, and sent ${what}`);
     }
     if (PASSING.test(received.error)) return new ConnectionError(endpoint, received.error);
     const refusal = refusalOf(endpoint, command, received.error);

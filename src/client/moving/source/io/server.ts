@@ -13,10 +13,11 @@ import { Deque } from '../../../../common/util/deque.ts';
 import { ClientConnection } from '../../../../redis/protocol/io/client-connection.ts';
 import { decodeReply, SIGN } from '../../../../redis/protocol/scanner.ts';
 import { encodeCommand } from '../../../../redis/protocol/writer.ts';
-import { AbortedError, AnswerError, type PiazzaError, RefusedError } from '../../../errors.ts';
+import { AbortedError, type PiazzaError, RefusedError } from '../../../errors.ts';
 import { ConnectionError } from '../../../io/replies.ts';
 import { codeOf, detailOf } from '../../../retry.ts';
 import type { Words } from '../../../words.ts';
+import { moveError } from '../../move-error.ts';
 import { shardsIn, type SlotRange } from '../slots.ts';
 
 export const KEEP_ALIVE_MS = 10_000;
@@ -123,7 +124,7 @@ export class Server {
   /** The fields of a section of `INFO`. */
   async info(section: string): Promise<ReadonlyMap<string, string>> {
     const reply = await this.demand(['INFO', section]);
-    if (!(reply instanceof Buffer)) throw new AnswerError(`${this.name} does not answer INFO as Redis does`);
+    if (!(reply instanceof Buffer)) throw moveError(`${this.name} does not answer INFO as Redis does`);
     const fields = reply.toString().matchAll(/^([^#:\r\n]+):(.*)$/gm);
     return new Map(Array.from(fields, ([, name = '', value = '']) => [name, value]));
   }
@@ -194,8 +195,7 @@ export async function mastersOf(server: Server): Promise<readonly Master[]> {
   if ((await server.info('cluster')).get('cluster_enabled') !== '1')
     return [{ endpoint, slots: undefined, replicas: [] }];
   const shards = shardsIn(await server.demand(['CLUSTER', 'SLOTS']), endpoint.host);
-  if (shards === undefined)
-    throw new AnswerError(`${server.name} does not answer CLUSTER SLOTS as Redis does`);
+  if (shards === undefined) throw moveError(`${server.name} does not answer CLUSTER SLOTS as Redis does`);
   if (shards.length === 0) throw new RefusedError('CLUSTERDOWN', `${server.name} knows no master with slots`);
   return shards.map(({ master, slots, replicas }) => ({
     endpoint: { ...endpoint, ...master },

@@ -4,7 +4,7 @@
  */
 import { type Address, formatAddress } from '../../../../common/address.ts';
 import type { Context } from '../../../cli/commands/command.ts';
-import { AnswerError, PiazzaError } from '../../../errors.ts';
+import { PiazzaError } from '../../../errors.ts';
 import { moveError } from '../../move-error.ts';
 import { controllerWithin } from '../../run/io/tasks.ts';
 import { slotsText } from '../slots.ts';
@@ -24,7 +24,7 @@ export async function replicationOf(server: Server): Promise<Replication> {
   const info = await server.info('replication');
   const [id, offset] = [info.get('master_replid'), Number(info.get('master_repl_offset'))];
   if (id === undefined || !Number.isSafeInteger(offset))
-    throw new AnswerError(`${server.name} does not tell its replication offset`);
+    throw moveError(`${server.name} does not tell its replication offset`);
   const host = info.get('master_host');
   return {
     id,
@@ -115,7 +115,9 @@ export class Sources {
   static async open(endpoint: Endpoint, { signal, timeoutMs }: Context['call']): Promise<Sources> {
     const masters = await mastersAt({ ...endpoint, timeoutMs }, signal);
     const patient = { timeoutMs: endpoint.timeoutMs };
-    return new Sources(masters.map((master) => ({ ...master, endpoint: { ...master.endpoint, ...patient } })));
+    return new Sources(
+      masters.map((master) => ({ ...master, endpoint: { ...master.endpoint, ...patient } })),
+    );
   }
 
   private constructor(masters: readonly Master[]) {

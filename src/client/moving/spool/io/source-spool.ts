@@ -178,11 +178,6 @@ export class SourceSpool implements SpoolReader {
     });
   }
 
-  /** The next start asks for another dump. Only while nothing of this one is in the cluster. */
-  forget(): Promise<void> {
-    return this.#work(() => rm(join(this.#dir, RECORD_FILE), { force: true }));
-  }
-
   async close(): Promise<void> {
     const dump = this.#dump;
     this.#dump = undefined;
