@@ -84,7 +84,7 @@ async function move(sourcePort: number, { host, port, pids }: Destination): Prom
     dir,
   ]);
   try {
-    const isDone = (): boolean => mover.isOver || mover.tail.includes('caught up');
+    const isDone = (): boolean => mover.isOver || mover.lines.includes('caught up');
     await until('caught up', isDone, { now: () => mover.tail, withinMs: MOVE_MS_MAX });
     if (mover.isOver) throw new Error(mover.tail);
     const seconds = (performance.now() - beganMs) / 1_000;
