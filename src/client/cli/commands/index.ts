@@ -1,7 +1,7 @@
 /** All commands, in the order in which help lists them. */
 import { backup } from './backup.ts';
 import type { Command } from './command.ts';
-import { compare } from './compare.ts';
+import { compare } from './moving/compare.ts';
 import { completion } from './completion.ts';
 import { remove } from './delete.ts';
 import { doctor } from './doctor.ts';
@@ -14,8 +14,8 @@ import { forget } from './forget.ts';
 import { get } from './get.ts';
 import { importFile } from './import.ts';
 import { keyrange, keyrangeRead } from './keyrange.ts';
-import { moveIn } from './move-in.ts';
-import { moveOut } from './move-out.ts';
+import { moveIn } from './moving/move-in.ts';
+import { moveOut } from './moving/move-out.ts';
 import { notBuilt } from './not-built.ts';
 import { put } from './put.ts';
 import { restore } from './restore.ts';

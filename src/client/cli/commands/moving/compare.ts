@@ -1,20 +1,20 @@
 /** compare --with URL: compares every key with that of a Redis, also during a move. It writes no key at either side. */
-import { keyBytes } from '../../../common/ids.ts';
-import { counted } from '../../../common/text/amounts.ts';
-import { RefusedError } from '../../errors.ts';
-import { awaitBarrier } from '../../moving/compare/io/barrier.ts';
-import { Comparison, type Outcome } from '../../moving/compare/io/comparison.ts';
-import { SKIP_OPTION } from '../../moving/run/io/options.ts';
-import { skipping } from '../../moving/skipped-keys.ts';
-import { endpointOf, endpointOptions } from '../../moving/source/io/endpoint.ts';
-import type { Endpoint } from '../../moving/source/io/server.ts';
-import { inScope } from '../../moving/store/io/scope.ts';
-import { ownEndpoints, Store } from '../../moving/store/io/store.ts';
-import { keyText } from '../../moving/store/key-text.ts';
-import { Progress } from '../format/progress.ts';
-import { plainWord } from '../shield.ts';
-import { exit, type ExitStatus } from '../world.ts';
-import { type Command, type Context, ofAllDatabases, printJson } from './command.ts';
+import { keyBytes } from '../../../../common/ids.ts';
+import { counted } from '../../../../common/text/amounts.ts';
+import { RefusedError } from '../../../errors.ts';
+import { awaitBarrier } from '../../../moving/compare/io/barrier.ts';
+import { Comparison, type Outcome } from '../../../moving/compare/io/comparison.ts';
+import { SKIP_OPTION } from '../../../moving/run/io/options.ts';
+import { skipping } from '../../../moving/skipped-keys.ts';
+import { endpointOf, endpointOptions } from '../../../moving/source/io/endpoint.ts';
+import type { Endpoint } from '../../../moving/source/io/server.ts';
+import { inScope } from '../../../moving/store/io/scope.ts';
+import { ownEndpoints, Store } from '../../../moving/store/io/store.ts';
+import { keyText } from '../../../moving/store/key-text.ts';
+import { Progress } from '../../format/progress.ts';
+import { plainWord } from '../../shield.ts';
+import { exit, type ExitStatus } from '../../world.ts';
+import { type Command, type Context, ofAllDatabases, printJson } from '../command.ts';
 
 /** Without a move to wait for, a key that is being written gets so long to show that. */
 const SETTLE_MS = 200;
