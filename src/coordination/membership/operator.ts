@@ -61,7 +61,7 @@ function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }
 }
 
 /** Without passwords, which are in it only as hashes. */
-function textOf(order: Order): string {
+function changeText(order: SharedOrder): string {
   switch (order.kind) {
     case 'users':
       return usersText(order.change);
@@ -73,6 +73,12 @@ function textOf(order: Order): string {
       return `${order.change.step.toUpperCase()} of the move ${order.change.id}`;
     case 'dump':
       return `set the stage of the dump to "${order.change.stage}"`;
+  }
+}
+
+function textOf(order: Order): string {
+  if ('change' in order) return changeText(order);
+  switch (order.kind) {
     case 'forfeit':
       return `forfeit ${partitionsText(order.partitions.length)}`;
     case 'upgrade':

@@ -5,8 +5,18 @@ import { wakeAt } from '../../../src/slave/slave.ts';
 import { countKeys } from '../../../src/slave/storage/tables.ts';
 import { SlaveDesk } from './slave-desk.ts';
 
-export class MovingDesk extends SlaveDesk {
+export class MovingDesk {
+  readonly bench: SlaveDesk['bench'];
+  readonly client: SlaveDesk['client'];
+  readonly say: SlaveDesk['say'];
   #mark = 0;
+
+  constructor(options?: { readonly partitions: number }) {
+    const desk = new SlaveDesk(options);
+    this.bench = desk.bench;
+    this.client = desk.client;
+    this.say = (...lines) => desk.say(...lines);
+  }
 
   /** Hidden ones, too. */
   get records(): number {

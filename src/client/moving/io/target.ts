@@ -18,6 +18,7 @@ import { AbortedError, AnswerError, PiazzaError, RefusedError } from '../../erro
 import { judge } from '../../retry.ts';
 import type { Words } from '../../words.ts';
 import { REFUSED } from '../../../common/wire/shape.ts';
+import { addAll } from '../../../common/util/add-to.ts';
 
 export type { Move };
 
@@ -263,8 +264,9 @@ export class Target {
     const answers: T[] = [];
     for (let first = 0; first < this.partitions; first += TOGETHER) {
       const length = Math.min(TOGETHER, this.partitions - first);
-      answers.push(
-        ...(await Promise.all(Array.from({ length }, (_, index) => ask(partitionAt(first + index))))),
+      addAll(
+        answers,
+        await Promise.all(Array.from({ length }, (_, index) => ask(partitionAt(first + index)))),
       );
     }
     return answers;

@@ -111,7 +111,7 @@ export function packedPieces(
   let length = HEAD_BYTES * commands.length;
   for (const { words } of commands)
     for (const word of words) length += LENGTH_BYTES + Buffer.byteLength(word);
-  const bytes = Buffer.allocUnsafe(length);
+  const bytes = Buffer.alloc(length);
   let at = 0;
   for (const { database, words } of commands) {
     at = bytes.writeUInt32BE(words.length, bytes.writeUInt16BE(database, at));

@@ -14,6 +14,7 @@ import { slotsOf } from '../../../common/slot.ts';
 import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
 import { runPart } from '../../../redis/commands/part.ts';
 import { type Batch, batchIn } from '../../../redis/commands/piazza/batch.ts';
+import type { CommandSpec } from '../../../redis/commands/registry.ts';
 import type { Draft } from '../../../redis/keyspace/draft.ts';
 import { Refusal, TOO_MUCH, TOO_SLOW } from '../../../redis/keyspace/refusal.ts';
 import { isScript } from '../../../redis/scripting/script-words.ts';
@@ -82,11 +83,14 @@ function runAll(draft: Draft, commands: readonly Unchecked[], holdsAll: boolean)
   }
 }
 
+const isOnKeys = (spec: CommandSpec): boolean =>
+  (spec.kind === 'write' || spec.kind === 'read') && !isScript(spec);
+
 function run(draft: Draft, { args, database }: Unchecked, holdsAll: boolean): Reply {
   const checked = checkCommand(args);
   if (checked instanceof Failure) return checked;
   const { spec } = checked;
-  if ((spec.kind !== 'write' && spec.kind !== 'read') || isScript(spec)) return notOnKeys;
+  if (!isOnKeys(spec)) return notOnKeys;
   if (database > 0 && database >= (draft.databases ?? 0)) return noDatabase;
   if (!holdsAll && !keysOf(spec, args).every((name) => draft.holds(name))) return elsewhere;
   try {
