@@ -41,7 +41,7 @@ export function reportDone(record: MoveRecord, order: Wish | undefined, say: (li
   for (const line of wayBackOf(record)) say(line);
   if (order?.kind === 'give-up')
     throw moveError('this move is cut over, and cannot be given up: move-out leads back');
-  say('cut over already');
+  say('cut over already; another move needs another --dir');
 }
 
 export class MoveIn {

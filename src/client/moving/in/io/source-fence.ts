@@ -5,7 +5,7 @@
  * Invariant: a master's own settings are in the spool before they are changed, and until they are put back.
  */
 import { formatAddress } from '../../../../common/address.ts';
-import { Failure, isList } from '../../../../common/reply.ts';
+import { isList } from '../../../../common/reply.ts';
 import type { World } from '../../../cli/world.ts';
 import { PiazzaError } from '../../../errors.ts';
 import { moveError } from '../../move-error.ts';
@@ -24,6 +24,10 @@ const FENCED = { minReplicas: 1_000, maxLag: 10 };
 
 /** Without a fence, the source must have taken no write for so long. */
 const STILL_MS = 1_000;
+
+/** The connection may have broken with the cut-over, or the source may be busy with a script. */
+const LIFT_TRIES_MAX = 4;
+const LIFT_PAUSE_MS = 500;
 
 export interface FenceMeans {
   /** For the log-in. */
@@ -110,27 +114,17 @@ export class SourceFence implements Fence {
 }
 
 /** Puts back all settings that are kept, over these connections if they are open. What it cannot put back stays kept, and is said. */
-export async function liftFences(
-  { endpoint, spool, say }: FenceMeans,
-  open: readonly Server[] = [],
-): Promise<void> {
+export async function liftFences(means: FenceMeans, open: readonly Server[] = []): Promise<void> {
+  const { spool, say } = means;
   const lift = async (own: FenceRecord): Promise<readonly FenceRecord[]> => {
-    const { host, port } = own;
-    const known = open.find(({ name, isOpen }) => isOpen && name === formatAddress(own));
-    let server = known;
+    const known = open.find(({ name }) => name === formatAddress(own));
     try {
-      server ??= await Server.open({ ...endpoint, host, port }, { signal: new AbortController().signal });
-      await change(server, own, own);
-      if ((await settingsOf(server))?.minReplicas === own.minReplicas) return [];
-      throw moveError('it refuses CONFIG');
+      await putBack(own, known, means);
+      return [];
     } catch (error) {
       if (!(error instanceof PiazzaError)) throw error;
-      say(
-        `${formatAddress(own)} may still refuse writes (${error.message}); to lift that: ${liftingOf(own)}`,
-      );
+      say(`${formatAddress(own)} may still refuse writes (${error.message}); to lift that: ${liftingOf(own)}`);
       return [own];
-    } finally {
-      if (known === undefined) server?.close();
     }
   };
   const { fences } = spool.record;
@@ -140,6 +134,24 @@ export async function liftFences(
     if (!(error instanceof PiazzaError)) throw error;
     say(error.message);
   });
+}
+
+async function putBack(own: FenceRecord, known: Server | undefined, { endpoint, world }: FenceMeans): Promise<void> {
+  // No interrupt ends this.
+  const { signal } = new AbortController();
+  for (let tries = 1, server = known; ; tries += 1, server = undefined) {
+    try {
+      server ??= await Server.open({ ...endpoint, host: own.host, port: own.port }, { signal });
+      await change(server, own, own);
+      if ((await settingsOf(server))?.minReplicas === own.minReplicas) return;
+      throw moveError('it refuses CONFIG');
+    } catch (error) {
+      if (tries >= LIFT_TRIES_MAX || !(error instanceof PiazzaError)) throw error;
+      await world.sleep((tries - 1) * LIFT_PAUSE_MS, signal);
+    } finally {
+      if (server !== known) server?.close();
+    }
+  }
 }
 
 /** The command that lifts it by hand. */
@@ -156,7 +168,8 @@ async function change(server: Server, own: FenceRecord, to: typeof FENCED): Prom
 async function settingsOf(server: Server): Promise<FenceRecord | undefined> {
   const get = async (name: string): Promise<number> => {
     const reply = await server.ask(['CONFIG', 'GET', name]);
-    return reply instanceof Failure || !isList(reply) ? NaN : Number.parseInt(String(reply[1]), 10);
+    const [, value] = isList(reply) ? reply : [];
+    return value instanceof Buffer ? Number.parseInt(value.toString(), 10) : NaN;
   };
   const [minReplicas, maxLag] = await Promise.all([get(MIN_REPLICAS), get(MAX_LAG)]);
   const { host, port } = server.endpoint;

@@ -4,7 +4,7 @@
  * Invariant: when this has ended, the move is committed or the fence is lifted.
  */
 import type { World } from '../../../cli/world.ts';
-import { AbortedError, PiazzaError } from '../../../errors.ts';
+import { AbortedError, type PiazzaError } from '../../../errors.ts';
 import { moveError } from '../../move-error.ts';
 import { isCaughtUp, leftOf, progressLine, secondsText } from '../progress.ts';
 import type { CutOverWish } from './orders.ts';
