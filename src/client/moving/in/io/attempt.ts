@@ -6,7 +6,7 @@ import { Target } from '../../io/target.ts';
 import { moveError } from '../../move-error.ts';
 import type { Mover, Plan } from '../../run/io/plan.ts';
 import { type Outcome, supervise, type Surroundings } from '../../run/io/supervisor.ts';
-import { firstOf, unlessAborted } from '../../run/io/tasks.ts';
+import { firstOf, unlessAborted, withSignal } from '../../run/io/tasks.ts';
 import { scanMoverIn } from '../../scan/io/movers.ts';
 import type { Endpoint, Server } from '../../source/io/server.ts';
 import { Sources } from '../../source/io/sources.ts';
@@ -137,18 +137,17 @@ export class Attempt {
       () => way.masters(),
       witness,
     );
-    const until = (signal: AbortSignal) => ({ ...context, call: { ...context.call, signal } });
     return {
       mover,
       fence,
       differences: (signal) => {
         const other = fence.masters[0]?.endpoint ?? endpoint;
         const [catchUp, mayKeepExpired] = [() => mover.catchUp(), mover.mayKeepExpired === true];
-        return sampleDifferences(until(signal), { other, direction: 'in', skip, catchUp, mayKeepExpired });
+        return sampleDifferences(withSignal(context, signal), { other, direction: 'in', skip, catchUp, mayKeepExpired });
       },
       commit: async () => {
         try {
-          await (await Target.open(until(AbortSignal.timeout(COMMIT_MS_MAX)))).end(id);
+          await (await Target.open(withSignal(context, AbortSignal.timeout(COMMIT_MS_MAX)))).end(id);
         } catch (error) {
           throw error instanceof AbortedError
             ? moveError('the cluster has not confirmed the end of the move in time')

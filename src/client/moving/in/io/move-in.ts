@@ -10,6 +10,7 @@ import { Target } from '../../io/target.ts';
 import { moveError } from '../../move-error.ts';
 import type { Wish } from '../../run/io/orders.ts';
 import type { Outcome, Surroundings } from '../../run/io/supervisor.ts';
+import { withSignal } from '../../run/io/tasks.ts';
 import type { Endpoint } from '../../source/io/server.ts';
 import { Sources, withoutAnswer } from '../../source/io/sources.ts';
 import { RestartError } from '../../source/restart.ts';
@@ -74,7 +75,7 @@ export class MoveIn {
     const [{ context, reporter }, spool] = [this.#around, this.#spool];
     const { id, fences, from } = spool.record;
     const stateAt = async (signal: AbortSignal): Promise<Move | undefined> =>
-      (await Target.open({ ...context, call: { ...context.call, signal } })).state();
+      (await Target.open(withSignal(context, signal))).state();
     const state = await (fences.length === 0
       ? stateAt(context.call.signal)
       : stateAt(AbortSignal.timeout(STATE_MS_MAX)).catch(withoutAnswer));

@@ -15,6 +15,7 @@ import { Target } from '../../io/target.ts';
 import { moveError } from '../../move-error.ts';
 import type { Wish } from '../../run/io/orders.ts';
 import { type Outcome, supervise, type Surroundings } from '../../run/io/supervisor.ts';
+import { withSignal } from '../../run/io/tasks.ts';
 import { scanMoverOut } from '../../scan/io/movers.ts';
 import { type Endpoint, Server, tlsOf } from '../../source/io/server.ts';
 import type { Access } from '../../spool/records.ts';
@@ -174,11 +175,6 @@ export class MoveOut {
     this.#around.reporter.say(`given up: what was copied ${copy}, and the source is as it was`);
   }
 }
-
-const withSignal = (context: Context, signal: AbortSignal): Context => ({
-  ...context,
-  call: { ...context.call, signal },
-});
 
 async function isPiazza(endpoint: Endpoint, signal: AbortSignal): Promise<boolean> {
   const server = await Server.open(endpoint, { signal });

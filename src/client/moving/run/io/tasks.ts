@@ -1,6 +1,7 @@
 /** Tasks that run side by side, and end together. */
 import { setMaxListeners } from 'node:events';
 
+import type { Context } from '../../../cli/commands/command.ts';
 import { AbortedError } from '../../../errors.ts';
 
 /** It must end soon after its signal aborts. */
@@ -17,6 +18,12 @@ export function controllerWithin(...signals: readonly AbortSignal[]): AbortContr
   }
   return controller;
 }
+
+/** The same context, for calls that end with another signal. */
+export const withSignal = (context: Context, signal: AbortSignal): Context => ({
+  ...context,
+  call: { ...context.call, signal },
+});
 
 /** Ends as the first task does, once all others have ended, too. */
 export async function firstOf<Result>(signal: AbortSignal, tasks: readonly Task<Result>[]): Promise<Result> {
