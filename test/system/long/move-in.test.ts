@@ -1,5 +1,5 @@
 /** `piazza-client move-in` from real servers into a ring. `npm run demo -- move-in` is the first case at full size. */
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -86,6 +86,15 @@ describeWith(redis7(), 'a move in', function (program) {
     const { status, out } = await moveIn('--cut-over');
     expect(out).to.match(/takes writes again\n[^]*\ncut over in [^]*CONFIG SET min-replicas-to-write 1\n/);
     expect([status, await piazza.incr('later'), await fenceOf(old.first)]).to.deep.equal([0, 2, '1000']);
+
+    // As after a kill right behind the commit.
+    const path = join(dir, 'move.json');
+    const unfinished = readFileSync(path, 'utf8').replace('"done"', '"moving"');
+    writeFileSync(path, unfinished);
+    expect([(await moveIn('--cut-over')).status, await fenceOf(old.first)]).to.deep.equal([0, '1000']);
+    writeFileSync(path, unfinished);
+    await old.first.config('SET', 'min-replicas-to-write', 0);
+    expect((await moveIn('--cut-over')).err).to.contain('the source is not fenced, so writes may be missing');
   });
 
   it('comes from three masters with a user and TLS, stops when a slot moves, and is given up', async () => {

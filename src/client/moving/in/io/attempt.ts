@@ -143,7 +143,13 @@ export class Attempt {
       differences: (signal) => {
         const other = fence.masters[0]?.endpoint ?? endpoint;
         const [catchUp, mayKeepExpired] = [() => mover.catchUp(), mover.mayKeepExpired === true];
-        return sampleDifferences(withSignal(context, signal), { other, direction: 'in', skip, catchUp, mayKeepExpired });
+        return sampleDifferences(withSignal(context, signal), {
+          other,
+          direction: 'in',
+          skip,
+          catchUp,
+          mayKeepExpired,
+        });
       },
       commit: async () => {
         try {

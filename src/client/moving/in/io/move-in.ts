@@ -18,7 +18,7 @@ import type { Spool } from '../../spool/io/spool.ts';
 import { type Access, FORMAT, type MoveRecord } from '../../spool/records.ts';
 import { Attempt } from './attempt.ts';
 import { giveUp, notInMove, wayBackOf } from './endings.ts';
-import { liftFences } from './source-fence.ts';
+import { areFenced, liftFences } from './source-fence.ts';
 import { findingsAbout, findingText, hasObstacle, newMoveId } from './start.ts';
 
 /** Each costs the source a dump. After so many in a row that did not get to the stream, the next would not either. */
@@ -26,6 +26,9 @@ const RESTARTS_MAX = 3;
 
 /** Writers may be held while the cluster is asked whether the move has ended. */
 const STATE_MS_MAX = 2_000;
+
+const BOTH_OPEN =
+  'the cluster has ended this move, but the source is not fenced, so writes may be missing: if compare finds any, empty the cluster, and begin again with another --dir';
 
 export interface MoveInWish {
   /** Reads the options. It is not called unless the source is needed. */
@@ -79,10 +82,13 @@ export class MoveIn {
     const state = await (fences.length === 0
       ? stateAt(context.call.signal)
       : stateAt(AbortSignal.timeout(STATE_MS_MAX)).catch(withoutAnswer));
-    if (state?.id === id && state.stage === 'ended') return true;
+    const hasEnded = state?.id === id && state.stage === 'ended';
+    if (fences.length === 0 && hasEnded) throw moveError(BOTH_OPEN);
     if (fences.length === 0) return false;
     const { endpoint } = await this.#wish.source(from);
+    if (hasEnded && (await areFenced(fences, endpoint, context.call.signal))) return true;
     await liftFences({ endpoint, spool, world: context.world, say: reporter.say });
+    if (hasEnded) throw moveError(BOTH_OPEN);
     if (spool.record.fences.length === 0)
       reporter.say('a cut-over was not finished: the source takes writes again');
     return false;

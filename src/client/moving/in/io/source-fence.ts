@@ -123,7 +123,9 @@ export async function liftFences(means: FenceMeans, open: readonly Server[] = []
       return [];
     } catch (error) {
       if (!(error instanceof PiazzaError)) throw error;
-      say(`${formatAddress(own)} may still refuse writes (${error.message}); to lift that: ${liftingOf(own)}`);
+      say(
+        `${formatAddress(own)} may still refuse writes (${error.message}); to lift that: ${liftingOf(own)}`,
+      );
       return [own];
     }
   };
@@ -136,7 +138,11 @@ export async function liftFences(means: FenceMeans, open: readonly Server[] = []
   });
 }
 
-async function putBack(own: FenceRecord, known: Server | undefined, { endpoint, world }: FenceMeans): Promise<void> {
+async function putBack(
+  own: FenceRecord,
+  known: Server | undefined,
+  { endpoint, world }: FenceMeans,
+): Promise<void> {
   // No interrupt ends this.
   const { signal } = new AbortController();
   for (let tries = 1, server = known; ; tries += 1, server = undefined) {
@@ -152,6 +158,19 @@ async function putBack(own: FenceRecord, known: Server | undefined, { endpoint, 
       if (server !== known) server?.close();
     }
   }
+}
+
+/** Whether all these masters still refuse writes. `endpoint` is for the log-in. */
+export async function areFenced(
+  fences: readonly FenceRecord[],
+  endpoint: Endpoint,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const isFenced = async ({ host, port }: FenceRecord): Promise<boolean> => {
+    const server = await Server.open({ ...endpoint, host, port }, { signal });
+    return refusesWrites(server).finally(() => server.close());
+  };
+  return !(await Promise.all(fences.map(isFenced))).includes(false);
 }
 
 /** The command that lifts it by hand. */
