@@ -46,7 +46,7 @@ class FakeCluster {
     const next = rest.length === 0 ? this.move : moveAfter(this.move, moveChangeIn(rest) as MoveChange);
     if (typeof next === 'string') throw new RefusedError('ERR', next);
     this.move = next;
-    return next && [Buffer.from(next.id), Buffer.from(next.stage)];
+    return next === undefined ? [] : [Buffer.from(next.id), Buffer.from(next.stage)];
   }
 }
 
