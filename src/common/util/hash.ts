@@ -30,7 +30,7 @@ export function fnv1aOfBytes(bytes: Buffer, from: number, to: number): number {
  * The final step of Murmur3. It maps 32-bit numbers one to one, and every bit of the input changes about half of the
  * output.
  */
-function finalise(bits: number): number {
+export function finalise(bits: number): number {
   let mixed = bits;
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);

@@ -104,6 +104,27 @@ export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
   return pieces;
 }
 
+/** The same for a client, whose commands nobody has checked. */
+export function packedPieces(
+  commands: readonly { readonly database: number; readonly words: readonly (Buffer | string)[] }[],
+): readonly Buffer[] {
+  let length = HEAD_BYTES * commands.length;
+  for (const { words } of commands)
+    for (const word of words) length += LENGTH_BYTES + Buffer.byteLength(word);
+  const bytes = Buffer.alloc(length);
+  let at = 0;
+  for (const { database, words } of commands) {
+    at = bytes.writeUInt32BE(words.length, bytes.writeUInt16BE(database, at));
+    for (const word of words) {
+      at = bytes.writeUInt32BE(Buffer.byteLength(word), at);
+      at = typeof word === 'string' ? at + bytes.write(word, at) : putBytes(bytes, at, word);
+    }
+  }
+  return Array.from({ length: Math.ceil(length / VALUE_BYTES_MAX) }, (_, index) =>
+    bytes.subarray(index * VALUE_BYTES_MAX, (index + 1) * VALUE_BYTES_MAX),
+  );
+}
+
 /** The commands in such pieces. Undefined if they are invalid. */
 export function commandsIn(pieces: readonly Buffer[]): readonly Part[] | undefined {
   const bytes = pieces.length > 1 ? joined(pieces) : (pieces[0] ?? EMPTY);
@@ -115,6 +136,22 @@ export function commandsIn(pieces: readonly Buffer[]): readonly Part[] | undefin
     const checked = checkCommand(wordsAt(place));
     if (checked instanceof Failure) return undefined;
     commands.push(new Packed(checked.spec, place));
+    from = to;
+  }
+  return commands;
+}
+
+/** A command of which nothing is known yet. */
+export type Unchecked = Required<Pick<Part, 'args' | 'database'>>;
+
+/** The same for whoever checks them one by one. Undefined if the last one is not whole. */
+export function uncheckedIn(pieces: readonly Buffer[]): readonly Unchecked[] | undefined {
+  const bytes = pieces.length > 1 ? joined(pieces) : (pieces[0] ?? EMPTY);
+  const commands: Unchecked[] = [];
+  for (let from = 0; from < bytes.length;) {
+    const to = endOf(bytes, from);
+    if (to > bytes.length) return undefined;
+    commands.push({ args: wordsAt({ bytes, from, to }), database: bytes.readUInt16BE(from) });
     from = to;
   }
   return commands;
