@@ -21,6 +21,9 @@ const REPORTED_BYTES_MAX = 96 << 20;
 /** During a scan, reported keys wait until they fill this share of their room: the busy ones would be copied again and again. */
 const CROWDED_SHARE = 1 / 8;
 
+/** Keys that a scan has found wait until they take this share: about 20,000, so that each partition gets many at once. */
+const SCANNED_SHARE = 1 / 64;
+
 export class Backlog {
   readonly #bytesMax: number;
   #reported = new KeyMap<true>();
@@ -39,6 +42,10 @@ export class Backlog {
   /** Whether a scan should pause for the reported keys. */
   get isCrowded(): boolean {
     return this.#bytes > this.#bytesMax * CROWDED_SHARE;
+  }
+
+  get scannedBytesMax(): number {
+    return this.#bytesMax * SCANNED_SHARE;
   }
 
   report(key: Key): void {

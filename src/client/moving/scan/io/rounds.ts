@@ -1,5 +1,7 @@
 /** The rounds of a move by scan over one pair of ends (`backlog.ts`). After an error they are not used again. */
 import type { Key } from '../../../../common/ids.ts';
+import { slotOf } from '../../../../common/slot.ts';
+import { addAll } from '../../../../common/util/add-to.ts';
 import { checksum } from '../../../../common/util/checksum.ts';
 import { KeyMap } from '../../../../common/util/key-map.ts';
 import { contentOf } from '../../../../redis/rdb/payload.ts';
@@ -8,7 +10,7 @@ import type { IsSkipped } from '../../skipped-keys.ts';
 import { batchesOf } from '../../store/io/database.ts';
 import type { Found } from '../../store/io/values.ts';
 import { isStream } from '../../store/parts.ts';
-import type { Backlog } from '../backlog.ts';
+import { type Backlog, weightOf } from '../backlog.ts';
 import { KnownStreams } from '../known-streams.ts';
 import type { Ends } from './ends.ts';
 
@@ -90,11 +92,18 @@ export class Rounds {
 
   async #scanOne(pages: AsyncIterable<readonly Key[]>, work: Work): Promise<void> {
     const { backlog } = this.#setting;
+    let [keys, bytes]: [Key[], number] = [[], 0];
     for await (const page of pages) {
       if (backlog.isScanDue) break;
-      await this.#add(page, work);
+      addAll(keys, page);
+      bytes += page.reduce((sum, key) => sum + weightOf(key), 0);
+      if (bytes >= backlog.scannedBytesMax) {
+        await this.#add(keys, work);
+        [keys, bytes] = [[], 0];
+      }
       if (backlog.isCrowded) await this.copyReported();
     }
+    await this.#add(keys, work);
     await this.#drain();
   }
 
@@ -132,7 +141,7 @@ export class Rounds {
   /** Resolves when the work is under way. A key is read only after its last write has ended, so no older value can overtake it. */
   async #add(keys: readonly Key[], work: Work): Promise<void> {
     const { isSkipped } = this.#setting;
-    for (const batch of batchesOf([...KeyMap.of(keys).keys()].filter((key) => !isSkipped(key)))) {
+    for (const batch of batchesOf(bySlot([...KeyMap.of(keys).keys()].filter((key) => !isSkipped(key))))) {
       const perform = (): Promise<boolean> =>
         work(batch).then(
           () => true,
@@ -150,6 +159,13 @@ export class Rounds {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 }
+
+/** So a batch goes to few partitions, each of which writes its keys together. */
+const bySlot = (keys: readonly Key[]): readonly Key[] =>
+  keys
+    .map((key) => ({ key, slot: slotOf(key) }))
+    .sort((one, other) => one.slot - other.slot)
+    .map(({ key }) => key);
 
 const streamChecksumOf = ({ value }: Found): number | undefined =>
   value !== undefined && 'payload' in value && isStream(value.payload)
