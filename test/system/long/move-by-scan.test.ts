@@ -47,6 +47,7 @@ async function fill(redis: Redis): Promise<void> {
   await redis.eval(LARGE, 0);
   await redis.call('HPEXPIREAT', 'large hash', LATER, 'FIELDS', 1, 7);
   await redis.pexpireat('large list', LATER);
+  await redis.setrange('large string', 17 << 20, 'end');
   await redis.set(Buffer.from('\x1b\xff\n', 'latin1'), 'odd name');
   await redis.function('LOAD', library(1));
 }
@@ -128,7 +129,7 @@ describeWith(VALKEY.program === undefined ? VALKEY : redis8(), 'a move by scan',
       '"\\x1b\\xff\\n": only here',
       '"new" in database 5: only there',
       'function library moved: only here',
-      'compared 47 keys: 6 differ; 1 function library differs',
+      'compared 48 keys: 6 differ; 1 function library differs',
     ]);
     expect(status).to.equal(1);
   });

@@ -53,7 +53,14 @@ export class Digest {
     const value = unpacked(payload);
     if (value.kind === 'parts') for (const part of value.parts) this.addPart(part);
     else if (value.kind === 'unknown') [this.type, this.elements] = [value.what, checksum(payload)];
-    else this.#addString(value.value);
+    else this.addChunk(registersOf(value.value) ?? value.value);
+  }
+
+  /** Of a string, in their order. */
+  addChunk(chunk: Buffer): void {
+    this.type = 'string';
+    this.size += chunk.length;
+    if (chunk.length > 0) this.elements = checksum(chunk, this.elements);
   }
 
   /** Those of a list must come in their order. */
@@ -74,11 +81,6 @@ export class Digest {
   #addElement(hash: number): void {
     this.elements = sum(this.elements, hash);
     this.size += 1;
-  }
-
-  #addString(value: Buffer): void {
-    const content = registersOf(value) ?? value;
-    [this.type, this.size, this.elements] = ['string', content.length, folded(0, content)];
   }
 
   /** Returns whether the field is still there. */

@@ -8,7 +8,7 @@ import type { TypeDescriptor } from '../../../redis/types/descriptor.ts';
 import { streamType } from '../../../redis/types/stream/type.ts';
 import { typeOfRecord } from '../../../redis/types/table.ts';
 
-/** Some elements of a collection, or pieces of a string of more than 16 MiB. */
+/** Some elements of a collection. */
 export interface Part extends Contents {
   readonly type: TypeDescriptor;
 }
@@ -23,14 +23,14 @@ export type Unpacked =
 /** Each text of a decoded part is an object. */
 const TEXTS_MAX = 16_384;
 
+/** The first byte of its payload. */
+const STRING = 0;
+
 export function unpacked(payload: Buffer): Unpacked {
   const found: DumpValue[] = [];
   const take = (part: DumpValue): void => void found.push(part);
-  const last = valueIn(payload, VALUE_BYTES_MAX, {
-    textsMax: TEXTS_MAX,
-    stringBytesMax: STRING_BYTES_MAX,
-    take,
-  });
+  const bytesMax = payload[0] === STRING ? STRING_BYTES_MAX : VALUE_BYTES_MAX;
+  const last = valueIn(payload, bytesMax, { textsMax: TEXTS_MAX, take });
   if (last === undefined) return { kind: 'unknown', what: 'damaged value' };
   if (last.value === undefined)
     return { kind: 'unknown', what: last.isCollection ? 'element of more than 16 MiB' : last.type };

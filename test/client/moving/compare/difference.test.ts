@@ -47,6 +47,13 @@ describe('the difference between two values', () => {
     );
   });
 
+  it('is none for a string that comes in chunks', () => {
+    const chunked = new Digest(undefined, NOW);
+    for (const chunk of ['ab', '', 'c']) chunked.addChunk(Buffer.from(chunk));
+    expect(between(chunked, dumped(Buffer.from('abc')))).to.equal(undefined);
+    expect(between(chunked, dumped(Buffer.from('abd')))).to.equal('another value');
+  });
+
   const cases: readonly (readonly [Part, Part, string])[] = [
     [part('list', 'a b'), part('list', 'b a'), 'other elements in this list'],
     [part('hash', 'a 1 b 2'), part('hash', 'a 2 b 1'), 'other elements in this hash'],

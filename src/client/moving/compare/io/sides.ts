@@ -134,6 +134,7 @@ export class Sides {
 async function digestOf(value: Value, nowMs: number): Promise<Digest> {
   const digest = new Digest(value.expiresAtMs, nowMs);
   if ('payload' in value) digest.addPayload(value.payload);
+  else if ('chunks' in value) for await (const chunk of value.chunks) digest.addChunk(chunk);
   else for await (const part of value.pages) digest.addPart(part);
   return digest;
 }

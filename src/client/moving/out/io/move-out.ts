@@ -169,7 +169,10 @@ export class MoveOut {
   async #giveUp(endpoint: Endpoint, piazza: Context | undefined): Promise<void> {
     const { id } = this.#directory.record;
     const target = piazza && (await Target.open(piazza));
-    if ((await target?.state())?.id === id) await target?.giveUp(id);
+    const state = await target?.state();
+    // It had none before.
+    if (state?.id === id && state.stage === 'in') await target?.changeFunctions(id, ['FLUSH']);
+    if (state?.id === id) await target?.giveUp(id);
     await this.#directory.delete();
     const copy = target === undefined ? `stays at ${formatAddress(endpoint)}` : 'is deleted';
     this.#around.reporter.say(`given up: what was copied ${copy}, and the source is as it was`);

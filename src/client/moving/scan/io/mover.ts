@@ -52,6 +52,7 @@ export class ScanMover {
   readonly #backlog: Backlog;
   readonly #tally: Tally = { keys: 0, keysInAll: 0, hasRescanned: false };
   readonly #waiters: Waiter[] = [];
+  readonly #said = new Set<string>();
   #phase: ScanProgress['phase'] = 'copying';
   /** When the last whole round began. */
   #copiedUntilMs = 0;
@@ -112,7 +113,8 @@ export class ScanMover {
   async #onBreak(error: unknown, signal: AbortSignal): Promise<void> {
     if (signal.aborted && error instanceof PiazzaError) return;
     if (!this.#hasOpened || !isPassing(error)) throw error;
-    if (this.#failures === 0) this.#means.say(`${error.message}; both sides will be scanned again`);
+    const why = error instanceof RefusedError ? `${error.code} ${error.message}` : error.message;
+    if (this.#failures === 0) this.#means.say(`${why}; both sides will be scanned again`);
     this.#phase = 'copying';
     await this.#means.world.sleep(Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** this.#failures), signal);
     this.#failures += 1;
@@ -124,7 +126,7 @@ export class ScanMover {
     backlog.miss();
     const changed = (key: Key): void => void (isSkipped(key) || backlog.report(key));
     const ends = await open({ changed, missed: () => backlog.miss() }, signal);
-    this.#onOpened(ends);
+    await this.#onOpened(ends);
     const rounds = new Rounds(ends, { backlog, isSkipped, tally: this.#tally });
     signal.addEventListener('abort', () => this.#rest.abort());
     while (!signal.aborted) {
@@ -141,13 +143,19 @@ export class ScanMover {
     }
   }
 
-  #onOpened({ source }: Ends): void {
-    const isUntracked = source.reports === 'none';
-    if (isUntracked && !this.#isUntracked)
-      this.#means.say(
+  async #onOpened({ source }: Ends): Promise<void> {
+    [this.#hasOpened, this.#isUntracked] = [true, source.reports === 'none'];
+    if (this.#isUntracked)
+      this.#sayOnce(
         'the source forbids CLIENT TRACKING, so all is copied at the cut-over, while writers stand still',
       );
-    [this.#hasOpened, this.#isUntracked] = [true, isUntracked];
+    if ((await source.libraries()) === undefined)
+      this.#sayOnce('the source forbids FUNCTION DUMP, so its functions are not copied');
+  }
+
+  #sayOnce(line: string): void {
+    if (!this.#said.has(line)) this.#means.say(line);
+    this.#said.add(line);
   }
 
   /** Returns whether all is copied that the source had done before it. */

@@ -5,6 +5,8 @@
  * reported, and the whole value is written again.
  */
 import { keyBytes } from '../../../../common/ids.ts';
+import { slicesOf } from '../../../../common/util/slices.ts';
+import { VALUE_BYTES_MAX } from '../../../../redis/commands/limits.ts';
 import { VERSIONS } from '../../../../redis/rdb/opening.ts';
 import { formatOfPayload } from '../../../../redis/rdb/payload.ts';
 import { RefusedError } from '../../../errors.ts';
@@ -26,7 +28,11 @@ export type Replacement = { readonly words: Words } | { readonly steps: AsyncIte
 export function replacementOf(database: number, { key, value }: Found, dialect: Dialect): Replacement {
   const name = keyBytes(key);
   if (value === undefined) return { words: ['UNLINK', name] };
-  if ('pages' in value) return { steps: stepsOf(name, value.pages, value) };
+  const inSteps = (additions: AsyncIterable<Iterable<Words>>): Replacement => ({
+    steps: stepsOf(name, additions, value),
+  });
+  if ('pages' in value) return inSteps(addingParts(name, value.pages));
+  if ('chunks' in value) return inSteps(addingChunks(name, value.chunks));
   const { payload, expiresAtMs = 0 } = value;
   const restore = { words: ['RESTORE', name, `${expiresAtMs}`, payload, 'REPLACE', 'ABSTTL'] };
   if (surelyTakes(dialect, payload)) return restore;
@@ -36,8 +42,11 @@ export function replacementOf(database: number, { key, value }: Found, dialect: 
       'ERR',
       `${keyText(database, key)} cannot be moved (${found.what}); --skip leaves it out`,
     );
-  if (found.kind === 'string' || (dialect === 'piazza' && found.count === 1)) return restore;
-  return { steps: stepsOf(name, found.parts, value) };
+  if (found.kind === 'string')
+    return found.value.length <= VALUE_BYTES_MAX
+      ? restore
+      : inSteps(addingChunks(name, slicesOf(found.value)));
+  return dialect === 'piazza' && found.count === 1 ? restore : inSteps(addingParts(name, found.parts));
 }
 
 function surelyTakes(dialect: Dialect, payload: Buffer): boolean {
@@ -48,13 +57,31 @@ function surelyTakes(dialect: Dialect, payload: Buffer): boolean {
 /** The key is built in place: nobody reads the target before the cut-over. */
 async function* stepsOf(
   name: Buffer,
-  parts: Iterable<Part> | AsyncIterable<Part>,
+  additions: AsyncIterable<Iterable<Words>>,
   { expiresAtMs }: Value,
 ): AsyncGenerator<readonly Words[]> {
   let start: readonly Words[] = [['UNLINK', name]];
-  for await (const part of parts) {
-    yield [...start, ...commandsOfContents(name, part.type, part)];
+  for await (const addition of additions) {
+    yield [...start, ...addition];
     start = [];
   }
   yield expiresAtMs === undefined ? start : [...start, ['PEXPIREAT', name, `${expiresAtMs}`]];
+}
+
+async function* addingParts(
+  name: Buffer,
+  parts: Iterable<Part> | AsyncIterable<Part>,
+): AsyncGenerator<Iterable<Words>> {
+  for await (const part of parts) yield commandsOfContents(name, part.type, part);
+}
+
+async function* addingChunks(
+  name: Buffer,
+  chunks: Iterable<Buffer> | AsyncIterable<Buffer>,
+): AsyncGenerator<readonly Words[]> {
+  let at = 0;
+  for await (const chunk of chunks) {
+    yield [['SETRANGE', name, `${at}`, chunk]];
+    at += chunk.length;
+  }
 }

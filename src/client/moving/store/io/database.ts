@@ -7,10 +7,12 @@ import { AnswerError } from '../../../errors.ts';
 import type { Words } from '../../../words.ts';
 import type { Master, Server } from '../../source/io/server.ts';
 
-/** Commands that old servers lack, or hosted ones forbid. */
+/** What differs between servers: old ones lack commands, and hosted ones forbid them. */
 export interface Abilities {
   /** MEMORY USAGE. */
   readonly hasSizes: boolean;
+  /** That says little about a string, because runs of zeros take no room. */
+  readonly hasSparseStrings: boolean;
   /** PEXPIRETIME. */
   readonly hasInstants: boolean;
   /** HPEXPIRETIME. */

@@ -1,4 +1,4 @@
-/** Reads a large collection page by page, so that it fills no memory here, and does not hold up its server. */
+/** Reads a large value page by page, so that it fills no memory here, and does not hold up its server. */
 import { type Key, keyBytes } from '../../../../common/ids.ts';
 import { isList, type Reply } from '../../../../common/reply.ts';
 import { doubleOf } from '../../../../redis/commands/parse/double.ts';
@@ -39,9 +39,26 @@ export async function* pagesOf(collection: Collection): AsyncGenerator<Part> {
     for await (const part of READERS[type]({ ...collection, size, count }))
       if (part.texts.length > 0) yield part;
   } catch (error) {
-    if (!(error instanceof RefusedError && error.code === 'WRONGTYPE')) throw error;
+    if (!isOfOtherType(error)) throw error;
   }
 }
+
+/** The same for a string. */
+export async function* chunksOf(database: Database, key: Key): AsyncGenerator<Buffer> {
+  try {
+    const length = Number(await database.demand('STRLEN', key));
+    for (let from = 0; from < length; from += PAGE_BYTES) {
+      const chunk = await database.demand('GETRANGE', key, `${from}`, `${from + PAGE_BYTES - 1}`);
+      if (!Buffer.isBuffer(chunk)) throw strange(database.serverOf(key));
+      yield chunk;
+    }
+  } catch (error) {
+    if (!isOfOtherType(error)) throw error;
+  }
+}
+
+export const isOfOtherType = (error: unknown): boolean =>
+  error instanceof RefusedError && error.code === 'WRONGTYPE';
 
 /** Of a reply to PEXPIRETIME or a relative. The latest exact number stands for all later instants. */
 export function instantIn(reply: Reply): number | undefined {

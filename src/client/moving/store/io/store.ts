@@ -82,7 +82,7 @@ export class Store {
       : await mastersOf(first);
     const isSingle = masters[0]?.slots === undefined;
     const servers = isSingle ? [first] : await connectionsTo(masters, signal);
-    const abilities = await abilitiesOf(first);
+    const abilities = await abilitiesOf(first, isPiazza);
     if (!isSingle) first.close();
     return new Store(first.name, { about, masters, abilities }, servers, signal);
   }
@@ -203,13 +203,14 @@ async function checkGateway(server: Server): Promise<void> {
     throw new RefusedError('ERR', `${server.name} is a slave, which has only some keys: name the gateway`);
 }
 
-async function abilitiesOf(server: Server): Promise<Abilities> {
+async function abilitiesOf(server: Server, isPiazza: boolean): Promise<Abilities> {
   const has = async (...words: readonly string[]): Promise<boolean> => {
     const reply = await server.ask(words);
     return !(reply instanceof Failure && /^(ERR|NOPERM)/.test(reply.text));
   };
   return {
     hasSizes: await has('MEMORY', 'USAGE', NO_KEY),
+    hasSparseStrings: isPiazza,
     hasInstants: await has('PEXPIRETIME', NO_KEY),
     hasFieldTimes: await has('HPEXPIRETIME', NO_KEY, 'FIELDS', '1', NO_KEY),
   };

@@ -2,18 +2,20 @@
  * Reads values in bounded memory.
  *
  *     MEMORY USAGE of each key ─► small ones: DUMP, several MiB at a time
- *                                 a large hash, set, sorted set or list: page by page
- *                                 a large string or stream: DUMP, alone
+ *                                 a large hash, set, sorted set, list or string: page by page
+ *                                 a large stream: DUMP, alone
  *
  * Nothing here is atomic. What is read of a key that changes meanwhile may be a value that it never had, so the caller must hear of
  * changes, and read such a key again.
  */
 import { type Key, keyBytes } from '../../../../common/ids.ts';
 import { type Reply, Simple } from '../../../../common/reply.ts';
+import { VALUE_BYTES_MAX } from '../../../../redis/commands/limits.ts';
 import { isIntact } from '../../../../redis/rdb/payload.ts';
+import { RefusedError } from '../../../errors.ts';
 import type { Part } from '../parts.ts';
 import { type Database, strange } from './database.ts';
-import { instantIn, isPaged, pagesOf } from './pages.ts';
+import { chunksOf, instantIn, isOfOtherType, isPaged, pagesOf } from './pages.ts';
 
 /** Of the values that are read together, and of a value that is not large. */
 const GROUP_BYTES_MAX = 4 << 20;
@@ -26,7 +28,11 @@ const ABSENT = -2;
 export type Value = {
   /** In milliseconds since 1970. */
   readonly expiresAtMs: number | undefined;
-} & ({ readonly payload: Buffer } | { readonly pages: AsyncIterable<Part> });
+} & (
+  | { readonly payload: Buffer }
+  | { readonly pages: AsyncIterable<Part> }
+  | { readonly chunks: AsyncIterable<Buffer> }
+);
 
 export interface Found {
   readonly key: Key;
@@ -40,10 +46,23 @@ export async function sizesOf(
   keys: readonly Key[],
 ): Promise<readonly (number | undefined)[]> {
   if (!database.abilities.hasSizes) return keys.map(() => UNKNOWN_BYTES);
-  const replies = await Promise.all(
-    keys.map((key) => database.serverOf(key).demand(['MEMORY', 'USAGE', keyBytes(key)])),
-  );
-  return replies.map((bytes) => (bytes === undefined ? undefined : Number(bytes)));
+  return Promise.all(keys.map((key) => sizeOf(database, key)));
+}
+
+async function sizeOf(database: Database, key: Key): Promise<number | undefined> {
+  if (database.abilities.hasSparseStrings && (await typeOf(database, key)) === 'string')
+    return database.demand('STRLEN', key).then(Number, (error: unknown) => {
+      if (!isOfOtherType(error)) throw error;
+      return UNKNOWN_BYTES;
+    });
+  const bytes = await database.serverOf(key).demand(['MEMORY', 'USAGE', keyBytes(key)]);
+  return bytes === undefined ? undefined : Number(bytes);
+}
+
+async function typeOf(database: Database, key: Key): Promise<string> {
+  const reply = await database.demand('TYPE', key);
+  if (!(reply instanceof Simple)) throw strange(database.serverOf(key));
+  return reply.text;
 }
 
 /** Each key once, in groups, and in no order. Be done with a group before you ask for the next. */
@@ -55,7 +74,12 @@ export async function* valuesOf(
   const sizes = await sizesOf(database, keys);
   const read = (key: Key, bytes: number | undefined): Promise<Found> => {
     if (bytes === undefined) return Promise.resolve({ key, value: undefined });
-    return bytes > GROUP_BYTES_MAX ? large(database, key, bytes, wallMs) : dumped(database, key, wallMs);
+    if (bytes > GROUP_BYTES_MAX) return large(database, key, bytes, wallMs);
+    return dumped(database, key, wallMs).catch((error: unknown) => {
+      // It has grown meanwhile, beyond what Piazza dumps.
+      if (!(error instanceof RefusedError && error.code === 'LIMIT')) throw error;
+      return large(database, key, VALUE_BYTES_MAX, wallMs);
+    });
   };
   let group: Promise<Found>[] = [];
   let groupBytes = 0;
@@ -79,11 +103,12 @@ async function dumped(database: Database, key: Key, wallMs: () => number): Promi
 }
 
 async function large(database: Database, key: Key, bytes: number, wallMs: () => number): Promise<Found> {
-  const [reply, time] = await Promise.all([database.demand('TYPE', key), timeOf(database, key)]);
-  const type = reply instanceof Simple ? reply.text : '';
-  if (!isPaged(type) || time === ABSENT) return dumped(database, key, wallMs);
-  const pages = pagesOf({ database, key, type, bytes });
-  return { key, value: { pages, expiresAtMs: expiryOf(time, database, wallMs) } };
+  const [type, time] = await Promise.all([typeOf(database, key), timeOf(database, key)]);
+  if (time === ABSENT) return { key, value: undefined };
+  const expiresAtMs = expiryOf(time, database, wallMs);
+  if (type === 'string') return { key, value: { chunks: chunksOf(database, key), expiresAtMs } };
+  if (!isPaged(type)) return dumped(database, key, wallMs);
+  return { key, value: { pages: pagesOf({ database, key, type, bytes }), expiresAtMs } };
 }
 
 const timeOf = (database: Database, key: Key): Promise<Reply> =>
