@@ -1,10 +1,13 @@
 /** The comparison of a cut-over: the numbers of keys, and a sample of them. Its time does not grow with the data. */
-import { type Key, key as keyOf } from '../../../../common/ids.ts';
+import { randomInt } from 'node:crypto';
+
+import { type Key, key as keyOf, SLOTS } from '../../../../common/ids.ts';
+import type { Reply } from '../../../../common/reply.ts';
 import { KeyMap } from '../../../../common/util/key-map.ts';
 import type { Context } from '../../../cli/commands/command.ts';
 import { skipping } from '../../skipped-keys.ts';
 import type { Endpoint } from '../../source/io/server.ts';
-import type { Database } from '../../store/io/database.ts';
+import { type Database, pageIn } from '../../store/io/database.ts';
 import { inScope } from '../../store/io/scope.ts';
 import { type KeyCount, ownEndpoints, Store } from '../../store/io/store.ts';
 import { sizesOf } from '../../store/io/values.ts';
@@ -16,6 +19,9 @@ const SAMPLE_KEYS = 1_000;
 
 /** The smallest keys of the sample are taken, up to so much. Writers wait meanwhile. */
 const SAMPLE_BYTES_MAX = 2 << 20;
+
+/** So many keys of a Piazza are drawn from one place. */
+const RUN_KEYS = 25;
 
 export interface SampleWish {
   /** Any node of the other side. */
@@ -50,8 +56,7 @@ export function sampleDifferences(context: Context, wish: SampleWish): Promise<r
     const lines = [...(await countDifferences(source, target, counts, wish))];
     const inAll = [...counts.values()].reduce((sum, { keys }) => sum + keys, 0);
     for (const [number, { keys }] of counts) {
-      const database = await source.database(number);
-      const sample = database === undefined ? [] : await sampleOf(database, keys / inAll, inAll, wish);
+      const sample = await sampleOf(source, number, { share: keys / inAll, inAll }, wish);
       const { differences, changing } = await sides.verdict(number, await sides.suspects(number, sample));
       for (const { key, what } of differences) lines.push(`${keyText(number, key)}: ${what}`);
       for (const key of changing) lines.push(`${keyText(number, key)}: it is still being written`);
@@ -91,13 +96,16 @@ const isReplica = async ({ main }: Store): Promise<boolean> =>
 
 /** `share`: that of this database in the keys of all, which are `inAll`. */
 async function sampleOf(
-  database: Database,
-  share: number,
-  inAll: number,
+  source: Store,
+  number: number,
+  { share, inAll }: { readonly share: number; readonly inAll: number },
   { skip }: SampleWish,
 ): Promise<readonly Key[]> {
+  const database = await source.database(number);
+  if (database === undefined) return [];
   const isSkipped = skipping(skip);
-  const drawn = await (inAll <= SAMPLE_KEYS ? allKeys(database) : randomKeys(database, share * SAMPLE_KEYS));
+  const draw = inAll <= SAMPLE_KEYS ? allKeys : source.isPiazza ? keysOfRandomSlots : randomKeys;
+  const drawn = await draw(database, share * SAMPLE_KEYS);
   const keys = [...KeyMap.of(drawn).keys()].filter((key) => !isSkipped(key));
   if (!database.abilities.hasSizes) return keys;
   const sizes = await sizesOf(database, keys);
@@ -121,4 +129,11 @@ async function randomKeys({ servers }: Database, count: number): Promise<readonl
     servers.flatMap((server) => Array.from({ length }, () => server.demand(['RANDOMKEY']))),
   );
   return replies.filter((name) => Buffer.isBuffer(name)).map(keyOf);
+}
+
+/** RANDOMKEY is slow at a Piazza, and the number of a slot is a cursor there. */
+async function keysOfRandomSlots({ first }: Database, count: number): Promise<readonly Key[]> {
+  const scan = (): Promise<Reply> => first.demand(['SCAN', `${randomInt(SLOTS)}`, 'COUNT', `${RUN_KEYS}`]);
+  const replies = await Promise.all(Array.from({ length: Math.ceil(count / RUN_KEYS) }, scan));
+  return replies.flatMap((reply) => pageIn(reply, first).texts.slice(0, RUN_KEYS).map(keyOf));
 }
