@@ -8,13 +8,17 @@
  * What is repeated may reach into what it makes: from one byte before, it is that byte many times.
  */
 import { noteProgress } from '../../common/progress.ts';
+import { roomFor } from '../../common/util/short-copy.ts';
 
 const PLAIN_MAX = 0x1f;
 const LONG = 7;
 
+/** For so few bytes, a loop is faster than a call. */
+const LOOP_BYTES_MAX = 32;
+
 /** Undefined if these bytes do not expand to exactly this length. */
 export function expanded(packed: Buffer, length: number): Buffer | undefined {
-  const room = Buffer.alloc(length);
+  const room = roomFor(length);
   let from = 0;
   let to = 0;
   while (from < packed.length) {
@@ -24,8 +28,7 @@ export function expanded(packed: Buffer, length: number): Buffer | undefined {
     if (head <= PLAIN_MAX) {
       const end = from + head + 1;
       if (end > packed.length || to + head + 1 > length) return undefined;
-      to += packed.copy(room, to, from, end);
-      from = end;
+      for (; from < end; from += 1, to += 1) room[to] = byteAt(packed, from);
       continue;
     }
     const isLong = head >> 5 === LONG;
@@ -44,6 +47,6 @@ export function expanded(packed: Buffer, length: number): Buffer | undefined {
 const byteAt = (bytes: Buffer, index: number): number => bytes[index] ?? 0;
 
 function repeat(room: Buffer, start: number, to: number, count: number): void {
-  if (start + count <= to) room.copyWithin(to, start, start + count);
+  if (count > LOOP_BYTES_MAX && start + count <= to) room.copyWithin(to, start, start + count);
   else for (let index = 0; index < count; index += 1) room[to + index] = byteAt(room, start + index);
 }

@@ -1,4 +1,5 @@
 /** What the packed forms have in common: a collection of few items is one string in a dump. */
+import { bytesOfText } from '../../../common/util/short-copy.ts';
 
 /** Takes such a string apart. Returns false if no Redis has written it. */
 export type Unpack = (bytes: Buffer, add: Add) => boolean;
@@ -47,7 +48,7 @@ export function unpackFrom(bytes: Buffer, from: number, take: TakeItem, add: Add
 export const integerAt = (bytes: Buffer, at: number, size: number): Buffer =>
   digitsOf(size === 8 ? bytes.readBigInt64LE(at) : bytes.readIntLE(at, size));
 
-export const digitsOf = (integer: number | bigint): Buffer => Buffer.from(String(integer), 'latin1');
+export const digitsOf = (integer: number | bigint): Buffer => bytesOfText(String(integer));
 
 /** So many bytes from there on. */
 export function takeText(bytes: Buffer, place: Place, from: number, length: number): Buffer {

@@ -8,15 +8,19 @@ import { noteProgress } from '../../../common/progress.ts';
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
+/** To allocate the table for a small collection would take longer than all the rest. */
+const SHARED = new Uint32Array(1_024);
+
 /** `count`: of all texts in the record. */
 export function hasTwice(record: Buffer, layout: Layout, count: number): boolean {
   // Open addressing, at most half full; 0 is a free place.
-  const sums = new Uint32Array(2 * count + 1);
+  const size = 2 * count + 1;
+  const sums = size <= SHARED.length ? SHARED.fill(0, 0, size) : new Uint32Array(size);
   const alike = new Set<number>();
   eachName(record, layout, (from, to) => {
     const sum = sumOf(record, from, to);
-    let at = sum % sums.length;
-    while (sums[at] !== 0 && sums[at] !== sum) at = (at + 1) % sums.length;
+    let at = sum % size;
+    while (sums[at] !== 0 && sums[at] !== sum) at = (at + 1) % size;
     if (sums[at] === sum) alike.add(sum);
     sums[at] = sum;
   });
