@@ -12,6 +12,8 @@ import { Crc64 } from './crc64.ts';
 export type Reading<Result> = Generator<undefined, Result, undefined>;
 
 export class Arrivals {
+  /** The length of the longest string that was read over, since somebody set this to 0. */
+  longestSkipped = 0;
   #chunk = EMPTY;
   /** What was taken of the chunk, and how far the checksum goes. */
   #taken = 0;

@@ -43,6 +43,11 @@ export interface ReaderLimits {
   readonly textsMax?: number;
   /** A string that is longer than `bytesMax`, but not than this, comes in parts, too. */
   readonly stringBytesMax?: number;
+  /**
+   * Values are read over, which is several times as fast. They are given as empty, or as undefined if they may be too large. Only the
+   * checksum shows whether they are damaged.
+   */
+  readonly skims?: boolean;
 }
 
 /** Release candidates of Redis 4 wrote values of modules in a form that no release can read. */
@@ -205,11 +210,23 @@ export class DumpReader {
     const key = yield* readString(this.#bytes, this.#limits.bytesMax);
     if (typeof key === 'number') return yield* this.#withLongKey(number, key);
     this.#key = key;
+    if (this.#limits.skims === true) return yield* this.#skimmed(number);
     const value = yield* readValue(number, this.#bytes, this.#valueLimits);
     const record = value && this.#recordOf(value);
     const isRest = this.#hasParts;
     [this.#expiresAtMs, this.#hasParts] = [undefined, false];
     return record === undefined || !isRest ? record : { ...record, isRest };
+  }
+
+  *#skimmed(number: number): Reading<DumpRecord | undefined> {
+    const { bytesMax, stringBytesMax = bytesMax } = this.#limits;
+    this.#bytes.longestSkipped = 0;
+    const found = yield* readValue(number, this.#bytes, { family: this.#format.family, bytesMax: 0 });
+    const fits = this.#bytes.longestSkipped <= (found?.type === 'string' ? stringBytesMax : bytesMax);
+    const value = fits ? EMPTY : undefined;
+    const record = found && this.#recordOf({ type: found.type, value, isCollection: found.isCollection });
+    this.#expiresAtMs = undefined;
+    return record;
   }
 
   *#withLongKey(number: number, keyBytes: number): Reading<DumpRecord | undefined> {

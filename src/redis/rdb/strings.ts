@@ -55,6 +55,7 @@ export function* readString(bytes: Arrivals, bytesMax: number): Reading<Buffer |
   if (head === PACKED) return yield* readPacked(bytes, bytesMax);
   const length = yield* lengthAfter(head, bytes);
   if (length <= bytesMax) return yield* bytes.take(length);
+  bytes.longestSkipped = Math.max(bytes.longestSkipped, length);
   yield* bytes.skip(length);
   return length;
 }
@@ -85,6 +86,7 @@ function* readPacked(bytes: Arrivals, bytesMax: number): Reading<Buffer | number
   // Redis compresses only what becomes shorter by it.
   if (packedLength > length) throw nonsense(bytes);
   if (length > bytesMax) {
+    bytes.longestSkipped = Math.max(bytes.longestSkipped, length);
     yield* bytes.skip(packedLength);
     return length;
   }

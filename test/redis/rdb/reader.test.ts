@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { DumpError } from '../../../src/redis/rdb/dump-error.ts';
+import { DumpReader } from '../../../src/redis/rdb/reader.ts';
 import { bytesOf, dumpOf, lengthOf, type Part, recordsIn } from './dump-bytes.ts';
 
 const number = (bytes: number, value: number): Buffer => {
@@ -157,6 +158,22 @@ describe('a reader of dumps', () => {
       [0, undefined],
       [3, 1_700_000_000_000],
       [3, Number.MAX_SAFE_INTEGER],
+    ]);
+  });
+
+  it('skims: it gives every key, and says whether its value may be too large', () => {
+    const [fitting, long] = ['x'.repeat(20), 'x'.repeat(21)];
+    const lists = [1, 'list', 2, fitting, fitting, 1, 'long list', 2, long, 'a', 1, 'next', 1, 'a'];
+    const dump = dumpOf(0, 'string', long, 0, 'long string', long + long, ...lists);
+    const reader = new DumpReader({ bytesMax: 20, stringBytesMax: 30, skims: true });
+    const found = [...reader.push(dump)].map(({ key, value }) => `${key.toString()}: ${value !== undefined}`);
+    reader.end();
+    expect(found).to.deep.equal([
+      'string: true',
+      'long string: false',
+      'list: true',
+      'long list: false',
+      'next: true',
     ]);
   });
 

@@ -11,6 +11,8 @@ const LIMITS = { bytesMax: VALUE_BYTES_MAX, textsMax: ELEMENTS_MAX, stringBytesM
 
 export const newReader = (): DumpReader => new DumpReader(LIMITS);
 
+export const newSkimmingReader = (): DumpReader => new DumpReader({ ...LIMITS, skims: true });
+
 /**
  * Every key, one after the other. `name` stands before the progress bar.
  *

@@ -11,6 +11,7 @@ import { setMaxListeners } from 'node:events';
 
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { isWord } from '../../../../redis/commands/parse/word.ts';
+import { newReader, newSkimmingReader } from '../../../cli/backup/dump-file.ts';
 import type { Context } from '../../../cli/commands/command.ts';
 import { PiazzaError, RefusedError } from '../../../errors.ts';
 import type { Words } from '../../../words.ts';
@@ -22,7 +23,7 @@ import { offsetAt, positionInStream, type ResumePoint } from '../positions.ts';
 import type { ApplyEnd, ApplyProgress } from '../progress.ts';
 import { StreamReader } from '../stream-reader.ts';
 import { BatchSender } from './batch-sender.ts';
-import { DumpPass } from './dump-passes.ts';
+import { type DumpMeans, DumpPass } from './dump-passes.ts';
 import { numberSetting } from './number-setting.ts';
 import type { SpoolReader } from './spool-reader.ts';
 
@@ -122,13 +123,22 @@ export class Applier {
     const databases = await numberSetting(this.#context, 'databases');
     const means = { spool: this.#spool, signal: this.#halt.signal, isSkipped: this.#isSkipped, databases };
     // An earlier start has checked it before it wrote anything.
-    if (sender.queues.markMax === 0) await (this.#dump = new DumpPass(means)).check();
+    if (sender.queues.markMax === 0) await this.#checkDump(means);
     this.#isChecked = true;
-    this.#dump = new DumpPass(means);
+    this.#dump = new DumpPass(means, newReader());
     const database = await this.#dump.copy(sender, (text) =>
       this.#changeFunctions(target, ['LOAD', 'REPLACE', text]),
     );
     return { offset: this.#spool.dumpOffset, database };
+  }
+
+  /** A skim takes a long string of packed items for one item that is too long. So only a full reading may refuse a dump. */
+  async #checkDump(means: DumpMeans): Promise<void> {
+    this.#dump = new DumpPass(means, newSkimmingReader());
+    if ((await this.#dump.check()) === undefined) return;
+    this.#dump = new DumpPass(means, newReader());
+    const refusal = await this.#dump.check();
+    if (refusal !== undefined) throw refusal;
   }
 
   async #follow(target: Target, sender: BatchSender, stream: StreamReader): Promise<void> {

@@ -4,9 +4,8 @@ import { invariant } from '../../../../common/invariant.ts';
 import { commandOf } from '../../../../redis/commands/registry.ts';
 import type { Part } from '../../../../redis/commands/part.ts';
 import { DumpError } from '../../../../redis/rdb/dump-error.ts';
-import type { DumpRecord } from '../../../../redis/rdb/reader.ts';
+import type { DumpReader, DumpRecord } from '../../../../redis/rdb/reader.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
-import { newReader } from '../../../cli/backup/dump-file.ts';
 import { DumpedLibraries } from '../../../cli/backup/dumped-libraries.ts';
 import { BAD_LIBRARY, type Kind, misfitOf, Misfits, MISSING } from '../../../cli/backup/misfits.ts';
 import type { Words } from '../../../words.ts';
@@ -31,20 +30,25 @@ const isLibrary = ({ type }: DumpRecord): boolean => type === 'function library'
 export class DumpPass {
   readonly counts = { dumpBytes: 0, keys: 0, skipped: 0 };
   readonly #means: DumpMeans;
-  readonly #reader = newReader();
+  readonly #reader: DumpReader;
   readonly #libraries = new DumpedLibraries();
   readonly #misfits = new Misfits();
 
-  constructor(means: DumpMeans) {
+  constructor(means: DumpMeans, reader: DumpReader) {
+    this.#reader = reader;
     this.#means = means;
   }
 
-  /** @throws ApplyError if the dump is damaged, or has what Piazza cannot hold. */
-  async check(): Promise<void> {
+  /**
+   * Returns why Piazza cannot hold all of it.
+   *
+   * @throws ApplyError if the dump is damaged.
+   */
+  async check(): Promise<ApplyError | undefined> {
     await this.#read((records) => {
       for (const record of records) if (record.goesOn !== true && this.#isWanted(record)) this.#fits(record);
     });
-    if (this.#misfits.count > 0) throw this.#unfit();
+    return this.#misfits.count > 0 ? this.#unfit() : undefined;
   }
 
   /** Resolves when all of it is in the queues, with the database in which the stream begins. */
