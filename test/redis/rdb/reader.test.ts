@@ -162,10 +162,10 @@ describe('a reader of dumps', () => {
   });
 
   it('skims: it gives every key, and says whether its value may be too large', () => {
-    const [fitting, long] = ['x'.repeat(20), 'x'.repeat(21)];
+    const [fitting, long] = ['x'.repeat(100), 'x'.repeat(101)];
     const lists = [1, 'list', 2, fitting, fitting, 1, 'long list', 2, long, 'a', 1, 'next', 1, 'a'];
     const dump = dumpOf(0, 'string', long, 0, 'long string', long + long, ...lists);
-    const reader = new DumpReader({ bytesMax: 20, stringBytesMax: 30, skims: true });
+    const reader = new DumpReader({ bytesMax: 100, stringBytesMax: 150, skims: true });
     const found = [...reader.push(dump)].map(({ key, value }) => `${key.toString()}: ${value !== undefined}`);
     reader.end();
     expect(found).to.deep.equal([

@@ -155,8 +155,8 @@ export class Scene implements SpoolReader {
     if (words[1] === 'MOVE') return this.#changeFunctions(words.slice(4).join(' '));
     const fate = Math.floor(below(this.#random, 100) / this.#setting.faults);
     await this.#later();
-    while (this.isDown && words.length > 7 && !(signal.aborted as boolean)) await this.#later();
-    if (fate === 0 || (this.isDown && words.length > 7)) throw new TimeoutError('the batch is lost');
+    const isBatch = words.length > 7;
+    if (fate === 0 || (this.isDown && isBatch)) throw new TimeoutError('the batch is lost');
     if (fate === 1) return this.#delay(words);
     const answer = this.#apply(words);
     await this.#later();

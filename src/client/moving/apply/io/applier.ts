@@ -47,6 +47,8 @@ const RELEASE_MS = 1_000;
 /** How long a batch may take, at least. It comes behind megabytes of others, perhaps on a slow disk. */
 const BATCH_MS = 30_000;
 
+const NO_COUNTS = { dumpBytes: 0, keys: 0, commands: 0, divided: 0, skipped: 0 };
+
 /** It runs once. */
 export class Applier {
   readonly #context: Context;
@@ -72,8 +74,8 @@ export class Applier {
   }
 
   get progress(): ApplyProgress {
-    const { dumpBytes = 0, keys = 0, skipped: keysSkipped = 0 } = this.#dump?.counts ?? {};
-    const { commands = 0, divided = 0, skipped = 0 } = this.#stream?.counts ?? {};
+    const { dumpBytes, keys, skipped: keysSkipped } = this.#dump?.counts ?? NO_COUNTS;
+    const { commands, divided, skipped } = this.#stream?.counts ?? NO_COUNTS;
     const offset = this.#offset;
     const phase = offset !== undefined ? 'following' : this.#isChecked ? 'copying' : 'checking';
     return { phase, dumpBytes, offset, keys, commands, divided, skipped: keysSkipped + skipped };
@@ -149,12 +151,8 @@ export class Applier {
       stream.push(chunk);
       for (let pause = stream.read(); pause.kind !== 'hungry'; pause = stream.read()) {
         if (pause.kind === 'flushed') throw new Ended(pause);
-        if (pause.kind !== 'functions') await sender.untilRoom();
-        else {
-          // Then a later start repeats at most these, which can be repeated, and no earlier ones.
-          await sender.untilSettled();
-          for (const args of pause.commands) await this.#changeFunctions(target, repeatable(args));
-        }
+        if (pause.kind === 'functions') await this.#onFunctions(target, sender, pause.commands);
+        else await sender.untilRoom();
       }
       sender.sendDue();
       this.#noteCommitted(sender.queues);
@@ -174,6 +172,16 @@ export class Applier {
       await this.#spool.release(next);
       [released, releasedAtMs] = [next, world.monotonicMs()];
     }
+  }
+
+  /** All marks come first, so that a later start repeats at most these commands, and no earlier ones. */
+  async #onFunctions(
+    target: Target,
+    sender: BatchSender,
+    commands: readonly (readonly Buffer[])[],
+  ): Promise<void> {
+    await sender.untilSettled();
+    for (const args of commands) await this.#changeFunctions(target, repeatable(args));
   }
 
   async #changeFunctions(target: Target, words: Words): Promise<void> {
