@@ -1,7 +1,7 @@
 /**
  * The demo `move-in` by scan: from a user without PSYNC and CONFIG into a ring, and out again, under the same load and faults.
  *
- *   npm run demo -- move-by-scan [--source redis-server] [--target valkey-server] [--masters 3] [--rate 5000] [--faults 2]
+ *   npm run demo -- move-by-scan [--source redis-server] [--target valkey-server] [--masters 3] [--partitions 16] [--rate 5000] [--faults 2]
  *
  * `--source` and `--target` are programs: Redis or Valkey. With `--masters`, both are clusters.
  */
@@ -20,12 +20,13 @@ const { values } = parseArgs({
     source: { type: 'string', default: 'redis-server' },
     target: { type: 'string', default: valkey9().program ?? 'redis-server' },
     masters: { type: 'string', default: '1' },
+    partitions: { type: 'string', default: '16' },
     rate: { type: 'string', default: '5000' },
     faults: { type: 'string', default: '2' },
   },
 });
 
-const cluster = await ClusterProcesses.start({ slaves: 3 });
+const cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--partitions', values.partitions] });
 const servers: OldRedis[] = [];
 
 async function hosted(program: string): Promise<OldRedis> {

@@ -3,6 +3,7 @@
  * other lacks. Keys that seem to differ are collected, and judged together (`sides.ts`).
  */
 import type { Key } from '../../../../common/ids.ts';
+import { addAll } from '../../../../common/util/add-to.ts';
 import { KeyMap } from '../../../../common/util/key-map.ts';
 import type { IsSkipped } from '../../skipped-keys.ts';
 import { type Difference, type Means, Sides } from './sides.ts';
@@ -91,6 +92,6 @@ export class Comparison {
     [this.#suspects, this.#suspectBytes] = [new KeyMap(), 0];
     found.different += differences.length;
     found.changing += changing.length;
-    found.differences.push(...differences.slice(0, NAMED_MAX - found.differences.length));
+    addAll(found.differences, differences.slice(0, NAMED_MAX - found.differences.length));
   }
 }

@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto';
 
 import { type Key, key as keyOf, SLOTS } from '../../../../common/ids.ts';
 import type { Reply } from '../../../../common/reply.ts';
+import { addAll } from '../../../../common/util/add-to.ts';
 import { KeyMap } from '../../../../common/util/key-map.ts';
 import type { Context } from '../../../cli/commands/command.ts';
 import { skipping } from '../../skipped-keys.ts';
@@ -119,7 +120,7 @@ async function sampleOf(
 
 async function allKeys(database: Database): Promise<readonly Key[]> {
   const keys: Key[] = [];
-  for await (const page of database.scan()) keys.push(...page);
+  for await (const page of database.scan()) addAll(keys, page);
   return keys;
 }
 

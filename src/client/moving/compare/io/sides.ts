@@ -87,7 +87,9 @@ export class Sides {
     const { here, there, catchUp, signal } = this.#means;
     const watched = KeyMap.of(keys);
     const touched = new KeyMap<true>();
-    const changed = (key: Key): void => void (watched.has(key) && touched.set(key, true));
+    const changed = (key: Key): void => {
+      if (watched.has(key)) touched.set(key, true);
+    };
     const listener = { changed, missed: () => keys.forEach(changed) };
     const trackings = await Promise.all([here, there].map((store) => Tracking.open(store, listener, signal)));
     const before = new KeyMap<Pair>();

@@ -43,7 +43,7 @@ export class ClusterFence implements Fence {
   }
 
   async verify(): Promise<void> {
-    if (!(await this.#stands())) throw moveError('the fence was lifted meanwhile');
+    if (!(await this.stands())) throw moveError('the fence was lifted meanwhile');
   }
 
   async lift(): Promise<void> {
@@ -58,15 +58,14 @@ export class ClusterFence implements Fence {
     }
   }
 
-  /** Lifts the one that the directory names. Returns whether it stood. */
-  async liftKept(): Promise<boolean> {
+  /** Lifts the one that the directory names, if it stands. */
+  async liftKept(): Promise<void> {
     const { fenceId } = this.#directory.record;
-    if (fenceId === undefined || !(await this.#stands())) return false;
-    await this.#cluster.end(fenceId);
-    return true;
+    if (fenceId !== undefined && (await this.stands())) await this.#cluster.end(fenceId);
   }
 
-  async #stands(): Promise<boolean> {
+  /** Of the one that the directory names. */
+  async stands(): Promise<boolean> {
     const state = await this.#cluster.state();
     return state?.stage === 'out' && state.id === this.#directory.record.fenceId;
   }

@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { formatAddress } from '../../../../common/address.ts';
 import type { Context } from '../../../cli/commands/command.ts';
-import { RefusedError, UsageError } from '../../../errors.ts';
+import { PiazzaError, UsageError } from '../../../errors.ts';
 import { sampleDifferences } from '../../compare/io/sample.ts';
 import { findingText, hasObstacle, newMoveId } from '../../in/io/start.ts';
 import { Target } from '../../io/target.ts';
@@ -24,13 +24,10 @@ import { checkMoveOut } from './check.ts';
 import { ClusterFence, LIFTING } from './cluster-fence.ts';
 import type { OutDirectory } from './directory.ts';
 
-/** Writers are held while the target is told to take writes. */
+/** Writers are held while the target is told to take writes, or asked whether it does. */
 const COMMIT_MS_MAX = 5_000;
 
 const WAY_BACK = `the source stays fenced; to let it take writes again: ${LIFTING}`;
-
-const BOTH_OPEN =
-  'both sides take writes, since a cut-over was undone too late: empty the target, and begin again with another --dir';
 
 export interface MoveOutWish {
   /** Reads the options. */
@@ -127,18 +124,14 @@ export class MoveOut {
   /** After a process that died in a cut-over: returns whether that was committed, and otherwise lifts its fence. */
   async #recover(fence: ClusterFence, piazza: Context | undefined): Promise<boolean> {
     const directory = this.#directory;
-    const { id, fenceId, isCutOver } = directory.record;
-    if (isCutOver || fenceId === undefined) return isCutOver;
-    const state = piazza && (await (await Target.open(piazza)).state());
-    if (state?.id === id && state.stage === 'ended') {
-      await fence.verify().catch((error: unknown) => {
-        throw error instanceof RefusedError ? moveError(BOTH_OPEN) : error;
-      });
+    const { id, isCutOver } = directory.record;
+    if (isCutOver || !(await fence.stands())) return isCutOver;
+    if (piazza !== undefined && (await hasEnded(piazza, id))) {
       await directory.update({ isCutOver: true });
       return true;
     }
-    if (await fence.liftKept())
-      this.#around.reporter.say('a cut-over was not finished: the source takes writes again');
+    await fence.liftKept();
+    this.#around.reporter.say('a cut-over was not finished: the source takes writes again');
     return false;
   }
 
@@ -176,6 +169,16 @@ export class MoveOut {
     await this.#directory.delete();
     const copy = target === undefined ? `stays at ${formatAddress(endpoint)}` : 'is deleted';
     this.#around.reporter.say(`given up: what was copied ${copy}, and the source is as it was`);
+  }
+}
+
+async function hasEnded(piazza: Context, id: string): Promise<boolean> {
+  try {
+    const state = await (await Target.open(withSignal(piazza, AbortSignal.timeout(COMMIT_MS_MAX)))).state();
+    return state?.id === id && state.stage === 'ended';
+  } catch (error) {
+    if (!(error instanceof PiazzaError)) throw error;
+    throw moveError(`the target does not say whether it was cut over; ${WAY_BACK}`);
   }
 }
 

@@ -28,7 +28,7 @@ export interface Destination extends End {
   /** Replaces or deletes each key. No two calls under way may have a key in common. */
   write(database: number, found: readonly Found[]): Promise<void>;
   setLibraries(texts: readonly string[]): Promise<void>;
-  /** @throws RefusedError if it has lost keys. */
+  /** Rejects if a link has broken, or if it has lost keys. */
   check(): Promise<void>;
 }
 

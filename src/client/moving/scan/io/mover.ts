@@ -84,7 +84,7 @@ export class ScanMover {
   async run(signal: AbortSignal): Promise<void> {
     try {
       while (!signal.aborted)
-        await inScope(signal, (scope) => this.#follow(scope)).catch((error) => this.#onBreak(error, signal));
+        await inScope(signal, (scope) => this.#follow(scope)).catch((error: unknown) => this.#onBreak(error, signal));
     } catch (error) {
       this.#end = { error };
       throw error;
@@ -124,7 +124,9 @@ export class ScanMover {
     const { open, world, isSkipped } = this.#means;
     const backlog = this.#backlog;
     backlog.miss();
-    const changed = (key: Key): void => void (isSkipped(key) || backlog.report(key));
+    const changed = (key: Key): void => {
+      if (!isSkipped(key)) backlog.report(key);
+    };
     const ends = await open({ changed, missed: () => backlog.miss() }, signal);
     await this.#onOpened(ends);
     const rounds = new Rounds(ends, { backlog, isSkipped, tally: this.#tally });
@@ -133,7 +135,7 @@ export class ScanMover {
       const startMs = world.monotonicMs();
       const waiters = [...this.#waiters];
       const isWhole = await (this.#isUntracked
-        ? this.#copyOnce(rounds, waiters)
+        ? this.#copyOnce(ends, rounds, waiters)
         : this.#round(ends, rounds, waiters));
       if (!isWhole) continue;
       [this.#copiedUntilMs, this.#failures] = [startMs, 0];
@@ -159,7 +161,7 @@ export class ScanMover {
   }
 
   /** Returns whether all is copied that the source had done before it. */
-  async #round({ source }: Ends, rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
+  async #round({ source, target }: Ends, rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
     const backlog = this.#backlog;
     const isScanDue = (): boolean => backlog.isScanDue;
     await source.flush(waiters.some(({ isLast }) => isLast));
@@ -172,14 +174,15 @@ export class ScanMover {
     }
     await rounds.copyReported();
     if (waiters.length > 0) await rounds.copyUnreported();
+    await target.check();
     return !isScanDue();
   }
 
-  async #copyOnce(rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
+  async #copyOnce({ target }: Ends, rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
     if (!waiters.some(({ isLast }) => isLast)) return true;
     this.#phase = 'copying';
     await rounds.scan();
-    await rounds.copyUnreported();
+    await target.check();
     return true;
   }
 

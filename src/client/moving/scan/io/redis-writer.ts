@@ -49,7 +49,6 @@ export class RedisWriter implements Writer {
   }
 
   async check(): Promise<void> {
-    await this.#store.checkMasters();
     if ((await evictedAt(this.#store)) > this.#evicted)
       throw new RefusedError(
         'OOM',

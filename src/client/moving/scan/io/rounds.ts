@@ -79,7 +79,7 @@ export class Rounds {
 
   /** Copies what the source does not report. */
   async copyUnreported(): Promise<void> {
-    const { source, target } = this.#ends;
+    const { source } = this.#ends;
     await this.#copyLibraries();
     for (const database of source.reports === 'not-groups' ? this.#databases : []) {
       const known = this.#streams.keysIn(database);
@@ -87,11 +87,10 @@ export class Rounds {
         await this.#add(page, (keys) => this.#copy(database, keys, 'if-changed'));
     }
     await this.#drain();
-    await target.check();
   }
 
   async #scanOne(pages: AsyncIterable<readonly Key[]>, work: Work): Promise<void> {
-    const { backlog } = this.#setting;
+    const [{ source, target }, { backlog }] = [this.#ends, this.#setting];
     let [keys, bytes]: [Key[], number] = [[], 0];
     for await (const page of pages) {
       if (backlog.isScanDue) break;
@@ -100,6 +99,8 @@ export class Rounds {
       if (bytes >= backlog.scannedBytesMax) {
         await this.#add(keys, work);
         [keys, bytes] = [[], 0];
+        // A broken link makes this scan useless, and servers close links that are idle.
+        await Promise.all([source.flush(false), target.check()]);
       }
       if (backlog.isCrowded) await this.copyReported();
     }

@@ -67,8 +67,8 @@ export class StoreDestination implements Destination {
       await this.#writer.restoreFunctions(dumpOf(texts));
   }
 
-  check(): Promise<void> {
-    return this.#writer.check();
+  async check(): Promise<void> {
+    await Promise.all([this.#store.check(), this.#writer.check()]);
   }
 }
 

@@ -34,7 +34,7 @@ export class StoreSource implements Source {
   async flush(isLast: boolean): Promise<void> {
     const { store, listener, awaitLastReports } = this.#wish;
     if (isLast) await awaitLastReports?.();
-    await Promise.all([this.#tracking?.flush(), store.checkMasters()]);
+    await Promise.all([this.#tracking?.flush(), store.check()]);
     if (store.isPiazza) return;
     const swaps = await store.sumOf('commandstats', 'cmdstat_swapdb');
     if (swaps > (this.#swaps ?? swaps)) listener.missed();

@@ -138,8 +138,15 @@ export class Store {
     return [...texts].sort();
   }
 
-  /** @throws RefusedError with the code MOVED if a slot has another master by now. */
-  async checkMasters(): Promise<void> {
+  /**
+   * Uses every connection, so that no server closes one for being idle.
+   *
+   * @throws ConnectionError if one has ended; RefusedError with the code MOVED if a slot has another master by now.
+   */
+  async check(): Promise<void> {
+    const databases = [this.main, ...(await Promise.all(this.#databases.values()))];
+    const servers = databases.flatMap((database) => database?.servers ?? []);
+    await Promise.all(servers.map((server) => server.demand(['PING'])));
     if (this.masters[0]?.slots === undefined) return;
     const textOf = (masters: readonly Master[]): string =>
       JSON.stringify(masters.map(({ endpoint, slots }) => [endpoint.host, endpoint.port, slots]));
