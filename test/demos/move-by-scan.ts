@@ -26,7 +26,10 @@ const { values } = parseArgs({
   },
 });
 
-const cluster = await ClusterProcesses.start({ slaves: 3, coordination: ['--partitions', values.partitions] });
+const cluster = await ClusterProcesses.start({
+  slaves: 3,
+  coordination: ['--partitions', values.partitions],
+});
 const servers: OldRedis[] = [];
 
 async function hosted(program: string): Promise<OldRedis> {

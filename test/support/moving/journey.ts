@@ -16,6 +16,8 @@ export interface Journey extends Pace {
   readonly calmMs: number;
   /** For how long a cut-over may hold it. */
   readonly pauseSeconds: number;
+  /** Of the ring. */
+  readonly partitions: number;
   readonly tell: (line: string) => void;
 }
 
@@ -30,7 +32,10 @@ interface Leg {
 export async function travel(journey: Journey): Promise<void> {
   const [machine] = piazzaServers(1);
   if (machine === undefined) throw new Error('there is no piazza-server');
-  const [cluster] = await Promise.all([ClusterProcesses.start({ slaves: 2 }), machine.start()]);
+  const [cluster] = await Promise.all([
+    ClusterProcesses.start({ slaves: 2, coordination: ['--partitions', `${journey.partitions}`] }),
+    machine.start(),
+  ]);
   const servers: RealRedis[] = [];
   let application: Application | undefined;
   try {

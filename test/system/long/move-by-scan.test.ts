@@ -19,8 +19,8 @@ const library = (answer: number): string =>
 
 /** Each takes more than is read at once. */
 const LARGE = `
-local pad = string.rep('x', 2000)
-for n = 1, 2500 do
+local pad = string.rep('x', 16000)
+for n = 1, 300 do
   redis.call('HSET', 'large hash', n, pad)
   redis.call('RPUSH', 'large list', n .. pad)
   redis.call('ZADD', 'large zset', n / 7, n .. pad)
@@ -44,12 +44,15 @@ async function fill(redis: Redis): Promise<void> {
   ];
   for (const [name = '', ...args] of [...collections('{t}'), ...lines.map((line) => line.split(' '))])
     await redis.call(`${name}`, ...args);
+  await redis.set(Buffer.from('\x1b\xff\n', 'latin1'), 'odd name');
+  await redis.function('LOAD', library(1));
+}
+
+async function addLarge(redis: Redis): Promise<void> {
   await redis.eval(LARGE, 0);
   await redis.call('HPEXPIREAT', 'large hash', LATER, 'FIELDS', 1, 7);
   await redis.pexpireat('large list', LATER);
   await redis.setrange('large string', 17 << 20, 'end');
-  await redis.set(Buffer.from('\x1b\xff\n', 'latin1'), 'odd name');
-  await redis.function('LOAD', library(1));
 }
 
 const [REDIS_7, VALKEY] = [redis7(), valkey9()];
@@ -100,6 +103,7 @@ describeWith(VALKEY.program === undefined ? VALKEY : redis8(), 'a move by scan',
     await caughtUp('move-in', '--by', 'scan', '--listen', '0', ...dir('in'), ...old.optionsAs('from'));
     await move?.kill();
     await old.first.del('plain');
+    await addLarge(old.first);
     await caughtUp('move-in', '--listen', '0', ...dir('in'));
     await old.first.xack('events', 'workers', '1-1');
     await old.first.xgroup('CREATE', 'empty', 'workers', '$', 'MKSTREAM');
@@ -113,7 +117,7 @@ describeWith(VALKEY.program === undefined ? VALKEY : redis8(), 'a move by scan',
   it('is followed by a compare that names each difference', async () => {
     const redis = old.first;
     await redis.config('SET', 'min-replicas-to-write', '0');
-    await redis.lset('large list', 1_234, 'other');
+    await redis.lset('large list', 123, 'other');
     await redis.pexpireat('session', LATER + 5_000);
     await redis.call('HPERSIST', 'large hash', 'FIELDS', 1, 7);
     await redis.xack('events', 'workers', '2-1');
@@ -181,7 +185,7 @@ describeWith(
 
     it('moves into piazza-server, a ring and Valkey, and loses no job, increment or session', async () => {
       const told: string[] = [];
-      const pace = { tickMs: 100, sessionMs: 30_000, calmMs: 200, pauseSeconds: 20 };
+      const pace = { tickMs: 100, sessionMs: 30_000, calmMs: 200, pauseSeconds: 20, partitions: 4 };
       await travel({ source, target: VALKEY.program ?? '', tell: (line) => told.push(line), ...pace }).catch(
         (error: unknown) => {
           throw new Error(told.join('\n'), { cause: error });

@@ -84,7 +84,9 @@ export class ScanMover {
   async run(signal: AbortSignal): Promise<void> {
     try {
       while (!signal.aborted)
-        await inScope(signal, (scope) => this.#follow(scope)).catch((error: unknown) => this.#onBreak(error, signal));
+        await inScope(signal, (scope) => this.#follow(scope)).catch((error: unknown) =>
+          this.#onBreak(error, signal),
+        );
     } catch (error) {
       this.#end = { error };
       throw error;

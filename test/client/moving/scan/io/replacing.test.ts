@@ -9,7 +9,10 @@ import { payloadOf } from '../../../../../src/redis/rdb/payload.ts';
 import { type CollectionType, typeWith } from '../../../../../src/redis/types/table.ts';
 
 function dumped(name: CollectionType, words: readonly string[], scores: readonly number[] = []): Value {
-  const value = encodeContents(typeWith(name, scores), false, { texts: words.map((word) => Buffer.from(word)), scores });
+  const value = encodeContents(typeWith(name, scores), false, {
+    texts: words.map((word) => Buffer.from(word)),
+    scores,
+  });
   return { payload: payloadOf({ value, isCollection: true }), expiresAtMs: 99 };
 }
 
@@ -21,7 +24,8 @@ async function commandsOf(value: Value | undefined, dialect: Dialect): Promise<r
   return commands;
 }
 
-const namesOf = (commands: readonly Words[]): string => [...new Set(commands.map(([name]) => name))].join(' ');
+const namesOf = (commands: readonly Words[]): string =>
+  [...new Set(commands.map(([name]) => name))].join(' ');
 
 describe('the commands that replace a key', () => {
   it('give Redis a hash with times field by field, and Piazza at once', async () => {
@@ -35,7 +39,12 @@ describe('the commands that replace a key', () => {
     const items = Array.from({ length: 20_000 }, (_, index) => `${index}`);
     const commands = await commandsOf(dumped('list', items), 'piazza');
     expect(namesOf(commands)).to.equal('UNLINK RPUSH PEXPIREAT');
-    expect(commands.slice(1, -1).flatMap((words) => words.slice(2)).join()).to.equal(items.join());
+    expect(
+      commands
+        .slice(1, -1)
+        .flatMap((words) => words.slice(2))
+        .join(),
+    ).to.equal(items.join());
     expect(namesOf(await commandsOf(dumped('list', items), 'redis'))).to.equal('RESTORE');
   });
 
