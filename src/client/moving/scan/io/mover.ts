@@ -7,6 +7,8 @@ import type { Key } from '../../../../common/ids.ts';
 import type { World } from '../../../cli/world.ts';
 import { AbortedError, PiazzaError, RefusedError } from '../../../errors.ts';
 import { judge } from '../../../retry.ts';
+import type { Mover } from '../../run/io/plan.ts';
+import type { MoveProgress } from '../../run/progress.ts';
 import type { IsSkipped } from '../../skipped-keys.ts';
 import { inScope } from '../../store/io/scope.ts';
 import { Backlog } from '../backlog.ts';
@@ -21,16 +23,6 @@ const [PAUSE_MS_MIN, PAUSE_MS_MAX] = [100, 2_000];
 
 /** What a Redis answers during a failover, a restart, a long script, or while slots move. */
 const PASSING = ['MOVED', 'ASK', 'TRYAGAIN', 'CLUSTERDOWN', 'LOADING', 'BUSY', 'MASTERDOWN', 'READONLY'];
-
-export interface ScanProgress {
-  /** `waiting`: the source reports no changes, so the one copy is made by `finish`. */
-  readonly phase: 'copying' | 'following' | 'waiting';
-  /** Found by the present scan, and how many the source had at its start. */
-  readonly keys: number;
-  readonly keysInAll: number;
-  /** All that the source did so long ago is copied. Undefined unless it is following. */
-  readonly lagMs: number | undefined;
-}
 
 export interface Means {
   readonly open: OpenEnds;
@@ -47,13 +39,13 @@ interface Waiter {
   readonly reject: (error: unknown) => void;
 }
 
-export class ScanMover {
+export class ScanMover implements Mover {
   readonly #means: Means;
   readonly #backlog: Backlog;
   readonly #tally: Tally = { keys: 0, keysInAll: 0, hasRescanned: false };
   readonly #waiters: Waiter[] = [];
   readonly #said = new Set<string>();
-  #phase: ScanProgress['phase'] = 'copying';
+  #phase: MoveProgress['phase'] = 'copying';
   /** When the last whole round began. */
   #copiedUntilMs = 0;
   #rest = new AbortController();
@@ -68,7 +60,7 @@ export class ScanMover {
     this.#backlog = means.backlog ?? new Backlog();
   }
 
-  get progress(): ScanProgress {
+  get progress(): MoveProgress {
     const { keys, keysInAll } = this.#tally;
     const lagMs =
       this.#phase === 'following' ? this.#means.world.monotonicMs() - this.#copiedUntilMs : undefined;
@@ -96,12 +88,11 @@ export class ScanMover {
     }
   }
 
-  /** While it runs: resolves when all that the source has done before this call is copied. */
   catchUp(): Promise<void> {
     return this.#awaitRound(false);
   }
 
-  /** The same once writers stand still. If the source reports no changes, all is copied now. */
+  /** If the source reports no changes, all is copied now. */
   finish(): Promise<void> {
     return this.#awaitRound(true);
   }

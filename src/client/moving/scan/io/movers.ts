@@ -1,6 +1,7 @@
 /** The scan mover with its ends, for a move in and for a move out. */
 import type { Context } from '../../../cli/commands/command.ts';
 import { Target } from '../../io/target.ts';
+import { withSignal } from '../../run/io/tasks.ts';
 import { skipping } from '../../skipped-keys.ts';
 import type { Endpoint } from '../../source/io/server.ts';
 import { ownEndpoints, Store } from '../../store/io/store.ts';
@@ -11,8 +12,6 @@ import { PiazzaWriter } from './piazza-writer.ts';
 import { RedisWriter } from './redis-writer.ts';
 import { StoreDestination } from './store-destination.ts';
 import { StoreSource } from './store-source.ts';
-
-export type { ScanMover };
 
 interface Wish {
   /** If the target is a Piazza, this move must have begun there. */
@@ -73,7 +72,7 @@ const moverOf = ({ world }: Context, { skip, say }: Wish, open: OpenEnds): ScanM
 
 /** It repeats no write after the signal, so none can overtake those of the next ends. */
 const targetOf = (context: Context, signal: AbortSignal): Promise<Target> =>
-  Target.open({ ...context, call: { ...context.call, signal } });
+  Target.open(withSignal(context, signal));
 
 /** The node that was named may be the one that has failed, so the nodes that were seen last are tried after it. */
 function reopening(named: Endpoint): (signal: AbortSignal) => Promise<Store> {
