@@ -146,8 +146,9 @@ export class MoveOut {
         other: to,
         direction: 'out',
         skip,
-        catchUp: () => mover.catchUp(),
-        mayKeepExpired: mover.mayKeepExpired,
+        // Keys go on expiring. A Piazza keeps each until that is reported, and a Redis counts it until it comes upon it.
+        catchUp: () => (piazza === undefined ? mover.catchUp() : mover.finish()),
+        mayKeepExpired: piazza === undefined || mover.mayKeepExpired,
       });
     const commit = async (): Promise<void> => {
       if (piazza === undefined) return directory.update({ isCutOver: true });
