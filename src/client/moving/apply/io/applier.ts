@@ -11,6 +11,7 @@ import { setMaxListeners } from 'node:events';
 
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { isWord } from '../../../../redis/commands/parse/word.ts';
+import { newReader, newSkimmingReader } from '../../../cli/backup/dump-file.ts';
 import type { Context } from '../../../cli/commands/command.ts';
 import { PiazzaError, RefusedError } from '../../../errors.ts';
 import type { Words } from '../../../words.ts';
@@ -22,7 +23,7 @@ import { offsetAt, positionInStream, type ResumePoint } from '../positions.ts';
 import type { ApplyEnd, ApplyProgress } from '../progress.ts';
 import { StreamReader } from '../stream-reader.ts';
 import { BatchSender } from './batch-sender.ts';
-import { DumpPass } from './dump-passes.ts';
+import { type DumpMeans, DumpPass } from './dump-passes.ts';
 import { numberSetting } from './number-setting.ts';
 import type { SpoolReader } from './spool-reader.ts';
 
@@ -45,6 +46,8 @@ const RELEASE_MS = 1_000;
 
 /** How long a batch may take, at least. It comes behind megabytes of others, perhaps on a slow disk. */
 const BATCH_MS = 30_000;
+
+const NO_COUNTS = { dumpBytes: 0, keys: 0, commands: 0, divided: 0, skipped: 0 };
 
 /** It runs once. */
 export class Applier {
@@ -71,8 +74,8 @@ export class Applier {
   }
 
   get progress(): ApplyProgress {
-    const { dumpBytes = 0, keys = 0, skipped: keysSkipped = 0 } = this.#dump?.counts ?? {};
-    const { commands = 0, divided = 0, skipped = 0 } = this.#stream?.counts ?? {};
+    const { dumpBytes, keys, skipped: keysSkipped } = this.#dump?.counts ?? NO_COUNTS;
+    const { commands, divided, skipped } = this.#stream?.counts ?? NO_COUNTS;
     const offset = this.#offset;
     const phase = offset !== undefined ? 'following' : this.#isChecked ? 'copying' : 'checking';
     return { phase, dumpBytes, offset, keys, commands, divided, skipped: keysSkipped + skipped };
@@ -122,13 +125,22 @@ export class Applier {
     const databases = await numberSetting(this.#context, 'databases');
     const means = { spool: this.#spool, signal: this.#halt.signal, isSkipped: this.#isSkipped, databases };
     // An earlier start has checked it before it wrote anything.
-    if (sender.queues.markMax === 0) await (this.#dump = new DumpPass(means)).check();
+    if (sender.queues.markMax === 0) await this.#checkDump(means);
     this.#isChecked = true;
-    this.#dump = new DumpPass(means);
+    this.#dump = new DumpPass(means, newReader());
     const database = await this.#dump.copy(sender, (text) =>
       this.#changeFunctions(target, ['LOAD', 'REPLACE', text]),
     );
     return { offset: this.#spool.dumpOffset, database };
+  }
+
+  /** A skim takes a long string of packed items for one item that is too long. So only a full reading may refuse a dump. */
+  async #checkDump(means: DumpMeans): Promise<void> {
+    this.#dump = new DumpPass(means, newSkimmingReader());
+    if ((await this.#dump.check()) === undefined) return;
+    this.#dump = new DumpPass(means, newReader());
+    const refusal = await this.#dump.check();
+    if (refusal !== undefined) throw refusal;
   }
 
   async #follow(target: Target, sender: BatchSender, stream: StreamReader): Promise<void> {
@@ -139,12 +151,8 @@ export class Applier {
       stream.push(chunk);
       for (let pause = stream.read(); pause.kind !== 'hungry'; pause = stream.read()) {
         if (pause.kind === 'flushed') throw new Ended(pause);
-        if (pause.kind !== 'functions') await sender.untilRoom();
-        else {
-          // Then a later start repeats at most these, which can be repeated, and no earlier ones.
-          await sender.untilSettled();
-          for (const args of pause.commands) await this.#changeFunctions(target, repeatable(args));
-        }
+        if (pause.kind === 'functions') await this.#onFunctions(target, sender, pause.commands);
+        else await sender.untilRoom();
       }
       sender.sendDue();
       this.#noteCommitted(sender.queues);
@@ -164,6 +172,16 @@ export class Applier {
       await this.#spool.release(next);
       [released, releasedAtMs] = [next, world.monotonicMs()];
     }
+  }
+
+  /** All marks come first, so that a later start repeats at most these commands, and no earlier ones. */
+  async #onFunctions(
+    target: Target,
+    sender: BatchSender,
+    commands: readonly (readonly Buffer[])[],
+  ): Promise<void> {
+    await sender.untilSettled();
+    for (const args of commands) await this.#changeFunctions(target, repeatable(args));
   }
 
   async #changeFunctions(target: Target, words: Words): Promise<void> {

@@ -87,7 +87,9 @@ export class Sides {
     const { here, there, catchUp, signal } = this.#means;
     const watched = KeyMap.of(keys);
     const touched = new KeyMap<true>();
-    const changed = (key: Key): void => void (watched.has(key) && touched.set(key, true));
+    const changed = (key: Key): void => {
+      if (watched.has(key)) touched.set(key, true);
+    };
     const listener = { changed, missed: () => keys.forEach(changed) };
     const trackings = await Promise.all([here, there].map((store) => Tracking.open(store, listener, signal)));
     const before = new KeyMap<Pair>();
@@ -134,6 +136,7 @@ export class Sides {
 async function digestOf(value: Value, nowMs: number): Promise<Digest> {
   const digest = new Digest(value.expiresAtMs, nowMs);
   if ('payload' in value) digest.addPayload(value.payload);
+  else if ('chunks' in value) for await (const chunk of value.chunks) digest.addChunk(chunk);
   else for await (const part of value.pages) digest.addPart(part);
   return digest;
 }

@@ -7,6 +7,8 @@ import type { Key } from '../../../../common/ids.ts';
 import type { World } from '../../../cli/world.ts';
 import { AbortedError, PiazzaError, RefusedError } from '../../../errors.ts';
 import { judge } from '../../../retry.ts';
+import type { Mover } from '../../run/io/plan.ts';
+import type { MoveProgress } from '../../run/progress.ts';
 import type { IsSkipped } from '../../skipped-keys.ts';
 import { inScope } from '../../store/io/scope.ts';
 import { Backlog } from '../backlog.ts';
@@ -21,16 +23,6 @@ const [PAUSE_MS_MIN, PAUSE_MS_MAX] = [100, 2_000];
 
 /** What a Redis answers during a failover, a restart, a long script, or while slots move. */
 const PASSING = ['MOVED', 'ASK', 'TRYAGAIN', 'CLUSTERDOWN', 'LOADING', 'BUSY', 'MASTERDOWN', 'READONLY'];
-
-export interface ScanProgress {
-  /** `waiting`: the source reports no changes, so the one copy is made by `finish`. */
-  readonly phase: 'copying' | 'following' | 'waiting';
-  /** Found by the present scan, and how many the source had at its start. */
-  readonly keys: number;
-  readonly keysInAll: number;
-  /** All that the source did so long ago is copied. Undefined unless it is following. */
-  readonly lagMs: number | undefined;
-}
 
 export interface Means {
   readonly open: OpenEnds;
@@ -47,12 +39,13 @@ interface Waiter {
   readonly reject: (error: unknown) => void;
 }
 
-export class ScanMover {
+export class ScanMover implements Mover {
   readonly #means: Means;
   readonly #backlog: Backlog;
   readonly #tally: Tally = { keys: 0, keysInAll: 0, hasRescanned: false };
   readonly #waiters: Waiter[] = [];
-  #phase: ScanProgress['phase'] = 'copying';
+  readonly #said = new Set<string>();
+  #phase: MoveProgress['phase'] = 'copying';
   /** When the last whole round began. */
   #copiedUntilMs = 0;
   #rest = new AbortController();
@@ -67,7 +60,7 @@ export class ScanMover {
     this.#backlog = means.backlog ?? new Backlog();
   }
 
-  get progress(): ScanProgress {
+  get progress(): MoveProgress {
     const { keys, keysInAll } = this.#tally;
     const lagMs =
       this.#phase === 'following' ? this.#means.world.monotonicMs() - this.#copiedUntilMs : undefined;
@@ -83,7 +76,9 @@ export class ScanMover {
   async run(signal: AbortSignal): Promise<void> {
     try {
       while (!signal.aborted)
-        await inScope(signal, (scope) => this.#follow(scope)).catch((error) => this.#onBreak(error, signal));
+        await inScope(signal, (scope) => this.#follow(scope)).catch((error: unknown) =>
+          this.#onBreak(error, signal),
+        );
     } catch (error) {
       this.#end = { error };
       throw error;
@@ -93,12 +88,11 @@ export class ScanMover {
     }
   }
 
-  /** While it runs: resolves when all that the source has done before this call is copied. */
   catchUp(): Promise<void> {
     return this.#awaitRound(false);
   }
 
-  /** The same once writers stand still. If the source reports no changes, all is copied now. */
+  /** If the source reports no changes, all is copied now. */
   finish(): Promise<void> {
     return this.#awaitRound(true);
   }
@@ -112,7 +106,8 @@ export class ScanMover {
   async #onBreak(error: unknown, signal: AbortSignal): Promise<void> {
     if (signal.aborted && error instanceof PiazzaError) return;
     if (!this.#hasOpened || !isPassing(error)) throw error;
-    if (this.#failures === 0) this.#means.say(`${error.message}; both sides will be scanned again`);
+    const why = error instanceof RefusedError ? `${error.code} ${error.message}` : error.message;
+    if (this.#failures === 0) this.#means.say(`${why}; both sides will be scanned again`);
     this.#phase = 'copying';
     await this.#means.world.sleep(Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** this.#failures), signal);
     this.#failures += 1;
@@ -122,16 +117,18 @@ export class ScanMover {
     const { open, world, isSkipped } = this.#means;
     const backlog = this.#backlog;
     backlog.miss();
-    const changed = (key: Key): void => void (isSkipped(key) || backlog.report(key));
+    const changed = (key: Key): void => {
+      if (!isSkipped(key)) backlog.report(key);
+    };
     const ends = await open({ changed, missed: () => backlog.miss() }, signal);
-    this.#onOpened(ends);
+    await this.#onOpened(ends);
     const rounds = new Rounds(ends, { backlog, isSkipped, tally: this.#tally });
     signal.addEventListener('abort', () => this.#rest.abort());
     while (!signal.aborted) {
       const startMs = world.monotonicMs();
       const waiters = [...this.#waiters];
       const isWhole = await (this.#isUntracked
-        ? this.#copyOnce(rounds, waiters)
+        ? this.#copyOnce(ends, rounds, waiters)
         : this.#round(ends, rounds, waiters));
       if (!isWhole) continue;
       [this.#copiedUntilMs, this.#failures] = [startMs, 0];
@@ -141,17 +138,23 @@ export class ScanMover {
     }
   }
 
-  #onOpened({ source }: Ends): void {
-    const isUntracked = source.reports === 'none';
-    if (isUntracked && !this.#isUntracked)
-      this.#means.say(
+  async #onOpened({ source }: Ends): Promise<void> {
+    [this.#hasOpened, this.#isUntracked] = [true, source.reports === 'none'];
+    if (this.#isUntracked)
+      this.#sayOnce(
         'the source forbids CLIENT TRACKING, so all is copied at the cut-over, while writers stand still',
       );
-    [this.#hasOpened, this.#isUntracked] = [true, isUntracked];
+    if ((await source.libraries()) === undefined)
+      this.#sayOnce('the source forbids FUNCTION DUMP, so its functions are not copied');
+  }
+
+  #sayOnce(line: string): void {
+    if (!this.#said.has(line)) this.#means.say(line);
+    this.#said.add(line);
   }
 
   /** Returns whether all is copied that the source had done before it. */
-  async #round({ source }: Ends, rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
+  async #round({ source, target }: Ends, rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
     const backlog = this.#backlog;
     const isScanDue = (): boolean => backlog.isScanDue;
     await source.flush(waiters.some(({ isLast }) => isLast));
@@ -164,14 +167,15 @@ export class ScanMover {
     }
     await rounds.copyReported();
     if (waiters.length > 0) await rounds.copyUnreported();
+    await target.check();
     return !isScanDue();
   }
 
-  async #copyOnce(rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
+  async #copyOnce({ target }: Ends, rounds: Rounds, waiters: readonly Waiter[]): Promise<boolean> {
     if (!waiters.some(({ isLast }) => isLast)) return true;
     this.#phase = 'copying';
     await rounds.scan();
-    await rounds.copyUnreported();
+    await target.check();
     return true;
   }
 
