@@ -12,12 +12,19 @@ export interface Pair {
   readonly there: Digest | undefined;
 }
 
-/** Undefined if they are equal. */
-export function differenceOf({ here, there }: Pair): string | undefined {
+/** Before 7.0, Redis sends its replicas durations. So keys live longer here, by whatever the lag was when they were written. */
+export const sendsDurations = (version: string): boolean => Number.parseInt(version, 10) < 7;
+
+/** Undefined if they are equal. `mayLiveLonger`: a later expiry time here is no difference. */
+export function differenceOf({ here, there }: Pair, mayLiveLonger = false): string | undefined {
   if (here === undefined) return there === undefined ? undefined : 'only there';
   if (there === undefined) return 'only here';
   if (here.type !== there.type) return `type: ${here.type} here, ${there.type} there`;
-  return valueDifference(here, there) ?? streamDifference(here, there) ?? timeDifference(here, there);
+  return (
+    valueDifference(here, there) ??
+    streamDifference(here, there) ??
+    timeDifference(here, there, mayLiveLonger)
+  );
 }
 
 /** Whether neither side has changed between two readings. */
@@ -38,8 +45,9 @@ function streamDifference(here: Digest, there: Digest): string | undefined {
   return here.pending === there.pending ? undefined : 'other pending ids';
 }
 
-function timeDifference(here: Digest, there: Digest): string | undefined {
-  if (!areNear(here.expiresAtMs, there.expiresAtMs))
+function timeDifference(here: Digest, there: Digest, mayLiveLonger: boolean): string | undefined {
+  const livesLonger = (here.expiresAtMs ?? -Infinity) > (there.expiresAtMs ?? Infinity);
+  if (!areNear(here.expiresAtMs, there.expiresAtMs) && !(mayLiveLonger && livesLonger))
     return `expires ${timeText(here.expiresAtMs)} here, ${timeText(there.expiresAtMs)} there`;
   const [ours, theirs] = [here.keptTimes, there.keptTimes];
   const areAllNear =

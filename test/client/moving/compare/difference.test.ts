@@ -47,6 +47,20 @@ describe('the difference between two values', () => {
     );
   });
 
+  it('is none for a later time here, if the source sends durations', () => {
+    const at = (expiresAtMs?: number): Digest => dumped(Buffer.from('a'), { expiresAtMs });
+    const [early, late] = [at(NOW + 1_000), at(NOW + 60_000)];
+    const pairs = [
+      [late, early],
+      [early, late],
+      [at(), early],
+      [late, at()],
+    ];
+    const equal = pairs.map(([here, there]) => differenceOf({ here, there }, true) === undefined);
+    expect(equal).to.deep.equal([true, false, false, false]);
+    expect(between(late, early)).to.match(/^expires at/);
+  });
+
   it('is none for a string that comes in chunks', () => {
     const chunked = new Digest(undefined, NOW);
     for (const chunk of ['ab', '', 'c']) chunked.addChunk(Buffer.from(chunk));

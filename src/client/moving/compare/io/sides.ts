@@ -13,7 +13,7 @@ import { batchesOf } from '../../store/io/database.ts';
 import type { Store } from '../../store/io/store.ts';
 import { Tracking } from '../../store/io/tracking.ts';
 import { type Value, valuesOf } from '../../store/io/values.ts';
-import { differenceOf, isUnchanged, libraryDifferences, type Pair } from '../difference.ts';
+import { differenceOf, isUnchanged, libraryDifferences, type Pair, sendsDurations } from '../difference.ts';
 import { Digest } from '../digest.ts';
 
 /** How often a key is given the time to hold still. */
@@ -64,7 +64,7 @@ export class Sides {
       const isStill = (now: Suspect): boolean =>
         !touched.has(now.key) && isUnchanged(before.get(now.key) ?? now, now);
       for (const suspect of after.filter(isStill))
-        differences.push({ database, key: suspect.key, what: differenceOf(suspect) ?? '' });
+        differences.push({ database, key: suspect.key, what: this.#differenceOf(suspect) ?? '' });
       changing = after.filter((suspect) => !isStill(suspect)).map(({ key }) => key);
     }
     return { differences, changing };
@@ -81,6 +81,10 @@ export class Sides {
     if (first === undefined || first.length === 0) return first;
     await catchUp();
     return read();
+  }
+
+  #differenceOf(pair: Pair): string | undefined {
+    return differenceOf(pair, sendsDurations(this.#means.there.version));
   }
 
   async #readTwice(database: number, keys: readonly Key[]) {
@@ -113,7 +117,7 @@ export class Sides {
       ]);
       for (const key of batch) {
         const suspect = { key, here: ours.get(key), there: theirs.get(key) };
-        if (differenceOf(suspect) !== undefined) suspects.push(suspect);
+        if (this.#differenceOf(suspect) !== undefined) suspects.push(suspect);
       }
     }
     return suspects;
