@@ -44,6 +44,8 @@ export class SourceFence implements Fence {
   #masters: readonly Server[] = [];
   #areWritersStopped = false;
   #isFenced = false;
+  /** Resolves when a source without a fence was watched long enough. The rest is copied meanwhile. */
+  #watched = Promise.resolve();
 
   /** `find` gives the masters, and rejects if the move does not fit them any more. */
   constructor(means: FenceMeans, find: () => Promise<readonly Server[]>, witness: Witness) {
@@ -77,12 +79,11 @@ export class SourceFence implements Fence {
     if (!this.#isFenced && !this.#areWritersStopped) throw cannotFence(this.#masters[held.indexOf(false)]);
     if (signal.aborted) return;
     await this.#witness.begin(this.#masters, this.#isFenced);
-    if (this.#isFenced) return;
-    await this.#means.world.sleep(STILL_MS, signal);
-    await this.#expectNoWrites(signal);
+    if (!this.#isFenced) this.#watched = this.#means.world.sleep(STILL_MS, signal);
   }
 
   async verify(signal: AbortSignal): Promise<void> {
+    await this.#watched;
     const now = await this.#find();
     const isSame = now.map(({ name }) => name).join() === this.#masters.map(({ name }) => name).join();
     if (!isSame || (this.#isFenced && (await Promise.all(now.map(refusesWrites))).includes(false)))
