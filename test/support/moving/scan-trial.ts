@@ -8,15 +8,7 @@ import { HOST } from '../processes/cluster-processes.ts';
 import { pause, type Program } from '../processes/program.ts';
 import { MixedWriters } from './mixed-writers.ts';
 import type { OldRedis } from './old-redis.ts';
-import {
-  disturb,
-  expectDone,
-  expectEqual,
-  runClient,
-  STANDSTILL_MS_MAX,
-  startClient,
-  type Trial,
-} from './trial.ts';
+import { disturb, expectEqual, STANDSTILL_MS_MAX, startClient, type Trial } from './trial.ts';
 
 /** As a hosted service gives them. */
 export const HOSTED_RULES = ['+@all', '-psync', '-sync', '-replconf', '-config'];
@@ -28,11 +20,14 @@ export async function inAndOutByScan(trial: Omit<Trial, 'links' | 'options'>, ne
   const counters = new Map<string, number>();
   try {
     const [source, target] = [trial.old.client(), next.client()];
-    await moveUnderLoad({ ...trial, links }, { command: 'move-in', source, target: piazza, counters });
-    await moveUnderLoad(
-      { ...trial, links, old: next },
-      { command: 'move-out', source: piazza, target, counters },
-    );
+    const standstills = [
+      await moveUnderLoad({ ...trial, links }, { command: 'move-in', source, target: piazza, counters }),
+      await moveUnderLoad(
+        { ...trial, links, old: next },
+        { command: 'move-out', source: piazza, target, counters },
+      ),
+    ];
+    expect(Math.max(...standstills), 'the longest standstill').to.be.below(STANDSTILL_MS_MAX);
   } finally {
     piazza.disconnect();
   }
@@ -46,7 +41,8 @@ interface Way {
   readonly counters: Map<string, number>;
 }
 
-async function moveUnderLoad(trial: Trial, { command, source, target, counters }: Way): Promise<void> {
+/** Returns for how long writers stood still. */
+async function moveUnderLoad(trial: Trial, { command, source, target, counters }: Way): Promise<number> {
   const { old, cluster, tell } = trial;
   const { port } = cluster.ports;
   const isIn = command === 'move-in';
@@ -70,21 +66,31 @@ async function moveUnderLoad(trial: Trial, { command, source, target, counters }
     );
     // Without CONFIG, the operator stops the writers.
     if (isIn) await writers.stop();
-    expectDone(await runClient(port, ...move, '--cut-over', ...(isIn ? ['--writers-stopped'] : [])));
-    const stillMs = performance.now() - writers.lastWriteMs;
-    tell(
-      `${starts[0]?.lines.find((line) => line.startsWith('cut over'))}; writers stood still for ${Math.round(stillMs)} ms`,
+    const [line, stillMs] = await cutOver(
+      startClient(port, ...move, '--cut-over', ...(isIn ? ['--writers-stopped'] : [])),
+      writers,
     );
+    tell(`${line}; writers stood still for ${Math.round(stillMs)} ms`);
     await writers.stop();
     await expectEqual(trial, 'after the cut-over');
     expect(writers.errors).to.deep.equal([]);
     for (const [key, count] of writers.counters) counters.set(key, count + (counters.get(key) ?? 0));
     for (const [key, count] of counters) expect(await target.get(key), key).to.equal(`${count}`);
-    expect(stillMs).to.be.below(STANDSTILL_MS_MAX);
+    return stillMs;
   } catch (error) {
     for (const { lines, tail } of starts.toReversed()) tell([...lines, tail].join('\n'));
     throw error;
   } finally {
     await Promise.all([writers.stop(), ...starts.map((one) => one.kill())]);
   }
+}
+
+async function cutOver(
+  order: Program,
+  writers: MixedWriters,
+): Promise<readonly [line: string, stillMs: number]> {
+  const line = await order.line('cut over');
+  const stillMs = performance.now() - writers.lastWriteMs;
+  expect((await order.ended).status, order.tail).to.equal(0);
+  return [line, stillMs];
 }

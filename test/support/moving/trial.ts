@@ -109,13 +109,13 @@ export async function expectEqual({ old, cluster, tell }: Trial, when: string): 
   expect(status).to.equal(0);
 }
 
-export function expectDone({ status, out, err }: ToolEnd): string {
+function expectDone({ status, out, err }: ToolEnd): string {
   expect(status, out + err).to.equal(0);
   return out;
 }
 
 /** From the last write that the source has taken to the first that the cluster takes. */
-export async function standstill(piazza: Redis, writers: MixedWriters): Promise<number> {
+async function standstill(piazza: Redis, writers: MixedWriters): Promise<number> {
   await until('writable', async () => (await piazza.set('probe', 1, 'PX', 1)) === 'OK');
   return performance.now() - writers.lastWriteMs;
 }
