@@ -1,9 +1,9 @@
 /**
  * The demo `move-in` by scan: from a user without PSYNC and CONFIG into a ring, and out again, under the same load and faults.
  *
- *   npm run demo -- move-by-scan [--source redis-server] [--target valkey-server] [--masters 3] [--partitions 16] [--rate 5000] [--faults 2]
+ *   npm run demo -- move-by-scan [--source redis-server] [--target valkey-server] [--masters 3] [--partitions 4] [--rate 5000] [--faults 2]
  *
- * `--source` and `--target` are programs: Redis or Valkey. With `--masters`, both are clusters.
+ * `--source` and `--target` are programs: Redis or Valkey. With `--masters`, both are clusters. Two processors serve few partitions at this rate.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ const { values } = parseArgs({
     source: { type: 'string', default: 'redis-server' },
     target: { type: 'string', default: valkey9().program ?? 'redis-server' },
     masters: { type: 'string', default: '1' },
-    partitions: { type: 'string', default: '16' },
+    partitions: { type: 'string', default: '4' },
     rate: { type: 'string', default: '5000' },
     faults: { type: 'string', default: '2' },
   },
