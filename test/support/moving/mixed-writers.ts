@@ -48,6 +48,7 @@ export class MixedWriters {
   readonly counters = new Map<string, number>();
   readonly #client: Redis | Cluster;
   #isStopped = false;
+  #usesScripts = true;
   #running: Promise<void> = Promise.resolve();
 
   constructor(client: Redis | Cluster) {
@@ -58,6 +59,8 @@ export class MixedWriters {
     for (let group = 0; group < GROUPS; group += 1)
       if ((await this.#client.exists(`${tagOf(group)}stream`)) === 0)
         await this.#client.xgroup('CREATE', `${tagOf(group)}stream`, 'group', '$', 'MKSTREAM');
+    // There they would pass the fence, and keep the move from being cut over.
+    this.#usesScripts = !(await this.#client.info('server')).includes('redis_version:6.');
     this.#running = this.#run(perSecond);
   }
 
@@ -73,7 +76,7 @@ export class MixedWriters {
       const nowMs = performance.now();
       due = Math.min(BURST_MAX, due + ((nowMs - atMs) * perSecond) / 1_000);
       for (atMs = nowMs; due > 0; n += 1) {
-        const commands = round(tagOf(n % GROUPS), n);
+        const commands = round(tagOf(n % GROUPS), n).filter(([name]) => this.#usesScripts || name !== 'EVAL');
         sent.push(this.#send(commands, n % 7 === 0));
         due -= commands.length;
       }

@@ -106,7 +106,9 @@ export class SourceFence implements Fence {
 
   async #expectNoWrites(signal: AbortSignal): Promise<void> {
     const [write] = await this.#witness.writes(signal);
-    if (write !== undefined) throw moveError(`the writers do not stand still: ${write}`);
+    if (write === undefined) return;
+    const advice = this.#isFenced ? '; scripts pass the fence before Redis 7: stop the writers yourself' : '';
+    throw moveError(`the writers do not stand still: ${write}${advice}`);
   }
 
   #recordOf({ name }: Server): FenceRecord | undefined {

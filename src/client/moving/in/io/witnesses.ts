@@ -65,7 +65,10 @@ export class CountWitness implements Witness {
   #counts = new Map<Server, number>();
 
   async begin(masters: readonly Server[], isFenced: boolean): Promise<void> {
-    this.#counts = await countsAt(isFenced ? [] : masters);
+    const areOpen = await Promise.all(
+      masters.map(async (server) => !isFenced || (await letsScriptsPass(server))),
+    );
+    this.#counts = await countsAt(masters.filter((_, index) => areOpen[index]));
   }
 
   async writes(): Promise<readonly string[]> {
@@ -82,6 +85,9 @@ export class CountWitness implements Witness {
     this.#counts.clear();
   }
 }
+
+const letsScriptsPass = async (server: Server): Promise<boolean> =>
+  Number.parseInt((await server.info('server')).get('redis_version') ?? '', 10) < 7;
 
 async function countsAt(servers: readonly Server[]): Promise<Map<Server, number>> {
   const countAt = async (server: Server): Promise<[Server, number]> => {
