@@ -3,8 +3,8 @@ import type { SlaveStatus } from '../../../common/message/admin.ts';
 import { bytesText, counted, durationText } from '../../../common/text/amounts.ts';
 import { type CheckFinding, type ClusterFacts, keyCountsOf, type SourceFacts, sumOf } from './finding.ts';
 
-/** Of `npm run bench -- moving-in`, on two processors for all servers. */
-const KEYS_PER_SECOND = 30_000;
+/** Cautious guesses. `npm run bench -- moving-in` measures the first. */
+const KEYS_PER_SECOND = 15_000;
 const BYTES_PER_SECOND = 20 << 20;
 
 /** For each byte of Redis' memory. Short strings take 1.6 (`npm run bench -- holding`), and the log needs some. */
