@@ -98,7 +98,7 @@ export async function sendOrder(
   signal.addEventListener('abort', withdraw);
   holder.write(jsonLine(wish));
   try {
-    for await (const received of linesFrom(holder)) {
+    for await (const received of holder.destroyed ? [] : linesFrom(holder)) {
       const { line = '', isDone, code } = parsed(received, answerShape) ?? {};
       if (code !== undefined) throw new RefusedError(code, line);
       if (isDone === true) return;

@@ -59,9 +59,10 @@ async function holderAmong(place: string, own: string): Promise<Socket | undefin
     const socket = connect(join(place, name));
     try {
       await once(socket, 'connect');
-      return socket;
+      // The holder may end at any time. That shows as a closed connection.
+      return socket.on('error', () => undefined);
     } catch (error) {
-      if (!['ECONNREFUSED', 'ENOENT'].includes(codeOf(error) ?? '')) throw error;
+      if (!['ECONNREFUSED', 'ECONNRESET', 'ENOENT'].includes(codeOf(error) ?? '')) throw error;
       await rm(join(place, name), { force: true });
     }
   }
