@@ -4,7 +4,7 @@ import { bytesText, counted, durationText } from '../../../common/text/amounts.t
 import { type CheckFinding, type ClusterFacts, keyCountsOf, type SourceFacts, sumOf } from './finding.ts';
 
 /** Cautious guesses. `npm run bench -- moving-in` measures the first. */
-const KEYS_PER_SECOND = 15_000;
+const KEYS_PER_SECOND = 12_000;
 const BYTES_PER_SECOND = 20 << 20;
 
 /** For each byte of Redis' memory. Short strings take 1.6 (`npm run bench -- holding`), and the log needs some. */

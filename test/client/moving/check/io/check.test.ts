@@ -130,7 +130,7 @@ describe('the check of a move', () => {
     expect(await allLinesOf({ info, spoolFreeBytes: GIB / 2 })).to.deep.equal([
       'warning: the disk of the spool has 512.0 MiB free, and may need 921.6 MiB: free space, or enlarge it',
       'warning: the disk of a has 1.0 GiB free, and may need 1.2 GiB: free space, or enlarge it',
-      'note: 4500000 keys in 921.6 MiB of memory: the copy takes about 5 min 0 s, up to 921.6 MiB of disk for the spool, and about 1.2 GiB at each server',
+      'note: 4500000 keys in 921.6 MiB of memory: the copy takes about 6 min 15 s, up to 921.6 MiB of disk for the spool, and about 1.2 GiB at each server',
     ]);
   });
 
