@@ -150,7 +150,6 @@ class GatewayServer implements Gateway {
       },
     });
     this.#copies = new SlaveConnections(['PIAZZA', 'READER', 'PARTS'], secret, {
-      isBusy: true,
       opened: (slave) => this.#runner.feed({ kind: 'read-link-opened', slave }),
       replies: (slave, replies) => this.#runner.feed({ kind: 'read-replies', slave, replies }),
       closed: (slave) => this.#runner.feed({ kind: 'read-link-closed', slave }),

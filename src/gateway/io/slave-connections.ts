@@ -10,7 +10,7 @@
  *
  * If the cluster has a secret, the connections are encrypted, and slaves know by it that they are a gateway's.
  */
-import { beforeOutput, takeOver } from '../../common/io/sockets/sockets.ts';
+import { beforeOutput } from '../../common/io/sockets/sockets.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
@@ -23,8 +23,6 @@ import { type Place, samePlace } from '../dial-list.ts';
 export interface ConnectionEvents<Name = SlaveId> {
   /** After so long without traffic TCP checks that the other side still has the connection. Left out: after hours. */
   readonly keepAliveMs?: number;
-  /** Many short commands go over them. Without a secret they get the fastest sockets that work here. */
-  readonly isBusy?: boolean;
   /** `answer`: to the greeting. */
   opened(slave: Name, answer: Buffer): void;
   /** A connection has ended before it was open. */
@@ -161,9 +159,8 @@ class SlaveConnection<Name> {
   #dial(): void {
     this.#greetingTimer = setTimeout(() => this.drop('it did not answer the greeting'), GREETING_MS_MAX);
     const { host, port } = this.place;
-    const { keepAliveMs = 0, isBusy = false } = this.#events;
     const connection = new ClientConnection(
-      { host, port, keepAliveMs, tls: this.#secret?.dialling, takeOver: isBusy ? takeOver : undefined },
+      { host, port, keepAliveMs: this.#events.keepAliveMs ?? 0, tls: this.#secret?.dialling },
       {
         opened: () => connection.send(this.#greeting),
         replies: (replies) => this.#onReplies(replies),

@@ -2,14 +2,11 @@
 import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { expect } from 'chai';
 
-import { socketsOf } from '../../../src/common/io/sockets/sockets.ts';
-import { ClientConnection } from '../../../src/redis/protocol/io/client-connection.ts';
 import type { RespServer } from '../../../src/redis/protocol/io/server.ts';
 import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
 import { Echo, RawClient, serveEcho, settled, SOCKETS } from '../../support/fakes/echo-server.ts';
@@ -82,34 +79,6 @@ for (const kind of SOCKETS)
         (_, index) => `$${`${index}`.length}\r\n${index}\r\n`,
       ).join('');
       expect((await client.hear(answers.length)) === answers).to.equal(true);
-    });
-
-    it("carries a gateway's connection: long commands with progress, replies in order, and its end", async () => {
-      await serve();
-      const sockets = await socketsOf(kind === 'net' ? 'net' : 'auto');
-      const texts = ['first', 'x'.repeat(9 << 20), 'last'];
-      const heard: string[] = [];
-      let progress = 0;
-      const why = await new Promise((closed) => {
-        const takeOver = (socket: Socket) => sockets.takeOver(socket);
-        const connection = new ClientConnection(
-          { host: '127.0.0.1', port: server.port, keepAliveMs: 0, takeOver },
-          {
-            opened: () => texts.forEach((text) => connection.send(encodeCommand(['ECHO', text]))),
-            progressed: () => void (progress += connection.receivedBytes < 100 ? 1 : 0),
-            replies: (replies) => {
-              heard.push(...replies.map(String));
-              if (heard.length === texts.length) void server.close();
-            },
-            closed,
-          },
-        );
-      });
-      expect(heard.join('') === texts.map((text) => `$${text.length}\r\n${text}\r\n`).join('')).to.equal(
-        true,
-      );
-      expect(progress, 'slices written').to.be.at.least(1);
-      expect(why).to.equal('the server closed the connection');
     });
 
     it('goes on when clients reset their connections at any moment', async () => {

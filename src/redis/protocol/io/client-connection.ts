@@ -13,10 +13,8 @@
 import { createConnection, type Socket } from 'node:net';
 import { connect as connectSecurely, type ConnectionOptions } from 'node:tls';
 
-import type { ClientSocket } from '../../../common/io/sockets/socket.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { Deque } from '../../../common/util/deque.ts';
-import { copyOfPart } from '../../../common/util/short-copy.ts';
 import { SLICE_BYTES, slicesOf } from '../../../common/util/slices.ts';
 import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { ReplyScanner, SIGN } from '../scanner.ts';
@@ -24,9 +22,6 @@ import { encodeCommand } from '../writer.ts';
 
 const NO_AUTH = Buffer.from('-NOAUTH ');
 const WRONG_PASSWORD = Buffer.from('-WRONGPASS ');
-
-const ENDED = 'the server closed the connection';
-const CLOSED = 'the connection was closed';
 
 const startsWith = (reply: Buffer, start: Buffer): boolean => reply.subarray(0, start.length).equals(start);
 
@@ -61,18 +56,12 @@ export interface ClientOptions extends Entry {
    * two hours.
    */
   readonly keepAliveMs: number;
-  /** Moves the connection to faster sockets once it is open, unless it is encrypted. Nothing may be sent before that. */
-  readonly takeOver?: ((socket: Socket) => ClientSocket) | undefined;
 }
 
 export class ClientConnection {
   readonly #socket: Socket;
-  #taken: ClientSocket | undefined;
-  /** What goes on when the system has taken all that was written to it. */
-  #afterDrain: (() => void) | undefined;
   readonly #handler: ClientHandler;
   readonly #scanner = new ReplyScanner();
-  #receivedBytes = 0;
   #isClosed = false;
   #isCorked = false;
   /** What waits for the slice that is being written. Undefined if there is none. */
@@ -82,50 +71,29 @@ export class ClientConnection {
   /** Why the server has refused the log-in. */
   #refusal: Buffer | undefined;
 
-  constructor({ host, port, keepAliveMs, login, tls, takeOver }: ClientOptions, handler: ClientHandler) {
+  constructor({ host, port, keepAliveMs, login, tls }: ClientOptions, handler: ClientHandler) {
     this.#isLoggingIn = login !== undefined;
     this.#handler = handler;
     const at = { host, port };
     this.#socket = (tls === undefined ? createConnection(at) : connectSecurely({ ...tls, ...at }))
       .on('connect', () => this.#socket.setNoDelay(true).setKeepAlive(true, keepAliveMs))
-      .on(tls === undefined ? 'connect' : 'secureConnect', () => {
-        if (tls === undefined && takeOver !== undefined) this.#moveTo(takeOver);
-        handler.opened();
-      })
+      .on(tls === undefined ? 'connect' : 'secureConnect', () => handler.opened())
       .on('data', (chunk: Buffer) => this.#onData(chunk))
       .on('error', (error: Error) => this.close(reasonOf(error)))
       // A server that ends its half of the connection sends no more replies.
-      .on('end', () => this.close(ENDED))
-      .on('close', () => this.close(CLOSED));
+      .on('end', () => this.close('the server closed the connection'))
+      .on('close', () => this.close('the connection was closed'));
     // Callers may send before the connection is open.
     if (login !== undefined) this.send(encodeCommand(['AUTH', login.user, login.password]));
   }
 
-  #moveTo(takeOver: (socket: Socket) => ClientSocket): void {
-    for (const event of ['data', 'end', 'close']) this.#socket.removeAllListeners(event);
-    const taken = takeOver(this.#socket);
-    this.#taken = taken;
-    taken.open({
-      received: ({ bytes, at, end }) =>
-        this.#onData(taken.keepsInput ? bytes.subarray(at, end) : copyOfPart(bytes, at, end)),
-      ended: () => this.close(ENDED),
-      drained: () => {
-        const then = this.#afterDrain;
-        this.#afterDrain = undefined;
-        then?.();
-      },
-      finished: () => undefined,
-      closed: (error) => this.close(error === undefined ? CLOSED : (REASONS[error] ?? error)),
-    });
-  }
-
   /** The bytes passed to `send` that the operating system has not taken yet. */
   get waitingBytes(): number {
-    return (this.#taken?.waitingBytes ?? this.#socket.writableLength) + this.#behindBytes;
+    return this.#socket.writableLength + this.#behindBytes;
   }
 
   get receivedBytes(): number {
-    return this.#receivedBytes;
+    return this.#socket.bytesRead;
   }
 
   /** What is long is written in slices, so that it is known whether the server reads it. */
@@ -149,16 +117,12 @@ export class ClientConnection {
   }
 
   #onWritten(behind: Deque<Buffer>): void {
-    if (this.#isClosed || (this.#taken === undefined && this.#socket.destroyed)) return;
+    if (this.#isClosed || this.#socket.destroyed) return;
     this.#writeBehind(behind);
     this.#handler.progressed?.();
   }
 
   #write(bytes: Buffer, then?: () => void): void {
-    if (this.#taken !== undefined) {
-      this.#afterDrain = then;
-      return this.#taken.write([bytes]);
-    }
     if (!this.#isCorked) {
       this.#isCorked = true;
       this.#socket.cork();
@@ -177,7 +141,7 @@ export class ClientConnection {
   close(why: string): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    (this.#taken ?? this.#socket).destroy();
+    this.#socket.destroy();
     this.#handler.closed(why);
   }
 
@@ -192,7 +156,6 @@ export class ClientConnection {
 
   #onData(chunk: Buffer): void {
     if (this.#isClosed) return;
-    this.#receivedBytes += chunk.length;
     this.#scanner.push(chunk);
     const replies: Buffer[] = [];
     let next = this.#scanner.next();
@@ -218,7 +181,7 @@ export const CONNECTION_REFUSED = 'connection refused';
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: CONNECTION_REFUSED,
   ECONNRESET: 'the connection was reset',
-  EPIPE: CLOSED,
+  EPIPE: 'the connection was closed',
   ETIMEDOUT: 'the connection timed out',
   EHOSTUNREACH: 'no route to the host',
   ENETUNREACH: 'no route to the network',
