@@ -32,6 +32,14 @@ describeWith(redis7(), 'a move in', function (program) {
     return follower;
   }
 
+  async function loadLibrary(): Promise<void> {
+    await old.first.function(
+      'LOAD',
+      "#!lua name=one\nredis.register_function('one', function() return 1 end)",
+    );
+    await until('copied', async () => ((await piazza.function('LIST')) as unknown[]).length === 1);
+  }
+
   before(async () => {
     cluster = await ClusterProcesses.start({
       slaves: 3,
@@ -70,8 +78,10 @@ describeWith(redis7(), 'a move in', function (program) {
     const first = await follow({});
     expect((await moveIn()).err).to.contain('another move-in is running');
     const seen = first.lines.length;
-    await old.first.multi().flushall().set('later', 1).exec();
+    await loadLibrary();
+    await old.first.multi().flushall().function('FLUSH').set('later', 1).exec();
     await first.line('caught up', seen);
+    expect(await piazza.function('LIST')).to.deep.equal([]);
     expect([await piazza.keys('*'), await old.first.wait(1, 5_000)]).to.deep.equal([['later'], 1]);
 
     await old.first.config('SET', 'min-replicas-to-write', 1);
@@ -101,12 +111,17 @@ describeWith(redis7(), 'a move in', function (program) {
     const running = await follow({ masters: 3, secretsDir: cluster.dir });
     expect(await piazza.get('key')).to.equal('value');
     expect(readFileSync(join(dir, 'move.json'), 'utf8')).not.to.contain(PASSWORD);
+    await loadLibrary();
     const taker = String(await old.nodes[1]?.call('CLUSTER', 'MYID'));
     for (const node of old.nodes.toReversed()) await node.call('CLUSTER', 'SETSLOT', 0, 'NODE', taker);
     expect((await running.ended).status).to.equal(1);
     expect(running.errors.join('\n')).to.match(/^ERR a slot has moved .*$/);
     expect((await moveIn('--give-up')).status).to.equal(0);
-    expect([await piazza.dbsize(), readdirSync(dir)]).to.deep.equal([0, []]);
+    expect([await piazza.dbsize(), await piazza.function('LIST'), readdirSync(dir)]).to.deep.equal([
+      0,
+      [],
+      [],
+    ]);
   });
 
   it('goes by scan without PSYNC, and without CONFIG only once the writers stand still', async () => {

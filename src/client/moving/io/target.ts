@@ -186,6 +186,20 @@ export class Target {
     await this.#ask(['MOVE', 'FUNCTION', id, ...words]);
   }
 
+  async hasFunctions(): Promise<boolean> {
+    const { cluster, call } = this.#means;
+    const libraries = await this.#patiently(() =>
+      cluster.command(['FUNCTION', 'LIST'], { ...call, purpose: 'read' }),
+    );
+    return isList(libraries) && libraries.length > 0;
+  }
+
+  /** To be called before `beginAnew` and `giveUp`. It does nothing once they have begun. */
+  async deleteFunctions(id: string): Promise<void> {
+    const last = await this.state();
+    if (last?.id === id && last.stage === 'in') await this.changeFunctions(id, ['FLUSH']);
+  }
+
   async #markAfter({ id, source, partition, from, to, commands }: Batch): Promise<number> {
     const head = ['APPLY', id, source, `${partition}`, `${from}`, `${to}`];
     const mark = await this.#ask([...head, ...packedPieces(commands)]);

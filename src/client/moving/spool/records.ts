@@ -45,6 +45,8 @@ export interface MoveRecord {
   readonly skip: readonly string[];
   /** The slots of each master, as in `CLUSTER NODES`. One empty text for a server that is not in a Redis Cluster. */
   readonly slots: readonly string[];
+  /** Whether the cluster had function libraries before. Otherwise they are deleted with the keys. */
+  readonly hadFunctions: boolean;
   /** Written before a setting is changed, and removed after it is put back. */
   readonly fences: readonly FenceRecord[];
 }
@@ -83,6 +85,7 @@ const moveShape = record<MoveRecord>({
   by: optional(oneOf('psync', 'scan')),
   skip: list(anyText, TEXT_MAX),
   slots: list(anyText, MASTERS_MAX),
+  hadFunctions: flag,
   fences: list(
     record<FenceRecord>({ host: anyText, port: integer(1, PORT_MAX), minReplicas: count, maxLag: count }),
     MASTERS_MAX,

@@ -21,11 +21,13 @@ export const notInMove = ({ dir }: Spool): Error =>
 
 /** Fences must have been lifted as far as possible. */
 export async function giveUp(spool: Spool, context: Context, say: Say): Promise<void> {
-  const { id, previousId, stage, fences } = spool.record;
+  const { id, previousId, stage, fences, hadFunctions } = spool.record;
   const target = await Target.open(context);
   const state = await target.state();
-  if (state !== undefined && [id, previousId].includes(state.id)) await target.giveUp(state.id);
-  else if (stage !== 'beginning') throw notInMove(spool);
+  if (state !== undefined && [id, previousId].includes(state.id)) {
+    if (!hadFunctions) await target.deleteFunctions(state.id);
+    await target.giveUp(state.id);
+  } else if (stage !== 'beginning') throw notInMove(spool);
   await spool.deleteSources();
   if (fences.length > 0)
     throw moveError('given up, but the source may still be fenced: run this again when it answers');
@@ -41,6 +43,6 @@ export async function giveUpWithoutSpool(context: Context, say: Say): Promise<vo
   if (state.stage === 'out') throw moveError(`${moveText(state)}: move-out --give-up ends that`);
   await target.giveUp(state.id);
   say(
-    'given up: what was copied is deleted; if a cut-over had begun, check min-replicas-to-write at the source',
+    'given up: the keys are deleted, but no functions; if a cut-over had begun, check min-replicas-to-write at the source',
   );
 }

@@ -100,14 +100,14 @@ export class MoveIn {
     const sources = await Sources.open(endpoint, context.call);
     try {
       const target = await Target.open(context);
-      await (spool.hasMove ? this.#resume(target, access) : this.#start(sources, access));
+      await (spool.hasMove ? this.#resume(target, access) : this.#start(target, sources, access));
       return await this.#attempts(target, sources, endpoint);
     } finally {
       sources.close();
     }
   }
 
-  async #start(sources: Sources, from: Access): Promise<void> {
+  async #start(target: Target, sources: Sources, from: Access): Promise<void> {
     const [{ context, reporter }, spool, { by, skip = [] }] = [this.#around, this.#spool, this.#wish];
     const findings = await findingsAbout(
       sources,
@@ -124,6 +124,7 @@ export class MoveIn {
       by,
       skip,
       slots: sources.slots,
+      hadFunctions: await target.hasFunctions(),
       fences: [],
     });
   }
@@ -155,8 +156,9 @@ export class MoveIn {
   /** Puts the cluster into the move of the spool, unless it is in it. */
   async #enter(target: Target): Promise<void> {
     const spool = this.#spool;
-    const { id, previousId, stage } = spool.record;
+    const { id, previousId, stage, hadFunctions } = spool.record;
     await spool.deleteSources(id);
+    if (previousId !== undefined && !hadFunctions) await target.deleteFunctions(previousId);
     if (previousId !== undefined && (await target.state())?.id === previousId)
       await target.beginAnew(previousId, id);
     else await target.begin(id);

@@ -165,7 +165,7 @@ export class MoveOut {
     const target = piazza && (await Target.open(piazza));
     const state = await target?.state();
     // It had none before.
-    if (state?.id === id && state.stage === 'in') await target?.changeFunctions(id, ['FLUSH']);
+    await target?.deleteFunctions(id);
     if (state?.id === id) await target?.giveUp(id);
     await this.#directory.delete();
     const copy = target === undefined ? `stays at ${formatAddress(endpoint)}` : 'is deleted';
