@@ -67,6 +67,8 @@ const TOGETHER = 32;
 
 const RANDOM_MARKS = 2 ** 48;
 
+export const NOT_EMPTY = 'a move needs an empty cluster, and this one has keys';
+
 export class Target {
   readonly partitions: number;
   readonly #means: Means;
@@ -110,7 +112,7 @@ export class Target {
     const wanted = moveAfter(last, { step: 'begin', id });
     if (typeof wanted === 'string') throw new RefusedError('ERR', wanted);
     // A cluster that is in use must not refuse writes, not even for a moment.
-    if (last?.id !== id && (await this.#hasKeys())) throw notEmpty();
+    if (last?.id !== id && (await this.hasKeys())) throw notEmpty();
     const { stage } = await this.#order({ step: 'begin', id });
     if (stage === 'emptying') await this.#empty(id);
     if (stage === 'checking') await this.#checkEmpty(id);
@@ -186,6 +188,14 @@ export class Target {
     await this.#ask(['MOVE', 'FUNCTION', id, ...words]);
   }
 
+  /** Asks the owners: the counts in the cluster's status are as old as the last heartbeats. */
+  async hasKeys(): Promise<boolean> {
+    for (let database = 0; ; database += 1) {
+      const keys = await this.#patiently(() => keysIn(this.#means, database));
+      if (keys !== 0) return keys !== undefined;
+    }
+  }
+
   async hasFunctions(): Promise<boolean> {
     const { cluster, call } = this.#means;
     const libraries = await this.#patiently(() =>
@@ -215,16 +225,9 @@ export class Target {
   async #checkEmpty(id: string): Promise<void> {
     await this.#awaitWrites(id);
     // Another process with the same id may have come further meanwhile.
-    if (!(await this.#hasKeys()) || (await this.state())?.stage !== 'checking') return;
+    if (!(await this.hasKeys()) || (await this.state())?.stage !== 'checking') return;
     await this.#order({ step: 'giveup', id });
     throw notEmpty();
-  }
-
-  async #hasKeys(): Promise<boolean> {
-    for (let database = 0; ; database += 1) {
-      const keys = await this.#patiently(() => keysIn(this.#means, database));
-      if (keys !== 0) return keys !== undefined;
-    }
   }
 
   async #empty(id: string): Promise<void> {
@@ -300,7 +303,6 @@ function moveIn(reply: Reply): Move {
   return found;
 }
 
-const notEmpty = (): RefusedError =>
-  new RefusedError('ERR', 'a move needs an empty cluster, and this one has keys');
+const notEmpty = (): RefusedError => new RefusedError('ERR', NOT_EMPTY);
 
 const strange = (name: string): AnswerError => new AnswerError(`PIAZZA ${name} got an unexpected answer`);

@@ -9,7 +9,7 @@ import { Misfits } from '../../../cli/backup/misfits.ts';
 import type { Context } from '../../../cli/commands/command.ts';
 import { RefusedError } from '../../../errors.ts';
 import { numberSetting } from '../../apply/io/number-setting.ts';
-import { Target } from '../../io/target.ts';
+import { NOT_EMPTY, Target } from '../../io/target.ts';
 import { skipping } from '../../skipped-keys.ts';
 import type { Server } from '../../source/io/server.ts';
 import { capacityFindings } from '../capacity.ts';
@@ -34,7 +34,8 @@ const SEVERITIES: readonly CheckFinding['severity'][] = ['obstacle', 'warning', 
 
 /** The worst come first. */
 export async function checkMove(context: Context, options: CheckOptions): Promise<readonly CheckFinding[]> {
-  const move = await (await Target.open(context)).state();
+  const target = await Target.open(context);
+  const isInUse = !isUnderWay(await target.state()) && (await target.hasKeys());
   const cluster = await clusterFacts(context);
   const sampling = {
     databases: cluster.databases,
@@ -45,9 +46,7 @@ export async function checkMove(context: Context, options: CheckOptions): Promis
   const sources = checked.flatMap(({ facts }) => facts ?? []);
   const { misfits } = sampling;
   const obstacles = [
-    ...(!isUnderWay(move) && (cluster.status.keys ?? 0) > 0
-      ? ['a move needs an empty cluster, and this one has keys']
-      : []),
+    ...(isInUse ? [NOT_EMPTY] : []),
     ...(misfits.count > 0 ? [`Piazza cannot hold ${misfits.text}; --skip leaves keys out`] : []),
   ];
   const findings = [

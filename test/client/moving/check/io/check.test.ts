@@ -16,6 +16,8 @@ interface Sides {
   readonly cursor?: string;
   readonly forbidden?: string;
   readonly status?: object;
+  /** What DBSIZE says of each database of the cluster. */
+  readonly held?: readonly number[];
   readonly maxmemory?: number;
   readonly move?: Reply;
   readonly skip?: readonly string[];
@@ -44,14 +46,18 @@ const linesOf = async (sides: Sides): Promise<readonly string[]> =>
   (await allLinesOf(sides)).filter((line) => !line.includes('the copy takes'));
 
 async function allLinesOf(sides: Sides): Promise<readonly string[]> {
-  const { maxmemory = 0, move, skip = [], spoolFreeBytes } = sides;
+  const { held = [0], maxmemory = 0, move, skip = [], spoolFreeBytes } = sides;
   const slaves = ['a', 'b', 'c'].map((id, at) => ({
     id,
     state: 'alive',
     usage: { disk: { freeBytes: (at + 1) * GIB } },
   }));
   const status = { level: LEVEL, partitions: 1, replicas: 2, keys: 0, slaves, ...sides.status };
-  const command = (words: Words): Promise<Reply> => {
+  const command = (words: Words, { database = 0 }: { database?: number } = {}): Promise<Reply> => {
+    if (words[0] === 'DBSIZE')
+      return database < held.length
+        ? Promise.resolve(held[database])
+        : Promise.reject(new RefusedError('ERR', 'DB index is out of range'));
     if (words.join(' ') === 'PIAZZA MOVE') return Promise.resolve(move ?? []);
     expect(words.slice(0, 2)).to.deep.equal(['CONFIG', 'GET']);
     return Promise.resolve([OK, Buffer.from(`${words[2] === 'databases' ? 16 : maxmemory}`)]);
@@ -118,11 +124,15 @@ describe('the check of a move', () => {
   });
 
   it('wants an empty cluster, unless a move is under way', async () => {
-    const status = { keys: 1 };
-    expect(await linesOf({ status })).to.deep.equal([
+    const held = [0, 1];
+    expect(await linesOf({ held })).to.deep.equal([
       'obstacle: a move needs an empty cluster, and this one has keys',
     ]);
-    expect(await linesOf({ status, move: [Buffer.from('m'), Buffer.from('in')] })).to.deep.equal([]);
+    expect(await linesOf({ held, move: [Buffer.from('m'), Buffer.from('in')] })).to.deep.equal([]);
+  });
+
+  it('takes a cluster for empty right after FLUSHALL, while its status still counts the keys', async () => {
+    expect(await linesOf({ status: { keys: 1 }, held: [0, 0] })).to.deep.equal([]);
   });
 
   it('estimates time and disk, and names each disk that may be too small', async () => {
