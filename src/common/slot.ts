@@ -49,6 +49,10 @@ export function partitionOf(slot: Slot, partitions: number): Partition {
   return Math.floor((slot * partitions) / SLOTS) as Partition;
 }
 
+/** The same for a key, as `slotOf` takes it. */
+export const partitionOfKey = (key: string, partitions: number): Partition =>
+  partitionOf(partitions === 1 ? (0 as Slot) : slotOf(key), partitions); // Any slot is in the only partition.
+
 /** Whether one slave always holds both slots. */
 export const areTogether = (one: Slot, other: Slot, partitions: number): boolean =>
   one === other || partitionOf(one, partitions) === partitionOf(other, partitions);

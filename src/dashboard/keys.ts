@@ -5,7 +5,6 @@
  *     \x89PNG\r\n       anything else                 shown with escapes, as redis-cli does
  */
 import { addAll } from '../common/util/add-to.ts';
-import { partitionOf, slotOf } from '../common/slot.ts';
 
 /** Many characters at a time, because a function cannot take millions of arguments. */
 const CHUNK = 8_192;
@@ -53,9 +52,6 @@ export function unescaped(text: string): string | undefined {
 const LETTERS: Readonly<Record<string, string>> = { '\\': '\\', n: '\n', r: '\r', t: '\t' };
 
 export const shown = (bytes: string): string => textOf(bytes) ?? escaped(bytes);
-
-export const partitionOfKey = (bytes: string, partitions: number): number =>
-  partitionOf(slotOf(bytes), partitions);
 
 /** The pattern for SCAN. What has no `*`, `?` or `[` is the beginning of a key. */
 export const patternOf = (typed: string): string => (isPattern(typed) ? typed : prefixPattern(typed));

@@ -20,7 +20,7 @@ import { Failure } from '../common/reply.ts';
 import type { NamedText } from '../redis/scripting/script-book.ts';
 import { transactWords } from '../redis/session/transactions/transact-words.ts';
 import type { OwnerStep } from '../redis/session/transactions/transaction.ts';
-import { areTogether, partitionOf, slotOf } from '../common/slot.ts';
+import { areTogether, partitionOf, partitionOfKey, slotOf } from '../common/slot.ts';
 import type { Request } from '../redis/protocol/request.ts';
 import { encodeCommand } from '../redis/protocol/writer.ts';
 import { headOf } from './resp-head.ts';
@@ -119,7 +119,7 @@ export function route(
 ): Routed | Failure {
   const only = wanted.args[spec.onlyKey];
   if (spec.onlyKey > 0 && only !== undefined)
-    return single(request, spec, wanted, slotPlace(key(only), partitions));
+    return single(request, spec, wanted, partitionOfKey(key(only), partitions));
   const slots =
     spec.splits === undefined
       ? (wanted.keys ?? keysOf(spec, wanted.args)).map((name) => slotOf(name))
@@ -136,8 +136,6 @@ export function route(
   const form: Form = spec.splits === 'mget' ? { kind: 'values', count: slots.length } : { kind: 'sum' };
   return { kind: 'split', request, write: spec.kind === 'write', form, parts };
 }
-
-const slotPlace = (name: Key, partitions: number): Partition => partitionOf(slotOf(name), partitions);
 
 const single = (request: number, spec: CommandSpec, wanted: Request, place: Partition): Routed => ({
   kind: 'single',

@@ -16,7 +16,7 @@ import { EMPTY } from '../../common/util/empty.ts';
 import { isUncertain, uncertain } from '../../common/fault.ts';
 import { type Key, key, type Partition, type Slot, SLOTS } from '../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
-import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
+import { partitionOf, partitionOfKey, slotOf, slotsOf } from '../../common/slot.ts';
 import type { View } from '../../common/view.ts';
 import { flushNotAllowed } from '../types/generic/flush.ts';
 import { noView } from './errors.ts';
@@ -237,7 +237,7 @@ function deletionsOf(
   runs: number,
 ): readonly Question[] {
   const byRun = new Map<Partition, Buffer[]>();
-  for (const name of keys) addTo(byRun, partitionOf(slotOf(key(name)), runs), name);
+  for (const name of keys) addTo(byRun, partitionOfKey(key(name), runs), name);
   return Array.from(byRun, ([run, theirs]) => ({
     kind: 'delete',
     partition: partitionOf(slotsOf(run, runs).first, partitions),

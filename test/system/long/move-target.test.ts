@@ -5,7 +5,8 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import { PiazzaClient } from '../../../src/client/client.ts';
-import { type BatchCommand, Target } from '../../../src/client/moving/io/target.ts';
+import { Target } from '../../../src/client/moving/io/target.ts';
+import { partitionOfKey } from '../../../src/common/slot.ts';
 import { ClusterProcesses, HOST } from '../../support/processes/cluster-processes.ts';
 import { removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
@@ -43,7 +44,7 @@ async function machines(): Promise<Shape> {
   return { host: other.host, port: other.port, killOwner: () => owner.kill(), end: () => removeAll(servers) };
 }
 
-const commands = (...lines: readonly string[]): BatchCommand[] =>
+const commands = (...lines: readonly string[]) =>
   lines.map((line) => ({ database: 0, words: line.split(' ') }));
 
 const errorOf = (call: Promise<unknown>): Promise<string> =>
@@ -71,7 +72,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
       const world = { monotonicMs: () => performance.now(), sleep: (ms: number) => sleep(ms) };
       const call = { timeoutMs: 5_000, signal: new AbortController().signal };
       target = await Target.open({ cluster, call, world });
-      batch = { source: 'old:6379', partition: target.partitionOf(Buffer.from('{t}')) };
+      batch = { source: 'old:6379', partition: partitionOfKey('{t}', target.partitions) };
     });
 
     after(async () => {

@@ -8,7 +8,7 @@
 import { type Key, key, keyIn } from '../../../common/ids.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
 import { copyOfPart } from '../../../common/util/short-copy.ts';
-import { partitionOf, slotOf } from '../../../common/slot.ts';
+import { partitionOfKey } from '../../../common/slot.ts';
 
 /** A key of a file. */
 export interface Item extends KeyRecord {
@@ -78,7 +78,7 @@ export class Batches {
   }
 
   #placeOf(name: Key, database = 0): number {
-    return database * this.#partitions + partitionOf(slotOf(name), this.#partitions);
+    return database * this.#partitions + partitionOfKey(name, this.#partitions);
   }
 
   #take(place: number, batch: Batch): Batch {

@@ -14,7 +14,7 @@
 import { invariant } from '../../../common/invariant.ts';
 import { Deque } from '../../../common/util/deque.ts';
 import type { Part } from '../../../redis/commands/part.ts';
-import { Packer } from '../../../redis/session/transactions/packed-commands.ts';
+import { type Packed, Packer } from '../../../redis/session/transactions/packed-commands.ts';
 import { ApplyError } from './apply-error.ts';
 import { offsetAt } from './positions.ts';
 
@@ -22,7 +22,7 @@ export interface Batch {
   readonly partition: number;
   readonly from: number;
   readonly to: number;
-  readonly commands: readonly Part[];
+  readonly commands: readonly Packed[];
 }
 
 export interface QueueLimits {
@@ -56,7 +56,7 @@ export const limitsFor = (partitions: number, sources: number): QueueLimits => (
 
 interface Queued {
   readonly partition: number;
-  readonly command: Part;
+  readonly command: Packed;
   readonly bytes: number;
   /** The position that was read, and the memory that was taken, before it came. */
   readonly start: number;
@@ -124,11 +124,7 @@ export class PartitionQueues {
     return this.markMin >= this.#position;
   }
 
-  markOf(partition: number): number {
-    return this.#queueOf(partition).mark;
-  }
-
-  /** The command's words are copied. */
+  /** The command's words are copied, unless it is packed. */
   add(partition: number, part: Part): void {
     const command = this.#packer.pack(part);
     const bytes = command.to - command.from;
@@ -202,7 +198,7 @@ export class PartitionQueues {
 
   #batchOf({ partition, mark: from, commands: queued, commandsMax }: Queue): Batch {
     const { bytesMax } = this.#limits;
-    const commands: Part[] = [];
+    const commands: Packed[] = [];
     let bytes = 0;
     // So many commands end at or before `to`.
     let [whole, to] = [0, from];

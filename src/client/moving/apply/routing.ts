@@ -5,7 +5,7 @@
  * application sends it to Piazza itself.
  */
 import { key } from '../../../common/ids.ts';
-import { partitionOf, slotOf } from '../../../common/slot.ts';
+import { partitionOfKey } from '../../../common/slot.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { foundBy, keysOf } from '../../../redis/commands/check.ts';
 import type { Part } from '../../../redis/commands/part.ts';
@@ -30,9 +30,6 @@ const DIVISIBLE: ReadonlyMap<string, { readonly width: number; readonly isCounte
 ]);
 
 export const ACROSS_PARTITIONS = 'move into a piazza-server, or give such keys the same {tag}';
-
-export const partitionOfKey = (name: string, partitions: number): number =>
-  partitions === 1 ? 0 : partitionOf(slotOf(name), partitions);
 
 /** @throws ApplyError if it can neither be applied nor be left out. */
 export function routesOf(command: Part, routing: Routing): Routes {

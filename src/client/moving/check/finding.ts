@@ -8,6 +8,11 @@ export interface CheckFinding {
   readonly text: string;
 }
 
+export const findingText = ({ severity, text }: CheckFinding): string => `${severity}: ${text}`;
+
+export const hasObstacle = (findings: readonly CheckFinding[]): boolean =>
+  findings.some(({ severity }) => severity === 'obstacle');
+
 export interface SourceFacts {
   readonly name: string;
   /** The fields of INFO, with `commandstats`. */

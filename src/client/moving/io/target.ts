@@ -4,14 +4,17 @@
  * Every call is idempotent. It is repeated here through failovers and lost replies, for a minute. What it throws is a `PiazzaError`
  * whose message can be shown as it is. After that, or after a crash, the same call goes on where it was.
  */
-import { randomInt } from 'node:crypto';
+import { randomBytes, randomInt } from 'node:crypto';
 
-import { type Key, type Partition, partition as partitionAt } from '../../../common/ids.ts';
+import { type Partition, partition as partitionAt } from '../../../common/ids.ts';
 import { levelHas, levelOf } from '../../../common/level.ts';
 import { failureInBatch, type Move, move, moveAfter, type MoveChange } from '../../../common/move.ts';
 import { isList, type Reply } from '../../../common/reply.ts';
-import { partitionOf, slotOf } from '../../../common/slot.ts';
-import { packedPieces } from '../../../redis/session/transactions/packed-commands.ts';
+import {
+  type Packed,
+  packedPieces,
+  type Unpacked,
+} from '../../../redis/session/transactions/packed-commands.ts';
 import { keysIn } from '../../cli/backup/databases.ts';
 import type { Context } from '../../cli/commands/command.ts';
 import { AbortedError, AnswerError, PiazzaError, RefusedError } from '../../errors.ts';
@@ -22,12 +25,6 @@ import { addAll } from '../../../common/util/add-to.ts';
 
 export type { Move };
 
-export interface BatchCommand {
-  readonly database: number;
-  /** A command on keys that are all in the batch's partition. No MULTI, SELECT, FLUSHALL, FUNCTION or script. */
-  readonly words: Words;
-}
-
 export interface Batch {
   /** Of the move. */
   readonly id: string;
@@ -37,7 +34,8 @@ export interface Batch {
   /** Marks are safe integers, 0 or more. At first each is 0. */
   readonly from: number;
   readonly to: number;
-  readonly commands: readonly BatchCommand[];
+  /** On keys that are all in the partition. No MULTI, SELECT, FLUSHALL, FUNCTION or script. */
+  readonly commands: readonly (Packed | Unpacked)[];
 }
 
 /** Nothing of the batch was done. */
@@ -69,6 +67,8 @@ const RANDOM_MARKS = 2 ** 48;
 
 export const NOT_EMPTY = 'a move needs an empty cluster, and this one has keys';
 
+export const newMoveId = (): string => randomBytes(8).toString('hex');
+
 export class Target {
   readonly partitions: number;
   readonly #means: Means;
@@ -89,11 +89,6 @@ export class Target {
         'a move needs a finished upgrade: upgrade all servers of the cluster first',
       );
     return new Target(means, status.partitions);
-  }
-
-  /** `key`: a character for each byte. */
-  partitionOf(key: Key | Buffer): Partition {
-    return partitionOf(slotOf(typeof key === 'string' ? key : key.toString('latin1')), this.partitions);
   }
 
   /** The move that is under way (`isUnderWay`), or else the last one. Undefined: there never was one. */

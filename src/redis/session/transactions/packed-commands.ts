@@ -30,7 +30,7 @@ interface Place {
   readonly to: number;
 }
 
-class Packed implements Part, Place {
+export class Packed implements Part, Place {
   readonly spec: CommandSpec;
   readonly bytes: Buffer;
   readonly from: number;
@@ -61,7 +61,9 @@ export class Packer {
   #at = 0;
 
   /** The same command. It does not keep the buffers in memory in which its words were. */
-  pack({ spec, args, database = 0 }: Part): Part & Place {
+  pack(command: Part): Packed {
+    if (command instanceof Packed) return command;
+    const { spec, args, database = 0 } = command;
     this.#reserve(packedBytesOf(args));
     const [bytes, from] = [this.#room, this.#at];
     let to = bytes.writeUInt32BE(args.length, bytes.writeUInt16BE(database, from));
@@ -92,7 +94,7 @@ export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
   };
   for (const command of commands) {
     noteProgress();
-    const { bytes, from, to } = command instanceof Packed ? command : packer.pack(command);
+    const { bytes, from, to } = packer.pack(command);
     if (bytes !== run.bytes || from !== run.to) {
       endRun();
       run.bytes = bytes;
@@ -104,25 +106,38 @@ export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
   return pieces;
 }
 
-/** The same for a client, whose commands nobody has checked. */
-export function packedPieces(
-  commands: readonly { readonly database: number; readonly words: readonly (Buffer | string)[] }[],
-): readonly Buffer[] {
-  let length = HEAD_BYTES * commands.length;
-  for (const { words } of commands)
-    for (const word of words) length += LENGTH_BYTES + Buffer.byteLength(word);
-  const bytes = Buffer.alloc(length);
+/** A command of a client, which nobody has checked. */
+export interface Unpacked {
+  readonly database: number;
+  readonly words: readonly (Buffer | string)[];
+}
+
+/** The same in as few pieces as possible, for commands that lie far apart, or are not checked. */
+export function packedPieces(commands: readonly (Packed | Unpacked)[]): readonly Buffer[] {
+  const bytes = Buffer.alloc(commands.reduce((sum, command) => sum + lengthOf(command), 0));
   let at = 0;
-  for (const { database, words } of commands) {
-    at = bytes.writeUInt32BE(words.length, bytes.writeUInt16BE(database, at));
-    for (const word of words) {
-      at = bytes.writeUInt32BE(Buffer.byteLength(word), at);
-      at = typeof word === 'string' ? at + bytes.write(word, at) : putBytes(bytes, at, word);
-    }
-  }
-  return Array.from({ length: Math.ceil(length / VALUE_BYTES_MAX) }, (_, index) =>
+  for (const command of commands)
+    at =
+      command instanceof Packed
+        ? at + command.bytes.copy(bytes, at, command.from, command.to)
+        : putUnpacked(bytes, at, command);
+  return Array.from({ length: Math.ceil(bytes.length / VALUE_BYTES_MAX) }, (_, index) =>
     bytes.subarray(index * VALUE_BYTES_MAX, (index + 1) * VALUE_BYTES_MAX),
   );
+}
+
+const lengthOf = (command: Packed | Unpacked): number =>
+  command instanceof Packed
+    ? command.to - command.from
+    : command.words.reduce((sum: number, word) => sum + LENGTH_BYTES + Buffer.byteLength(word), HEAD_BYTES);
+
+function putUnpacked(bytes: Buffer, from: number, { database, words }: Unpacked): number {
+  let at = bytes.writeUInt32BE(words.length, bytes.writeUInt16BE(database, from));
+  for (const word of words) {
+    at = bytes.writeUInt32BE(Buffer.byteLength(word), at);
+    at = typeof word === 'string' ? at + bytes.write(word, at) : putBytes(bytes, at, word);
+  }
+  return at;
 }
 
 /** The commands in such pieces. Undefined if they are invalid. */

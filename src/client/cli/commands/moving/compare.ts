@@ -8,7 +8,7 @@ import { SKIP_OPTION } from '../../../moving/run/io/options.ts';
 import { skipping } from '../../../moving/skipped-keys.ts';
 import { endpointOf, endpointOptions } from '../../../moving/source/io/endpoint.ts';
 import type { Endpoint } from '../../../moving/source/io/server.ts';
-import { inScope } from '../../../moving/store/io/scope.ts';
+import { inScope } from '../../../moving/run/io/tasks.ts';
 import { ownEndpoints, Store } from '../../../moving/store/io/store.ts';
 import { keyText } from '../../../moving/store/key-text.ts';
 import { Progress } from '../../format/progress.ts';

@@ -1,7 +1,7 @@
 import { UsageError } from '../../../errors.ts';
 import { giveUpWithoutSpool } from '../../../moving/in/io/endings.ts';
 import { MoveIn, type MoveInWish, reportDone } from '../../../moving/in/io/move-in.ts';
-import { findingsAbout } from '../../../moving/in/io/start.ts';
+import { findingsAbout } from '../../../moving/in/io/check.ts';
 import { holdOrOrder, reportCheck } from '../../../moving/run/io/launch.ts';
 import { millisecondsOf, orderOf, ORDER_OPTIONS, SKIP_OPTION } from '../../../moving/run/io/options.ts';
 import { Reporter } from '../../../moving/run/io/reporter.ts';

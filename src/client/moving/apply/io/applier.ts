@@ -21,6 +21,7 @@ import { ApplyError } from '../apply-error.ts';
 import { limitsFor, PartitionQueues, type QueueLimits } from '../partition-queues.ts';
 import { offsetAt, positionInStream, type ResumePoint } from '../positions.ts';
 import type { ApplyEnd, ApplyProgress } from '../progress.ts';
+import { SWEEP_BYTES } from '../slot-order.ts';
 import { StreamReader } from '../stream-reader.ts';
 import { BatchSender } from './batch-sender.ts';
 import { type DumpMeans, DumpPass } from './dump-passes.ts';
@@ -38,6 +39,8 @@ export interface ApplyOptions {
   readonly onCommit?: () => void;
   /** By default they follow from the numbers of partitions and sources. */
   readonly limits?: QueueLimits;
+  /** The same at each start. */
+  readonly sweepBytes?: number;
 }
 
 /** How often it looks for idle partitions whose marks are due, and how often it lets the spool delete. */
@@ -123,7 +126,9 @@ export class Applier {
 
   async #copyDump(target: Target, sender: BatchSender): Promise<ResumePoint> {
     const databases = await numberSetting(this.#context, 'databases');
-    const means = { spool: this.#spool, signal: this.#halt.signal, isSkipped: this.#isSkipped, databases };
+    const { sources, sweepBytes = SWEEP_BYTES / sources } = this.#options;
+    const { signal } = this.#halt;
+    const means = { spool: this.#spool, signal, isSkipped: this.#isSkipped, databases, sweepBytes };
     // An earlier start has checked it before it wrote anything.
     if (sender.queues.markMax === 0) await this.#checkDump(means);
     this.#isChecked = true;

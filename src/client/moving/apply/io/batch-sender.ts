@@ -1,6 +1,7 @@
 /** Sends the batches that are due, and lets the reader of the spool wait for their answers. It knows neither dump nor stream. */
 import { invariant, unreachable } from '../../../../common/invariant.ts';
 import type { Target } from '../../io/target.ts';
+import { Changes } from '../../run/io/changes.ts';
 import { ApplyError, commandText } from '../apply-error.ts';
 import type { Batch, PartitionQueues } from '../partition-queues.ts';
 
@@ -18,12 +19,11 @@ export interface Sending {
 export class BatchSender {
   readonly queues: PartitionQueues;
   readonly #sending: Sending;
-  #wake: (() => void) | undefined;
+  readonly #answers = new Changes();
 
   constructor(queues: PartitionQueues, sending: Sending) {
     this.queues = queues;
     this.#sending = sending;
-    sending.signal.addEventListener('abort', () => this.#wake?.(), { once: true });
   }
 
   sendDue(): void {
@@ -45,19 +45,18 @@ export class BatchSender {
     return this.#until(() => this.queues.isSettled);
   }
 
-  /** For one caller at a time. It throws when the signal aborts. */
+  /** It throws when the signal aborts. */
   async #until(isReached: () => boolean): Promise<void> {
     const { signal } = this.#sending;
     this.sendDue();
-    while (!signal.aborted && !isReached()) await new Promise<void>((resolve) => (this.#wake = resolve));
+    await this.#answers.until(isReached, signal);
     signal.throwIfAborted();
   }
 
   async #send(batch: Batch): Promise<void> {
     const { target, id, source } = this.#sending;
-    const { partition, from, to } = batch;
-    const commands = batch.commands.map(({ args, database = 0 }) => ({ database, words: args }));
-    const answer = await target.apply({ id, source, partition, from, to, commands });
+    const { partition, to } = batch;
+    const answer = await target.apply({ id, source, ...batch });
     switch (answer.kind) {
       case 'done':
         this.queues.onMark(partition, to);
@@ -76,7 +75,7 @@ export class BatchSender {
     // The slave has its next batch before the reader goes on.
     this.sendDue();
     this.#sending.onAnswer();
-    this.#wake?.();
+    this.#answers.notify();
   }
 }
 

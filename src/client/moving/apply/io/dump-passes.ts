@@ -1,6 +1,7 @@
 /** The two passes over the dump of a spool: one that checks all of it and writes nothing, and one that copies it. */
 import { key } from '../../../../common/ids.ts';
 import { invariant } from '../../../../common/invariant.ts';
+import { slotOf } from '../../../../common/slot.ts';
 import { commandOf } from '../../../../redis/commands/registry.ts';
 import type { Part } from '../../../../redis/commands/part.ts';
 import { DumpError } from '../../../../redis/rdb/dump-error.ts';
@@ -11,8 +12,8 @@ import { BAD_LIBRARY, type Kind, misfitOf, Misfits, MISSING } from '../../../cli
 import type { Words } from '../../../words.ts';
 import type { IsSkipped } from '../../skipped-keys.ts';
 import { ApplyError } from '../apply-error.ts';
-import { COMMANDS_PER_RECORD_MAX, offsetAt, positionInDump } from '../positions.ts';
-import { partitionOfKey } from '../routing.ts';
+import { offsetAt } from '../positions.ts';
+import { SlotOrder } from '../slot-order.ts';
 import type { BatchSender } from './batch-sender.ts';
 import { commandsOf } from './record-commands.ts';
 import type { SpoolReader } from './spool-reader.ts';
@@ -23,6 +24,7 @@ export interface DumpMeans {
   readonly isSkipped: IsSkipped;
   /** How many the cluster has. */
   readonly databases: number;
+  readonly sweepBytes: number;
 }
 
 const isLibrary = ({ type }: DumpRecord): boolean => type === 'function library';
@@ -56,29 +58,34 @@ export class DumpPass {
     const { queues } = sender;
     // The stream may have replaced them since.
     const hasLibraries = offsetAt(queues.markMax) !== undefined;
-    let number = -1;
+    const order = new SlotOrder(queues.partitions, this.#means.sweepBytes);
+    let position = 0;
+    /** False: the queues are full, and more may be due. */
+    const queueDue = (): boolean => {
+      while (!queues.isFull) {
+        const run = order.take();
+        if (run === undefined) return true;
+        for (const command of run[1]) {
+          queues.add(run[0], command);
+          position += 1;
+          queues.endAt(position);
+        }
+      }
+      return false;
+    };
     await this.#read(async (records) => {
       for (const record of records) {
-        number += 1;
         if (!this.#isWanted(record)) continue;
         if (!this.#fits(record)) throw this.#unfit();
-        if (isLibrary(record)) {
-          if (!hasLibraries) await load(record.value ?? EMPTY);
-          continue;
-        }
-        const partition = partitionOfKey(key(record.key), queues.partitions);
-        if (queues.markOf(partition) >= positionInDump(number + 1, -1)) continue;
-        let index = 0;
-        for (const words of commandsOf(record)) {
-          invariant(index < COMMANDS_PER_RECORD_MAX, 'the commands of a record have positions');
-          queues.add(partition, partOf(words, record.database));
-          queues.endAt(positionInDump(number, index));
-          index += 1;
-          if (queues.isFull) await sender.untilRoom();
-        }
+        if (!isLibrary(record)) addCommands(order, record);
+        else if (!hasLibraries) await load(record.value ?? EMPTY);
+        while (!queueDue()) await sender.untilRoom();
       }
       sender.sendDue();
     });
+    order.end();
+    while (!queueDue()) await sender.untilRoom();
+    sender.sendDue();
     return this.#reader.streamDatabase;
   }
 
@@ -123,6 +130,11 @@ export class DumpPass {
   #unfit(): ApplyError {
     return new ApplyError(`Piazza cannot hold ${this.#misfits.text}; --skip leaves keys out`);
   }
+}
+
+function addCommands(order: SlotOrder, record: DumpRecord): void {
+  const slot = slotOf(key(record.key));
+  for (const words of commandsOf(record)) order.add(slot, partOf(words, record.database));
 }
 
 function partOf(words: Words, database: number): Part {

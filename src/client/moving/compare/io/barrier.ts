@@ -11,7 +11,7 @@ import { isList } from '../../../../common/reply.ts';
 import type { Context } from '../../../cli/commands/command.ts';
 import { repliesOf } from '../../../cli/repl/own-connection.ts';
 import { AbortedError, PiazzaError } from '../../../errors.ts';
-import { inScope } from '../../store/io/scope.ts';
+import { inScope } from '../../run/io/tasks.ts';
 
 const [QUESTIONS, ANSWERS] = ['piazza:move:catch-up', 'piazza:move:caught-up'];
 

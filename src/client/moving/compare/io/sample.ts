@@ -9,7 +9,7 @@ import type { Context } from '../../../cli/commands/command.ts';
 import { skipping } from '../../skipped-keys.ts';
 import type { Endpoint } from '../../source/io/server.ts';
 import { type Database, pageIn } from '../../store/io/database.ts';
-import { inScope } from '../../store/io/scope.ts';
+import { inScope } from '../../run/io/tasks.ts';
 import { type KeyCount, ownEndpoints, Store } from '../../store/io/store.ts';
 import { sizesOf } from '../../store/io/values.ts';
 import { keyText } from '../../store/key-text.ts';

@@ -6,7 +6,8 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { Move } from '../../../../common/move.ts';
-import { Target } from '../../io/target.ts';
+import { findingText, hasObstacle } from '../../check/finding.ts';
+import { newMoveId, Target } from '../../io/target.ts';
 import { moveError } from '../../move-error.ts';
 import type { Wish } from '../../run/io/orders.ts';
 import type { Outcome, Surroundings } from '../../run/io/supervisor.ts';
@@ -17,9 +18,9 @@ import { RestartError } from '../../source/restart.ts';
 import type { Spool } from '../../spool/io/spool.ts';
 import { type Access, FORMAT, type MoveRecord } from '../../spool/records.ts';
 import { Attempt } from './attempt.ts';
+import { findingsAbout } from './check.ts';
 import { giveUp, notInMove, wayBackOf } from './endings.ts';
 import { areFenced, liftFences } from './source-fence.ts';
-import { findingsAbout, findingText, hasObstacle, newMoveId } from './start.ts';
 
 /** Each costs the source a dump. After so many in a row that did not get to the stream, the next would not either. */
 const RESTARTS_MAX = 3;

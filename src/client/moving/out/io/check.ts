@@ -5,7 +5,7 @@ import type { CheckFinding } from '../../check/finding.ts';
 import { type Calls, callsAt } from '../../check/used-commands.ts';
 import { Target } from '../../io/target.ts';
 import type { Endpoint, Server } from '../../source/io/server.ts';
-import { inScope } from '../../store/io/scope.ts';
+import { inScope } from '../../run/io/tasks.ts';
 import { ownEndpoints, Store } from '../../store/io/store.ts';
 import { outFindings } from '../findings.ts';
 

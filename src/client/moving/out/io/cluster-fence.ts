@@ -4,8 +4,7 @@
  * Invariant: the id of a fence is in the directory before it is raised, so the next start lifts it after a crash.
  */
 import { PiazzaError } from '../../../errors.ts';
-import { newMoveId } from '../../in/io/start.ts';
-import type { Target } from '../../io/target.ts';
+import { newMoveId, type Target } from '../../io/target.ts';
 import { moveError } from '../../move-error.ts';
 import type { Fence } from '../../run/io/plan.ts';
 import type { OutDirectory } from './directory.ts';

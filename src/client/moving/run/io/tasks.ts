@@ -19,6 +19,19 @@ export function controllerWithin(...signals: readonly AbortSignal[]): AbortContr
   return controller;
 }
 
+/** For work whose connections must not outlast it: `body` gets a signal that aborts when it has ended, or when `outer` does. */
+export async function inScope<Result>(
+  outer: AbortSignal,
+  body: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const scope = controllerWithin(outer);
+  try {
+    return await body(scope.signal);
+  } finally {
+    scope.abort();
+  }
+}
+
 /** The same context, for calls that end with another signal. */
 export const withSignal = (context: Context, signal: AbortSignal): Context => ({
   ...context,

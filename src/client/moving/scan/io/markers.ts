@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto';
 
 import { type Key, key as keyOf } from '../../../../common/ids.ts';
+import { partitionOfKey } from '../../../../common/slot.ts';
 import { AnswerError, RefusedError, TimeoutError } from '../../../errors.ts';
 import type { Target } from '../../io/target.ts';
 import { Changes } from '../../run/io/changes.ts';
@@ -55,7 +56,7 @@ export class Markers implements Listener {
     const markers = new Map<number, Key>();
     while (markers.size < cluster.partitions) {
       const marker = keyOf(Buffer.from(`${this.#prefix}${(this.#serial += 1)}`));
-      markers.set(cluster.partitionOf(marker), marker);
+      markers.set(partitionOfKey(marker, cluster.partitions), marker);
     }
     for (const marker of markers.values()) this.#awaited.add(marker);
     await Promise.all(

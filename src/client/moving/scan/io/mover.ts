@@ -10,7 +10,7 @@ import { judge } from '../../../retry.ts';
 import type { Mover } from '../../run/io/plan.ts';
 import type { MoveProgress } from '../../run/progress.ts';
 import type { IsSkipped } from '../../skipped-keys.ts';
-import { inScope } from '../../store/io/scope.ts';
+import { inScope } from '../../run/io/tasks.ts';
 import { Backlog } from '../backlog.ts';
 import type { Ends, OpenEnds } from './ends.ts';
 import { Rounds, type Tally } from './rounds.ts';

@@ -1,5 +1,6 @@
 /** Writes into a Piazza that is moving in: in batches, one after the other in each partition. */
 import { invariant } from '../../../../common/invariant.ts';
+import { partitionOfKey } from '../../../../common/slot.ts';
 import { addTo } from '../../../../common/util/add-to.ts';
 import { runsOf } from '../../../../redis/types/restore-commands.ts';
 import type { Target } from '../../io/target.ts';
@@ -26,7 +27,8 @@ export class PiazzaWriter implements Writer {
 
   async send(database: number, commands: readonly KeyCommand[]): Promise<void> {
     const byPartition = new Map<number, KeyCommand[]>();
-    for (const command of commands) addTo(byPartition, this.#target.partitionOf(command.key), command);
+    for (const command of commands)
+      addTo(byPartition, partitionOfKey(command.key, this.#target.partitions), command);
     await Promise.all(
       Array.from(byPartition, ([partition, own]) => {
         const before = this.#last.get(partition) ?? Promise.resolve();

@@ -3,8 +3,8 @@ import fc from 'fast-check';
 
 import { limitsFor } from '../../../../../src/client/moving/apply/partition-queues.ts';
 import { positionInStream } from '../../../../../src/client/moving/apply/positions.ts';
-import { partitionOfKey } from '../../../../../src/client/moving/apply/routing.ts';
 import type { KeyRecord } from '../../../../../src/common/key-record.ts';
+import { partitionOfKey } from '../../../../../src/common/slot.ts';
 import { below, type Prng, prng } from '../../../../../src/common/util/prng.ts';
 import { encodeCommand } from '../../../../../src/redis/protocol/writer.ts';
 import { encodeCollection } from '../../../../../src/redis/types/collection.ts';
@@ -91,16 +91,22 @@ describe('the applier', () => {
           batchesMax: 3,
           windowBytes: 2_000,
         };
-        const end = await scene.run({ limits, onCommit }, start < 6 ? below(random, 120) : 20_000);
+        const options = { limits, onCommit, sweepBytes: 400 };
+        const end = await scene.run(options, start < 6 ? below(random, 120) : 20_000);
         expect([end.kind, start <= 6]).to.deep.equal(['stopped', true]);
       }
       const all = [...names.map((key) => ({ key, line: `0 ${key} v`, offset: -1 })), ...writes];
+      const inAnyOrder = (lines: readonly string[]) => lines.filter((line) => line.endsWith(' v')).sort();
       for (let partition = 0; partition < partitions; partition += 1) {
         const wanted = all.filter(({ key }) => partitionOfKey(key, partitions) === partition);
         const batches = scene.batches
           .filter((one) => one.partition === partition)
           .map(({ lines }) => lines.flatMap(pairsIn));
-        expect(batches.flat()).to.deep.equal(wanted.map(({ line }) => line));
+        const ofDump = inAnyOrder(wanted.map(({ line }) => line));
+        expect(inAnyOrder(batches.flat())).to.deep.equal(ofDump);
+        expect(batches.flat().slice(ofDump.length)).to.deep.equal(
+          wanted.slice(ofDump.length).map(({ line }) => line),
+        );
         const homes = batches.flatMap((lines, index) => lines.map(() => index));
         const isTorn = ({ offset }: Write, at: number): boolean =>
           offset > 0 && offset === wanted[at - 1]?.offset && homes[at] !== homes[at - 1];
@@ -155,7 +161,7 @@ describe('the applier', () => {
         string('b', { database: 7, expiresAtMs: -1 }),
       ]);
       const scene = new Scene({ dump });
-      expect(await linesAfter(scene, ['tmp:é'])).to.deep.equal(['0 SET a v PXAT 5', '7 SET b v PXAT 1']);
+      expect(await linesAfter(scene, ['tmp:é'])).to.have.members(['0 SET a v PXAT 5', '7 SET b v PXAT 1']);
       expect(scene.applier?.progress).to.include({
         phase: 'following',
         dumpBytes: dump.length,

@@ -1,13 +1,9 @@
-/** What comes before a move begins: the check of its sources, and its first record. */
-import { randomBytes } from 'node:crypto';
-
+/** Runs the check of a move in against its sources. */
 import type { Context } from '../../../cli/commands/command.ts';
 import { type CheckFinding, checkMove } from '../../check/io/check.ts';
 import { type Endpoint, Server } from '../../source/io/server.ts';
 import type { Sources } from '../../source/io/sources.ts';
 import { freeBytesAt } from '../../spool/io/spool.ts';
-
-export const newMoveId = (): string => randomBytes(8).toString('hex');
 
 export interface CheckWish {
   readonly skip: readonly string[];
@@ -32,8 +28,3 @@ export async function findingsAbout(
     for (const server of servers) server.close();
   }
 }
-
-export const findingText = ({ severity, text }: CheckFinding): string => `${severity}: ${text}`;
-
-export const hasObstacle = (findings: readonly CheckFinding[]): boolean =>
-  findings.some(({ severity }) => severity === 'obstacle');

@@ -1,0 +1,70 @@
+/**
+ * Brings the commands of a dump roughly into the order of their slots, in bounded memory, as an elevator does with requests to a disk.
+ *
+ * A table is sorted by slot. In the order of a dump, nearly each key would dirty a page of its own at every replica. So commands wait
+ * by slot, and a cursor sweeps through the slots of all partitions side by side, as fast as commands are added.
+ *
+ * Invariants
+ *   1. The commands of a slot keep their order.
+ *   2. The order depends only on what was added, so it is the same at each start.
+ *   3. A command is due within one sweep.
+ */
+import { type Partition, type Slot, SLOTS } from '../../../common/ids.ts';
+import { partitionOf } from '../../../common/slot.ts';
+import type { Part } from '../../../redis/commands/part.ts';
+import { type Packed, Packer } from '../../../redis/session/transactions/packed-commands.ts';
+
+/** Of all sources together. Marks count commands in this order, so another size is another format of the spool. */
+export const SWEEP_BYTES = 64 << 20;
+
+/** What a waiting command takes in memory besides its bytes. */
+const COMMAND_BYTES = 80;
+
+/** Commands of one slot. */
+export type Run = readonly [partition: Partition, commands: readonly Packed[]];
+
+export class SlotOrder {
+  readonly #partitions: number;
+  readonly #bytesPerStep: number;
+  readonly #packer = new Packer();
+  /** By their place in a sweep. */
+  readonly #waiting = new Array<[Partition, Packed[]] | undefined>(SLOTS).fill(undefined);
+  #addedBytes = 0;
+  /** Of the cursor: those that it has made, and those that it has to. */
+  #steps = 0;
+  #stepsDue = 0;
+
+  constructor(partitions: number, sweepBytes: number) {
+    this.#partitions = partitions;
+    this.#bytesPerStep = sweepBytes / SLOTS;
+  }
+
+  /** The command's words are copied. */
+  add(slot: Slot, part: Part): void {
+    const command = this.#packer.pack(part);
+    const partitions = this.#partitions;
+    const partition = partitionOf(slot, partitions);
+    const place = (slot % (SLOTS / partitions)) * partitions + partition;
+    (this.#waiting[place] ??= [partition, []])[1].push(command);
+    this.#addedBytes += command.to - command.from + COMMAND_BYTES;
+    this.#stepsDue = Math.floor(this.#addedBytes / this.#bytesPerStep);
+  }
+
+  /** Nothing more is added, so all is due. */
+  end(): void {
+    this.#stepsDue += SLOTS;
+  }
+
+  /** The next run that is due. Take all of them before the next `add`. */
+  take(): Run | undefined {
+    while (this.#steps < this.#stepsDue) {
+      const place = this.#steps % SLOTS;
+      const run = this.#waiting[place];
+      this.#steps += 1;
+      if (run === undefined) continue;
+      this.#waiting[place] = undefined;
+      return run;
+    }
+    return undefined;
+  }
+}
