@@ -130,6 +130,17 @@ describe('a slave that comes back to a partition', () => {
     expectWhole(a, c);
   });
 
+  it('also when it was left out and stopped before its first checkpoint', () => {
+    const [a, gone] = separated();
+    const c = leftOut(gone).restart();
+    expect(c.replica.table.filled.seq).to.equal(0);
+    c.open('a');
+    c.register(configuration(4, 'a'));
+    grow(a);
+    expect(talk(a, c)).to.equal(0);
+    expectWhole(a, c);
+  });
+
   it('keeps nothing of what it had logged and what never became history', () => {
     const [a, c] = cluster(configuration(3, 'ac'), KEEP, 'ac') as [SlaveBench, SlaveBench];
     a.ask(`SET ${K1} old`);

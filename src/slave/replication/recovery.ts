@@ -9,6 +9,7 @@ import type { Partition } from '../../common/ids.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
 import { hearStamp, type Replica } from './replica.ts';
 import { clearLeftovers } from './filling.ts';
+import { advance } from './history.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { noteRecord } from '../log/record-log.ts';
 import { decodeItems, type Entry, type LogItem } from '../log/entry.ts';
@@ -142,4 +143,6 @@ function startFromLogAndTable(replica: Replica, state: State): void {
   replica.committed = replica.committedTold = table.filled.seq;
   const last = log.entryAt(log.end.seq);
   hearStamp(replica, last === undefined ? table.stamp : last.stamp, state.host.now);
+  // A former member has cut off all that it did not know to be committed (G4).
+  if (replica.role.kind === 'absent') advance(replica, log.end.seq, state.host);
 }

@@ -28,8 +28,12 @@ async function ask({ host, port }: PiazzaServer, name: string, ...args: readonly
   }
 }
 
-const untilSafe = (server: PiazzaServer): Promise<void> =>
-  until('safe', async () => (await server.get('/safez')).status === 200, { now: () => server.program.tail });
+async function untilSafe(server: PiazzaServer): Promise<void> {
+  let answer = { status: 0, text: 'no answer\n' };
+  await until('safe', async () => (answer = await server.get('/safez')).status === 200, {
+    now: () => answer.text + server.program.tail,
+  });
+}
 
 const tailsOf = (servers: readonly PiazzaServer[]): string =>
   servers.map(({ program }) => program.tail).join('\n');
