@@ -6,6 +6,8 @@ import { type CheckFinding, keyCountsOf, type SourceFacts } from './finding.ts';
 export function sourceFindings(source: SourceFacts, databases: number): CheckFinding[] {
   const { name, info, modules, sendsScripts } = source;
   const findings: CheckFinding[] = [];
+  if (info.has('piazza_version'))
+    findings.push({ severity: 'obstacle', text: `${name} is a Piazza: run move-out there instead` });
   const highest = Math.max(0, ...keyCountsOf(source).keys());
   if (highest >= databases) {
     const text = `${name} has keys in database ${highest}, and Piazza has only 0 to ${databases - 1}: raise --databases`;

@@ -182,6 +182,20 @@ export function refusalOf(address: Address, command: string, text: string): Refu
   return new RefusedError(codeOf(text), `${formatAddress(address)} refuses ${command}: ${detail}`);
 }
 
+/** The section `server` of its INFO. @throws if it is a Sentinel, which would pass for a server without keys. */
+export async function aboutDataServer(
+  server: Pick<Server, 'name' | 'info'>,
+): Promise<ReadonlyMap<string, string>> {
+  const about = await server.info('server');
+  if ((about.get('redis_mode') ?? about.get('server_mode')) !== 'sentinel') return about;
+  const masters = [...(await server.info('sentinel')).values()].flatMap((text) => {
+    const [, name, address] = /^name=([^,]*),.*\baddress=([^,]*)/.exec(text) ?? [];
+    return name === undefined ? [] : [`${address} (${name})`];
+  });
+  const known = masters.length === 0 ? '' : `: ${masters.join(', ')}`;
+  throw moveError(`${server.name} is a Sentinel, which has no keys; name the master${known}`);
+}
+
 export interface Master {
   readonly endpoint: Endpoint;
   /** Undefined: the server is not part of a Redis Cluster. */

@@ -8,7 +8,7 @@ import { PiazzaError } from '../../../errors.ts';
 import { moveError } from '../../move-error.ts';
 import { controllerWithin } from '../../run/io/tasks.ts';
 import { slotsText } from '../slots.ts';
-import { type Endpoint, type Master, mastersOf, Server } from './server.ts';
+import { aboutDataServer, type Endpoint, type Master, mastersOf, Server } from './server.ts';
 
 /** Replicas of replicas are rare. */
 const CHAIN_MAX = 4;
@@ -166,7 +166,12 @@ export class Sources {
 
 async function mastersAt(endpoint: Endpoint, signal: AbortSignal): Promise<readonly Master[]> {
   const server = await Server.open(endpoint, { signal });
-  return mastersOf(server).finally(() => server.close());
+  try {
+    await aboutDataServer(server);
+    return await mastersOf(server);
+  } finally {
+    server.close();
+  }
 }
 
 /** For a question that is asked again soon. The link says when a source is away. */

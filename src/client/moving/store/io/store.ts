@@ -10,7 +10,14 @@ import { Failure } from '../../../../common/reply.ts';
 import { textsIn } from '../../../../redis/scripting/library-dump.ts';
 import type { Context } from '../../../cli/commands/command.ts';
 import { AnswerError, RefusedError, UnreachableError } from '../../../errors.ts';
-import { type Endpoint, type Master, mastersOf, refusalOf, Server } from '../../source/io/server.ts';
+import {
+  aboutDataServer,
+  type Endpoint,
+  type Master,
+  mastersOf,
+  refusalOf,
+  Server,
+} from '../../source/io/server.ts';
 import { type Abilities, Database, NO_KEY } from './database.ts';
 
 /** A gateway answers late during a failover. */
@@ -74,7 +81,7 @@ export class Store {
   /** `endpoints` are tried in turn. Only the signal closes it, also if this fails. */
   static async open(endpoints: readonly Endpoint[], signal: AbortSignal): Promise<Store> {
     const first = await firstOpened(endpoints, { signal });
-    const about = await first.info('server');
+    const about = await aboutDataServer(first);
     const isPiazza = about.has('piazza_version');
     if (isPiazza) await checkGateway(first);
     const masters = isPiazza

@@ -113,6 +113,12 @@ describe('the check of a move', () => {
     ]);
   });
 
+  it('leaves a Piazza to move-out, which knows how to fence it', async () => {
+    expect(await linesOf({ info: { piazza_version: '1.0.0' } })).to.deep.equal([
+      'obstacle: old is a Piazza: run move-out there instead',
+    ]);
+  });
+
   it('says what it has not looked at', async () => {
     const info = { db0: 'keys=1000000' };
     expect(await linesOf({ info, cursor: '7' })).to.deep.equal([
