@@ -5,6 +5,7 @@ import { expect } from 'chai';
 
 import { listenLinks } from '../../../src/common/io/link.ts';
 import { bindPair, bindPort, type Bound, PortError } from '../../../src/common/io/ports.ts';
+import { freePort } from '../../support/processes/free-port.ts';
 
 const host = '127.0.0.1';
 
@@ -57,7 +58,7 @@ describe('a pair of ports', () => {
   });
 
   it('that was asked for and is half taken is an error, and leaves nothing bound', async () => {
-    const other = await udp(0);
+    const other = await udp(await freePort());
     bound.push(other);
     const error = await errorOf(bindPair({ host, port: other.port, option: '--peer-port', tcp, udp }));
     expect(error).to.be.instanceOf(PortError);
