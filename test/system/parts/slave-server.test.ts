@@ -46,8 +46,9 @@ describe('a slave server', function () {
           [undefined, undefined],
         ].map((pair) => pair.map((value) => value ?? null)),
       );
-      expect(await redis.set('soon', 'gone', 'PX', 60)).to.equal('OK');
-      expect(await redis.pttl('soon')).to.be.within(1, 60);
+      const [set, left] = (await redis.multi().set('soon', 'gone', 'PX', 60).pttl('soon').exec()) ?? [];
+      expect(set[1]).to.equal('OK');
+      expect(left[1]).to.be.within(1, 60);
       await new Promise((resolve) => setTimeout(resolve, 80));
       expect(await redis.get('soon')).to.equal(null);
       expect(await redis.dbsize()).to.equal(1);
