@@ -14,6 +14,7 @@ import type { Gateway } from '../../../src/gateway/io/port.ts';
 import { serveGateway } from '../../../src/gateway/io/gateway-server.ts';
 import { openAccounts } from '../../support/fakes/desk-options.ts';
 import { settings } from '../../support/fakes/gateway-world.ts';
+import { until } from '../../support/processes/program.ts';
 
 const PARTITIONS = 4;
 const REQUEST_TIMEOUT_MS = 600;
@@ -286,7 +287,7 @@ describe('gateway, over sockets', () => {
     await client.set('a', '1');
     s1.silent = s2.silent = true;
     const write = client.set('a', '2').catch(String);
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await until('the write is on its way', () => gateway.counters.inFlight === 1);
     await gateway.close();
     expect(await write).to.match(/UNCERTAIN/);
   });
