@@ -60,6 +60,8 @@ describe('on a cluster', function () {
       expect(await cache.ttl('slow')).to.be.a('number');
       await cache.del('slow');
       expect(await load()).to.equal('answer 2');
+      // It would expire while other tests count the keys of this cluster.
+      await cache.del('slow');
     } finally {
       await cache.disconnect();
     }
