@@ -15,6 +15,7 @@ import { Failure, OK } from '../../../src/common/reply.ts';
 import { status as healthy } from '../../client/cli/string-world.ts';
 import { type Behaviour, type FakeServer, fakeServer } from '../../client/fake-server.ts';
 import { freePort } from '../../support/processes/free-port.ts';
+import { programFile } from '../../support/processes/program.ts';
 
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 
@@ -29,7 +30,7 @@ function program(argv: readonly string[], input: string | Buffer = ''): Promise<
   return new Promise((resolve) => {
     const env = { ...process.env };
     for (const name of Object.keys(env)) if (name.startsWith('PIAZZA_')) Reflect.deleteProperty(env, name);
-    const child = spawn(process.execPath, ['--import', 'tsx', 'src/client/main.ts', ...argv], { env });
+    const child = spawn(process.execPath, [programFile('piazza-client'), ...argv], { env });
     let out = '';
     let err = '';
     child.stdout.on('data', (chunk: Buffer) => (out += chunk.toString('latin1')));
@@ -357,7 +358,7 @@ describe('the client', function () {
     });
 
     (process.platform === 'linux' ? it : it.skip)('refuses arguments that are not UTF-8', async () => {
-      const words = `${process.execPath} --import tsx src/client/main.ts --connect ${address} put`;
+      const words = `${process.execPath} ${programFile('piazza-client')} --connect ${address} put`;
       const typed = (key: string) =>
         spawnSync('sh', ['-c', `${words} "$(printf '${key}')" 1`], { encoding: 'utf8' });
       expect(typed('M\\374ller')).to.include({

@@ -101,20 +101,25 @@ describe('the HTTP server', () => {
   });
 
   it('answers health checks at once although all its places are taken by half a request each', async () => {
-    const half = Array.from({ length: 2_100 }, () =>
+    const connect = (): Socket =>
       createConnection({ host, port: server?.port ?? 0 })
         .on('error', () => undefined)
         .on('connect', function (this: Socket) {
           this.write('GET / HTTP/1.1\r\nhost: ');
         })
-        .resume(),
-    );
-    await Promise.all(half.map((socket) => once(socket, 'connect')));
+        .resume();
+    const half: Socket[] = [];
+    // What overflows the listen backlog connects only seconds later.
+    while (half.length < 2_100) {
+      const group = Array.from({ length: 100 }, connect);
+      half.push(...group);
+      await Promise.all(group.map((socket) => once(socket, 'connect')));
+    }
     expect(await isHealthy()).to.equal(true);
     await until('all of them are closed', () => half.every(({ destroyed }) => destroyed), {
       withinMs: 6_000,
     });
-  }).timeout(10_000);
+  });
 
   it('turns strange bytes and endless headers away', async () => {
     for (const bytes of [
