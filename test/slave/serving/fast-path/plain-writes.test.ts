@@ -32,9 +32,9 @@ describe('plain writes', () => {
       ),
     );
     const pipeline = fc.record({ lines: fc.array(command, { maxLength: 8 }), cut: fc.nat({ max: 30 }) });
+    const [one, other] = [scene, new ServingScene()];
     fc.assert(
       fc.property(fc.array(pipeline, { maxLength: 5 }), (pipelines) => {
-        const [one, other] = [new ServingScene(), new ServingScene()];
         for (const { lines, cut } of pipelines) {
           const commands = lines.map((words) => plain(...words));
           const bytes = Buffer.concat(commands);
