@@ -30,7 +30,8 @@ export class Application {
   readonly #pace: Pace;
   #server: Address;
   readonly #sockets = new Set<Socket>();
-  readonly #address = createServer((socket) => this.#forward(socket));
+  /** ioredis ends its side at the first refusal. Another slave may have done the next write, and that reply must still arrive. */
+  readonly #address = createServer({ allowHalfOpen: true }, (socket) => this.#forward(socket));
   readonly #closers: (() => unknown)[] = [];
   readonly #errors: string[] = [];
   /** How often each job that was added was done. */
