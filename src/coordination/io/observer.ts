@@ -175,7 +175,7 @@ export class Observer {
 
   info(): readonly InfoSection[] {
     const { elsewhere } = this.#leader;
-    if (elsewhere !== undefined) return elsewhere.info;
+    if (elsewhere?.info !== undefined) return elsewhere.info;
     const { epoch, state, slaves, healing, waiting, lost } = this.#status.at(this.#runner.version);
     const { maxmemory = NO_MAXMEMORY } = this.#runner.state.users.durable;
     const contacts = this.#leader.roster.contacts(this.#runner.state).slaves;

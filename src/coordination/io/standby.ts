@@ -27,8 +27,8 @@ export interface Leading extends ServerPorts {
   readonly term: number;
   readonly view: View;
   readonly lost: ReadonlySet<Partition>;
-  /** What INFO says of the cluster. */
-  readonly info: readonly InfoSection[];
+  /** What INFO says of the cluster. It comes a moment after the rest. */
+  readonly info?: readonly InfoSection[];
 }
 
 export interface StandbyEvents {
@@ -71,7 +71,7 @@ export class Standby {
     if (message.kind === 'leads') {
       const { clusterId, view, term, port, peerPort, httpPort, advertise } = message;
       const ports = { port, peerPort, httpPort, advertise };
-      this.#learn({ server, host, term, ...ports, view: viewOf(clusterId, view), lost: new Set(), info: [] });
+      this.#learn({ server, host, term, ...ports, view: viewOf(clusterId, view), lost: new Set() });
     } else if (message.kind === 'done') this.#finish(message);
     else if (message.kind === 'users') {
       this.#users.set(server, message);

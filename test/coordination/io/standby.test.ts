@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { epoch } from '../../../src/common/ids.ts';
+import { epoch, type StoreId } from '../../../src/common/ids.ts';
 import type { FromServer, ToServer } from '../../../src/common/message/servers.ts';
 import { Failure } from '../../../src/common/reply.ts';
 import type { WireView } from '../../../src/common/view.ts';
@@ -52,6 +52,14 @@ describe('a coordination server that stands by', () => {
     expect(bench.shown).to.deep.equal(['users 2', 'old at 10']);
     bench.standby.lost('old');
     expect(bench.standby.leader).to.equal(undefined);
+  });
+
+  it('does not take a new leader to have said that there is nothing for INFO', () => {
+    const bench = new Bench().hear('new', leads(5, 20));
+    expect(bench.standby.leader?.info).to.equal(undefined);
+    const info = [{ title: 'Memory', lines: [{ name: 'used_memory', value: '7' }] }];
+    bench.hear('new', { kind: 'attended', store: 'theirs' as StoreId, others: [], info });
+    expect(bench.standby.leader?.info).to.deep.equal([['Memory', [['used_memory', '7']]]]);
   });
 
   it('answers its clients with the words of the leader, or says that it is gone', async () => {
