@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import type { Finding } from '../../../src/client/doctor/finding.ts';
+import { decodeStatus } from '../../../src/common/message/admin.ts';
 import { jumpingClock, needs, says } from '../../nemesis/faults/clock.ts';
 import { noRoomReason } from '../../nemesis/room.ts';
 import { laterRelease } from '../../support/processes/other-releases.ts';
@@ -98,6 +99,11 @@ describe('the doctor', function () {
   });
 
   it('misses a backup two days later, also after one was made', async () => {
+    // A cluster without keys needs no backup, and the doctor goes by the slaves' last reports.
+    await until(
+      'the key is reported',
+      async () => decodeStatus(await run('redis-cli', ...first(), 'piazza', 'status'))?.keys === 1,
+    );
     const later = withClock('later', 48 * 3_600);
     expect((await doctor(later)).join()).to.match(/^warning backups: no backup has been made/);
     await run(...client(), 'backup', join(dir, 'backup.rdb'));
