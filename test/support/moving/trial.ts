@@ -20,6 +20,8 @@ export interface Trial {
   /** How often each of the three faults happens, and the time after each. */
   readonly faults: number;
   readonly calmMs: number;
+  /** For how long the cut-over may hold writers; by default what the manual promises. */
+  readonly standstillMsMax?: number;
   /** Further options of move-in. */
   readonly options?: readonly string[];
   /** Which clients of `old` are the move's, as for CLIENT KILL; by default its replicas. */
@@ -36,7 +38,7 @@ export const startClient = (port: number, ...args: readonly string[]): Program =
   new Program('piazza-client', ['-p', `${port}`, ...args]);
 
 export async function moveInUnderLoad(trial: Trial): Promise<void> {
-  const { old, cluster, tell, options = [] } = trial;
+  const { old, cluster, tell, options = [], standstillMsMax = STANDSTILL_MS_MAX } = trial;
   const { port } = cluster.ports;
   const dir = ['--dir', join(cluster.dir, 'spool')];
   const writers = new MixedWriters(old.client());
@@ -58,13 +60,15 @@ export async function moveInUnderLoad(trial: Trial): Promise<void> {
       `${Math.round((1_000 * writers.acknowledged) / (performance.now() - beganMs))} writes a second so far`,
     );
     const [cutOver, stillMs] = await Promise.all([
-      runClient(port, 'move-in', ...dir, '--cut-over').then(expectDone),
+      runClient(port, 'move-in', ...dir, '--cut-over', '--pause', `${standstillMsMax / 1_000}`).then(
+        expectDone,
+      ),
       standstill(piazza, writers),
     ]);
     tell(
       `${cutOver.split('\n').find((line) => line.startsWith('cut over'))}; writers stood still for ${Math.round(stillMs)} ms`,
     );
-    expect(stillMs).to.be.below(STANDSTILL_MS_MAX);
+    expect(stillMs).to.be.below(standstillMsMax);
     expect((await starts[0]?.ended)?.status, starts[0]?.tail).to.equal(0);
     await writers.stop();
     await expectEqual(trial, 'after the cut-over');

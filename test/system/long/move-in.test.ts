@@ -70,6 +70,8 @@ describeWith(redis7(), 'a move in', function (program) {
       perSecond: 1_000,
       faults: 1,
       calmMs: 200,
+      // Another suite shares the processors. The demo measures the standstill.
+      standstillMsMax: 20_000,
       tell: (line) => told.push(line),
     }).catch((error: Error) => expect.fail([...told, error.stack].join('\n')));
   });
@@ -93,7 +95,7 @@ describeWith(redis7(), 'a move in', function (program) {
       .finally(() => cluster.coordination.signal('SIGCONT'));
     expect((await cutOver).status).to.equal(4);
 
-    const { status, out } = await moveIn('--cut-over');
+    const { status, out } = await moveIn('--cut-over', '--pause', '20');
     expect(out).to.match(/takes writes again\n[^]*\ncut over in [^]*CONFIG SET min-replicas-to-write 1\n/);
     expect([status, await piazza.incr('later'), await fenceOf(old.first)]).to.deep.equal([0, 2, '1000']);
 
