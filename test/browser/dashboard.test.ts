@@ -8,9 +8,6 @@ import { faintTexts } from '../support/faint-texts.ts';
 import { ClusterProcesses, HOST } from '../support/processes/cluster-processes.ts';
 import { hasTool } from '../support/processes/tools.ts';
 
-/** Of the timeline. */
-const [SPAN_MS, STEP_MS] = [120_000, 50];
-
 describe('the dashboard', function () {
   this.timeout(60_000);
   let cluster: ClusterProcesses;
@@ -18,7 +15,8 @@ describe('the dashboard', function () {
   let gateway: Redis;
   let watched: WatchedPage;
   let page: Page;
-  let [healthyAt, killedAt] = [0, 0];
+  /** The time of day just before the kill. */
+  let aliveAt = 0;
 
   const address = (): string => `http://${HOST}:${cluster.ports.httpPort}/`;
   const stateOf = (slave: string): Promise<string> =>
@@ -48,7 +46,6 @@ describe('the dashboard', function () {
 
   it('shows a healthy cluster, and asks nobody else for anything', async () => {
     await reach('healthy');
-    healthyAt = performance.now();
     expect(await page.locator('.slaves li').count()).to.equal(3);
     expect(watched.complaints).to.deep.equal([]);
   });
@@ -60,8 +57,9 @@ describe('the dashboard', function () {
   });
 
   it('shows a death, why it was one, and how long it took to heal', async () => {
+    aliveAt = Date.now();
     await cluster.kill('s3');
-    killedAt = performance.now();
+    const killedAt = performance.now();
     const card = page.locator('article', { hasText: 's3 died' });
     await card.filter({ hasText: 'its process has exited' }).waitFor();
     expect(performance.now() - killedAt).to.be.below(5_000);
@@ -79,8 +77,12 @@ describe('the dashboard', function () {
     await page.getByRole('button', { name: 'Back to live' }).click();
     expect(await stateOf('s3')).to.equal('dead');
     const time = page.getByRole('slider', { name: 'Time' });
-    const agoMs = performance.now() - (healthyAt + killedAt) / 2;
-    await time.fill(`${STEP_MS * Math.floor((SPAN_MS - agoMs) / STEP_MS)}`);
+    // The timeline moves on, so the place is computed in the same task that sets the handle.
+    await time.evaluate((slider: HTMLInputElement, at) => {
+      const [span, step] = [Number(slider.max), Number(slider.step)];
+      slider.valueAsNumber = step * Math.floor((span - (Date.now() - at)) / step);
+      slider.dispatchEvent(new Event('input'));
+    }, aliveAt);
     expect(await stateOf('s3'), 'before the kill').to.equal(`${HOST}:${cluster.seat('s3').port}`);
     await time.press('End');
     expect(await stateOf('s3')).to.equal('dead');
