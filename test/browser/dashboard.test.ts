@@ -112,6 +112,7 @@ describe('the dashboard', function () {
       ({ state, slaves }) =>
         [state, ...slaves.map((slave) => slave.state)].join() === 'healthy,alive,alive,alive',
     );
+    await page.locator('.slaves li.alive', { hasText: 's3' }).waitFor();
     await page.getByRole('button', { name: /^s2 / }).first().click();
     const dialog = page.getByRole('dialog', { name: 'Drain s2?' });
     await page.getByRole('button', { name: 'Drain…' }).click();
