@@ -86,6 +86,7 @@ describe('the data browser', function () {
         await data.open('hash');
         await data.change(own, { Value: 'two\nlines' });
         await data.add({ Field: 'new', Value: HOSTILE });
+        await data.row('new').waitFor();
         await data.remove('old');
         await data.row('old').waitFor({ state: 'detached' });
         const all = { [HOSTILE]: 'two\nlines', new: HOSTILE };
@@ -97,6 +98,7 @@ describe('the data browser', function () {
         await data.open('list');
         await data.change('<img', { Element: `${HOSTILE}!` });
         await data.add({ Element: 'last' });
+        await data.see('1–4 of 4');
         await data.remove(`2${own}`);
         await data.see('1–3 of 3');
         const all = [own, `${HOSTILE}!`, 'last'];
@@ -118,6 +120,7 @@ describe('the data browser', function () {
         await data.open('zset');
         await data.change('0.1Open', { Score: '7.5' });
         await data.add({ Member: 'new', Score: '-inf' });
+        await data.see('1–3 of 3');
         await data.remove(own);
         await data.see('1–2 of 2');
         expect(await redis.zrange('zset', 0, -1, 'WITHSCORES')).to.deep.equal([
