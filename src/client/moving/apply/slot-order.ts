@@ -14,8 +14,12 @@ import { partitionOf } from '../../../common/slot.ts';
 import type { Part } from '../../../redis/commands/part.ts';
 import { type Packed, Packer } from '../../../redis/session/transactions/packed-commands.ts';
 
-/** Of all sources together. Marks count commands in this order, so another size is another format of the spool. */
-export const SWEEP_BYTES = 64 << 20;
+/**
+ * With many partitions a checkpoint takes about as many keys as a long sweep has, so that would gain nothing. Marks count commands in
+ * this order: other sizes are another format of the spool.
+ */
+export const sweepBytesFor = (partitions: number, sources: number): number =>
+  (partitions < 16 ? 64 << 20 : 1 << 20) / sources;
 
 /** What a waiting command takes in memory besides its bytes. */
 const COMMAND_BYTES = 80;

@@ -21,7 +21,7 @@ import { ApplyError } from '../apply-error.ts';
 import { limitsFor, PartitionQueues, type QueueLimits } from '../partition-queues.ts';
 import { offsetAt, positionInStream, type ResumePoint } from '../positions.ts';
 import type { ApplyEnd, ApplyProgress } from '../progress.ts';
-import { SWEEP_BYTES } from '../slot-order.ts';
+import { sweepBytesFor } from '../slot-order.ts';
 import { StreamReader } from '../stream-reader.ts';
 import { BatchSender } from './batch-sender.ts';
 import { type DumpMeans, DumpPass } from './dump-passes.ts';
@@ -126,7 +126,7 @@ export class Applier {
 
   async #copyDump(target: Target, sender: BatchSender): Promise<ResumePoint> {
     const databases = await numberSetting(this.#context, 'databases');
-    const { sources, sweepBytes = SWEEP_BYTES / sources } = this.#options;
+    const { sources, sweepBytes = sweepBytesFor(target.partitions, sources) } = this.#options;
     const { signal } = this.#halt;
     const means = { spool: this.#spool, signal, isSkipped: this.#isSkipped, databases, sweepBytes };
     // An earlier start has checked it before it wrote anything.
