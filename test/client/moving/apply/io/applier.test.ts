@@ -3,8 +3,10 @@ import fc from 'fast-check';
 
 import { limitsFor } from '../../../../../src/client/moving/apply/partition-queues.ts';
 import { positionInStream } from '../../../../../src/client/moving/apply/positions.ts';
+import { FORMAT } from '../../../../../src/client/moving/spool/records.ts';
 import type { KeyRecord } from '../../../../../src/common/key-record.ts';
 import { partitionOfKey } from '../../../../../src/common/slot.ts';
+import { hash32 } from '../../../../../src/common/util/hash.ts';
 import { below, type Prng, prng } from '../../../../../src/common/util/prng.ts';
 import { encodeCommand } from '../../../../../src/redis/protocol/writer.ts';
 import { encodeCollection } from '../../../../../src/redis/types/collection.ts';
@@ -206,6 +208,26 @@ describe('the applier', () => {
         lines.map((line) => line.replace('0 RPUSH l ', '')).join(' ') ===
           `${texts.join(' ')} 0 PEXPIREAT l 9`,
       ).to.equal(true);
+    });
+
+    it('counts its commands as every client does that knows this format of the spool', async () => {
+      const records = Array.from({ length: 6_000 }, (_, index) => {
+        const texts = [`${index}`, 'x'.repeat(index % 400)].map((text) => Buffer.from(text));
+        const type = ['list', 'hash', 'set'][index % 4];
+        const value = type && encodeCollection({ type, isOutgrown: false, texts, scores: [] });
+        return string(`k${index}`, value && { value, isCollection: true });
+      });
+      const scene = new Scene({ dump: dumpOf(records), partitions: 16, chunkBytesMax: 100_000 });
+      await scene.run();
+      const names = scene.batches
+        .toSorted((one, other) => one.partition - other.partition)
+        .flatMap(({ lines }) => lines.map((line) => line.split(' ')[2]));
+      // Another order needs another FORMAT. Otherwise a move that is resumed leaves keys out.
+      expect([FORMAT, names.length, hash32(names.join())]).to.deep.equal([
+        'piazza spool 1',
+        6_000,
+        9_114_294,
+      ]);
     });
 
     it('loads its libraries', async () => {
