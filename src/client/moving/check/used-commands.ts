@@ -8,8 +8,8 @@ import type { CheckFinding, SourceFacts } from './finding.ts';
 
 const PREFIX = 'cmdstat_';
 
-/** Replicas send these, and so does a move. */
-const OF_REPLICAS = new Set(['psync', 'sync', 'replconf']);
+/** Replicas and moves send these, and no applications. */
+const OF_REPLICAS = new Set(['psync', 'sync', 'replconf', 'piazza']);
 
 export type Calls = readonly (readonly [name: string, calls: number])[];
 
