@@ -91,6 +91,7 @@ export class OtherServers {
   #place: number;
   #refusal: string | undefined;
   #signedAt: Instant = NEVER;
+  #isClosed = false;
 
   constructor(options: OtherServersOptions) {
     this.#options = options;
@@ -126,6 +127,7 @@ export class OtherServers {
   }
 
   close(): void {
+    this.#isClosed = true;
     for (const other of [...this.#others.values()]) this.#forget(other);
   }
 
@@ -160,7 +162,7 @@ export class OtherServers {
 
   #add(address: Address, isMet: boolean): void {
     const name = formatAddress(address);
-    if (this.#others.has(name)) return;
+    if (this.#isClosed || this.#others.has(name)) return;
     const redial = new Redial(REDIAL, () => this.#dial(name, other));
     const other: Other = { address, isMet, redial, heardAt: now() };
     this.#others.set(name, other);
@@ -189,10 +191,12 @@ export class OtherServers {
   }
 
   #onOpened(link: Link, name: string, other: Other): LinkHandler {
-    if (this.#others.get(name) !== other) link.close();
-    else other.link = link;
-    other.heardAt = now();
-    link.send(encodeControl(this.#options.events.attendance()));
+    // It may have been forgotten while it was dialled, as when this server stops and closes its store.
+    if (this.#others.get(name) === other) {
+      other.link = link;
+      other.heardAt = now();
+      link.send(encodeControl(this.#options.events.attendance()));
+    } else link.close();
     return {
       frames: (_, frames) => {
         other.heardAt = now();
