@@ -9,7 +9,7 @@
  *   2. The order depends only on what was added, so it is the same at each start.
  *   3. A command is due within one sweep.
  */
-import { type Partition, type Slot, SLOTS } from '../../../common/ids.ts';
+import { type Slot, SLOTS } from '../../../common/ids.ts';
 import { partitionOf } from '../../../common/slot.ts';
 import type { Part } from '../../../redis/commands/part.ts';
 import { type Packed, Packer } from '../../../redis/session/transactions/packed-commands.ts';
@@ -25,14 +25,17 @@ export const sweepBytesFor = (partitions: number, sources: number): number =>
 const COMMAND_BYTES = 80;
 
 /** Commands of one slot. */
-export type Run = readonly [partition: Partition, commands: readonly Packed[]];
+export interface Run {
+  readonly partition: number;
+  readonly commands: readonly Packed[];
+}
 
 export class SlotOrder {
   readonly #partitions: number;
   readonly #bytesPerStep: number;
   readonly #packer = new Packer();
-  /** By their place in a sweep. */
-  readonly #waiting = new Array<[Partition, Packed[]] | undefined>(SLOTS).fill(undefined);
+  /** By their place in a sweep, in which the partitions take turns. */
+  readonly #waiting = new Array<Packed[] | undefined>(SLOTS).fill(undefined);
   #addedBytes = 0;
   /** Of the cursor: those that it has made, and those that it has to. */
   #steps = 0;
@@ -47,9 +50,8 @@ export class SlotOrder {
   add(slot: Slot, part: Part): void {
     const command = this.#packer.pack(part);
     const partitions = this.#partitions;
-    const partition = partitionOf(slot, partitions);
-    const place = (slot % (SLOTS / partitions)) * partitions + partition;
-    (this.#waiting[place] ??= [partition, []])[1].push(command);
+    const place = (slot % (SLOTS / partitions)) * partitions + partitionOf(slot, partitions);
+    (this.#waiting[place] ??= []).push(command);
     this.#addedBytes += command.to - command.from + COMMAND_BYTES;
     this.#stepsDue = Math.floor(this.#addedBytes / this.#bytesPerStep);
   }
@@ -63,11 +65,11 @@ export class SlotOrder {
   take(): Run | undefined {
     while (this.#steps < this.#stepsDue) {
       const place = this.#steps % SLOTS;
-      const run = this.#waiting[place];
+      const commands = this.#waiting[place];
       this.#steps += 1;
-      if (run === undefined) continue;
+      if (commands === undefined) continue;
       this.#waiting[place] = undefined;
-      return run;
+      return { partition: place % this.#partitions, commands };
     }
     return undefined;
   }

@@ -23,9 +23,9 @@ function through(slots: readonly number[], partitions: number, commandsPerSweep:
   const taken: Taken[] = [];
   const takeAll = (added: number): void => {
     for (let run = order.take(); run !== undefined; run = order.take())
-      for (const { args } of run[1]) {
+      for (const { args } of run.commands) {
         const number = Number(args[1]);
-        taken.push({ partition: run[0], slot: slots[number], number, added });
+        taken.push({ partition: run.partition, slot: slots[number], number, added });
       }
   };
   const word = Buffer.from('INCR');

@@ -65,8 +65,8 @@ export class DumpPass {
       while (!queues.isFull) {
         const run = order.take();
         if (run === undefined) return true;
-        for (const command of run[1]) {
-          queues.add(run[0], command);
+        for (const command of run.commands) {
+          queues.add(run.partition, command);
           position += 1;
           queues.endAt(position);
         }

@@ -163,7 +163,7 @@ describe('the applier', () => {
         string('b', { database: 7, expiresAtMs: -1 }),
       ]);
       const scene = new Scene({ dump });
-      expect(await linesAfter(scene, ['tmp:é'])).to.have.members(['0 SET a v PXAT 5', '7 SET b v PXAT 1']);
+      expect(await linesAfter(scene, ['tmp:é'])).to.deep.equal(['7 SET b v PXAT 1', '0 SET a v PXAT 5']);
       expect(scene.applier?.progress).to.include({
         phase: 'following',
         dumpBytes: dump.length,
