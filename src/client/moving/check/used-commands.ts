@@ -8,8 +8,8 @@ import type { CheckFinding, SourceFacts } from './finding.ts';
 
 const PREFIX = 'cmdstat_';
 
-/** Replicas and moves send these, and no applications. */
-const OF_REPLICAS = new Set(['psync', 'sync', 'replconf', 'piazza']);
+/** Replicas and moves send these. */
+const NOT_OF_APPLICATIONS = new Set(['psync', 'sync', 'replconf', 'piazza']);
 
 export type Calls = readonly (readonly [name: string, calls: number])[];
 
@@ -18,7 +18,7 @@ export function commandFindings(
   partitions: number,
 ): readonly CheckFinding[] {
   const used = callsAt(sources);
-  const lacking = used.filter(([name]) => specOf(name) === undefined && !OF_REPLICAS.has(name));
+  const lacking = used.filter(([name]) => specOf(name) === undefined && !NOT_OF_APPLICATIONS.has(name));
   // The applications of a Redis Cluster keep the keys of a command in one slot already.
   const alone = sources.filter(({ info }) => info.get('cluster_enabled') !== '1');
   return [...lackingFindings(lacking), ...(partitions > 1 ? ringFindings(callsAt(alone)) : [])];
