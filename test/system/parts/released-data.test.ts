@@ -10,6 +10,8 @@
  *     format-6    commit 9cc481a: long keys, and long answers that are kept
  *     format-7    commit 20deb18: one `piazza-server`, beside a dump that it has loaded, of which a key was deleted since
  *     format-8    commit 60165cd: streams with groups, fields with expiry times, strings on pages, and a `maxmemory`
+ *     format-9    commit dcd115b2: one `piazza-server` with all types, in one record and on pages
+ *     moving-9    commit dcd115b2: one `piazza-server` during `move-in`, the spool, and a dump of the source at the spool's end
  */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +20,9 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { runClient } from '../../support/moving/trial.ts';
 import { Program, until } from '../../support/processes/program.ts';
+import { describeWith, redis7, startServer } from '../../support/processes/real-redis.ts';
 import { toolOutput } from '../../support/processes/tools.ts';
 
 const FIXTURES = 'test/fixtures';
@@ -184,6 +188,11 @@ async function checkLevel5(redis: Redis): Promise<void> {
   }
 }
 
+async function checkCollections(redis: Redis): Promise<void> {
+  await redis.select(5);
+  for (const prefix of ['stored', 'logged']) await checkPages(redis, prefix, 0);
+}
+
 /** What each archive has besides the strings. */
 const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)[]>> = {
   'format-4.tar.gz': [checkDatabase],
@@ -191,6 +200,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-6.tar.gz': [checkLarge, checkLong, checkDatabase],
   'format-7.tar.gz': [checkDatabase],
   'format-8.tar.gz': [checkLevel5],
+  'format-9.tar.gz': [checkLevel5, checkCollections, checkDatabase],
 };
 
 /** Answers are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */
@@ -226,18 +236,26 @@ describe('data of a released version', function () {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  for (const archive of readdirSync(FIXTURES)) {
+  async function open(archive: string): Promise<Redis> {
+    await toolOutput('tar', ['-xzf', join(FIXTURES, archive), '-C', dir]);
+    const program = serverFor(dir);
+    programs.push(program);
+    const [, port = ''] = /^ready port=(\d+) /.exec(await program.line('ready ')) ?? [];
+    const redis = new Redis({ port: Number(port), maxRetriesPerRequest: null });
+    clients.push(redis);
+    return redis;
+  }
+
+  const untilKeysAnswer = (redis: Redis, names: readonly string[]): Promise<void> =>
+    until('every key answers', async () => (await redis.mget(...names)).every(Boolean), {
+      now: () => programs.map(({ tail }) => tail).join('\n'),
+    });
+
+  for (const archive of readdirSync(FIXTURES).filter((name) => name.startsWith('format-'))) {
     it(`is whole: ${archive}`, async () => {
-      await toolOutput('tar', ['-xzf', join(FIXTURES, archive), '-C', dir]);
-      const program = serverFor(dir);
-      programs.push(program);
-      const [, port = ''] = /^ready port=(\d+) /.exec(await program.line('ready ')) ?? [];
-      const redis = new Redis({ port: Number(port), maxRetriesPerRequest: null });
-      clients.push(redis);
+      const redis = await open(archive);
       const names = Object.keys(VALUES);
-      await until('every key answers', async () => (await redis.mget(...names)).every(Boolean), {
-        now: () => program.tail,
-      });
+      await untilKeysAnswer(redis, names);
       expect(await redis.mget(...names)).to.deep.equal(Object.values(VALUES));
       expect(await redis.dbsize()).to.equal(names.length);
       expect(await redis.pexpiretime('dated')).to.equal(4_102_444_800_000);
@@ -246,4 +264,29 @@ describe('data of a released version', function () {
       for (const check of CHECKS[archive] ?? []) await check(redis);
     });
   }
+
+  describeWith(redis7(), 'in the middle of a move', (program) => {
+    // The source has counted `moved` to 3, and then set `late`. The last two writes are only in the spool.
+    it('goes on from its marks, applies nothing twice, and is cut over', async () => {
+      const redis = await open('moving-9.tar.gz');
+      await untilKeysAnswer(redis, ['plain']);
+      const [id] = (await redis.call('PIAZZA', 'MOVE')) as string[];
+      expect(await redis.mget('moved', 'late')).to.deep.equal(['2', null]);
+      expect(await redis.set('a', 1).catch(String)).to.contain('READONLY');
+
+      const source = await startServer(program, '--dir', join(dir, 'source'));
+      const words = ['--dir', join(dir, 'spool'), '--from', `redis://127.0.0.1:${source.port}`, '--cut-over'];
+      const { status, out, err } = await runClient(redis.options.port ?? 0, 'move-in', ...words).finally(() =>
+        source.stop(),
+      );
+      expect(status, out + err).to.equal(0);
+      // A move that begins anew gets another id.
+      expect(await redis.call('PIAZZA', 'MOVE'), out).to.deep.equal([id, 'ended']);
+      expect(await redis.mget('moved', ...Object.keys(VALUES))).to.deep.equal([
+        '3',
+        ...Object.values(VALUES),
+      ]);
+      await checkDatabase(redis);
+    });
+  });
 });
