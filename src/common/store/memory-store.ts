@@ -16,7 +16,14 @@ import { Deque } from '../util/deque.ts';
 import { invariant, unreachable } from '../invariant.ts';
 import { checkBounds, checkChange, takeRecords } from './checks.ts';
 import { MemorySnapshot } from './memory-snapshot.ts';
-import type { Change, RangeLimit, StoredRecord, StoreSnapshot, TableStore } from './ordered-store.ts';
+import type {
+  Change,
+  RangeLimit,
+  SalvagedRange,
+  StoredRecord,
+  StoreSnapshot,
+  TableStore,
+} from './ordered-store.ts';
 import { SortedMap } from './sorted-map.ts';
 
 export interface MemoryStore extends TableStore {
@@ -68,6 +75,14 @@ class Store implements MemoryStore {
     this.#checkAlive();
     checkBounds(from, to);
     return takeRecords(this.#records.entries(from.toString('latin1'), to.toString('latin1')), limit);
+  }
+
+  checkedRange(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
+    return this.range(from, to, limit);
+  }
+
+  salvageRange(from: Buffer, to: Buffer, limit: RangeLimit): SalvagedRange {
+    return { records: this.range(from, to, limit), isComplete: true };
   }
 
   snapshot(): StoreSnapshot {

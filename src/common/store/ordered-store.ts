@@ -57,6 +57,20 @@ export interface StoreSnapshot extends Pick<OrderedStore, 'get' | 'range'> {
 /** The store of a slave's tables. */
 export interface TableStore extends OrderedStore {
   snapshot(): StoreSnapshot;
+  /**
+   * Like `range`, but it checks every page on its way, and so cannot crash on a damaged file. It is for the scrub.
+   * @throws BrokenStore if a page is damaged. `get` and `range` do so, too, when they notice damage.
+   */
+  checkedRange(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[];
+  /** Like `checkedRange`, but it passes over damaged pages. Fewer records than the limit mean the end, as in `range`. */
+  salvageRange(from: Buffer, to: Buffer, limit: RangeLimit): SalvagedRange;
+}
+
+export interface SalvagedRange {
+  /** The caller must check each against its checksum. */
+  readonly records: readonly StoredRecord[];
+  /** False if damage was passed over. */
+  readonly isComplete: boolean;
 }
 
 /** The smallest key above this one: where a range goes on. */

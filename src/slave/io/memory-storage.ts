@@ -30,6 +30,8 @@ function quick(): TableStore {
   return {
     get: (key) => store.get(key),
     range: (from, to, limit) => store.range(from, to, limit),
+    checkedRange: (from, to, limit) => store.checkedRange(from, to, limit),
+    salvageRange: (from, to, limit) => store.salvageRange(from, to, limit),
     snapshot: () => store.snapshot(),
     commit: (changes, done) => {
       store.commit(changes, done);

@@ -22,6 +22,7 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
       if (started.slave === undefined) ending.fail(failureLine(config, error));
       else started.slave.fail(error);
     },
+    onDamage: (why) => started.slave?.onDamage(why),
     onFull: (isFull) =>
       log.warn(
         isFull

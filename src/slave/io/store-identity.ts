@@ -50,7 +50,7 @@ const FAILED_FILE = 'FAILED';
 /** Opens the store that the settings name. If it may not be used, throws with a message that says what to do. */
 export function openStore(
   { dir, storage, durability }: SlaveConfig,
-  options: Pick<DiskStoreOptions, 'onFull' | 'onFailure' | 'isBehind'>,
+  options: Pick<DiskStoreOptions, 'onFull' | 'onDamage' | 'onFailure' | 'isBehind'>,
 ): DurableStore {
   if (storage === 'memory') return openMemoryStorage();
   if (existsSync(join(dir, FAILED_FILE))) {

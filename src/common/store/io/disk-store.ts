@@ -57,6 +57,8 @@ export interface DiskStoreOptions {
   readonly isBehind?: (() => boolean) | undefined;
   /** Called when writes begin to wait for space on the disk, and when they go on. */
   readonly onFull?: (isFull: boolean) => void;
+  /** Called once, in a later turn, when a read or a check finds a damaged file. The store goes on as far as it can. */
+  readonly onDamage?: (why: string) => void;
   /** Called once. The store does nothing afterwards. */
   readonly onFailure: (error: StoreFailure) => void;
 }

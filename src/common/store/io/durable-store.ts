@@ -8,6 +8,11 @@ export interface DurableStore extends OrderedStore {
   readonly reusableBytes?: number;
   /** What the tables take in its files. Undefined: it has none, or cannot read them any more. */
   readonly tablesBytes?: number | undefined;
+  /**
+   * What is wrong with the tables' file, if damage was found in it. Intact records can still be read then, but commits to the
+   * tables are dropped: their `done` is never called. The log goes on.
+   */
+  readonly tablesDamage?: string | undefined;
   /** Resolves when all commits are done, and the directory is free for the next process. */
   close(): Promise<void>;
 }

@@ -14,7 +14,14 @@ import { Deque } from '../../util/deque.ts';
 import { invariant } from '../../invariant.ts';
 import { noteProgress } from '../../progress.ts';
 import { checkBounds, checkChange, takeRecords } from '../checks.ts';
-import type { Change, RangeLimit, StoredRecord, StoreSnapshot, TableStore } from '../ordered-store.ts';
+import type {
+  Change,
+  RangeLimit,
+  SalvagedRange,
+  StoredRecord,
+  StoreSnapshot,
+  TableStore,
+} from '../ordered-store.ts';
 import { keysInSteps, STEP_BYTES, STEP_ENTRIES } from './steps.ts';
 import type { LmdbTree, LmdbView } from './lmdb-environment.ts';
 
@@ -60,6 +67,14 @@ export class LmdbTables implements TableStore {
 
   range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
     return this.#rangeOf(this.#tree, from, to, limit);
+  }
+
+  checkedRange(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
+    return this.range(from, to, limit);
+  }
+
+  salvageRange(from: Buffer, to: Buffer, limit: RangeLimit): SalvagedRange {
+    return { records: this.range(from, to, limit), isComplete: true };
   }
 
   snapshot(): StoreSnapshot {
