@@ -31,6 +31,7 @@ import { hasComplaints, step as stepTally, wakeAt as tallyWakeAt } from './liven
 import { onAbsentServers } from './liveness/absent-servers.ts';
 import { noteLate, OURSELVES } from './liveness/lateness.ts';
 import { isPossible, mayHold } from './membership/credible.ts';
+import { onDamaged } from './membership/damage.ts';
 import { isOnTrial } from './membership/newcomers.ts';
 import { handOver, onGateway, partIfEmpty } from './membership/operator.ts';
 import { onDialled, onFailed, onRegister } from './membership/registration.ts';
@@ -178,6 +179,7 @@ const handlers: Handlers = {
   'hand-over': handOver,
   'step-down': onStepDown,
   leaving: (state, slave) => bury(state, slave, 'it was stopped'),
+  damaged: onDamaged,
   failed(state, slave, message) {
     onFailed(state, slave, message);
     bury(state, slave, 'its disk failed');

@@ -144,6 +144,8 @@ export interface Session {
   readonly since: Instant;
   readonly program: Program | undefined;
   report: SlaveReport | undefined;
+  /** The partitions whose tables are damaged there (`membership/damage.ts`). Undefined: it is sound, as far as is known. */
+  damaged: { readonly partitions: ReadonlySet<Partition>; readonly why: string } | undefined;
   /** It has been sent the whole view. From then on it is sent only changes. */
   isWelcome: boolean;
 }

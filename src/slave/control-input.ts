@@ -13,6 +13,7 @@ import { NO_MAXMEMORY } from '../common/maxmemory.ts';
 import { isUnderWay } from '../common/move.ts';
 import { librariesFrom } from '../redis/scripting/libraries.ts';
 import { onConfiguration } from './configurations.ts';
+import { onRebuild } from './damage.ts';
 import { withElections } from './elected.ts';
 import { onConfirmed } from './serving/authority.ts';
 import { quarantine } from './serving/evaluation.ts';
@@ -76,6 +77,7 @@ const hearing: Hearing = {
   refused(state, message) {
     state.extra.push(message);
   },
+  rebuild: onRebuild,
   buried: onBuried,
   drain(state) {
     state.isLeaving = true;

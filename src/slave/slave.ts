@@ -15,6 +15,7 @@
 import { unreachable } from '../common/invariant.ts';
 import { after, type Instant, sooner } from '../common/time.ts';
 import { askToStop, endCalm, onControl, onLeave } from './control-input.ts';
+import { onDamaged } from './damage.ts';
 import { onPeer, onPeerOpened } from './peer-input.ts';
 import { spreadElected } from './elected.ts';
 import { checkTallies } from './eviction/eviction.ts';
@@ -86,6 +87,8 @@ function dispatch(
       return onControl(state, input.message);
     case 'durable':
       return onDurable(state, input.store);
+    case 'damaged':
+      return onDamaged(state, input.why);
     case 'leave':
       return onLeave(state);
     case 'slept':

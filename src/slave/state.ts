@@ -77,6 +77,8 @@ export type Input = Timed &
     /** The computer slept, or its wall clock was set. Leases that were held may be over (P5). */
     | { readonly kind: 'slept' }
     | { readonly kind: 'space'; readonly isLow: boolean }
+    /** The store has found damage of which it is not known what partitions it concerns (K2). */
+    | { readonly kind: 'damaged'; readonly why: string }
     /** Whether anybody wants to hear which keys change. */
     | { readonly kind: 'news'; readonly wanted: WantedNews }
     | { readonly kind: 'snapshot'; readonly wish: SnapshotWish }
@@ -115,6 +117,8 @@ export type Effect =
   | { readonly kind: 'view-changed'; readonly view: View }
   /** This slave was declared dead. Its clients must look elsewhere, and it registers again. */
   | { readonly kind: 'buried' }
+  /** Its data is damaged, and others have all of it. It is set aside, and the slave starts again empty (K4). */
+  | { readonly kind: 'rebuild'; readonly why: string }
   /** The cluster's users, for the front desk. */
   | { readonly kind: 'users'; readonly lines: readonly string[] }
   | { readonly kind: 'refused'; readonly why: string; readonly isFinal: boolean }
@@ -256,6 +260,7 @@ function newHost(config: Config, tables: TableStore, { now, wall }: Timed): Host
     busy: new BusySlaves(),
     minCopies: 1,
     isLowOnSpace: false,
+    damage: undefined,
     isVetoing: false,
     now,
     wall,

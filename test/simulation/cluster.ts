@@ -233,6 +233,7 @@ export class Cluster {
         this.control.register(slave);
       },
       refused: (why, isFinal) => this.#onRefused(slave, why, isFinal),
+      rebuilt: (why) => this.#onRebuilt(slave, why),
       drained: () => {
         this.coverage.drained += 1;
         this.truths.checkLeaving(slave);
@@ -408,6 +409,15 @@ export class Cluster {
       this.crashSlave(slave);
       slave.directory.hasFailed = true;
       this.#mendLater(slave);
+    });
+  }
+
+  #onRebuilt(slave: SlaveProcess, why: string): void {
+    this.say(`${slave.id} sets its data aside: ${why}`);
+    slave.directory.hasFailed = true;
+    this.world.in(0, () => {
+      this.crashSlave(slave);
+      this.world.in(this.world.between(1, 500), () => this.startSlave(slave));
     });
   }
 

@@ -31,6 +31,8 @@ export interface Surroundings {
   /** A heartbeat is sent at once. */
   beats(): void;
   buried(): void;
+  /** It sets its damaged data aside, and starts again with an empty store. */
+  rebuilt(why: string): void;
   refused(why: string, isFinal: boolean): void;
   /** It has handed everything over, and its process ends. */
   drained(): void;

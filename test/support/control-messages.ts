@@ -106,6 +106,7 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
   fc.record(kind('hand-over')),
   fc.record(kind('step-down')),
   fc.record(kind('leaving')),
+  fc.record({ ...kind('damaged'), partitions: lists(partitions), why: phrases }),
   fc.record({ ...kind('failed'), why: phrases }),
 );
 
@@ -158,6 +159,7 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
     ownerNonce: names,
   }),
   fc.record({ ...kind('drop-grow'), partition: partitions, epoch: epochs }),
+  fc.record(kind('rebuild')),
   fc.record(kind('buried')),
   fc.record({ ...kind('busy'), slaves: fc.array(slaves, { maxLength: 5 }) }),
   fc.record({ ...kind('quarantine'), slave: slaves, command: fc.nat() }),

@@ -251,6 +251,7 @@ const fromSlave = union<FromSlave>({
   'hand-over': {},
   'step-down': {},
   leaving: {},
+  damaged: { partitions: perPartition(partition), why: phrase },
   failed: { why: phrase },
 });
 
@@ -299,6 +300,7 @@ const toSlave = union<ToSlave>({
   'drain-refused': { why: phrase },
   drained: {},
   'stepped-down': {},
+  rebuild: {},
   buried: {},
   busy: { slaves: perSlave(slave) },
   quarantine: { slave, command: count },
@@ -337,6 +339,8 @@ const TYPES = {
   vetoing: TO_SERVER,
   'hand-over': TO_SERVER,
   leaving: TO_SERVER,
+  damaged: TO_SERVER,
+  rebuild: FROM_SERVER,
   failed: TO_SERVER,
   registered: FROM_SERVER,
   refused: FROM_SERVER,

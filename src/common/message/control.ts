@@ -190,6 +190,8 @@ export type FromSlave =
   | { readonly kind: 'step-down' }
   /** The slave stops now. */
   | { readonly kind: 'leaving' }
+  /** Its tables of these partitions are damaged, and its WAL is whole (K2). It names all of them each time. */
+  | { readonly kind: 'damaged'; readonly partitions: readonly Partition[]; readonly why: string }
   /** Its disk has failed, so the data in this store must not be trusted again (I3). */
   | { readonly kind: 'failed'; readonly why: string };
 
@@ -262,5 +264,7 @@ export type ToSlave =
   | { readonly kind: 'quarantine'; readonly slave: SlaveId; readonly command: number }
   /** The answer to `functions`. Without a refusal, the change is in force at every server. */
   | { readonly kind: 'functions-done'; readonly number: number; readonly refusal?: string | undefined }
+  /** Others have all that this damaged slave holds. It sets its data aside, and joins again as an empty store (K4). */
+  | { readonly kind: 'rebuild' }
   /** The slave has been declared dead and others have taken its place. It must register again. */
   | { readonly kind: 'buried' };

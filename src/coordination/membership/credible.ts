@@ -42,6 +42,7 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   'hand-over': none,
   'step-down': none,
   leaving: none,
+  damaged: ({ partitions }) => partitions,
   failed: none,
 };
 

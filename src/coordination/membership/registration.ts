@@ -291,6 +291,7 @@ function open(state: State, link: LinkId, { slave, store, boot, program }: Regis
     program,
     since: before?.nonce === boot.nonce ? before.since : state.now,
     report: before?.nonce === boot.nonce ? before.report : undefined,
+    damaged: before?.nonce === boot.nonce ? before.damaged : undefined,
     isWelcome: false,
   };
   state.sessions.set(slave, session);

@@ -69,6 +69,8 @@ export interface Host {
   minCopies: number;
   /** The disk is nearly full. */
   isLowOnSpace: boolean;
+  /** Undefined: none was found in its tables. */
+  damage: Damage | undefined;
   /** An operator wants this slave to vote against all writes (two-phase). */
   isVetoing: boolean;
   now: Instant;
@@ -96,6 +98,13 @@ export interface Host {
   evictedKeys: number;
   /** When keys were last used, while the eviction policy asks for that. */
   recency: Recency | undefined;
+}
+
+/** What is known to be damaged in a slave's tables (`damage.ts`). */
+export interface Damage {
+  /** What was found first. */
+  readonly why: string;
+  readonly partitions: Set<Partition>;
 }
 
 /** How much is on its way to learners, and how much may be (`migration/pace.ts`). */
