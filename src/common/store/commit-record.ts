@@ -10,6 +10,7 @@
  * generation (a random number for each time that a file is begun) and by their sequence numbers, which rise by one. Reading
  * ends at the first record that does not continue the one before it, or that is incomplete.
  */
+import { addAll } from '../util/add-to.ts';
 import { checksum } from '../util/checksum.ts';
 import { EMPTY } from '../util/empty.ts';
 import { invariant, unreachable } from '../invariant.ts';
@@ -19,6 +20,12 @@ import type { Change } from './ordered-store.ts';
 export interface StoredCommit {
   readonly sequence: number;
   readonly changes: readonly Change[];
+}
+
+/** Commits that follow each other, and where they end. */
+export interface Run {
+  readonly commits: readonly StoredCommit[];
+  readonly length: number;
 }
 
 export const GENERATION_BYTES = 8;
@@ -88,20 +95,42 @@ export const generationIn = (bytes: Buffer): Buffer => bytes.subarray(GENERATION
  * The commits of one generation from the start of these bytes, up to the first record that does not continue the one
  * before it.
  */
-export function decodeCommits(bytes: Buffer, generation: Buffer): readonly StoredCommit[] {
+export const decodeCommits = (bytes: Buffer, generation: Buffer): readonly StoredCommit[] =>
+  decodeRun(bytes, generation).commits;
+
+export function decodeRun(bytes: Buffer, generation: Buffer): Run {
   const commits: StoredCommit[] = [];
   let at = 0;
   for (;;) {
     const length = intactLength(bytes.subarray(at), generation);
-    if (length === undefined) return commits;
+    if (length === undefined) break;
     const record = bytes.subarray(at, at + length);
     const sequence = record.readDoubleBE(16);
     const last = commits.at(-1);
-    if (last !== undefined && sequence !== last.sequence + 1) return commits;
+    if (last !== undefined && sequence !== last.sequence + 1) break;
     const changes = decodeChanges(record);
-    if (changes === undefined) return commits;
+    if (changes === undefined) break;
     commits.push({ sequence, changes });
     at += length;
+  }
+  return { commits, length: at };
+}
+
+/** All intact commits of a generation from a position on. Nobody else knows a generation, so no value can pass for one. */
+export function intactCommitsBehind(
+  bytes: Buffer,
+  position: number,
+  generation: Buffer,
+): readonly StoredCommit[] {
+  const commits: StoredCommit[] = [];
+  if (generation.length < GENERATION_BYTES || generation.every((byte) => byte === generation[0]))
+    return commits;
+  for (let at = position; ;) {
+    const found = bytes.indexOf(generation, at + GENERATION_AT);
+    if (found < 0) return commits;
+    const run = decodeRun(bytes.subarray(found - GENERATION_AT), generation);
+    addAll(commits, run.commits);
+    at = found - GENERATION_AT + Math.max(1, run.length);
   }
 }
 

@@ -9,7 +9,7 @@
  * A segment is needed as long as one of its records of the log is (`records.ts`). The others stay on the disk until their files
  * are written again, so what is found may be older than the log, or beside it.
  */
-import { type StoredCommit, decodeCommits, encodeCommit, generationIn } from './commit-record.ts';
+import { type StoredCommit, decodeRun, encodeCommit, generationIn } from './commit-record.ts';
 import { type Change, StoreFailure } from './ordered-store.ts';
 import { type Put, Records } from './records.ts';
 
@@ -30,6 +30,8 @@ export interface Segment extends Head {
   readonly sequence: number;
   readonly records: readonly Change[];
   readonly commits: readonly StoredCommit[];
+  /** Where it ends in its file. */
+  readonly length: number;
 }
 
 const HEAD_KEY = Buffer.from('head');
@@ -48,12 +50,13 @@ export const encodeHead = (
 
 /** Undefined if the bytes do not begin with the head of a segment. */
 export function decodeSegment(bytes: Buffer): Segment | undefined {
-  const [first, ...commits] = decodeCommits(bytes, generationIn(bytes));
+  const { commits: all, length } = decodeRun(bytes, generationIn(bytes));
+  const [first, ...commits] = all;
   const [head, ...records] = first?.changes ?? [];
   if (first === undefined || head?.kind !== 'put' || !head.key.equals(HEAD_KEY)) return undefined;
   const { sequence } = first;
   // Its checksum is right, so it is what `encodeHead` has written.
-  return { ...(JSON.parse(head.value.toString()) as Head), sequence, records, commits };
+  return { ...(JSON.parse(head.value.toString()) as Head), sequence, records, commits, length };
 }
 
 export const endOf = ({ commits, sequence }: Segment): number => commits.at(-1)?.sequence ?? sequence;
@@ -83,6 +86,17 @@ export function findLog(segments: readonly Segment[], letter: string | undefined
       );
   }
   return undefined;
+}
+
+/** The newest log that has no gap, or else the last segment alone, which has all small records. */
+export function salvageLog(segments: readonly Segment[], letter: string | undefined): Found | undefined {
+  const byNumber = new Map(segments.map((segment) => [segment.number, segment]));
+  const newestFirst = [...segments].sort((a, b) => b.number - a.number);
+  for (const last of newestFirst) {
+    const chain = chainTo(last, byNumber, letter);
+    if (chain !== undefined) return read(chain, letter);
+  }
+  return newestFirst.length === 0 ? undefined : read(newestFirst.slice(0, 1), letter);
 }
 
 /** Undefined if something is missing. */

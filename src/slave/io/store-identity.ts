@@ -96,7 +96,7 @@ function reasonIn(dir: string): string {
  * resolves.
  * @throws BrokenStore, or an Error with a message for the operator if the store belongs to another slave.
  */
-export async function takeIdentity(store: OrderedStore, { id, dir }: SlaveConfig): Promise<Taken> {
+export async function takeIdentity(store: DurableStore, { id, dir }: SlaveConfig): Promise<Taken> {
   const before = readIdentity(store);
   try {
     checkFormat(before?.format, LEVEL);
@@ -144,10 +144,13 @@ function writeIdentity(store: OrderedStore, identity: Identity, done: () => void
   store.commit([{ kind: 'put', key: IDENTITY_KEY, value: seal(identity) }], done);
 }
 
-export function readIdentity(store: OrderedStore): Identity | undefined {
+export function readIdentity(store: DurableStore): Identity | undefined {
   const bytes = store.get(IDENTITY_KEY);
   if (bytes !== undefined) return unseal(bytes, 'the identity of this store') as Identity;
-  const [stray] = store.range(Buffer.from([0]), Buffer.from([0xff]), { records: 1, bytes: 1 });
-  if (stray !== undefined) throw new BrokenStore('it holds data, but not the name of its slave');
+  if (!isEmpty(store) || !isEmpty(store.tables))
+    throw new BrokenStore('it holds data, but not the name of its slave');
   return undefined;
 }
+
+const isEmpty = (store: OrderedStore): boolean =>
+  store.range(Buffer.from([0]), Buffer.from([0xff]), { records: 1, bytes: 1 }).length === 0;

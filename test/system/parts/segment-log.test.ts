@@ -28,7 +28,7 @@ describe('a log that is written again after a flush has failed', () => {
       log.append([commit]);
       log.apply(commit);
     }
-    const names = readdirSync(dir);
+    const names = readdirSync(dir).filter((name) => name.startsWith('log.'));
     expect(names, 'the second commit has begun a segment').to.have.length(2);
     const contents = (): readonly Buffer[] => names.map((name) => readFileSync(join(dir, name)));
     const before = contents();

@@ -22,7 +22,7 @@ import { join } from 'node:path';
 
 import { Bug, invariant } from '../../invariant.ts';
 import { checkBounds, checkChange, takeRecords } from '../checks.ts';
-import { type StoreFailure, type Change, type RangeLimit, type StoredRecord } from '../ordered-store.ts';
+import { StoreFailure, type Change, type RangeLimit, type StoredRecord } from '../ordered-store.ts';
 import { nameOf } from '../records.ts';
 import { spaceOf } from '../space.ts';
 import type { DurableStore } from './durable-store.ts';
@@ -105,7 +105,8 @@ export async function leaveToEarlier(dir: string, letter: string | undefined): P
       const earlier = new EarlierLayout(dir, lmdb);
       if (earlier.isLeft) return;
       const log = new SegmentLog({ dir, letter, segmentBytes: SEGMENT_BYTES, isReserved: false });
-      log.find(true);
+      const finding = log.find();
+      log.resume(finding, finding.whole());
       earlier.writeBack(log.records);
       log.close();
     } finally {
@@ -160,8 +161,11 @@ export class DiskStore implements DurableStore {
   #find(): void {
     const earlier = this.#earlier;
     const records = earlier.records();
-    // Otherwise, what is there is from a start that was cut short here.
-    this.#log.find(records === undefined);
+    const finding = this.#log.find();
+    if (records === undefined) this.#log.resume(finding, finding.whole());
+    // Otherwise, what is in the segments is in the tree, too, or is from a start that was cut short here.
+    else if (records.all().next().done === true && finding.hasRecords)
+      throw new StoreFailure('data.mdb is empty, but the write-ahead log is not');
     this.#log.begin();
     if (records !== undefined) {
       this.#log.bringOver(records);

@@ -10,16 +10,20 @@
  * Invariants
  *   1. A file is free only when everything that is needed is elsewhere, and on disk there unless nothing ever was.
  *   2. After an error, nothing is appended or flushed before `writeAgain`.
+ *   3. A flush is marked before anybody hears of it, and never before it has ended (`flush-mark.ts`).
  */
 import { randomBytes } from 'node:crypto';
 
 import { addAll } from '../../util/add-to.ts';
 import { encodeCommit, GENERATION_BYTES } from '../commit-record.ts';
+import { changeOfFlushMark, type FlushMark } from '../flush-mark.ts';
 import { invariant } from '../../invariant.ts';
 import type { Change } from '../ordered-store.ts';
 import { nameOf, type Put, Records } from '../records.ts';
-import { decodeSegment, encodeHead, endOf, findLog, type Head, type Linked } from '../segments.ts';
-import { bytesOf, flushed, flushNow, type SegmentFile, SegmentFiles, writePieces } from './segment-files.ts';
+import { encodeHead, endOf, type Found, type Head, type Linked } from '../segments.ts';
+import { LogFinding } from './log-finding.ts';
+import { MarkFile } from './mark-file.ts';
+import { flushed, flushNow, type SegmentFile, SegmentFiles, writePieces } from './segment-files.ts';
 import { bytesIn } from './whole-writes.ts';
 
 export interface SegmentLogOptions {
@@ -73,6 +77,7 @@ const BROUGHT_BYTES = 1_048_576;
 const MERGED_BYTES = 4 * 1_048_576;
 
 export class SegmentLog {
+  readonly marks: MarkFile;
   readonly #options: SegmentLogOptions;
   readonly #files: SegmentFiles;
   #records: Records;
@@ -88,7 +93,9 @@ export class SegmentLog {
   /** The last commits that were appended, and applied. */
   #sequence = 0;
   #applied = 0;
-  #flushed: Pick<Flush, 'sequence' | 'number'> = { sequence: 0, number: 0 };
+  #flushed: FlushMark = { sequence: 0, number: 0 };
+  /** Whether a commit says so. */
+  #isFlushNoted = true;
   #young: Young[] = [];
   /** Oldest first. */
   readonly #unflushed = new Set<SegmentFile>();
@@ -99,6 +106,7 @@ export class SegmentLog {
   constructor(options: SegmentLogOptions) {
     this.#options = options;
     this.#records = new Records(options.letter);
+    this.marks = new MarkFile(options.dir);
     this.#files = new SegmentFiles(options.dir, options.segmentBytes);
     this.#free = [...this.#files.all];
   }
@@ -121,17 +129,15 @@ export class SegmentLog {
     return this.#files.sizeBytes;
   }
 
-  /** Throws a `StoreFailure` if a part is missing that was on disk. `isValid`: whether what is there counts. */
-  find(isValid: boolean): void {
-    const files = new Map<number, SegmentFile>();
-    const segments = this.#files.all.flatMap((file) => {
-      const segment = decodeSegment(bytesOf(file));
-      if (segment !== undefined) files.set(segment.number, file);
-      return segment ?? [];
-    });
-    this.#number = Math.max(0, ...files.keys());
-    if (!isValid) return;
-    const found = findLog(segments, this.#options.letter);
+  /** Reads the files. What they hold counts only with `resume`. */
+  find(): LogFinding {
+    const finding = new LogFinding(this.#files.all, this.marks.found?.log, this.#options.letter);
+    this.#number = finding.lastNumber;
+    return finding;
+  }
+
+  /** Goes on with a log that was found. */
+  resume({ files }: LogFinding, found: Found | undefined): void {
     const last = found?.chain.at(-1);
     if (found === undefined || last === undefined) return;
     this.#records = found.records;
@@ -199,12 +205,17 @@ export class SegmentLog {
     }
     this.#write(pieces);
     this.#sequence += commits.length;
+    this.#isFlushNoted = true;
   }
 
   #encode(commits: readonly Commit[]): readonly Buffer[] {
     const pieces: Buffer[] = [];
     let sequence = this.#sequence;
-    for (const changes of commits) addAll(pieces, encodeCommit(changes, (sequence += 1), this.#generation));
+    for (const changes of commits) {
+      const isFirst = sequence === this.#sequence && !this.#isFlushNoted;
+      const all = isFirst ? [changeOfFlushMark(this.#flushed), ...changes] : changes;
+      addAll(pieces, encodeCommit(all, (sequence += 1), this.#generation));
+    }
     return pieces;
   }
 
@@ -252,6 +263,7 @@ export class SegmentLog {
 
   close(): void {
     this.#files.close();
+    this.marks.close();
   }
 
   get #last(): Live {
@@ -328,6 +340,8 @@ export class SegmentLog {
 
   #endFlush({ sequence, number, logStart, bytes }: Flush): void {
     this.#flushed = { sequence, number };
+    this.marks.noteLog(this.#flushed);
+    this.#isFlushNoted = false;
     this.#flushedBytes = bytes;
     this.#young = this.#young.filter((young) => young.sequence > sequence);
     addAll(
