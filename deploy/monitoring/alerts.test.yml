@@ -150,6 +150,33 @@ tests:
         eval_time: 20m
         exp_alerts: []
 
+  - name: PiazzaNoZoneTolerance fires after a quarter of an hour
+    interval: 1m
+    input_series:
+      - { series: 'piazza_zone_safe{job="piazza", instance="a:6459"}', values: 0x30 }
+      - { series: 'piazza_zones{job="piazza", instance="a:6459"}', values: 2x30 }
+    alert_rule_test:
+      - alertname: PiazzaNoZoneTolerance
+        eval_time: 10m
+        exp_alerts: []
+      - alertname: PiazzaNoZoneTolerance
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: piazza, severity: warning }
+            exp_annotations:
+              summary: piazza would not survive the loss of a zone
+              description: piazza-client status says which zone is needed, and for what.
+
+  - name: PiazzaNoZoneTolerance is quiet if there is only one zone
+    interval: 1m
+    input_series:
+      - { series: 'piazza_zone_safe{job="piazza", instance="a:6459"}', values: 0x30 }
+      - { series: 'piazza_zones{job="piazza", instance="a:6459"}', values: 1x30 }
+    alert_rule_test:
+      - alertname: PiazzaNoZoneTolerance
+        eval_time: 20m
+        exp_alerts: []
+
   - name: PiazzaUnderReplicated fires
     interval: 1m
     input_series:

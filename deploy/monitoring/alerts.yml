@@ -51,6 +51,14 @@ groups:
           summary: '{{ $labels.job }} would not survive the loss of one more machine'
           description: Stop no machine now; /safez says what is missing.
 
+      - alert: PiazzaNoZoneTolerance
+        expr: min by (namespace, job) (piazza_zone_safe) == 0 and max by (namespace, job) (piazza_zones) > 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.job }} would not survive the loss of a zone'
+          description: piazza-client status says which zone is needed, and for what.
+
       - alert: PiazzaUnderReplicated
         expr: min by (namespace, job) (piazza_healthy) == 0
         for: 30m

@@ -20,6 +20,7 @@ import { streams } from './bugs/streams.ts';
 import { twoPhase } from './bugs/two-phase.ts';
 import { work } from './bugs/work.ts';
 import { writes } from './bugs/writes.ts';
+import { zones } from './bugs/zones.ts';
 
 export const bugs: readonly Bug[] = [
   ...writes,
@@ -42,4 +43,5 @@ export const bugs: readonly Bug[] = [
   ...twoPhase,
   ...raft,
   ...journal,
+  ...zones,
 ];

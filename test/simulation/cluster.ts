@@ -25,6 +25,7 @@ import { PeerNetwork } from './peer-network.ts';
 import { ServerNetwork } from './server-network.ts';
 import { SlaveProcess } from './slave.ts';
 import { gatewayIn } from './slave-gateway.ts';
+import { zoneAt } from './machines.ts';
 import type { Onlooker } from './onlooker.ts';
 import { Stranger } from './stranger.ts';
 import { Traps } from './traps.ts';
@@ -45,7 +46,7 @@ export interface Arrangement {
   /** How many slaves there are at first, if that is planned: they may share the machines of the servers (`machines.ts`). */
   readonly slaves?: number;
   readonly readFrom: 'owner' | 'any';
-  /** Over how many zones its slaves are spread; 0: they have none. */
+  /** Over how many zones its slaves and servers are spread; 0: they have none. */
   readonly zones: number;
   readonly graces: Policy;
 }
@@ -215,65 +216,65 @@ export class Cluster {
 
   addSlave(name: string): SlaveProcess {
     const id = slaveId(name);
-    const slave = new SlaveProcess({ id, zone: this.#zoneOf(this.slaves.size) }, this.world, this.#names, {
-      send: (to, message) => {
-        this.truths.checkSent(slave, message);
-        this.stranger.overhearPeer(message);
-        this.peers.send(slave, to, message);
+    const slave = new SlaveProcess(
+      { id, zone: zoneAt(this.slaves.size, this.arrangement.zones) },
+      this.world,
+      this.#names,
+      {
+        send: (to, message) => {
+          this.truths.checkSent(slave, message);
+          this.stranger.overhearPeer(message);
+          this.peers.send(slave, to, message);
+        },
+        tell: (message) => {
+          this.stranger.overhearControl(message);
+          this.control.tell(slave, message);
+        },
+        viewChanged: () => this.peers.connect(),
+        beats: () => this.control.sendHeartbeat(slave),
+        buried: () => {
+          this.coverage.buriedAndHeard += 1;
+          slave.sendAway();
+          this.control.register(slave);
+        },
+        refused: (why, isFinal) => this.#onRefused(slave, why, isFinal),
+        rebuilt: (why) => this.#onRebuilt(slave, why),
+        drained: () => {
+          this.coverage.drained += 1;
+          this.truths.checkLeaving(slave);
+          this.world.in(0, () => this.crashSlave(slave));
+          this.#mendLater(slave);
+        },
+        steppedDown: () => {
+          this.coverage.steppedDown += 1;
+          this.control.tell(slave, { kind: 'leaving' });
+          this.world.in(0, () => this.stopping.get(slave)?.());
+        },
+        answered: (given) => {
+          this.truths.checkAnswer(slave, given);
+          this.#witness.answered(given);
+        },
+        stepped: (happening, effects) => {
+          this.truths.checkSlave(slave);
+          this.losses.stepped(slave, this.world.now);
+          this.#witness.slaveStepped(slave, happening, effects);
+          this.traps.slaveSaid(id, effects, this.world.now);
+          if (happening.kind === 'durable' && happening.store === 'log')
+            this.#onlooker?.stored?.(id, this.world.now);
+        },
+        failed: (why, isBroken) => {
+          if (isBroken) this.truths.contents.checkBroken(slave, why);
+          this.control.tell(slave, { kind: 'failed', why });
+          if (isBroken) this.coverage.storesFoundBroken += 1;
+          else this.coverage.disksFailed += 1;
+          this.#onFailed(slave, why);
+        },
       },
-      tell: (message) => {
-        this.stranger.overhearControl(message);
-        this.control.tell(slave, message);
-      },
-      viewChanged: () => this.peers.connect(),
-      beats: () => this.control.sendHeartbeat(slave),
-      buried: () => {
-        this.coverage.buriedAndHeard += 1;
-        slave.sendAway();
-        this.control.register(slave);
-      },
-      refused: (why, isFinal) => this.#onRefused(slave, why, isFinal),
-      rebuilt: (why) => this.#onRebuilt(slave, why),
-      drained: () => {
-        this.coverage.drained += 1;
-        this.truths.checkLeaving(slave);
-        this.world.in(0, () => this.crashSlave(slave));
-        this.#mendLater(slave);
-      },
-      steppedDown: () => {
-        this.coverage.steppedDown += 1;
-        this.control.tell(slave, { kind: 'leaving' });
-        this.world.in(0, () => this.stopping.get(slave)?.());
-      },
-      answered: (given) => {
-        this.truths.checkAnswer(slave, given);
-        this.#witness.answered(given);
-      },
-      stepped: (happening, effects) => {
-        this.truths.checkSlave(slave);
-        this.losses.stepped(slave, this.world.now);
-        this.#witness.slaveStepped(slave, happening, effects);
-        this.traps.slaveSaid(id, effects, this.world.now);
-        if (happening.kind === 'durable' && happening.store === 'log')
-          this.#onlooker?.stored?.(id, this.world.now);
-      },
-      failed: (why, isBroken) => {
-        if (isBroken) this.truths.contents.checkBroken(slave, why);
-        this.control.tell(slave, { kind: 'failed', why });
-        if (isBroken) this.coverage.storesFoundBroken += 1;
-        else this.coverage.disksFailed += 1;
-        this.#onFailed(slave, why);
-      },
-    });
+    );
     if (this.settings.partitions === 1) slave.gateway = gatewayIn(slave, this);
     this.slaves.set(id, slave);
     this.startSlave(slave);
     return slave;
-  }
-
-  #zoneOf(index: number): string | undefined {
-    const { zones } = this.arrangement;
-    return zones === 0 ? undefined : `zone${index % zones}`;
   }
 
   #serverTakes(server: CoordinationProcess, happening: ServerHappening | undefined): void {

@@ -1,6 +1,6 @@
 /**
- * Machines with a coordination server and a slave each: C with s1, C2 with s2, C3 with s3. Worlds with three of each have this
- * shape. With one partition, the two are one process, as in `piazza-server`.
+ * Machines with a coordination server and a slave each: C with s1, C2 with s2, C3 with s3. Worlds with as many of each, three or more,
+ * have this shape. With one partition, the two are one process, as in `piazza-server`.
  */
 import { slaveId, type SlaveId } from '../../src/common/ids.ts';
 import type { Cluster } from './cluster.ts';
@@ -14,13 +14,17 @@ export const hasMachines = ({
 }: {
   readonly servers: number;
   readonly slaves?: number;
-}): boolean => servers === MACHINES.length && slaves === MACHINES.length;
+}): boolean => servers >= MACHINES.length && slaves === servers;
 
 export const slaveAt = (place: number): SlaveId => slaveId(`s${place + 1}`);
 
+/** Machines, and slaves without one, are dealt to the zones in turn. */
+export const zoneAt = (place: number, zones: number): string | undefined =>
+  zones === 0 ? undefined : `zone${place % zones}`;
+
 /** By the name of its coordination server. A slave that has joined later has a machine of its own. */
-export function machineOf(name: Place): Place {
-  const place = MACHINES.find((one) => slaveAt(one) === name);
+export function machineOf(name: Place, machines = MACHINES.length): Place {
+  const place = [...Array(machines).keys()].find((one) => slaveAt(one) === name);
   return place === undefined ? name : serverAt(place);
 }
 

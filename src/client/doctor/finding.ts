@@ -9,6 +9,7 @@ export type Check =
   | 'quorum'
   | 'machines'
   | 'replicas'
+  | 'zones'
   | 'ports'
   | 'udp'
   | 'versions'

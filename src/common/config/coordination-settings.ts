@@ -15,6 +15,7 @@ import { socketsSettings } from './sockets-settings.ts';
 import type { Settings } from './setting.ts';
 import { tlsSettings } from './tls-settings.ts';
 import { hostSetting } from './host-setting.ts';
+import { zoneSetting } from './zone-setting.ts';
 
 export const coordinationSettings = {
   host: hostSetting,
@@ -57,6 +58,7 @@ export const coordinationSettings = {
     what: 'TCP port of the dashboard and of /status, /metrics, /healthz, /readyz and /safez',
     why: 'Above the ports of the slaves that --with-slaves can start.',
   },
+  zone: zoneSetting,
   ...sentinelSettings,
   ...secretSettings,
   ...usersSettings,

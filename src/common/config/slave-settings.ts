@@ -7,6 +7,7 @@ import { socketsSettings } from './sockets-settings.ts';
 import type { Settings } from './setting.ts';
 import { tlsSettings } from './tls-settings.ts';
 import { hostSetting } from './host-setting.ts';
+import { zoneSetting } from './zone-setting.ts';
 
 export const slaveSettings = {
   id: {
@@ -17,15 +18,7 @@ export const slaveSettings = {
     what: 'name of this slave, unique in its cluster',
     why: 'A slave that is started again with the same name and directory takes its old place.',
   },
-  zone: {
-    kind: 'text',
-    form: 'name',
-    isOptional: true,
-    option: 'zone',
-    group: 'Network',
-    what: 'failure zone of this slave: its rack, room or data centre',
-    why: 'Replicas of a key go to different zones if possible. A slave without one is a zone by itself.',
-  },
+  zone: zoneSetting,
   coordination: {
     kind: 'addresses',
     option: 'coordination',

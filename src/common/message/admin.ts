@@ -138,6 +138,8 @@ export interface ServerStatus {
   readonly version?: string | undefined;
   /** The id of the slave in the same process, in a `piazza-server`. That slave has the `usage` of both. */
   readonly slave?: string | undefined;
+  /** Left out if it has none, or names none because it is of an earlier version. */
+  readonly zone?: string | undefined;
   readonly usage?: Usage | undefined;
 }
 
@@ -150,7 +152,7 @@ export interface MachineStatus {
   readonly slaves: readonly string[];
 }
 
-/** Whether the cluster would go on, with every key, if any one machine were lost now. */
+/** Whether the cluster would go on, with every key, if any one machine, or any one zone, were lost now. */
 export interface Safety {
   readonly isSafe: boolean;
   /** Why not. */
@@ -181,6 +183,8 @@ export interface Status {
   /** Both are left out by servers of earlier versions. */
   readonly machines?: readonly MachineStatus[];
   readonly safety?: Safety;
+  /** Left out unless a server or a slave has a zone. */
+  readonly zoneSafety?: Safety;
   /** In all databases, without copies. Left out until the owner of every partition has reported. */
   readonly keys?: number | undefined;
   /** When the last complete backup finished, in milliseconds since 1970 by the leader's clock; 0: never. Left out by earlier versions. */
@@ -339,8 +343,10 @@ const server = record<ServerStatus>({
   state: oneOf('leads', 'standby', 'down'),
   version: optional(phrase),
   slave: optional(phrase),
+  zone: optional(phrase),
   usage: optional(usage),
 });
+const safety = record<Safety>({ isSafe: flag, why: optional(phrase) });
 const machine = record<MachineStatus>({
   address: phrase,
   servers: all(server),
@@ -374,7 +380,8 @@ const status = record<Status>({
   level: optional(count),
   upgrading: optional(all(phrase)),
   machines: optional(all(machine)),
-  safety: optional(record<Safety>({ isSafe: flag, why: optional(phrase) })),
+  safety: optional(safety),
+  zoneSafety: optional(safety),
   keys: optional(count),
   lastBackupAt: optional(count),
   move: optional(move),

@@ -189,6 +189,7 @@ const fromServer = union<FromServer>({
     keeper,
     isLed: flag,
     beside: optional(slave),
+    zone,
     meshName: optional(phrase),
     ...serverPorts,
   },

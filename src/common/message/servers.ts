@@ -43,6 +43,8 @@ export interface Attendance extends ServerPorts {
   readonly isLed: boolean;
   /** The slave that runs in the same process, if there is one. */
   readonly beside?: SlaveId | undefined;
+  /** Left out if it has none, and by the release before. */
+  readonly zone?: string | undefined;
   /** Of its gateway (`redis/pubsub/mesh.ts`). Left out by the release before, and where there is a slave beside it. */
   readonly meshName?: string | undefined;
 }

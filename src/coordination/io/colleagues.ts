@@ -42,6 +42,7 @@ export interface ColleaguesOptions {
   /** Where others find this server. */
   readonly address: string;
   readonly beside: SlaveId | undefined;
+  readonly zone: string | undefined;
   readonly secret: ClusterSecret | undefined;
   readonly log: Log;
   readonly links: () => ControlLinks;
@@ -243,7 +244,7 @@ export class Colleagues {
   }
 
   #attendance(): Attendance {
-    const { own, keeper, clusterId, ports, beside } = this.#options;
+    const { own, keeper, clusterId, ports, beside, zone } = this.#options;
     const { store, start } = own;
     const attendance: Attendance = {
       kind: 'attend',
@@ -254,6 +255,7 @@ export class Colleagues {
       program: { version: packageVersion(), protocol: PROTOCOL, level: LEVEL },
       keeper: { store, mark: keeper.durable, proof: '' },
       beside,
+      zone,
       meshName: this.meshName,
     };
     const proof = proverOf(own.secret)(attendanceClaim(attendance)).toString('base64');

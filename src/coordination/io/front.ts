@@ -274,7 +274,7 @@ export class Front {
   }
 }
 
-const textOf = (value: CoordinationConfig[keyof CoordinationConfig]): string =>
+const textOf = (value: CoordinationConfig[keyof CoordinationConfig] = ''): string =>
   typeof value === 'object'
     ? value.map((one) => (typeof one === 'string' ? one : formatAddress(one))).join(',')
     : String(value);

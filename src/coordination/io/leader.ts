@@ -117,6 +117,7 @@ export class Leader {
       company: () => this.#colleagues.company,
       address,
       beside: options.beside,
+      zone: config.zone,
       chance: Math.random(),
       isWanted: () => this.#runner?.hasOrders === true,
       ask: (link, question) => links().ask(link, question),
@@ -133,6 +134,7 @@ export class Leader {
       place,
       address,
       beside: options.beside,
+      zone: config.zone,
       secret,
       log,
       links,
@@ -156,15 +158,21 @@ export class Leader {
       },
       events: this.#leaderEvents(),
     });
-    this.roster = new Roster({
-      own: own.store,
-      beside: options.beside,
+    this.roster = this.#newRoster(ownHosts);
+  }
+
+  #newRoster(ownHosts: ReadonlySet<string>): Roster {
+    const { config, directory, beside, links, ports, usage } = this.#options;
+    return new Roster({
+      own: directory.own.store,
+      beside,
+      zone: config.zone,
       leadership: this.#leadership,
       links,
       address: () => addressOf({ ...config, ...ports() }, this.#colleagues.company.place),
       isOwnHost: (host) => ownHosts.has(host) || isLoopback(host),
       listed: () => this.#colleagues.listed,
-      usage: options.usage,
+      usage,
     });
   }
 

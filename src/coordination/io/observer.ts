@@ -10,7 +10,13 @@ import { evictionSections, type InfoSection, keyspaceSection } from '../../redis
 import { keyRangesOf } from '../../redis/commands/cluster/key-ranges.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
 import { slaveId } from '../../common/ids.ts';
-import { admin, type Keeping, type SlaveStatus, type Status } from '../../common/message/admin.ts';
+import {
+  admin,
+  type Keeping,
+  type Safety,
+  type SlaveStatus,
+  type Status,
+} from '../../common/message/admin.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import type { View } from '../../common/view.ts';
@@ -20,8 +26,8 @@ import { fault } from '../../common/fault.ts';
 import { eventsSince } from '../reporting/event-log.ts';
 import { orderOf } from '../membership/order-words.ts';
 import type { Order } from '../membership/order.ts';
-import { machinesOf, machineStatusOf } from '../reporting/machines.ts';
-import { whyNotSafe } from '../reporting/probes.ts';
+import { machinesOf, machineStatusOf, zonesAt } from '../reporting/machines.ts';
+import { whyNotSafe, whyNotZoneSafe } from '../reporting/probes.ts';
 import { statusPage } from '../reporting/status-page.ts';
 import { ringPictureOf, statusOf, waitingOf, whereOf } from '../reporting/status.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
@@ -63,17 +69,23 @@ export class Observer {
   }
 
   /** Unlike a probe, this asks nobody: a status must come at once, also if a machine is silent. */
-  #machines({ slaves }: Status): Pick<Status, 'slaves' | 'machines' | 'safety'> {
+  #machines({ slaves }: Status): Pick<Status, 'slaves' | 'machines' | 'safety' | 'zoneSafety'> {
     const { state } = this.#runner;
     const contacts = this.#leader.roster.contacts(state);
-    const why = this.#leader.isLeading ? whyNotSafe(state, contacts) : 'no coordination server leads';
+    const machines = machinesOf(state.view, contacts);
+    const hasZones = machines.some((machine) => zonesAt(state.view, machine).length > 0);
+    const safetyBy = (whyNot: typeof whyNotZoneSafe): Safety => {
+      const why = this.#leader.isLeading ? whyNot(state, contacts) : 'no coordination server leads';
+      return why === undefined ? { isSafe: true } : { isSafe: false, why };
+    };
     return {
       slaves: slaves.map((slave) => {
         const usage = slave.state === 'dead' ? undefined : contacts.slaves.get(slaveId(slave.id))?.usage;
         return usage === undefined ? slave : { ...slave, usage };
       }),
-      machines: machinesOf(state.view, contacts).map(machineStatusOf),
-      safety: why === undefined ? { isSafe: true } : { isSafe: false, why },
+      machines: machines.map(machineStatusOf),
+      safety: safetyBy(whyNotSafe),
+      ...(hasZones && { zoneSafety: safetyBy(whyNotZoneSafe) }),
     };
   }
 

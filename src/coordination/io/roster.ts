@@ -31,6 +31,7 @@ interface RosterOptions {
   /** Where others find this server. */
   readonly address: () => Address;
   readonly beside: SlaveId | undefined;
+  readonly zone: string | undefined;
   /** Whether this is a name or an address of this machine. */
   readonly isOwnHost: (host: string) => boolean;
   readonly leadership: Leadership;
@@ -46,6 +47,7 @@ interface Seen {
   readonly host: string;
   readonly version: string;
   readonly beside: SlaveId | undefined;
+  readonly zone: string | undefined;
 }
 
 const ABSENT = { keeper: undefined, isHeard: false, isUpToDate: false } as const;
@@ -66,12 +68,13 @@ export class Roster {
     return this.#options.own;
   }
 
-  attended(link: LinkId, { keeper: { store }, peerPort, beside, program: { version } }: Attendance): void {
+  attended(link: LinkId, { keeper: { store }, peerPort, beside, zone, program }: Attendance): void {
     if (store === this.own) return;
     const links = this.#options.links();
     const address = formatAddress({ host: links.addressOf(link) ?? '', port: peerPort });
     this.#seen.delete(store);
-    this.#seen.set(store, { address, host: this.#hostAt(links.machineOf(link)), beside, version });
+    const host = this.#hostAt(links.machineOf(link));
+    this.#seen.set(store, { address, host, beside, zone, version: program.version });
     const [oldest] = this.#seen.keys();
     if (oldest !== undefined && this.#seen.size > REMEMBERED_MAX) this.#seen.delete(oldest);
   }
@@ -115,7 +118,7 @@ export class Roster {
   }
 
   #self(question: Asked | undefined): ServerContact {
-    const { own, beside, leadership } = this.#options;
+    const { own, beside, zone, leadership } = this.#options;
     const address = this.#options.address();
     // A probe looks every few milliseconds, and does not need it.
     const usage = question === undefined ? this.#options.usage() : undefined;
@@ -124,6 +127,7 @@ export class Roster {
       address: formatAddress(address),
       state: leadership.leading.isLeading ? 'leads' : 'standby',
       beside,
+      zone,
       host: address.host,
       version: this.#version,
       keeper: own,
@@ -138,22 +142,25 @@ export class Roster {
     // A server may have called twice, by our name and by our address, and may close either link.
     const servers = this.#options.leadership.callers.all.filter(([, caller]) => isServer(caller));
     const links = new Map(servers.map(([link, { keeper }]) => [keeper?.store, link]));
-    const attending = [...this.#seen].flatMap(([store, { address, beside, version }]): ServerContact[] => {
-      const contact = this.#contactAt(links.get(store), question);
-      if (contact === undefined) return [];
-      const entries = [...missing].filter(
-        (one) => one.store === store || formatAddress(one.address) === address,
-      );
-      for (const entry of entries) missing.delete(entry);
-      const name = entries[0] === undefined ? address : formatAddress(entries[0].address);
-      return [{ ...contact, address: name, state: 'standby', beside, version }];
-    });
+    const attending = [...this.#seen].flatMap(
+      ([store, { address, beside, zone, version }]): ServerContact[] => {
+        const contact = this.#contactAt(links.get(store), question);
+        if (contact === undefined) return [];
+        const entries = [...missing].filter(
+          (one) => one.store === store || formatAddress(one.address) === address,
+        );
+        for (const entry of entries) missing.delete(entry);
+        const name = entries[0] === undefined ? address : formatAddress(entries[0].address);
+        return [{ ...contact, address: name, state: 'standby', beside, zone, version }];
+      },
+    );
     return [...attending, ...[...missing].map((listed) => this.#down(listed, view))];
   }
 
   #down({ address, store }: ListedServer, view: View): ServerContact {
-    const { host, beside } = (store && this.#seen.get(store)) ?? this.#guessed(address, view);
-    return { address: formatAddress(address), state: 'down', host, beside, ...ABSENT };
+    const seen = store && this.#seen.get(store);
+    const { host, beside } = seen ?? this.#guessed(address, view);
+    return { address: formatAddress(address), state: 'down', host, beside, zone: seen?.zone, ...ABSENT };
   }
 
   /** Of a server that has not attended since this one started. In the list of a piazza-server, it is one, too. */

@@ -49,7 +49,7 @@ export class AbsentKeepers {
     return (sure.length >= missing ? sure : possible).map((keeper) => ({
       keeper,
       machine: this.#left.get(keeper)?.machine ?? keeper,
-      zone: undefined,
+      zone: this.#left.get(keeper)?.zone,
       isServer: true,
       isLeaving: false,
       isAway: true,

@@ -13,6 +13,7 @@ export interface Caller {
   readonly keeper: KeeperClaim | undefined;
   /** Where it runs. */
   readonly machine: string;
+  readonly zone?: string | undefined;
   /** Of a slave, whether the cluster takes it or not. Undefined: this is another coordination server. */
   readonly registration: Registration | undefined;
   /** Of a coordination server: the slave that runs in the same process, if there is one. */

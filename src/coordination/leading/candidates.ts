@@ -10,6 +10,7 @@ export const HERE = '';
 
 interface Reign {
   readonly own: StoreId;
+  readonly zone: string | undefined;
   readonly term: number;
   /** Who has votes. */
   readonly lists: readonly List[];
@@ -23,19 +24,19 @@ export function candidatesOf(callers: readonly Called[], view: View, reign: Reig
     const seat = seatOf(called, view, reign);
     if (seat !== undefined) seats.set(seat.keeper, seat);
   }
-  const { own: keeper } = reign;
-  seats.set(keeper, { keeper, machine: HERE, zone: undefined, isServer: true, isLeaving: false });
+  const { own: keeper, zone } = reign;
+  seats.set(keeper, { keeper, machine: HERE, zone, isServer: true, isLeaving: false });
   return [...seats.values()];
 }
 
 function seatOf(
-  [, { registration, keeper, machine, clusterId }]: Called,
+  [, { registration, keeper, machine, zone, clusterId }]: Called,
   { slaves, clusterId: ours }: View,
   { term, lists, beside }: Reign,
 ): Seat | undefined {
   // One with a later term would refuse everything that we write.
   if (keeper === undefined || keeper.mark.term > term) return undefined;
-  const seat = { keeper: keeper.store, machine, zone: registration?.zone, isServer: false };
+  const seat = { keeper: keeper.store, machine, zone, isServer: false };
   if (registration === undefined)
     return [undefined, ours].includes(clusterId) ? { ...seat, isServer: true, isLeaving: false } : undefined;
   const record = slaves.get(registration.slave);

@@ -100,6 +100,7 @@ export interface LeadershipOptions {
   readonly company: () => Company;
   /** The slave that runs in the same process, if there is one. */
   readonly beside?: SlaveId | undefined;
+  readonly zone?: string | undefined;
   /** Where others find this server. */
   readonly address: string;
   /** Below 1, for servers that would otherwise stand at the same time. */
@@ -298,8 +299,18 @@ export class Leadership {
     { registration, machine }: { readonly registration: Registration; readonly machine: string },
     now: Instant,
   ): void {
-    const { slave: name, clusterId, keeper, program } = registration;
-    const caller = { name, clusterId, keeper, machine, registration, program, since: now, isLed: false };
+    const { slave: name, clusterId, keeper, program, zone } = registration;
+    const caller = {
+      name,
+      clusterId,
+      keeper,
+      machine,
+      zone,
+      registration,
+      program,
+      since: now,
+      isLed: false,
+    };
     this.#called(link, caller, now);
   }
 
@@ -312,7 +323,7 @@ export class Leadership {
     }: { readonly attendance: Attendance; readonly machine: string; readonly name: string },
     now: Instant,
   ): void {
-    const { clusterId, keeper, isLed, program, beside } = attendance;
+    const { clusterId, keeper, isLed, program, beside, zone } = attendance;
     const caller = {
       ...where,
       clusterId,
@@ -320,6 +331,7 @@ export class Leadership {
       isLed,
       program,
       beside,
+      zone,
       registration: undefined,
       since: now,
     };
@@ -458,12 +470,13 @@ export class Leadership {
   }
 
   #seat(): void {
-    const { own, most } = this.#options;
+    const { own, most, zone } = this.#options;
     const view = this.#view;
     if (view === undefined) return;
     const { term, lists } = this.#leading;
     const seats = candidatesOf(this.#callers.all, view, {
       own: own.store,
+      zone,
       term,
       lists,
       beside: this.#beside,

@@ -26,6 +26,8 @@ export class Reseating {
   #seating: Seating | undefined;
   /** Keepers that are not there, and since when. */
   #silent: ReadonlyMap<StoreId, Instant> = new Map();
+  /** The zones of all candidates, and those that keepers had when they were last there. */
+  #zones: ReadonlyMap<StoreId, string> = new Map();
   /** The question on whose answers a change waits, and when it was asked. */
   #poll: { readonly number: number; readonly at: Instant } | undefined;
 
@@ -47,15 +49,25 @@ export class Reseating {
     if (list === undefined || !writer.isSettled) return;
     if (before !== undefined) return this.#finish(writer, list, before);
     if (this.#seating === undefined) return;
+    this.#noteZones(list, this.#seating.seats);
     const wanted = this.#wanted(list, this.#seating, now);
     // Whoever is gone is replaced first: those who are here may be needed for it.
     const goneFirst = [...list].sort((a, b) => Number(this.#silent.has(b)) - Number(this.#silent.has(a)));
     const servers = this.#seating.seats.filter(({ isServer, keeper }) => isServer && wanted.includes(keeper));
     const away = servers.filter(({ isAway }) => isAway === true).map(({ keeper }) => keeper);
-    const next = nextList(goneFirst, wanted, { only: servers.length > 1 ? undefined : this.#own, away });
+    const only = servers.length > 1 ? undefined : this.#own;
+    const next = nextList(goneFirst, wanted, { only, away, zones: this.#zones });
     this.isDone = next === undefined && this.#silent.size === away.length;
     if (next === undefined || !this.#areThere(writer, [list, next], now)) return;
     writer.commit([], () => this.go(writer, now), [next, list]);
+  }
+
+  #noteZones(list: List, seats: readonly Seat[]): void {
+    const zones = new Map([...this.#zones].filter(([keeper]) => list.includes(keeper)));
+    for (const { keeper, zone } of seats)
+      if (zone === undefined) zones.delete(keeper);
+      else zones.set(keeper, zone);
+    this.#zones = zones;
   }
 
   /** The new list is in force, and now alone. */
@@ -92,8 +104,7 @@ export class Reseating {
     this.#silent = new Map(away.map((keeper) => [keeper, this.#silent.get(keeper) ?? now]));
     const isAwaited = (keeper: StoreId): boolean =>
       !hasSeat(keeper) && now < after(this.#silent.get(keeper) ?? now, SILENT_WINDOWS * windowMs);
-    const awaited = away.filter(isAwaited);
-    const wish = { own: this.#own, seats, now: new Set(list), most: most - awaited.length };
-    return [...wantedKeepers(wish), ...awaited];
+    const awaited = away.filter(isAwaited).map((keeper) => ({ keeper, zone: this.#zones.get(keeper) }));
+    return wantedKeepers({ own: this.#own, seats, now: new Set(list), most, awaited });
   }
 }

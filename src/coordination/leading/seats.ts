@@ -12,6 +12,8 @@
  *
  * So the cluster goes on as long as P and one other are there, and P can be lost while all others are. With several servers
  * each has one vote, so that any minority may be lost, and keeps it while it is away (J15). One keeper at a time comes or goes (J6).
+ *
+ * Invariant (Z2, Z3): with several servers, and candidates in three zones or more, no zone has a majority of the wanted votes.
  */
 import type { StoreId } from '../../common/ids.ts';
 import type { List } from '../../common/journal/votes.ts';
@@ -29,6 +31,14 @@ export interface Seat {
   readonly isAway?: boolean;
 }
 
+export type Voter = Pick<Seat, 'keeper' | 'zone'>;
+
+/** With fewer zones, one of them has a majority however the votes are given. */
+const ZONES_MIN = 3;
+
+/** A third voter would make a majority of five. */
+const ZONE_VOTERS_MAX = 2;
+
 /** With so many machines, no two keepers share one. */
 const MACHINES_MIN = 3;
 
@@ -39,48 +49,84 @@ interface Wish {
   /** Who keeps it now, and stays if it may. */
   readonly now: ReadonlySet<StoreId>;
   readonly most: number;
+  /** Keepers without a seat that stay for now, since they may be back in a moment. */
+  readonly awaited?: readonly Voter[];
 }
 
-export function wantedKeepers({ own, seats: all, now, most }: Wish): readonly StoreId[] {
+export function wantedKeepers({ own, seats: all, now, most, awaited = [] }: Wish): readonly StoreId[] {
   const seats = all.filter(({ isLeaving }) => !isLeaving);
   const here = seats.filter(({ isAway }) => isAway !== true);
   // Where an absent server runs may be a guess. That must cost no server its vote.
   const [areSlavesApart, areServersApart] = [isSpread(seats), isSpread(here)];
   const needsMachine = ({ isServer, isAway }: Seat): boolean =>
     isServer ? areServersApart && isAway !== true : areSlavesApart;
+  // Nor does an absent one make a third zone, unless its zone is known.
+  const known = [...here, ...[...seats, ...awaited].filter(({ zone }) => zone !== undefined)];
+  const hasZones = most >= ZONES_MIN && zoneCountOf(known) >= ZONES_MIN;
   const chosen: Seat[] = seats.filter(({ keeper }) => keeper === own);
-  const left = new Set(seats.filter(({ keeper }) => keeper !== own));
-  while (chosen.length < most) {
+  while (chosen.length + awaited.length < most) {
     const machines = new Set(chosen.map(({ machine }) => machine));
-    const zones = new Set(chosen.map(({ zone }) => zone));
-    const worth = (seat: Seat): number =>
-      rankOf(seat) +
-      (seat.zone === undefined || !zones.has(seat.zone) ? 2 : 0) +
-      (now.has(seat.keeper) ? 1 : 0);
-    const able = [...left].filter((seat) => !needsMachine(seat) || !machines.has(seat.machine));
-    const [best] = able.sort((a, b) => worth(b) - worth(a) || (a.keeper < b.keeper ? -1 : 1));
+    const voters = [...chosen, ...awaited];
+    const able = seats.filter(
+      (seat) =>
+        !chosen.includes(seat) &&
+        !(needsMachine(seat) && machines.has(seat.machine)) &&
+        !(hasZones && inZoneOf(seat, voters) >= ZONE_VOTERS_MAX),
+    );
+    const needsZone = hasZones && most - voters.length <= ZONES_MIN - zoneCountOf(voters);
+    const best = bestOf(able, { voters, now, needsZone });
     if (best === undefined) break;
     chosen.push(best);
-    left.delete(best);
   }
-  return chosen.map(({ keeper }) => keeper);
+  return [...chosen, ...awaited].map(({ keeper }) => keeper);
 }
+
+interface Choice {
+  /** Those that are chosen so far. */
+  readonly voters: readonly Voter[];
+  readonly now: ReadonlySet<StoreId>;
+  /** The seats that are left are just enough to reach a third zone. */
+  readonly needsZone: boolean;
+}
+
+function bestOf(able: readonly Seat[], { voters, now, needsZone }: Choice): Seat | undefined {
+  const byZone = (a: Seat, b: Seat): number => inZoneOf(a, voters) - inZoneOf(b, voters);
+  const [best] = able.toSorted(
+    (a, b) =>
+      (needsZone ? byZone(a, b) : 0) ||
+      rankOf(b) - rankOf(a) ||
+      byZone(a, b) ||
+      Number(now.has(b.keeper)) - Number(now.has(a.keeper)) ||
+      (a.keeper < b.keeper ? -1 : 1),
+  );
+  return best;
+}
+
+/** No zone's name begins with a blank, so a directory without one is alone in its zone. */
+const zoneOf = ({ keeper, zone }: Voter): string => zone ?? ` ${keeper}`;
+
+const zoneCountOf = (voters: readonly Voter[]): number => new Set(voters.map(zoneOf)).size;
+
+const inZoneOf = (one: Voter, voters: readonly Voter[]): number =>
+  voters.filter((other) => zoneOf(other) === zoneOf(one)).length;
 
 const isSpread = (seats: readonly Seat[]): boolean =>
   new Set(seats.map(({ machine }) => machine)).size >= MACHINES_MIN;
 
-/** Counts for more than a zone, and than having a vote already. */
-const rankOf = ({ isServer, isAway }: Seat): number => (isServer ? (isAway === true ? 4 : 8) : 0);
+const rankOf = ({ isServer, isAway }: Seat): number => (isServer ? (isAway === true ? 1 : 2) : 0);
 
 interface Servers {
   /** The only coordination server, if there is one. */
   readonly only: StoreId | undefined;
   /** Those that keep their vote while they are away. */
   readonly away: readonly StoreId[];
+  /** The zones of the keepers that have one. */
+  readonly zones?: ReadonlyMap<StoreId, string>;
 }
 
 /** The next list on the way to the wanted keepers; undefined: they are there. */
-export function nextList(list: List, wanted: readonly StoreId[], { only, away }: Servers): List | undefined {
+export function nextList(list: List, wanted: readonly StoreId[], servers: Servers): List | undefined {
+  const { only } = servers;
   const now = [...new Set(list)];
   const comes = wanted.find((keeper) => !now.includes(keeper));
   const goes = now.find((keeper) => !wanted.includes(keeper));
@@ -88,7 +134,9 @@ export function nextList(list: List, wanted: readonly StoreId[], { only, away }:
   const keepers = comes === undefined ? stay : [...stay, comes];
   // Never more votes for the newcomer: until it has the journal, they would be missing.
   const next =
-    only !== undefined && stay.includes(only) ? withVotes(keepers, only) : withOddVotes(keepers, list, away);
+    only !== undefined && stay.includes(only)
+      ? withVotes(keepers, only)
+      : withOddVotes(keepers, list, servers);
   return haveSameVotes(list, next) ? undefined : next;
 }
 
@@ -103,10 +151,21 @@ function withVotes(keepers: readonly StoreId[], own: StoreId): List {
   return [...Array.from({ length: votes }, () => own), ...others];
 }
 
-/** An even number of votes has no more use than one less, so one keeper has two: the one that had them, unless it is away. */
-function withOddVotes(keepers: readonly StoreId[], before: List, away: readonly StoreId[]): List {
+/**
+ * An even number of votes has no more use than one less, so one keeper has two. It is here, and in a zone with the fewest
+ * keepers (Z3). Among those, the one that had two keeps them.
+ */
+function withOddVotes(keepers: readonly StoreId[], before: List, { away, zones }: Servers): List {
   if (keepers.length % 2 === 1) return keepers;
-  const here = keepers.filter((keeper) => !away.includes(keeper));
-  const second = here.find((keeper) => votesOf(before, keeper) > 1) ?? here[0];
-  return second === undefined ? keepers : [second, ...keepers];
+  const voters = keepers.map((keeper) => ({ keeper, zone: zones?.get(keeper) }));
+  const isNew = ({ keeper }: Voter): number => Number(!before.includes(keeper));
+  const [second] = voters
+    .filter(({ keeper }) => !away.includes(keeper))
+    .sort(
+      (a, b) =>
+        isNew(a) - isNew(b) ||
+        inZoneOf(a, voters) - inZoneOf(b, voters) ||
+        votesOf(before, b.keeper) - votesOf(before, a.keeper),
+    );
+  return second === undefined ? keepers : [second.keeper, ...keepers];
 }

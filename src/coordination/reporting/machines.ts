@@ -72,11 +72,45 @@ export function machinesOf(view: View, { servers, slaves }: Contacts): readonly 
   return machines.sort((a, b) => compareNames(a.address, b.address));
 }
 
-const serverStatusOf = ({ address, state, version, beside, usage }: ServerContact): ServerStatus => ({
+/** The zones that its programs name: one at most, unless somebody has made a mistake. */
+export function zonesAt(view: View, { servers, slaves }: Machine): readonly string[] {
+  const programs = [...servers, ...slaves.map((slave) => view.slaves.get(slave))];
+  return [...new Set(programs.flatMap((program) => program?.zone ?? []))].sort(compareNames);
+}
+
+/** What is lost together: a machine, or all machines of a zone. */
+export interface FailureDomain extends Pick<Machine, 'servers' | 'slaves'> {
+  /** For people. */
+  readonly name: string;
+}
+
+export const domainOf = ({ address, servers, slaves }: Machine): FailureDomain => ({
+  name: `machine ${address}`,
+  servers,
+  slaves,
+});
+
+/** A machine without a zone is a zone by itself. */
+export function zoneDomainsOf(view: View, machines: readonly Machine[]): readonly FailureDomain[] {
+  const domains = new Map<string, FailureDomain>();
+  for (const machine of machines) {
+    const [name = domainOf(machine).name] = zonesAt(view, machine);
+    const { servers = [], slaves = [] } = domains.get(name) ?? {};
+    domains.set(name, {
+      name,
+      servers: [...servers, ...machine.servers],
+      slaves: [...slaves, ...machine.slaves],
+    });
+  }
+  return [...domains.values()].sort((a, b) => compareNames(a.name, b.name));
+}
+
+const serverStatusOf = ({ address, state, version, beside, zone, usage }: ServerContact): ServerStatus => ({
   address,
   state,
   ...(version !== undefined && { version }),
   ...(beside !== undefined && { slave: beside }),
+  ...(zone !== undefined && { zone }),
   ...(usage && { usage }),
 });
 

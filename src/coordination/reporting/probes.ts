@@ -4,6 +4,8 @@
  *     ready   the machine answers commands
  *     safe    it holds all that it should, and the cluster would go on with every key if any one machine were lost
  *
+ * The status also says whether it is safe to lose a zone. No probe depends on that (Z5).
+ *
  * Only who is heard counts, for copies and for votes. How fresh that knowledge is, is up to the caller (`io/probes.ts`).
  */
 import { counted } from '../../common/text/amounts.ts';
@@ -14,11 +16,22 @@ import type { Configuration } from '../../common/view.ts';
 import { complaints } from '../liveness/heartbeat-tally.ts';
 import { isAwaited } from '../reconfiguration/fencing.ts';
 import { isAlive, partitionsText, settingsOf, type State, traitsOf } from '../state.ts';
-import { type Contact, type Contacts, type Machine, machinesOf } from './machines.ts';
+import {
+  type Contact,
+  type Contacts,
+  domainOf,
+  type FailureDomain,
+  type Machine,
+  machinesOf,
+  zoneDomainsOf,
+  zonesAt,
+} from './machines.ts';
 import { healthOf, newsOf, wantedCopies } from './status.ts';
 
 /** Others that are down are only counted. */
 const DOWN_SHOWN_MAX = 4;
+
+const NO_QUORUM = 'the metadata log would have no quorum';
 
 /** `asker`: the directory of the coordination server that was probed. */
 export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): string | undefined {
@@ -43,8 +56,33 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): s
     whyInDoubt(state, contacts) ??
     firstOf(own?.slaves ?? [], (slave) => whyIncomplete(state, slave)) ??
     whyUnsettled(state) ??
-    whyNeeded(state, contacts, machines);
+    whyNeeded(state, contacts, machines.map(domainOf));
   return why && `${why}${downText(state, contacts)}`;
+}
+
+/** The same for the loss of all machines of any one zone (Z4). */
+export function whyNotZoneSafe(state: State, contacts: Contacts): string | undefined {
+  const machines = machinesOf(state.view, contacts);
+  const zones = zoneDomainsOf(state.view, machines);
+  const why =
+    whyUnavailable(state) ??
+    whyNoSecond(state, machines) ??
+    firstOf(machines, (machine) => whyInSeveralZones(state, machine)) ??
+    (zones.length === 1 ? 'everything runs in one zone' : undefined) ??
+    whyInDoubt(state, contacts) ??
+    whyUnsettled(state) ??
+    whyNeeded(state, contacts, zones);
+  if (why === undefined) return undefined;
+  const needsThird =
+    why.endsWith(NO_QUORUM) && zones.filter(({ servers }) => servers.length > 0).length === 2;
+  return `${why}${needsThird ? '; add a coordination server in a third zone' : ''}${downText(state, contacts)}`;
+}
+
+function whyInSeveralZones({ view }: State, machine: Machine): string | undefined {
+  const zones = zonesAt(view, machine);
+  return zones.length > 1
+    ? `machine ${machine.address} has programs of the zones ${zones.join(', ')}`
+    : undefined;
 }
 
 function whyUnavailable(state: State): string | undefined {
@@ -119,30 +157,33 @@ function whyUnsettled(state: State): string | undefined {
   return undefined;
 }
 
-/** What the cluster would lack without one of these machines. */
-function whyNeeded(state: State, contacts: Contacts, machines: readonly Machine[]): string | undefined {
-  const losses = lossesOf(state, machines);
-  return firstOf(machines, (machine) => {
-    const lost = losses.get(machine);
+/** What the cluster would lack without one of these. */
+function whyNeeded(state: State, contacts: Contacts, domains: readonly FailureDomain[]): string | undefined {
+  const losses = lossesOf(state, domains);
+  return firstOf(domains, (domain) => {
+    const lost = losses.get(domain);
     const lack =
       lost === undefined
-        ? (lackOfSlaves(state, machine) ?? lackOfLeader(contacts, machine))
+        ? (lackOfSlaves(state, domain) ?? lackOfLeader(contacts, domain))
         : `${partitionsText(lost)} would be lost`;
-    return lack && `without machine ${machine.address}, ${lack}`;
+    return lack && `without ${domain.name}, ${lack}`;
   });
 }
 
-/** How many partitions would be lost with each machine. One pass, because each status asks for it. */
-function lossesOf(state: State, machines: readonly Machine[]): ReadonlyMap<Machine | undefined, number> {
-  const machineOf = new Map(
-    machines.flatMap((machine) => machine.slaves.map((slave) => [slave, machine] as const)),
+/** How many partitions would be lost with each. One pass, because each status asks for it. */
+function lossesOf(
+  state: State,
+  domains: readonly FailureDomain[],
+): ReadonlyMap<FailureDomain | undefined, number> {
+  const placeOf = new Map(
+    domains.flatMap((domain) => domain.slaves.map((slave) => [slave, domain] as const)),
   );
-  const losses = new Map<Machine | undefined, number>();
+  const losses = new Map<FailureDomain | undefined, number>();
   state.view.configurations.forEach((configuration, index) => {
-    const places = holdersOf(state, configuration, index).map((slave) => machineOf.get(slave));
+    const places = holdersOf(state, configuration, index).map((slave) => placeOf.get(slave));
     const tooFew = traitsOf(state).isMajorityEnough ? configuration.members.length / 2 : 0;
     const distinct = new Set(places);
-    // Each holder has a machine of its own, so the loss of any one leaves all others.
+    // Each holder has a place of its own, so the loss of any one leaves all others.
     if (distinct.size === places.length && places.length - 1 > tooFew) return;
     for (const lost of distinct)
       if (places.filter((place) => place !== lost).length <= tooFew)
@@ -151,7 +192,7 @@ function lossesOf(state: State, machines: readonly Machine[]): ReadonlyMap<Machi
   return losses;
 }
 
-function lackOfSlaves(state: State, { slaves }: Machine): string | undefined {
+function lackOfSlaves(state: State, { slaves }: FailureDomain): string | undefined {
   const left = [...state.view.slaves.keys()].filter(
     (slave) => isAlive(state, slave) && !slaves.includes(slave),
   );
@@ -160,16 +201,14 @@ function lackOfSlaves(state: State, { slaves }: Machine): string | undefined {
     : undefined;
 }
 
-function lackOfLeader({ servers, slaves, lists }: Contacts, machine: Machine): string | undefined {
-  const others = servers.filter((server) => server.isHeard && !machine.servers.includes(server));
+function lackOfLeader({ servers, slaves, lists }: Contacts, lost: FailureDomain): string | undefined {
+  const others = servers.filter((server) => server.isHeard && !lost.servers.includes(server));
   if (others.length === 0) return 'no coordination server would be left';
-  const left = [...slaves].flatMap(([slave, contact]) => (machine.slaves.includes(slave) ? [] : [contact]));
+  const left = [...slaves].flatMap(([slave, contact]) => (lost.slaves.includes(slave) ? [] : [contact]));
   const voters = keepersAmong(
     [...others, ...left].filter(({ isHeard, isUpToDate }) => isHeard && isUpToDate),
   );
-  return areMajority(lists, (keeper) => voters.has(keeper))
-    ? undefined
-    : 'the metadata log would have no quorum';
+  return areMajority(lists, (keeper) => voters.has(keeper)) ? undefined : NO_QUORUM;
 }
 
 /** The likely cause of whatever is the matter. */

@@ -11,7 +11,7 @@
  */
 import type { LostPartition, Status } from '../../common/message/admin.ts';
 import { keepingText } from '../../common/text/keeping-text.ts';
-import { machineRows, safetyText } from '../../common/text/machines-text.ts';
+import { machineRows, safetyText, zoneSafetyText } from '../../common/text/machines-text.ts';
 import { slaveColumns } from '../../common/text/slave-columns.ts';
 import { upgradeText } from '../../common/text/upgrade-text.ts';
 import { readOnlyText } from '../../common/move.ts';
@@ -35,12 +35,11 @@ export function statusPage(status: Status): string {
     move,
   } = status;
   const copies = replicas === 'all' ? 'a replica on every slave' : `${replicas} replicas of each key`;
-  const safety = safetyText(status);
   const machines = columns(machineRows(status));
   const lines = [
     `${state}: ${meaningOf(status)}`,
     `epoch ${epoch}, ${replication}, ${copies}, ${partitions} partitions`,
-    ...(safety === undefined ? [] : [safety]),
+    ...[safetyText(status), zoneSafetyText(status)].flatMap((line) => line ?? []),
     ...(healing.partitions === 0
       ? []
       : [`${healing.partitions} partitions are changing their owner or waiting for a replica`]),

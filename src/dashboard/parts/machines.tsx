@@ -4,7 +4,7 @@ import { type ProcessReport, processReportsOf } from '../../common/message/proce
 import type { Usage } from '../../common/message/usage.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { keepingText } from '../../common/text/keeping-text.ts';
-import { safetyText } from '../../common/text/machines-text.ts';
+import { safetyText, zoneSafetyText } from '../../common/text/machines-text.ts';
 import { hueOf, type Theme } from '../hues.ts';
 import { addressOf, roleOf, SERVER_ROLES } from '../machines.ts';
 import type { Scene } from '../scene.ts';
@@ -56,8 +56,14 @@ export function Machines({ status, scene, theme }: MachinesProps) {
 }
 
 export function Safety({ status }: { readonly status: Status }) {
-  const text = safetyText(status);
-  return text && <p class={status.safety?.isSafe === true ? 'safe' : 'unsafe'}>{capitalized(text)}.</p>;
+  const line = (text: string | undefined, safety: Status['safety']) =>
+    text && <p class={safety?.isSafe === true ? 'safe' : 'unsafe'}>{capitalized(text)}.</p>;
+  return (
+    <>
+      {line(safetyText(status), status.safety)}
+      {line(zoneSafetyText(status), status.zoneSafety)}
+    </>
+  );
 }
 
 interface ProcessProps {
@@ -92,8 +98,9 @@ function Process({ report, partitions, hue }: ProcessProps) {
 }
 
 function nameOf({ slave, server }: ProcessReport): string {
-  if (slave === undefined) return 'coordination server';
-  const zone = slave.zone === undefined ? '' : ` in zone ${slave.zone}`;
+  const named = (slave ?? server)?.zone;
+  const zone = named === undefined ? '' : ` in zone ${named}`;
+  if (slave === undefined) return `coordination server${zone}`;
   const id = isNamedAfter(slave.id, slave.address) ? '' : ` ${slave.id}`;
   return `${server === undefined ? 'slave' : 'piazza-server'}${id}${zone}`;
 }

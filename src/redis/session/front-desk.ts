@@ -146,6 +146,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const clients: InfoSection = ['Clients', [connected, blocked, ...this.blocked.keyCounts]];
     const loading: InfoSection = ['Persistence', [['loading', Number(this.accounts.isLoading)]]];
     return this.#options.info(this.#commands, [
+      ['Server', [['availability_zone', this.settings.zone]]],
       clients,
       loading,
       ...this.audience.info(),

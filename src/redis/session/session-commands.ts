@@ -167,6 +167,10 @@ function helloOptionsOf(args: readonly Buffer[]): HelloOptions | Failure {
   return parser.finish({ name, login });
 }
 
+/** Valkey leaves it out if there is none. */
+const zoneField = ({ zone }: Surroundings['settings']): readonly (readonly [string, Buffer])[] =>
+  zone === '' ? [] : [['availability_zone', Buffer.from(zone)]];
+
 const greeting = (session: Session, surroundings: Surroundings): Reply =>
   new Pairs([
     ['server', Buffer.from('redis')],
@@ -176,6 +180,7 @@ const greeting = (session: Session, surroundings: Surroundings): Reply =>
     ['mode', Buffer.from(surroundings.standalone === undefined ? 'cluster' : 'standalone')],
     ['role', Buffer.from(surroundings.standalone !== undefined && session.isForReads ? 'replica' : 'master')],
     ['modules', []],
+    ...zoneField(surroundings.settings),
     ['piazza_version', Buffer.from(surroundings.version)],
   ]);
 

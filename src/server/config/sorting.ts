@@ -13,6 +13,8 @@ import type { Found } from '../../common/config/resolve.ts';
 import { CONFIG_OPTION } from '../../common/config/schema.ts';
 import { serverSettings } from '../../common/config/server-settings.ts';
 import { namesOf, type Setting } from '../../common/config/setting.ts';
+import { zoneSetting } from '../../common/config/zone-setting.ts';
+import { isName } from '../../common/ids.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { passedOver, refused } from './other-directives.ts';
 import { isRedisName, readerOf, type RedisName, redisNames } from './redis-settings.ts';
@@ -73,6 +75,7 @@ export function sort(directives: readonly (Directive | Complaint)[]): Sorted {
 
 function take(sorted: Sorted, directive: Directive): Complaint | undefined {
   const { name, line } = directive;
+  if (isUnusableZone(directive)) return passOverZone(sorted, directive);
   const setting = options.get(name);
   if (setting !== undefined) return takeOption(sorted, directive, setting);
   if (isRedisName(name)) return takeSetting(sorted, directive, name);
@@ -81,6 +84,15 @@ function take(sorted: Sorted, directive: Directive): Complaint | undefined {
   else if (name === CONFIG_OPTION && line === undefined) sorted.flags[name] = valueOf(directive);
   else return takeOther(sorted, directive);
   return undefined;
+}
+
+/** Valkey takes any text, and the empty one for none. Its files must start a server here, too. */
+const isUnusableZone = (directive: Directive): boolean =>
+  directive.name === zoneSetting.alias && directive.args.length === 1 && !isName(valueOf(directive));
+
+function passOverZone(sorted: Sorted, directive: Directive): undefined {
+  sorted.lines.delete(directive.name);
+  sorted.passedOver.set(directive.name, valueOf(directive));
 }
 
 function takeOption(sorted: Sorted, directive: Directive, setting: Setting): Complaint | undefined {

@@ -67,10 +67,11 @@ export function clientServerOf(
 }
 
 /** For CONFIG, with the names of Redis where it has one. */
-const configurationOf = ({ dir, storage, durability }: SlaveConfig): Settings =>
+const configurationOf = ({ dir, storage, durability, zone = '' }: SlaveConfig): Settings =>
   new Settings([
     ['maxclients', `${clientsMax()}`],
     ['appendonly', storage === 'memory' ? 'no' : 'yes'],
     ['appendfsync', durability === 'fsync' ? 'always' : 'everysec'],
     ['dir', dir],
+    ['availability-zone', zone],
   ]);

@@ -19,8 +19,17 @@ const death = { kind: 'declared-dead', slave: 'b', why: 'its process has exited'
 const everyPort = (protocol: string, port: number) =>
   Object.fromEntries(['a', 'b', 'c'].map((host) => [`${protocol} ${host}:${port}`, 'silent' as const]));
 
+const inZones = (a: string, b: string | undefined, c: string): Scene => ({
+  a: { slave: { zone: a } },
+  ...(b !== undefined && { b: { slave: { zone: b } } }),
+  c: { slave: { zone: c } },
+});
+const ZONE_SAFE = { zoneSafety: { isSafe: true } };
+const ZONE_UNSAFE = { zoneSafety: { isSafe: false, why: 'so' } };
+
 const harmless: Readonly<Record<string, Scene>> = {
   'a healthy cluster': {},
+  'three zones': { ...inZones('x', 'y', 'z'), status: ZONE_SAFE },
   'an empty cluster without a backup': {
     status: { lastBackupAt: 0 },
     ...Object.fromEntries(['a', 'b', 'c'].map((id) => [id, { slave: { own: { partitions: 1, keys: 0 } } }])),
@@ -56,6 +65,15 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     /^error machines: machine b:6379 is down → nothing listens.*forget b$/,
     /^warning replicas: some keys have fewer replicas/,
   ],
+  'a machine without a zone': [
+    { ...inZones('x', undefined, 'z'), status: ZONE_SAFE },
+    /^warning zones: others have a zone, but not machine b:6379 → restart/,
+  ],
+  'a zone that is needed': [
+    { ...inZones('x', 'x', 'y'), status: ZONE_UNSAFE },
+    /^warning zones: not safe to lose a zone: so → /,
+  ],
+  'a single zone': [{ ...inZones('x', 'x', 'x'), status: ZONE_UNSAFE }, /^note zones: /],
   'a machine that is silent': [{ b: DOWN, reaches: { 'tcp b:6379': 'silent' } }, /is down → .*network/],
   'a machine that runs, but is cut off': [
     { b: DOWN },

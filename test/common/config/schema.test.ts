@@ -19,9 +19,10 @@ describe('schema', () => {
 
   it('names a setting as its first option, with its unit', () => {
     for (const { key, setting } of all) {
-      const camel = (setting.alias ?? setting.option).replaceAll(/-(\w)/g, (_, letter: string) =>
-        letter.toUpperCase(),
-      );
+      // An alias is the earlier name, except for the one that is Valkey's.
+      const first =
+        setting.alias === 'availability-zone' ? setting.option : (setting.alias ?? setting.option);
+      const camel = first.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
       const unit = setting.kind === 'integer' ? setting.unit : undefined;
       const suffix = unit === undefined ? '' : unit.charAt(0).toUpperCase() + unit.slice(1);
       expect(key).to.equal(camel + suffix);

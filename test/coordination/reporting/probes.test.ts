@@ -6,7 +6,7 @@ import type { SlaveReport } from '../../../src/common/message/control.ts';
 import { NO_WRITES } from '../../../src/common/message/trace.ts';
 import type { ClusterSettings } from '../../../src/common/view.ts';
 import type { Contacts, ServerContact } from '../../../src/coordination/reporting/machines.ts';
-import { whyNotReady, whyNotSafe } from '../../../src/coordination/reporting/probes.ts';
+import { whyNotReady, whyNotSafe, whyNotZoneSafe } from '../../../src/coordination/reporting/probes.ts';
 import { type CoordinatorBench, founded, obey } from '../../support/fakes/coordinator-bench.ts';
 import { SETTINGS, storeOf } from '../../support/fakes/slave-bench.ts';
 
@@ -42,6 +42,8 @@ interface Circumstances {
   readonly down?: string;
   /** For separate programs: the host of each machine's name. Otherwise all are piazza-servers on one host. */
   readonly hostOf?: (name: string) => string;
+  /** A letter for the zone of each coordination server; a blank for none. */
+  readonly zones?: string;
 }
 
 function contactsOf({ state }: CoordinatorBench, circumstances: Circumstances): Contacts {
@@ -52,6 +54,7 @@ function contactsOf({ state }: CoordinatorBench, circumstances: Circumstances): 
     behind = '',
     down = '',
     hostOf,
+    zones = '',
   } = circumstances;
   const contactOf = (name: string) => ({
     host: hostOf?.(name.toLowerCase()) ?? 'host',
@@ -62,6 +65,7 @@ function contactsOf({ state }: CoordinatorBench, circumstances: Circumstances): 
   const serverOf = (name: string): ServerContact => ({
     ...contactOf(name.toUpperCase()),
     address: `${name}:1`,
+    zone: zones.charAt(servers.indexOf(name)).trim() || undefined,
     state: down.includes(name.toUpperCase()) ? 'down' : 'standby',
     beside: hostOf === undefined ? slaveId(name) : undefined,
   });
@@ -222,6 +226,47 @@ describe('whether a machine is ready', () => {
     bench.wait(100);
     expect(ready(bench, { hostOf: apart })).to.equal(
       'unavailable: some partitions have no live, complete replica',
+    );
+  });
+});
+
+describe('whether it is safe to lose a zone', () => {
+  const zoneSafe = (bench: CoordinatorBench, circumstances: Circumstances): string =>
+    whyNotZoneSafe(bench.state, contactsOf(bench, circumstances)) ?? 'ok';
+
+  it('is so with a replica and a vote in each of three zones, also if one of them has no name', () => {
+    for (const zones of ['xyz', 'xy ']) expect(zoneSafe(cluster().bench, { zones })).to.equal('ok');
+  });
+
+  it('names the one of two zones that has the quorum, while machines may still be lost', () => {
+    const { bench } = cluster();
+    expect(zoneSafe(bench, { zones: 'xyy' })).to.equal(
+      'without y, the metadata log would have no quorum; add a coordination server in a third zone',
+    );
+    expect(safe(bench, { zones: 'xyy' })).to.equal('ok');
+  });
+
+  it('goes by the votes that are in force', () => {
+    const circumstances = { servers: 'abcd', zones: 'xxyz' };
+    const { bench } = cluster('abcd', { replicas: 4 });
+    expect(zoneSafe(bench, { ...circumstances, votes: 'ABCCD' })).to.equal('ok');
+    expect(zoneSafe(bench, { ...circumstances, votes: 'AABCD' })).to.equal(
+      'without x, the metadata log would have no quorum',
+    );
+  });
+
+  it('goes by the replicas that are there', () => {
+    const { bench, owner, copy } = cluster('abcd', { replicas: 2 });
+    const others = ['y', 'z'];
+    const zones = [...'abcd'].map((name) => ([owner, copy].includes(name) ? 'x' : others.pop())).join('');
+    expect(zoneSafe(bench, { servers: 'abcd', zones })).to.equal('without x, 1 partition would be lost');
+  });
+
+  it('is not so in one zone, or if a machine claims to be in two', () => {
+    const { bench } = cluster();
+    expect(zoneSafe(bench, { zones: 'xxx' })).to.equal('everything runs in one zone');
+    expect(zoneSafe(bench, { zones: 'xyz', hostOf: (name) => (name === 'c' ? 'c' : 'a') })).to.equal(
+      'machine a has programs of the zones x, y',
     );
   });
 });

@@ -40,6 +40,15 @@ describe('the setup of piazza-server', () => {
       expect(redis.pidfile).to.equal("/it's");
     });
 
+    it("takes Valkey's availability-zone for the zone, and passes over one that is no name", () => {
+      expect(setup('availability-zone eu-1a').config.zone).to.equal('eu-1a');
+      expect(setup('availability-zone eu-1a', ['--zone', 'b']).config.zone).to.equal('b');
+      for (const value of ['""', '"room 1"']) {
+        const { config, passedOver } = setup(`availability-zone eu-1a\navailability-zone ${value}`);
+        expect([config.zone, ...passedOver.keys()]).to.deep.equal([undefined, 'availability-zone']);
+      }
+    });
+
     it('ranks below the environment, and that below the flags', () => {
       const env = { PIAZZA_PORT: '2', PIAZZA_DATABASES: '2' };
       const { config } = setup('port 1\ndatabases 1\ndir /d', ['--port', '3'], env);

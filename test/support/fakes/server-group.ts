@@ -31,6 +31,8 @@ interface Options {
   /** Each server runs in one process with its slave. */
   readonly isBeside?: boolean;
   readonly most?: number;
+  /** A letter for the zone of each machine. */
+  readonly zones?: string;
 }
 
 interface Link {
@@ -128,6 +130,10 @@ export class ServerGroup {
     return this.#options.isBeside === true ? slaveId(SLAVES.charAt(this.#numberOf(name))) : undefined;
   }
 
+  #zoneOf(name: string): string | undefined {
+    return this.#options.zones?.charAt(this.#numberOf(name));
+  }
+
   #startServer(name: string): void {
     const own = this.#keeperOf(name);
     const place = (this.list + this.#addressOf(name)).indexOf(this.#addressOf(name));
@@ -141,6 +147,7 @@ export class ServerGroup {
       most: this.#options.most ?? 5,
       address: this.#addressOf(name),
       beside: this.#besideOf(name),
+      zone: this.#zoneOf(name),
       company: () => company,
       isWanted: () => true,
       ask: (link, question) => this.#ask(link, question),
@@ -182,7 +189,12 @@ export class ServerGroup {
     this.#links.set(link, { from, to });
     const own = this.#keeperOf(from);
     const keeper = { store: own.store, mark: own.durable, proof: '' };
-    const claim = { clusterId: clusterOf(own), keeper, isLed: this.#isLed.get(from) === true };
+    const claim = {
+      clusterId: clusterOf(own),
+      keeper,
+      zone: this.#zoneOf(from),
+      isLed: this.#isLed.get(from) === true,
+    };
     const [server, machine] = [this.#servers.get(to), this.#machineOf(from, to)];
     // The rest of either message is for others.
     if (this.#slaves.has(from)) {

@@ -22,7 +22,7 @@ import type {
   Status,
 } from '../../../common/message/admin.ts';
 import { keepingText } from '../../../common/text/keeping-text.ts';
-import { machineRows, safetyText } from '../../../common/text/machines-text.ts';
+import { machineRows, safetyText, zoneSafetyText } from '../../../common/text/machines-text.ts';
 import { isMixed, slaveColumns } from '../../../common/text/slave-columns.ts';
 import { upgradeText } from '../../../common/text/upgrade-text.ts';
 import { waitingText } from '../../../common/text/waiting-text.ts';
@@ -113,8 +113,9 @@ function absenceText({ journal, slaves }: Status): string {
 }
 
 function safetyLines(status: Status, paint: Paint): readonly string[] {
-  const text = safetyText(status);
-  return text === undefined ? [] : [paint(text, status.safety?.isSafe === true ? 'green' : 'yellow')];
+  const line = (text: string | undefined, safety: Status['safety']): readonly string[] =>
+    text === undefined ? [] : [paint(text, safety?.isSafe === true ? 'green' : 'yellow')];
+  return [...line(safetyText(status), status.safety), ...line(zoneSafetyText(status), status.zoneSafety)];
 }
 
 function machineTable(status: Status, paint: Paint): string {

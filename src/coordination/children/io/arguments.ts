@@ -2,7 +2,7 @@
  * Options that all slaves of `--with-slaves` get from this server.
  *
  * They do not inherit our environment variables or our config file (`supervisor.ts` sees to that). So settings that
- * concern all of them are passed on here: the address to bind, the secret, the certificate for clients, the format of log
+ * concern all of them are passed on here: the address to bind, the zone, the secret, the certificate for clients, the format of log
  * lines, the kind of sockets, the names for Sentinel, and whether `FLUSHALL` is allowed.
  */
 import { networkInterfaces } from 'node:os';
@@ -24,9 +24,11 @@ export function childArguments({
   tlsClientCa,
   tlsOnly,
   sentinelName,
+  zone,
 }: CoordinationConfig): readonly string[] {
   return [
     ...(host === coordinationSettings.host.preset ? [] : ['--host', host, ...advertiseArguments(host)]),
+    ...(zone === undefined ? [] : ['--zone', zone]),
     ...fileArguments('--secret-file', secretFile),
     ...fileArguments('--tls-cert', tlsCert),
     ...fileArguments('--tls-key', tlsKey),

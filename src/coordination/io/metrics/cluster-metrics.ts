@@ -1,6 +1,7 @@
 /** The metrics of the whole cluster. Only the leader exports them, and only while a majority hears it. */
 import type { SlaveState, Status } from '../../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../../common/message/process-reports.ts';
+import { zonesIn } from '../../../common/text/machines-text.ts';
 import type { Labels, Series, Table } from './registry.ts';
 
 const STAGES: readonly SlaveState[] = ['joining', 'alive', 'suspect', 'dead', 'draining'];
@@ -33,6 +34,16 @@ export const clusterTable: Table<Status> = {
     kind: 'gauge',
     help: '1 if the cluster would keep its quorum and every key if any one machine failed now',
     read: ({ safety }) => safety && Number(safety.isSafe),
+  },
+  zone_safe: {
+    kind: 'gauge',
+    help: '1 if the cluster would keep its quorum and every key if any one zone failed now; absent without zones',
+    read: ({ zoneSafety }) => zoneSafety && Number(zoneSafety.isSafe),
+  },
+  zones: {
+    kind: 'gauge',
+    help: 'Zones that servers and slaves name',
+    read: (status) => zonesIn(status).length,
   },
   machines: {
     kind: 'gauge',

@@ -28,6 +28,9 @@ const duration = integer(1, INT_MAX);
 /** Which events about keys the clients of this server are sent. */
 export const EVENTS = 'notify-keyspace-events';
 
+/** The name that Valkey has for `--zone`. */
+export const ZONE = 'availability-zone';
+
 /** Nothing here depends on these but on the first, so every value that Redis takes is taken, and shown. */
 export const idle: readonly Idle[] = [
   [EVENTS, 'AKE', events],
@@ -124,9 +127,10 @@ export const fixed: readonly Fixed[] = [
   ['latency-tracking', 'no', yesOrNo, 'there is no latencystats: use INFO commandstats instead'],
 ];
 
-/** Redis does not take these either while it runs. */
+/** These are given at the start. Redis does not take them either while it runs; Valkey takes a zone. */
 export const immutable: readonly (readonly [name: string, value: string])[] = [
   ['databases', '16'],
+  [ZONE, ''],
   ['daemonize', 'no'],
   ['replicaof', ''],
 ];

@@ -13,7 +13,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { type Maxmemory, type MaxmemoryChange, NO_MAXMEMORY, POLICIES } from '../../../common/maxmemory.ts';
 import type { Found, Reader } from './setting-values.ts';
-import { elsewhere, EVENTS, fixed, idle, immutable, otherNames } from './settings-table.ts';
+import { elsewhere, EVENTS, fixed, idle, immutable, otherNames, ZONE } from './settings-table.ts';
 
 type Named = readonly [name: string, value: string];
 
@@ -77,6 +77,11 @@ export class Settings {
   /** Which events about keys clients are sent, such as `AKE`. */
   get wantedEvents(): string {
     return this.#valueOf(EVENTS);
+  }
+
+  /** Of this server; empty if it has none. */
+  get zone(): string {
+    return this.#valueOf(ZONE);
   }
 
   /** All settings whose names match one of these patterns. */

@@ -50,6 +50,17 @@ describe('the status page', () => {
     expect(statusText({ ...status, slaves }, plain)).to.match(/1199 +256 partitions to move$/m);
   });
 
+  it('names the zone of each machine, and says whether one may be lost', () => {
+    const servers = [{ address: 'a:1', state: 'leads', zone: 'x' }] as const;
+    const machines = [
+      { address: 'a', servers, slaves: ['s1'] },
+      { address: 'b', servers: [], slaves: ['s2'] },
+    ];
+    expect(statusText({ ...status, machines, zoneSafety: { isSafe: false, why: 'so' } }, plain))
+      .to.match(/^MACHINE +ZONE +COORDINATION.*\na +x +leads.*\nb +- +- /m)
+      .and.contain('\nnot safe to lose a zone: so\n');
+  });
+
   it('tells zones when any slave has one', () => {
     expect(statusText(status, plain)).not.to.contain('ZONE');
     const slaves = status.slaves.map((slave) => (slave.id === 's1' ? { ...slave, zone: 'rack-1' } : slave));

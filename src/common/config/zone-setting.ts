@@ -1,0 +1,13 @@
+/** The zone of a server of any kind. Its second name is Valkey's. */
+import type { Setting } from './setting.ts';
+
+export const zoneSetting = {
+  kind: 'text',
+  form: 'name',
+  isOptional: true,
+  option: 'zone',
+  alias: 'availability-zone',
+  group: 'Network',
+  what: 'failure zone of this server: its rack, room or data centre',
+  why: 'Replicas of a key, and voters of the metadata log, go to different zones if possible. A server without one is a zone by itself.',
+} as const satisfies Setting;

@@ -1,0 +1,117 @@
+/** How the votes of the metadata log are spread over zones (Z1 to Z3). */
+import { expect } from 'chai';
+import fc from 'fast-check';
+
+import { storeId, type StoreId } from '../../../src/common/ids.ts';
+import type { List } from '../../../src/common/journal/votes.ts';
+import { nextList, type Seat, wantedKeepers } from '../../../src/coordination/leading/seats.ts';
+import { ServerGroup } from '../../support/fakes/server-group.ts';
+
+/** More changes than any way from one set of five voters to another takes. */
+const CHANGES_MAX = 12;
+
+const store = (number: number): StoreId => storeId(number.toString(16).padStart(32, '0'));
+
+const seatIn = (zone: string, number: number, isServer = true): Seat => ({
+  keeper: store(number),
+  machine: `${number}`,
+  zone,
+  isServer,
+  isLeaving: false,
+});
+
+interface Reign {
+  readonly own: StoreId;
+  readonly all: readonly Seat[];
+  readonly most: number;
+  /** The zone that has failed. */
+  readonly down: string | undefined;
+}
+
+/** The votes when a leader has made all its changes. Absent servers with a vote keep their seats, and slaves do not. */
+function settled(first: List, { own, all, most, down }: Reign): List {
+  const zones = new Map(all.map(({ keeper, zone = '' }) => [keeper, zone]));
+  let list = first;
+  for (let change = 0; change < CHANGES_MAX; change += 1) {
+    const now = new Set(list);
+    const away = all.filter(({ zone, isServer, keeper }) => zone === down && isServer && now.has(keeper));
+    const seats = [
+      ...all.filter(({ zone }) => zone !== down),
+      ...away.map((one) => ({ ...one, isAway: true })),
+    ];
+    const wanted = wantedKeepers({ own, seats, now, most });
+    const next = nextList(list, wanted, { only: undefined, away: away.map(({ keeper }) => keeper), zones });
+    if (next === undefined) return list;
+    list = next;
+  }
+  return expect.fail('the votes never come to rest');
+}
+
+/** Three to five zones of one to five machines, in any order of their store ids. Most have a coordination server. */
+const clusters = fc
+  .array(fc.array(fc.constantFrom(true, true, true, false), { minLength: 1, maxLength: 5 }), {
+    minLength: 3,
+    maxLength: 5,
+  })
+  .map((zones) => zones.flatMap((machines, zone) => machines.map((isServer) => ({ zone, isServer }))))
+  .chain((machines) => fc.shuffledSubarray(machines, { minLength: machines.length }))
+  .map((machines) => machines.map(({ zone, isServer }, place) => seatIn(`z${zone}`, place, isServer)));
+
+/** Who leads next, and which zone is down meanwhile. */
+const reigns = fc.array(fc.tuple(fc.nat(), fc.constantFrom(undefined, undefined, 'z0', 'z1', 'z2')), {
+  minLength: 1,
+});
+
+describe('the votes in three zones or more', () => {
+  it('give no zone a majority, whoever leads, and whichever zone has left and returned', () => {
+    fc.assert(
+      fc.property(clusters, fc.integer({ min: 3, max: 5 }), reigns, (all, most, steps) => {
+        let list: List | undefined;
+        for (const [choice, down] of steps) {
+          const servers = all.filter(({ isServer, zone }) => isServer && zone !== down);
+          const own = servers[choice % servers.length]?.keeper;
+          if (own === undefined) continue;
+          list = settled(list ?? [own], { own, all, most, down });
+          if (down !== undefined) continue;
+          const zones = list.map((keeper) => all.find((seat) => seat.keeper === keeper)?.zone);
+          for (const zone of zones)
+            expect(2 * zones.filter((one) => one === zone).length, zones.join()).to.be.below(zones.length);
+        }
+      }),
+    );
+  });
+
+  it('count a voter that is awaited for its zone', () => {
+    const seats = [...'xxyz'].map((zone, place) => seatIn(zone, place));
+    const awaited = [{ keeper: store(9), zone: 'x' }];
+    const wanted = wantedKeepers({ own: store(0), seats, now: new Set(), most: 5, awaited });
+    expect(wanted).to.have.members([0, 2, 3, 9].map(store));
+  });
+});
+
+describe('the votes of servers that name their zones', () => {
+  const group = (zones: string, list: string): ServerGroup =>
+    new ServerGroup({ list, votes: 'P', zones, isBeside: true }).start(list);
+
+  it('are doubled for a server that is alone in its zone, and for the other such while that is away', () => {
+    const servers = group('xxyz', 'PQRS');
+    expect(servers.votes).to.equal('PQRRS');
+    expect(servers.kill('R').votes).to.equal('PQRSS');
+    expect(servers.start('R').kill('PQ').leader).to.be.oneOf(['R', 'S']);
+  });
+
+  it('stay with a zone that is down, although others have spare servers', () => {
+    const servers = group('xxxyyyz', 'PQRSTUV');
+    expect(servers.votes).to.equal('PQSTV');
+    expect(servers.kill('V').votes).to.equal('PQSTV');
+    expect(servers.start('V').kill('PQR').leader).not.to.equal(undefined);
+  });
+
+  it('go to a spare server of the same zone', () => {
+    expect(group('xxxyyyz', 'PQRSTUV').kill('S').votes).to.equal('PQTUV');
+  });
+
+  it('are five in two zones, as without any', () => {
+    expect(group('xxxxy', 'PQRST').votes).to.equal('PQRST');
+  });
+});

@@ -1,0 +1,72 @@
+/** Zones without one of their rules. Simulated worlds have too few servers to show that. */
+import type { Bug } from '../bug.ts';
+
+const SEATS = 'src/coordination/leading/seats.ts';
+const PROBES = 'src/coordination/reporting/probes.ts';
+
+const OF_VOTES = 'test/coordination/leading/seats-laws.test.ts';
+const OF_PROBES = 'test/coordination/reporting/probes.test.ts';
+
+export const zones: readonly Bug[] = [
+  {
+    name: 'absent-server-has-no-zone',
+    rule: 'Z1',
+    leavesOut: 'A zone that is down is forgotten, and its votes go to another, which then has three.',
+    test: OF_VOTES,
+    edits: [
+      {
+        file: 'src/coordination/leading/absent-keepers.ts',
+        find: 'zone: this.#left.get(keeper)?.zone,',
+        replace: 'zone: undefined,',
+      },
+    ],
+  },
+  {
+    name: 'zone-has-any-number-of-voters',
+    rule: 'Z2',
+    leavesOut:
+      'A large zone gets the votes for which the others have no machines, and the quorum is lost with it.',
+    test: OF_VOTES,
+    edits: [{ file: SEATS, find: 'const ZONE_VOTERS_MAX = 2;', replace: 'const ZONE_VOTERS_MAX = 5;' }],
+  },
+  {
+    name: 'second-vote-goes-to-any-zone',
+    rule: 'Z3',
+    leavesOut: 'Two voters of four that share a zone get three votes of five.',
+    test: OF_VOTES,
+    edits: [{ file: SEATS, find: '        inZoneOf(a, voters) - inZoneOf(b, voters) ||\n', replace: '' }],
+  },
+  {
+    name: 'zone-safety-counts-machines',
+    rule: 'Z4',
+    leavesOut: 'A cluster is called safe although one zone has its quorum, or all replicas of a partition.',
+    test: OF_PROBES,
+    edits: [
+      {
+        file: PROBES,
+        find: 'whyNeeded(state, contacts, zones);',
+        replace: 'whyNeeded(state, contacts, machines.map(domainOf));',
+      },
+    ],
+  },
+  {
+    name: 'safez-counts-zones',
+    rule: 'Z5',
+    leavesOut: 'In two zones the probe never succeeds, so a rolling restart never goes on.',
+    test: OF_PROBES,
+    edits: [
+      {
+        file: PROBES,
+        find: 'whyNeeded(state, contacts, machines.map(domainOf))',
+        replace: 'whyNeeded(state, contacts, zoneDomainsOf(state.view, machines))',
+      },
+    ],
+  },
+  {
+    name: 'availability-zone-is-passed-over',
+    rule: 'Z6',
+    leavesOut: "A server with Valkey's configuration has no zone.",
+    test: 'test/server/config/setup.test.ts',
+    edits: [{ file: 'src/server/config/sorting.ts', find: ' && !isName(valueOf(directive));', replace: ';' }],
+  },
+];
