@@ -125,6 +125,8 @@ export interface Keeping {
   readonly hasMachines?: boolean | undefined;
   /** What changes of the cluster wait for. */
   readonly trouble?: string;
+  /** With `trouble`, if it is known: until when this server was in contact with a leader, in milliseconds since 1970. */
+  readonly lastContactAt?: number | undefined;
 }
 
 export type ServerState = 'leads' | 'standby' | 'down';
@@ -375,6 +377,7 @@ const status = record<Status>({
       critical: all(phrase),
       hasMachines: optional(flag),
       trouble: optional(phrase),
+      lastContactAt: optional(count),
     }),
   ),
   level: optional(count),

@@ -11,7 +11,7 @@ import { resolve } from 'node:path';
 import { type Address, formatAddress, plainHost, isLoopback } from '../../common/address.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
-import { now } from '../../common/io/clock.ts';
+import { now, wallNow } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { Answer } from '../../common/journal/keeper.ts';
 import type { Keeping } from '../../common/message/admin.ts';
@@ -45,6 +45,7 @@ import {
   type StartJournal,
 } from './journal-store.ts';
 import type { ControlLinks } from './control-links.ts';
+import { type LastContact, lastContactOf } from './last-contact.ts';
 import { Roster } from './roster.ts';
 import type { Leading } from './standby.ts';
 import { StartOptions } from './start-options.ts';
@@ -96,11 +97,13 @@ export class Leader {
   #timer: NodeJS.Timeout | undefined;
   #lookedAt = NEVER;
   readonly #warning: TroubleWarning;
+  readonly #lastContact: LastContact;
 
   constructor(options: LeaderOptions) {
     this.#options = options;
     const { config, directory, links, log, secret, ports, errand, published, info } = options;
     this.#warning = new TroubleWarning(log);
+    this.#lastContact = lastContactOf(config, directory.keeper, log);
     const { own, keeper } = directory;
     const { ownHosts, place, address } = ownPlaceOf(config);
     const known = this.#known();
@@ -250,7 +253,12 @@ export class Leader {
   }
 
   get keeping(): Keeping {
-    return this.#leadership.keeping;
+    return this.#lastContact.addedTo(this.#leadership.keeping);
+  }
+
+  #noteContact(): void {
+    const leads = this.isHeard && this.trouble === undefined;
+    if (leads || this.#leadership.leaderAt(now()) !== undefined) this.#lastContact.note(now(), wallNow());
   }
 
   /** What our own directory knows, until the journal is found. */
@@ -287,6 +295,7 @@ export class Leader {
   /** While another server leads and shows itself, the next look can wait. */
   #standBy(): void {
     if (this.isLeading) return;
+    this.#noteContact();
     // Slaves that have waited here for a leader are told of it now.
     this.#sendElsewhere();
     if (now() >= after(this.#lookedAt, SIGN_EVERY_MS)) this.#lookNow();
@@ -297,6 +306,7 @@ export class Leader {
     this.#lookedAt = now();
     const soonMs = this.#leadership.look(now());
     this.#timer = setTimeout(() => this.#look(), soonMs);
+    this.#noteContact();
     this.#colleagues.giveSigns();
     this.#options.links().dropSilent();
     this.#sendElsewhere();

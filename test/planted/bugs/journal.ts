@@ -10,6 +10,20 @@ const WRITER = 'src/coordination/leading/writer.ts';
 
 export const journal: readonly Bug[] = [
   {
+    name: 'last-contact-is-believed-at-once',
+    rule: 'J13',
+    leavesOut:
+      'After a pause, old messages of a leader count as a contact, and the operator is told of too small a loss.',
+    test: 'test/system/parts/last-contact.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/io/last-contact.ts',
+        find: 'this.#at = before.wallMs;',
+        replace: 'this.#at = wallMs;',
+      },
+    ],
+  },
+  {
     name: 'journal-told-before-a-majority-has-it',
     rule: 'J1',
     leavesOut: 'A change is announced as soon as one keeper has it: it is lost together with that directory.',

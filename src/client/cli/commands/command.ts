@@ -39,8 +39,14 @@ export const printJson = ({ world }: Context, value: unknown): Promise<void> =>
   world.out(`${JSON.stringify(value)}\n`);
 
 /** For an order that cannot be taken back: nothing is done before it is given with this confirmation. */
-export function unconfirmed({ world }: Context, why: string, confirmed: string): ExitStatus {
+export function unconfirmed(
+  { world }: Context,
+  why: string,
+  confirmed: string,
+  details: readonly string[] = [],
+): ExitStatus {
   world.complain(`piazza-client: nothing was done yet: ${why}`);
+  for (const line of details) world.complain(`  ${line}`);
   world.complain(`to do it, run: piazza-client ${confirmed}`);
   return exit.usage;
 }

@@ -1,6 +1,8 @@
 /** force-quorum --yes-the-others-are-gone: forms a new metadata quorum without the voters that are gone for good. */
-import { exit } from '../world.ts';
-import { type Command, printJson, unconfirmed } from './command.ts';
+import { PiazzaError } from '../../errors.ts';
+import { localTime } from '../format/event-text.ts';
+import { exit, type ExitStatus } from '../world.ts';
+import { type Command, type Context, printJson, unconfirmed } from './command.ts';
 
 export const rescue: Command = (parser, run) =>
   parser.command(
@@ -11,13 +13,46 @@ export const rescue: Command = (parser, run) =>
         type: 'boolean',
         describe: 'confirm that none of the missing voters will ever come back with its directory',
       }),
-    ({ 'yes-the-others-are-gone': areGone, ...global }) =>
-      run(global, async (context) => {
-        const why = 'if one of the missing voters comes back, there are two clusters (split brain)';
-        if (areGone !== true) return unconfirmed(context, why, 'force-quorum --yes-the-others-are-gone');
-        await context.cluster.rescue({ ...context.call, othersAreGone: true });
-        if (context.json) await printJson(context, { rescued: true });
-        else await context.world.out('rescued\n');
-        return exit.done;
-      }),
+    ({ 'yes-the-others-are-gone': areGone, ...global }) => run(global, areGone === true ? force : explain),
   );
+
+const SPLIT_BRAIN = 'if one of the missing voters comes back, there are two clusters (split brain)';
+
+async function explain(context: Context): Promise<ExitStatus> {
+  const { text } = await lossOf(context);
+  return unconfirmed(context, SPLIT_BRAIN, 'force-quorum --yes-the-others-are-gone', [text]);
+}
+
+async function force(context: Context): Promise<ExitStatus> {
+  // Afterwards the server leads, and so is in contact again.
+  const { text, since } = await lossOf(context);
+  await context.cluster.rescue({ ...context.call, othersAreGone: true });
+  context.world.complain(`piazza-client: ${text}`);
+  if (context.json) await printJson(context, { rescued: true, writesMayBeMissingSince: since ?? 'unknown' });
+  else await context.world.out('rescued\n');
+  return exit.done;
+}
+
+/** What may be missing after a forced quorum. */
+interface Loss {
+  readonly text: string;
+  /** In milliseconds since 1970. Left out if it is not known. */
+  readonly since?: number;
+}
+
+const unknownLoss = (why: string): Loss => ({
+  text: `acknowledged writes may be missing, and it is unknown since when: ${why}`,
+});
+
+/** A status that fails must not stand in the way of the order. */
+async function lossOf({ cluster, call }: Context): Promise<Loss> {
+  try {
+    const since = (await cluster.status(call)).journal?.lastContactAt;
+    if (since === undefined) return unknownLoss('this server names no last contact with a leader');
+    const text = `writes acknowledged after ${localTime(since)} may be missing: that is this server's last known contact with a leader`;
+    return { text, since };
+  } catch (error) {
+    if (!(error instanceof PiazzaError)) throw error;
+    return unknownLoss(`${error.code} ${error.message}`);
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * When this server was last in contact with a leader, or led, by its own clock. After a forced quorum, writes from then on
+ * may be missing (J13).
+ *
+ * Invariant: the time may be too early, but not too late. So a contact counts only when another follows well after it: a
+ * server that wakes from a pause first reads what a leader sent long ago. And the file needs no fsync.
+ */
+import { constants, readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+
+import type { CoordinationConfig } from '../../common/config/schema.ts';
+import type { Log } from '../../common/io/log.ts';
+import type { Keeper } from '../../common/journal/keeper.ts';
+import type { Keeping } from '../../common/message/admin.ts';
+import { after, type Instant } from '../../common/time.ts';
+import { codeOf, messageOf } from '../../common/util/thrown.ts';
+
+/** In the directory of the metadata log. */
+const FILE = 'last-contact';
+
+/** A contact is confirmed after two failure timeouts, but no sooner than this. */
+const CONFIRM_MS_MIN = 2_000;
+
+/** Milliseconds since 1970. All have this length, so the file is overwritten in place, and never empty in between. */
+const DIGITS = 16;
+
+interface LastContactOptions {
+  /** Undefined: it is not kept across restarts. */
+  readonly file: string | undefined;
+  /** Longer than a leader is believed after its last word. The file is written once in this time. */
+  readonly confirmMs: number;
+  /** Without a journal, its contacts say nothing about the one with which a forced quorum goes on. */
+  readonly isVoter: () => boolean;
+  readonly log: Pick<Log, 'warn'>;
+}
+
+export class LastContact {
+  readonly #options: LastContactOptions;
+  #at: number | undefined;
+  #unconfirmed: { readonly since: Instant; readonly wallMs: number } | undefined;
+  /** A disk that hangs gets no further write. */
+  #writing: Promise<void> | undefined;
+  #hasWarned = false;
+
+  constructor(options: LastContactOptions) {
+    this.#options = options;
+    if (options.file !== undefined) this.#at = this.#read(options.file);
+  }
+
+  /** In milliseconds since 1970; undefined if it is not known. */
+  get at(): number | undefined {
+    return this.#options.isVoter() ? this.#at : undefined;
+  }
+
+  /** The status has it only while there is no quorum. */
+  addedTo(keeping: Keeping): Keeping {
+    const lastContactAt = keeping.trouble === undefined ? undefined : this.at;
+    return lastContactAt === undefined ? keeping : { ...keeping, lastContactAt };
+  }
+
+  /** Resolves when the file has been written. Does not reject. */
+  get written(): Promise<void> {
+    return this.#writing ?? Promise.resolve();
+  }
+
+  note(now: Instant, wallMs: number): void {
+    const { file, confirmMs, isVoter } = this.#options;
+    if (!isVoter()) return;
+    const before = this.#unconfirmed;
+    if (before !== undefined && now < after(before.since, confirmMs)) return;
+    this.#unconfirmed = { since: now, wallMs };
+    if (before === undefined) return;
+    this.#at = before.wallMs;
+    if (file !== undefined) this.#writing ??= this.#write(file, before.wallMs);
+  }
+
+  #read(file: string): number | undefined {
+    try {
+      const text = readFileSync(file, 'latin1');
+      return text.length === DIGITS && /^\d+$/.test(text) ? Number(text) : undefined;
+    } catch (error) {
+      if (codeOf(error) !== 'ENOENT') this.#warn(error);
+      return undefined;
+    }
+  }
+
+  #write(file: string, wallMs: number): Promise<void> {
+    const flag = constants.O_WRONLY | constants.O_CREAT;
+    return writeFile(file, `${wallMs}`.padStart(DIGITS, '0'), { flag, mode: 0o600 })
+      .catch((error: unknown) => this.#warn(error))
+      .finally(() => (this.#writing = undefined));
+  }
+
+  #warn(error: unknown): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.#options.log.warn(`the time of the last contact with a leader is not kept: ${messageOf(error)}`);
+  }
+}
+
+/** A single server has no others that could go on without it, so it is spared the file. */
+export const lastContactOf = (config: CoordinationConfig, keeper: Keeper, log: Log): LastContact =>
+  new LastContact({
+    file: config.coordination.length > 1 ? resolve(config.dir, FILE) : undefined,
+    confirmMs: Math.max(CONFIRM_MS_MIN, 2 * config.windowMs),
+    isVoter: () => keeper.mark.isWhole,
+    log,
+  });

@@ -1,0 +1,45 @@
+/** One machine of three stops, the others go on and are then lost, and the first is all that is left. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
+import { programFile, until } from '../../support/processes/program.ts';
+import { runTool } from '../../support/processes/tools.ts';
+
+describe('a forced quorum at a machine that was restarted', function () {
+  this.timeout(60_000);
+  let servers: readonly PiazzaServer[] = [];
+
+  after(() => removeAll(servers));
+
+  it('names a time before the writes that it has missed', async () => {
+    const begunAt = Date.now();
+    servers = await startPiazzaServers(3);
+    const [first, second, survivor] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
+    const force = (...args: readonly string[]) =>
+      runTool(process.execPath, [
+        programFile('piazza-client'),
+        '--connect',
+        `${survivor.host}:${survivor.port}`,
+        'force-quorum',
+        ...args,
+      ]);
+    await until('a contact', () => existsSync(join(survivor.dir, 'piazza-server/coordination/last-contact')));
+    await survivor.stop();
+    const stoppedAt = Date.now();
+    const client = new Redis({ host: first.host, port: first.port });
+    await client.set('missed', 1).finally(() => client.disconnect());
+    await Promise.all([first.kill(), second.kill()]);
+    await survivor.start();
+
+    const dry = await force();
+    expect(dry.status).to.equal(2);
+    expect(dry.err).to.match(/writes acknowledged after [\d :.-]+ may be missing/);
+    const { out, err } = await force('--yes-the-others-are-gone', '--json');
+    const { writesMayBeMissingSince } = JSON.parse(out) as { writesMayBeMissingSince: number };
+    expect(writesMayBeMissingSince, err).to.be.within(begunAt, stoppedAt);
+  });
+});
