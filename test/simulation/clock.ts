@@ -20,6 +20,8 @@ const WALL_OFFSET_MAX_MS = 2_500;
 const edged = (value: number): number => Math.max(-1, Math.min(1, value));
 
 export class MachineClock implements Clocks {
+  /** Its wall clock was wrong by so much when the machine started. */
+  wrongMs = 0;
   readonly #world: World;
   readonly #rate: number;
   readonly #offset: number;
@@ -40,6 +42,11 @@ export class MachineClock implements Clocks {
   }
 
   wall(): Stamp {
+    return stamp(this.rightWall() + this.wrongMs);
+  }
+
+  /** What it would show if it had not been wrong from the start. */
+  rightWall(): Stamp {
     const { ms, until } = this.#slip;
     return stamp(WALL_AT_START + this.#world.now + this.#jumpedMs + (this.#world.now < until ? ms : 0));
   }

@@ -10,6 +10,7 @@
  */
 import { type Partition, slaveId, type SlaveId, type StoreId } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
+import type { Change } from '../../src/common/store/ordered-store.ts';
 import type { ClusterSettings } from '../../src/common/view.ts';
 import { isAwaited } from '../../src/coordination/reconfiguration/fencing.ts';
 import { CALM_POLICY, isAwaitedBack, type Policy } from '../../src/coordination/membership/grace.ts';
@@ -59,6 +60,10 @@ export class Cluster {
   readonly arrangement: Arrangement;
   readonly losses: Losses;
   readonly slaves = new Map<SlaveId, SlaveProcess>();
+  /** By address: processes that use the id of one of those. */
+  readonly elsewhere = new Map<string, SlaveProcess>();
+  /** They are shown each commit of a slave when it is durable. */
+  readonly diskWatchers: ((slave: SlaveId, changes: readonly Change[]) => void)[] = [];
   readonly cuts = new Cuts();
   readonly peers: PeerNetwork;
   readonly control: ControlNetwork;
@@ -139,7 +144,8 @@ export class Cluster {
       registerAfresh: (name) =>
         this.#withSlave(slaveId(name), (slave) => this.control.registerAfresh(self(), slave)),
       probe: (id, nonce) => this.#withSlave(id, (slave) => this.control.probe(self(), slave, nonce)),
-      dial: (link, host) => this.control.dial(link, this.slaves.get(slaveId(host))),
+      dial: (link, host) =>
+        this.control.dial(link, this.elsewhere.get(host) ?? this.slaves.get(slaveId(host))),
       event: (text) => this.say(text, self().name),
       orderAnswered: (_, refusal) =>
         this.say(`the order is ${refusal === undefined ? 'taken' : `turned down: ${refusal}`}`),
@@ -216,61 +222,58 @@ export class Cluster {
 
   addSlave(name: string): SlaveProcess {
     const id = slaveId(name);
-    const slave = new SlaveProcess(
-      { id, zone: zoneAt(this.slaves.size, this.arrangement.zones) },
-      this.world,
-      this.#names,
-      {
-        send: (to, message) => {
-          this.truths.checkSent(slave, message);
-          this.stranger.overhearPeer(message);
-          this.peers.send(slave, to, message);
-        },
-        tell: (message) => {
-          this.stranger.overhearControl(message);
-          this.control.tell(slave, message);
-        },
-        viewChanged: () => this.peers.connect(),
-        beats: () => this.control.sendHeartbeat(slave),
-        buried: () => {
-          this.coverage.buriedAndHeard += 1;
-          slave.sendAway();
-          this.control.register(slave);
-        },
-        refused: (why, isFinal) => this.#onRefused(slave, why, isFinal),
-        rebuilt: (why) => this.#onRebuilt(slave, why),
-        drained: () => {
-          this.coverage.drained += 1;
-          this.truths.checkLeaving(slave);
-          this.world.in(0, () => this.crashSlave(slave));
-          this.#mendLater(slave);
-        },
-        steppedDown: () => {
-          this.coverage.steppedDown += 1;
-          this.control.tell(slave, { kind: 'leaving' });
-          this.world.in(0, () => this.stopping.get(slave)?.());
-        },
-        answered: (given) => {
-          this.truths.checkAnswer(slave, given);
-          this.#witness.answered(given);
-        },
-        stepped: (happening, effects) => {
-          this.truths.checkSlave(slave);
-          this.losses.stepped(slave, this.world.now);
-          this.#witness.slaveStepped(slave, happening, effects);
-          this.traps.slaveSaid(id, effects, this.world.now);
-          if (happening.kind === 'durable' && happening.store === 'log')
-            this.#onlooker?.stored?.(id, this.world.now);
-        },
-        failed: (why, isBroken) => {
-          if (isBroken) this.truths.contents.checkBroken(slave, why);
-          this.control.tell(slave, { kind: 'failed', why });
-          if (isBroken) this.coverage.storesFoundBroken += 1;
-          else this.coverage.disksFailed += 1;
-          this.#onFailed(slave, why);
-        },
+    const zone = zoneAt(this.slaves.size, this.arrangement.zones);
+    const slave = new SlaveProcess({ id, zone }, this.world, this.#names, {
+      send: (to, message) => {
+        this.truths.checkSent(slave, message);
+        this.stranger.overhearPeer(message);
+        this.peers.send(slave, to, message);
       },
-    );
+      tell: (message) => {
+        this.stranger.overhearControl(message);
+        this.control.tell(slave, message);
+      },
+      viewChanged: () => this.peers.connect(),
+      beats: () => this.control.sendHeartbeat(slave),
+      buried: () => {
+        this.coverage.buriedAndHeard += 1;
+        slave.sendAway();
+        this.control.register(slave);
+      },
+      refused: (why, isFinal) => this.#onRefused(slave, why, isFinal),
+      rebuilt: (why) => this.#onRebuilt(slave, why),
+      drained: () => {
+        this.coverage.drained += 1;
+        this.truths.checkLeaving(slave);
+        this.world.in(0, () => this.crashSlave(slave));
+        this.#mendLater(slave);
+      },
+      steppedDown: () => {
+        this.coverage.steppedDown += 1;
+        this.control.tell(slave, { kind: 'leaving' });
+        this.world.in(0, () => this.stopping.get(slave)?.());
+      },
+      answered: (given) => {
+        this.truths.checkAnswer(slave, given);
+        this.#witness.answered(given);
+      },
+      stored: (changes) => this.diskWatchers.forEach((watcher) => watcher(id, changes)),
+      stepped: (happening, effects) => {
+        this.truths.checkSlave(slave);
+        this.losses.stepped(slave, this.world.now);
+        this.#witness.slaveStepped(slave, happening, effects);
+        this.traps.slaveSaid(id, effects, this.world.now);
+        if (happening.kind === 'durable' && happening.store === 'log')
+          this.#onlooker?.stored?.(id, this.world.now);
+      },
+      failed: (why, isBroken) => {
+        if (isBroken) this.truths.contents.checkBroken(slave, why);
+        this.control.tell(slave, { kind: 'failed', why });
+        if (isBroken) this.coverage.storesFoundBroken += 1;
+        else this.coverage.disksFailed += 1;
+        this.#onFailed(slave, why);
+      },
+    });
     if (this.settings.partitions === 1) slave.gateway = gatewayIn(slave, this);
     this.slaves.set(id, slave);
     this.startSlave(slave);

@@ -11,6 +11,7 @@ import type { Ticket } from '../../src/redis/protocol/answer-queue.ts';
 import { decodeReply } from '../../src/redis/protocol/scanner.ts';
 import { encodeReply } from '../../src/redis/protocol/writer.ts';
 import type { DeskConnection } from '../../src/redis/session/front-desk.ts';
+import type { Frame } from './packet-loss.ts';
 import type { World } from './world.ts';
 
 interface Owed {
@@ -76,6 +77,8 @@ export class Connection implements DeskConnection {
   leavesAt: () => number = () => 0;
   /** Whether what is sent now gets there; what once did not holds up everything behind it. */
   reaches: (isAnswer: boolean) => boolean = () => true;
+  /** How long lost packets hold it up. */
+  delayOf: (isAnswer: boolean, frame: Frame) => number = () => 0;
   readonly #world: World;
   readonly #heard: Hearing;
   readonly #owed: Owed[] = [];
@@ -142,8 +145,8 @@ export class Connection implements DeskConnection {
   }
 
   /** Brings something to the slave, behind what was brought before. */
-  carry(arrive: () => void): void {
-    this.#later(0, arrive);
+  carry(arrive: () => void, bytes = 0): void {
+    this.#later(0, arrive, () => bytes);
   }
 
   #flush(): void {
@@ -151,13 +154,18 @@ export class Connection implements DeskConnection {
       const { reply, raw, protocol } = first;
       this.#owed.shift();
       this.written?.(raw ?? encodeReply(reply, protocol));
-      this.#later(1, () => this.#heard(reply, protocol));
+      this.#later(
+        1,
+        () => this.#heard(reply, protocol),
+        () => (raw ?? encodeReply(reply, protocol)).length,
+      );
     }
   }
 
-  #later(direction: 0 | 1, happen: () => void): void {
+  #later(direction: 0 | 1, happen: () => void, bytes = (): number => 0): void {
     const from = direction === 1 ? Math.max(this.#world.now, this.leavesAt()) : this.#world.now;
-    const due = from + this.#world.between(1, 20) / 10;
+    const delayMs = this.delayOf(direction === 1, { bytes, behind: this.#arrivals[direction] });
+    const due = from + delayMs + this.#world.between(1, 20) / 10;
     const arrival = Math.max(this.#arrivals[direction], due);
     this.#arrivals[direction] = arrival;
     this.#world.at(arrival, () => {

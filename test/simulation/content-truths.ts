@@ -78,7 +78,10 @@ export class ContentTruths {
 
   /** What lay in its directory was found broken. */
   checkBroken({ id, directory }: SlaveProcess, why: string): void {
-    invariant(directory.damaged !== undefined, `${id} has ruined its own store: ${why}`);
+    invariant(
+      (directory.damaged ?? directory.damagedRecord) !== undefined,
+      `${id} has ruined its own store: ${why}`,
+    );
   }
 }
 

@@ -11,10 +11,13 @@
  */
 import { invariant } from '../../src/common/invariant.ts';
 import type { Question } from '../../src/common/journal/keeper.ts';
+import { encodeKeeping } from '../../src/common/journal/keeping-codec.ts';
+import { encodeControl } from '../../src/common/message/control-codec.ts';
 import { isKeeperProven, isRegistrationProven } from '../../src/common/message/claims.ts';
 import type { FromSlave, ToSlave } from '../../src/common/message/control.ts';
 import type { Heartbeat } from '../../src/common/wire/datagram.ts';
 import type { CoordinationProcess } from './coordination.ts';
+import { bytesIn } from './packet-loss.ts';
 import { isProven } from './signatures.ts';
 import type { SlaveProcess } from './slave.ts';
 import type { Onlooker } from './onlooker.ts';
@@ -157,10 +160,15 @@ export class ControlNetwork {
     const link = this.#ofSlave.get(slave);
     if (link === undefined) return;
     const arrives = this.#onlooker?.sent(slave.id, link.server.name, message, this.#world.now);
-    this.#carry(link, 'to server', () => {
-      arrives?.();
-      this.#arrive(link.number, message);
-    });
+    this.#carry(
+      link,
+      'to server',
+      () => encodeControl(message).length,
+      () => {
+        arrives?.();
+        this.#arrive(link.number, message);
+      },
+    );
     if ((this.repeats.get(slave) ?? 0) > this.#world.now) this.#repeat(link.number, message);
   }
 
@@ -204,35 +212,55 @@ export class ControlNetwork {
     if (link === undefined) return;
     const { slave } = link;
     const arrives = this.#onlooker?.sent(link.server.name, slave.id, message, this.#world.now);
-    this.#carry(link, 'to slave', () => {
-      arrives?.();
-      if (message.kind === 'registered') {
-        slave.directory.accepted(message.clusterId);
-        this.#home.set(slave, link.server);
-        link.registeredAt = this.#world.now;
-      }
-      if (message.kind === 'refused' && message.leader !== undefined) this.#turnTo(slave, message.leader);
-      slave.feed({ kind: 'control', message });
-    });
+    this.#carry(
+      link,
+      'to slave',
+      () => encodeControl(message).length,
+      () => {
+        arrives?.();
+        if (message.kind === 'registered') {
+          slave.directory.accepted(message.clusterId);
+          this.#home.set(slave, link.server);
+          link.registeredAt = this.#world.now;
+        }
+        if (message.kind === 'refused' && message.leader !== undefined) this.#turnTo(slave, message.leader);
+        slave.feed({ kind: 'control', message });
+      },
+    );
   }
 
   /** The server asks the keeper in a slave's directory. The answer takes the same link. */
   ask(number: number, question: Question): void {
     const link = this.#links.get(number);
     if (link === undefined) return;
-    this.#carry(link, 'to slave', () => {
-      const { life } = link.slave.process;
-      link.slave.keeper.hear(question, (answer) => {
-        if (link.slave.process.life !== life) return;
-        this.#carry(link, 'to server', () => link.server.answered(number, answer));
-      });
-    });
+    this.#carry(
+      link,
+      'to slave',
+      () => bytesIn(encodeKeeping(question)),
+      () => {
+        const { life } = link.slave.process;
+        link.slave.keeper.hear(question, (answer) => {
+          if (link.slave.process.life !== life) return;
+          this.#carry(
+            link,
+            'to server',
+            () => bytesIn(encodeKeeping(answer)),
+            () => link.server.answered(number, answer),
+          );
+        });
+      },
+    );
   }
 
-  #carry(link: ControlLink, direction: 'to server' | 'to slave', happen: () => void): void {
+  #carry(
+    link: ControlLink,
+    direction: 'to server' | 'to slave',
+    bytes: () => number,
+    happen: () => void,
+  ): void {
     const isToSlave = direction === 'to slave';
     const { slave, server } = link;
-    this.#world.at(this.#arrivalOn(link, isToSlave), () => {
+    this.#world.at(this.#arrivalOn(link, isToSlave, bytes), () => {
       const reaches = isToSlave
         ? this.#cuts.reaches(server.name, slave.id)
         : this.#cuts.reaches(slave.id, server.name);
@@ -244,12 +272,14 @@ export class ControlNetwork {
     });
   }
 
-  #arrivalOn({ slave, lastArrival }: ControlLink, isToSlave: boolean): number {
+  #arrivalOn({ slave, server, lastArrival }: ControlLink, isToSlave: boolean, bytes: () => number): number {
     const { now } = this.#world;
     const lag = this.lags.get(slave);
     const side = isToSlave ? 'toSlave' : 'toServer';
     const lagMs = lag !== undefined && lag.until > now ? lag[`${side}Ms`] : 0;
-    lastArrival[side] = Math.max(lastArrival[side], now + 1 + lagMs);
+    const [from, to] = isToSlave ? [server.name, slave.id] : [slave.id, server.name];
+    const delayMs = this.#cuts.delayOf(from, to, { bytes, behind: lastArrival[side] });
+    lastArrival[side] = Math.max(lastArrival[side], now + 1 + lagMs + delayMs);
     return lastArrival[side];
   }
 
@@ -337,7 +367,7 @@ export class ControlNetwork {
     const { view } = slave.state;
     const server = this.#homeOf(slave);
     if (this.#hasOthers) this.#lookElsewhere(slave);
-    if (view === undefined || !this.#cuts.reaches(slave.id, server.name)) return;
+    if (view === undefined || !this.#cuts.carriesDatagram(slave.id, server.name)) return;
     this.carryHeartbeat(slave.heartbeat(view), slave);
   }
 
@@ -355,7 +385,7 @@ export class ControlNetwork {
 
   /** The answer to a heartbeat. */
   heard(server: CoordinationProcess, slave: SlaveProcess): void {
-    if (!this.#hasOthers || !this.#cuts.reaches(server.name, slave.id)) return;
+    if (!this.#hasOthers || !this.#cuts.carriesDatagram(server.name, slave.id)) return;
     this.#world.in(1, () =>
       slave.process.to(() => {
         const link = this.#ofSlave.get(slave);
@@ -378,7 +408,7 @@ export class ControlNetwork {
 
   /** The answer to a heartbeat: it is not known here. */
   registerAfresh(server: CoordinationProcess, slave: SlaveProcess): void {
-    if (!this.#cuts.reaches(server.name, slave.id)) return;
+    if (!this.#cuts.carriesDatagram(server.name, slave.id)) return;
     slave.process.to(() => {
       // A registration may be on its way; a second one does no harm.
       if (!this.#ofSlave.has(slave)) this.connect(slave);

@@ -114,7 +114,7 @@ export class Customer {
   /** Each write has a writer of its own. It must not be that of a gateway, whose ids are small numbers here. */
   #numbered({ id }: Asked, command: readonly string[]): readonly string[] {
     const writer = `c${id.toString(16).padStart(15, '0')}`;
-    const until = Math.ceil(this.#cluster.coordination.process.clock.wall()) + UNTIL_MS;
+    const until = Math.ceil(this.#cluster.coordination.process.clock.rightWall()) + UNTIL_MS;
     return ['PIAZZA', 'ONCE', writer, '1', `${until}`, ...command];
   }
 

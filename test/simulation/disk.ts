@@ -7,6 +7,7 @@ import { type StoreId, storeId } from '../../src/common/ids.ts';
 import { createMemoryStore, type MemoryStore } from '../../src/common/store/memory-store.ts';
 import type { Change, OrderedStore } from '../../src/common/store/ordered-store.ts';
 import type { StoreName } from '../../src/slave/state.ts';
+import { type DamagedRecord, isStillIn, RECORD_DAMAGES } from './damaged-tables.ts';
 import type { World } from './world.ts';
 
 const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
@@ -39,6 +40,8 @@ export class Directory {
   isHeld = false;
   /** What was damaged while nobody looked. */
   damaged: Damaged | undefined;
+  /** What its slave reads wrong of the tables, though they hold it right (`damaged-tables.ts`). */
+  damagedRecord: DamagedRecord | undefined;
   log: MemoryStore = createMemoryStore();
   tables: MemoryStore = createMemoryStore();
   /** The copy of the coordination server's journal. It lies beside the data, and outlives it unless it is lost itself. */
@@ -103,6 +106,15 @@ export class Directory {
     return copy;
   }
 
+  /** A copy of everything, which counts its starts on from here. */
+  clone(): Directory {
+    const clone = this.copy();
+    clone.#bootsWhenCopied = undefined;
+    clone.journal = new JournalDisk(this.journal.store);
+    copyInto(clone.journal.disk, this.journal.disk);
+    return clone;
+  }
+
   wiped(): Directory {
     const wiped = new Directory(this.#names);
     wiped.journal = this.journal;
@@ -121,12 +133,32 @@ export class Directory {
     const records = store.range(LOWEST, HIGHEST, EVERYTHING).filter(({ value }) => value.length > 0);
     if (records.length === 0) return;
     const { key, value } = world.pick(records);
-    const damaged = Buffer.from(value);
-    const place = world.between(0, value.length - 1);
-    damaged[place] = (damaged[place] ?? 0) ^ (1 << world.between(0, 7));
+    const damaged = withFlippedBit(value, world);
     commitNow(store, [{ kind: 'put', key, value: damaged }]);
     this.damaged = { store: name, key, value: damaged };
   }
+
+  /** Damages one record of the tables, if there is any. Only those with a checksum are changed. */
+  damageTable(world: World): DamagedRecord | undefined {
+    const how = world.pick(RECORD_DAMAGES);
+    const all = this.tables.range(LOWEST, HIGHEST, EVERYTHING);
+    const records = how === 'changed' ? all.filter(({ value }) => value.length > 0) : all;
+    if (records.length === 0) return undefined;
+    const { key, value } = world.pick(records);
+    this.damagedRecord = { how, key, value, wrong: how === 'changed' ? withFlippedBit(value, world) : value };
+    return this.damagedRecord;
+  }
+
+  get hasDamagedTable(): boolean {
+    return this.damagedRecord !== undefined && isStillIn(this.tables, this.damagedRecord);
+  }
+}
+
+function withFlippedBit(value: Buffer, world: World): Buffer {
+  const flipped = Buffer.from(value);
+  const place = world.between(0, value.length - 1);
+  flipped[place] = (flipped[place] ?? 0) ^ (1 << world.between(0, 7));
+  return flipped;
 }
 
 /** A directory that keeps the coordination server's journal, or could. */

@@ -10,9 +10,12 @@
 import type { SlaveId } from '../../src/common/ids.ts';
 import { isHelloProven } from '../../src/common/message/claims.ts';
 import type { Hello } from '../../src/common/wire/hello.ts';
+import { encodePeer } from '../../src/slave/peers/codec.ts';
+import { GRACE_MS } from '../../src/slave/peers/data-watch.ts';
 import { isAboutLeases, type PeerMessage } from '../../src/slave/peers/messages.ts';
 import type { SlaveProcess } from './slave.ts';
 import type { Onlooker } from './onlooker.ts';
+import { bytesIn } from './packet-loss.ts';
 import { isProven } from './signatures.ts';
 import { arrivalsOf, CALM, type Cuts, type Weather } from './weather.ts';
 import type { World } from './world.ts';
@@ -24,7 +27,17 @@ interface PeerLink {
   readonly isOpen: [boolean, boolean];
   /** By direction: when the last frame arrives, so that in calm weather order is kept; of data, and of what goes beside it. */
   readonly lastArrival: { readonly data: [number, number]; readonly urgent: [number, number] };
+  /** By direction: from when to when data is so late, by lost packets, that pings and pongs wait behind it (W7). */
+  readonly overdue: [Span | undefined, Span | undefined];
 }
+
+interface Span {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** A link on which nothing is answered for so long is cut, as in production. */
+const SILENCE_MS = 5_000;
 
 type Side = 0 | 1;
 
@@ -103,7 +116,12 @@ export class PeerNetwork {
 
   #open(a: SlaveProcess, b: SlaveProcess): void {
     const lastArrival: PeerLink['lastArrival'] = { data: [0, 0], urgent: [0, 0] };
-    const link: PeerLink = { ends: [a, b], isOpen: [true, true], lastArrival };
+    const link: PeerLink = {
+      ends: [a, b],
+      isOpen: [true, true],
+      lastArrival,
+      overdue: [undefined, undefined],
+    };
     this.#links.set(pairOf(a, b), link);
     // Each waits for the other's greeting, and one that stands still greets when it goes on.
     a.process.to(() => b.process.to(() => this.#tellOpened(link)));
@@ -173,7 +191,7 @@ export class PeerNetwork {
     const side = sideOf(from, other);
     const isUrgent = isAboutLeases(message);
     const lastArrival = link.lastArrival[isUrgent ? 'urgent' : 'data'];
-    const lagMs = this.#lagOf(from.id, to, isUrgent);
+    const lagMs = this.#lagOf(from.id, to, isUrgent) + this.#delayOf(link, side, message);
     const arrives = this.#onlooker?.sent(from.id, to, message, this.#world.now);
     let isFirst = true;
     for (const ms of arrivalsOf(this.#world, this.weather, 20, 800)) {
@@ -186,6 +204,23 @@ export class PeerNetwork {
         if (this.#cuts.reaches(from.id, to)) this.#deliver(link, side, () => arrives?.(), message);
       });
     }
+  }
+
+  /** By lost packets. */
+  #delayOf(link: PeerLink, side: Side, message: PeerMessage): number {
+    const { now } = this.#world;
+    const [from, to] = [link.ends[side], link.ends[1 - side] ?? link.ends[0]];
+    const isUrgent = isAboutLeases(message);
+    const overdue = link.overdue[side];
+    const isHeldUp = overdue !== undefined && now < overdue.to;
+    if (isUrgent && isHeldUp && now >= overdue.from) return overdue.to - now;
+    const behind = link.lastArrival[isUrgent ? 'urgent' : 'data'][side];
+    const delayMs = this.#cuts.delayOf(from.id, to.id, { bytes: () => bytesIn(encodePeer(message)), behind });
+    const silentMs = SILENCE_MS + (isUrgent ? 0 : GRACE_MS);
+    if (delayMs > silentMs) this.#world.in(silentMs, () => this.#break(link));
+    if (!isUrgent && !isHeldUp && delayMs > GRACE_MS)
+      link.overdue[side] = { from: now + GRACE_MS, to: now + delayMs };
+    return delayMs;
   }
 
   /** To the other end, when it runs; unless the link has broken until then. */

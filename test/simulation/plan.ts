@@ -10,6 +10,7 @@ import { CALM_POLICY, type Policy } from '../../src/coordination/membership/grac
 import type { Fault, FaultKind } from './fault-kinds.ts';
 import { hasMachines } from './machines.ts';
 import { isOfServers, SERVER_FAULTS } from './server-faults.ts';
+import type { Sickness } from './sick/kinds.ts';
 import { CALM, type Weather } from './weather.ts';
 import { type Manner, MANNERS } from './workload.ts';
 
@@ -38,6 +39,8 @@ export interface Plan {
   /** Simulated milliseconds of trouble, before peace is made. */
   readonly troubledMs: number;
   readonly faults: readonly Fault[];
+  /** They come in turn, in place of faults (`sick/plan.ts`). */
+  readonly sicknesses?: readonly Sickness[];
 }
 
 /** How often each comes, beside the others, and how long it lasts. */
@@ -278,7 +281,8 @@ function oneOf<Item>(items: readonly Item[], between: Between): Item {
 /** They do nothing to any slave. */
 const HARMLESS: readonly FaultKind[] = ['stranger', 'repeat'];
 
-export const isHarmless = ({ faults }: Plan): boolean => faults.every(({ kind }) => HARMLESS.includes(kind));
+export const isHarmless = ({ faults, sicknesses }: Plan): boolean =>
+  sicknesses === undefined && faults.every(({ kind }) => HARMLESS.includes(kind));
 
 /** All kinds, or a few of them: some bugs show only when nothing else goes on. */
 function someOf(between: Between): readonly FaultKind[] {

@@ -4,6 +4,7 @@
  *     npm run sim -- --seed 7 [--count 100 | --seconds 120] [--replication chain] [--servers 3] [--story] [--shrink] [--twice]
  *
  * `--shiviz FILE [--partition 13] [--from 3500 --to 6000]` draws a run as a space-time diagram (`space-time.ts`).
+ * `--sick [--sickness slow-disk,clone]` makes one machine after the other sick, in place of the usual faults (`sick/course.ts`).
  * `--troubled 20000` makes the trouble last for so many milliseconds, for more seeds in the same time.
  * `--story` tells each run; `--shrink` looks for a shorter plan that fails too, and tells that one; `--twice`
  * runs each seed twice and compares. What a run never reached it has not tested: with forty seeds or more,
@@ -16,6 +17,8 @@ import { REPLICATIONS } from '../../src/common/replication.ts';
 import { addCoverage, type Coverage, neverHappened, newCoverage } from './coverage.ts';
 import { type Choice, faultsNamed, type Plan, planOf } from './plan.ts';
 import { shrunk } from './shrink.ts';
+import { sicknessesNamed, type Situation, SITUATIONS } from './sick/kinds.ts';
+import { sickPlanOf } from './sick/plan.ts';
 import { type Frame, SpaceTime } from './space-time.ts';
 import { storyOf } from './story.ts';
 import { attempt, complaintOf, type Outcome } from './trial.ts';
@@ -34,6 +37,8 @@ const { values } = parseArgs({
     partitions: { type: 'string' },
     replication: { type: 'string' },
     faults: { type: 'string' },
+    sick: { type: 'boolean', default: false },
+    sickness: { type: 'string' },
     troubled: { type: 'string' },
     shiviz: { type: 'string' },
     partition: { type: 'string' },
@@ -56,6 +61,9 @@ const choice: Choice = {
   ...(values.troubled !== undefined && { troubledMs: Number(values.troubled) }),
 };
 
+const sicknesses = sicknessesNamed(values.sickness);
+const isSick = values.sick || sicknesses !== undefined;
+
 const frame: Frame = {
   partition: numberOf(values.partition),
   from: Number(values.from),
@@ -67,6 +75,7 @@ const SEEDS_FOR_COVERAGE = 40;
 
 interface Sum {
   readonly coverage: Coverage;
+  readonly situations: Situation[];
   readonly failed: number[];
   runs: number;
   simulatedMs: number;
@@ -74,7 +83,7 @@ interface Sum {
 }
 
 function run(seed: number, sum: Sum): void {
-  const plan = planOf(seed, choice);
+  const plan = isSick ? sickPlanOf(seed, { ...choice, sicknesses }) : planOf(seed, choice);
   const spaceTime = values.shiviz === undefined ? undefined : new SpaceTime(frame);
   const outcome = attempt(plan, spaceTime);
   if (spaceTime !== undefined) writeFileSync(values.shiviz ?? '', `${spaceTime.lines.join('\n')}\n`);
@@ -82,6 +91,7 @@ function run(seed: number, sum: Sum): void {
   sum.simulatedMs += outcome.simulatedMs;
   sum.events += outcome.events;
   addCoverage(sum.coverage, outcome.coverage);
+  sum.situations.push(...outcome.situations);
   const complaint = complaintOf(outcome) ?? (values.twice ? difference(plan, outcome) : undefined);
   if (complaint !== undefined) {
     sum.failed.push(seed);
@@ -104,13 +114,38 @@ function tellShrunk(plan: Plan): void {
 
 /** What was not left to the seed must not be there, either. */
 function optionsText(): string {
-  const { replication, servers, slaves, replicas, partitions, faults } = values;
-  const given = Object.entries({ replication, servers, slaves, replicas, partitions, faults });
+  const { replication, servers, slaves, replicas, partitions, faults, sickness } = values;
+  const given = Object.entries({ replication, servers, slaves, replicas, partitions, faults, sickness });
   return given.map(([name, value]) => (value === undefined ? '' : ` --${name} ${value}`)).join('');
 }
 
+const countsOf = ({ coverage, situations }: Sum): readonly (readonly [string, number])[] =>
+  isSick
+    ? SITUATIONS.map((name) => [name, situations.filter((one) => one === name).length])
+    : Object.entries(coverage);
+
+/** Chosen faults do not bring everything about, nor does a chosen shape with sick machines. */
+function missingIn(sum: Sum): readonly string[] {
+  if (choice.kinds !== undefined || sum.runs < SEEDS_FOR_COVERAGE) return [];
+  if (!isSick) return neverHappened(sum.coverage, choice.replication, choice.partitions);
+  return optionsText() === '' ? SITUATIONS.filter((name) => !sum.situations.includes(name)) : [];
+}
+
+/** The laboratory knows only runs with the usual faults and length. */
+function watcherText(): string {
+  if (isSick) return 'sim -- --story --sick';
+  return values.troubled === undefined ? 'lab --' : `sim -- --story --troubled ${values.troubled}`;
+}
+
 function main(): void {
-  const sum: Sum = { coverage: newCoverage(), failed: [], runs: 0, simulatedMs: 0, events: 0 };
+  const sum: Sum = {
+    coverage: newCoverage(),
+    situations: [],
+    failed: [],
+    runs: 0,
+    simulatedMs: 0,
+    events: 0,
+  };
   const began = performance.now();
   const secondsMax = numberOf(values.seconds);
   const first = Number(values.seed);
@@ -118,11 +153,8 @@ function main(): void {
     secondsMax === undefined ? done >= Number(values.count) : performance.now() - began >= secondsMax * 1_000;
   for (let done = 0; !isOver(done); done += 1) run(first + done, sum);
   const seconds = (performance.now() - began) / 1_000;
-  for (const [name, count] of Object.entries(sum.coverage))
-    console.log(`${String(count).padStart(9)} ${name}`);
-  // Chosen faults do not bring everything about.
-  const isWhole = choice.kinds === undefined && sum.runs >= SEEDS_FOR_COVERAGE;
-  const missing = isWhole ? neverHappened(sum.coverage, choice.replication, choice.partitions) : [];
+  for (const [name, count] of countsOf(sum)) console.log(`${String(count).padStart(9)} ${name}`);
+  const missing = missingIn(sum);
   if (missing.length > 0) console.log(`never happened: ${missing.join(', ')}`);
   const simulated = sum.simulatedMs / 1_000;
   console.log(
@@ -135,9 +167,7 @@ function main(): void {
     `${sum.runs - sum.failed.length} passed, ${sum.failed.length + Math.sign(missing.length)} failed`,
   );
   const [seed] = sum.failed;
-  // The laboratory knows only runs of the usual length.
-  const how = values.troubled === undefined ? 'lab --' : `sim -- --story --troubled ${values.troubled}`;
-  if (seed !== undefined) console.log(`to watch it: npm run ${how} --seed ${seed}${optionsText()}`);
+  if (seed !== undefined) console.log(`to watch it: npm run ${watcherText()} --seed ${seed}${optionsText()}`);
   process.exitCode = sum.failed.length + missing.length > 0 ? 1 : 0;
 }
 

@@ -8,8 +8,12 @@
  * new one; a cut lets what is said vanish until both notice.
  */
 import type { Answer, Question } from '../../src/common/journal/keeper.ts';
+import { encodeKeeping } from '../../src/common/journal/keeping-codec.ts';
+import { SILENCE_MS } from '../../src/common/message/servers.ts';
+import { wireOf } from '../../src/common/view.ts';
 import type { CoordinationProcess } from './coordination.ts';
 import type { Word } from './coordination-surroundings.ts';
+import { bytesIn } from './packet-loss.ts';
 import type { Cuts } from './weather.ts';
 import type { World } from './world.ts';
 
@@ -112,29 +116,46 @@ export class ServerNetwork {
   }
 
   #tell(link: ServerLink, word: Word): void {
-    this.#carry(link, 'back', () => link.from.hear(word));
+    this.#carry(
+      link,
+      'back',
+      () => link.from.hear(word),
+      () => JSON.stringify(wireOf(word.view)).length,
+    );
   }
 
   /** Returns false if this is no server's link. */
   ask(number: number, question: Question): boolean {
     const link = this.#links.get(number);
     if (link === undefined) return false;
-    this.#carry(link, 'back', () =>
-      link.from.asked(link.to.name, question, (answer) => {
-        if (link.from.process.life !== link.life || !link.isOpenAtFrom) return;
-        this.#carry(link, 'there', () => link.to.answered(number, answer));
-        this.#options.said(link.from, answer);
-      }),
+    this.#carry(
+      link,
+      'back',
+      () =>
+        link.from.asked(link.to.name, question, (answer) => {
+          if (link.from.process.life !== link.life || !link.isOpenAtFrom) return;
+          this.#carry(
+            link,
+            'there',
+            () => link.to.answered(number, answer),
+            () => bytesIn(encodeKeeping(answer)),
+          );
+          this.#options.said(link.from, answer);
+        }),
+      () => bytesIn(encodeKeeping(question)),
     );
     return true;
   }
 
-  #carry(link: ServerLink, direction: Direction, happen: () => void): void {
+  /** `bytes`: its size, if that may be more than a few. */
+  #carry(link: ServerLink, direction: Direction, happen: () => void, bytes = (): number => 0): void {
     const { from, to, lastArrival } = link;
     const [sender, hearer] = direction === 'there' ? [from, to] : [to, from];
     const { now } = this.#world;
     const { until, ms } = this.lags.get(sender) ?? { until: 0, ms: 0 };
-    lastArrival[direction] = Math.max(lastArrival[direction], now + 1 + (now < until ? ms : 0));
+    const delayMs = this.#cuts.delayOf(sender.name, hearer.name, { bytes, behind: lastArrival[direction] });
+    if (delayMs > SILENCE_MS) this.#world.in(SILENCE_MS, () => this.#break(link));
+    lastArrival[direction] = Math.max(lastArrival[direction], now + 1 + delayMs + (now < until ? ms : 0));
     this.#world.at(lastArrival[direction], () => {
       if (!link.isStuck && !this.#cuts.reaches(sender.name, hearer.name)) this.#getStuck(link);
       if (link.isStuck) return;

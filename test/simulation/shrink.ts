@@ -27,6 +27,7 @@ export function shrunk(plan: Plan, fails: (plan: Plan) => boolean): Plan {
     return true;
   };
   leaveOut(plan.faults, (faults) => keep({ ...best, faults }));
+  if (plan.sicknesses !== undefined) leaveOut(plan.sicknesses, (sicknesses) => keep({ ...best, sicknesses }));
   leaveOut(best.clients, (clients) => keep({ ...best, clients }));
   const last = best.faults.at(-1)?.at ?? 0;
   if (last + AFTERMATH_MS < best.troubledMs) keep({ ...best, troubledMs: last + AFTERMATH_MS });

@@ -11,6 +11,7 @@ import { signedBy } from './signatures.ts';
 
 interface Registering {
   readonly id: SlaveId;
+  readonly host: string;
   readonly nonce: string;
   readonly state: State;
   readonly directory: Directory;
@@ -25,7 +26,7 @@ export function signedRegistrationOf(slave: Registering, zone: string | undefine
     kernelBoot: 'k',
     isSameKernelBoot: true,
     durability: 'fsync',
-    host: slave.id,
+    host: slave.host,
     port: 1,
     peerPort: 2,
     pid: 3,

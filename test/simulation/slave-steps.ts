@@ -2,6 +2,7 @@
 import type { SlaveId } from '../../src/common/ids.ts';
 import type { FromSlave } from '../../src/common/message/control.ts';
 import type { Happening as Untimed } from '../../src/common/runner.ts';
+import type { Change } from '../../src/common/store/ordered-store.ts';
 import type { View } from '../../src/common/view.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
 import { checkInvariants, step } from '../../src/slave/slave.ts';
@@ -40,6 +41,8 @@ export interface Surroundings {
   steppedDown(): void;
   /** A client is given an answer. */
   answered(given: Given): void;
+  /** A commit is durable. */
+  stored(changes: readonly Change[]): void;
   /** One step of its machine is over. */
   stepped(happening: Happening, effects: readonly Effect[]): void;
   /** Its disk failed, or what lies there is broken: the process has ended. */

@@ -19,7 +19,7 @@ export function storyOf(plan: Plan, outcome: Outcome): readonly string[] {
   const { seed, servers, slaves, replicas, partitions, clients, weather, faults } = plan;
   const { story } = outcome;
   return [
-    `seed ${seed}: ${servers === 1 ? '' : `${servers} coordination servers, `}${slaves} slaves, ${replicas} copies, ${partitions} partitions, clients ${clients.join(' ') || 'none'}`,
+    `seed ${seed}: ${servers === 1 ? '' : `${servers} coordination servers, `}${slaves} slaves, ${replicas} copies, ${partitions} partitions, ${plan.replication}, clients ${clients.join(' ') || 'none'}`,
     `frames lost, twice, late: ${weather.lostPercent} %, ${weather.twicePercent} %, ${weather.latePercent} %`,
     ...LEGEND,
     ...(faults.length <= LINES_MAX / 4

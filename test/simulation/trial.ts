@@ -21,9 +21,12 @@ import { Cluster } from './cluster.ts';
 import type { Coverage } from './coverage.ts';
 import { makePeace, strike } from './faults.ts';
 import { type FaultKind } from './fault-kinds.ts';
+import type { Leg } from './leg.ts';
 import { crashMachine, hasMachines, MACHINES, startMachine } from './machines.ts';
 import type { Onlooker } from './onlooker.ts';
 import { isHarmless, type Pace, type Plan, QUIET_MS, USUAL_PACE } from './plan.ts';
+import { SickCourse } from './sick/course.ts';
+import type { Situation } from './sick/kinds.ts';
 import { Workload } from './workload.ts';
 import { World } from './world.ts';
 
@@ -39,9 +42,11 @@ export interface Outcome {
   readonly story: readonly string[];
   readonly history: readonly Operation[];
   readonly coverage: Coverage;
+  /** What happened to sick machines. */
+  readonly situations: readonly Situation[];
 }
 
-const SETTINGS = { minCopies: 1, tokens: 8 } satisfies Partial<ClusterSettings>;
+const SETTINGS = { tokens: 8 } satisfies Partial<ClusterSettings>;
 
 /** After the last trouble the world must be whole again within this, with the usual promises. */
 const HEALING_MS = 25_000;
@@ -65,17 +70,12 @@ export function attempt(plan: Plan, onlooker?: Onlooker): Outcome {
   return trial.outcome();
 }
 
-/** What a trial does next: it lets the world go on until then, or until it is over. */
-interface Leg {
-  readonly until: number;
-  readonly isOver?: () => boolean;
-}
-
 /** A trial that can be stopped at any moment and go on later. Nobody in its world notices. */
 export class Trial {
   readonly cluster: Cluster;
   readonly #plan: Plan;
   readonly #workload: Workload;
+  readonly #sick: SickCourse;
   readonly #course: Generator<Leg, void>;
   #leg: Leg | undefined = { until: 0 };
   #health = 'unknown';
@@ -85,10 +85,12 @@ export class Trial {
 
   constructor(plan: Plan, onlooker?: Onlooker) {
     const { pace, replicas, partitions, replication } = plan;
-    const settings = { ...SETTINGS, ...pace, replicas, partitions, replication };
+    const minCopies = plan.sicknesses === undefined ? 1 : 2;
+    const settings = { ...SETTINGS, ...pace, minCopies, replicas, partitions, replication };
     this.#plan = plan;
     this.cluster = new Cluster(new World(plan.seed), settings, plan, onlooker);
     this.#workload = new Workload(this.cluster);
+    this.#sick = new SickCourse(this.cluster, this.#workload);
     this.#course = this.#go();
   }
 
@@ -132,6 +134,7 @@ export class Trial {
       story: cluster.story,
       history,
       coverage: { ...cluster.coverage, evictedKeys: evictedIn(cluster) },
+      situations: this.#sick.situations,
     };
   }
 
@@ -151,6 +154,7 @@ export class Trial {
     if (plan.maxmemoryBytes !== undefined) startCacheClients(workload, cluster, plan.maxmemoryBytes);
     cluster.peers.weather = plan.weather;
     yield { until: QUIET_MS + plan.troubledMs };
+    if (plan.sicknesses !== undefined) yield* this.#sick.go(plan.sicknesses);
     makePeace(cluster);
     cluster.say('── peace');
     if (isHarmless(plan)) this.#checkUndisturbed();

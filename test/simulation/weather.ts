@@ -5,6 +5,7 @@
  * second; two of them make a partition. Frames and datagrams that are on their way may be lost, come
  * twice, or come late.
  */
+import type { Frame, PacketLoss } from './packet-loss.ts';
 import type { World } from './world.ts';
 
 export interface Weather {
@@ -26,6 +27,8 @@ export const serverAt = (place: number): Place =>
   place === 0 ? COORDINATION : `${COORDINATION}${place + 1}`;
 
 export class Cuts {
+  /** A machine loses some of its packets. */
+  loss: PacketLoss | undefined;
   readonly #cuts = new Map<string, number>();
 
   /** Counted: the same cut may be made twice, and is mended when both are. */
@@ -48,6 +51,16 @@ export class Cuts {
   /** Whether what `from` sends reaches `to`. */
   reaches(from: Place, to: Place): boolean {
     return this.#cuts.size === 0 || !this.#cuts.has(nameOf(from, to));
+  }
+
+  /** Whether a datagram that is sent now does. */
+  carriesDatagram(from: Place, to: Place): boolean {
+    return this.reaches(from, to) && this.loss?.losesDatagram(from, to) !== true;
+  }
+
+  /** How long a frame that is sent now is held up by lost packets. */
+  delayOf(from: Place, to: Place, frame: Frame): number {
+    return this.loss?.delayOf(from, to, frame) ?? 0;
   }
 
   /** Whether the two can have a conversation. */

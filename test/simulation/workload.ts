@@ -138,8 +138,12 @@ export class Workload {
   /** Gives keys an hour, by the clock on the wall. Whatever the clocks have been through, they must be there. */
   writeDated(): void {
     const instant = Math.round(this.#cluster.coordination.process.clock.wall()) + 3_600_000;
-    for (const name of DATED)
-      this.#anybody().operate(['SET', name, this.wishes.value(), 'PXAT', `${instant}`], () => undefined);
+    for (const name of DATED) this.ask(['SET', name, this.wishes.value(), 'PXAT', `${instant}`]);
+  }
+
+  /** Some client asks this, once. */
+  ask(command: readonly string[]): void {
+    this.#anybody().operate(command, () => undefined);
   }
 
   /** Reads every key once more; all must answer. */

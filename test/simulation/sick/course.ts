@@ -1,0 +1,205 @@
+/**
+ * One machine after the other is sick, each when the one before has healed.
+ *
+ *     all are well ─► a sickness begins ─► it ends ─► all are well ─► every key is read ─► the next
+ *
+ * Invariants, beside those of every run
+ *   1. The other machines keep their membership. If all are equally slow, or one is cloned, all do.
+ *   2. Their clients hear no error, wait for no write longer than 5 s, and have half their former rate after 15 s.
+ *   3. The sick one is a member again by itself, and its damage is gone.
+ *   4. No partition's clock runs away with one machine's, and no key expires by it.
+ */
+import { invariant } from '../../../src/common/invariant.ts';
+import { clockOf } from '../../../src/slave/replication/replica.ts';
+import type { Cluster } from '../cluster.ts';
+import type { Leg } from '../leg.ts';
+import { DATED } from '../wishes.ts';
+import type { Workload } from '../workload.ts';
+import type { Sickness, Situation } from './kinds.ts';
+import { type Machine, machinesOf } from './machine.ts';
+import { type Onset, ONSETS } from './onset.ts';
+import { Writer } from './writer.ts';
+
+const PAUSE_MS_MAX = 5_000;
+const RATE_AFTER_MS = 15_000;
+/** Rates are measured over this time. All are well for as long before a sickness. */
+const RATE_MS = 3_000;
+
+/** A scrub interval or two, the longest wait after relapses, and the copy. */
+const HEALING_MS = 120_000;
+
+const LOOK_MS = 20;
+const READING_MS = 2_000;
+
+/** Longer than any run, and shorter than any clock is wrong. */
+const LIFE_MS = 30 * 60_000;
+/** Right clocks differ by seconds, and each hand-over may add a promise. */
+const CLOCK_LEAD_MS_MAX = 120_000;
+
+export class SickCourse {
+  readonly situations: Situation[] = [];
+  readonly #cluster: Cluster;
+  readonly #workload: Workload;
+  #machines: readonly Machine[] = [];
+  #writers: readonly Writer[] = [];
+
+  constructor(cluster: Cluster, workload: Workload) {
+    this.#cluster = cluster;
+    this.#workload = workload;
+  }
+
+  *go(sicknesses: readonly Sickness[]): Generator<Leg, void> {
+    const cluster = this.#cluster;
+    this.#machines = machinesOf(cluster);
+    yield* this.#heal('the start');
+    this.#writers = writersIn(cluster);
+    for (const name of DATED) this.#workload.ask(['SET', name, name, 'PX', `${LIFE_MS}`]);
+    for (const sickness of sicknesses) yield* this.#suffer(sickness);
+    for (const writer of this.#writers) writer.isStopped = true;
+  }
+
+  *#suffer({ kind, role, ms }: Sickness): Generator<Leg, void> {
+    const [cluster, workload] = [this.#cluster, this.#workload];
+    const { world } = cluster;
+    yield { until: world.now + RATE_MS + world.between(0, 2_000) };
+    const fitting = this.#machines.filter((machine) => machine.is(role));
+    const sick = world.pick(fitting.length > 0 ? fitting : this.#machines);
+    const others = this.#machines.filter((machine) => machine !== sick);
+    const roles = (['owner', 'leader', 'follower'] as const).filter((one) => sick.is(one));
+    const what = `${kind} at ${sick.slave.id} (${roles.join(', ')})`;
+    cluster.say(`── ${what} for ${ms} ms`);
+    this.situations.push(kind, ...roles.map((one) => `sick-${one}` as const));
+    const { store } = sick.slave.directory;
+    const served = this.#writers.filter(({ gateway }) => !sick.processes.includes(gateway.process));
+    const rates = served.map((writer) => writer.countIn(RATE_MS));
+    const since = world.now;
+    const onset = ONSETS[kind]({ cluster, workload, sick, others, ms, note: (one) => this.#note(one) });
+    const check = (): void => this.#check({ what, since, sick, served, ...onset });
+    yield* this.#watch(Math.min(ms, RATE_AFTER_MS), check);
+    if (ms >= RATE_AFTER_MS && onset.expected === 'service') this.#compareRates(what, served, rates);
+    yield* this.#watch(since + ms - world.now, check);
+    cluster.say('── its time is over');
+    onset.end?.();
+    yield* this.#watch(READING_MS, check);
+    yield* this.#heal(what, check);
+    if (sick.slave.directory.store !== store) this.#note('damage-set-aside');
+    invariant(
+      sick.slave.directory.store === store || kind.startsWith('damaged') || kind === 'lost-wal-end',
+      `${what}: its data was sound, and is set aside`,
+    );
+    workload.readAll(() => undefined);
+    yield { until: world.now + READING_MS };
+  }
+
+  #note(situation: Situation): void {
+    this.situations.push(situation);
+    this.#cluster.say(`── ${situation}`);
+  }
+
+  *#watch(ms: number, check: () => void, isOver = (): boolean => false): Generator<Leg, void> {
+    const { world } = this.#cluster;
+    const end = world.now + ms;
+    while (world.now < end && !isOver()) {
+      yield { until: Math.min(end, world.now + LOOK_MS) };
+      check();
+    }
+  }
+
+  *#heal(what: string, check = (): void => undefined): Generator<Leg, void> {
+    yield* this.#watch(HEALING_MS, check, () => this.#ailment() === undefined);
+    const ailment = this.#ailment();
+    invariant(ailment === undefined, `long after ${what}, ${ailment}`);
+    this.#cluster.say('── all are well');
+  }
+
+  /** Why the cluster could not bear the next sickness. */
+  #ailment(): string | undefined {
+    const { health, coordination, servers, slaves, isLed } = this.#cluster;
+    if (health !== 'healthy' || !isLed) return `the cluster is ${health}`;
+    if (servers.some(({ isUp }) => !isUp)) return 'a coordination server is down';
+    for (const { id, isUp, nonce, directory, state } of slaves.values()) {
+      const session = coordination.state.sessions.get(id);
+      if (!isUp || session?.nonce !== nonce || session.report === undefined) return `${id} is not back`;
+      if (directory.hasDamagedTable || state.host.damage !== undefined) return `${id} is damaged`;
+      if (session.report.outOfSync) return `${id} is out of sync`;
+    }
+    return undefined;
+  }
+
+  #check({ what, since, sick, served, expected }: Watched): void {
+    this.#checkClocks(what);
+    if (expected === 'safety') return;
+    this.#checkMembers(what, expected === 'calm' ? undefined : sick);
+    const { now } = this.#cluster.world;
+    for (const { name, acknowledged, trouble } of served) {
+      invariant(
+        now - Math.max(since, acknowledged.at(-1) ?? 0) <= PAUSE_MS_MAX,
+        () => `${what}: no write through ${name} for ${PAUSE_MS_MAX} ms`,
+      );
+      invariant(
+        trouble === undefined || trouble.at < since,
+        () => `${what}: the client of ${name} hears ${trouble?.text}`,
+      );
+    }
+  }
+
+  /** `sick`: the one that may go. */
+  #checkMembers(what: string, sick: Machine | undefined): void {
+    const { coordination, settings } = this.#cluster;
+    if (!coordination.isLeading) return;
+    const { slaves, configurations } = coordination.state.view;
+    const spared = sick?.slave.id;
+    for (const { id, stage } of slaves.values())
+      invariant(stage !== 'dead' || id === spared, () => `${what}: ${id} is declared dead`);
+    const soundMin = Math.min(settings.replicas, slaves.size) - (sick === undefined ? 0 : 1);
+    configurations.forEach(({ members }, partition) =>
+      invariant(
+        members.filter(({ slave }) => slave !== spared).length >= soundMin,
+        () => `${what}: partition ${partition} is left with ${members.map(({ slave }) => slave).join(', ')}`,
+      ),
+    );
+  }
+
+  #checkClocks(what: string): void {
+    for (const { id, isUp, process, state } of this.#cluster.slaves.values()) {
+      const { clock } = process;
+      for (const replica of isUp ? state.replicas : []) {
+        const leadMs = replica === undefined ? 0 : clockOf(replica, clock.monotonic()) - clock.rightWall();
+        invariant(
+          leadMs <= CLOCK_LEAD_MS_MAX,
+          () =>
+            `${what}: at ${id}, the clock of partition ${replica?.partition} is ${leadMs.toFixed(0)} ms ahead`,
+        );
+      }
+    }
+  }
+
+  #compareRates(what: string, served: readonly Writer[], before: readonly number[]): void {
+    this.situations.push('rate-compared');
+    served.forEach((writer, index) => {
+      const [was, is] = [before[index] ?? 0, writer.countIn(RATE_MS)];
+      invariant(
+        2 * is >= was,
+        `${what}: ${is} writes through ${writer.name} in ${RATE_MS} ms, and before it ${was}`,
+      );
+    });
+  }
+}
+
+interface Watched extends Onset {
+  readonly what: string;
+  readonly since: number;
+  readonly sick: Machine;
+  /** Those at the other machines. */
+  readonly served: readonly Writer[];
+}
+
+/** At the gateways of the slaves, if they have them. */
+function writersIn(cluster: Cluster): readonly Writer[] {
+  const inSlaves = [...cluster.slaves.values()].flatMap(({ id, gateway }) =>
+    gateway === undefined ? [] : [new Writer(cluster, id, gateway)],
+  );
+  return inSlaves.length > 0
+    ? inSlaves
+    : cluster.servers.map(({ name, gateway }) => new Writer(cluster, name, gateway));
+}
