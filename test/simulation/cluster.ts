@@ -24,6 +24,7 @@ import type { GatewayDesk } from './gateway-desk.ts';
 import { Losses } from './losses.ts';
 import { PeerNetwork } from './peer-network.ts';
 import { ServerNetwork } from './server-network.ts';
+import type { Sickness } from './sick/kinds.ts';
 import { SlaveProcess } from './slave.ts';
 import { gatewayIn } from './slave-gateway.ts';
 import { zoneAt } from './machines.ts';
@@ -50,6 +51,7 @@ export interface Arrangement {
   /** Over how many zones its slaves and servers are spread; 0: they have none. */
   readonly zones: number;
   readonly graces: Policy;
+  readonly sicknesses?: readonly Sickness[];
 }
 
 const USUAL: Arrangement = { servers: 1, readFrom: 'owner', zones: 0, graces: CALM_POLICY };
@@ -222,8 +224,9 @@ export class Cluster {
 
   addSlave(name: string): SlaveProcess {
     const id = slaveId(name);
+    const isServiceJudged = this.arrangement.sicknesses !== undefined;
     const zone = zoneAt(this.slaves.size, this.arrangement.zones);
-    const slave = new SlaveProcess({ id, zone }, this.world, this.#names, {
+    const slave = new SlaveProcess({ id, zone, isServiceJudged }, this.world, this.#names, {
       send: (to, message) => {
         this.truths.checkSent(slave, message);
         this.stranger.overhearPeer(message);

@@ -32,3 +32,9 @@ export const SLAVE_LIMITS: readonly Limits[] = [
     answer: { wholeElements: 1, elements: 1, bytes: 1 },
   },
 ];
+
+/** With the lower ones and a slow disk, a partition would take a few writes a second. Where its service is judged, it must not. */
+export function unthrottled(limits: Limits): Limits {
+  const { unsettledBytes, streamBytes, parkedRequests, stepBytes } = LIMITS;
+  return limits === LIMITS ? limits : { ...limits, unsettledBytes, streamBytes, parkedRequests, stepBytes };
+}
