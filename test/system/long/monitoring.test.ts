@@ -68,6 +68,8 @@ describe('three machines that Prometheus watches', function () {
   before(async function () {
     if (!hasTool('prometheus') || !hasTool('promtool')) this.skip();
     servers = piazzaServers(3);
+    for (const [place, server] of servers.entries())
+      server.args = [...server.args, '--zone', `zone-${place}`];
     prometheus = new Prometheus();
     await prometheus.start(servers.map(({ host, httpPort }) => `${host}:${httpPort}`));
     await Promise.all(servers.map((server) => server.start()));
