@@ -4,17 +4,31 @@ import { noteProgress } from '../progress.ts';
 import { STORE_KEY_BYTES_MAX, type Change, type RangeLimit, type StoredRecord } from './ordered-store.ts';
 
 /** The first records of an iteration in key order, up to the limit. */
+export function takeStored(all: Iterable<StoredRecord>, limit: RangeLimit): readonly StoredRecord[] {
+  return take(all, (record) => record, limit);
+}
+
+/** The same for keys that are names. */
 export function takeRecords(
   entries: Iterable<readonly [string, Buffer]>,
+  limit: RangeLimit,
+): readonly StoredRecord[] {
+  return take(entries, ([name, value]) => ({ key: Buffer.from(name, 'latin1'), value }), limit);
+}
+
+function take<Item>(
+  items: Iterable<Item>,
+  recordOf: (item: Item) => StoredRecord,
   limit: RangeLimit,
 ): readonly StoredRecord[] {
   const records: StoredRecord[] = [];
   let bytes = 0;
   if (limit.records < 1) return records;
-  for (const [name, value] of entries) {
+  for (const item of items) {
     noteProgress();
-    records.push({ key: Buffer.from(name, 'latin1'), value });
-    bytes += name.length + value.length;
+    const record = recordOf(item);
+    records.push(record);
+    bytes += record.key.length + record.value.length;
     if (records.length >= limit.records || bytes > limit.bytes) break;
   }
   return records;

@@ -134,6 +134,10 @@ export function intactCommitsBehind(
   }
 }
 
+/** How long the first record in these bytes says that it is. */
+export const claimedLength = (bytes: Buffer): number =>
+  bytes.length < HEADER_BYTES ? 0 : Math.min(bytes.readUInt32BE(8), COMMIT_BYTES_MAX);
+
 /** The length of the first record in these bytes. Undefined if it is incomplete, damaged, or of another generation. */
 function intactLength(bytes: Buffer, generation: Buffer): number | undefined {
   if (bytes.length < HEADER_BYTES || bytes.readUInt32BE(0) !== MAGIC) return undefined;

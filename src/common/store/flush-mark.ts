@@ -8,6 +8,7 @@
  * versions pass over.
  */
 import { EMPTY } from '../util/empty.ts';
+import { roomFor } from '../util/short-copy.ts';
 import { generationIn, intactCommitsBehind } from './commit-record.ts';
 import type { Change } from './ordered-store.ts';
 
@@ -31,7 +32,7 @@ export const flushMarkAt = (bytes: Buffer, at: number): FlushMark => ({
 });
 
 export function changeOfFlushMark(mark: FlushMark): Change {
-  const from = Buffer.allocUnsafe(TAG.length + FLUSH_MARK_BYTES);
+  const from = roomFor(TAG.length + FLUSH_MARK_BYTES);
   putFlushMark(from, TAG.copy(from), mark);
   return { kind: 'delete-range', from, to: EMPTY };
 }

@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs';
 
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { levelHas } from '../../common/level.ts';
-import { leaveToEarlier, openDiskStore } from '../../common/store/io/disk-store.ts';
+import { openDiskStore } from '../../common/store/io/disk-store.ts';
+import { leaveToEarlier } from '../../common/store/io/leaving.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { LOG_LETTER } from '../log/store-layout.ts';
 import { journalDirectory } from './journal-copy.ts';

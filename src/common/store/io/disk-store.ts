@@ -14,19 +14,25 @@
  * flush may be lost. So all of them are written again. Until then, they are in memory: at most `UNFLUSHED_BYTES_MAX`, and one
  * group of commits.
  *
- * Any other error is final: it is reported once, later commits are ignored, and reads throw. This file does not know what
+ * Damage that a read finds in the tables stops only their commits. Any other error is final: it is reported once, later
+ * commits are ignored, and reads throw. This file does not know what
  * the records mean.
  */
+import { randomBytes } from 'node:crypto';
 import { statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Bug, invariant } from '../../invariant.ts';
+import { scaledToMemory } from '../../memory-limit.ts';
 import { checkBounds, checkChange, takeRecords } from '../checks.ts';
-import { StoreFailure, type Change, type RangeLimit, type StoredRecord } from '../ordered-store.ts';
+import { FACTOR_BYTES, KeyIndex } from '../key-index.ts';
+import { type StoreFailure, type Change, type RangeLimit, type StoredRecord } from '../ordered-store.ts';
 import { nameOf } from '../records.ts';
+import { BrokenStore } from '../sealed.ts';
 import { spaceOf } from '../space.ts';
 import type { DurableStore } from './durable-store.ts';
 import { EarlierLayout } from './earlier-layout.ts';
+import { FileWatch, type Watched } from './file-watch.ts';
 import { InlineFlush } from '../inline-flush.ts';
 import { socketReads } from '../../io/sockets/socket.ts';
 import { FullDisk, reasonBehind, soon } from './full-disk.ts';
@@ -34,6 +40,7 @@ import { LmdbEnvironment, type Durability } from './lmdb-environment.ts';
 import { LmdbTables, type Keeper } from './lmdb-tables.ts';
 import { SegmentLog } from './segment-log.ts';
 import { failureOf, openingFailureOf } from './store-failures.ts';
+import { startStore } from './store-start.ts';
 
 export interface DiskStoreOptions {
   readonly dir: string;
@@ -55,6 +62,14 @@ export interface DiskStoreOptions {
    * written.
    */
   readonly isBehind?: (() => boolean) | undefined;
+  /** Whether a record of the tables matches its checksum. It is asked only when there is no index of keys. */
+  readonly isIntact?: (record: StoredRecord) => boolean;
+  /** The largest size of that index (`key-index.ts`). Tests set a small number. */
+  readonly indexBytesMax?: number;
+  /** The pause between two runs of `checkFiles`. By default, it does not run by itself. */
+  readonly checkEveryMs?: number;
+  /** Whether a log that lacks something is read as far as it goes. The next start takes it for whole. */
+  readonly isSalvaging?: boolean;
   /** Called when writes begin to wait for space on the disk, and when they go on. */
   readonly onFull?: (isFull: boolean) => void;
   /** Called once, in a later turn, when a read or a check finds a damaged file. The store goes on as far as it can. */
@@ -66,7 +81,10 @@ export interface DiskStoreOptions {
 /** More is never flushed in the main thread. */
 const INLINE_BYTES_MAX = 64 * 1_024;
 
-const SEGMENT_BYTES = 16 * 1_048_576;
+/** Enough for twelve million keys. */
+const INDEX_BYTES_MAX = 256 * 1_048_576;
+
+export const SEGMENT_BYTES = 16 * 1_048_576;
 
 /** With 'os', the log is flushed after so much, or after this time. */
 const UNFLUSHED_BYTES = 8 * 1_048_576;
@@ -94,29 +112,6 @@ export function openDiskStore(options: DiskStoreOptions): DiskStore {
   }
 }
 
-/**
- * Leaves a directory that no store has open to versions that keep the log in LMDB. Throws a `StoreFailure` if that is not
- * possible. The directory can still be opened here.
- */
-export async function leaveToEarlier(dir: string, letter: string | undefined): Promise<void> {
-  try {
-    const lmdb = new LmdbEnvironment(dir, new FullDisk(dir, () => undefined));
-    try {
-      const earlier = new EarlierLayout(dir, lmdb);
-      if (earlier.isLeft) return;
-      const log = new SegmentLog({ dir, letter, segmentBytes: SEGMENT_BYTES, isReserved: false });
-      const finding = log.find();
-      log.resume(finding, finding.whole());
-      earlier.writeBack(log.records);
-      log.close();
-    } finally {
-      await lmdb.close();
-    }
-  } catch (error) {
-    throw openingFailureOf(error, dir);
-  }
-}
-
 export class DiskStore implements DurableStore {
   /** It has no log: see `lmdb-tables.ts`. */
   readonly tables: LmdbTables;
@@ -125,6 +120,7 @@ export class DiskStore implements DurableStore {
   readonly #lmdb: LmdbEnvironment;
   readonly #log: SegmentLog;
   readonly #earlier: EarlierLayout;
+  readonly #watch: FileWatch;
   readonly #inline = new InlineFlush();
   #waiting: Waiting[] = [];
   /** Written, or refused by the disk, and not done. Later commits wait for them. */
@@ -141,37 +137,40 @@ export class DiskStore implements DurableStore {
   #failure: StoreFailure | undefined;
   #closing: (() => void) | undefined;
   #closed = false;
+  #hasToldDamage = false;
 
   constructor(options: DiskStoreOptions) {
     const { dir, logLetter: letter, segmentBytes = SEGMENT_BYTES, isReserved = false } = options;
     this.#options = options;
     this.#disk = new FullDisk(dir, options.onFull ?? (() => undefined));
-    this.#lmdb = new LmdbEnvironment(dir, this.#disk);
-    this.#earlier = new EarlierLayout(dir, this.#lmdb);
-    this.tables = new LmdbTables(this.#lmdb.tables, this.#keeper());
+    const index = new KeyIndex(
+      randomBytes(FACTOR_BYTES),
+      options.indexBytesMax ?? scaledToMemory(INDEX_BYTES_MAX),
+    );
+    const lmdb = (this.#lmdb = new LmdbEnvironment(dir, this.#disk, index));
+    const earlier = (this.#earlier = new EarlierLayout(dir, lmdb));
+    const { isIntact = () => true, isSalvaging = false } = options;
+    this.tables = new LmdbTables({ tree: lmdb.tables, file: lmdb.file, index, isIntact }, this.#keeper());
+    let log: SegmentLog | undefined;
     try {
-      this.#log = new SegmentLog({ dir, letter, segmentBytes, isReserved });
-      this.#find();
+      log = this.#log = new SegmentLog({ dir, letter, segmentBytes, isReserved });
+      const damage = startStore({ lmdb, earlier, log }, isSalvaging);
+      if (damage !== undefined) this.tables.noteDamage(damage);
     } catch (error) {
-      void this.#lmdb.close();
+      log?.close();
+      void lmdb.close();
       throw error;
     }
+    this.#watch = new FileWatch(this.#watched(), options.checkEveryMs);
   }
 
-  #find(): void {
-    const earlier = this.#earlier;
-    const records = earlier.records();
-    const finding = this.#log.find();
-    if (records === undefined) this.#log.resume(finding, finding.whole());
-    // Otherwise, what is in the segments is in the tree, too, or is from a start that was cut short here.
-    else if (records.all().next().done === true && finding.hasRecords)
-      throw new StoreFailure('data.mdb is empty, but the write-ahead log is not');
-    this.#log.begin();
-    if (records !== undefined) {
-      this.#log.bringOver(records);
-      earlier.leave();
-    }
-    earlier.clear();
+  get tablesDamage(): string | undefined {
+    return this.tables.damage;
+  }
+
+  /** Checks what a scrub of the tables does not see. Damage that it cannot mend goes to `onDamage`. */
+  checkFiles(): Promise<void> {
+    return this.#watch.check();
   }
 
   get(key: Buffer): Buffer | undefined {
@@ -204,11 +203,11 @@ export class DiskStore implements DurableStore {
 
   /** None of a store that has failed or is closed. */
   get reusableBytes(): number {
-    return this.#failure !== undefined || this.#closed ? 0 : this.#lmdb.reusableBytes;
+    return this.#failure !== undefined || this.#closed ? 0 : this.#lmdb.file.reusableBytes;
   }
 
   get tablesBytes(): number | undefined {
-    return this.#failure !== undefined || this.#closed ? undefined : this.#lmdb.tablesBytes;
+    return this.#failure !== undefined || this.#closed ? undefined : this.#lmdb.file.tablesBytes;
   }
 
   /** The size of the files. */
@@ -222,6 +221,7 @@ export class DiskStore implements DurableStore {
 
   async close(): Promise<void> {
     if (this.#closed) return;
+    const watched = this.#watch.stop();
     await new Promise<void>((resolve) => {
       this.#closing = resolve;
       this.commit([], resolve);
@@ -233,7 +233,8 @@ export class DiskStore implements DurableStore {
     await this.#onDisk();
     // A store that has failed is not closed: its last write may never return. The process ends soon anyway.
     if (this.#failure !== undefined) return;
-    if (this.#options.logLetter === undefined) this.#writeBack();
+    await watched;
+    if (this.#options.logLetter === undefined && this.tablesDamage === undefined) this.#writeBack();
     this.#log.close();
     this.tables.closeSnapshots();
     await this.#lmdb.close();
@@ -243,6 +244,7 @@ export class DiskStore implements DurableStore {
   #writeBack(): void {
     try {
       this.#earlier.writeBack(this.#log.records);
+      this.#log.marks.noteTransaction(this.#lmdb.file.transaction);
     } catch {
       // The disk is full. Everything is in the log, too.
     }
@@ -258,6 +260,8 @@ export class DiskStore implements DurableStore {
         this.#fail(error);
       },
       hasFailed: () => this.#failure !== undefined,
+      damaged: (why) => this.#tellDamage(why),
+      written: () => this.#log.marks.noteTransaction(this.#lmdb.file.transaction),
       logOnDisk: async () => {
         await this.#onDisk();
         if (this.#failure !== undefined) throw this.#failure;
@@ -267,6 +271,21 @@ export class DiskStore implements DurableStore {
         else if (this.#waiting.length > 0) this.#schedule();
       },
     };
+  }
+
+  #watched(): Watched {
+    return {
+      log: this.#log,
+      checkTables: () => this.tables.checkFile(),
+      flush: () => new Promise((resolve) => this.commit([], () => resolve(this.#onDisk()))),
+      damaged: (why) => this.#tellDamage(why),
+      failed: (error) => void this.#fail(error),
+    };
+  }
+
+  #tellDamage(why: string): void {
+    if (!this.#hasToldDamage) setImmediate(() => this.#options.onDamage?.(why));
+    this.#hasToldDamage = true;
   }
 
   #checkUsable(): void {
@@ -279,7 +298,7 @@ export class DiskStore implements DurableStore {
     try {
       return read();
     } catch (error) {
-      if (error instanceof Bug) throw error;
+      if (error instanceof Bug || error instanceof BrokenStore) throw error;
       throw this.#fail(error, soon(this.#lmdb.end()));
     }
   }
@@ -411,6 +430,7 @@ export class DiskStore implements DurableStore {
     const failure = failureOf(cause, what);
     this.#failure = failure;
     this.#waiting = [];
+    void this.#watch.stop();
     clearTimeout(this.#flushTimer);
     this.#closing?.();
     for (const then of this.#onFlushed) then();

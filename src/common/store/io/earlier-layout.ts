@@ -72,6 +72,11 @@ export class EarlierLayout {
     return this.#lmdb.earlier.meta.get(LAYOUT_KEY) === undefined;
   }
 
+  /** Whether an earlier version has run since `clear`. */
+  get hasJournals(): boolean {
+    return JOURNALS.some((name) => existsSync(join(this.#dir, name)));
+  }
+
   /** The opposite of `leave`. Everything must still be known. */
   writeBack(records: Records): void {
     const { data, meta } = this.#lmdb.earlier;

@@ -22,9 +22,14 @@ import { mkdirSync } from 'node:fs';
 import { open, type Database, type RootDatabase } from 'lmdb';
 
 import { hasMemoryLimit } from '../../io/resources.ts';
-import { StoreFailure } from '../ordered-store.ts';
+import type { KeyIndex } from '../key-index.ts';
+import type { StoreFailure } from '../ordered-store.ts';
+import { BrokenStore } from '../sealed.ts';
+import { inUse } from './directory-lock.ts';
 import type { FullDisk } from './full-disk.ts';
+import { LmdbFile, type TREE_NAMES } from './lmdb-file.ts';
 import { checkDirectory } from './lmdb-header.ts';
+import { checkBeforeOpening } from './lmdb-opening.ts';
 import { LmdbRoots } from './lmdb-roots.ts';
 import { LmdbTurns } from './lmdb-turns.ts';
 
@@ -103,10 +108,6 @@ export class LmdbTree {
   remove(key: Buffer): void {
     void this.#db.remove(key);
   }
-
-  get pages(): number {
-    return pagesOf(this.#db.getStats());
-  }
 }
 
 export class LmdbEnvironment {
@@ -114,14 +115,18 @@ export class LmdbEnvironment {
   readonly tables: LmdbTree;
   /** What earlier versions kept in other trees. */
   readonly earlier: { readonly data: LmdbTree; readonly meta: LmdbTree };
+  readonly file: LmdbFile;
+  /** What was wrong with the tables or the free list at the start. Then no transaction may run. */
+  readonly damage: string | undefined;
   readonly #root: RootDatabase<Buffer, Buffer>;
   readonly #roots: LmdbRoots;
   readonly #turns: LmdbTurns;
 
-  /** Throws `StoreFailure` if the directory is in use or holds something else. */
-  constructor(dir: string, disk: FullDisk) {
+  /** Throws `StoreFailure` if the directory is in use or holds something else, and `BrokenStore` if its roots are damaged. */
+  constructor(dir: string, disk: FullDisk, index?: KeyIndex) {
     mkdirSync(dir, { recursive: true });
     checkDirectory(dir);
+    this.damage = checkBeforeOpening(dir, index);
     // `noMemInit` stays off, or pages would carry old memory to the disk. `noSync`, `mapAsync` and `useWritemap` stay off,
     // because each of them can lose or damage what was reported as durable. `noMetaSync` leaves the roots to `LmdbRoots`.
     this.#root = open({
@@ -142,35 +147,31 @@ export class LmdbEnvironment {
       this.earlier = { data: this.#openTree('data'), meta: this.#openTree('meta') };
       // This read enters us into the table of readers. If two processes start at the same time, at least one of them
       // sees the other.
-      this.tables.get(LOWEST_KEY);
+      this.earlier.meta.get(LOWEST_KEY);
       this.#checkReaders(dir, 1);
       // The last process may have ended before its root was on disk.
       this.#roots.settleNow();
+      this.file = new LmdbFile(dir);
     } catch (error) {
-      void this.close();
+      void this.#closeLmdb();
       throw error;
     }
   }
 
   /** Runs one transaction, and blocks until it is on disk. */
   writeNow(puts: () => void): void {
+    if (this.damage !== undefined) throw new BrokenStore(this.damage);
     this.#root.transactionSync(puts);
     this.#roots.settleNow();
+    this.file.refresh();
   }
 
-  /** The size of the unused pages in the file, in bytes. */
-  get reusableBytes(): number {
-    const file = fileStats(this.#root.getStats());
-    const { data, meta } = this.earlier;
-    const used = [this.tables, data, meta].reduce((sum, { pages }) => sum + pages, file.pages);
-    return Math.max(0, file.lastPage + 1 - used) * file.pageSize;
+  close(): Promise<void> {
+    this.file.close();
+    return this.#closeLmdb();
   }
 
-  get tablesBytes(): number {
-    return this.tables.pages * fileStats(this.#root.getStats()).pageSize;
-  }
-
-  async close(): Promise<void> {
+  async #closeLmdb(): Promise<void> {
     this.#roots.close();
     await this.#root.close();
   }
@@ -183,14 +184,14 @@ export class LmdbEnvironment {
   get #isRefused(): boolean {
     try {
       this.#root.resetReadTxn();
-      this.tables.get(LOWEST_KEY);
+      this.earlier.meta.get(LOWEST_KEY);
       return false;
     } catch {
       return true;
     }
   }
 
-  #openTree(name: string): LmdbTree {
+  #openTree(name: (typeof TREE_NAMES)[number]): LmdbTree {
     return new LmdbTree(this.#root.openDB({ name, ...DATA }), this.#turns);
   }
 
@@ -199,7 +200,7 @@ export class LmdbEnvironment {
     const pids = [...this.#root.readerList().matchAll(/^\s*(\d+)\s/gm)].map(([, pid]) => Number(pid));
     if (pids.length <= own) return;
     const other = pids.find((pid) => pid !== process.pid) ?? process.pid;
-    throw new StoreFailure(`the data directory ${dir} is in use by process ${other}`, { reason: 'in-use' });
+    throw inUse(dir, `process ${other}`);
   }
 }
 
@@ -211,33 +212,3 @@ function* entriesOf(
 
 /** LMDB allows no empty key, not even as a bound. */
 const startOf = (from: Buffer): Buffer => (from.length === 0 ? LOWEST_KEY : from);
-
-interface TreeStats {
-  readonly treeBranchPageCount: number;
-  readonly treeLeafPageCount: number;
-  readonly overflowPages: number;
-}
-
-interface FileStats extends TreeStats {
-  readonly pageSize: number;
-  readonly lastPageNumber: number;
-  readonly free: TreeStats;
-}
-
-/** Every file begins with two pages. The roots of the named trees and the list of free pages need some more. */
-const META_PAGES = 2;
-
-const pagesOf = (stats: object): number => {
-  // The library gives its statistics the type `{}`. These are the names in its native code.
-  const { treeBranchPageCount, treeLeafPageCount, overflowPages } = stats as TreeStats;
-  return treeBranchPageCount + treeLeafPageCount + overflowPages;
-};
-
-function fileStats(stats: object): {
-  readonly pageSize: number;
-  readonly lastPage: number;
-  readonly pages: number;
-} {
-  const { pageSize, lastPageNumber, free } = stats as FileStats;
-  return { pageSize, lastPage: lastPageNumber, pages: META_PAGES + pagesOf(stats) + pagesOf(free) };
-}

@@ -1,8 +1,6 @@
 /**
  * Checks a data directory before LMDB opens it. If LMDB cannot open a file, its library ends the process with a
  * segmentation fault, and the user would not learn why.
- *
- *      data.mdb   │ page 0: … magic @24, version @28, page size @48 … │ page 1: … magic @24 … │ …
  */
 import {
   closeSync,
@@ -17,14 +15,11 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 
+import { isMeta, PAGE_SIZE_AT } from '../lmdb/meta.ts';
 import { StoreFailure } from '../ordered-store.ts';
 import { spaceOf } from '../space.ts';
+import { checkNotInUse } from './directory-lock.ts';
 
-const MAGIC = 0xbeefc0de;
-const FORMAT_VERSION = 2;
-const MAGIC_AT = 24;
-const VERSION_AT = 28;
-export const PAGE_SIZE_AT = 48;
 const HEADER_BYTES = 64;
 
 /** A new environment needs two pages, and two more for its lock file. The rest is for other programs on the disk. */
@@ -36,6 +31,7 @@ const UNBORN_BYTES_MAX = 1_048_576;
 /** Throws an error if LMDB cannot open or create its files here. */
 export function checkDirectory(dir: string): void {
   const path = join(dir, 'data.mdb');
+  checkNotInUse(dir);
   if (!existsSync(path)) checkSpace(dir);
   closeSync(openOrMake(join(dir, 'lock.mdb')));
   const fd = openOrMake(path);
@@ -68,10 +64,6 @@ function isEnvironment(fd: number, size: number): boolean {
   const pageSize = first.readUInt32LE(PAGE_SIZE_AT);
   return isMeta(first) && pageSize >= HEADER_BYTES && size >= 2 * pageSize && isMeta(headerAt(fd, pageSize));
 }
-
-// LMDB writes numbers in the byte order of the machine. All machines that run this are little-endian.
-const isMeta = (header: Buffer): boolean =>
-  header.readUInt32LE(MAGIC_AT) === MAGIC && header.readUInt32LE(VERSION_AT) === FORMAT_VERSION;
 
 function headerAt(fd: number, position: number): Buffer {
   const header = Buffer.alloc(HEADER_BYTES);

@@ -15,8 +15,8 @@ import { closeSync, constants, fdatasync, fdatasyncSync, openSync, readSync } fr
 import { join } from 'node:path';
 
 import { invariant } from '../../invariant.ts';
+import { PAGE_SIZE_AT } from '../lmdb/meta.ts';
 import type { FullDisk } from './full-disk.ts';
-import { PAGE_SIZE_AT } from './lmdb-header.ts';
 import { writeAll } from './whole-writes.ts';
 
 /** What LMDB writes of a root page is in its first sector, so a power failure cannot leave half of it. */

@@ -9,11 +9,14 @@
  *
  * Large ranges are deleted in steps, so that they do not block the event loop. A commit that deletes a range is
  * therefore written separately, and a crash may leave it half done.
+ *
+ * Once damage has been found, commits are dropped: LMDB may crash on it, or overwrite what could be saved (I13).
  */
 import { Deque } from '../../util/deque.ts';
 import { invariant } from '../../invariant.ts';
 import { noteProgress } from '../../progress.ts';
-import { checkBounds, checkChange, takeRecords } from '../checks.ts';
+import { checkBounds, checkChange, takeStored } from '../checks.ts';
+import type { TreeReader } from '../lmdb/tree-reader.ts';
 import type {
   Change,
   RangeLimit,
@@ -22,8 +25,12 @@ import type {
   StoreSnapshot,
   TableStore,
 } from '../ordered-store.ts';
-import { keysInSteps, STEP_BYTES, STEP_ENTRIES } from './steps.ts';
+import { BrokenStore } from '../sealed.ts';
+import { reasonBehind } from './full-disk.ts';
 import type { LmdbTree, LmdbView } from './lmdb-environment.ts';
+import type { LmdbFile } from './lmdb-file.ts';
+import { keysInSteps, STEP_BYTES, STEP_ENTRIES } from './steps.ts';
+import { mappedRange, saysDamaged, type Sources, TableReads } from './table-reads.ts';
 
 interface Waiting {
   readonly changes: readonly Change[];
@@ -34,26 +41,42 @@ interface Waiting {
 
 /** The store that this one is part of. If one fails, both do. */
 export interface Keeper {
-  /** Runs a read. If the store has failed, or this read fails, it throws the `StoreFailure`. */
+  /** Runs a read. If the store has failed, or this read fails, it throws the `StoreFailure`. A `BrokenStore` passes. */
   reading<Result>(read: () => Result): Result;
   failed(error: unknown): void;
   hasFailed(): boolean;
+  /** Called once. */
+  damaged(why: string): void;
+  /** A transaction is on disk. */
+  written(): void;
   /** Resolves when everything that the log's store has reported as done is on disk, even with the durability 'os'. */
   logOnDisk(): Promise<void>;
   /** Something has been written, so commits that wait for room can try again. */
   settled(): void;
 }
 
+export interface TableParts extends Sources {
+  readonly tree: LmdbTree;
+  readonly file: Pick<LmdbFile, 'tables' | 'refresh' | 'checkRest'>;
+}
+
 export class LmdbTables implements TableStore {
   readonly #tree: LmdbTree;
+  readonly #file: TableParts['file'];
+  readonly #reads: TableReads;
   readonly #keeper: Keeper;
   readonly #waiting = new Deque<Waiting>();
   /** Those of open snapshots. */
   readonly #views = new Set<LmdbView>();
   #isWorking = false;
+  #isWriting = false;
+  #mustCheck = false;
+  #damage: string | undefined;
 
-  constructor(tree: LmdbTree, keeper: Keeper) {
-    this.#tree = tree;
+  constructor(parts: TableParts, keeper: Keeper) {
+    this.#tree = parts.tree;
+    this.#file = parts.file;
+    this.#reads = new TableReads(parts);
     this.#keeper = keeper;
   }
 
@@ -61,38 +84,64 @@ export class LmdbTables implements TableStore {
     return !this.#isWorking;
   }
 
+  get damage(): string | undefined {
+    return this.#damage;
+  }
+
+  noteDamage(why: string): void {
+    if (this.#damage !== undefined) return;
+    this.#damage = why;
+    this.#reads.isDamaged = true;
+    this.#waiting.clear();
+    this.#keeper.damaged(why);
+  }
+
   get(key: Buffer): Buffer | undefined {
-    return this.#keeper.reading(() => this.#tree.get(key));
+    return this.#reading(() => this.#reads.get(key));
   }
 
   range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
-    return this.#rangeOf(this.#tree, from, to, limit);
+    return this.#reading(() => this.#reads.range(from, to, limit));
   }
 
   checkedRange(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
-    return this.range(from, to, limit);
+    return this.#reading(() => this.#reads.checkedRange(from, to, limit));
   }
 
   salvageRange(from: Buffer, to: Buffer, limit: RangeLimit): SalvagedRange {
-    return { records: this.range(from, to, limit), isComplete: true };
+    return this.#reading(() => this.#reads.salvageRange(from, to, limit));
   }
 
   snapshot(): StoreSnapshot {
+    return this.#damage === undefined ? this.#mappedSnapshot() : this.#fileSnapshot(this.#file.tables);
+  }
+
+  #mappedSnapshot(): StoreSnapshot {
     const view = this.#keeper.reading(() => this.#tree.view());
     this.#views.add(view);
-    const open = (): LmdbView => {
+    const reading = <Result>(read: () => Result): Result => {
       invariant(this.#views.has(view), 'a snapshot that was closed is not read');
-      return view;
+      if (this.#damage !== undefined) throw new BrokenStore(this.#damage);
+      return this.#reading(read);
     };
     return {
-      get: (key) => {
-        const read = open();
-        return this.#keeper.reading(() => read.get(key));
-      },
-      range: (from, to, limit) => this.#rangeOf(open(), from, to, limit),
+      get: (key) => reading(() => this.#reads.getIn(view, key)),
+      range: (from, to, limit) => reading(() => mappedRange(view, { from, to }, limit, this.#file.tables)),
       close: () => {
         if (this.#views.delete(view)) view.close();
       },
+    };
+  }
+
+  /** At most the transaction under way still comes, and that leaves the version before it alone. */
+  #fileSnapshot(reader: TreeReader): StoreSnapshot {
+    return {
+      get: (key) => this.#reading(() => this.#reads.getOfVersion(reader, key)),
+      range: (from, to, limit) => {
+        checkBounds(from, to);
+        return this.#reading(() => takeStored(reader.records({ from, to }), limit));
+      },
+      close: () => undefined,
     };
   }
 
@@ -102,20 +151,29 @@ export class LmdbTables implements TableStore {
     this.#views.clear();
   }
 
-  #rangeOf(
-    entries: Pick<LmdbTree, 'entries'>,
-    from: Buffer,
-    to: Buffer,
-    limit: RangeLimit,
-  ): readonly StoredRecord[] {
-    checkBounds(from, to);
-    return this.#keeper.reading(() =>
-      from.compare(to) >= 0 ? [] : takeRecords(entries.entries(from, to), limit),
-    );
+  /** Checks the file's roots and free list, at once or after the transaction under way. */
+  checkFile(): void {
+    this.#mustCheck = this.#isWriting;
+    if (this.#isWriting || this.#damage !== undefined) return;
+    try {
+      this.#file.checkRest();
+    } catch (error) {
+      if (!(error instanceof BrokenStore)) throw error;
+      this.noteDamage(error.message);
+    }
+  }
+
+  #reading<Result>(read: () => Result): Result {
+    try {
+      return this.#keeper.reading(read);
+    } catch (error) {
+      if (error instanceof BrokenStore) this.noteDamage(error.message);
+      throw error;
+    }
   }
 
   commit(changes: readonly Change[], done: () => void): void {
-    if (this.#keeper.hasFailed()) return;
+    if (this.#keeper.hasFailed() || this.#damage !== undefined) return;
     changes.forEach(checkChange);
     this.#waiting.push({ changes, done, isAlone: changes.some(isRange) });
     if (this.#isWorking) return;
@@ -131,9 +189,7 @@ export class LmdbTables implements TableStore {
   async #work(): Promise<void> {
     for (let group = this.#take(); group.length > 0; group = this.#take()) {
       await this.#keeper.logOnDisk();
-      const [first] = group;
-      if (first?.isAlone === true) await this.#writeInSteps(first.changes);
-      else await this.#tree.write((tree) => group.forEach(({ changes }) => apply(tree, changes)));
+      if (!(await this.#writeGroup(group))) break;
       for (const { done } of group) {
         if (this.#keeper.hasFailed()) return;
         done();
@@ -142,6 +198,34 @@ export class LmdbTables implements TableStore {
     }
     this.#isWorking = false;
     this.#keeper.settled();
+  }
+
+  /** Returns false if damage is in the way. */
+  async #writeGroup(group: readonly Waiting[]): Promise<boolean> {
+    const [first] = group;
+    try {
+      if (first?.isAlone === true) await this.#writeInSteps(first.changes);
+      else await this.#write(group.flatMap(({ changes }) => changes));
+      return true;
+    } catch (error) {
+      const reason = (await reasonBehind(error)) ?? error;
+      if (!(reason instanceof BrokenStore) && !saysDamaged(reason)) throw error;
+      this.noteDamage(reason.message);
+      return false;
+    }
+  }
+
+  /** One transaction. */
+  async #write(changes: readonly Change[]): Promise<void> {
+    if (this.#damage !== undefined) throw new BrokenStore(this.#damage);
+    this.#isWriting = true;
+    this.#reads.expect(changes);
+    await this.#tree.write((tree) => apply(tree, changes));
+    this.#isWriting = false;
+    this.#file.refresh();
+    this.#reads.settle();
+    this.#keeper.written();
+    if (this.#mustCheck) this.checkFile();
   }
 
   /** The oldest waiting commits, as many as fit into one transaction. */
@@ -174,20 +258,21 @@ export class LmdbTables implements TableStore {
   }
 
   async #writePart(changes: readonly Change[]): Promise<void> {
-    if (changes.length === 0) return;
-    await this.#tree.write((tree) => {
-      apply(tree, changes);
-    });
+    if (changes.length > 0) await this.#write(changes);
   }
 
+  /** The keys come from the file: LMDB would not find one that is out of order, and this would never end. */
   async #clear(from: Buffer, to: Buffer): Promise<void> {
-    if (from.compare(to) >= 0) return;
-    for (const keys of keysInSteps(this.#tree, from, to)) {
-      await this.#tree.write((tree) => {
-        for (const key of keys) tree.remove(key);
-      });
-    }
+    const tree = { keys: () => firstOf(this.#file.tables.keys(from, to), STEP_ENTRIES) };
+    for (const keys of keysInSteps(tree, from, to))
+      await this.#write(keys.map((key) => ({ kind: 'delete', key })));
   }
+}
+
+function firstOf(keys: Iterable<Buffer>, count: number): readonly Buffer[] {
+  const first: Buffer[] = [];
+  for (const key of keys) if (first.push(key) === count) break;
+  return first;
 }
 
 const isRange = ({ kind }: Change): boolean => kind === 'delete-range';

@@ -15,6 +15,7 @@ import {
   openSync,
   readdirSync,
   readSync,
+  statSync,
 } from 'node:fs';
 import { join } from 'node:path';
 
@@ -36,6 +37,7 @@ export class SegmentFiles {
   readonly #dir: string;
   readonly #usualBytes: number;
   readonly #all: SegmentFile[] = [];
+  readonly #names = new Map<SegmentFile, string>();
   #next = 0;
 
   constructor(dir: string, usualBytes: number) {
@@ -60,7 +62,14 @@ export class SegmentFiles {
   #open(name: string): SegmentFile {
     const file = { fd: openSync(join(this.#dir, name), constants.O_RDWR | constants.O_CREAT, 0o600) };
     this.#all.push(file);
+    this.#names.set(file, name);
     return file;
+  }
+
+  /** Whether it was deleted or replaced. The next start would not find what is written to it. */
+  isLost(file: SegmentFile): boolean {
+    const found = statSync(join(this.#dir, this.#names.get(file) ?? ''), { throwIfNoEntry: false });
+    return found?.ino !== fstatSync(file.fd).ino;
   }
 
   /** A new one. `isReserved`: it has its usual size from the start, so that a full disk has room for it. */

@@ -23,6 +23,7 @@ import { nameOf, type Put, Records } from '../records.ts';
 import { encodeHead, endOf, type Found, type Head, type Linked } from '../segments.ts';
 import { LogFinding } from './log-finding.ts';
 import { MarkFile } from './mark-file.ts';
+import type { Part } from './segment-check.ts';
 import { flushed, flushNow, type SegmentFile, SegmentFiles, writePieces } from './segment-files.ts';
 import { bytesIn } from './whole-writes.ts';
 
@@ -48,6 +49,9 @@ interface Live {
   readonly isOnward: boolean;
   /** Where the log ends with it. It is not needed when the log begins there. */
   logEnd: string;
+  /** How much of it has been written, and how much is on disk. */
+  length: number;
+  flushedLength: number;
 }
 
 /** A record of the log that may not be on disk. */
@@ -59,6 +63,7 @@ interface Young {
 /** A flush, and what is on disk with it. */
 interface Flush {
   readonly files: readonly SegmentFile[];
+  readonly lengths: readonly (readonly [Live, number])[];
   readonly sequence: number;
   /** The last segment. */
   readonly number: number;
@@ -86,6 +91,8 @@ export class SegmentLog {
   readonly #live: Live[] = [];
   /** What is in these is written again elsewhere, but that is not on disk yet. */
   readonly #outdated: Live[] = [];
+  /** Nothing more is appended to this one. */
+  #ended: Live | undefined;
   #number = 0;
   #generation = randomBytes(GENERATION_BYTES);
   #position = 0;
@@ -144,9 +151,10 @@ export class SegmentLog {
     this.#records.copySmall();
     this.#sequence = this.#applied = endOf(last);
     this.#flushed = { sequence: this.#sequence, number: last.number };
-    for (const { number, sequence: after, logEnd } of found.chain) {
+    for (const { number, sequence: after, logEnd, length } of found.chain) {
       const file = files.get(number);
-      if (file !== undefined) this.#live.push({ number, file, after, isOnward: false, logEnd });
+      if (file !== undefined)
+        this.#live.push({ number, file, after, isOnward: false, logEnd, length, flushedLength: length });
     }
     const used = new Set(this.#live.map(({ file }) => file));
     this.#free = this.#files.all.filter((file) => !used.has(file));
@@ -199,7 +207,8 @@ export class SegmentLog {
   append(commits: readonly Commit[]): void {
     let pieces = this.#encode(commits);
     const limit = Math.max(this.#options.segmentBytes, HEADS * this.#headBytes);
-    if (this.#position > this.#headBytes && this.#position + bytesIn(pieces) > limit) {
+    const isFull = this.#position > this.#headBytes && this.#position + bytesIn(pieces) > limit;
+    if (isFull || this.#ended === this.#last) {
       this.#beginSegment({ previous: this.#last.number, after: this.#sequence }, [], true);
       pieces = this.#encode(commits);
     }
@@ -261,6 +270,21 @@ export class SegmentLog {
     }
   }
 
+  /** What the next start would read. */
+  get parts(): readonly (Part & { readonly isLost: boolean })[] {
+    return this.#live.map((live) => ({
+      file: live.file,
+      length: live.flushedLength,
+      isLost: this.#files.isLost(live.file),
+      isNeeded: () => this.#live.includes(live),
+    }));
+  }
+
+  /** The next commit begins a new segment. */
+  endSegment(): void {
+    this.#ended = this.#last;
+  }
+
   close(): void {
     this.#files.close();
     this.marks.close();
@@ -302,8 +326,17 @@ export class SegmentLog {
     this.#generation = randomBytes(GENERATION_BYTES);
     const about = { sequence: this.#sequence, generation: this.#generation };
     const pieces = encodeHead(head, [...this.#records.small(), ...puts], about);
+    this.#free = this.#free.filter((free) => !this.#files.isLost(free));
     const file = this.#free.shift() ?? this.#files.make(false);
-    this.#live.push({ number: head.number, file, after: this.#sequence, isOnward, logEnd });
+    this.#live.push({
+      number: head.number,
+      file,
+      after: this.#sequence,
+      isOnward,
+      logEnd,
+      length: 0,
+      flushedLength: 0,
+    });
     this.#position = 0;
     try {
       this.#files.shorten(file);
@@ -322,15 +355,17 @@ export class SegmentLog {
     this.#unflushed.add(file);
     const end = writePieces(file, pieces, this.#position);
     this.#writtenBytes += end - this.#position;
-    this.#position = end;
+    this.#position = this.#last.length = end;
   }
 
   #startFlush(): Flush {
     const files = [...this.#unflushed];
+    const written = this.#live.filter(({ file }) => this.#unflushed.has(file));
     this.#unflushed.clear();
     const [logStart] = this.#records.log;
     return {
       files,
+      lengths: written.map((live) => [live, live.length]),
       sequence: this.#sequence,
       number: this.#last.number,
       logStart,
@@ -338,7 +373,8 @@ export class SegmentLog {
     };
   }
 
-  #endFlush({ sequence, number, logStart, bytes }: Flush): void {
+  #endFlush({ sequence, number, logStart, bytes, lengths }: Flush): void {
+    for (const [live, length] of lengths) live.flushedLength = length;
     this.#flushed = { sequence, number };
     this.marks.noteLog(this.#flushed);
     this.#isFlushNoted = false;

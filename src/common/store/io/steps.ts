@@ -8,7 +8,11 @@ export const STEP_ENTRIES = 2_048;
 export const STEP_BYTES = 8 * 1_048_576;
 
 /** The keys in a range, in steps. Ask for the next step only when the keys of the one before have been removed. */
-export function* keysInSteps(tree: LmdbTree, from: Buffer, to: Buffer): IterableIterator<readonly Buffer[]> {
+export function* keysInSteps(
+  tree: Pick<LmdbTree, 'keys'>,
+  from: Buffer,
+  to: Buffer,
+): IterableIterator<readonly Buffer[]> {
   for (;;) {
     const keys = tree.keys(from, to, STEP_ENTRIES);
     if (keys.length === 0) return;

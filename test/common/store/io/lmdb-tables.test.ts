@@ -2,7 +2,9 @@
 import { expect } from 'chai';
 
 import type { LmdbTree } from '../../../../src/common/store/io/lmdb-environment.ts';
-import { LmdbTables } from '../../../../src/common/store/io/lmdb-tables.ts';
+import { LmdbTables, type TableParts } from '../../../../src/common/store/io/lmdb-tables.ts';
+import { FACTOR_BYTES, KeyIndex } from '../../../../src/common/store/key-index.ts';
+import type { TreeReader } from '../../../../src/common/store/lmdb/tree-reader.ts';
 import type { Change } from '../../../../src/common/store/ordered-store.ts';
 
 const put = (name: string): Change => ({ kind: 'put', key: Buffer.from(name), value: Buffer.from('value') });
@@ -12,7 +14,7 @@ class Desk {
   readonly did: string[] = [];
   readonly keys = new Set(['a', 'b', 'c']);
   hasFailed = false;
-  readonly tables = new LmdbTables(this.#tree(), {
+  readonly tables = new LmdbTables(this.#parts(), {
     reading: (read) => read(),
     failed: (error) => {
       this.hasFailed = true;
@@ -23,8 +25,20 @@ class Desk {
       this.did.push('the log is on disk');
       return Promise.resolve();
     },
+    damaged: (why) => this.did.push(`damaged: ${why}`),
+    written: () => undefined,
     settled: () => undefined,
   });
+
+  #parts(): TableParts {
+    const tables = { keys: () => [...this.keys].map((name) => Buffer.from(name)) } as unknown as TreeReader; // As below.
+    return {
+      tree: this.#tree(),
+      file: { tables, refresh: () => undefined, checkRest: () => undefined },
+      index: new KeyIndex(Buffer.alloc(FACTOR_BYTES, 'any'), 0),
+      isIntact: () => true,
+    };
+  }
 
   #tree(): LmdbTree {
     const tree = {
@@ -38,7 +52,6 @@ class Desk {
         this.keys.delete(key.toString());
         this.did.push(`remove ${key.toString()}`);
       },
-      keys: () => [...this.keys].map((name) => Buffer.from(name)),
     };
     return tree as unknown as LmdbTree; // What the store uses of it.
   }
@@ -79,6 +92,17 @@ describe('the store of the tables', () => {
       'put y',
       'done',
     ]);
+  });
+
+  it('drops what waits, and all later commits, once it is damaged', async () => {
+    const desk = new Desk();
+    void desk.commit(put('x'));
+    desk.tables.noteDamage('a page');
+    desk.tables.noteDamage('another page');
+    void desk.commit(put('y'));
+    await new Promise(setImmediate);
+    expect(desk.did).to.deep.equal(['damaged: a page']);
+    expect(desk.tables.isIdle).to.equal(true);
   });
 
   it('writes nothing any more once the store has failed', async () => {

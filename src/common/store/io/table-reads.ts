@@ -1,0 +1,164 @@
+/**
+ * Reads of the tables, none of which takes damage for absence (I13).
+ *
+ *      sound, with an index     LMDB's map, held against the index (`key-index.ts`)
+ *      too large for an index   LMDB's map; a miss is repeated in the file, and the records beside it are checked
+ *      damaged                  only the file, since LMDB may crash
+ *
+ * A record that is found is checked by the caller.
+ */
+import { Bug } from '../../invariant.ts';
+import { checkBounds, takeRecords, takeStored } from '../checks.ts';
+import { headOf, type KeyIndex } from '../key-index.ts';
+import { damage } from '../lmdb/meta.ts';
+import type { TreeReader } from '../lmdb/tree-reader.ts';
+import type { Change, RangeLimit, SalvagedRange, StoredRecord } from '../ordered-store.ts';
+import { nameOf } from '../records.ts';
+import { BrokenStore } from '../sealed.ts';
+import type { LmdbTree } from './lmdb-environment.ts';
+import type { LmdbFile } from './lmdb-file.ts';
+
+/** `MDB_PAGE_NOTFOUND` and `MDB_CORRUPTED`. */
+const DAMAGE_CODES: readonly unknown[] = [-30_797, -30_796];
+
+export const saysDamaged = (error: unknown): error is Error =>
+  error instanceof Error && 'code' in error && DAMAGE_CODES.includes(error.code);
+
+export interface Sources {
+  readonly tree: Pick<LmdbTree, 'get' | 'entries'>;
+  readonly file: Pick<LmdbFile, 'tables'>;
+  readonly index: KeyIndex;
+  /** Whether a record matches its checksum. */
+  readonly isIntact: (record: StoredRecord) => boolean;
+}
+
+/** Each read throws `BrokenStore` for damage. */
+export class TableReads {
+  /** Whether the map is left alone. */
+  isDamaged = false;
+  readonly #sources: Sources;
+  /** Those of the transaction under way. A read may see them, or not yet. */
+  #changes: readonly Change[] = [];
+  #changed: ReadonlySet<string> | undefined;
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  get(key: Buffer): Buffer | undefined {
+    const { tree, index } = this.#sources;
+    let value = this.isDamaged ? undefined : this.#mapped(tree, key);
+    if (value === undefined && (this.isDamaged || index.isDropped)) value = this.#unmapped(this.#reader, key);
+    this.#hold(key, value);
+    return value;
+  }
+
+  /** In a snapshot of the map. */
+  getIn(view: Pick<LmdbTree, 'get'>, key: Buffer): Buffer | undefined {
+    return this.#mapped(view, key) ?? this.#missOfSnapshot(key);
+  }
+
+  /** In a snapshot of the file. */
+  getOfVersion(reader: TreeReader, key: Buffer): Buffer | undefined {
+    return this.#unmapped(reader, key) ?? this.#missOfSnapshot(key);
+  }
+
+  range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
+    if (this.isDamaged) return this.checkedRange(from, to, limit);
+    const records = mappedRange(this.#sources.tree, { from, to }, limit, this.#reader);
+    for (const { key, value } of records) this.#hold(key, value);
+    return records;
+  }
+
+  checkedRange(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
+    checkBounds(from, to);
+    const records = takeStored(this.#reader.records({ from, to }), limit);
+    for (const { key, value } of records) this.#hold(key, value);
+    return records;
+  }
+
+  salvageRange(from: Buffer, to: Buffer, limit: RangeLimit): SalvagedRange {
+    checkBounds(from, to);
+    let isComplete = true;
+    const records = takeStored(
+      this.#reader.records({ from, to, onDamage: () => (isComplete = false) }),
+      limit,
+    );
+    return { records, isComplete };
+  }
+
+  /** A transaction begins. */
+  expect(changes: readonly Change[]): void {
+    this.#changes = changes;
+    this.#changed = undefined;
+  }
+
+  /** It is done. */
+  settle(): void {
+    const { index } = this.#sources;
+    for (const change of this.#changes) {
+      if (change.kind === 'put') index.set(change.key, headOf(change.value));
+      else if (change.kind === 'delete') index.delete(change.key);
+    }
+    this.expect([]);
+  }
+
+  get #reader(): TreeReader {
+    return this.#sources.file.tables;
+  }
+
+  #mapped(tree: Pick<LmdbTree, 'get'>, key: Buffer): Buffer | undefined {
+    try {
+      return tree.get(key);
+    } catch (error) {
+      throw explained(error, () => this.#reader.around(key));
+    }
+  }
+
+  /** In a page that is in order, a damaged key stands beside the place of the right one. */
+  #unmapped(reader: TreeReader, key: Buffer): Buffer | undefined {
+    const { index, isIntact } = this.#sources;
+    const { value, neighbours } = reader.around(key);
+    if (index.isDropped && !neighbours.every(isIntact))
+      throw damage(`a record beside ${key.toString('hex')} does not match its checksum`);
+    return value;
+  }
+
+  /** The index is ahead of a snapshot. If it has a key that the snapshot lacks, the key must be there now. */
+  #missOfSnapshot(key: Buffer): Buffer | undefined {
+    const { index } = this.#sources;
+    if (index.isDropped || !index.agrees(key, undefined)) this.get(key);
+    return undefined;
+  }
+
+  #hold(key: Buffer, value: Buffer | undefined): void {
+    if (this.#sources.index.agrees(key, value)) return;
+    this.#changed ??= new Set(this.#changes.flatMap((change) => ('key' in change ? nameOf(change.key) : [])));
+    if (this.#changed.has(nameOf(key))) return;
+    throw damage(
+      `the record ${key.toString('hex')} ${value === undefined ? 'is missing' : 'was not written so'}`,
+    );
+  }
+}
+
+/** `reader` says whether an error of LMDB comes from damage. */
+export function mappedRange(
+  tree: Pick<LmdbTree, 'entries'>,
+  { from, to }: { readonly from: Buffer; readonly to: Buffer },
+  limit: RangeLimit,
+  reader: TreeReader,
+): readonly StoredRecord[] {
+  checkBounds(from, to);
+  try {
+    return from.compare(to) >= 0 ? [] : takeRecords(tree.entries(from, to), limit);
+  } catch (error) {
+    throw explained(error, () => takeStored(reader.records({ from, to }), limit));
+  }
+}
+
+/** What to throw for an error of LMDB. `repeat` does the same read in the file, and throws if it meets damage. */
+function explained(error: unknown, repeat: () => unknown): unknown {
+  if (error instanceof Bug || error instanceof BrokenStore) return error;
+  repeat();
+  return saysDamaged(error) ? damage(error.message) : error;
+}

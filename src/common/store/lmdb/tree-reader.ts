@@ -1,0 +1,166 @@
+/**
+ * Reads one version of a tree from LMDB's file without LMDB, which believes every byte and crashes on a wrong one. Each page
+ * on the way is checked (I12). The caller sees to it that no page of this version is overwritten meanwhile.
+ */
+import { noteProgress } from '../../progress.ts';
+import { BrokenStore } from '../sealed.ts';
+import type { StoredRecord } from '../ordered-store.ts';
+import type { Meta, ReadAt, Tree } from './meta.ts';
+import { checkOverflow, checkPlace, HEADER_BYTES, Page, type PageRef, type TreeKind } from './page.ts';
+
+/** So many checked branch pages are kept. Then all are forgotten. */
+const BRANCHES_MAX = 1_024;
+
+export interface Version {
+  readonly read: ReadAt;
+  readonly meta: Meta;
+}
+
+/** A record whose value has not been read yet. */
+export interface Found {
+  readonly page: Page;
+  readonly index: number;
+}
+
+interface Search {
+  readonly from: Buffer;
+  readonly to: Buffer;
+  /** With this, damage is passed over. */
+  readonly onDamage?: (() => void) | undefined;
+}
+
+export class TreeReader {
+  readonly #version: Version;
+  readonly #tree: Tree;
+  readonly #kind: TreeKind;
+  readonly #branches = new Map<number, Page>();
+
+  constructor(version: Version, tree: Tree, kind: TreeKind = 'records') {
+    this.#version = version;
+    this.#tree = tree;
+    this.#kind = kind;
+  }
+
+  /** The record of a key, or if it has none, those of its page on both sides of it. */
+  around(key: Buffer): { readonly value?: Buffer; readonly neighbours: readonly StoredRecord[] } {
+    if (this.#tree.depth === 0) return { neighbours: [] };
+    let page = this.#page(this.#root);
+    while (!page.isLeaf) page = this.#page(page.childAt(page.indexFor(key)));
+    const index = page.indexFor(key);
+    if (index < page.count && page.compare(index, key) === 0)
+      return { value: valueOf(this.#version, { page, index }), neighbours: [] };
+    const neighbours = [index - 1, index]
+      .filter((at) => at >= 0 && at < page.count)
+      .map((at) => ({ key: page.keyAt(at), value: valueOf(this.#version, { page, index: at }) }));
+    return { neighbours };
+  }
+
+  *records(search: Search): IterableIterator<StoredRecord> {
+    let last: Buffer | undefined;
+    for (const found of this.#found(search)) {
+      const key = found.page.keyAt(found.index);
+      if (search.onDamage !== undefined && last !== undefined && key.compare(last) <= 0) continue;
+      const value = attempt(() => valueOf(this.#version, found), search);
+      if (value === undefined) continue;
+      last = key;
+      yield { key, value };
+    }
+  }
+
+  *keys(from: Buffer, to: Buffer): IterableIterator<Buffer> {
+    for (const { page, index } of this.#found({ from, to })) yield page.keyAt(index);
+  }
+
+  get #root(): PageRef {
+    return { number: this.#tree.root, height: this.#tree.depth };
+  }
+
+  #found(search: Search): Iterable<Found> {
+    return this.#tree.depth === 0 || search.from.compare(search.to) >= 0
+      ? []
+      : this.#below(this.#root, search);
+  }
+
+  *#below(ref: PageRef, search: Search): IterableIterator<Found> {
+    const page = attempt(() => this.#page(ref), search);
+    yield* page === undefined ? this.#remains(ref, search) : this.#within(page, search);
+  }
+
+  *#within(page: Page, search: Search): IterableIterator<Found> {
+    const first = page.indexFor(search.from);
+    for (let index = first; index < page.count; index += 1) {
+      if ((page.isLeaf || index > first) && page.compare(index, search.to) >= 0) return;
+      if (page.isLeaf) yield { page, index };
+      else yield* this.#below(page.childAt(index), search);
+    }
+  }
+
+  /** What can be made out in a damaged page. Its keys are no guide any more. */
+  *#remains(ref: PageRef, search: Search): IterableIterator<Found> {
+    const page = attempt(() => this.#unchecked(ref), search);
+    if (page === undefined) return;
+    const indexes = Array.from({ length: page.count }, (_, index) => index).filter((at) => page.isInside(at));
+    if (!page.isLeaf) {
+      for (const index of indexes)
+        yield* this.#below({ ...ref, number: page.childNumberAt(index), height: ref.height - 1 }, search);
+      return;
+    }
+    const isWithin = (index: number, { low, high }: Pick<PageRef, 'low' | 'high'>): boolean =>
+      (low === undefined || page.compare(index, low) >= 0) &&
+      (high === undefined || page.compare(index, high) < 0);
+    yield* indexes
+      .filter((index) => isWithin(index, ref) && isWithin(index, { low: search.from, high: search.to }))
+      .sort((one, other) => page.compare(one, page.keyAt(other)))
+      .map((index) => ({ page, index }));
+  }
+
+  #page(ref: PageRef): Page {
+    const known = this.#branches.get(ref.number);
+    if (known !== undefined && isSameRef(known.ref, ref)) return known;
+    const page = this.#unchecked(ref).checked(this.#version.meta);
+    if (page.isLeaf) return page;
+    if (this.#branches.size >= BRANCHES_MAX) this.#branches.clear();
+    this.#branches.set(ref.number, page);
+    return page;
+  }
+
+  #unchecked(ref: PageRef): Page {
+    const { read, meta } = this.#version;
+    noteProgress();
+    checkPlace({ number: ref.number, pages: 1 }, meta);
+    return new Page(read(ref.number * meta.pageSize, meta.pageSize), ref, this.#kind);
+  }
+}
+
+/** `bytesMax`: only the beginning is wanted. */
+export function valueOf({ read, meta }: Version, { page, index }: Found, bytesMax = Infinity): Buffer {
+  const valueBytes = page.valueBytesAt(index);
+  const wanted = Math.min(valueBytes, bytesMax);
+  const overflow = page.overflowAt(index);
+  if (overflow === undefined) return page.bytes.subarray(page.keyEnd(index), page.keyEnd(index) + wanted);
+  checkPlace(overflow, meta);
+  const bytes = read(
+    overflow.number * meta.pageSize,
+    Math.min(HEADER_BYTES + wanted, overflow.pages * meta.pageSize),
+  );
+  checkOverflow(bytes, { valueBytes, ...overflow }, meta);
+  return bytes.subarray(HEADER_BYTES);
+}
+
+/** Undefined if damage was passed over. */
+function attempt<Result>(read: () => Result, { onDamage }: Search): Result | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (onDamage === undefined || !(error instanceof BrokenStore)) throw error;
+    onDamage();
+    return undefined;
+  }
+}
+
+/** A damaged page may refer to one that belongs elsewhere. */
+const isSameRef = (one: PageRef, other: PageRef): boolean =>
+  one.height === other.height && isSameBound(one.low, other.low) && isSameBound(one.high, other.high);
+
+const isSameBound = (one: Buffer | undefined, other: Buffer | undefined): boolean =>
+  one === undefined || other === undefined ? one === other : one.equals(other);
