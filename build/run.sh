@@ -4,6 +4,7 @@
 #
 #   npm run bench -- failover --kills 5    test/benchmarks/failover.ts; without a name, the comparison with Redis and etcd
 #   npm run demo -- queue                  test/demos/queue.ts
+#   npm run nemesis -- damages             test/nemesis/trials/damages.ts; without a name, test/nemesis/run.ts
 #   npm run build -- sim                   only bundles the simulator, into dist/.simulation
 #
 # A file is a benchmark or a demo if its head shows that command line. With npm's --ignore-scripts nothing is built first.
@@ -56,7 +57,7 @@ shift
 name=
 case $task:${1:--} in
   *:-*) ;;
-  bench:* | build:* | demo:* | facts:*) name=$1 && shift ;;
+  bench:* | build:* | demo:* | facts:* | nemesis:*) name=$1 && shift ;;
 esac
 
 case $task in
@@ -80,7 +81,11 @@ case $task in
   sim) simulate dist/.simulation/simulation/run.js "$@" ;;
   lab) build_and_run test/simulation/lab/open.ts "$@" ;;
   compare) build_and_run test/comparison/run.ts "$@" ;;
-  nemesis) build_and_run test/nemesis/run.ts "$@" ;;
+  nemesis)
+    [ -n "$name" ] || build_and_run test/nemesis/run.ts "$@"
+    expect_in test/nemesis/trials "$name"
+    build_and_run "test/nemesis/trials/$name.ts" "$@"
+    ;;
   format)
     [ "${1:-}" = --check ] || set -- --write "$@"
     exec prettier "$@" .

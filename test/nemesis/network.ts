@@ -23,6 +23,9 @@ export interface Rule {
   readonly at: string;
   readonly from?: readonly string[];
   readonly share?: number;
+  /** Only packets that are larger, or of this protocol. */
+  readonly aboveBytes?: number;
+  readonly protocol?: 'udp';
 }
 
 export class Network {
@@ -66,12 +69,14 @@ export class Network {
     return () => change('-D');
   }
 
-  async #change(verb: '-A' | '-D', { at, from, share }: Rule): Promise<void> {
+  async #change(verb: '-A' | '-D', { at, from, share, aboveBytes, protocol }: Rule): Promise<void> {
     const addressOf = (id: string): string => (id === DRIVER ? DRIVER : this.addressOf(id));
     const source = from === undefined ? [] : ['-s', from.map(addressOf).join(',')];
     const chance =
       share === undefined ? [] : ['-m', 'statistic', '--mode', 'random', '--probability', `${share}`];
-    const words = ['iptables', '-w', verb, 'INPUT', ...source, ...chance, '-j', 'DROP'];
+    const size = aboveBytes === undefined ? [] : ['-m', 'length', '!', '--length', `0:${aboveBytes}`];
+    const kind = protocol === undefined ? [] : ['-p', protocol];
+    const words = ['iptables', '-w', verb, 'INPUT', ...source, ...kind, ...size, ...chance, '-j', 'DROP'];
     const [command = '', ...args] = at === DRIVER ? words : [...this.prefixOf(at), ...words];
     await toolOutput(command, args);
   }

@@ -8,7 +8,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { pause, type ProgramName, programFile } from '../support/processes/program.ts';
+import { pause, type ProgramName, programFile, until } from '../support/processes/program.ts';
+import { descendantsOf, isRunning, signalAll } from './process-tree.ts';
 
 const READY_POLL_MS = 50;
 
@@ -25,6 +26,8 @@ export interface Seat {
   readonly logFile: string;
   /** What stands before the command line, to run it elsewhere. */
   readonly prefix: readonly string[];
+  /** Variables that it always starts with. */
+  readonly environment?: NodeJS.ProcessEnv;
 }
 
 export interface End {
@@ -64,6 +67,11 @@ export class Server {
     return pid;
   }
 
+  /** With those of its children. */
+  get pids(): readonly number[] {
+    return [this.pid, ...descendantsOf(this.pid)];
+  }
+
   /** Variables that it starts with from now on, beside those of everybody. */
   wear(environment: NodeJS.ProcessEnv): void {
     this.#environment = environment;
@@ -71,7 +79,7 @@ export class Server {
 
   start(): void {
     if (this.#process !== undefined) throw new Error(`${this.id} runs already`);
-    const { program, options, dir, logFile, prefix } = this.seat;
+    const { program, options, dir, logFile, prefix, environment = {} } = this.seat;
     const [command = '', ...args] = [
       ...prefix,
       process.execPath,
@@ -85,7 +93,7 @@ export class Server {
     const log = openSync(logFile, 'a');
     const child = spawn(command, args, {
       stdio: ['ignore', log, log],
-      env: { ...withoutOurs(process.env), ...this.#environment },
+      env: { ...withoutOurs(process.env), ...joined(environment, this.#environment) },
     });
     writeSync(log, `=== started as process ${child.pid ?? 'none'}\n`);
     closeSync(log);
@@ -125,14 +133,17 @@ export class Server {
   }
 
   signal(signal: NodeJS.Signals): void {
-    process.kill(this.pid, signal);
+    // An operator's signal is the server's to pass on; the others stand for what happens to its machine.
+    signalAll(signal === 'SIGTERM' ? [this.pid] : this.pids, signal);
   }
 
   /** SIGKILL, also while it is paused; resolves when it is gone. */
   async kill(): Promise<void> {
     this.#mayEnd = true;
-    this.#process?.kill('SIGKILL');
+    const pids = this.#process?.pid === undefined ? [] : this.pids;
+    signalAll(pids, 'SIGKILL');
     await this.#ended;
+    await until(`rid of the children of ${this.id}`, () => !pids.slice(1).some(isRunning));
   }
 
   /** Its end is wanted: waits for it so long. Undefined: it still runs. */
@@ -151,6 +162,12 @@ export class Server {
     for (const name of readdirSync(this.seat.dir))
       rmSync(join(this.seat.dir, name), { recursive: true, force: true });
   }
+}
+
+/** Both may name a library to preload. */
+function joined(some: NodeJS.ProcessEnv, more: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const libraries = [some, more].flatMap((one) => one['LD_PRELOAD'] ?? []);
+  return { ...some, ...more, ...(libraries.length > 0 && { LD_PRELOAD: libraries.join(' ') }) };
 }
 
 /** Settings of whoever starts the run are not the run's. */

@@ -76,6 +76,13 @@ export function prepareClocks(world: Pick<World, 'dir' | 'servers'>, means: Mean
   }
 }
 
+/** For a program whose wall clock is wrong by so much from its start on. */
+export const wrongClock = (seconds: number): NodeJS.ProcessEnv => ({
+  ...common,
+  FAKETIME_DONT_FAKE_MONOTONIC: '1',
+  FAKETIME: says(seconds).trim(),
+});
+
 /** For a program whose wall clock is wrong by what this file says. */
 export const jumpingClock = (file: string): NodeJS.ProcessEnv => ({
   ...common,

@@ -1,0 +1,38 @@
+/* Preloaded into a server: each flush first waits for as many milliseconds as the file $SLOW_FLUSH_FILE says. The file is read
+ * again while it waits, so a flush that hangs ends when the disk is well. */
+#define _GNU_SOURCE
+#include <fcntl.h>
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+static long delay_ms(void) {
+  char text[24] = {0};
+  const char *path = getenv("SLOW_FLUSH_FILE");
+  int fd = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return 0;
+  ssize_t length = read(fd, text, sizeof text - 1);
+  close(fd);
+  return length > 0 ? atol(text) : 0;
+}
+
+static long now_ms(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static void wait_for_disk(void) {
+  for (long began = now_ms(); now_ms() - began < delay_ms();) usleep(10000);
+}
+
+int fsync(int fd) {
+  wait_for_disk();
+  return syscall(SYS_fsync, fd);
+}
+
+int fdatasync(int fd) {
+  wait_for_disk();
+  return syscall(SYS_fdatasync, fd);
+}
