@@ -45,6 +45,11 @@ export const faults = {
     advice: 'give up',
     text: refused('a slave that must store this is low on disk space'),
   },
+  DAMAGED: {
+    definite: true,
+    advice: 'give up',
+    text: refused('the data on disk is damaged, and no sound replica can take over'),
+  },
   ABORTED: {
     definite: true,
     advice: 'give up',

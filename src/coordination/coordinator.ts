@@ -31,7 +31,7 @@ import { hasComplaints, step as stepTally, wakeAt as tallyWakeAt } from './liven
 import { onAbsentServers } from './liveness/absent-servers.ts';
 import { noteLate, OURSELVES } from './liveness/lateness.ts';
 import { isPossible, mayHold } from './membership/credible.ts';
-import { onDamaged } from './membership/damage.ts';
+import { onDamaged, tendDamaged } from './membership/damage.ts';
 import { isOnTrial } from './membership/newcomers.ts';
 import { handOver, onGateway, partIfEmpty } from './membership/operator.ts';
 import { onDialled, onFailed, onRegister } from './membership/registration.ts';
@@ -65,6 +65,7 @@ export function step(state: State, input: Input): readonly Effect[] {
   state.now = input.now;
   state.wall = input.wall;
   dispatch(state, input);
+  for (const slave of tendDamaged(state)) bury(state, slave, 'its data is damaged');
   retarget(state);
   settleStages(state);
   lookForLaggards(state);

@@ -134,6 +134,13 @@ export interface BusySlaves {
   readonly suspects: Map<SlaveId, number>;
 }
 
+export interface Damaged {
+  readonly partitions: ReadonlySet<Partition>;
+  readonly why: string;
+  /** What the slave was told last that nobody can take over. */
+  irreplaceable: readonly Partition[] | undefined;
+}
+
 export interface Session {
   /** Undefined if the control link is closed but the slave has not been declared dead yet. */
   link: LinkId | undefined;
@@ -145,7 +152,7 @@ export interface Session {
   readonly program: Program | undefined;
   report: SlaveReport | undefined;
   /** The partitions whose tables are damaged there (`membership/damage.ts`). Undefined: it is sound, as far as is known. */
-  damaged: { readonly partitions: ReadonlySet<Partition>; readonly why: string } | undefined;
+  damaged: Damaged | undefined;
   /** It has been sent the whole view. From then on it is sent only changes. */
   isWelcome: boolean;
 }

@@ -13,7 +13,7 @@ import { NO_MAXMEMORY } from '../common/maxmemory.ts';
 import { isUnderWay } from '../common/move.ts';
 import { librariesFrom } from '../redis/scripting/libraries.ts';
 import { onConfiguration } from './configurations.ts';
-import { onRebuild } from './damage.ts';
+import { onIrreplaceable, onRebuild, tellDamageAgain } from './damage.ts';
 import { withElections } from './elected.ts';
 import { onConfirmed } from './serving/authority.ts';
 import { quarantine } from './serving/evaluation.ts';
@@ -77,6 +77,7 @@ const hearing: Hearing = {
   refused(state, message) {
     state.extra.push(message);
   },
+  irreplaceable: (state, { partitions }) => onIrreplaceable(state, partitions),
   rebuild: onRebuild,
   buried: onBuried,
   drain(state) {
@@ -137,11 +138,13 @@ export function askToStop(state: State, kind: NonNullable<State['stopRequest']>)
   if (state.isRegistered) state.host.out.tell({ kind });
 }
 
-function onRegistered(state: State, { clusterId, view }: Of<'registered'>): void {
+function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of<'registered'>): void {
   const { settings } = view;
   state.host.protocol = protocols[settings.replication];
   state.view = withElections(state, viewOf(clusterId, view));
   state.isRegistered = true;
+  state.isDamageTended = tendsDamage;
+  tellDamageAgain(state);
   state.host.leaseMs = settings.promiseMs;
   state.host.requestTimeoutMs = settings.requestTimeoutMs;
   state.host.busy.windowMs = settings.windowMs;

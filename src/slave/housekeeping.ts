@@ -1,6 +1,6 @@
 /**
  * What a slave does without being asked: it renews leases, reminds silent peers, gives up late requests, fills tables,
- * shortens the log, removes expired keys, evicts, and reports to the coordination server.
+ * shortens the log, removes expired keys, evicts, scrubs, and reports to the coordination server.
  *
  * All of this runs on the tick, each task at its own pace. Safety needs none of it. The work in one tick is bounded, so
  * that it never holds up a turn.
@@ -24,6 +24,8 @@ import { replicasOf, type State, TICK_MS, URGENT_TICK_MS } from './state.ts';
 import { DatabaseCounts } from '../common/database-counts.ts';
 import { countKeys, isDirty } from './storage/tables.ts';
 import { sweepSome, sweepWithin } from './sweep.ts';
+import { unlessBroken } from './replication/damage.ts';
+import { scrubSome } from './scrub.ts';
 
 /**
  * How often a table is filled, each at its own moment. Seldom, so that a later write of a key can replace an earlier
@@ -79,6 +81,7 @@ export function tick(state: State): void {
   renewLeases(state, replicas);
   sweepSome(state, replicas);
   evictSome(state);
+  scrubSome(state);
   fillTables(state, replicas);
   discardRetired(state, replicas);
   report(state, replicas);
@@ -174,6 +177,7 @@ function isFillDue({ partition, filledAt }: Replica, now: Instant): boolean {
  */
 function discardRetired(state: State, replicas: readonly Replica[]): void {
   const { host } = state;
+  if (host.damage !== undefined) return;
   const isOver = ({ role }: Replica): boolean =>
     host.isLowOnSpace || (role.kind === 'absent' && host.now - role.retiredAt > RETIRED_KEEP_MS);
   const replica = replicas.find((one) => isRetired(one) && isOver(one));
@@ -223,6 +227,7 @@ function report(state: State, replicas: readonly Replica[]): void {
     previousKeys: keysOf(state, previous),
     ...(outOfSync > 0 && { outOfSync }),
     isLowOnSpace: host.isLowOnSpace,
+    ...(state.scrub.endedAt !== undefined && { scrubbedAt: state.scrub.endedAt }),
     commands: state.commands,
     copiedBytes: host.copiedBytes,
     writeTimes: host.samples.times,
@@ -233,7 +238,8 @@ function keysOf({ host }: State, replicas: readonly Replica[], elsewhere = new D
   const waiting = replicas.reduce((sum, { table }) => sum + table.overlay.size, 0);
   let keys = 0;
   for (const { table } of replicas)
-    if (waiting <= BUSY_KEYS) keys += countKeys(host.tables, table, elsewhere);
+    if (waiting <= BUSY_KEYS && !table.isDamaged)
+      keys += unlessBroken(host, table, () => countKeys(host.tables, table, elsewhere)) ?? table.count;
     else {
       elsewhere.add(table.elsewhere);
       keys += table.count;

@@ -23,6 +23,8 @@ export interface Limits {
   readonly parkedRequests: number;
   /** A step takes so many keys into checkpoints, which is some milliseconds of work. */
   readonly fillKeys: number;
+  /** A slice of the scrub reads so many small records, or so many KiB, which is a millisecond or two of work. */
+  readonly scrubRecords: number;
   /** A collection with more bytes is kept on pages. */
   readonly recordBytes: number;
   /** An answer with more elements or bytes comes in parts, and each has so many (`serving/long-answers.ts`). */
@@ -39,6 +41,7 @@ export const LIMITS: Limits = {
   nearlyLevelEntries: 64,
   parkedRequests: 10_000,
   fillKeys: 2_048,
+  scrubRecords: 1_024,
   recordBytes: RECORD_BYTES_MAX,
   answer: { wholeElements: 4_096, elements: 512, bytes: 1 << 20 },
 };

@@ -15,7 +15,7 @@
 import { unreachable } from '../common/invariant.ts';
 import { after, type Instant, sooner } from '../common/time.ts';
 import { askToStop, endCalm, onControl, onLeave } from './control-input.ts';
-import { onDamaged } from './damage.ts';
+import { tellDamage } from './damage.ts';
 import { onPeer, onPeerOpened } from './peer-input.ts';
 import { spreadElected } from './elected.ts';
 import { checkTallies } from './eviction/eviction.ts';
@@ -23,8 +23,10 @@ import { nextTickOf, tick } from './housekeeping.ts';
 import { newsFor } from './replication/key-changes.ts';
 import { addRecord } from './log/record-log.ts';
 import { isAboutLeases } from './peers/messages.ts';
+import { noteDamage } from './replication/damage.ts';
 import { dropHeld } from './replication/leases.ts';
 import { checkReplica } from './replication/replica.ts';
+import { scrubDueAt, scrubSome, timeSlice } from './scrub.ts';
 import { askOthers } from './serving/parked.ts';
 import { onSnapshotWish, tendPauses } from './serving/backup/pause.ts';
 import { onRequests, resumeParked } from './serving/requests.ts';
@@ -42,6 +44,8 @@ import {
 export function step(state: State, input: Input): readonly Effect[] {
   state.host.now = input.now;
   state.host.wall = input.wall;
+  timeSlice(state);
+  tellDamage(state);
   if (input.kind === 'tick') {
     if (input.busyAt !== undefined) state.host.busy.note(state.host.self.slave, input.busyAt);
     tick(state);
@@ -49,11 +53,14 @@ export function step(state: State, input: Input): readonly Effect[] {
   } else if (input.kind === 'turn') for (const arrival of input.inputs) onArrival(state, arrival);
   else if (input.kind === 'snapshot') onSnapshotWish(state, input.wish);
   else if (input.kind === 'step-down') askToStop(state, input.kind);
+  else if (input.kind === 'damaged') noteDamage(state.host, undefined, input.why);
   else dispatch(state, input);
   endCalm(state);
   tendPauses(state);
   resumeParked(state);
   askOthers(state);
+  tellDamage(state);
+  state.nextTick = sooner(state.nextTick, scrubDueAt(state));
   if (!isQuiet(input)) lookSoon(state, input);
   if (state.resting.size > 0) lookAfterRest(state);
   if (state.host.fills.length > 0) state.nextTick = input.now;
@@ -75,7 +82,7 @@ export const wakeAt = (state: State): Instant => state.nextTick;
 
 function dispatch(
   state: State,
-  input: Exclude<Input, { kind: 'tick' | 'turn' | 'snapshot' | 'step-down' }>,
+  input: Exclude<Input, { kind: 'tick' | 'turn' | 'snapshot' | 'step-down' | 'damaged' }>,
 ): void {
   switch (input.kind) {
     case 'requests':
@@ -87,8 +94,6 @@ function dispatch(
       return onControl(state, input.message);
     case 'durable':
       return onDurable(state, input.store);
-    case 'damaged':
-      return onDamaged(state, input.why);
     case 'leave':
       return onLeave(state);
     case 'slept':
@@ -147,7 +152,10 @@ const isAboutTime = (arrival: Arrival): boolean =>
   arrival.kind === 'peer' && arrival.messages.every(isAboutLeases);
 
 function onDurable(state: State, store: StoreName): void {
-  if (store === 'tables') return state.tablesUnderWay.shift()?.(state.host);
+  if (store === 'tables') {
+    state.tablesUnderWay.shift()?.(state.host);
+    return scrubSome(state);
+  }
   const continuations = state.underWay.shift() ?? [];
   state.host.commitsUnderWay -= 1;
   for (const then of continuations) then(state.host);

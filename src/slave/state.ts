@@ -15,7 +15,7 @@ import { prng } from '../common/util/prng.ts';
 import type { Failure, Reply } from '../common/reply.ts';
 import type { Happening } from '../common/runner.ts';
 import type { Change, RangeLimit, TableStore } from '../common/store/ordered-store.ts';
-import { type Instant, NEVER, type Stamp } from '../common/time.ts';
+import { after, type Instant, NEVER, type Stamp } from '../common/time.ts';
 import type { Member, View } from '../common/view.ts';
 import { type Maxmemory, NO_MAXMEMORY } from '../common/maxmemory.ts';
 import type { Move } from '../common/move.ts';
@@ -44,6 +44,8 @@ export interface Config {
   readonly logKeepBytes: number;
   /** The most bytes per second that are copied to learners; 0: no limit. */
   readonly copyRate: number;
+  /** How often a pass of the scrub begins, at most. Left out: as the setting does by default. */
+  readonly scrubIntervalMs?: number;
   /** How much of a snapshot is sent at once. Left out: as much as suits a link. */
   readonly copyPart?: RangeLimit;
   /** The memory for what was lately read. Left out: as much as suits a server. */
@@ -77,7 +79,7 @@ export type Input = Timed &
     /** The computer slept, or its wall clock was set. Leases that were held may be over (P5). */
     | { readonly kind: 'slept' }
     | { readonly kind: 'space'; readonly isLow: boolean }
-    /** The store has found damage of which it is not known what partitions it concerns (K2). */
+    /** The store has found damage. The scrub finds out which tables it concerns (K2). */
     | { readonly kind: 'damaged'; readonly why: string }
     /** Whether anybody wants to hear which keys change. */
     | { readonly kind: 'news'; readonly wanted: WantedNews }
@@ -173,6 +175,22 @@ export interface Sweep {
   readonly logged: Map<Partition, number>;
 }
 
+/** How far the scrub has come (`scrub.ts`). */
+export interface Scrub {
+  readonly intervalMs: number;
+  /** The partition whose turn it is. Undefined: no pass is under way. */
+  next: number | undefined;
+  begunAt: Instant;
+  /** When the next slice may be read. */
+  dueAt: Instant;
+  /** When the last slice began, until the next step has seen how long it took. */
+  slicedAt: Instant | undefined;
+  /** Of a usual slice, which the next one may have. */
+  share: number;
+  /** When the last pass ended. */
+  endedAt: Stamp | undefined;
+}
+
 export interface State {
   readonly config: Config;
   readonly host: Host;
@@ -204,6 +222,8 @@ export interface State {
   /** By the names under which their parts are asked for, and how many there have been. */
   readonly longAnswers: { readonly open: Map<string, LongAnswer>; count: number };
   isRegistered: boolean;
+  /** Whether the coordination server decides what becomes of a damaged slave. */
+  isDamageTended: boolean;
   /** Whether the coordination server has said anything over the present link. The first thing answers a registration. */
   hasHeard: boolean;
   /** What the last registration has said that this slave is a member of. */
@@ -221,6 +241,7 @@ export interface State {
   /** Whether anything has happened since the last report. */
   isReportDue: boolean;
   readonly sweep: Sweep;
+  readonly scrub: Scrub;
   /** The cluster's bound, and this slave's share while there is one. */
   maxmemory: Maxmemory;
   share: Share | undefined;
@@ -270,6 +291,7 @@ function newHost(config: Config, tables: TableStore, { now, wall }: Timed): Host
     heldBytes: 0,
     fills: new Deque(),
     pace: newPace(config.copyRate, now, config.copyPart),
+    checked: new Set(),
     copiedBytes: 0,
     samples: { times: NO_WRITES, durations: emptyHistogram(), next: now },
     released: new Set(),
@@ -280,6 +302,19 @@ function newHost(config: Config, tables: TableStore, { now, wall }: Timed): Host
     recency: undefined,
   };
 }
+
+const SCRUB_INTERVAL_MS = 30_000;
+
+/** The start has just checked all records, so the first pass waits for an interval. */
+const newScrub = ({ scrubIntervalMs: intervalMs = SCRUB_INTERVAL_MS }: Config, now: Instant): Scrub => ({
+  intervalMs,
+  next: undefined,
+  begunAt: now,
+  dueAt: after(now, intervalMs),
+  slicedAt: undefined,
+  share: 1,
+  endedAt: undefined,
+});
 
 export function init(config: Config, tables: TableStore, at: Timed): State {
   const { now } = at;
@@ -301,6 +336,7 @@ export function init(config: Config, tables: TableStore, at: Timed): State {
     pauses: new Map(),
     longAnswers: { open: new Map(), count: 0 },
     isRegistered: false,
+    isDamageTended: true,
     hasHeard: false,
     named: [],
     isLeaving: false,
@@ -312,6 +348,7 @@ export function init(config: Config, tables: TableStore, at: Timed): State {
     reportedAt: now,
     isReportDue: true,
     sweep: { at: now, last: -1, isBehind: false, logged: new Map() },
+    scrub: newScrub(config, now),
     maxmemory: NO_MAXMEMORY,
     move: undefined,
     share: undefined,

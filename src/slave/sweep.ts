@@ -10,6 +10,7 @@ import { keepsExpired } from '../common/move.ts';
 import { stamp, type Stamp } from '../common/time.ts';
 import { Draft } from '../redis/keyspace/draft.ts';
 import { isHeldBack } from './migration/sender.ts';
+import { unlessBroken } from './replication/damage.ts';
 import { isAuthority, isOpen, type Replica, stampNow } from './replication/replica.ts';
 import { isPaused } from './serving/backup/pause.ts';
 import { removeFields } from './serving/field-notes.ts';
@@ -42,6 +43,7 @@ const isAbandoned = (key: Key): boolean => databaseOf(key) === ABANDONED;
 export function sweepWithin(state: State): number {
   const { host, replicas } = state;
   let least = Infinity;
+  if (host.damage !== undefined) return least;
   for (const replica of replicas) {
     if (replica === undefined || !isOpen(replica)) continue;
     least = Math.min(least, nextExpiryOf(replica.table) - dueBefore(state, stampNow(replica, host)));
@@ -58,9 +60,11 @@ export function sweepSome(state: State, replicas: readonly Replica[]): void {
   const turn = new Turn(state);
   let left = BUDGET;
   for (const replica of inTurn(ready, sweep.last)) {
-    if (left <= 0) break;
+    if (left <= 0 || host.damage !== undefined) break;
     sweep.last = replica.partition;
-    left -= SEARCH_COST + removeFrom(state, turn, replica, left);
+    const budget = left;
+    left -=
+      SEARCH_COST + (unlessBroken(host, replica.table, () => removeFrom(state, turn, replica, budget)) ?? 0);
   }
   turn.propose();
   sweep.isBehind = left <= 0 || (sweep.isBehind && ready.length < due.length);

@@ -159,6 +159,7 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
     ownerNonce: names,
   }),
   fc.record({ ...kind('drop-grow'), partition: partitions, epoch: epochs }),
+  fc.record({ ...kind('irreplaceable'), partitions: lists(partitions) }),
   fc.record(kind('rebuild')),
   fc.record(kind('buried')),
   fc.record({ ...kind('busy'), slaves: fc.array(slaves, { maxLength: 5 }) }),

@@ -4,6 +4,7 @@ import type { Status } from '../../common/message/admin.ts';
 import { zonesIn } from '../../common/text/machines-text.ts';
 import { availabilityFindings } from './availability.ts';
 import { errorFindings } from './client-errors.ts';
+import { damageFindings } from './damage.ts';
 import { type Finding, levels } from './finding.ts';
 import { maintenanceFindings } from './maintenance.ts';
 import { networkFindings } from './network.ts';
@@ -16,7 +17,15 @@ const YOUNG_MS = 10_000;
 
 /** The most urgent one is first. */
 export const diagnose = (seen: Observations): readonly Finding[] =>
-  [availabilityFindings, zoneFindings, networkFindings, resourceFindings, maintenanceFindings, errorFindings]
+  [
+    damageFindings,
+    availabilityFindings,
+    zoneFindings,
+    networkFindings,
+    resourceFindings,
+    maintenanceFindings,
+    errorFindings,
+  ]
     .flatMap((findingsOf) => findingsOf(seen))
     .sort((a, b) => levels.indexOf(a.level) - levels.indexOf(b.level));
 

@@ -15,6 +15,7 @@ export type Check =
   | 'versions'
   | 'clocks'
   | 'disk'
+  | 'damage'
   | 'fsync'
   | 'memory'
   | 'backups'

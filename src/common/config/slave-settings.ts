@@ -138,6 +138,17 @@ export const slaveSettings = {
     what: 'whether to rewrite the directory for earlier versions, and exit',
     why: 'For rolling back an upgrade. Stop the slave first.',
   },
+  scrubIntervalMs: {
+    kind: 'integer',
+    option: 'scrub-interval',
+    group: 'Advanced',
+    preset: 30_000,
+    min: 100,
+    max: 2_592_000_000,
+    unit: 'ms',
+    what: 'ms after which a slave checks all its data again; with much data, one slow pass follows the other',
+    why: 'Damage must be found while other replicas are sound. The scrub takes about 2 % of one processor at most.',
+  },
   logKeepBytes: {
     kind: 'integer',
     option: 'log-keep',

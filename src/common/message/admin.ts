@@ -79,6 +79,10 @@ export interface SlaveStatus {
   readonly durability?: 'fsync' | 'os';
   /** `low`: the disk is almost full, and the slave refuses writes that need more space. */
   readonly space?: 'ok' | 'low';
+  /** Only while its data is damaged: what was found first, and the partitions that are known to be concerned. */
+  readonly damage?: { readonly why: string; readonly partitions: readonly number[] };
+  /** When its scrub last ended a pass over all its data, in milliseconds since 1970 by its clock. Left out before the first one. */
+  readonly scrubbedAt?: number;
   /** How long writes took for which it was the owner, since it started. */
   readonly writeTimes?: WriteTimes;
   /** How often its own clients were told that the outcome of a write is not known, since it started. */
@@ -287,6 +291,8 @@ export type EventKind =
   | 'heard'
   | 'declared-dead'
   | 'disk-failed'
+  | 'damaged'
+  | 'rebuilding'
   | 'fenced'
   | 'promoted'
   | 'handed-over'
@@ -336,6 +342,8 @@ const slaveStatus = record<SlaveStatus>({
   commands: optional(count),
   durability: optional(oneOf('fsync', 'os')),
   space: optional(oneOf('ok', 'low')),
+  damage: optional(record<NonNullable<SlaveStatus['damage']>>({ why: phrase, partitions: all(count) })),
+  scrubbedAt: optional(count),
   writeTimes: optional(writeTimes),
   uncertain: optional(uncertainCounts),
   usage: optional(usage),

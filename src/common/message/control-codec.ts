@@ -43,6 +43,7 @@ import { uncertainCounts } from './uncertain-count.ts';
 import { type UsageReport, usageReport } from './usage.ts';
 import type {
   AdoptedConfiguration,
+  DamageReport,
   FenceAnswer,
   FromSlave,
   KeeperClaim,
@@ -170,6 +171,8 @@ const wish = record<Wish>({
 const program = record<Program>({ version: phrase, protocol: count, level });
 const keeper = record<KeeperClaim>({ store, mark, proof: phrase });
 
+const damage = { partitions: perPartition(partition), why: phrase };
+
 const lines = list(text(USERS_BYTES_MAX), USERS_BYTES_MAX);
 /** Texts of clients, with a character for each byte. */
 const words = list(text(WORD_MAX), USERS_BYTES_MAX);
@@ -217,6 +220,7 @@ const fromSlave = union<FromSlave>({
     zone,
     epoch,
     adopted: perPartition(adopted),
+    damaged: optional(record<DamageReport>(damage)),
     keeper: optional(keeper),
     proof: optional(phrase),
   },
@@ -237,6 +241,7 @@ const fromSlave = union<FromSlave>({
     outOfSync: optional(count),
     isStopping: optional(flag),
     isLowOnSpace: flag,
+    scrubbedAt: optional(ms),
     commands: count,
     copiedBytes: count,
     writeTimes,
@@ -252,7 +257,7 @@ const fromSlave = union<FromSlave>({
   'hand-over': {},
   'step-down': {},
   leaving: {},
-  damaged: { partitions: perPartition(partition), why: phrase },
+  damaged: damage,
   failed: { why: phrase },
 });
 
@@ -273,7 +278,7 @@ const toServer = union<ToServer>({
 });
 
 const toSlave = union<ToSlave>({
-  registered: { clusterId: name, view, heartbeatKey: optional(phrase) },
+  registered: { clusterId: name, view, tendsDamage: optional(flag), heartbeatKey: optional(phrase) },
   refused: { why: phrase, isFinal: flag, leader: optional(phrase) },
   view: {
     epoch,
@@ -301,6 +306,7 @@ const toSlave = union<ToSlave>({
   'drain-refused': { why: phrase },
   drained: {},
   'stepped-down': {},
+  irreplaceable: { partitions: perPartition(partition) },
   rebuild: {},
   buried: {},
   busy: { slaves: perSlave(slave) },
@@ -341,6 +347,7 @@ const TYPES = {
   'hand-over': TO_SERVER,
   leaving: TO_SERVER,
   damaged: TO_SERVER,
+  irreplaceable: FROM_SERVER,
   rebuild: FROM_SERVER,
   failed: TO_SERVER,
   registered: FROM_SERVER,

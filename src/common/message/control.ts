@@ -39,6 +39,14 @@ export interface Program {
   readonly level?: number;
 }
 
+/** A slave's tables are damaged, and its WAL can still be followed (K2). */
+export interface DamageReport {
+  /** Those whose tables are known to be damaged. It may be none: the slave stores no checkpoint in any case. */
+  readonly partitions: readonly Partition[];
+  /** What was found first. */
+  readonly why: string;
+}
+
 export interface Registration {
   readonly kind: 'register';
   /** Undefined if the store has never belonged to a cluster. */
@@ -70,6 +78,8 @@ export interface Registration {
   readonly epoch: Epoch;
   /** The configurations that it has adopted. They may reveal a grow that the journal has not heard of. */
   readonly adopted: readonly AdoptedConfiguration[];
+  /** Undefined if it knows of no damage. */
+  readonly damaged?: DamageReport | undefined;
   /** Its copy of the coordination server's journal, or the place for one. Undefined if it has none. */
   readonly keeper?: KeeperClaim | undefined;
   /** Shows that the store is its own (I8), in base64. It is added when the message is sent. */
@@ -135,6 +145,8 @@ export interface SlaveReport {
   /** Its process has been told to stop. Left out if not. */
   readonly isStopping?: boolean | undefined;
   readonly isLowOnSpace: boolean;
+  /** When its scrub last ended a pass, by its wall clock. Left out before the first one. */
+  readonly scrubbedAt?: number | undefined;
   readonly commands: number;
   /** The bytes of keys and values that it has sent to learners since it started, repetitions included. */
   readonly copiedBytes: number;
@@ -190,8 +202,8 @@ export type FromSlave =
   | { readonly kind: 'step-down' }
   /** The slave stops now. */
   | { readonly kind: 'leaving' }
-  /** Its tables of these partitions are damaged, and its WAL is whole (K2). It names all of them each time. */
-  | { readonly kind: 'damaged'; readonly partitions: readonly Partition[]; readonly why: string }
+  /** It replaces what the slave has said before. */
+  | ({ readonly kind: 'damaged' } & DamageReport)
   /** Its disk has failed, so the data in this store must not be trusted again (I3). */
   | { readonly kind: 'failed'; readonly why: string };
 
@@ -199,6 +211,8 @@ export interface Welcome {
   readonly kind: 'registered';
   readonly clusterId: string;
   readonly view: WireView;
+  /** Whether it decides what becomes of damaged slaves. Earlier versions do not. */
+  readonly tendsDamage?: boolean | undefined;
   /** Signs the heartbeats of this start of the slave, in hex. It is added when the message is sent. */
   readonly heartbeatKey?: string | undefined;
 }
@@ -264,6 +278,8 @@ export type ToSlave =
   | { readonly kind: 'quarantine'; readonly slave: SlaveId; readonly command: number }
   /** The answer to `functions`. Without a refusal, the change is in force at every server. */
   | { readonly kind: 'functions-done'; readonly number: number; readonly refusal?: string | undefined }
+  /** No member that is less damaged can take these partitions over from this damaged slave, so its clients need not wait (K3). */
+  | { readonly kind: 'irreplaceable'; readonly partitions: readonly Partition[] }
   /** Others have all that this damaged slave holds. It sets its data aside, and joins again as an empty store (K4). */
   | { readonly kind: 'rebuild' }
   /** The slave has been declared dead and others have taken its place. It must register again. */

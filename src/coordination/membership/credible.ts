@@ -22,7 +22,7 @@ const none = (): readonly Partition[] => [];
 
 /** The partitions that a message is about. */
 const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => readonly Partition[] } = {
-  register: ({ adopted }) => each(adopted),
+  register: ({ adopted, damaged }) => [...each(adopted), ...(damaged?.partitions ?? [])],
   fenced: ({ answers }) => each(answers),
   outdated: one,
   serving: ({ items }) => each(items),

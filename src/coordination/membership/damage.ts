@@ -1,11 +1,139 @@
-/** Slaves whose tables are damaged. */
-import type { SlaveId } from '../../common/ids.ts';
-import type { FromSlave } from '../../common/message/control.ts';
-import type { State } from '../state.ts';
+/**
+ * Slaves whose tables are damaged (K4). The question is asked again before each plan.
+ *
+ *     each of its partitions has a sound member    its store is failed ─► durable ─► `rebuild`: it returns as an empty store
+ *     otherwise                                    it stays, and is removed wherever another member is less damaged
+ *
+ * A damaged slave may hold all that is left of a partition. So it is sent away only for members that are connected, and have said
+ * with their registration that they are sound. It is declared dead in the same step, so that no fence can count on it afterwards.
+ */
+import type { Partition, SlaveId } from '../../common/ids.ts';
+import type { DamageReport } from '../../common/message/control.ts';
+import { hasMember, type Member, sameMember } from '../../common/view.ts';
+import { isAwaited } from '../reconfiguration/fencing.ts';
+import { namedIn } from '../reconfiguration/holders.ts';
+import { headChangeOf } from '../reconfiguration/results.ts';
+import {
+  configurationAt,
+  type Damaged,
+  type LinkId,
+  note,
+  partitionsText,
+  sendTo,
+  type Session,
+  type State,
+  traitsOf,
+} from '../state.ts';
 
-export function onDamaged(state: State, slave: SlaveId, message: FromSlave & { kind: 'damaged' }): void {
+/** How bad a member is for a partition. Damage elsewhere leaves its table readable, but it stores no more checkpoints. */
+const HARM = { none: 0, elsewhere: 1, here: 2 } as const;
+
+export function onDamaged(state: State, slave: SlaveId, { partitions, why }: DamageReport): void {
   const session = state.sessions.get(slave);
   if (session === undefined) return;
-  session.damaged = { partitions: new Set(message.partitions), why: message.why };
+  const where = partitions.length === 0 ? '' : ` in ${partitionsText(partitions.length)}`;
+  if (session.damaged === undefined)
+    note(state, 'damaged', `${slave} has damaged data${where}: ${why}`, { level: 'warn', slave });
+  // The slave has forgotten what it was told if it has just registered, so that is said again.
+  session.damaged = { partitions: new Set(partitions), why, irreplaceable: undefined };
   state.mustPlan = true;
 }
+
+/** Returns the slaves that are to be rebuilt. The caller declares them dead. */
+export function tendDamaged(state: State): readonly SlaveId[] {
+  if (!state.mustPlan || state.now < state.planFrom || state.now < state.planAgainFrom) return [];
+  const leaving: SlaveId[] = [];
+  for (const session of state.sessions.values()) {
+    if (session.damaged === undefined || !session.isWelcome) continue;
+    const held = partitionsOf(state, session);
+    if (held.every((partition) => canDoWithout(state, session, partition))) {
+      sendAway(state, session);
+      leaving.push(session.slave);
+    } else keep(state, session, session.damaged, held);
+  }
+  return leaving;
+}
+
+/** The slave hears of it when it is durable that its store is failed. So a leader that was deposed sends nobody away. */
+export function orderRebuild(state: State, link: LinkId): void {
+  state.changes.push(headChangeOf(state));
+  state.continuations.push(() => state.effects.push({ kind: 'send', link, message: { kind: 'rebuild' } }));
+}
+
+function sendAway(state: State, session: Session): void {
+  const { slave, store, link } = session;
+  state.failedStores.add(store);
+  note(state, 'rebuilding', `${slave} sets its damaged data aside, and is rebuilt from other replicas`, {
+    slave,
+  });
+  // Without a link, it hears of it when it registers again.
+  if (link === undefined) return void state.changes.push(headChangeOf(state));
+  orderRebuild(state, link);
+  // It is not told that it is dead, or it would register again meanwhile.
+  state.links.delete(link);
+  session.link = undefined;
+}
+
+function keep(state: State, session: Session, damaged: Damaged, held: readonly Partition[]): void {
+  for (const partition of held)
+    if (mayLeave(state, session, partition))
+      state.unfit.set(partition, (state.unfit.get(partition) ?? new Set()).add(session.slave));
+  const partitions = held.filter((partition) => isIrreplaceable(state, session, partition));
+  if (damaged.irreplaceable?.join() === partitions.join()) return;
+  damaged.irreplaceable = partitions;
+  sendTo(state, session.slave, { kind: 'irreplaceable', partitions });
+}
+
+/** Those of which it is a member, or may have become one as a learner. */
+function partitionsOf(state: State, self: Member): readonly Partition[] {
+  const isHeld = (partition: Partition): boolean => {
+    const intention = state.intentions.get(partition);
+    const named = [...membersOf(state, partition), ...(intention === undefined ? [] : namedIn(intention))];
+    return named.some((member) => sameMember(member, self));
+  };
+  // An index of configurations is a partition.
+  return state.view.configurations.map((_, index) => index as Partition).filter(isHeld);
+}
+
+/** By what will be durable before anything that this step writes. */
+const membersOf = (state: State, partition: Partition): readonly Member[] =>
+  (state.concluding.get(partition) ?? configurationAt(state, partition)).members;
+
+function harmOf(session: Session | undefined, partition: Partition): number {
+  if (session?.damaged === undefined) return HARM.none;
+  return session.damaged.partitions.has(partition) ? HARM.here : HARM.elsewhere;
+}
+
+/** The other members that are connected, and have all that was acknowledged. */
+function othersOf(state: State, { slave: self }: Session, partition: Partition): readonly Session[] {
+  return membersOf(state, partition).flatMap((member) => {
+    const session = state.sessions.get(member.slave);
+    const isHere = isAwaited(state, member) && session?.link !== undefined;
+    const isFit = state.unfit.get(partition)?.has(member.slave) !== true;
+    return member.slave !== self && isHere && isFit ? [session] : [];
+  });
+}
+
+/** Whether the partition goes on if this member is gone at once. Members that govern themselves may be changing their list. */
+function canDoWithout(state: State, session: Session, partition: Partition): boolean {
+  const sound = othersOf(state, session, partition).filter(({ damaged }) => damaged === undefined);
+  if (!traitsOf(state).isSelfGoverned) return sound.length > 0;
+  return 2 * sound.length > membersOf(state, partition).length && !state.wishes.has(partition);
+}
+
+/** Whether the partition is better off with a list that lacks this member. */
+function mayLeave(state: State, session: Session, partition: Partition): boolean {
+  const configuration = configurationAt(state, partition);
+  const others = othersOf(state, session, partition);
+  const areEnough = !traitsOf(state).isSelfGoverned || 2 * others.length > configuration.members.length - 1;
+  const hasBetter = others.some((other) => harmOf(other, partition) < harmOf(session, partition));
+  return hasMember(configuration, session) && areEnough && hasBetter;
+}
+
+/** A member that is alive and has not registered yet is worth waiting for. */
+const isIrreplaceable = (state: State, session: Session, partition: Partition): boolean =>
+  !membersOf(state, partition).some(
+    (member) =>
+      isAwaited(state, member) &&
+      harmOf(state.sessions.get(member.slave), partition) < harmOf(session, partition),
+  );

@@ -21,6 +21,7 @@ import { askFence } from '../reconfiguration/fencing.ts';
 import { step as stepTally } from '../liveness/heartbeat-tally.ts';
 import { OTHER_COPIES, slaveChange } from '../journal.ts';
 import { canJudgeJournal } from './credible.ts';
+import { onDamaged, orderRebuild } from './damage.ts';
 import { next } from './stages.ts';
 import { noteReturn } from './grace.ts';
 import { lookForMissing } from './missing.ts';
@@ -140,6 +141,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
   lookForMissing(state, message);
   setRecord(state, record);
   open(state, link, message);
+  if (message.damaged !== undefined) onDamaged(state, message.slave, message.damaged);
   if (isStart) doubt(state, message);
   state.changes.push(slaveChange(record));
   state.continuations.push(() => {
@@ -147,7 +149,9 @@ function admit(state: State, link: LinkId, message: Registration): void {
   });
 }
 
-function refuse(state: State, link: LinkId, { slave }: Registration, refusal: Refusal): void {
+function refuse(state: State, link: LinkId, { slave, store, damaged }: Registration, refusal: Refusal): void {
+  // It has not heard the order. The codec has checked the store's form.
+  if (damaged !== undefined && state.failedStores.has(store as StoreId)) return orderRebuild(state, link);
   const { why, isFinal, needsHelp } = refusal;
   state.effects.push({ kind: 'send', link, message: { kind: 'refused', why, isFinal } });
   if (isFinal) noteSeldom(state, 'refused', `${slave} refused: ${why}`, { level: 'warn', slave });
@@ -329,7 +333,12 @@ function welcome(state: State, link: LinkId, message: Registration): boolean {
   if (session?.link !== link) return false;
   session.isWelcome = true;
   tellUsers(state, slave);
-  sendTo(state, slave, { kind: 'registered', clusterId: state.view.clusterId, view: wireOf(state.view) });
+  sendTo(state, slave, {
+    kind: 'registered',
+    clusterId: state.view.clusterId,
+    view: wireOf(state.view),
+    tendsDamage: true,
+  });
   for (const { partition, configuration } of message.adopted) {
     if (configuration.epoch > (state.view.configurations[partition]?.epoch ?? Infinity))
       onGrown(state, slave, partition, configuration);

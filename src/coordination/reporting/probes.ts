@@ -52,6 +52,7 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): s
   const own = machines.find(({ servers }) => asker && servers.some(({ keeper }) => keeper === asker));
   const why =
     whyUnavailable(state) ??
+    whyDamaged(state) ??
     whyNoSecond(state, machines) ??
     whyInDoubt(state, contacts) ??
     firstOf(own?.slaves ?? [], (slave) => whyIncomplete(state, slave)) ??
@@ -91,6 +92,9 @@ function whyUnavailable(state: State): string | undefined {
   if (healthOf(state) !== 'unavailable') return undefined;
   return `unavailable: ${state.view.slaves.size === 0 ? 'no slave has joined yet' : newsOf(state, 'unavailable')}`;
 }
+
+const whyDamaged = ({ sessions }: State): string | undefined =>
+  firstOf(sessions.values(), ({ slave, damaged }) => damaged && `slave ${slave} has damaged data`);
 
 function whyNoSecond(state: State, machines: readonly Machine[]): string | undefined {
   const hasOneCopy = wantedCopies(state) === 1 || state.view.slaves.size === 1;

@@ -184,7 +184,7 @@ function keysOf({ view, sessions }: State, held: ReadonlyMap<SlaveId, Held>): nu
 
 function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, previous: 0 }): SlaveStatus {
   const { id, pid, host, port, peerPort, stage, zone } = record;
-  const { report, program } = state.sessions.get(id) ?? {};
+  const { report, program, damaged } = state.sessions.get(id) ?? {};
   return {
     id,
     pid,
@@ -196,17 +196,19 @@ function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, p
     own: { partitions: held.own, keys: report?.ownKeys ?? 0 },
     previous: { partitions: held.previous, keys: report?.previousKeys ?? 0 },
     ...(report === undefined ? {} : reported(report)),
+    ...(damaged && { damage: { why: damaged.why, partitions: [...damaged.partitions] } }),
   };
 }
 
 const reported = (report: SlaveReport): Partial<SlaveStatus> => {
-  const { commands, isLowOnSpace, writeTimes, uncertain, ownElsewhere } = report;
+  const { commands, isLowOnSpace, writeTimes, uncertain, ownElsewhere, scrubbedAt } = report;
   return {
     commands,
     space: isLowOnSpace ? 'low' : 'ok',
     writeTimes,
     ...(uncertain && { uncertain }),
     ...(ownElsewhere && { ownElsewhere }),
+    ...(scrubbedAt !== undefined && { scrubbedAt }),
   };
 };
 

@@ -1,6 +1,7 @@
 /** A slave's place in its cluster, derived from its state: what it registers with, and whether it is alone. */
 import type { Registration } from '../../common/message/control.ts';
 import type { Instant } from '../../common/time.ts';
+import { damageReportOf } from '../damage.ts';
 import { isAuthority } from '../replication/replica.ts';
 import { oathsOf, replicasOf, type State } from '../state.ts';
 
@@ -11,6 +12,7 @@ export function registrationOf(state: State, particulars: Particulars): Registra
   const { slave, store } = state.config.self;
   const oaths = oathsOf(state);
   state.named = oaths.adopted;
+  const damaged = damageReportOf(state);
   return {
     kind: 'register',
     ...particulars,
@@ -18,6 +20,7 @@ export function registrationOf(state: State, particulars: Particulars): Registra
     store,
     isLeaving: state.isLeaving,
     ...oaths,
+    ...(damaged && { damaged }),
   };
 }
 

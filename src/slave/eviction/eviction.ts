@@ -16,6 +16,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { evicted } from '../../redis/commands/events.ts';
 import { Draft } from '../../redis/keyspace/draft.ts';
 import { isHeldBack } from '../migration/sender.ts';
+import { unlessBroken } from '../replication/damage.ts';
 import { isFull } from '../replication/history.ts';
 import { isAuthority, isOpen, type Replica } from '../replication/replica.ts';
 import { isPaused } from '../serving/backup/pause.ts';
@@ -31,16 +32,21 @@ const BUDGET = 16_384;
 /** What it costs to delete a record, counted in those that are read. */
 const DELETION_COST = 4;
 
-/** The share as it is now. Undefined: there is no bound. */
+/** The share as it is now. Undefined: there is no bound, or the slave is damaged and writes nothing. */
 export function currentShare(state: State): Share | undefined {
   const { host, view, maxmemory } = state;
-  if (maxmemory.bytes === 0 || view === undefined || !supports(view, 'eviction')) {
+  if (
+    maxmemory.bytes === 0 ||
+    view === undefined ||
+    !supports(view, 'eviction') ||
+    host.damage !== undefined
+  ) {
     state.share = host.recency = undefined;
     return undefined;
   }
   const share = state.share?.maxmemory.policy === maxmemory.policy ? state.share : new Share(maxmemory, host);
   share.maxmemory = maxmemory;
-  share.refresh(view, state.replicas);
+  unlessBroken(host, undefined, () => share.refresh(view, state.replicas));
   state.share = share;
   host.recency = share.victims.recency;
   return share;
@@ -74,7 +80,8 @@ export class Eviction {
 
   /** Until no more than so many bytes are too much, as far as this step can. */
   freeDownTo(excessBytes: number): void {
-    while (this.#share.excessBytes > excessBytes && this.#budget.left > 0) {
+    const { host } = this.#state;
+    while (this.#share.excessBytes > excessBytes && this.#budget.left > 0 && host.damage === undefined) {
       noteProgress();
       const tallies = (this.#writable ??= this.#findWritable());
       if (this.#removeAbandoned(tallies)) continue;
@@ -135,7 +142,7 @@ export function evictSome(state: State): void {
   const share = currentShare(state);
   if (share === undefined || isPaused(state)) return;
   const turn = new Turn(state);
-  new Eviction(state, share, turn).freeDownTo(0);
+  unlessBroken(state.host, undefined, () => new Eviction(state, share, turn).freeDownTo(0));
   turn.propose();
   share.backlogBytes = Math.min(share.backlogBytes, share.excessBytes);
 }
@@ -146,6 +153,7 @@ export const isEvictionDue = ({ share }: State): boolean =>
 
 /** For tests and the simulator. */
 export function checkTallies({ share, host }: State): void {
+  if (host.damage !== undefined) return;
   for (const tally of share?.tallies.values() ?? []) {
     if (!tally.isCurrent || !isOpen(tally.replica)) continue;
     const { bytes, keys, expiring } = new Tally(host.tables, tally.replica);

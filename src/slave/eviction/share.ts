@@ -9,6 +9,7 @@
 import type { Key, Partition } from '../../common/ids.ts';
 import type { Maxmemory } from '../../common/maxmemory.ts';
 import type { View } from '../../common/view.ts';
+import { noteBroken } from '../replication/damage.ts';
 import type { Host, Replica } from '../replication/replica.ts';
 import type { StoredValue } from '../storage/record.ts';
 import { Tally } from './tally.ts';
@@ -76,12 +77,17 @@ export class Share {
   }
 
   /** The owner is about to write this. `stored` undefined: the key is deleted. */
-  note({ partition }: Replica, key: Key, stored: StoredValue | undefined): void {
+  note({ partition, table }: Replica, key: Key, stored: StoredValue | undefined): void {
     const tally = this.tallies.get(partition);
     // Otherwise the next count finds it.
     if (tally?.isCurrent !== true) return;
     const before = tally.bytes;
-    tally.note(key, stored);
+    try {
+      tally.note(key, stored);
+    } catch (error) {
+      // The write is half in its entry, and does not depend on this record. A damaged slave needs no tally.
+      noteBroken(this.#host, table, error);
+    }
     this.usedBytes += tally.bytes - before;
     const { recency } = this.victims;
     if (stored === undefined || recency === undefined) return;

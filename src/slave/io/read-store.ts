@@ -19,13 +19,14 @@ export async function readStore(
   try {
     const taken = await takeIdentity(store, config);
     const { slave, store: id } = taken.identity;
-    const { logKeepBytes, copyRate } = config;
+    const { logKeepBytes, copyRate, scrubIntervalMs } = config;
     const state = init(
       {
         self: { slave, store: id },
         nonce,
         logKeepBytes,
         copyRate,
+        scrubIntervalMs,
         scripts: interpreterFor(log),
         onBug: bugsTo(log),
       },

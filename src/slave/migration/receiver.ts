@@ -50,6 +50,8 @@ const isRepeated = ({ grow, epoch }: Begin, learning: Learning): boolean =>
   grow === learning.grow && epoch <= learning.base;
 
 function startLesson(replica: Replica, owner: Member, begin: Begin, host: Host): void {
+  // It could store nothing (K2).
+  if (host.damage !== undefined) return;
   const { mode, base, epoch, grow } = begin;
   const lesson = { grow, base: epoch, owner, next: 0, begin: base };
   if (mode === 'onward' && samePosition(base, replica.table.applied) && isRetired(replica))

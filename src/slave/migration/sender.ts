@@ -27,6 +27,8 @@ import type { Grow, Owner } from '../replication/role.ts';
 import type { Member } from '../../common/view.ts';
 import { hasRoom, nextInTurn, noteAnswered, noteSent, transferMsOf, wait } from './pace.ts';
 import { snapshotPart, type SnapshotPart } from '../storage/snapshot-part.ts';
+import { unlessBroken } from '../replication/damage.ts';
+import { advanceCheck, beginCheck, isSourceSound } from './source-check.ts';
 
 /** New writes are held back for at most this long while a learner is nearly level. Then they go on, and are held back again later. */
 const HOLD_BACK_MS = 100;
@@ -76,6 +78,8 @@ export function startGrow(
     from: undefined,
     next: undefined,
     isLastPart: false,
+    check: undefined,
+    checkedAt: host.now,
     partMs: 0,
     isWaiting: false,
     askedAt: host.now,
@@ -121,6 +125,8 @@ export function onCopyOffer(
   const isAwaited = grow?.epoch === number && grow.learner.member.slave === from;
   if (!isAwaited || grow.stage !== 'copying' || grow.part !== -1) return;
   const leadsOn = has.seq > 0 && has.seq <= committed && log.has(has);
+  // What the learner has may be the last sound copy, so it is not wiped for one that cannot be made (K5).
+  if (!leadsOn && replica.table.isDamaged) return;
   grow.mode = leadsOn ? 'onward' : 'anew';
   grow.begin = leadsOn ? has : replica.table.applied;
   begin(replica, grow, host);
@@ -185,9 +191,13 @@ function streamAfter(replica: Replica, grow: Grow, seq: number, host: Host): voi
 function sendPart(replica: Replica, grow: Grow, host: Host): void {
   const { partition, committed } = replica;
   if (!hasRoom(host.pace, grow, host.now)) return wait(host.pace, replica, grow);
-  const { records, next } = snapshotPart(host.tables, replica.table, grow.from, host.pace.part);
+  const read = readPart(replica, grow, host);
+  // The grow makes no progress from here on, and is given up for that.
+  if (read === undefined) return;
+  const { records, next } = read;
   grow.next = earlier(grow.next, next);
   grow.isLastPart = grow.next === undefined;
+  if (grow.isLastPart) beginCheck(replica, grow, host);
   grow.askedAt = host.now;
   const bytes = bytesOf(records);
   host.copiedBytes += bytes;
@@ -207,6 +217,9 @@ function sendPart(replica: Replica, grow: Grow, host: Host): void {
   host.out.send(grow.learner.member.slave, { kind: 'copy-part', part });
   noteSent(host.pace, replica, bytes, host.now);
 }
+
+const readPart = ({ table }: Replica, { from }: Grow, host: Host): SnapshotPart | undefined =>
+  unlessBroken(host, table, () => snapshotPart(host.tables, table, from, host.pace.part));
 
 const bytesOf = (records: SnapshotPart['records']): number =>
   records.reduce((sum, { key, stored }) => sum + key.length + stored.value.length, 0);
@@ -245,9 +258,14 @@ function resend(replica: Replica, grow: Grow, from: number, host: Host): void {
   streamAfter(replica, grow, from, host);
 }
 
+/** Goes on with the checks of the tables that were copied. */
+export function checkSources(host: Host): void {
+  for (const replica of host.checked) if (advanceCheck(replica, host)) tryToAdopt(replica, host);
+}
+
 function tryToAdopt(replica: Replica, host: Host): void {
   const grow = growOf(replica);
-  if (grow?.stage !== 'levelling') return;
+  if (grow?.stage !== 'levelling' || !isSourceSound(grow)) return;
   const lack = replica.log.end.seq - grow.learner.acked;
   if (lack === 0) return startAdoption(replica, grow, host);
   const mayHold = grow.heldBackUntil === undefined && grow.restUntil <= host.now;
@@ -328,7 +346,9 @@ export function tickGrow(replica: Replica, host: Host): void {
   // A learner that waits for its turn is not slow.
   if (grow.isWaiting) grow.progressAt = host.now;
   const stalledMs = STALLED_LEASES * host.leaseMs + grow.partMs + entryMsOf(replica, grow);
-  if (grow.stage !== 'adopting' && host.now - grow.progressAt > stalledMs) return giveUp(replica, grow, host);
+  // Nor is one that waits for the check of the table here.
+  const progressAt = grow.stage === 'levelling' ? Math.max(grow.progressAt, grow.checkedAt) : grow.progressAt;
+  if (grow.stage !== 'adopting' && host.now - progressAt > stalledMs) return giveUp(replica, grow, host);
   if (grow.stage === 'copying') remindLearner(replica, grow, host);
   else if (grow.stage === 'levelling') tickLevelling(replica, grow, host);
 }

@@ -2,12 +2,13 @@
  * Checkpoints (fills): writing memtables to their store, and clearing from it what earlier incarnations left.
  *
  * No client waits for this, because everything that is written here is in the log already. A learner does wait: it
- * confirms a part of its snapshot only when that part is durable (G5).
+ * confirms a part of its snapshot only when that part is durable (G5). A damaged slave writes nothing to its tables (K2).
  */
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import type { BegunFill, Continuation, Host, Replica } from './replica.ts';
 import { Fill } from '../storage/fill.ts';
 import { isDirty, leftovers } from '../storage/tables.ts';
+import { noteDamage } from './damage.ts';
 
 /** Begins to write everything that the table holds in memory. To be called only if `mayFill`. */
 function startFill(replica: Replica, host: Host, then: Continuation = () => undefined): void {
@@ -21,13 +22,22 @@ function advanceFills(host: Host): void {
   for (let begun = host.fills.at(0); begun !== undefined && keys > 0; begun = host.fills.at(0)) {
     const { replica, fill } = begun;
     // Nothing more may be stored of a table that was wiped.
-    if (replica.table === fill.table) {
-      keys = fill.advance(keys);
-      if (!fill.isComplete) return;
-      commit(begun, host);
-    }
+    const isWanted = replica.table === fill.table;
+    if (isWanted && host.damage === undefined) keys = fill.advance(keys);
+    if (fill.damage !== undefined) noteDamage(host, fill.table, fill.damage.message);
+    if (host.damage !== undefined) abandon(fill);
+    else if (isWanted && !fill.isComplete) return;
+    else if (isWanted) commit(begun, host);
     host.fills.shift();
   }
+}
+
+/** The store stays as it was. A pass of the scrub has counted on the changes, so it must begin again. */
+function abandon(fill: Fill): void {
+  const { table } = fill;
+  table.filling = undefined;
+  table.scrub = undefined;
+  table.isStored = !fill.isFirst;
 }
 
 function commit({ replica, fill, then }: BegunFill, host: Host): void {
@@ -64,7 +74,7 @@ export const mayFill = ({ table, durable }: Replica): boolean =>
 /** Begins to fill those of these tables that have something to write and may be filled. Ticks go on with it. */
 export function fillSome(replicas: readonly Replica[], host: Host): void {
   for (const replica of replicas) {
-    if (!isDirty(replica.table) || !mayFill(replica)) continue;
+    if (!isDirty(replica.table) || !mayFill(replica) || host.damage !== undefined) continue;
     replica.filledAt = host.now;
     startFill(replica, host);
   }
@@ -73,6 +83,7 @@ export function fillSome(replicas: readonly Replica[], host: Host): void {
 
 /** Fills a table as soon as that is allowed. `then` runs when the fill is durable. */
 export function fillNow(replica: Replica, host: Host, then: Continuation): void {
+  if (host.damage !== undefined) return;
   if (mayFill(replica)) {
     startFill(replica, host, then);
     return advanceFills(host);
@@ -90,7 +101,7 @@ export function fillNow(replica: Replica, host: Host, then: Continuation): void 
  */
 export function clearLeftovers(replica: Replica, host: Host): void {
   const { table } = replica;
-  if (!table.hasLeftovers) return;
+  if (!table.hasLeftovers || host.damage !== undefined) return;
   host.out.writeTables(leftovers(table), (later) => {
     table.hasLeftovers = false;
     goOn(replica, later);

@@ -17,12 +17,14 @@ import { decodeOath, recallOath, release } from './oath.ts';
 import { replicaAt, replicasOf, type State } from '../state.ts';
 import { indexOfLog, logSpan, partitionOfKey, swornSpan } from '../log/store-layout.ts';
 import { recoverTable } from '../storage/table-recovery.ts';
+import { unlessBroken } from './damage.ts';
 
 const PART = { records: 1_024, bytes: 16 << 20 };
 
 /**
  * Fills a fresh state from its stores; `store` is the one of the log.
- * @throws BrokenStore if anything in them is not what was written.
+ * With damaged records in a table, the slave starts as damaged (K2).
+ * @throws BrokenStore if anything else in them is not what was written.
  */
 export function recover(state: State, store: OrderedStore): void {
   const { host } = state;
@@ -31,7 +33,9 @@ export function recover(state: State, store: OrderedStore): void {
     const replica = replicaAt(state, partitionOfKey(key));
     const oath = decodeOath(value);
     recallOath(replica, oath, host);
-    replica.table = recoverTable(host.tables, replica.partition, oath.incarnation);
+    replica.table = recoverTable(host.tables, replica.partition, oath.incarnation, (table, check) =>
+      unlessBroken(host, table, check),
+    );
     if (oath.learns > 0 && !replica.table.isStored) unbegun.add(replica);
     else clearLeftovers(replica, host);
     replica.log.reset(replica.table.filled);

@@ -83,6 +83,8 @@ export interface Host {
   /** Fills that have begun and are not complete, the oldest first. */
   readonly fills: Deque<BegunFill>;
   readonly pace: CopyPace;
+  /** Owners that check their table behind a full sync (`migration/source-check.ts`). */
+  readonly checked: Set<Replica>;
   /** Bytes of keys and values that were sent to learners as parts of snapshots. */
   copiedBytes: number;
   /** How long writes take. */
@@ -104,7 +106,12 @@ export interface Host {
 export interface Damage {
   /** What was found first. */
   readonly why: string;
-  readonly partitions: Set<Partition>;
+  /** Whether the coordination server has been told all of it. */
+  isTold: boolean;
+  /** Whether a pass of the scrub has begun since, to find out what else is damaged. */
+  isSurveyed: boolean;
+  /** The partitions that nobody can take over, as the coordination server has said last. */
+  irreplaceable: ReadonlySet<Partition>;
 }
 
 /** How much is on its way to learners, and how much may be (`migration/pace.ts`). */

@@ -16,6 +16,7 @@ import { DoneWrites } from '../log/done-writes.ts';
 import type { Position } from '../log/position.ts';
 import type { CopyMode, Vote } from '../peers/messages.ts';
 import type { Progress } from './progress.ts';
+import type { TableScrub } from '../storage/table-scrub.ts';
 
 export type Role = Absent | Learner | Copy | Owner;
 
@@ -109,6 +110,10 @@ export interface Grow {
   from: Buffer | undefined;
   next: Buffer | undefined;
   isLastPart: boolean;
+  /** The pass over the owner's table that began behind the last part. Undefined: none is needed, or not yet. */
+  check: TableScrub | undefined;
+  /** When it last came further. */
+  checkedAt: Instant;
   /** How much longer than usual that part may take, because it is large. */
   partMs: number;
   /** Its next part waits for its turn. */

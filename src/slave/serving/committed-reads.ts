@@ -14,6 +14,7 @@ import { TRYAGAIN } from '../replication/history.ts';
 import { clockOf, type Replica } from '../replication/replica.ts';
 import type { State, Timed } from '../state.ts';
 import { redirect } from './authority.ts';
+import { refusalAfter } from './damage.ts';
 import { PartitionGround } from './ground.ts';
 import { isLong, promise, runInPart } from './long-answers.ts';
 import type { Reading, Wanted } from './request.ts';
@@ -34,12 +35,15 @@ export function readCommitted(state: State, reading: Reading, at: Timed): Reply 
  * Reads what is committed here. An expired key is gone only when its removal is committed (W4), and that is the owner's
  * task. An expired field is gone when an entry of its time or later is committed (H1). During a move in, both are only hidden (T2).
  */
-export function readHere(
-  state: State,
-  replica: Replica,
-  reading: Reading,
-  { now, wall }: Timed,
-): Reply | 'later' {
+export function readHere(state: State, replica: Replica, reading: Reading, at: Timed): Reply | 'later' {
+  try {
+    return readTable(state, replica, reading, at);
+  } catch (error) {
+    return refusalAfter(state, replica, error);
+  }
+}
+
+function readTable(state: State, replica: Replica, reading: Reading, { now, wall }: Timed): Reply | 'later' {
   const { partition, slot, database, user } = reading;
   const isOwner = replica.role.kind === 'owner';
   const at = isOwner ? ownersTime(replica, { now, wall }) : clockOf(replica, now);

@@ -47,7 +47,7 @@ export function evaluate(state: State, draft: Draft, run: Run, command: Command)
   try {
     return runOn(draft, run, command.args);
   } catch (error) {
-    // Data that cannot be trusted ends the slave (I3).
+    // A failed store ends the slave (I3), and after damage the caller refuses the command (K3).
     if (onBug === undefined || error instanceof StoreFailure || error instanceof BrokenStore) throw error;
     onBug(textOf((command.args[0] ?? EMPTY).subarray(0, NAME_BYTES_MAX)), error);
     draft.undo();

@@ -20,6 +20,8 @@ import type { Stamp } from '../../common/time.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { State } from '../state.ts';
 import type { StoredValue } from '../storage/record.ts';
+import { checkComplete, lookup } from '../storage/tables.ts';
+import { isReplaceable } from './damage.ts';
 import { committedOf, storedAt } from './scan.ts';
 
 /** A part of a partition's data as it was at one moment. */
@@ -103,10 +105,18 @@ export class PartitionGround implements Ground {
     const { prepared, table } = this.#replica;
     const latest = this.#isCommitted ? undefined : prepared.get(key);
     if (latest !== undefined) return latest.stored;
+    if (table.isDamaged) return this.#findInDamaged(key);
     const { cache, tables, recency } = this.#state.host;
     const stored = cache.read(tables, table, key);
     if (stored !== undefined) recency?.touch(key);
     return stored;
+  }
+
+  /** An intact record may be an old one, and the cache may hold a false miss. So only the last replica reads, and from its table (K3). */
+  #findInDamaged(key: Key): StoredValue | undefined {
+    const { table } = this.#replica;
+    if (isReplaceable(this.#state, this.#replica)) checkComplete(table);
+    return lookup(this.#state.host.tables, table, key);
   }
 
   /** What it shows now of these keys and their pages, for as long as it is needed. */
@@ -122,8 +132,12 @@ export class PartitionGround implements Ground {
     const store = table.hasLeftovers ? undefined : this.#state.host.tables.snapshot();
     const { now, aheadMs, random } = this;
     return {
-      find: (key) =>
-        noted.has(key) ? noted.get(key) : store && storedAt({ store, partition: table.partition }, key),
+      find(key) {
+        if (noted.has(key)) return noted.get(key);
+        const stored = store && storedAt({ store, partition: table.partition }, key);
+        if (stored === undefined) checkComplete(table);
+        return stored;
+      },
       close: () => store?.close(),
       now,
       aheadMs,

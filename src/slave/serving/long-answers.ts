@@ -22,6 +22,7 @@ import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import type { Instant } from '../../common/time.ts';
 import type { ListPart } from '../../redis/session/gathering.ts';
 import type { State } from '../state.ts';
+import { unlessDamaged } from './damage.ts';
 import { evaluate } from './evaluation.ts';
 import type { Reading } from './request.ts';
 import type { PartitionGround } from './ground.ts';
@@ -54,12 +55,13 @@ export function promise(state: State, reading: Reading, ground: PartitionGround,
   const name = `${config.nonce}-${longAnswers.count}`;
   const told = new Simple(`PARTS ${config.self.slave} ${name}`);
   const frozen = ground.freeze(reading.keys);
+  const replica = state.replicas[reading.partition];
   let skipped: readonly number[] | undefined;
   const read = (from: number): Failure | ListPart<Reply> => {
     const draft = new Draft(frozen, database, user);
     const part = (draft.answerPart = partFrom(from, host.limits.answer));
     part.skipped = skipped;
-    const list = evaluate(state, draft, run, reading);
+    const list = unlessDamaged(state, replica, () => evaluate(state, draft, run, reading));
     ({ skipped } = part);
     return list instanceof Failure ? list : { next: part.next, total: part.total, list };
   };

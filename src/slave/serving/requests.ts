@@ -12,7 +12,7 @@ import { Draft } from '../../redis/keyspace/draft.ts';
 import type { Message } from '../../redis/pubsub/channels.ts';
 import { fault, refusalIn } from '../../common/fault.ts';
 import { invariant } from '../../common/invariant.ts';
-import { type Failure, OK, type Reply } from '../../common/reply.ts';
+import { Failure, OK, type Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { type Move, readOnlyDuring } from '../../common/move.ts';
 import { oom, oomInExec } from '../../redis/commands/errors.ts';
@@ -28,6 +28,8 @@ import { follow } from '../replication/tracing.ts';
 import type { State } from '../state.ts';
 import { isOwnerNow, isVouchedFor, isWorthAsking, mayReadHere, redirect, refusalOf } from './authority.ts';
 import { readCommitted, readHere, readingOf } from './committed-reads.ts';
+import { noteBroken } from '../replication/damage.ts';
+import { refusalForDamage, unlessDamaged } from './damage.ts';
 import { evaluate } from './evaluation.ts';
 import { judge } from './known-writes.ts';
 import { isLong, promise, runInPart } from './long-answers.ts';
@@ -108,9 +110,14 @@ function takeAsOwner(state: State, turn: Turn, replica: Replica, request: Reques
   if (run.kind === 'read') {
     const reply = request.isBehind ? 'later' : readCommitted(state, readingOf(request), state.host);
     if (reply !== 'later') return state.host.out.answer(request.ticket, reply);
-    return waitOrAsk(state, replica, request, evaluateRead(state, turn, replica, request));
+    const evaluated = unlessDamaged(state, replica, () => evaluateRead(state, turn, replica, request));
+    if (evaluated instanceof Failure) return state.host.out.answer(request.ticket, evaluated);
+    return waitOrAsk(state, replica, request, evaluated);
   }
-  if (run.kind === 'look') return wait(state, replica, evaluateLook(turn, replica, request, run.look));
+  if (run.kind === 'look') {
+    const look: Look = (time) => unlessDamaged(state, replica, () => run.look(time));
+    return wait(state, replica, evaluateLook(turn, replica, request, look));
+  }
   evaluateWrite(state, turn, replica, request);
 }
 
@@ -130,14 +137,32 @@ function evaluateWrite(state: State, turn: Turn, replica: Replica, request: Requ
   // What it did may be in an entry that is not committed yet. Like any answer, this one waits for that (W1, E2).
   if (verdict.kind === 'done')
     return wait(state, replica, waitingOf(request, turn.seqOf(growing), verdict.answer, true));
-  const permission = admit(turn, replica, request, state.host);
-  if (permission === 'later') return park(state, replica, request);
-  const refusal = permission === 'granted' ? evaluateNew(state, turn, replica, request) : permission;
+  const refusal = attempt(state, turn, replica, request);
+  if (refusal === 'later') return park(state, replica, request);
   if (refusal === undefined) return;
   // A write that the gateway does not send again is done with, and those behind it may go on.
   if (request.once !== undefined && refusalIn(refusal.text) === undefined)
     doneWrites.note(request.once, refusal, now);
   out.answer(ticket, refusal);
+}
+
+/** Does a new write if it is admitted. A damaged slave could never store it (K3). Whatever meets damage has changed nothing yet. */
+function attempt(
+  state: State,
+  turn: Turn,
+  replica: Replica,
+  request: Request,
+): Failure | 'later' | undefined {
+  const { host } = state;
+  if (host.damage !== undefined) return refusalForDamage(state, replica);
+  try {
+    const permission = admit(turn, replica, request, host);
+    return permission === 'granted' ? evaluateNew(state, turn, replica, request) : permission;
+  } catch (error) {
+    // Eviction reads other tables, too.
+    noteBroken(host, turn.eviction === undefined ? replica.table : undefined, error);
+    return refusalForDamage(state, replica);
+  }
 }
 
 /** Does a write that was not done before. Returns why if that is refused after all, and then nothing was done. */

@@ -25,9 +25,10 @@ import { partitionOf } from '../../common/slot.ts';
 import { keyAbove, type StoredRecord, type StoreSnapshot } from '../../common/store/ordered-store.ts';
 import type { Instant } from '../../common/time.ts';
 import { isOwnerNow } from './authority.ts';
+import { unlessBroken } from '../replication/damage.ts';
 import { CLUSTERDOWN } from '../replication/history.ts';
 import { isFenced, type Replica } from '../replication/replica.ts';
-import type { State } from '../state.ts';
+import { replicasOf, type State } from '../state.ts';
 import {
   DATA_KEY_BYTES_MAX,
   databaseOfData,
@@ -38,7 +39,7 @@ import {
   type Span,
 } from '../log/store-layout.ts';
 import { decodeRecord, keyOfRecord, type StoredValue } from '../storage/record.ts';
-import { countKeys, lookup, storedRange, type Table } from '../storage/tables.ts';
+import { checkComplete, countKeys, lookup, storedRange, type Table } from '../storage/tables.ts';
 import { snapshotPart } from '../storage/snapshot-part.ts';
 import { shiftedRecord } from '../../redis/types/collection.ts';
 import { toldInstant } from '../../redis/types/generic/expiry-time.ts';
@@ -300,11 +301,22 @@ const mayBeOurs = (replica: Replica | undefined): boolean =>
  * The keys of all partitions that this slave owns, by database, whether or not it may answer for them now. For INFO. How many
  * have a time to live is what the tables' store knows, which is some moments behind.
  */
-export const ownedKeys = (state: State): Keyspace =>
-  countIn(
-    state,
-    state.replicas.filter((replica) => replica?.role.kind === 'owner'),
-  );
+export function ownedKeys(state: State): Keyspace {
+  const owned = replicasOf(state).filter(({ role }) => role.kind === 'owner');
+  return unlessBroken(state.host, undefined, () => countIn(state, owned)) ?? storedCountsOf(owned);
+}
+
+/** As of their last checkpoints. */
+function storedCountsOf(replicas: readonly Replica[]): Keyspace {
+  const elsewhere = new DatabaseCounts();
+  const all = { keys: 0, expiring: 0 };
+  for (const { table } of replicas) {
+    elsewhere.add(table.elsewhere);
+    all.keys += table.count;
+    all.expiring += table.expiring;
+  }
+  return elsewhere.in(all);
+}
 
 /** The databases in which a partition has keys, some of which may have expired; `hasCounts`: `[database, keys]` for each. */
 export function databasesIn(state: State, partition: Partition, hasCounts = false): Reply {
@@ -318,6 +330,7 @@ export function countIn({ host }: State, replicas: readonly (Replica | undefined
   let expiring = 0;
   for (const replica of replicas) {
     if (replica === undefined) continue;
+    checkComplete(replica.table);
     keys += countKeys(host.tables, replica.table, elsewhere);
     expiring += replica.table.expiring;
   }

@@ -12,12 +12,14 @@ import { databaseOf, type Key } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Change, OrderedStore } from '../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
 import type { Stamp } from '../../common/time.ts';
 import type { Position } from '../log/position.ts';
 import { dataKey, expiryKey, restOfName, sumKey } from '../log/store-layout.ts';
 import { storeLongAccounts } from './long-accounts.ts';
 import { type Held, Overlay } from './overlay.ts';
-import { dataBytesOf, digestOf, encodeRecord, expiryOf, type StoredValue } from './record.ts';
+import { checkRecord, dataBytesOf, digestOf, encodeRecord, expiryOf, type StoredValue } from './record.ts';
+import type { TableScrub } from './table-scrub.ts';
 import { encodeSum } from './table-sum.ts';
 import type { Table } from './tables.ts';
 
@@ -28,14 +30,18 @@ export class Fill {
   readonly table: Table;
   /** To be committed when it is complete. */
   readonly changes: Change[] = [];
+  /** What it has met in the store. Then it must not be committed. */
+  damage: BrokenStore | undefined;
   readonly #store: OrderedStore;
+  /** It is told of each change. One that begins later has passed nothing before this fill is over. */
+  readonly #scrub: TableScrub | undefined;
   readonly #upTo: Position;
   readonly #stamp: Stamp;
   readonly #accounts: Buffer;
   /** The last change of the overlay that is stored with it. */
   readonly #upToChange: number;
   /** Then the store has nothing of this table, and is not asked. */
-  readonly #isFirst: boolean;
+  readonly isFirst: boolean;
   /** The overlay keeps its keys in the order in which they came, so those of this fill are the first. */
   readonly #keys: Iterator<Held, undefined>;
   #keysLeft: number;
@@ -52,11 +58,12 @@ export class Fill {
     invariant(!table.hasLeftovers, 'a table is filled when nothing of an earlier one is there');
     this.table = table;
     this.#store = store;
+    this.#scrub = table.scrub;
     this.#upTo = table.applied;
     this.#stamp = table.stamp;
     this.#accounts = table.doneWrites.encodeShort();
     this.#upToChange = this.#advancedAt = table.changes;
-    this.#isFirst = !table.isStored;
+    this.isFirst = !table.isStored;
     this.#keys = table.overlay.values();
     this.#keysLeft = table.overlay.size;
     this.#count = table.count;
@@ -109,21 +116,37 @@ export class Fill {
     if (held.isIncluded || held.change > this.#upToChange) return;
     const { key, stored } = held;
     const storeKey = dataKey(this.table.partition, key);
-    const before = this.#isFirst ? undefined : this.#store.get(storeKey);
+    const before = this.isFirst ? undefined : this.#read(storeKey);
     held.isIncluded = true;
     held.noteStored(storeKey, before, this.table.fills);
     this.#bytes += (stored === undefined ? 0 : dataBytesOf(key, stored.value.length)) - held.storedBytes;
-    if (before !== undefined) this.#replace(key, before);
+    if (before !== undefined) this.#replace(key, storeKey, before);
     if (stored !== undefined) this.#put(key, storeKey, stored);
     else if (before !== undefined) this.changes.push({ kind: 'delete', key: storeKey });
   }
 
-  #replace(key: Key, record: Buffer): void {
+  /** It does not throw for damage, because an entry that is being applied cannot be left half done. */
+  #read(storeKey: Buffer): Buffer | undefined {
+    try {
+      const record = this.#store.get(storeKey);
+      if (record !== undefined) checkRecord(storeKey, record);
+      return record;
+    } catch (error) {
+      if (!(error instanceof BrokenStore)) throw error;
+      this.damage ??= error;
+      return undefined;
+    }
+  }
+
+  #replace(key: Key, storeKey: Buffer, record: Buffer): void {
     const expiresAt = expiryOf(record);
     this.#note(key, -1, expiresAt);
     this.#digest = (this.#digest - digestOf(record)) >>> 0;
-    if (expiresAt > 0)
-      this.changes.push({ kind: 'delete', key: expiryKey(this.table.partition, expiresAt, key) });
+    this.#scrub?.noteRecord(storeKey, record, -1);
+    if (expiresAt === 0) return;
+    const indexKey = expiryKey(this.table.partition, expiresAt, key);
+    this.#scrub?.noteIndexEntry(indexKey, restOfName(key), -1);
+    this.changes.push({ kind: 'delete', key: indexKey });
   }
 
   #put(key: Key, storeKey: Buffer, stored: StoredValue): void {
@@ -134,9 +157,12 @@ export class Fill {
     this.#note(key, 1, expiresAt);
     this.#digest = (this.#digest + digestOf(record)) >>> 0;
     this.changes.push({ kind: 'put', key: storeKey, value: record });
+    this.#scrub?.noteRecord(storeKey, record, 1);
     if (expiresAt === 0) return;
     if (expiresAt < (table.nextExpiry ?? 0)) table.nextExpiry = expiresAt;
-    this.changes.push({ kind: 'put', key: expiryKey(table.partition, expiresAt, key), value: rest });
+    const indexKey = expiryKey(table.partition, expiresAt, key);
+    this.#scrub?.noteIndexEntry(indexKey, rest, 1);
+    this.changes.push({ kind: 'put', key: indexKey, value: rest });
   }
 
   /** The store has a record more, or one fewer. */

@@ -60,15 +60,18 @@ function recordOf(account: Lines): Buffer {
   return record;
 }
 
+/** @throws BrokenStore when the checksum does not match. */
+export function checkLongAccount(partition: Partition, value: Buffer): void {
+  if (value.length < CHECKSUM_BYTES || checksum(value.subarray(CHECKSUM_BYTES)) !== value.readUInt32BE(0))
+    throw new BrokenStore(`a dedup table entry of partition ${partition} does not match its checksum`);
+}
+
 /** @throws BrokenStore when a checksum does not match. */
 export function recoverLongAccounts(store: OrderedStore, table: Accounts): void {
   const { from, to } = longAccountsSpan(table.partition);
   // What a partition keeps is limited (`serving/kept-answers.ts`).
   for (const { value } of store.range(from, to, { records: Infinity, bytes: Infinity })) {
-    if (value.length < CHECKSUM_BYTES || checksum(value.subarray(CHECKSUM_BYTES)) !== value.readUInt32BE(0))
-      throw new BrokenStore(
-        `a dedup table entry of partition ${table.partition} does not match its checksum`,
-      );
+    checkLongAccount(table.partition, value);
     table.doneWrites.take(value, CHECKSUM_BYTES, value.length, table.stamp);
   }
   table.longAccounts = versionsOf(table.doneWrites.longAccounts);

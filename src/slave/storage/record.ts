@@ -58,13 +58,20 @@ export const keyOfRecord = ({ key, value }: StoredRecord): Key =>
   keyOfData(key, isOfLongKey(key) ? value.subarray(REST_AT, valueStartIn(key, value)) : EMPTY);
 
 /** @throws BrokenStore when the checksum does not match. */
+export function checkRecord(storeKey: Buffer, bytes: Buffer): void {
+  if (isIntact(storeKey, bytes)) return;
+  throw new BrokenStore(`the record ${storeKey.toString('hex', 0, SHOWN_BYTES)} does not match its checksum`);
+}
+
+/** Of a key, in a message. */
+const SHOWN_BYTES = 64;
+
+export const isIntact = (storeKey: Buffer, bytes: Buffer): boolean =>
+  bytes.length >= HEAD_BYTES && checksum(bytes.subarray(4), checksum(storeKey)) === bytes.readUInt32BE(0);
+
+/** @throws BrokenStore when the checksum does not match. */
 export function decodeRecord(storeKey: Buffer, bytes: Buffer): StoredValue {
-  if (
-    bytes.length < HEAD_BYTES ||
-    checksum(bytes.subarray(4), checksum(storeKey)) !== bytes.readUInt32BE(0)
-  ) {
-    throw new BrokenStore(`the record ${storeKey.toString('hex')} does not match its checksum`);
-  }
+  checkRecord(storeKey, bytes);
   const isCollection = (bytes[4] as number) >= SIGN; // It has a head.
   return { value: bytes.subarray(valueStartIn(storeKey, bytes)), isCollection, expiresAt: expiryOf(bytes) };
 }

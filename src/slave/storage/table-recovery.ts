@@ -47,40 +47,61 @@ function sumOf(
 }
 
 /**
- * Reads a table back when a slave starts, and checks all of it (I5). A table of an earlier incarnation than the oath
- * names is void.
+ * Reads a table back when a slave starts, and checks all of it (I5). `guard` may catch the damage of its records.
  * @throws BrokenStore when a record or the sum does not match.
  */
-export function recoverTable(store: OrderedStore, index: Partition, incarnation: number): Table {
+export function recoverTable(
+  store: OrderedStore,
+  index: Partition,
+  incarnation: number,
+  guard = (_: Table, check: () => void): void => check(),
+): Table {
+  const table = recoverSum(store, index, incarnation);
+  if (table.isStored) guard(table, () => recoverRecords(store, table));
+  return table;
+}
+
+/**
+ * A table of an earlier incarnation than the oath names is void.
+ * @throws BrokenStore when the sum is damaged or missing. Then it is not known where the WAL continues the table.
+ */
+function recoverSum(store: OrderedStore, index: Partition, incarnation: number): Table {
   const bytes = store.get(sumKey(index));
   const table = emptyTable(index, START, incarnation);
-  if (bytes !== undefined) {
-    const sum = decodeSum(bytes);
-    if (sum.incarnation > incarnation)
-      throw new BrokenStore(
-        `the table of partition ${index} belongs to a version of it that this store never recorded`,
-      );
-    if (sum.incarnation < incarnation) {
-      table.hasLeftovers = true;
-      return table;
-    }
-    table.isStored = true;
-    table.applied = table.filled = sum.filled;
-    table.stamp = sum.stamp;
-    table.count = sum.count;
-    table.digest = sum.digest;
-    table.doneWrites.take(bytes, SUM_BYTES, bytes.length, sum.stamp);
-    recoverLongAccounts(store, table);
+  if (bytes === undefined) {
+    const { from, to } = dataSpan(index);
+    if (store.range(from, to, { records: 1, bytes: 0 }).length === 0) return table;
+    throw new BrokenStore(`partition ${index} holds records, but not the record of its last checkpoint`);
   }
-  const { count, expiring, elsewhere, bytes: dataBytes, digest } = sumOf(store, dataSpan(index), table.paged);
+  const sum = decodeSum(bytes);
+  if (sum.incarnation > incarnation)
+    throw new BrokenStore(
+      `the table of partition ${index} belongs to a version of it that this store never recorded`,
+    );
+  if (sum.incarnation < incarnation) {
+    table.hasLeftovers = true;
+    return table;
+  }
+  table.isStored = true;
+  table.applied = table.filled = sum.filled;
+  table.stamp = sum.stamp;
+  table.count = sum.count;
+  table.digest = sum.digest;
+  table.doneWrites.take(bytes, SUM_BYTES, bytes.length, sum.stamp);
+  return table;
+}
+
+function recoverRecords(store: OrderedStore, table: Table): void {
+  const { partition } = table;
+  recoverLongAccounts(store, table);
+  const { count, expiring, elsewhere, bytes, digest } = sumOf(store, dataSpan(partition), table.paged);
   if (table.count !== count || table.digest !== digest) {
     throw new BrokenStore(
-      `partition ${index} holds ${count} records (digest ${digest}), its sum says ${table.count} (${table.digest})`,
+      `partition ${partition} holds ${count} records (digest ${digest}), its sum says ${table.count} (${table.digest})`,
     );
   }
-  table.bytes = dataBytes;
+  table.bytes = bytes;
   table.expiring = expiring;
   table.elsewhere = elsewhere;
   table.hasPages = elsewhere.hidden.keys > 0;
-  return table;
 }

@@ -18,23 +18,26 @@
  *   2. The overlay holds the last effect on each key after `filled` up to `applied`, and nothing else.
  *   3. Only one fill of a table is under way at a time, because a fill reads what the one before it wrote.
  *   4. While an earlier incarnation may have left something, the store is neither read nor written.
+ *   5. Of a damaged table, only intact records are believed: a miss and a range throw `BrokenStore`.
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { databaseOf, isHidden, isMark, type Key, type Partition } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Change, OrderedStore, RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
 import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
 import type { Effect } from '../../redis/keyspace/draft.ts';
 import { Held, Overlay } from './overlay.ts';
 import { PagedKeys } from './paged-keys.ts';
-import { decodeRecord, type StoredValue } from './record.ts';
+import { checkRecord, decodeRecord, type StoredValue } from './record.ts';
 import { DoneWrites } from '../log/done-writes.ts';
 import { EffectReader, type Entry, type Written } from '../log/entry.ts';
 import { type Position, START } from '../log/position.ts';
 import { dataKey, dataSpan, expirySpans, type Span, sumKey } from '../log/store-layout.ts';
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import { longAccountsSpan, type StoredAccounts } from './long-accounts.ts';
+import type { TableScrub } from './table-scrub.ts';
 
 export interface Table {
   readonly partition: Partition;
@@ -76,6 +79,9 @@ export interface Table {
   fills: number;
   /** The fill that is under way (`fill.ts`). It is shown each key before that changes. */
   filling: { include(held: Held): void } | undefined;
+  /** The pass over it that is under way. */
+  scrub: TableScrub | undefined;
+  isDamaged: boolean;
 }
 
 export const emptyTable = (partition: Partition, at: Position = START, incarnation = 0): Table => ({
@@ -103,6 +109,8 @@ export const emptyTable = (partition: Partition, at: Position = START, incarnati
   passed: [],
   fills: 0,
   filling: undefined,
+  scrub: undefined,
+  isDamaged: false,
 });
 
 /**
@@ -118,22 +126,33 @@ export function nextIncarnation(
   return table;
 }
 
-const storedBytes = (store: OrderedStore, { hasLeftovers }: Table, storeKey: Buffer): Buffer | undefined =>
-  hasLeftovers ? undefined : store.get(storeKey);
+/** To be called before anything is concluded from what the store does not have. */
+export function checkComplete({ isDamaged, partition }: Table): void {
+  if (isDamaged) throw new BrokenStore(`the table of partition ${partition} may lack records`);
+}
+
+function storedBytes(store: OrderedStore, table: Table, storeKey: Buffer): Buffer | undefined {
+  const bytes = table.hasLeftovers ? undefined : store.get(storeKey);
+  if (bytes === undefined) checkComplete(table);
+  return bytes;
+}
 
 /** Records of this table, or of its index, in the store. */
-export const storedRange = (
+export function storedRange(
   store: OrderedStore,
-  { hasLeftovers }: Table,
+  table: Table,
   { from, to }: Span,
   limit: RangeLimit,
-): readonly StoredRecord[] => (hasLeftovers ? [] : store.range(from, to, limit));
+): readonly StoredRecord[] {
+  checkComplete(table);
+  return table.hasLeftovers ? [] : store.range(from, to, limit);
+}
 
 /** The committed value, even if it has expired: this file does not know the time. */
 export function lookup(store: OrderedStore, table: Table, name: Key): StoredValue | undefined {
   const held = table.overlay.get(name);
   if (held !== undefined) return held.stored;
-  if (table.count === 0 && table.filling === undefined) return undefined;
+  if (table.count === 0 && table.filling === undefined && !table.isDamaged) return undefined;
   const storeKey = dataKey(table.partition, name);
   const bytes = storedBytes(store, table, storeKey);
   return bytes === undefined ? undefined : decodeRecord(storeKey, bytes);
@@ -225,7 +244,9 @@ export const leftovers = ({ partition }: Table): readonly Change[] => [
 export function lookAt(store: OrderedStore, table: Table, held: Held): void {
   if (held.lookedAt === table.fills) return;
   const storeKey = dataKey(table.partition, held.key);
-  held.noteStored(storeKey, storedBytes(store, table, storeKey), table.fills);
+  const bytes = storedBytes(store, table, storeKey);
+  if (bytes !== undefined) checkRecord(storeKey, bytes);
+  held.noteStored(storeKey, bytes, table.fills);
 }
 
 /**

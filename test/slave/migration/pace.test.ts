@@ -205,6 +205,9 @@ describe('an owner that copies much at once', () => {
     exchange([a, c], but('copy-part'));
     expect([2_400, 200].map((ms) => sentAfter(a, ms, 'copy-part'))).to.deep.equal([0, 1]);
     exchange([a, c]);
+    // The owner needs several slices to check so much.
+    while (a.state.host.checked.size > 0) a.tick();
+    exchange([a, c]);
     expect(a.toldOf('grown')).to.have.length(1);
     const verdict = c.replica.table.doneWrites.judge(own.once);
     expect(verdict.kind === 'done' && verdict.answer).to.have.length(1 + (8 << 20));

@@ -39,11 +39,12 @@ describe('a command', () => {
     expect(logged.join()).to.match(/^SET .*a page is whole/);
   });
 
-  it('that finds the store broken still ends the slave', () => {
+  it('that finds the store broken is refused, and so is each later write', () => {
     const read = () => {
       throw new BrokenStore('a checksum does not match');
     };
-    expect(() => beside(read)).to.throw(BrokenStore);
+    expect(beside(read).map((answer) => answer?.split(' ')[0])).to.deep.equal(['DAMAGED', 'DAMAGED']);
+    expect(logged).to.deep.equal([]);
   });
 
   it('of which another slave has died is refused for a while, and no other is', () => {

@@ -251,7 +251,8 @@ export class SlaveBench {
 
   /** The coordination server welcomes it with this configuration of the first partition. */
   register(first: Configuration): void {
-    this.control({ kind: 'registered', clusterId: 'c'.repeat(32), view: wireView(first, this.settings) });
+    const view = wireView(first, this.settings);
+    this.control({ kind: 'registered', clusterId: 'c'.repeat(32), view, tendsDamage: true });
     this.persist();
   }
 

@@ -182,6 +182,7 @@ function noteOf(slave: SlaveStatus, paint: Paint): string {
   const { space, lag, durability, state, own, previous } = slave;
   const notes = [
     ...(state === 'draining' ? [`${leftText(own.partitions + previous.partitions)} to move`] : []),
+    ...(slave.damage === undefined ? [] : [paint('damaged data', 'red')]),
     ...(space === 'low' ? [paint('low on disk space', 'red')] : []),
     ...(lag !== undefined && lag >= 100 ? [paint(`event loop ${Math.round(lag)} ms late`, 'yellow')] : []),
     ...(durability === 'os' ? ['not fsynced'] : []),

@@ -100,6 +100,16 @@ export const clusterTable: Table<Status> = {
     read: ({ lost = [] }) => lost.length,
   },
   epoch: { kind: 'gauge', help: 'Epoch of the newest configuration', read: ({ epoch }) => epoch },
+  slave_damaged: {
+    kind: 'gauge',
+    help: '1 if a slave has found its data damaged, and is not rebuilt yet',
+    read: ({ slaves }) => slaves.map(({ id, damage }) => [{ slave: id }, Number(damage !== undefined)]),
+  },
+  slave_last_scrub_timestamp_seconds: {
+    kind: 'gauge',
+    help: 'Unix time at which the scrub of a slave last ended a pass over all its data',
+    read: ({ slaves }) => slaves.map(({ id, scrubbedAt }) => [{ slave: id }, secondsOf(scrubbedAt)]),
+  },
   slave_uncertain_total: {
     kind: 'counter',
     help: 'Writes of unknown outcome (UNCERTAIN) that a slave reported to its clients, by cause',

@@ -42,6 +42,8 @@ import type { SnapshotWish, State } from '../../state.ts';
 import type { Table } from '../../storage/tables.ts';
 import { isOwnerNow } from '../authority.ts';
 import { ownersTime } from '../committed-reads.ts';
+import { isReplaceable, refusalForDamage } from '../damage.ts';
+import { noteBroken } from '../../replication/damage.ts';
 import type { Answering } from '../../../redis/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { Rests } from './rests.ts';
@@ -202,6 +204,7 @@ export class Snapshots {
     const now = this.#host.now();
     snapshot.usedAt = now;
     if (parts === undefined) return WAIT;
+    if (this.#host.state.host.damage !== undefined) return this.#refusalOf([...parts.values()]);
     const isReady = this.#fillUp(parts);
     const replicas = Array.from(parts.values(), ({ replica }) => replica);
     // What was handed over since then could still be read here, but not held.
@@ -315,7 +318,21 @@ export class Snapshots {
     const part = snapshot.parts.get(partition);
     if (part === undefined) return GONE;
     const { store } = snapshot;
-    return store === undefined ? WAIT : storedPageOf({ store, time: part.time, ...place }, from);
+    const { host } = this.#host.state;
+    if (host.damage !== undefined) return this.#refusalOf([part]);
+    try {
+      return store === undefined ? WAIT : storedPageOf({ store, time: part.time, ...place }, from);
+    } catch (error) {
+      noteBroken(host, part.table, error);
+      return this.#refusalOf([part]);
+    }
+  }
+
+  /** Of a damaged slave. After GONE, the reader begins again at the next owner. */
+  #refusalOf(parts: readonly Part[]): Reply {
+    const { state } = this.#host;
+    const last = parts.find(({ replica }) => !isReplaceable(state, replica));
+    return last === undefined ? GONE : refusalForDamage(state, last.replica);
   }
 
   /** Whether everything is filled. If not, that begins now. Partitions that were wiped are dropped. */

@@ -12,6 +12,7 @@ import { slotOf } from '../../../common/slot.ts';
 import type { Instant } from '../../../common/time.ts';
 import { isOwnerNow } from '../authority.ts';
 import { Client, nobody } from '../client.ts';
+import { unlessDamaged } from '../damage.ts';
 import type { DataCommands } from '../data-commands.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import { clockOf } from '../../replication/replica.ts';
@@ -38,8 +39,11 @@ function answerOf(state: State, question: Question, now: Instant, since: Instant
   if (question.kind === 'delete' || isElsewhere)
     return question.kind === 'databases' ? [] : [undefined, 0, []];
   if (replica === undefined || !isOwnerNow(replica, now, since)) return CLUSTERDOWN;
-  if (question.kind === 'databases') return databasesIn(state, question.partition);
-  return keysPageOf(state, question, { now: clockOf(replica, now) });
+  return unlessDamaged(state, replica, () =>
+    question.kind === 'databases'
+      ? databasesIn(state, question.partition)
+      : keysPageOf(state, question, { now: clockOf(replica, now) }),
+  );
 }
 
 interface Around {

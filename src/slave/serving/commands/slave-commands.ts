@@ -35,6 +35,7 @@ import type { Instant } from '../../../common/time.ts';
 import { readableOf } from '../../control/registration.ts';
 import type { SnapshotWish, State } from '../../state.ts';
 import { Client, nobody } from '../client.ts';
+import { unlessDamaged } from '../damage.ts';
 import { DataCommands, type DataHost } from '../data-commands.ts';
 import { flushOwned, KEYS_MAX, runAlone } from './errands.ts';
 import { type ChangeLibraries, passOnLibrariesChange } from './libraries-change.ts';
@@ -186,6 +187,9 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
    * clients must forget what they have read of them here.
    */
   review(): void {
+    // A read may have met damage outside a step, and only a step tells of it.
+    if (this.#state.host.damage?.isTold === false)
+      this.#host.feedSoon(() => ({ kind: 'requests', requests: [] }));
     this.snapshots.review();
     forgetUnread(this.#state, this.#host.now());
     const { tracking, blocked } = this.desk;
@@ -238,7 +242,9 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     if (isFlush(spec)) return this.#flush(client, spec, args);
     // Now, since the client may have selected another database when it is answered.
     const answer = this.#answerFor(client, spec, args);
-    this.data.replyForAll(client, (since) => answer(this.#host.now(), since));
+    this.data.replyForAll(client, (since) =>
+      unlessDamaged(this.#state, undefined, () => answer(this.#host.now(), since)),
+    );
   }
 
   #answerFor(
@@ -302,12 +308,14 @@ export class SlaveCommands implements RoleCommands<SlaveClient> {
     const { view, config } = this.#state;
     if (view === undefined) return noView;
     if (tellsOwners(spec, args) && this.#options.isAlone()) return cutOff;
-    return viewCommand(spec, args, {
-      view,
-      answerer: { kind: 'slave', id: config.self.slave, isForReads },
-      countKeysInSlot: (slot) => countInSlot(this.#state, slot, database),
-      keysInSlot: (slot, count) => keysInSlot(this.#state, slot, database, count),
-    });
+    return unlessDamaged(this.#state, undefined, () =>
+      viewCommand(spec, args, {
+        view,
+        answerer: { kind: 'slave', id: config.self.slave, isForReads },
+        countKeysInSlot: (slot) => countInSlot(this.#state, slot, database),
+        keysInSlot: (slot, count) => keysInSlot(this.#state, slot, database, count),
+      }),
+    );
   }
 
   onPiazza(client: SlaveClient, word: Buffer, args: readonly Buffer[]): void {

@@ -26,6 +26,7 @@ import { lookup } from '../../storage/tables.ts';
 import type { DataHost } from '../data-commands.ts';
 import { ownersTime } from '../committed-reads.ts';
 import { WordsInPlace } from './words-in-place.ts';
+import { noteBroken } from '../../replication/damage.ts';
 
 /** Room for the head of a list, or for an answer without a value. */
 const SHORT_BYTES = 16;
@@ -203,8 +204,13 @@ export class PlainReads {
     const name = this.#words.bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
     const replica = this.#replicaFor(slotOf(name));
     if (replica === undefined) return NONE;
-    const entry = cache.keep(replica.table, name, lookup(tables, replica.table, name));
-    return entry === NONE ? NONE : this.#checked(entry, replica);
+    try {
+      const entry = cache.keep(replica.table, name, lookup(tables, replica.table, name));
+      return entry === NONE ? NONE : this.#checked(entry, replica);
+    } catch (error) {
+      noteBroken(this.#state.host, replica.table, error);
+      return NONE;
+    }
   }
 
   /** The replica that answers for the slot. Undefined: this slave may not, or an earlier key has another slot. */
@@ -212,6 +218,7 @@ export class PlainReads {
     this.#slot ??= slot;
     const replica = this.#state.replicas[partitionOf(slot, this.#partitions)];
     if (replica === undefined || slot !== this.#slot || !isAuthority(replica, this.#now)) return undefined;
+    if (replica.table.isDamaged) return undefined;
     if (replica.authorityUntil < this.#until) this.#until = replica.authorityUntil;
     return replica;
   }

@@ -1,0 +1,56 @@
+/**
+ * Notes that a read of the tables has met damage (K2). From then on the slave stores no checkpoint, so its WAL stays.
+ *
+ * Whoever reads a table catches `BrokenStore` where nothing is half done, and calls this. It may be outside a step.
+ */
+import { BrokenStore } from '../../common/store/sealed.ts';
+import { TableScrub } from '../storage/table-scrub.ts';
+import type { Table } from '../storage/tables.ts';
+import type { Host } from './replica.ts';
+
+/** It is sent with each registration. */
+const WHY_LENGTH_MAX = 512;
+
+/** `table` undefined: it is not known which one is damaged, if any. The scrub finds that out. */
+export function noteDamage(host: Host, table: Table | undefined, why: string): void {
+  host.damage ??= {
+    why: why.slice(0, WHY_LENGTH_MAX),
+    isTold: false,
+    isSurveyed: false,
+    irreplaceable: new Set(),
+  };
+  if (table === undefined || table.isDamaged) return;
+  table.isDamaged = true;
+  host.damage.isTold = false;
+}
+
+/** For what a read has thrown. Anything but damage is thrown again. */
+export function noteBroken(host: Host, table: Table | undefined, error: unknown): void {
+  if (!(error instanceof BrokenStore)) throw error;
+  noteDamage(host, table, error.message);
+}
+
+/** Undefined: the work has met damage, and that is noted. */
+export function unlessBroken<Result>(
+  host: Host,
+  table: Table | undefined,
+  work: () => Result,
+): Result | undefined {
+  try {
+    return work();
+  } catch (error) {
+    noteBroken(host, table, error);
+    return undefined;
+  }
+}
+
+/**
+ * Begins a pass of the scrub over the table, or goes on with it. `table.scrub` is undefined when it is over. Returns what is left of
+ * the budget.
+ */
+export function advanceScrub(table: Table, budget: number, host: Host): number {
+  const pass = (table.scrub ??= new TableScrub(table.partition));
+  const left = unlessBroken(host, table, () => pass.advance(host.tables, table, budget));
+  if (left === undefined || pass.isDone) table.scrub = undefined;
+  return left ?? 0;
+}

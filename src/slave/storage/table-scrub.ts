@@ -1,0 +1,151 @@
+/**
+ * One pass of the scrub over one table, a slice at a time (K1).
+ *
+ *     records ─► the sum and the long accounts ─► the indexes of what expires ─► do the totals agree?
+ *
+ * It holds no snapshot, since the store's file grows while one is open. It keeps totals of what it has passed instead, and a fill
+ * corrects them for each key that it changes there. It does not know when it is advanced, or how far.
+ *
+ * Invariant: while no fill is under way, the totals are those of what the store should hold before the cursor.
+ */
+import type { Partition } from '../../common/ids.ts';
+import { keyAbove, type StoredRecord, type TableStore } from '../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
+import { checksum } from '../../common/util/checksum.ts';
+import { type Position, samePosition } from '../log/position.ts';
+import { dataSpan, expiryKey, expirySpans, restOfName, type Span, sumKey } from '../log/store-layout.ts';
+import { checkLongAccount, longAccountsSpan } from './long-accounts.ts';
+import { checkRecord, digestOf, expiryOf, keyOfRecord } from './record.ts';
+import { decodeSum } from './table-sum.ts';
+
+/** What a table says that its store holds. */
+export interface Expected {
+  readonly filled: Position;
+  readonly count: number;
+  readonly digest: number;
+}
+
+/** Costs are counted in small records. Reading so many bytes takes as long as one, and finding a place as long as so many. */
+const BYTES_A_RECORD = 1_024;
+const SEEK_COST = 16;
+
+interface Stage extends Span {
+  readonly kind: 'records' | 'sum' | 'index';
+}
+
+export class TableScrub {
+  readonly #partition: Partition;
+  /** What is left, in the order of the store. */
+  readonly #stages: Stage[];
+  /** Everything before this key was passed. */
+  #cursor: Buffer;
+  #count = 0;
+  #digest = 0;
+  /** The digest of the index entries that the records call for, less that of those which are there. */
+  #unindexed = 0;
+  #hasSum = false;
+  #isDone = false;
+
+  constructor(partition: Partition) {
+    this.#partition = partition;
+    this.#cursor = dataSpan(partition).from;
+    this.#stages = [
+      { kind: 'records', ...dataSpan(partition) },
+      { kind: 'sum', from: sumKey(partition), to: longAccountsSpan(partition).to },
+      ...expirySpans(partition).map((span) => ({ kind: 'index', ...span }) as const),
+    ];
+  }
+
+  /** Whether it has found the whole table sound. */
+  get isDone(): boolean {
+    return this.#isDone;
+  }
+
+  /**
+   * Reads on for about this budget, and returns what is left of it. No fill of the table may be under way.
+   * @throws BrokenStore if the table is damaged.
+   */
+  advance(store: TableStore, expected: Expected, budget: number): number {
+    let left = budget;
+    for (let [stage] = this.#stages; stage !== undefined; [stage] = this.#stages) {
+      if (left <= 0) return left;
+      left -= this.#slice(store, stage, expected, left);
+    }
+    this.#conclude(expected);
+    return left;
+  }
+
+  /** A fill adds this record, or removes it. */
+  noteRecord(key: Buffer, value: Buffer, more: 1 | -1): void {
+    if (key.compare(this.#cursor) < 0) this.#countRecord({ key, value }, more);
+  }
+
+  noteIndexEntry(key: Buffer, value: Buffer, more: 1 | -1): void {
+    if (key.compare(this.#cursor) < 0) this.#countIndexEntry(key, value, -more);
+  }
+
+  /** Returns what it has cost. */
+  #slice(store: TableStore, stage: Stage, expected: Expected, budget: number): number {
+    const limit = { records: budget, bytes: budget * BYTES_A_RECORD };
+    const records = store.checkedRange(this.#cursor, stage.to, limit);
+    let bytes = 0;
+    for (const record of records) {
+      bytes += record.key.length + record.value.length;
+      this.#take(stage, record, expected);
+    }
+    const last = records.at(-1)?.key;
+    // Otherwise the pass would never end.
+    if (last !== undefined && last.compare(this.#cursor) < 0) throw this.#broken('has keys out of order');
+    if (last !== undefined && (records.length >= limit.records || bytes >= limit.bytes))
+      this.#cursor = keyAbove(last);
+    else {
+      this.#stages.shift();
+      this.#cursor = this.#stages[0]?.from ?? stage.to;
+    }
+    return SEEK_COST + records.length + Math.floor(bytes / BYTES_A_RECORD);
+  }
+
+  #take({ kind }: Stage, record: StoredRecord, expected: Expected): void {
+    const { key, value } = record;
+    if (kind === 'records') {
+      checkRecord(key, value);
+      this.#countRecord(record, 1);
+    } else if (kind === 'index') this.#countIndexEntry(key, value, -1);
+    else if (key.equals(sumKey(this.#partition))) this.#checkSum(value, expected);
+    else checkLongAccount(this.#partition, value);
+  }
+
+  #countRecord(record: StoredRecord, more: number): void {
+    this.#count += more;
+    this.#digest = (this.#digest + more * digestOf(record.value)) >>> 0;
+    const expiresAt = expiryOf(record.value);
+    if (expiresAt === 0) return;
+    const name = keyOfRecord(record);
+    this.#countIndexEntry(expiryKey(this.#partition, expiresAt, name), restOfName(name), more);
+  }
+
+  #countIndexEntry(key: Buffer, value: Buffer, more: number): void {
+    const digest = value.length === 0 ? checksum(key) : checksum(value, checksum(key));
+    this.#unindexed = (this.#unindexed + more * digest) >>> 0;
+  }
+
+  #checkSum(value: Buffer, expected: Expected): void {
+    const { filled, count, digest } = decodeSum(value);
+    this.#hasSum =
+      samePosition(filled, expected.filled) && count === expected.count && digest === expected.digest;
+  }
+
+  #conclude({ count, digest }: Expected): void {
+    if (this.#count !== count || this.#digest !== digest)
+      throw this.#broken(
+        `holds ${this.#count} records (digest ${this.#digest}), its sum says ${count} (${digest})`,
+      );
+    if (!this.#hasSum) throw this.#broken('lacks the record of its last checkpoint');
+    if (this.#unindexed !== 0) throw this.#broken('has an expiry index that does not match its records');
+    this.#isDone = true;
+  }
+
+  #broken(what: string): BrokenStore {
+    return new BrokenStore(`partition ${this.#partition} ${what}`);
+  }
+}
