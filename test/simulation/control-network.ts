@@ -61,6 +61,8 @@ const REGISTRATION_MS = 5_000;
 export class ControlNetwork {
   /** Of the datagrams. */
   weather: Weather = CALM;
+  /** A slave keeps a silent server while the others say that it leads, as in production. Otherwise links break more often. */
+  asksFirst = false;
   readonly #world: World;
   readonly #servers: readonly CoordinationProcess[];
   readonly #windowMs: number;
@@ -379,8 +381,20 @@ export class ControlNetwork {
 
   /** A server that has answered heartbeats, and has fallen silent, is given up. */
   #lookElsewhere(slave: SlaveProcess): void {
-    const { answeredAt } = this.#ofSlave.get(slave) ?? {};
-    if (answeredAt !== undefined && this.#world.now > answeredAt + this.#windowMs) this.break(slave);
+    const link = this.#ofSlave.get(slave);
+    if (link?.answeredAt === undefined || this.#world.now <= link.answeredAt + this.#windowMs) return;
+    if (!this.asksFirst || this.#isContradicted(link)) this.break(slave);
+  }
+
+  /** Whether another server can be reached that does not name this one as the leader. */
+  #isContradicted({ slave, server }: ControlLink): boolean {
+    return this.#servers.some(
+      (other) =>
+        other !== server &&
+        other.isUp &&
+        this.#cuts.joins(slave.id, other.name) &&
+        (other.isLeading || other.leadership.leaderAt(other.now) !== server.name),
+    );
   }
 
   /** The answer to a heartbeat. */

@@ -50,6 +50,7 @@ export class SickCourse {
 
   *go(sicknesses: readonly Sickness[]): Generator<Leg, void> {
     const cluster = this.#cluster;
+    cluster.control.asksFirst = true;
     this.#machines = machinesOf(cluster);
     yield* this.#heal('the start');
     this.#writers = writersIn(cluster);
