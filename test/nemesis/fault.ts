@@ -32,6 +32,8 @@ export interface World {
   readonly disks: ReadonlyMap<string, Disk>;
   /** A directory for files that faults need. */
   readonly dir: string;
+  /** Resolves when every replica and every vote is there; fails after that time. */
+  isWhole(withinMs: number): Promise<void>;
   /** Something that must not be, which no history would show. */
   finding(text: string): void;
   /** Something worth a line in the story. */
@@ -44,6 +46,8 @@ export interface Fault {
   readonly shape: Omit<Shape, 'among'>;
   /** It makes sense only in a cluster of this program. */
   readonly only?: RunPlan['program'];
+  /** What must be prepared before the servers start. `flushes`: they can be delayed. `small-disk`: one for each slave. */
+  readonly takes?: 'flushes' | 'small-disk' | 'network';
   /** Which servers can be struck; left out: each. */
   among?(means: Means): readonly string[];
   /** Why it cannot be had here; undefined: it can. */

@@ -1,6 +1,7 @@
 /** Every fault there is, and which of them a run is to make. */
 import { type Fault, type Means } from './fault.ts';
 import { clockFaults } from './faults/clock.ts';
+import { damageFaults } from './faults/damage.ts';
 import { diskCallFaults } from './faults/disk-calls.ts';
 import { diskFullFaults } from './faults/disk-full.ts';
 import { journalFaults } from './faults/journal.ts';
@@ -8,9 +9,11 @@ import { kills } from './faults/kill.ts';
 import { networkFaults } from './faults/network.ts';
 import { pauses } from './faults/pause.ts';
 import { powerFaults } from './faults/power.ts';
+import { sickFaults } from './faults/sick.ts';
 import { stops } from './faults/stop.ts';
 
-export const allFaults: readonly Fault[] = [
+/** Those of a run that names none. */
+export const usualFaults: readonly Fault[] = [
   ...kills,
   ...stops,
   ...pauses,
@@ -22,12 +25,15 @@ export const allFaults: readonly Fault[] = [
   ...journalFaults,
 ];
 
+/** The family `sick` is made only when it is named: each of its faults has the cluster to itself, for seconds. */
+const allFaults: readonly Fault[] = [...usualFaults, ...damageFaults, ...sickFaults];
+
 export const nameOf = ({ shape }: Fault): string => shape.name;
 
-/** By name or by family: `kill` is `kill`, `kill-two`, `kill-coordination`, …. Throws for a name of none. */
+/** By name or by family: `kill` is `kill`, `kill-two`, `kill-coordination`, …; or `all`. Throws for a name of none. */
 export function faultsNamed(names: readonly string[]): readonly Fault[] {
   const matches = (fault: Fault, name: string): boolean =>
-    nameOf(fault) === name || nameOf(fault).startsWith(`${name}-`);
+    name === 'all' || nameOf(fault) === name || nameOf(fault).startsWith(`${name}-`);
   for (const name of names)
     if (!allFaults.some((fault) => matches(fault, name)))
       throw new Error(`there is no fault "${name}"; there are: ${allFaults.map(nameOf).join(', ')}`);

@@ -23,7 +23,7 @@ export interface RunPlan {
   readonly durability: Durability;
   /** With a bound, such as `4mb`, further clients use the cluster as a cache, and keys that expire may go early. */
   readonly maxmemory?: string;
-  /** Names or families; empty: all. */
+  /** Names or families; empty: the usual ones. */
   readonly faults: readonly string[];
   /** Keep history and logs also when all is well. */
   readonly keep: boolean;

@@ -67,9 +67,11 @@ export async function conclude(ending: Ending): Promise<boolean> {
 /** What no fault explains: an error, or words that are no log line, such as a stack. */
 function isDefect({ server, level, text }: Said, { outcome }: Ending): boolean {
   if (level === 'warn') return false;
-  const hadItsDiskFail = outcome.made.some(
-    ({ name, victims }) => name === 'disk-failing' && victims.includes(server),
-  );
+  const had = (fault: string): boolean =>
+    outcome.made.some(({ name, victims }) => name.startsWith(fault) && victims.includes(server));
+  // It is to say what is damaged, and the storage library prints what it meets. Neither explains a stack.
+  if (had('sick-damage')) return /\bBug\b|^\s+at /.test(text);
+  const hadItsDiskFail = had('disk-failing');
   // The storage library prints what its disk answers; the slave is to say what has failed.
   return !hadItsDiskFail || (level === 'error' && !/EIO|Input\/output error/.test(text));
 }

@@ -6,8 +6,11 @@ import { join } from 'node:path';
 import { freePort } from '../support/processes/free-port.ts';
 import { bootedAs } from './boots.ts';
 import type { Disk } from './disk.ts';
+import { SCRUB_INTERVAL_MS } from './faults/damage.ts';
+import { delayableFlushes, prepareFlushes } from './flushes.ts';
 import type { Network } from './network.ts';
 import type { RunPlan } from './plan.ts';
+import { scrubOptionsOf } from './scrub.ts';
 import type { Seat } from './server.ts';
 
 export interface SeatPlan extends Pick<
@@ -20,6 +23,9 @@ export interface SeatPlan extends Pick<
   readonly slaves: readonly string[];
   /** A network of their own; else all servers are on the loopback. */
   readonly hasNetwork: boolean;
+  /** What some faults take (`flushes.ts`, `scrub.ts`). */
+  readonly hasSlowFlushes: boolean;
+  readonly isScrubbedOften: boolean;
 }
 
 /** Whether slaves must notice that their power was lost. Without a network there is no room either, in which alone it can be. */
@@ -51,8 +57,13 @@ export async function seatsOf(
   writeFileSync(secret, randomBytes(32).toString('hex'), { mode: 0o600 });
   const places =
     plan.program === 'piazza-server' ? machinesOf(plan, network) : await serversOf(plan, network);
+  if (plan.hasSlowFlushes) await prepareFlushes(plan.dir);
+  const scrubs = new Map<Seat['program'], readonly string[]>();
+  for (const program of new Set(plan.isScrubbedOften ? places.map((place) => place.program) : []))
+    scrubs.set(program, await scrubOptionsOf(program, SCRUB_INTERVAL_MS));
   return places.map(({ options, ...place }) => ({
     ...place,
+    ...(plan.hasSlowFlushes && { environment: delayableFlushes(plan.dir, place.id) }),
     dir: disks.get(place.id)?.dir ?? join(plan.dir, place.id),
     logFile: join(logs, `${place.id}.log`),
     prefix: [
@@ -60,7 +71,16 @@ export async function seatsOf(
       ...(hasBoots(plan) && plan.slaves.includes(place.id) ? bootedAs(plan.dir, place.id) : []),
     ],
     // Its clients come from another machine, without a password.
-    options: ['--port', `${place.port}`, '--secret-file', secret, '--protected-mode', 'no', ...options],
+    options: [
+      '--port',
+      `${place.port}`,
+      '--secret-file',
+      secret,
+      '--protected-mode',
+      'no',
+      ...options,
+      ...(scrubs.get(place.program) ?? []),
+    ],
   }));
 }
 

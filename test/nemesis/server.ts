@@ -132,6 +132,11 @@ export class Server {
     this.#mayEnd = true;
   }
 
+  /** Takes `mayEnd` back. */
+  mustRun(): void {
+    this.#mayEnd = false;
+  }
+
   signal(signal: NodeJS.Signals): void {
     // An operator's signal is the server's to pass on; the others stand for what happens to its machine.
     signalAll(signal === 'SIGTERM' ? [this.pid] : this.pids, signal);

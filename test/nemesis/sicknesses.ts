@@ -1,13 +1,12 @@
 /** What can be the matter with the disk or the network of a machine that goes on running. */
-import type { Heal, World } from './fault.ts';
+import type { Fault, Heal, World } from './fault.ts';
 import { delayFlushes, HANGS_MS } from './flushes.ts';
 import type { Rule } from './network.ts';
 
 type Surroundings = Pick<World, 'dir' | 'disks' | 'network' | 'servers'>;
 
 export interface Sickness {
-  /** `flushes`: they can be delayed (`flushes.ts`). `small-disk`: it has a file system to itself. */
-  readonly takes: 'flushes' | 'small-disk' | 'network';
+  readonly takes: NonNullable<Fault['takes']>;
   strike(world: Surroundings, id: string): Heal | Promise<Heal>;
 }
 

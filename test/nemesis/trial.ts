@@ -12,10 +12,11 @@ import { attack, type Outcome } from './attack.ts';
 import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';
 import { type Fault, type Means } from './fault.ts';
-import { allFaults, choiceOf, faultsNamed, nameOf, type Skipped } from './faults.ts';
+import { choiceOf, faultsNamed, nameOf, type Skipped, usualFaults } from './faults.ts';
 import { prepareClocks } from './faults/clock.ts';
 import { smallDisksOf } from './faults/disk-full.ts';
 import { disksOf } from './faults/power.ts';
+import { diskForEachSlave } from './faults/sick.ts';
 import { History } from './history.ts';
 import type { RunPlan } from './plan.ts';
 import { conclude, keep } from './report.ts';
@@ -54,7 +55,7 @@ export async function perform({ plan, dir, noRoom }: Trial): Promise<boolean> {
     hasTool,
     hasFile: existsSync,
   };
-  const named = plan.faults.length === 0 ? allFaults : faultsNamed(plan.faults);
+  const named = plan.faults.length === 0 ? usualFaults : faultsNamed(plan.faults);
   const { had, skipped } = choiceOf(
     named.filter(({ only = plan.program }) => only === plan.program),
     means,
@@ -129,7 +130,10 @@ async function clusterOf(
     coordination: means.coordination,
     slaves: means.slaves,
     hasNetwork: noRoom === undefined,
+    hasSlowFlushes: faults.some(({ takes }) => takes === 'flushes'),
+    isScrubbedOften: names.some((name) => name.startsWith('sick-damage')),
     disks: new Map([
+      ...(faults.some(({ takes }) => takes === 'small-disk') ? diskForEachSlave(means) : []),
       ...(hasPower ? disksOf(means) : []),
       ...(names.includes('disk-full') ? smallDisksOf(means) : []),
     ]),

@@ -60,7 +60,7 @@ const rate: Fault = {
 
 const common = { LD_PRELOAD: LIBRARY, FAKETIME_DISABLE_SHM: '1' };
 
-async function restarted(server: Server, environment: NodeJS.ProcessEnv): Promise<void> {
+export async function restarted(server: Server, environment: NodeJS.ProcessEnv): Promise<void> {
   await server.kill();
   server.wear(environment);
   await startAgain([server]);

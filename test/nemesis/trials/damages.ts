@@ -11,9 +11,8 @@
 import { parseArgs } from 'node:util';
 
 import { prng } from '../../../src/common/util/prng.ts';
-import { programFile } from '../../support/processes/program.ts';
-import { toolOutput } from '../../support/processes/tools.ts';
 import type { Damage } from '../damage.ts';
+import { SCRUB_INTERVALS, scrubOptionsOf } from '../scrub.ts';
 import { untilCheckpointed } from './checkpoints.ts';
 import { DamageRound, type Healing, type Stage } from './damage-round.ts';
 import { isPresent, Ledger } from './ledger.ts';
@@ -35,14 +34,11 @@ const { values } = parseArgs({
 const shape = wordOf('shape', values.shape, SHAPE_NAMES);
 const scrubIntervalMs = wholeOf('scrub-interval', values['scrub-interval']);
 
-/** A pass may just have gone by the damage, and the next takes its time. */
-const SCRUB_INTERVALS = 3;
-
 interface Task {
   readonly seed: number;
   readonly rounds: readonly number[];
-  /** An earlier release has no scrub. */
-  readonly hasScrub: boolean;
+  /** The options for it; an earlier release has none. */
+  readonly scrub: readonly string[];
 }
 
 interface Report {
@@ -58,11 +54,10 @@ interface Report {
 }
 
 /** Ends with the first round that fails. */
-async function inside({ seed, rounds, hasScrub }: Task, room: Room<Report>): Promise<void> {
-  const scrub = hasScrub ? ['--scrub-interval', `${scrubIntervalMs}`] : [];
+async function inside({ seed, rounds, scrub }: Task, room: Room<Report>): Promise<void> {
   const machines = await Machines.prepare(room.dir, { options: [...SHAPES[shape], ...scrub] });
   const ledger = new Ledger(prng(seed));
-  const stage = { machines, ledger, scrubbedMs: hasScrub ? SCRUB_INTERVALS * scrubIntervalMs : 0 };
+  const stage = { machines, ledger, scrubbedMs: scrub.length > 0 ? SCRUB_INTERVALS * scrubIntervalMs : 0 };
   for (const round of rounds) {
     const one = new DamageRound(stage, seedOf(seed, round));
     const began = performance.now();
@@ -99,10 +94,9 @@ async function outside(perform: Perform<Task, Report>): Promise<boolean> {
   const [seed, first] = [wholeOf('seed', values.seed, 0), wholeOf('first', values.first)];
   const clusters = wholeOf('clusters', values.clusters);
   const all = Array.from({ length: wholeOf('rounds', values.rounds) }, (_, at) => first + at);
-  const help = await toolOutput(process.execPath, [programFile('piazza-server'), '--help']);
-  const hasScrub = help.includes('--scrub-interval');
+  const scrub = await scrubOptionsOf('piazza-server', scrubIntervalMs);
   console.log(
-    `seed ${seed}, ${all.length} rounds, ${shape}${hasScrub ? '' : '; these servers have no scrub'}`,
+    `seed ${seed}, ${all.length} rounds, ${shape}${scrub.length > 0 ? '' : '; these servers have no scrub'}`,
   );
   const reports = new Map<number, Report>();
   const hear = (report: Report): void => {
@@ -112,7 +106,7 @@ async function outside(perform: Perform<Task, Report>): Promise<boolean> {
   const lane = async (_: unknown, at: number): Promise<void> => {
     const left = (): readonly number[] =>
       all.filter((round) => round % clusters === at && !reports.has(round));
-    while (left().length > 0) await perform({ seed, hasScrub, rounds: left() }, hear);
+    while (left().length > 0) await perform({ seed, scrub, rounds: left() }, hear);
   };
   await Promise.all(Array.from({ length: clusters }, lane));
   console.log(summaryOf([...reports.values()], seed));

@@ -1,0 +1,101 @@
+/**
+ * BullMQ through damage: workers in three processes do numbered jobs, while the tables of one machine after the other are damaged.
+ *
+ *   npm run demo -- damage [--jobs 10000] [--workers 3] [--damages 10] [--replication raft]
+ *
+ * Nobody repairs anything: a machine that ends is only started again, as systemd would. The next damage comes when the machine has set
+ * its data aside and `/safez` is content. A job that is lost, failed or done twice ends the program with status 1.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+
+import { type Damage, damageText, inflict, setAsideIn } from '../nemesis/damage.ts';
+import { scrubOptionsOf } from '../nemesis/scrub.ts';
+import type { PiazzaServer } from '../support/processes/piazza-servers.ts';
+import { endOf } from '../support/processes/program.ts';
+import { masterOf } from './failovers.ts';
+import { workOffJobs } from './jobs.ts';
+import { passedMs, tell } from './tell.ts';
+
+const { values } = parseArgs({
+  options: {
+    jobs: { type: 'string', default: '10000' },
+    workers: { type: 'string', default: '3' },
+    damages: { type: 'string', default: 'Infinity' },
+    replication: { type: 'string' },
+  },
+});
+
+const TABLES = 'piazza-server/slave/data.mdb';
+
+/** A job that is done is never read again, so only the scrub finds damage in it. */
+const JOB_KEY = /bull:demo:job-\d+/g;
+
+const SCRUB_INTERVAL_MS = 2_000;
+
+/** A damage may hit a page that is no longer in use. If it is not noticed by then, another one follows. */
+const NOTICE_MS = 3 * SCRUB_INTERVAL_MS;
+
+const HEAL_MS = 60_000;
+const LOOK_MS = 100;
+
+const KINDS = ['flip', 'zero-page', 'flip', 'cut'] as const;
+
+let damages = 0;
+
+/** In the record of some job; undefined before the first checkpoint. */
+function damageFor({ dir }: PiazzaServer): Damage | undefined {
+  const places = [...readFileSync(join(dir, TABLES), 'latin1').matchAll(JOB_KEY)];
+  const offset = places[Math.floor(Math.random() * places.length)]?.index;
+  const kind = KINDS[damages % KINDS.length] ?? 'flip';
+  return offset === undefined ? undefined : { kind, file: TABLES, offset, detail: 0 };
+}
+
+async function restartIfEnded(server: PiazzaServer): Promise<void> {
+  if (!server.program.isOver) return;
+  tell(`${server.host} is started again: ${endOf(await server.program.ended)}`);
+  await server.start();
+}
+
+async function areSafe(servers: readonly PiazzaServer[]): Promise<boolean> {
+  const isSafe = (server: PiazzaServer): Promise<boolean> =>
+    server.get('/safez').then(
+      ({ status }) => status === 200,
+      () => false,
+    );
+  return (await Promise.all(servers.map(isSafe))).every(Boolean);
+}
+
+async function strike(servers: readonly PiazzaServer[], progress: string): Promise<void> {
+  const victim = servers[damages % servers.length] as PiazzaServer; // There are three.
+  const role = (await masterOf(servers)) === victim ? 'the master' : 'the replica';
+  const asideBefore = setAsideIn(victim.dir);
+  const isNoticed = (): boolean => setAsideIn(victim.dir) !== asideBefore;
+  const began = passedMs();
+  tell(`${role} ${victim.host} is next; ${progress}`);
+  for (let dueMs = began; !isNoticed() || !(await areSafe(servers)); await pause(LOOK_MS)) {
+    if (passedMs() > began + HEAL_MS) throw new Error(`${victim.host} has not healed within ${HEAL_MS} ms`);
+    await restartIfEnded(victim);
+    const damage =
+      passedMs() >= dueMs && (await areSafe(servers)) && !isNoticed() ? damageFor(victim) : undefined;
+    if (damage === undefined) continue;
+    tell(`  ${damageText(damage)}`);
+    inflict(victim.dir, damage);
+    dueMs = passedMs() + NOTICE_MS;
+  }
+  damages += 1;
+  tell('  it has set its data aside, and is rebuilt: the cluster is safe');
+}
+
+await workOffJobs({
+  jobs: Number(values.jobs),
+  workers: Number(values.workers),
+  options: [
+    ...(await scrubOptionsOf('piazza-server', SCRUB_INTERVAL_MS)),
+    ...(values.replication === undefined ? [] : ['--replication', values.replication]),
+  ],
+  faults: { name: 'healed machines', countMax: Number(values.damages) },
+  strike,
+});
