@@ -224,9 +224,9 @@ export class Cluster {
 
   addSlave(name: string): SlaveProcess {
     const id = slaveId(name);
-    const isServiceJudged = this.arrangement.sicknesses !== undefined;
+    const isInSickRun = this.arrangement.sicknesses !== undefined;
     const zone = zoneAt(this.slaves.size, this.arrangement.zones);
-    const slave = new SlaveProcess({ id, zone, isServiceJudged }, this.world, this.#names, {
+    const slave = new SlaveProcess({ id, zone, isInSickRun }, this.world, this.#names, {
       send: (to, message) => {
         this.truths.checkSent(slave, message);
         this.stranger.overhearPeer(message);

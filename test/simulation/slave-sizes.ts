@@ -33,6 +33,9 @@ export const SLAVE_LIMITS: readonly Limits[] = [
   },
 ];
 
+/** Shorter than a server's, so that damage does not wait long, and many passes meet checkpoints and copies. */
+export const SCRUB_INTERVALS_MS = [1_000, 4_000, 10_000];
+
 /** With the lower ones and a slow disk, a partition would take a few writes a second. Where its service is judged, it must not. */
 export function unthrottled(limits: Limits): Limits {
   const { unsettledBytes, streamBytes, parkedRequests, stepBytes } = LIMITS;

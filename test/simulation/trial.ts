@@ -162,7 +162,7 @@ export class Trial {
     yield { until: peaceAt + SETTLING_MS };
     cluster.forfeitAgain();
     yield { until: peaceAt + healingMsOf(plan.pace), isOver: () => cluster.health === 'healthy' };
-    if (hasMachines(plan) && cluster.health === 'healthy') yield* this.#loseTwoInTurn();
+    if (losesTwo(plan) && cluster.health === 'healthy') yield* this.#loseTwoInTurn();
     this.#health = cluster.health;
     const { reigns } = cluster;
     yield* this.#lookBack();
@@ -251,6 +251,10 @@ export class Trial {
     yield { until: world.now + READING_MS };
   }
 }
+
+/** Runs with sick machines are long enough without it, so only some of them have it. */
+const losesTwo = (plan: Plan): boolean =>
+  hasMachines(plan) && (plan.sicknesses === undefined || plan.seed % 4 === 0);
 
 const evictedIn = ({ slaves }: Cluster): number =>
   [...slaves.values()].reduce((sum, { state }) => sum + state.host.evictedKeys, 0);
