@@ -10,10 +10,13 @@ import { invariant } from '../../../src/common/invariant.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf } from '../../../src/common/slot.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
+import { logSpan } from '../../../src/slave/log/store-layout.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Connection } from '../connection.ts';
 import { slotOfName } from '../databases.ts';
 import type { GatewayDesk } from '../gateway-desk.ts';
+
+const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
 
 const THINKING_MS = 100;
 
@@ -91,11 +94,20 @@ export class Writer {
       return;
     }
     this.acknowledged.push(world.now);
+    if (write.disks.size < settings.minCopies) this.#searchLogs(write);
     invariant(
       write.disks.size >= settings.minCopies,
       () =>
         `${write.mark} is acknowledged, and is only on the disk of ${[...write.disks].join(', ') || 'nobody'}`,
     );
+  }
+
+  /** A commit may outlive a crash although nobody was told that it is durable. */
+  #searchLogs({ mark, disks }: Write): void {
+    for (const { id, directory } of this.#cluster.slaves.values()) {
+      const records = directory.log.range(logSpan.from, logSpan.to, EVERYTHING);
+      if (records.some(({ value }) => value.includes(mark))) disks.add(id);
+    }
   }
 
   #onStored(slave: SlaveId, changes: readonly Change[]): void {
