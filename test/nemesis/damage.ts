@@ -1,15 +1,5 @@
 /** Real damage in the real files of a server, whether it runs or not. It knows no format beyond the size of a page. */
-import {
-  closeSync,
-  existsSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  truncateSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, rmSync, truncateSync, writeSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { below, type Prng } from '../../src/common/util/prng.ts';
@@ -37,8 +27,8 @@ const EDGE_BYTES = 64;
 /** A flip is the commonest damage, and the hardest to notice. */
 const KINDS_BY_WEIGHT: readonly DamageKind[] = ['flip', 'flip', 'flip', 'zero-page', ...DAMAGE_KINDS];
 
-/** What a server has set aside. */
-const ASIDE = /\.damaged/;
+/** The folders in which a store sets its files aside. */
+const ASIDE = /^damaged\.(\w+)$/;
 
 export function oneOf<Item>(items: readonly Item[], random: Prng): Item {
   const item = items[below(random, items.length)];
@@ -59,24 +49,13 @@ export function filesIn(dir: string, folder = ''): readonly string[] {
   return paths.sort();
 }
 
-/** Changes whenever the server on that directory sets something aside, also under a name that it has used before. */
+/** Changes whenever a store below that directory sets its files aside. It names the newest folder of each, since older ones are deleted. */
 export function setAsideIn(dir: string): string {
-  const places = [join(dir, '..'), dir, join(dir, 'piazza-server'), join(dir, 'piazza-server', 'slave')];
-  const marks = places.flatMap((place) => namesIn(place).map((name) => join(place, name)));
-  return marks
-    .filter((path) => ASIDE.test(basename(path)))
-    .map((path) => `${path}@${statSync(path, { throwIfNoEntry: false })?.birthtimeMs}`)
-    .join();
-}
-
-function namesIn(dir: string): readonly string[] {
-  try {
-    return readdirSync(dir);
-  } catch (error) {
-    // It is being set aside at this moment.
-    if (!existsSync(dir)) return [];
-    throw error;
-  }
+  const folders = readdirSync(dir, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  const names = folders.map(({ name }) => name).sort();
+  const newest = Math.max(0, ...names.map((name) => Number(ASIDE.exec(name)?.[1]) || 0));
+  const deeper = names.filter((name) => !ASIDE.test(name)).map((name) => setAsideIn(join(dir, name)));
+  return [newest === 0 ? '' : join(dir, `damaged.${newest}`), ...deeper].filter((mark) => mark !== '').join();
 }
 
 /** Any file can be hit, but most often one with the keys: the tables or the WAL. */

@@ -4,9 +4,6 @@ import { toolOutput } from '../support/processes/tools.ts';
 
 const OPTION = '--scrub-interval';
 
-/** A pass may just have gone by the damage, and the next takes its time. */
-export const SCRUB_INTERVALS = 3;
-
 /** None for a program without a scrub, such as that of an earlier release. */
 export async function scrubOptionsOf(program: ProgramName, intervalMs: number): Promise<readonly string[]> {
   const help = await toolOutput(process.execPath, [programFile(program), '--help']);

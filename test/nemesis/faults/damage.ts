@@ -6,10 +6,12 @@ import { prng } from '../../../src/common/util/prng.ts';
 import { pause } from '../../support/processes/program.ts';
 import { damageIn, damageText, inflict, setAsideIn } from '../damage.ts';
 import { type Fault, nothing, victimOf, type World } from '../fault.ts';
-import { SCRUB_INTERVALS } from '../scrub.ts';
 import type { Server } from '../server.ts';
 
 export const SCRUB_INTERVAL_MS = 1_000;
+
+/** A pass may just have gone by the damage, and the next takes its time. */
+const SCRUB_INTERVALS = 3;
 
 const HEAL_MS = 60_000;
 const LOOK_MS = 100;

@@ -18,8 +18,7 @@ import type { Machines } from './machines.ts';
 export interface Stage {
   readonly machines: Machines;
   readonly ledger: Ledger;
-  /** Within so long the scrub has passed over everything. */
-  readonly scrubbedMs: number;
+  readonly hasScrub: boolean;
 }
 
 /** `unnoticed`: nothing was set aside, and nothing was wrong. The bytes were not in use, or were repaired in place. */
@@ -42,7 +41,6 @@ const WRITES_BEFORE = 12;
 
 const SLOW_START_FLUSH_MS = 300;
 const READY_MS = 20_000;
-const LOOK_MS = 25;
 
 export class DamageRound {
   damage: Damage | undefined;
@@ -51,6 +49,8 @@ export class DamageRound {
   readonly #plan: Plan;
   readonly #random: Prng;
   #asideBefore = '';
+  /** When the victim was last damaged or killed, in milliseconds since 1970. */
+  #since = 0;
 
   constructor(stage: Stage, seed: number) {
     const random = prng(seed);
@@ -80,15 +80,17 @@ export class DamageRound {
     const { machines, ledger } = this.#stage;
     const { victim, state, restartOfAll, failsOver } = this.#plan;
     await this.#strike();
-    await this.#settle();
-    await this.#audit();
     const isStarted = state !== 'running' || restartOfAll !== 'no';
+    // The first pass to end in a running server may have begun before the damage.
+    await this.#settle(isStarted ? 1 : 2);
+    await this.#audit();
     const isHealedRunning = !isStarted && this.#isSetAside;
     if (failsOver) await withMaster(machines, victim, () => auditThrough(ledger, victim));
     if (!isStarted && !isHealedRunning) {
       await machines.kill([victim]);
+      this.#since = Date.now();
       machines.start();
-      await this.#settle();
+      await this.#settle(1);
       await this.#audit();
     }
     await machines.untilSafe();
@@ -113,6 +115,7 @@ export class DamageRound {
     this.#asideBefore = setAsideIn(victim.seat.dir);
     this.damage = damageIn(victim.seat.dir, this.#random);
     inflict(victim.seat.dir, this.damage);
+    this.#since = Date.now();
     machines.tell(this.text);
     if (state === 'running') await this.#lookFirst();
     if (restartOfAll !== 'no') await this.#underWrites(() => this.#restartAll());
@@ -136,6 +139,7 @@ export class DamageRound {
     const { machines } = this.#stage;
     const slow = this.#plan.restartOfAll === 'slowly' ? machines.othersThan(this.#plan.victim) : [];
     await machines.kill();
+    this.#since = Date.now();
     const undos = slow.map(({ id }) => delayFlushes(machines.dir, id, SLOW_START_FLUSH_MS));
     machines.start();
     await Promise.all(slow.map((server) => server.served(READY_MS)));
@@ -143,13 +147,26 @@ export class DamageRound {
   }
 
   /** Until the cluster is safe, and the damage is healed or the scrub has been over it. */
-  #settle(): Promise<void> {
-    const { machines, scrubbedMs } = this.#stage;
+  #settle(passes: number): Promise<void> {
+    const { machines, hasScrub } = this.#stage;
     return this.#underWrites(async () => {
       await machines.untilSafe();
-      const scrubbedAt = performance.now() + scrubbedMs;
-      while (!this.#isSetAside && performance.now() < scrubbedAt) await pause(LOOK_MS);
+      if (hasScrub) await this.#untilScrubbed(passes);
       await machines.untilSafe();
+    });
+  }
+
+  #untilScrubbed(passes: number): Promise<void> {
+    const { machines } = this.#stage;
+    const { victim } = this.#plan;
+    const ends = new Set<number>();
+    return machines.until('healed or scrubbed', async () => {
+      if (this.#isSetAside) return undefined;
+      const { slaves = [] } = (await machines.statusAt(victim)) ?? {};
+      const { scrubbedAt = 0, damage } =
+        slaves.find(({ address }) => address.includes(victim.seat.host)) ?? {};
+      if (scrubbedAt > this.#since) ends.add(scrubbedAt);
+      return damage?.why ?? (ends.size < passes ? `${ends.size} passes have ended` : undefined);
     });
   }
 
@@ -157,6 +174,7 @@ export class DamageRound {
     const { machines, ledger } = this.#stage;
     await auditThrough(ledger, this.#plan.victim);
     await Promise.all(machines.servers.map((server) => auditReplica(ledger, server)));
+    machines.tell('audited');
   }
 
   async #underWrites(work: () => Promise<void>): Promise<void> {

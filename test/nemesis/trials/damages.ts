@@ -1,7 +1,7 @@
 /**
  * Random damage in the files of three `piazza-server`, one machine at a time, under a ledger of all types (`damage-round.ts`).
  *
- *   npm run nemesis -- damages [--rounds 500] [--seed N] [--first 1] [--shape default|ring|raft] [--clusters 3] [--scrub-interval 300]
+ *   npm run nemesis -- damages [--rounds 500] [--seed N] [--first 1] [--shape default|ring|raft] [--clusters 3] [--scrub-interval 200]
  *
  * Nothing may be lost, wrong or revived, a backup must be complete or fail, and the cluster must become safe again by itself. After a
  * round that fails, its logs and directories are kept, and the run goes on with a new cluster. `--clusters` run side by side.
@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 
 import { prng } from '../../../src/common/util/prng.ts';
 import type { Damage } from '../damage.ts';
-import { SCRUB_INTERVALS, scrubOptionsOf } from '../scrub.ts';
+import { scrubOptionsOf } from '../scrub.ts';
 import { untilCheckpointed } from './checkpoints.ts';
 import { DamageRound, type Healing, type Stage } from './damage-round.ts';
 import { isPresent, Ledger } from './ledger.ts';
@@ -27,7 +27,7 @@ const { values } = parseArgs({
     first: { type: 'string', default: '1' },
     shape: { type: 'string', default: 'default' },
     clusters: { type: 'string', default: '3' },
-    'scrub-interval': { type: 'string', default: '300' },
+    'scrub-interval': { type: 'string', default: '200' },
   },
 });
 
@@ -57,7 +57,7 @@ interface Report {
 async function inside({ seed, rounds, scrub }: Task, room: Room<Report>): Promise<void> {
   const machines = await Machines.prepare(room.dir, { options: [...SHAPES[shape], ...scrub] });
   const ledger = new Ledger(prng(seed));
-  const stage = { machines, ledger, scrubbedMs: scrub.length > 0 ? SCRUB_INTERVALS * scrubIntervalMs : 0 };
+  const stage = { machines, ledger, hasScrub: scrub.length > 0 };
   for (const round of rounds) {
     const one = new DamageRound(stage, seedOf(seed, round));
     const began = performance.now();
