@@ -11,6 +11,7 @@
  */
 import type { Epoch, Partition, SlaveId, StoreId } from './ids.ts';
 import type { Replication } from './replication.ts';
+import type { Sickness } from './message/health.ts';
 
 /** A slave together with its store. A member is identified by both (protocol N3). */
 export interface Member {
@@ -66,6 +67,8 @@ export interface SlaveRecord {
   /** Undefined, as from earlier versions: it is not known. */
   readonly durability?: 'fsync' | 'os' | 'memory' | undefined;
   readonly stage: Stage;
+  /** Undefined: nothing is known against its machine. */
+  readonly sick?: Sickness | undefined;
 }
 
 /**
@@ -76,6 +79,9 @@ export interface ClusterSettings {
   /** How many slaves hold each key, the owner included. 0 means 'all', because `Infinity` cannot be encoded. */
   readonly replicas: number;
   readonly minCopies: number;
+  /** No partition goes on with fewer members (protocol F9). It may come into force later, and is only due until then. */
+  readonly membersMin?: number | undefined;
+  readonly membersMinDue?: number | undefined;
   readonly tokens: number;
   readonly replication: Replication;
   readonly heartbeatMs: number;
@@ -87,6 +93,10 @@ export interface ClusterSettings {
   /** The processor time that a script or a transaction may use. Left out by earlier coordination servers. */
   readonly scriptTimeLimitMs?: number | undefined;
 }
+
+/** How many members a partition needs to acknowledge a write. */
+export const copiesMinOf = ({ minCopies, membersMin = 1 }: ClusterSettings): number =>
+  Math.max(minCopies, membersMin);
 
 export interface View {
   readonly clusterId: string;
@@ -122,6 +132,8 @@ export interface WireView {
 export interface ViewChange {
   readonly epoch: Epoch;
   readonly level?: number;
+  /** The one setting that changes under a leader. */
+  readonly membersMin?: number | undefined;
   readonly slaves: readonly SlaveRecord[];
   readonly gone: readonly SlaveId[];
   readonly configurations: readonly {
@@ -149,6 +161,7 @@ export const isFounded = ({ configurations }: Pick<View, 'configurations'>): boo
 export const changeBetween = (before: View, after: View): ViewChange => ({
   epoch: after.epoch,
   ...(after.level && { level: after.level }),
+  ...(after.settings.membersMin && { membersMin: after.settings.membersMin }),
   slaves: [...after.slaves.values()].filter((record) => before.slaves.get(record.id) !== record),
   gone: [...before.slaves.keys()].filter((id) => !after.slaves.has(id)),
   configurations: after.configurations.flatMap((configuration, partition) =>
@@ -164,6 +177,7 @@ export function changeView(view: View, change: ViewChange): View {
   for (const id of change.gone) slaves.delete(id);
   const configurations = [...view.configurations];
   for (const { partition, configuration } of change.configurations) configurations[partition] = configuration;
-  const { epoch, level } = change;
-  return { ...view, epoch, ...(level && { level }), slaves, configurations };
+  const { epoch, level, membersMin = view.settings.membersMin } = change;
+  const settings = membersMin === view.settings.membersMin ? view.settings : { ...view.settings, membersMin };
+  return { ...view, epoch, settings, ...(level && { level }), slaves, configurations };
 }

@@ -54,6 +54,9 @@ import { lookForLaggards } from './membership/upgrade.ts';
 import { answerThose, noteRefusedLogin, onUsersHeard } from './membership/users.ts';
 import { giveUpVetoes, onVetoing } from './membership/veto.ts';
 import { onLinkClosed, onProbeRefused, onHeartbeat, heed, bury } from './liveness/failure-detection.ts';
+import { judgeSlaves, onHealth } from './sickness/verdicts.ts';
+import { checkAnswers } from './sickness/deafness.ts';
+import { enforceMembersMin } from './membership/members-min.ts';
 
 export { init } from './first-state.ts';
 export type { Effect, Input, State } from './state.ts';
@@ -66,6 +69,8 @@ export function step(state: State, input: Input): readonly Effect[] {
   state.wall = input.wall;
   dispatch(state, input);
   for (const slave of tendDamaged(state)) bury(state, slave, 'its data is damaged');
+  judgeSlaves(state);
+  if (state.changedPartitions.size > 0 || input.kind === 'tick') enforceMembersMin(state);
   retarget(state);
   settleStages(state);
   lookForLaggards(state);
@@ -140,11 +145,13 @@ function onMessage(state: State, link: LinkId, message: FromSlave): void {
   if (!isPossible(state, link, message)) return;
   if (message.kind === 'register') return onRegister(state, link, message);
   const slave = state.links.get(link);
+  const session = slave === undefined ? undefined : state.sessions.get(slave);
   // The link never registered, or its slave was declared dead.
-  if (slave === undefined) return;
+  if (session === undefined) return;
+  session.heardAt = state.now;
   // The kind of the message has chosen the function.
   const handle = handlers[message.kind] as (state: State, slave: SlaveId, message: FromSlave) => void;
-  handle(state, slave, message);
+  handle(state, session.slave, message);
 }
 
 type Of<K extends FromSlave['kind']> = Extract<FromSlave, { readonly kind: K }>;
@@ -168,6 +175,10 @@ const handlers: Handlers = {
   'grow-dropped': (state, _slave, { partition, epoch, why }) => onGrowDropped(state, partition, epoch, why),
   unfit: (state, _slave, { partition, epoch, slave }) => onUnfit(state, partition, epoch, slave),
   report: onReport,
+  health(state, slave, report) {
+    onHealth(state, slave, report);
+    if (report.isUnanswered === true) checkAnswers(state);
+  },
   // Nothing is decided by it (`io/roster.ts`).
   usage: () => undefined,
   vetoing: (state, slave, { isOn }) => onVetoing(state, slave, isOn),
@@ -285,6 +296,7 @@ function announce(state: State): void {
     kind: 'view',
     epoch: view.epoch,
     level: levelOf(view),
+    ...(view.settings.membersMin && { membersMin: view.settings.membersMin }),
     slaves: [...changedSlaves].flatMap((id) => view.slaves.get(id) ?? []),
     gone: [...changedSlaves].filter((id) => !view.slaves.has(id)),
     configurations: [...changedPartitions].map((partition) => ({

@@ -18,6 +18,7 @@ import { noNewcomers } from './membership/newcomers.ts';
 import { emptyRing } from './placement/ring.ts';
 import { noSums } from './reporting/sums.ts';
 import type { Closing, State, Timed } from './state.ts';
+import { noSicknesses } from './sickness/signs.ts';
 
 /** Stages from the journal that stay as they are until the slave registers again. */
 const KEPT_STAGES: ReadonlySet<Stage> = new Set(['dead', 'draining']);
@@ -65,6 +66,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     parting: new Set(),
     stopping: new Map(),
     busy: { at: LONG_AGO, slaves: new Map(), told: new Set(), toldAt: LONG_AGO, suspects: new Map() },
+    sicknesses: noSicknesses(now),
     vetoes: new Map(),
     users: usersOf(journal),
     unused: new Set(),
@@ -76,7 +78,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     mustPlan: true,
     planAgainFrom: now,
     health: 'unavailable',
-    chronicle: chronicleOf(journal.events),
+    chronicle: startedChronicle(journal, wall),
     lastBackupAt: journal.lastBackupAt ?? 0,
     sums: noSums(),
     copied: newSum(),
@@ -89,7 +91,6 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     changedSlaves: new Set(),
     changedPartitions: new Set(),
   };
-  add(state.chronicle, { at: wall, level: 'info', kind: 'started', text: startText(journal) });
   awaitSlaves(state, journal);
   return state;
 }
@@ -112,6 +113,12 @@ function awaitSlaves(state: State, { silent }: Journal): void {
     stepTally(state.tally, { kind: 'link-closed', slave });
     if (slave === silent) stepTally(state.tally, { kind: 'silent-before', slave });
   }
+}
+
+function startedChronicle(journal: Journal, wall: Timed['wall']): State['chronicle'] {
+  const chronicle = chronicleOf(journal.events);
+  add(chronicle, { at: wall, level: 'info', kind: 'started', text: startText(journal) });
+  return chronicle;
 }
 
 function startText({ server, lastNumber }: Journal): string {

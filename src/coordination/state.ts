@@ -40,6 +40,7 @@ import type { Placement } from './placement/placement.ts';
 import type { Intention } from './reconfiguration/situation.ts';
 import type { Ring } from './placement/ring.ts';
 import type { Sums } from './reporting/sums.ts';
+import type { Sicknesses } from './sickness/signs.ts';
 
 /** Identifies an accepted control link. Never reused. */
 export type LinkId = number;
@@ -116,6 +117,8 @@ export type Effect =
   | ({ readonly kind: 'users-changed' } & Shared)
   | { readonly kind: 'event'; readonly text: string; readonly level: 'info' | 'warn' }
   | { readonly kind: 'order-answer'; readonly request: number; readonly refusal: Refusal }
+  /** Another server should lead, if one can (U5). */
+  | { readonly kind: 'resign' }
   /** The process must not go on, for example because the journal is an old one (N4). */
   | { readonly kind: 'stop'; readonly why: string };
 
@@ -149,6 +152,11 @@ export interface Session {
   readonly nonce: string;
   /** When it registered. */
   readonly since: Instant;
+  /** When its last message came. */
+  heardAt: Instant;
+  /** Whether it has come back from a restart of its kernel, and since when another start claims to be it (F10, I2). */
+  readonly isAfterCrash: boolean;
+  rivalSince: Instant | undefined;
   readonly program: Program | undefined;
   report: SlaveReport | undefined;
   /** The partitions whose tables are damaged there (`membership/damage.ts`). Undefined: it is sound, as far as is known. */
@@ -265,6 +273,7 @@ export interface State {
   /** Slaves that step down (`membership/stepping-down.ts`), until they are gone. */
   readonly stopping: Map<SlaveId, 'asked' | 'released'>;
   readonly busy: BusySlaves;
+  readonly sicknesses: Sicknesses;
   /** An operator's vetoes that the slaves have not heard yet, by the number of the order. */
   readonly vetoes: Map<number, Veto>;
   readonly users: {

@@ -25,3 +25,14 @@ export function dialListOf(view: View): ReadonlyMap<SlaveId, Place> {
   }
   return found;
 }
+
+/**
+ * The same for commands. A former owner whose network loses packets may never answer those in flight, which must go to the next
+ * owner (U4).
+ */
+export function commandListOf(view: View): ReadonlyMap<SlaveId, Place> {
+  const isNeeded = (slave: SlaveId): boolean =>
+    view.slaves.get(slave)?.sick !== 'network' ||
+    view.configurations.some(({ members }) => members[0]?.slave === slave);
+  return new Map([...dialListOf(view)].filter(([slave]) => isNeeded(slave)));
+}

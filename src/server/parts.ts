@@ -59,6 +59,8 @@ export function partsOf(config: ServerConfig & Additions, { id, home, entry, sec
       peerPort: between(DISTANCES.coordination),
       dir: `${home}/coordination`,
       replicas: replicasOf(config),
+      minCopies: Math.max(1, config.minCopies),
+      membersMin: membersMinOf(config),
     },
     slave: {
       ...defaultsOf('slave-server', { id }),
@@ -102,6 +104,10 @@ export function findingsOf(config: ServerConfig, { coordination, slave }: Parts)
     warnings: all('warnings'),
   };
 }
+
+/** With three machines, an `OK` can outlive the loss of any one. */
+const membersMinOf = ({ servers, replicas, minCopies }: ServerConfig): number | undefined =>
+  servers.length >= COPIES && replicas !== 1 && minCopies !== 1 ? 2 : undefined;
 
 function replicasOf({ replicas, replication, servers }: ServerConfig): CoordinationConfig['replicas'] {
   if (replicas > 0) return replicas;

@@ -8,7 +8,7 @@ import { isLoading } from '../common/dump-load.ts';
 import type { Epoch, Partition } from '../common/ids.ts';
 import type { FenceAnswer, ToSlave, Wish } from '../common/message/control.ts';
 import { after } from '../common/time.ts';
-import { changeView, viewOf } from '../common/view.ts';
+import { changeView, copiesMinOf, viewOf } from '../common/view.ts';
 import { NO_MAXMEMORY } from '../common/maxmemory.ts';
 import { isUnderWay } from '../common/move.ts';
 import { librariesFrom } from '../redis/scripting/libraries.ts';
@@ -22,6 +22,7 @@ import { fence } from './replication/oath.ts';
 import { protocols } from './replication/protocols.ts';
 import { growOf, isFenced, isMember, isOpen, type Replica, whenDurable } from './replication/replica.ts';
 import { isPartition, replicaAt, replicasOf, type State } from './state.ts';
+import { noteView, reportHealth } from './health/probing.ts';
 
 export function onControl(state: State, message: ToSlave): void {
   // The kind of the message has chosen the function.
@@ -72,6 +73,8 @@ const hearing: Hearing = {
   },
   // It is for whoever has asked (`io/function-orders.ts`).
   'functions-done': () => undefined,
+  // It is for whoever tells this machine the time (`common/clocks/cluster-wall.ts`).
+  clock: () => undefined,
 
   // Whether this slave is in the cluster, and stays there.
   refused(state, message) {
@@ -148,7 +151,10 @@ function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of
   state.host.leaseMs = settings.promiseMs;
   state.host.requestTimeoutMs = settings.requestTimeoutMs;
   state.host.busy.windowMs = settings.windowMs;
-  state.host.minCopies = settings.minCopies;
+  state.host.minCopies = copiesMinOf(settings);
+  // Before any answer to a fence, so that a wrong clock is known before this slave is made an owner (U7).
+  reportHealth(state);
+  noteView(state, state.view);
   state.view.configurations.forEach((configuration, index) => {
     onConfiguration(state, index as Partition, configuration); // An index of configurations is a partition.
   });
@@ -177,6 +183,8 @@ function tellWhatIs(state: State): void {
 function onView(state: State, change: Of<'view'>): void {
   if (state.view === undefined) return;
   state.view = withElections(state, changeView(state.view, change));
+  state.host.minCopies = copiesMinOf(state.view.settings);
+  if (change.slaves.length + change.gone.length > 0) noteView(state, state.view);
   for (const { partition, configuration } of change.configurations)
     onConfiguration(state, partition, configuration);
   state.extra.push({ kind: 'view-changed', view: state.view });

@@ -26,6 +26,7 @@ import { countKeys, isDirty } from './storage/tables.ts';
 import { sweepSome, sweepWithin } from './sweep.ts';
 import { unlessBroken } from './replication/damage.ts';
 import { scrubSome } from './scrub.ts';
+import { probesDueAt, tendHealth } from './health/probing.ts';
 
 /**
  * How often a table is filled, each at its own moment. Seldom, so that a later write of a key can replace an earlier
@@ -84,12 +85,13 @@ export function tick(state: State): void {
   scrubSome(state);
   fillTables(state, replicas);
   discardRetired(state, replicas);
+  tendHealth(state);
   report(state, replicas);
 }
 
 /** When the next tick is due if nothing happens before. An idle slave sleeps. */
 export const nextTickOf = (state: State): Instant =>
-  sooner(pausesEndAt(state), sooner(nextWorkAt(state), electionDueAt(state)));
+  sooner(sooner(pausesEndAt(state), probesDueAt(state)), sooner(nextWorkAt(state), electionDueAt(state)));
 
 function nextWorkAt(state: State): Instant {
   const { host, parked, calming, replicas } = state;
@@ -222,6 +224,7 @@ function report(state: State, replicas: readonly Replica[]): void {
     kind: 'report',
     ownPartitions: own.length,
     ownKeys,
+    ownBytes: own.reduce((sum, { table }) => sum + table.bytes + table.overlayBytes, 0),
     ...(ownElsewhere.length > 0 && { ownElsewhere }),
     previousPartitions: previous.length,
     previousKeys: keysOf(state, previous),

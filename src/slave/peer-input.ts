@@ -67,6 +67,7 @@ const hearing: Hearing = {
     onPing((index) => sharedAt(state, speaker, index), speaker.from, message, state.host);
   },
   pong(state, speaker, message) {
+    state.health.links.get(speaker.from)?.answered(message.echo, state.host.now);
     onPong((index) => sharedAt(state, speaker, index), speaker.from, message, state.host);
   },
   commit(state, speaker, { items }) {

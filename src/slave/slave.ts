@@ -127,6 +127,7 @@ function note(state: State, input: Noted): void {
       return;
     case 'peer-closed':
       state.links.delete(input.slave);
+      state.health.links.delete(input.slave);
       return;
     case 'control-closed':
       state.isRegistered = false;
@@ -195,6 +196,7 @@ function commitOf(state: State, effects: Effect[]): void {
   const { out } = state.host;
   if (out.changes.length === 0 && out.logItems.length === 0 && out.continuations.length === 0) return;
   const { changes } = out;
+  if (out.logItems.length > 0) state.health.loggedAt = state.host.now;
   addRecord(state.records, out.logItems, changes);
   state.underWay.push(out.continuations);
   state.host.commitsUnderWay += 1;

@@ -36,6 +36,7 @@ import { newRolls } from './replication/rolls.ts';
 import type { Table } from './storage/tables.ts';
 import type { ListPart } from '../redis/session/gathering.ts';
 import type { Interpreter } from '../redis/scripting/interpreter.ts';
+import { type Health, newHealth } from './health/health.ts';
 
 export interface Config {
   readonly self: Member;
@@ -123,7 +124,12 @@ export type Effect =
   | { readonly kind: 'rebuild'; readonly why: string }
   /** The cluster's users, for the front desk. */
   | { readonly kind: 'users'; readonly lines: readonly string[] }
-  | { readonly kind: 'refused'; readonly why: string; readonly isFinal: boolean }
+  | {
+      readonly kind: 'refused';
+      readonly why: string;
+      readonly isFinal: boolean;
+      readonly isStale?: boolean | undefined;
+    }
   /** It asked to hand over its data, and was refused. */
   | { readonly kind: 'stays'; readonly why: string }
   /** It has handed over all of its data, and is no longer in the cluster. */
@@ -242,6 +248,7 @@ export interface State {
   isReportDue: boolean;
   readonly sweep: Sweep;
   readonly scrub: Scrub;
+  readonly health: Health;
   /** The cluster's bound, and this slave's share while there is one. */
   maxmemory: Maxmemory;
   share: Share | undefined;
@@ -282,6 +289,7 @@ function newHost(config: Config, tables: TableStore, { now, wall }: Timed): Host
     minCopies: 1,
     isLowOnSpace: false,
     damage: undefined,
+    isSick: false,
     isVetoing: false,
     now,
     wall,
@@ -349,6 +357,7 @@ export function init(config: Config, tables: TableStore, at: Timed): State {
     isReportDue: true,
     sweep: { at: now, last: -1, isBehind: false, logged: new Map() },
     scrub: newScrub(config, now),
+    health: newHealth(),
     maxmemory: NO_MAXMEMORY,
     move: undefined,
     share: undefined,

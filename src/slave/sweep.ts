@@ -73,7 +73,8 @@ export function sweepSome(state: State, replicas: readonly Replica[]): void {
 /** The partitions that may have expired keys, and that this slave may write to. */
 function dueAmong(state: State, replicas: readonly Replica[]): readonly Replica[] {
   const { host } = state;
-  const hasExpired = ({ table }: Replica): boolean => dueBefore(state, host.wall) > nextExpiryOf(table);
+  const hasExpired = (replica: Replica): boolean =>
+    dueBefore(state, stampNow(replica, host)) > nextExpiryOf(replica.table);
   const due = replicas.filter((replica) => isOpen(replica) && hasExpired(replica) && !isHeldBack(replica));
   const owned = due.filter((replica) => isAuthority(replica, host.now));
   // Removing a key needs leases, like any write.

@@ -21,6 +21,7 @@ import { twoPhase } from './bugs/two-phase.ts';
 import { work } from './bugs/work.ts';
 import { writes } from './bugs/writes.ts';
 import { zones } from './bugs/zones.ts';
+import { sickness } from './bugs/sickness.ts';
 
 export const bugs: readonly Bug[] = [
   ...writes,
@@ -44,4 +45,5 @@ export const bugs: readonly Bug[] = [
   ...raft,
   ...journal,
   ...zones,
+  ...sickness,
 ];

@@ -178,6 +178,7 @@ describe('what the coordination server is shown', () => {
         kind: 'report',
         ownPartitions: 1,
         ownKeys: 2,
+        ownBytes: 260,
         previousPartitions: 0,
         previousKeys: 0,
         isLowOnSpace: false,

@@ -162,6 +162,7 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
   fc.record({ ...kind('irreplaceable'), partitions: lists(partitions) }),
   fc.record(kind('rebuild')),
   fc.record(kind('buried')),
+  fc.record({ ...kind('clock'), wallMs: fc.integer() }),
   fc.record({ ...kind('busy'), slaves: fc.array(slaves, { maxLength: 5 }) }),
   fc.record({ ...kind('quarantine'), slave: slaves, command: fc.nat() }),
   fc.record({ ...kind('functions-done'), number: safe, refusal: phrases }),

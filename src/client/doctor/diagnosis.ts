@@ -11,6 +11,7 @@ import { networkFindings } from './network.ts';
 import type { Observations } from './observations.ts';
 import { resourceFindings } from './resources.ts';
 import { zoneFindings } from './zones.ts';
+import { sicknessFindings } from './sickness.ts';
 
 /** A coordination server that is younger may not have heard everybody yet. */
 const YOUNG_MS = 10_000;
@@ -19,6 +20,7 @@ const YOUNG_MS = 10_000;
 export const diagnose = (seen: Observations): readonly Finding[] =>
   [
     damageFindings,
+    sicknessFindings,
     availabilityFindings,
     zoneFindings,
     networkFindings,

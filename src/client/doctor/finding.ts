@@ -12,6 +12,7 @@ export type Check =
   | 'zones'
   | 'ports'
   | 'udp'
+  | 'network'
   | 'versions'
   | 'clocks'
   | 'disk'

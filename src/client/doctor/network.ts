@@ -64,6 +64,5 @@ const withoutUdp = ({ name, address }: Port): Finding => ({
   level: 'warning',
   check: 'udp',
   text: `${name} answers at ${address} by TCP, but not by UDP`,
-  advice:
-    'allow UDP to that port as well: when it leads, it declares every slave dead whose heartbeats do not arrive',
+  advice: 'allow UDP to that port as well: without heartbeats it cannot lead',
 });

@@ -13,7 +13,10 @@ import { slaveSettings } from './slave-settings.ts';
 export { coordinationSettings, slaveSettings };
 
 export type ServerConfig = ConfigOf<typeof serverSettings>;
-export type CoordinationConfig = ConfigOf<typeof coordinationSettings>;
+export type CoordinationConfig = ConfigOf<typeof coordinationSettings> & {
+  /** No option: it follows from those of `piazza-server` (protocol F9). */
+  readonly membersMin?: number | undefined;
+};
 export type SlaveConfig = ConfigOf<typeof slaveSettings>;
 
 export interface Configs {

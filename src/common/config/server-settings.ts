@@ -91,7 +91,12 @@ export const serverSettings = {
     why: 'A write waits for the slowest replica.',
   },
   replication,
-  minCopies,
+  minCopies: {
+    ...minCopies,
+    preset: 0,
+    min: 0,
+    why: 'With 0, a write needs two replicas if there are three machines or more, until force-quorum; otherwise one.',
+  },
   rejoinGraceMs: { ...rejoinGraceMs, preset: 60_000, why: 'Long enough for a restart.' },
   copyRate,
   heartbeatMs,

@@ -43,6 +43,7 @@ import { type WriteTimes, writeTimes } from './trace.ts';
 import { type DatabaseCount, databaseCounts } from './database-count.ts';
 import { type UncertainCount, uncertainCounts } from './uncertain-count.ts';
 import { type Usage, usage } from './usage.ts';
+import { type Sickness, SICKNESSES } from './health.ts';
 
 export type ClusterState = 'healthy' | 'healing' | 'degraded' | 'unavailable';
 
@@ -62,6 +63,8 @@ export interface SlaveStatus {
   /** The host:port for other slaves. */
   readonly peerAddress: string;
   readonly state: SlaveState;
+  /** What is wrong with its machine. Left out if nothing is known to be. */
+  readonly sick?: Sickness;
   /** Left out if the slave has no zone. */
   readonly zone?: string;
   /** The version of Piazza that it runs. Left out until it has registered with this coordination server. */
@@ -293,6 +296,8 @@ export type EventKind =
   | 'disk-failed'
   | 'damaged'
   | 'rebuilding'
+  | 'sick'
+  | 'well'
   | 'fenced'
   | 'promoted'
   | 'handed-over'
@@ -333,6 +338,7 @@ const slaveStatus = record<SlaveStatus>({
   address: phrase,
   peerAddress: phrase,
   state: slaveState,
+  sick: optional(oneOf(...SICKNESSES)),
   zone: optional(phrase),
   version: optional(phrase),
   own: table,

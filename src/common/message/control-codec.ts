@@ -54,6 +54,7 @@ import type {
   Wish,
 } from './control.ts';
 import type { FromServer, InfoPart, ServerPlace, ToServer } from './servers.ts';
+import { type LinkDelay, SICKNESSES } from './health.ts';
 
 /** The longest text in a message. Reasons, hosts and ids of a kernel's boot are all shorter. */
 export const CONTROL_TEXT_MAX = 1_024;
@@ -80,6 +81,7 @@ const epoch = named(integer(0, U48_MAX), (value) => value as Epoch);
 const partition = named(integer(0, SLOTS - 1), (value) => value as Partition);
 const seq = integer(0, U48_MAX);
 const ms = number(0, Number.MAX_SAFE_INTEGER);
+const wallMs = number(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 const askedAt = named(ms, instant);
 const port = integer(0, PORT_MAX);
 const phrase = text(CONTROL_TEXT_MAX);
@@ -127,12 +129,17 @@ const slaveRecord = record<SlaveRecord>({
   arrival: optional(count),
   durability: optional(oneOf('fsync', 'os', 'memory')),
   stage: oneOf('joining', 'alive', 'suspect', 'dead', 'draining'),
+  sick: optional(oneOf(...SICKNESSES)),
 });
+
+const membersMin = optional(integer(1, MEMBERS_MAX));
 
 const settings = record<ClusterSettings>({
   partitions: integer(1, SLOTS),
   replicas: integer(0, MEMBERS_MAX),
   minCopies: integer(0, MEMBERS_MAX),
+  membersMin,
+  membersMinDue: membersMin,
   tokens: count,
   replication: oneOf(...REPLICATIONS),
   heartbeatMs: ms,
@@ -237,6 +244,7 @@ const fromSlave = union<FromSlave>({
     ownElsewhere: optional(databaseCounts),
     previousKeys: count,
     ownPartitions: count,
+    ownBytes: optional(count),
     previousPartitions: count,
     outOfSync: optional(count),
     isStopping: optional(flag),
@@ -248,6 +256,14 @@ const fromSlave = union<FromSlave>({
     uncertain: optional(uncertainCounts),
   },
   usage: usageReport,
+  health: {
+    atMs: ms,
+    wallMs,
+    systemWallMs: wallMs,
+    diskMs: optional(ms),
+    links: perSlave(record<LinkDelay>({ slave, delayMs: ms })),
+    isUnanswered: optional(flag),
+  },
   vetoing: { isOn: flag },
   'users-heard': { version: count },
   'login-refused': { who: phrase },
@@ -279,10 +295,12 @@ const toServer = union<ToServer>({
 
 const toSlave = union<ToSlave>({
   registered: { clusterId: name, view, tendsDamage: optional(flag), heartbeatKey: optional(phrase) },
-  refused: { why: phrase, isFinal: flag, leader: optional(phrase) },
+  refused: { why: phrase, isFinal: flag, leader: optional(phrase), isStale: optional(flag) },
+  clock: { wallMs: optional(wallMs) },
   view: {
     epoch,
     level,
+    membersMin,
     slaves: perSlave(slaveRecord),
     gone: perSlave(slave),
     configurations: perPartition(adopted),
@@ -367,6 +385,8 @@ const TYPES = {
   'drain-refused': FROM_SERVER,
   drained: FROM_SERVER,
   usage: TO_SERVER,
+  health: TO_SERVER,
+  clock: FROM_SERVER,
 } as const satisfies Record<FromSlave['kind'] | FromServer['kind'], typeof TO_SERVER> &
   Record<ToSlave['kind'] | ToServer['kind'], typeof FROM_SERVER>;
 

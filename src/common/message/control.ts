@@ -19,6 +19,7 @@ import type { CrossSlot } from './cross-slot.ts';
 import type { DatabaseCount } from './database-count.ts';
 import type { UncertainCount } from './uncertain-count.ts';
 import type { UsageReport } from './usage.ts';
+import type { HealthReport } from './health.ts';
 
 /** The lines of all users together. They are sent to each slave in one message. */
 export const USERS_BYTES_MAX = 8 * 1024 * 1024;
@@ -139,6 +140,8 @@ export interface SlaveReport {
   readonly ownElsewhere?: readonly DatabaseCount[] | undefined;
   readonly previousKeys: number;
   readonly ownPartitions: number;
+  /** About how much data these have. Undefined in slaves from before this was told. */
+  readonly ownBytes?: number | undefined;
   readonly previousPartitions: number;
   /** How many of its copies are not in sync with their owners. Left out if there are none. */
   readonly outOfSync?: number | undefined;
@@ -184,6 +187,7 @@ export type FromSlave =
   /** No log can bring this member in sync. It must be left out, and everything copied to it again. */
   | { readonly kind: 'unfit'; readonly partition: Partition; readonly epoch: Epoch; readonly slave: SlaveId }
   | SlaveReport
+  | HealthReport
   | ({ readonly kind: 'usage' } & UsageReport)
   /** Whether the slave votes against all writes from now on, as an operator has ordered. */
   | { readonly kind: 'vetoing'; readonly isOn: boolean }
@@ -228,7 +232,11 @@ export type ToSlave =
       readonly why: string;
       readonly isFinal: boolean;
       readonly leader?: string | undefined;
+      /** Its directory is an old or a second copy of a store, and must never be used (I2). */
+      readonly isStale?: boolean | undefined;
     }
+  /** The time of the other slaves, which contradicts this one's clock. Left out: that clock is believed (U7). */
+  | { readonly kind: 'clock'; readonly wallMs?: number | undefined }
   | ({ readonly kind: 'view' } & ViewChange)
   | { readonly kind: 'fence'; readonly epoch: Epoch; readonly partitions: readonly Partition[] }
   /**

@@ -10,6 +10,9 @@ export const slaveColumns = (status: Status): readonly SlaveColumn[] => [
   ...(status.slaves.some(({ zone }) => zone !== undefined)
     ? [{ head: 'ZONE', of: ({ zone = '-' }: SlaveStatus) => zone }]
     : []),
+  ...(status.slaves.some(({ sick }) => sick !== undefined)
+    ? [{ head: 'SICK', of: ({ sick }: SlaveStatus) => sick ?? '-' }]
+    : []),
   ...(isMixed(status) ? [{ head: 'VERSION', of: ({ version = '-' }: SlaveStatus) => version }] : []),
 ];
 

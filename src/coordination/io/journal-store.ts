@@ -35,6 +35,7 @@ import {
   startedAt,
   usersChange,
 } from '../journal.ts';
+import { withMembersMin } from '../membership/members-min.ts';
 
 /** 32 hex digits: enough for two clusters never to have the same id. */
 const CLUSTER_ID_BYTES = 16;
@@ -81,7 +82,7 @@ export type StartJournal = Journal & { readonly heartbeatSecret: string };
 export function journalOfStart(
   known: Journal | undefined,
   config: CoordinationConfig,
-  { areOptionsNew, warn }: Around,
+  { areOptionsNew, isForced, warn }: Around,
 ): StartJournal {
   const wanted = clusterSettingsOf(config);
   const isNew = known === undefined || areOptionsNew;
@@ -94,8 +95,13 @@ export function journalOfStart(
   const given = (isNew ? usersAtStart(config, known?.users) : undefined) ?? known?.users;
   const users = isNew ? withMaxmemoryOptions(given, maxmemoryOf(config)) : given;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
-  return { ...startedAt(current, wallNow()), heartbeatSecret, ...(users && { users }) };
+  const isMet = keepsMembersMin(known, isForced);
+  const settings = withMembersMin(current.settings, { wanted: config.membersMin, isMet });
+  return { ...startedAt(current, wallNow()), settings, heartbeatSecret, ...(users && { users }) };
 }
+
+const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean =>
+  known === undefined || (known.settings.membersMin !== undefined && !isForced);
 
 /** Different for all options that change the cluster. */
 export const markOfOptions = (config: CoordinationConfig): string =>
@@ -115,6 +121,8 @@ const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
 interface Around {
   /** A takeover changes no setting and no user (J14). Only a server does that was started with other options than before. */
   readonly areOptionsNew: boolean;
+  /** An operator has forced the quorum (J13). */
+  readonly isForced: boolean;
   readonly warn: (text: string) => void;
 }
 

@@ -55,6 +55,8 @@ import { TroubleWarning } from './trouble-warning.ts';
 /** A slave that gets no answer for 5 s tries elsewhere, and does not know why (`slave/io/control-link.ts`). */
 const ANSWER_MS = 4_000;
 
+const RESIGN_MS = 20;
+
 /** With `--keepers all`. More would only cost time: five outlive any two. */
 const KEEPERS_MAX = 5;
 
@@ -96,6 +98,8 @@ export class Leader {
   #runner: CoordinatorRunner | undefined;
   #timer: NodeJS.Timeout | undefined;
   #lookedAt = NEVER;
+  /** From an operator's `force-quorum` until this server leads. */
+  #isForced = false;
   readonly #warning: TroubleWarning;
   readonly #lastContact: LastContact;
 
@@ -395,6 +399,18 @@ export class Leader {
   follow(view: View, lost: ReadonlySet<Partition>): void {
     this.#leadership.follow(view);
     this.#colleagues.attendants.follow(view, lost);
+    if (this.#leadership.mustResign(now())) this.#lookSoon();
+  }
+
+  /** This server does not hear the slaves, or is not heard by them (U5). */
+  resign(): void {
+    this.#leadership.noteDeaf(now());
+    if (this.#leadership.mustResign(now())) this.#lookSoon();
+  }
+
+  /** Not within a step of the coordinator, and when what that has journaled is on its way. */
+  #lookSoon(): void {
+    setTimeout(() => this.#lookNow(), RESIGN_MS).unref();
   }
 
   /** Tells the other servers, whose gateways wait for these slaves, too. */
@@ -435,6 +451,7 @@ export class Leader {
   rescue(): string | undefined {
     const refusal = this.#leadership.rescue(now());
     if (refusal !== undefined) return refusal;
+    this.#isForced = true;
     this.#options.log.warn('an operator forces a new metadata quorum: the other voters are gone for good');
     this.#rest();
     return undefined;
@@ -450,6 +467,7 @@ export class Leader {
     const runner = this.#runner;
     if (runner === undefined) return;
     this.#startOptions.count();
+    this.#isForced = false;
     const { log, config, begun } = this.#options;
     const { clusterId, heartbeatSecret } = this.#journal;
     const dir = resolve(config.dir);
@@ -491,6 +509,7 @@ export class Leader {
     const { config, log } = this.#options;
     return journalOfStart(known, config, {
       areOptionsNew: this.#startOptions.areNew,
+      isForced: this.#isForced,
       warn: (text) => log.warn(text),
     });
   }

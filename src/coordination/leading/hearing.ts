@@ -61,6 +61,11 @@ export class Hearing {
     this.#freeSince = now;
   }
 
+  /** This server has stopped leading. */
+  freed(now: Instant): void {
+    this.#freeSince = now;
+  }
+
   /** Whom we hear, or have supported. */
   whom(now: Instant): string | undefined {
     // From now on, not from when it fell silent: whoever stood still has not read yet what came meanwhile.

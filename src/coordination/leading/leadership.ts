@@ -28,6 +28,7 @@ import { candidatesOf, HERE } from './candidates.ts';
 import { Hearing } from './hearing.ts';
 import { keepingOf, troubleOf } from './keeping.ts';
 import { type Hands, Leading } from './leading.ts';
+import { Resigning } from './resigning.ts';
 
 /** A slave that is running finds a server within that time (`slave/io/control-link.ts`). */
 const FOUNDING_MS = 1_000;
@@ -120,6 +121,7 @@ export class Leadership {
   readonly #callers = new Callers();
   readonly #absent = new AbsentKeepers();
   readonly #hearing: Hearing;
+  readonly #resigning: Resigning;
   /** What the other servers were told. */
   #isLed = false;
   /** While it leads under this term: when a majority was asked that has answered. */
@@ -139,6 +141,7 @@ export class Leadership {
     this.#foundsAt = after(options.startedAt, FOUNDING_MS);
     this.#heard = { term: 0, at: options.startedAt };
     this.#hearing = new Hearing(options.startedAt, options.chance);
+    this.#resigning = new Resigning(options.beside);
     this.#leading = new Leading(own, leader, {
       ...hands,
       isLed: (keeper) => this.#callers.isLed(keeper),
@@ -161,6 +164,7 @@ export class Leadership {
     const isWanted = this.#callers.registrations.length > 0 || this.#options.isWanted();
     if (isWanted && this.#mayFound && !this.#leading.isKnown && now >= this.#foundsAt) this.#leading.found();
     this.#seat();
+    if (this.mustResign(now)) this.#resign(now);
     if (this.#leading.isLeading) this.#askAround(now);
     this.#go(now);
     this.#partings = this.#partings.filter((parting) => !this.#part(parting));
@@ -184,7 +188,24 @@ export class Leadership {
   /** There are no others: nobody else can lead, so there is nobody to wait for. */
   #standsAt(now: Instant): Instant {
     if (!this.#hasOthers) return now;
-    return this.#hearing.standsAt(now, this.#options.company(), this.#leading.lastCandidacy);
+    const turn = this.#hearing.standsAt(now, this.#options.company(), this.#leading.lastCandidacy);
+    return after(turn, this.#resigning.delayMs(now));
+  }
+
+  /** Whether it leads on a sick machine, and will give way at its next look (U6). */
+  mustResign(now: Instant): boolean {
+    const standbys = this.#callers.servers.map(([, { beside }]) => beside);
+    return this.#resigning.isDue(standbys, now) && this.#leading.isLeading;
+  }
+
+  noteDeaf(now: Instant): void {
+    this.#resigning.noteDeaf(now);
+  }
+
+  #resign(now: Instant): void {
+    this.#resigning.resigned(now);
+    this.#hearing.freed(now);
+    this.#leading.stepDown();
   }
 
   #defers(now: Instant): boolean {
@@ -467,6 +488,7 @@ export class Leadership {
 
   follow(view: View): void {
     this.#view = view;
+    this.#resigning.follow(view);
   }
 
   #seat(): void {

@@ -29,6 +29,10 @@ import {
   type State,
   changeStage,
 } from '../state.ts';
+import { declareSick, hearSigns } from '../sickness/verdicts.ts';
+import { isHeardByTcpOnly, isSpared } from '../sickness/deafness.ts';
+import { signsOf } from '../sickness/signs.ts';
+import type { SlaveRecord } from '../../common/view.ts';
 
 export function onLinkClosed(state: State, link: LinkId): void {
   state.newcomers.dialled.delete(link);
@@ -60,7 +64,10 @@ export function onHeartbeat(state: State, { heartbeat, from, now }: Input & { ki
   if (hearBeat(state.newcomers, heartbeat.slave, heartbeat.bootNonce)) state.graceEnd = now;
   const { slave, store, bootNonce, sequence } = heartbeat;
   const beat = { kind: 'beat', now, ...heartbeat } as const;
-  if (isNewest(state.tally, beat)) hearBusy(state, heartbeat);
+  if (isNewest(state.tally, beat)) {
+    hearBusy(state, heartbeat);
+    hearSigns(state, heartbeat);
+  }
   const quietMs = quietMsOf(state.tally, slave, now);
   const effects = stepTally(state.tally, beat);
   const isNews = quietMsOf(state.tally, slave, now) === 0;
@@ -119,6 +126,11 @@ function buryUnheard(state: State, slave: SlaveId, why: 'window' | 'stuck' | 're
   // It sends heartbeats when it is welcomed. That waits for the journal, which may take a while.
   if (why === 'window' && session?.link !== undefined && !session.isWelcome)
     return expectHeartbeats(state, session);
+  const record = state.view.slaves.get(slave);
+  if (record !== undefined && why !== 'refused') {
+    if (isSpared(state, slave)) return spare(state, record);
+    noteCause(state, record);
+  }
   const silentMs = why === 'refused' ? 0 : settingsOf(state).windowMs;
   closeAllOf(state, slave, after(state.now, -silentMs));
   const reasons = {
@@ -130,6 +142,19 @@ function buryUnheard(state: State, slave: SlaveId, why: 'window' | 'stuck' | 're
   };
   bury(state, slave, reasons[why], silentMs);
   if (state.now < state.planFrom && areAllAccountedFor(state)) state.planFrom = state.now;
+}
+
+/** It gets another window. */
+function spare(state: State, { id: slave, store, boot }: SlaveRecord): void {
+  stepTally(state.tally, { kind: 'enrolled', slave, store, bootNonce: boot.nonce, now: state.now });
+  if (state.sessions.get(slave)?.link === undefined) stepTally(state.tally, { kind: 'link-closed', slave });
+  else changeStage(state, slave, 'heard');
+}
+
+/** A slave that still runs registers again at once. It must not be given back what it has just held up. */
+function noteCause(state: State, record: SlaveRecord): void {
+  if (signsOf(state.sicknesses, record).isHung) declareSick(state, record.id, 'disk-hung');
+  else if (isHeardByTcpOnly(state, record.id)) declareSick(state, record.id, 'udp');
 }
 
 /**

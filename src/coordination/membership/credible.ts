@@ -33,6 +33,7 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   unfit: one,
   report: none,
   usage: none,
+  health: none,
   vetoing: none,
   'users-heard': none,
   'login-refused': none,

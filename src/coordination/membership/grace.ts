@@ -30,6 +30,8 @@ const FORGIVEN_MS = 600_000;
 interface Deaths {
   count: number;
   lastAt: Instant;
+  /** Its place is not kept for it any longer. */
+  isGivenUp?: true;
 }
 
 export interface Grace {
@@ -68,7 +70,12 @@ export function forgetGrace({ deaths, returned }: Grace, slave: SlaveId): void {
 /** Whether the place of a dead slave is still kept for it. */
 export function isAwaitedBack({ policy, deaths }: Grace, slave: SlaveId, now: Instant): boolean {
   const death = deaths.get(slave);
-  return death !== undefined && now < death.lastAt + policy.rejoinGraceMs;
+  return death !== undefined && death.isGivenUp !== true && now < death.lastAt + policy.rejoinGraceMs;
+}
+
+/** Gives the places of all dead slaves to others. */
+export function endGraces({ deaths }: Grace): void {
+  for (const death of deaths.values()) death.isGivenUp = true;
 }
 
 /** When the next grace ends. The placement must be computed again then. */

@@ -11,7 +11,7 @@
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';
-import type { SlaveRecord } from '../../common/view.ts';
+import { copiesMinOf, type SlaveRecord } from '../../common/view.ts';
 import { forfeit } from '../reconfiguration/director.ts';
 import { forgetGrace } from './grace.ts';
 import { slaveChange, slaveGone } from '../journal.ts';
@@ -140,7 +140,7 @@ function refusalToDrain(state: State, { id, stage }: SlaveRecord): Refusal {
     (other) => other.id !== id && other.stage !== 'dead' && other.stage !== 'draining',
   ).length;
   if (staying === 0) return `${id} is the only slave left: there is no other to move its data to`;
-  const { minCopies } = settingsOf(state);
+  const minCopies = copiesMinOf(settingsOf(state));
   if (staying < minCopies)
     return `--min-replicas ${minCopies} needs ${minCopies} slaves for every write, and without ${id} only ${staying} would be left`;
   return undefined;

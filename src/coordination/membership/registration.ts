@@ -7,6 +7,7 @@
  *     same store, same start         a reconnection
  *     same store, later start        a restart: an owner needs a new epoch, a copy goes on
  *     same store, earlier start      an old copy of the directory was put back: refused
+ *     same store, while it is heard  a copy of a directory that is in use: refused
  *     another store, id free         a stranger without data
  *     a program two versions away    refused until the others are upgraded
  *
@@ -23,7 +24,7 @@ import { OTHER_COPIES, slaveChange } from '../journal.ts';
 import { canJudgeJournal } from './credible.ts';
 import { onDamaged, orderRebuild } from './damage.ts';
 import { next } from './stages.ts';
-import { noteReturn } from './grace.ts';
+import { endGraces, noteReturn } from './grace.ts';
 import { lookForMissing } from './missing.ts';
 import { expectBeat, isMute, isNews, isUnreached } from './newcomers.ts';
 import { handOver } from './operator.ts';
@@ -46,6 +47,7 @@ import {
   traitsOf,
 } from '../state.ts';
 import { after } from '../../common/time.ts';
+import { signsOf } from '../sickness/signs.ts';
 
 /** After the first slave has registered, wait at most this many windows for others. */
 const GATHERING_WINDOWS_MAX = 5;
@@ -56,6 +58,8 @@ interface Refusal {
   readonly isFinal: boolean;
   /** It will not pass until an operator acts. */
   readonly needsHelp?: true;
+  /** The directory must never be used. */
+  readonly isStale?: true;
 }
 
 export function onRegister(state: State, link: LinkId, message: Registration): void {
@@ -135,13 +139,17 @@ function admit(state: State, link: LinkId, message: Registration): void {
   const isStart = before?.boot.nonce !== message.boot.nonce;
   expectBeat(state.newcomers, message, before);
   if (before === undefined) state.unused.add(message.slave);
+  // A new machine takes the place of a dead one at once.
+  if (before === undefined && settingsOf(state).membersMin !== undefined) endGraces(state.grace);
   if (before !== undefined && (isStart || before.stage === 'dead'))
     noteReturn(state.grace, message.slave, state.now);
   if (isStart) state.stopping.delete(message.slave);
   lookForMissing(state, message);
   setRecord(state, record);
-  open(state, link, message);
+  open(state, link, message, isStart);
   if (message.damaged !== undefined) onDamaged(state, message.slave, message.damaged);
+  // It is told anew whether its clock is believed.
+  signsOf(state.sicknesses, record).isOverruled = undefined;
   if (isStart) doubt(state, message);
   state.changes.push(slaveChange(record));
   state.continuations.push(() => {
@@ -152,8 +160,9 @@ function admit(state: State, link: LinkId, message: Registration): void {
 function refuse(state: State, link: LinkId, { slave, store, damaged }: Registration, refusal: Refusal): void {
   // It has not heard the order. The codec has checked the store's form.
   if (damaged !== undefined && state.failedStores.has(store as StoreId)) return orderRebuild(state, link);
-  const { why, isFinal, needsHelp } = refusal;
-  state.effects.push({ kind: 'send', link, message: { kind: 'refused', why, isFinal } });
+  const { needsHelp, ...told } = refusal;
+  const { why, isFinal } = told;
+  state.effects.push({ kind: 'send', link, message: { kind: 'refused', ...told } });
   if (isFinal) noteSeldom(state, 'refused', `${slave} refused: ${why}`, { level: 'warn', slave });
   else if (needsHelp && isNews(state.newcomers, slave, why))
     note(state, 'refused', `${slave} refused for now: ${why}`, { level: 'warn', slave });
@@ -213,7 +222,8 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
     };
   }
   if (known === undefined) return refusalOfAnother(state);
-  return known.store === store ? refusalOfBoot(known, message) : refusalOfStranger(state, known, message);
+  if (known.store !== store) return refusalOfStranger(state, known, message);
+  return refusalOfBoot(known, message) ?? refusalOfClone(state, known, message);
 }
 
 /** A view with one more slave could not be read by any slave. */
@@ -234,7 +244,26 @@ function refusalOfBoot(known: SlaveRecord, { boot }: Registration): Refusal | un
   return {
     why: 'its directory was restored from an old version, which may lack newer writes: choose an empty directory with --dir',
     isFinal: true,
+    isStale: true,
   };
+}
+
+/** A later start at another address has moved, or is a copy. It is a copy if the earlier start outlives its first attempt. */
+function refusalOfClone(
+  state: State,
+  known: SlaveRecord,
+  { boot, host, port }: Registration,
+): Refusal | undefined {
+  const session = state.sessions.get(known.id);
+  const isElsewhere = boot.nonce !== known.boot.nonce && (host !== known.host || port !== known.port);
+  if (!isElsewhere || session?.link === undefined) return undefined;
+  const where = `${known.host}:${known.port}`;
+  session.rivalSince ??= state.now;
+  if (signsOf(state.sicknesses, known).beatAt < after(session.rivalSince, settingsOf(state).windowMs))
+    return { why: `its store may still be in use at ${where}`, isFinal: false };
+  session.rivalSince = undefined;
+  const why = `its directory is a copy of the one in use at ${where}: choose an empty directory with --dir`;
+  return { why, isFinal: true, isStale: true };
 }
 
 function refusalOfStranger(state: State, known: SlaveRecord, { slave }: Registration): Refusal | undefined {
@@ -274,14 +303,20 @@ function recordOf(state: State, message: Registration): SlaveRecord {
     durability,
     ...(traitsOf(state).isServedAnywhere && { arrival: isReconnection ? known.arrival : nextArrival(state) }),
     stage: stage === 'gone' ? 'joining' : stage,
+    ...sicknessIn(known, message),
   }; // The codec has checked the store's form.
 }
+
+/** A restart cures nothing. Another store may be on another disk. */
+const sicknessIn = (known: SlaveRecord | undefined, { store }: Registration): Pick<SlaveRecord, 'sick'> =>
+  known?.sick !== undefined && known.store === store ? { sick: known.sick } : {};
 
 /** Sentinels name the gateway that has been there longest, so one that comes later does not take the clients away from it. */
 const nextArrival = ({ view }: State): number =>
   1 + Math.max(0, ...[...view.slaves.values()].map(({ arrival = 0 }) => arrival));
 
-function open(state: State, link: LinkId, { slave, store, boot, program }: Registration): void {
+function open(state: State, link: LinkId, message: Registration, isStart: boolean): void {
+  const { slave, store, boot, program } = message;
   const before = state.sessions.get(slave);
   if (before?.link !== undefined && before.link !== link) {
     state.effects.push({ kind: 'close-link', link: before.link });
@@ -296,6 +331,9 @@ function open(state: State, link: LinkId, { slave, store, boot, program }: Regis
     since: before?.nonce === boot.nonce ? before.since : state.now,
     report: before?.nonce === boot.nonce ? before.report : undefined,
     damaged: before?.nonce === boot.nonce ? before.damaged : undefined,
+    heardAt: state.now,
+    isAfterCrash: isStart ? !message.isSameKernelBoot : before?.isAfterCrash === true,
+    rivalSince: undefined,
     isWelcome: false,
   };
   state.sessions.set(slave, session);

@@ -18,6 +18,7 @@ import { dropGrow } from '../reconfiguration/director.ts';
 import { isAwaited } from '../reconfiguration/fencing.ts';
 import { namedIn } from '../reconfiguration/holders.ts';
 import { configurationAt, isAlive, note, sendTo, settingsOf, type State, traitsOf } from '../state.ts';
+import { unableToLearn } from '../reconfiguration/learners.ts';
 
 export function onStepDown(state: State, slave: SlaveId): void {
   state.stopping.set(slave, 'asked');
@@ -53,9 +54,24 @@ function wantedMeanwhile(
   const stopping = members.filter(isStopping);
   // Where a majority is enough, nobody waits for a member that is gone (R16).
   if (traitsOf(state).isMajorityEnough) return [...staying, ...stopping];
+  const spares = sparesFor(state, staying, others);
+  if (spares.length > 0) return [...staying, ...spares];
   const lacking = membersMin(state) - staying.length;
   if (lacking <= 0) return staying;
   return [...new Set([...staying, ...stopping.slice(-lacking), ...others])];
+}
+
+/** The slaves that must have the partition first, or its writes would wait for their copies (F9). */
+function sparesFor(
+  state: State,
+  staying: readonly SlaveId[],
+  preferred: readonly SlaveId[],
+): readonly SlaveId[] {
+  const lacking = (settingsOf(state).membersMin ?? 0) - staying.length;
+  const unable = unableToLearn(state);
+  return [...new Set([...preferred, ...state.sessions.keys()])]
+    .filter((slave) => !staying.includes(slave) && !state.stopping.has(slave) && !unable.has(slave))
+    .slice(0, Math.max(0, lacking));
 }
 
 function membersMin(state: State): number {

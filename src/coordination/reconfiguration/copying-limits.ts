@@ -2,17 +2,25 @@
  * How many partitions an owner sends, and a learner receives, at the same time.
  *
  * Missing copies are made quickly, and so are those that a leaving slave must hand over. Copies for balance can wait, so
- * they leave the machines to the clients.
+ * they leave the machines to the clients. But a small partition takes round trips rather than work, so many go together.
  */
 import type { SlaveId } from '../../common/ids.ts';
+import type { SlaveReport } from '../../common/message/control.ts';
 
 const PER_SLAVE_MAX = { heal: 32, leave: 16, balance: 1 };
 
+/** Partitions that have no more than this together are copied at the same time. */
+const TOGETHER_BYTES = 1 << 20;
+
 type Urgency = 'heal' | 'balance';
 
-/** `isForLeaving`: a slave that holds the partition is leaving. */
-export const mostCopies = (urgency: Urgency, isForLeaving: boolean): number =>
-  PER_SLAVE_MAX[urgency === 'balance' && isForLeaving ? 'leave' : urgency];
+/** `isForLeaving`: a slave that holds the partition is leaving. `report`: the owner's last. */
+export function mostCopies(urgency: Urgency, isForLeaving: boolean, report?: SlaveReport): number {
+  const usual = PER_SLAVE_MAX[urgency === 'balance' && isForLeaving ? 'leave' : urgency];
+  if (report?.ownBytes === undefined) return usual;
+  const together = Math.floor((TOGETHER_BYTES * report.ownPartitions) / Math.max(1, report.ownBytes));
+  return Math.max(usual, Math.min(PER_SLAVE_MAX.heal, together));
+}
 
 export const urgentFirst = <One extends { readonly urgency: Urgency }>(
   steps: readonly One[],

@@ -33,6 +33,8 @@ import {
 import { sumCopying, sumNotCopied } from '../reporting/summary.ts';
 import { mostCopies, reserve, urgentFirst } from './copying-limits.ts';
 import { reopen, sendWishes } from './wishes.ts';
+import { avoidedIn, severityIn } from '../sickness/avoidance.ts';
+import { unableToLearn } from './learners.ts';
 
 /**
  * A plan looks at every partition. Up to this number it is cheap enough for every step; beyond, plans are made less
@@ -77,9 +79,6 @@ export function plan(state: State): void {
 function situationOf(state: State): Situation {
   const { view, target, intentions, unfit } = state;
   const alive = new Set([...view.slaves.keys()].filter((slave) => isAvailable(state, slave)));
-  const full = new Set(
-    [...state.sessions.values()].filter(({ report }) => report?.isLowOnSpace).map(({ slave }) => slave),
-  );
   const underWay = new Set([...state.fences.keys(), ...state.grows.keys(), ...state.concluding.keys()]);
   return {
     view,
@@ -91,7 +90,8 @@ function situationOf(state: State): Situation {
     unfit,
     resting: restingOf(state),
     serving: new Set(state.serving.keys()),
-    full,
+    full: unableToLearn(state),
+    avoided: avoidedIn(view),
   };
 }
 
@@ -109,29 +109,31 @@ function restingOf(state: State): ReadonlySet<Partition> {
 }
 
 /**
- * Which slaves must give way to which, where two cannot reach each other. It is the one about which more slaves
- * complain or, if that is equal, the one with the later name.
+ * Which slaves must give way to which, where two cannot reach each other. It is the one in worse health,
+ * or else the one that is cut off from more slaves, or about which more complain, or else the one with the later name.
  */
 function yielding(state: State): ReadonlyMap<SlaveId, ReadonlySet<SlaveId>> {
   const heard = complaints(state.tally, state.now);
+  const pairs = [...heard].flatMap(([by, peers]) => [...peers].map((peer) => [by, peer] as const));
+  const cutFrom = new Map<SlaveId, Set<SlaveId>>();
   const accused = new Map<SlaveId, number>();
-  for (const peers of heard.values())
-    for (const peer of peers) accused.set(peer, (accused.get(peer) ?? 0) + 1);
+  for (const [by, peer] of pairs) {
+    cutFrom.set(by, (cutFrom.get(by) ?? new Set()).add(peer));
+    cutFrom.set(peer, (cutFrom.get(peer) ?? new Set()).add(by));
+    accused.set(peer, (accused.get(peer) ?? 0) + 1);
+  }
+  const isWorse = (a: SlaveId, b: SlaveId): boolean =>
+    (severityIn(state.view, a) - severityIn(state.view, b) ||
+      (cutFrom.get(a)?.size ?? 0) - (cutFrom.get(b)?.size ?? 0) ||
+      (accused.get(a) ?? 0) - (accused.get(b) ?? 0) ||
+      Number(a > b)) > 0;
   const yields = new Map<SlaveId, Set<SlaveId>>();
-  for (const [by, peers] of heard) {
-    for (const peer of peers) {
-      const [most, least] =
-        weight(accused, by) > weight(accused, peer) ||
-        (weight(accused, by) === weight(accused, peer) && by > peer)
-          ? [by, peer]
-          : [peer, by];
-      yields.set(most, (yields.get(most) ?? new Set()).add(least));
-    }
+  for (const [by, peer] of pairs) {
+    const [most, least] = isWorse(by, peer) ? [by, peer] : [peer, by];
+    yields.set(most, (yields.get(most) ?? new Set()).add(least));
   }
   return yields;
 }
-
-const weight = (accused: ReadonlyMap<SlaveId, number>, slave: SlaveId): number => accused.get(slave) ?? 0;
 
 function noteLost(state: State, steps: readonly Step[]): void {
   const lost = new Map(
@@ -211,8 +213,13 @@ function startGrows(state: State, steps: readonly (Step & { kind: 'grow' })[]): 
   const started: (Step & { kind: 'grow' })[] = [];
   for (const step of urgentFirst(steps)) {
     const owner = step.members[0];
-    const most = mostCopies(step.urgency, isAnyLeaving(state, step.members));
-    if (owner === undefined || !reserve(busy, [owner.slave, step.learner.slave], most)) continue;
+    if (owner === undefined) continue;
+    const most = mostCopies(
+      step.urgency,
+      isAnyLeaving(state, step.members),
+      state.sessions.get(owner.slave)?.report,
+    );
+    if (!reserve(busy, [owner.slave, step.learner.slave], most)) continue;
     started.push(step);
   }
   if (started.length === 0) return;

@@ -12,6 +12,7 @@ import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
 import type { Step } from './situation.ts';
 import { settingsOf, type State } from '../state.ts';
+import { severityIn } from '../sickness/avoidance.ts';
 
 type Fence = Step & { readonly kind: 'fence' };
 
@@ -30,8 +31,11 @@ const BATCH_MS_MAX = 1_000;
 export function nextBatch(state: State, due: readonly Fence[]): readonly Fence[] {
   if (due.length === 0 || isAnyUnderWay(state)) return [];
   const quick = due.filter(({ ask }) => ask.every(({ slave }) => !hasForgotten(state, slave)));
-  const leaving = quick.filter(({ ask }) => isAnyLeaving(state, ask));
-  const hurried = state.stopping.size > 0 ? ONE_IN.stopping : ONE_IN.leaving;
+  const ofSick = quick.filter(
+    ({ ask: [owner] }) => owner !== undefined && severityIn(state.view, owner.slave) > 0,
+  );
+  const leaving = ofSick.length > 0 ? ofSick : quick.filter(({ ask }) => isAnyLeaving(state, ask));
+  const hurried = state.stopping.size > 0 || ofSick.length > 0 ? ONE_IN.stopping : ONE_IN.leaving;
   const [batch, oneIn] = leaving.length > 0 ? [leaving, hurried] : [quick, ONE_IN.balance];
   return batch.slice(0, Math.max(1, Math.floor(settingsOf(state).partitions / oneIn)));
 }

@@ -15,7 +15,17 @@ import type { Partition, SlaveId } from '../../common/ids.ts';
 import { traits } from '../../common/replication.ts';
 import { type Configuration, type Member, sameMember } from '../../common/view.ts';
 import { selfGovernedStep } from './self-governed.ts';
-import { type Intention, isLive, mayLearn, memberOf, type Situation, type Step } from './situation.ts';
+import {
+  type Intention,
+  isLive,
+  mayLearn,
+  memberOf,
+  type Situation,
+  sounderOf,
+  type Step,
+} from './situation.ts';
+import { soundMinOf } from '../sickness/avoidance.ts';
+import { isBlocking } from '../../common/message/health.ts';
 
 export function replicate(situation: Situation): readonly Step[] {
   const steps: Step[] = [];
@@ -58,12 +68,18 @@ function isOwnerNew({ view }: Situation, { members, ownerNonce }: Configuration)
 }
 
 /**
- * Live members that must be removed all the same, because they are unfit or cut off from another. Never all of them.
+ * Live members that must be removed all the same, because they are unfit, sick or cut off from another. Never all of them.
  */
 function excluded(situation: Situation, partition: Partition, live: readonly Member[]): readonly SlaveId[] {
   const unfit = situation.unfit.get(partition);
   const slaves = live.map(({ slave }) => slave);
   const gone = new Set(slaves.filter((slave) => unfit?.has(slave)));
+  const { view, avoided } = situation;
+  const sound =
+    avoided.size === 0 ? 0 : slaves.filter((slave) => !gone.has(slave) && !avoided.has(slave)).length;
+  // One that is merely slow stays until enough others have the partition (U4).
+  for (const slave of sound === 0 ? [] : slaves.filter((one) => avoided.has(one)))
+    if (sound >= soundMinOf(view) || isBlocking(view.slaves.get(slave)?.sick)) gone.add(slave);
   for (const slave of slaves) {
     const yields = [...(situation.cut.get(slave) ?? [])].some(
       (other) => slaves.includes(other) && !gone.has(other),
@@ -94,11 +110,15 @@ function onward(
   const isWhole = live.length === configuration.members.length && without.length === 0;
   if (!isWhole || isOwnerNew(situation, configuration))
     return takeUp(situation, partition, configuration, { ask: intention.members, without });
-  const { learner, learnerNonce } = intention;
-  const isLearning =
-    isLive(situation, learner) && situation.view.slaves.get(learner.slave)?.boot.nonce === learnerNonce;
-  return isUnderWay && isLearning ? undefined : { kind: 'drop-grow', partition, epoch: intention.epoch };
+  const isOwnerSick = sounderOf(situation, live, partition) !== undefined;
+  const goesOn = isUnderWay && isLearning(situation, intention) && !isOwnerSick;
+  return goesOn ? undefined : { kind: 'drop-grow', partition, epoch: intention.epoch };
 }
+
+const isLearning = (situation: Situation, { learner, learnerNonce }: Intention & { kind: 'grow' }): boolean =>
+  isLive(situation, learner) &&
+  situation.view.slaves.get(learner.slave)?.boot.nonce === learnerNonce &&
+  !situation.avoided.has(learner.slave);
 
 /** A new attempt asks every slave that an earlier one may have made a member. */
 function takeUp(
@@ -144,16 +164,17 @@ function toward(
   const missing = wanted.filter((slave) => !holds.has(slave));
   const urgency = members.length < wanted.length ? 'heal' : 'balance';
   if (!situation.serving.has(partition)) return undefined;
+  const transfer = { want: wanted, without: [], urgency: 'balance' } as const;
+  if (sounderOf(situation, members, partition) !== undefined) return fenceStep(partition, members, transfer);
   for (const slave of missing) {
     const learner = mayLearn(situation, slave, members) ? memberOf(situation, slave) : undefined;
     if (learner !== undefined)
       return { kind: 'grow', partition, learner, members: [...members, learner], urgency };
   }
-  const isSurplus = missing.length === 0 && members.length > wanted.length;
-  const isOwnerElsewhere = missing.length === 0 && wanted[0] !== undefined && wanted[0] !== members[0]?.slave;
-  return isSurplus || isOwnerElsewhere
-    ? fenceStep(partition, members, { want: wanted, without: [], urgency: 'balance' })
-    : undefined;
+  if (missing.length > 0) return undefined;
+  const isSurplus = members.length > wanted.length;
+  const isOwnerElsewhere = wanted[0] !== undefined && wanted[0] !== members[0]?.slave;
+  return isSurplus || isOwnerElsewhere ? fenceStep(partition, members, transfer) : undefined;
 }
 
 /**

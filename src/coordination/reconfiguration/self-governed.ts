@@ -12,7 +12,7 @@
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { Newcomer, Wish } from '../../common/message/control.ts';
 import { type Configuration, type Member, sameMember } from '../../common/view.ts';
-import { isLive, mayLearn, memberOf, type Situation, type Step } from './situation.ts';
+import { isLive, mayLearn, memberOf, type Situation, sounderOf, type Step } from './situation.ts';
 
 export function selfGovernedStep(
   situation: Situation,
@@ -28,7 +28,8 @@ export function selfGovernedStep(
   const [owner] = members;
   // Only an open owner can change its members. If it is dead, the others elect another one first.
   if (owner === undefined || !live.includes(owner) || !situation.serving.has(partition)) return undefined;
-  const wish = wishFor(situation, partition, { members, live, owner });
+  const wish =
+    reliefFor(situation, partition, live) ?? wishFor(situation, partition, { members, live, owner });
   const isCopyMissing = live.length < (situation.target[partition]?.length ?? 0);
   const urgency = wish?.comes !== undefined && isCopyMissing ? 'heal' : 'balance';
   return (
@@ -43,6 +44,12 @@ interface Present {
 }
 
 type Change = Pick<Wish, 'comes' | 'goes' | 'leads'>;
+
+/** A sick owner gives way before anything else changes (U4). */
+function reliefFor(situation: Situation, partition: Partition, live: readonly Member[]): Change | undefined {
+  const leads = sounderOf(situation, live, partition);
+  return leads === undefined || situation.unfit.get(partition)?.has(leads) === true ? undefined : { leads };
+}
 
 function wishFor(situation: Situation, partition: Partition, present: Present): Change | undefined {
   const { members, live, owner } = present;

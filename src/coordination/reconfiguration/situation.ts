@@ -3,6 +3,7 @@ import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
 import type { Wish } from '../../common/message/control.ts';
 import type { Member, View } from '../../common/view.ts';
 import type { Placement } from '../placement/placement.ts';
+import { severityIn } from '../sickness/avoidance.ts';
 
 /** What is journaled before anybody hears of a step (N1). */
 export type Intention =
@@ -72,8 +73,10 @@ export interface Situation {
   readonly resting: ReadonlySet<Partition>;
   /** Partitions that their owner has opened. Only those can be copied. */
   readonly serving: ReadonlySet<Partition>;
-  /** Slaves with too little disk space to become learners. */
+  /** Slaves that cannot be learners: their disk is too full, their data is damaged, or they have not been heard. */
   readonly full: ReadonlySet<SlaveId>;
+  /** Sick slaves that slow down the others (`sickness/avoidance.ts`). */
+  readonly avoided: ReadonlySet<SlaveId>;
 }
 
 export function memberOf({ view, alive }: Situation, slave: SlaveId): Member | undefined {
@@ -90,4 +93,17 @@ export function mayLearn({ cut, full }: Situation, slave: SlaveId, members: read
     (member) => cut.get(slave)?.has(member.slave) === true || cut.get(member.slave)?.has(slave) === true,
   );
   return !isCut && !full.has(slave);
+}
+
+/** The first wanted member, if it is in better health than the owner (U4). */
+export function sounderOf(
+  { view, target }: Situation,
+  members: readonly Member[],
+  partition: Partition,
+): SlaveId | undefined {
+  const [owner] = members;
+  const severity = owner === undefined ? 0 : severityIn(view, owner.slave);
+  const first =
+    severity === 0 ? undefined : target[partition]?.find((one) => members.some(({ slave }) => slave === one));
+  return first !== undefined && severityIn(view, first) < severity ? first : undefined;
 }

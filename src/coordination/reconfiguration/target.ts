@@ -9,7 +9,7 @@
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { isFounded } from '../../common/view.ts';
-import { bent, isAwaitedBack, nextEnd } from '../membership/grace.ts';
+import { bent, endGraces, isAwaitedBack, nextEnd } from '../membership/grace.ts';
 import { isOnTrial } from '../membership/newcomers.ts';
 import { withoutStopping } from '../membership/stepping-down.ts';
 import { type Placement, placementOf } from '../placement/placement.ts';
@@ -17,6 +17,8 @@ import { reseated } from '../placement/ring.ts';
 import { singlePlacementOf } from '../placement/single-partition.ts';
 import { zoneNames } from '../placement/zoned-copies.ts';
 import { configurationAt, isAlive, type Seating, settingsOf, type State } from '../state.ts';
+import { avoidedIn, soundFirst } from '../sickness/avoidance.ts';
+import { isAnyShort } from '../membership/members-min.ts';
 
 /** Computes the target again when something that it depends on has changed. */
 export function retarget(state: State): void {
@@ -26,21 +28,30 @@ export function retarget(state: State): void {
   const followsMembers = isSingle || state.stopping.size > 0;
   const isChanged = state.changedSlaves.size > 0 || (followsMembers && state.changedPartitions.size > 0);
   if (!isChanged && !isGraceOver && state.target.length > 0) return;
+  giveUpDead(state);
   const slaves = seatedSlaves(state);
   aimAt(state, slaves);
   const wanted = isSingle
     ? placeSingle(state, slaves)
     : bent(grace, state.placement, view.configurations, now);
-  state.target = withoutStopping(state, wanted);
+  state.target = withoutStopping(state, soundFirst(view, wanted));
   state.graceEnd = nextEnd(grace, now);
   if (isGraceOver) state.mustPlan = true;
 }
 
+/** Writes wait for a second member, so no dead slave is waited for while another one could take its place (F9). */
+function giveUpDead(state: State): void {
+  const { membersMin } = settingsOf(state);
+  if (membersMin !== undefined && state.now >= state.planFrom && isAnyShort(state, membersMin))
+    endGraces(state.grace);
+}
+
 function seatedSlaves({ view, newcomers, grace, now }: State): readonly SlaveId[] {
+  const avoided = avoidedIn(view);
   const alive = [...view.slaves.values()].filter(
     ({ id, stage }) => (stage !== 'dead' && !isOnTrial(newcomers, id)) || isAwaitedBack(grace, id, now),
   );
-  const staying = alive.filter(({ stage }) => stage !== 'draining');
+  const staying = alive.filter(({ id, stage }) => stage !== 'draining' && !avoided.has(id));
   // If all slaves are leaving, they keep their data: nobody else can take it.
   return (staying.length > 0 ? staying : alive).map(({ id }) => id);
 }

@@ -16,6 +16,7 @@ import { mostCopies, reserve, urgentFirst } from './copying-limits.ts';
 import { isAnyLeaving, ONE_IN } from './hand-overs.ts';
 import type { Step } from './situation.ts';
 import { conclude } from './results.ts';
+import { severityIn } from '../sickness/avoidance.ts';
 
 const REPEAT_MS = 1_000;
 
@@ -73,10 +74,15 @@ function limitsOf(state: State): (step: WishStep) => boolean {
   return ({ partition, wish, owner, urgency }) => {
     const isLeaving = isAnyLeaving(state, configurationAt(state, partition).members);
     if (wish.comes !== undefined) {
-      return reserve(busy, [owner, wish.comes.slave], mostCopies(urgency, isLeaving));
+      return reserve(
+        busy,
+        [owner, wish.comes.slave],
+        mostCopies(urgency, isLeaving, state.sessions.get(owner)?.report),
+      );
     }
     closing += 1;
-    const oneIn = isLeaving ? ONE_IN.leaving : ONE_IN.balance;
+    const usual = isLeaving ? ONE_IN.leaving : ONE_IN.balance;
+    const oneIn = severityIn(state.view, owner) > 0 ? ONE_IN.stopping : usual;
     return closing <= Math.max(1, settingsOf(state).partitions / oneIn);
   };
 }

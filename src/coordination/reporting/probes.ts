@@ -12,7 +12,7 @@ import { counted } from '../../common/text/amounts.ts';
 import { isLoading } from '../../common/dump-load.ts';
 import type { Partition, SlaveId, StoreId } from '../../common/ids.ts';
 import { areMajority } from '../../common/journal/votes.ts';
-import type { Configuration } from '../../common/view.ts';
+import { type Configuration, copiesMinOf } from '../../common/view.ts';
 import { complaints } from '../liveness/heartbeat-tally.ts';
 import { isAwaited } from '../reconfiguration/fencing.ts';
 import { isAlive, partitionsText, settingsOf, type State, traitsOf } from '../state.ts';
@@ -27,6 +27,7 @@ import {
   zonesAt,
 } from './machines.ts';
 import { healthOf, newsOf, wantedCopies } from './status.ts';
+import { sicknessText } from '../../common/text/sickness-text.ts';
 
 /** Others that are down are only counted. */
 const DOWN_SHOWN_MAX = 4;
@@ -54,6 +55,7 @@ export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): s
     whyUnavailable(state) ??
     whyDamaged(state) ??
     whyNoSecond(state, machines) ??
+    whySick(state) ??
     whyInDoubt(state, contacts) ??
     firstOf(own?.slaves ?? [], (slave) => whyIncomplete(state, slave)) ??
     whyUnsettled(state) ??
@@ -104,6 +106,11 @@ function whyNoSecond(state: State, machines: readonly Machine[]): string | undef
   ];
   return reasons.join(', and ') || undefined;
 }
+
+const whySick = ({ view }: State): string | undefined =>
+  firstOf(view.slaves.values(), ({ id, stage, sick }) =>
+    sick === undefined || stage === 'dead' ? undefined : `slave ${sicknessText(id, sick)}`,
+  );
 
 /** Somebody is just coming or going, and the cluster has not drawn its conclusions yet. */
 function whyInDoubt(state: State, contacts: Contacts): string | undefined {
@@ -200,7 +207,7 @@ function lackOfSlaves(state: State, { slaves }: FailureDomain): string | undefin
   const left = [...state.view.slaves.keys()].filter(
     (slave) => isAlive(state, slave) && !slaves.includes(slave),
   );
-  return left.length < settingsOf(state).minCopies
+  return left.length < copiesMinOf(settingsOf(state))
     ? 'too few slaves would be left for --min-replicas'
     : undefined;
 }

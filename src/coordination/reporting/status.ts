@@ -18,8 +18,9 @@ import type { SlaveReport } from '../../common/message/control.ts';
 import { key } from '../../common/ids.ts';
 import { partitionOf, slotOf } from '../../common/slot.ts';
 import {
-  isFounded,
   type Configuration,
+  copiesMinOf,
+  isFounded,
   type Member,
   type SlaveRecord,
   type View,
@@ -82,7 +83,7 @@ export function present(state: State, { members }: Configuration): readonly Memb
 export function wantedCopies(state: State): number {
   const { replicas } = settingsOf(state);
   const { size } = state.view.slaves;
-  return Math.max(replicas === 0 ? size : replicas, settingsOf(state).minCopies);
+  return Math.max(replicas === 0 ? size : replicas, copiesMinOf(settingsOf(state)));
 }
 
 /** The number of partitions that are changing owner, waiting for a copy, or not open yet. */
@@ -183,7 +184,7 @@ function keysOf({ view, sessions }: State, held: ReadonlyMap<SlaveId, Held>): nu
 }
 
 function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, previous: 0 }): SlaveStatus {
-  const { id, pid, host, port, peerPort, stage, zone } = record;
+  const { id, pid, host, port, peerPort, stage, zone, sick } = record;
   const { report, program, damaged } = state.sessions.get(id) ?? {};
   return {
     id,
@@ -191,6 +192,7 @@ function slaveStatus(state: State, record: SlaveRecord, held: Held = { own: 0, p
     address: `${host}:${port}`,
     peerAddress: `${host}:${peerPort}`,
     state: stage,
+    ...(sick && { sick }),
     ...(zone === undefined ? {} : { zone }),
     ...(program && { version: program.version }),
     own: { partitions: held.own, keys: report?.ownKeys ?? 0 },

@@ -30,7 +30,7 @@ import { infoSections } from '../../redis/session/info/info.ts';
 import type { DeskOptions } from '../../redis/session/role.ts';
 import type { View } from '../../common/view.ts';
 import { CrossSlots } from '../commands/cross-slots.ts';
-import { dialListOf } from '../dial-list.ts';
+import { commandListOf } from '../dial-list.ts';
 import {
   COMMANDS_MAX,
   type Effect,
@@ -243,7 +243,7 @@ class GatewayServer implements Gateway {
     // The machine gets the view first. When a link to a dead slave is closed next, it already knows the new owners.
     this.#runner.feed({ kind: 'view', view, unavailable });
     if (this.#closing) return;
-    const list = dialListOf(view);
+    const list = commandListOf(view);
     this.#slaves.follow(list);
     if (this.#isReadingCopies) this.#copies.follow(list);
     const { local, near } = this.#options;

@@ -41,7 +41,7 @@ export function applySettings(setup: Setup, { server, settings, log, host }: Aro
       ['host', config.bind ?? host],
       ['dir', resolve(config.dir)],
       ['protected-mode', config.protectedMode],
-      ['min-replicas-to-write', `${config.minCopies - 1}`],
+      ['min-replicas-to-write', `${Math.max(0, config.minCopies - 1)}`],
     ],
     live: {
       timeout: { apply: (seconds) => server.closeIdleAfter(Number(seconds) * 1_000) },

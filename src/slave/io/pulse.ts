@@ -39,6 +39,8 @@ const LOOKS_FOR_ELECTIONS = 4;
 /** For the work of a turn that has no limit of its own, such as a command on many millions of elements. */
 const TURN_MS_BESIDE = 25_000;
 
+const UNANSWERED_WINDOWS = 3;
+
 const paceOf = ({
   heartbeatMs,
   replication,
@@ -56,6 +58,7 @@ export class Pulse {
   readonly #options: PulseOptions;
   #sender: HeartbeatSender | undefined;
   #registeredAt = now();
+  #windowMs = Infinity;
 
   constructor(options: PulseOptions) {
     this.#options = options;
@@ -73,6 +76,11 @@ export class Pulse {
     return agoMs === Infinity ? this.#registeredAt : later(this.#registeredAt, after(now(), -agoMs));
   }
 
+  /** Whether answers to heartbeats have been missing for longer than a few lost ones explain. */
+  get isUnanswered(): boolean {
+    return now() > after(this.answeredAt, UNANSWERED_WINDOWS * this.#windowMs);
+  }
+
   /** When the main loop was last found busy (B1). */
   get busyAt(): Instant {
     const agoMs = this.#sender?.counters.busyMsAgo() ?? Infinity;
@@ -83,6 +91,7 @@ export class Pulse {
   follow(server: Address, { clusterId, heartbeatKey: key = '', view }: Welcome): void {
     const { self, nonce } = this.#options;
     this.#registeredAt = now();
+    this.#windowMs = view.settings.windowMs;
     this.#sender?.setPace(paceOf(view.settings));
     this.#sender?.identify({ clusterId, ...self, bootNonce: nonce, key });
     this.#sender?.retarget(server);

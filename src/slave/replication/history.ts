@@ -19,6 +19,7 @@ import {
   isAuthority,
   isConfirmed,
   isOpen,
+  isShort,
   type Replica,
   type Waiting,
 } from './replica.ts';
@@ -78,6 +79,8 @@ function applyEntry(replica: Replica, seq: number, host: Host): void {
 export function answerCommitted(replica: Replica, host: Host): void {
   const { waiting, committed } = replica;
   for (let first = waiting.at(0); first !== undefined && first.seq <= committed; first = waiting.at(0)) {
+    // A write that was under way when a member left is on too few disks, until another one has joined (F9).
+    if (first.isLogged && isShort(replica, host)) return;
     const isAllowed = mayAnswer(first, replica, host);
     if (!isAllowed && hasLapsed(replica, host.now)) return;
     waiting.shift();

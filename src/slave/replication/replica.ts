@@ -71,6 +71,8 @@ export interface Host {
   isLowOnSpace: boolean;
   /** Undefined: none was found in its tables. */
   damage: Damage | undefined;
+  /** The coordination server says that this machine is sick. */
+  isSick: boolean;
   /** An operator wants this slave to vote against all writes (two-phase). */
   isVetoing: boolean;
   now: Instant;
@@ -269,6 +271,10 @@ export const isRetired = ({ role, table }: Replica): boolean =>
   role.kind === 'absent' && table.applied.seq > 0;
 
 export const isFenced = (replica: Replica): boolean => replica.fence !== replica.configuration.epoch;
+
+/** Whether it owns a partition that has too few members for an `OK`. */
+export const isShort = ({ role, configuration }: Replica, { minCopies }: Host): boolean =>
+  minCopies > 1 && configuration.members.length < minCopies && role.kind === 'owner';
 
 /** Whether this slave may read and write for the partition at this instant (P4). */
 export const isAuthority = (replica: Replica, now: Instant): boolean =>

@@ -77,6 +77,13 @@ export function isWorthAsking(state: State, index: Partition, wish: Access, now:
   return hasLapsed(replica, now) || (wish.isRead && role.isSeated && state.isRegistered);
 }
 
+/** Whether it owns a partition that stays fenced until a member is back, or another slave can take its place (F9). */
+export function lacksMembers({ view }: State, { role, configuration }: Replica): boolean {
+  if (role.kind !== 'owner' || view?.settings.membersMin === undefined) return false;
+  const alive = configuration.members.filter(({ slave }) => view.slaves.get(slave)?.stage !== 'dead');
+  return alive.length < view.settings.membersMin;
+}
+
 export function redirect(state: State, index: Partition, slot: Slot): Failure {
   const moved = movedToOwner(state, index, slot);
   const owner = state.view && ownerOf(state.view, index);

@@ -22,11 +22,19 @@ import { weightOf } from '../../redis/protocol/writer.ts';
 import { isHeldBack } from '../migration/sender.ts';
 import { isFull, TRYAGAIN } from '../replication/history.ts';
 import type { Asked } from '../replication/protocol.ts';
-import { type Host, type Replica, timeNow, type Waiting } from '../replication/replica.ts';
+import { type Host, isShort, type Replica, timeNow, type Waiting } from '../replication/replica.ts';
 import type { Ballot } from '../replication/role.ts';
 import { follow } from '../replication/tracing.ts';
 import type { State } from '../state.ts';
-import { isOwnerNow, isVouchedFor, isWorthAsking, mayReadHere, redirect, refusalOf } from './authority.ts';
+import {
+  isOwnerNow,
+  isVouchedFor,
+  isWorthAsking,
+  lacksMembers,
+  mayReadHere,
+  redirect,
+  refusalOf,
+} from './authority.ts';
 import { readCommitted, readHere, readingOf } from './committed-reads.ts';
 import { noteBroken } from '../replication/damage.ts';
 import { refusalForDamage, unlessDamaged } from './damage.ts';
@@ -80,6 +88,8 @@ function takeUnsure(state: State, replica: Replica, request: Request): void {
     else answerFromSeat(state, replica, request);
   } else if (isWorthAsking(state, partition, wish, host.now)) {
     park(state, replica, request, true);
+  } else if (run.kind === 'write' && lacksMembers(state, replica)) {
+    host.out.answer(request.ticket, NOREPLICAS);
   } else host.out.answer(request.ticket, refusalOf(state, request, host.now) ?? TRYAGAIN);
 }
 
@@ -239,7 +249,7 @@ function permissionFor(
   { at, grows }: Pick<Request, 'at' | 'grows'>,
   host: Host,
 ): Failure | 'granted' | 'later' {
-  if (replica.configuration.members.length < host.minCopies) return NOREPLICAS;
+  if (isShort(replica, host)) return NOREPLICAS;
   const { voting } = host.protocol;
   if (voting === undefined) return grows && host.isLowOnSpace ? NOSPACE : 'granted';
   const ballot = voting.outcomeFor(replica, at, host);
@@ -324,6 +334,6 @@ const askedOf = (
 /** Answers at once if everything on which the answer depends is committed already. */
 function wait({ host }: State, replica: Replica, waiting: Waiting): void {
   const { ticket, seq, reply, read } = waiting;
-  if (seq > replica.committed) replica.waiting.push(waiting);
+  if (seq > replica.committed || (waiting.isLogged && isShort(replica, host))) replica.waiting.push(waiting);
   else host.out.answer(ticket, read === undefined ? reply : read(host));
 }

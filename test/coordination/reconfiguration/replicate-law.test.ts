@@ -152,6 +152,7 @@ class Model {
       unfit: new Map(),
       resting: new Set(),
       full: new Set(),
+      avoided: new Set(),
       serving: here,
     };
     return replicate(situation);

@@ -68,6 +68,7 @@ function situationOf(one: Case): Situation {
     resting: one.isResting === true ? here : none,
     serving: one.isClosed === true ? none : here,
     full: new Set(ids(one.full ?? '')),
+    avoided: new Set(),
   };
 }
 

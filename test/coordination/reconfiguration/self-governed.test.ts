@@ -51,6 +51,7 @@ function situationOf({
     unfit: new Map([[P, new Set(ids(unfit))]]),
     resting: new Set(),
     full: new Set(),
+    avoided: new Set(),
     serving: new Set(isClosed === true ? [] : [P]),
   };
 }

@@ -263,18 +263,27 @@ export class CoordinatorBench {
   }
 }
 
-/** Every slave does what it was told, and for so long what it is told, at once; the journal is durable at once. */
-export function obey(bench: CoordinatorBench, ms = 2 * bench.settings.windowMs): void {
-  let heard = 0;
+/**
+ * Every slave but the `deaf` does what it was told, and for so long what it is told, at once; the journal is durable at once.
+ * `from`: the first effect that counts. Returns the first that was not obeyed.
+ */
+export function obey(
+  bench: CoordinatorBench,
+  ms = 2 * bench.settings.windowMs,
+  { from = 0, deaf = new Set<string>() } = {},
+): number {
+  const deafLinks = new Set([...deaf].map((name) => bench.links.get(name)));
+  let heard = from;
   for (const end = bench.now + ms; bench.now < end; bench.wait(50)) {
     bench.persist();
     while (heard < bench.effects.length) {
       const effect = bench.effects[heard];
       heard += 1;
-      if (effect?.kind === 'send') obeyOne(bench, effect);
+      if (effect?.kind === 'send' && !deafLinks.has(effect.link)) obeyOne(bench, effect);
       bench.persist();
     }
   }
+  return heard;
 }
 
 function obeyOne(bench: CoordinatorBench, { link, message }: Kind<Effect, 'send'>): void {

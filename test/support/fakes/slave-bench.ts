@@ -137,6 +137,8 @@ export class SlaveBench {
   wallAheadMs = 0;
   readonly answers = new Map<number, string>();
   told: FromSlave[] = [];
+  /** They come all the time, and so are kept apart from what else it tells. */
+  readonly health: Kind<FromSlave, 'health'>[] = [];
   sent: Sent[] = [];
   effects: Effect[] = [];
   #tickets = 0;
@@ -207,9 +209,14 @@ export class SlaveBench {
     if (effect.kind === 'commit') this.#commit(effect);
     else if (effect.kind === 'send')
       this.sent.push(...effect.messages.map((message) => ({ to: effect.to, message })));
-    else if (effect.kind === 'tell') this.told.push(effect.message);
+    else if (effect.kind === 'tell') this.#tell(effect.message);
     else if (effect.kind === 'answer')
       for (const { ticket, reply } of effect.answers) this.#note(ticket, reply);
+  }
+
+  #tell(message: FromSlave): void {
+    if (message.kind === 'health') this.health.push(message);
+    else this.told.push(message);
   }
 
   #commit({ store, changes }: Kind<Effect, 'commit'>): void {

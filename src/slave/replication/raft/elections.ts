@@ -85,7 +85,9 @@ function standsFrom(replica: Replica, host: Host): Instant {
     copies.findIndex(({ slave }) => slave === self.slave),
   );
   const chance = hash32(`${partition} ${sworn} ${self.slave}`) / 2 ** 32;
-  return after(quiet, (place + chance) * STAGGER_SHARE * leaseMs);
+  // A sick member lets all others try first (U4).
+  const turn = host.isSick ? place + configuration.members.length : place;
+  return after(quiet, (turn + chance) * STAGGER_SHARE * leaseMs);
 }
 
 /** To be called when time has passed. */

@@ -1,0 +1,48 @@
+/** What a slave measures of its machine, and what the coordination server concludes from that (protocol U1 to U7). */
+import type { SlaveId } from '../ids.ts';
+
+export interface LinkDelay {
+  readonly slave: SlaveId;
+  /** How much longer the last round trips took than the link's fastest. */
+  readonly delayMs: number;
+}
+
+export interface HealthReport {
+  readonly kind: 'health';
+  /** By the slave's monotonic clock. */
+  readonly atMs: number;
+  /** The time that the slave believes unless it is told otherwise (W4), and the one that its system shows. */
+  readonly wallMs: number;
+  readonly systemWallMs: number;
+  /** How long the last commits took. Left out if none was measured lately. */
+  readonly diskMs?: number | undefined;
+  /** The links that were measured lately. */
+  readonly links: readonly LinkDelay[];
+  /** Answers to its heartbeats do not arrive. */
+  readonly isUnanswered?: boolean | undefined;
+}
+
+/** From the mildest to the worst. Programs read these words in the status, so they must not change. */
+export const SICKNESSES = [
+  'udp',
+  'clock',
+  'disk-full',
+  'disk-slow',
+  'damaged',
+  'network',
+  'disk-hung',
+] as const;
+
+export type Sickness = (typeof SICKNESSES)[number];
+
+/** 0 for a sound slave. Of two slaves, the one with the lower number is the better owner, and the better leader. */
+export const severityOf = (sickness: Sickness | undefined): number =>
+  sickness === undefined ? 0 : 1 + SICKNESSES.indexOf(sickness);
+
+/** Whether writes would wait for such a member in vain. */
+export const isBlocking = (sickness: Sickness | undefined): boolean =>
+  sickness === 'network' || sickness === 'disk-hung';
+
+/** Whether such a member slows down the others. */
+export const isSlowing = (sickness: Sickness | undefined): boolean =>
+  sickness === 'disk-slow' || isBlocking(sickness);

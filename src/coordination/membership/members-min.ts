@@ -1,0 +1,38 @@
+/**
+ * The fewest members with which a partition goes on: two, in a `piazza-server` of three machines or more (protocol F9).
+ *
+ *     in force ── force-quorum ──► due ── every partition has so many live members ──► in force
+ *
+ * It is only due, too, when a cluster comes from one machine or from an earlier version. Its writes go on as they did.
+ */
+import type { ClusterSettings } from '../../common/view.ts';
+import { isAwaited } from '../reconfiguration/fencing.ts';
+import { headChangeOf } from '../reconfiguration/results.ts';
+import { settingsOf, type State } from '../state.ts';
+
+interface Start {
+  /** What this server's options ask for. */
+  readonly wanted: number | undefined;
+  /** Whether the cluster is new, or had that minimum in force, and no operator has forced its quorum now. */
+  readonly isMet: boolean;
+}
+
+/** The settings with which a server begins to lead. */
+export function withMembersMin(settings: ClusterSettings, { wanted, isMet }: Start): ClusterSettings {
+  const { membersMin: _, membersMinDue: __, ...others } = settings;
+  if (wanted === undefined) return others;
+  return isMet ? { ...others, membersMin: wanted } : { ...others, membersMinDue: wanted };
+}
+
+export function enforceMembersMin(state: State): void {
+  const { membersMinDue: wanted } = settingsOf(state);
+  if (wanted === undefined || isAnyShort(state, wanted)) return;
+  state.view = { ...state.view, settings: withMembersMin(settingsOf(state), { wanted, isMet: true }) };
+  state.changes.push(headChangeOf(state));
+}
+
+/** Whether a partition has fewer live members. */
+export const isAnyShort = (state: State, membersMin: number): boolean =>
+  state.view.configurations.some(
+    ({ members }) => members.filter((member) => isAwaited(state, member)).length < membersMin,
+  );

@@ -1,0 +1,36 @@
+/**
+ * What follows from a slave's sickness (protocol U4).
+ *
+ *     any sickness               it owns nothing that a member in better health can own
+ *     it slows down the others   it is avoided: off the ring, and removed from its partitions, as long as enough slaves remain
+ *
+ * Where a majority is enough, a slow follower delays nobody, and keeps its place.
+ */
+import type { SlaveId } from '../../common/ids.ts';
+import { isSlowing, severityOf } from '../../common/message/health.ts';
+import { traits } from '../../common/replication.ts';
+import { copiesMinOf, type View } from '../../common/view.ts';
+import type { Placement } from '../placement/placement.ts';
+
+export const severityIn = ({ slaves }: View, slave: SlaveId): number => severityOf(slaves.get(slave)?.sick);
+
+/** A slave that is merely slow is better than a partition with fewer members. */
+export const soundMinOf = ({ settings }: View): number =>
+  Math.max(copiesMinOf(settings), settings.replicas === 1 ? 1 : 2);
+
+export function avoidedIn(view: View): ReadonlySet<SlaveId> {
+  if (traits[view.settings.replication].isMajorityEnough) return new Set();
+  const slaves = [...view.slaves.values()];
+  const sound = slaves.filter(
+    ({ stage, sick }) => stage !== 'dead' && stage !== 'draining' && !isSlowing(sick),
+  );
+  return new Set(
+    sound.length < soundMinOf(view) ? [] : slaves.flatMap(({ id, sick }) => (isSlowing(sick) ? id : [])),
+  );
+}
+
+/** The same slaves for each partition, those in better health first. */
+export function soundFirst(view: View, target: Placement): Placement {
+  if ([...view.slaves.values()].every(({ sick }) => sick === undefined)) return target;
+  return target.map((wanted) => wanted.toSorted((a, b) => severityIn(view, a) - severityIn(view, b)));
+}

@@ -1,0 +1,80 @@
+/**
+ * Compares the slaves' wall clocks, and tells a slave that the others contradict which time it is (protocol U7).
+ *
+ *     most slaves agree ─► their time counts, also when some have gone since
+ *     no majority yet ───► the earliest clock counts that was not wrong before, since a late one costs no key its life
+ *
+ * Each time is kept as its lead over this server's monotonic clock, so this server's own wall clock does not matter.
+ */
+import type { HealthReport } from '../../common/message/health.ts';
+import type { SlaveRecord } from '../../common/view.ts';
+import { sendTo, type State } from '../state.ts';
+import { type ClockSigns, signsOf } from './signs.ts';
+
+/** NTP keeps clocks far closer, and the first report of a slave on a busy machine may be a second late. */
+const AGREED_MS = 2_000;
+
+/** Monotonic clocks drift apart by less than this share of the time. */
+const DRIFT_SHARE = 0.001;
+
+const agree = (aMs: number, bMs: number): boolean => Math.abs(aMs - bMs) <= AGREED_MS;
+
+export function hearClock(state: State, record: SlaveRecord, report: HealthReport): void {
+  const { sicknesses, now } = state;
+  const signs = signsOf(sicknesses, record);
+  const before = signs.clock;
+  const knownMs = before === undefined ? -Infinity : before.skewMs - DRIFT_SHARE * (now - before.at);
+  const skewMs = Math.max(report.atMs - now, knownMs);
+  const leadOf = (wallMs: number): number => wallMs - report.atMs + skewMs;
+  const clock = { skewMs, at: now, leadMs: leadOf(report.wallMs), systemLeadMs: leadOf(report.systemWallMs) };
+  signs.clock = clock;
+  const { agreedLeadMs } = sicknesses;
+  // The usual case must not cost a look at all slaves.
+  if (agreedLeadMs !== undefined && signs.isOverruled === false && isRight(clock, agreedLeadMs)) return;
+  compare(state, record);
+}
+
+const isRight = (clock: ClockSigns, leadMs: number): boolean =>
+  agree(clock.leadMs, leadMs) && agree(clock.systemLeadMs, leadMs);
+
+/** `reporter`: it is told the time anew if its own is wrong. The others are told only what has changed. */
+function compare(state: State, reporter: SlaveRecord): void {
+  const { sicknesses, now } = state;
+  const known = [...state.view.slaves.values()].flatMap((record) => {
+    const signs = signsOf(sicknesses, record);
+    return signs.clock !== undefined && state.sessions.has(record.id)
+      ? [{ record, signs, ...signs.clock }]
+      : [];
+  });
+  sicknesses.agreedLeadMs = majorityOf(
+    known.map(({ leadMs }) => leadMs),
+    sicknesses.agreedLeadMs,
+  );
+  const unsuspected = known.filter(({ record }) => record.sick !== 'clock');
+  const leadMs = sicknesses.agreedLeadMs ?? Math.min(...unsuspected.map((one) => one.leadMs));
+  // Only clocks that were wrong are here. Whatever their slaves were told before is better.
+  if (leadMs === Infinity) return;
+  for (const { record, signs, ...clock } of known) {
+    const isOverruled = !isRight(clock, leadMs);
+    if (isOverruled === signs.isOverruled && !(isOverruled && record === reporter)) continue;
+    signs.isOverruled = isOverruled;
+    sendTo(state, record.id, { kind: 'clock', wallMs: isOverruled ? now + leadMs : undefined });
+  }
+}
+
+/** The time of most clocks, and of at least two. Otherwise `before`, as long as one of them agrees with it. */
+function majorityOf(leadsMs: readonly number[], before: number | undefined): number | undefined {
+  const median = [...leadsMs].sort((a, b) => a - b)[Math.floor((leadsMs.length - 1) / 2)] ?? 0;
+  const agreeing = leadsMs.filter((ms) => agree(ms, median)).length;
+  if (agreeing >= 2 && 2 * agreeing > leadsMs.length) return median;
+  return before === undefined ? undefined : leadsMs.find((ms) => agree(ms, before));
+}
+
+/** Undefined if that is not known. A step that the slave doubts by itself (W4) is not held against it. */
+export function isClockWrong({ sicknesses }: State, record: SlaveRecord): boolean | undefined {
+  const { clock, isOverruled } = signsOf(sicknesses, record);
+  const { agreedLeadMs } = sicknesses;
+  if (clock === undefined || isOverruled === undefined) return undefined;
+  if (!isOverruled) return false;
+  return agreedLeadMs === undefined ? undefined : !agree(clock.leadMs, agreedLeadMs);
+}

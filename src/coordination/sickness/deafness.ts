@@ -1,0 +1,72 @@
+/**
+ * When a missed window is no death, because most slaves miss it together (protocol U5).
+ *
+ *     most are heard by TCP, but not by UDP      this server's network is at fault: it resigns
+ *     most have not found this server yet        it has just begun to lead, on machines that are starved
+ *     most disks hang                            they share a storage, and none is better off than another
+ *
+ * The first two are waited for only for a while, since no other server may be there to take over.
+ */
+import type { SlaveId } from '../../common/ids.ts';
+import { after } from '../../common/time.ts';
+import type { SlaveRecord } from '../../common/view.ts';
+import { settingsOf, type State } from '../state.ts';
+import { signsOf } from './signs.ts';
+
+/** Another server has taken over by then, if one can. */
+const RESIGNING_MS = 3_000;
+const FINDING_MS = 10_000;
+
+/** A message that comes so many heartbeats after the last one shows that the process has outlived them. */
+const OUTLIVED_BEATS = 2;
+
+const aliveOf = ({ view }: State): readonly SlaveRecord[] =>
+  [...view.slaves.values()].filter(({ stage }) => stage !== 'dead');
+
+function areMost(state: State, is: (record: SlaveRecord) => boolean): boolean {
+  const alive = aliveOf(state);
+  const count = alive.filter(is).length;
+  return count >= 2 && 2 * count > alive.length;
+}
+
+/** Whether its control link brings messages, although its heartbeats do not come. */
+export function isHeardByTcpOnly(state: State, slave: SlaveId): boolean {
+  const record = state.view.slaves.get(slave);
+  const session = state.sessions.get(slave);
+  if (record === undefined || session?.link === undefined) return false;
+  const { heartbeatMs, windowMs } = settingsOf(state);
+  const beatAt = Math.max(signsOf(state.sicknesses, record).beatAt, session.since);
+  return (
+    session.heardAt >= beatAt + OUTLIVED_BEATS * heartbeatMs && state.now - session.heardAt < 2 * windowMs
+  );
+}
+
+/** Whether a slave whose window has ended without a heartbeat that counts gets another one. */
+export function isSpared(state: State, slave: SlaveId): boolean {
+  const record = state.view.slaves.get(slave);
+  const isHung = (one: SlaveRecord): boolean => signsOf(state.sicknesses, one).isHung;
+  if (record !== undefined && isHung(record)) return areMost(state, isHung);
+  if (!state.sessions.has(slave)) return areMostMissing(state);
+  if (!areMost(state, ({ id }) => isHeardByTcpOnly(state, id))) return false;
+  return resign(state) < RESIGNING_MS;
+}
+
+const areMostMissing = (state: State): boolean =>
+  settingsOf(state).membersMin !== undefined &&
+  state.now < after(state.startedAt, FINDING_MS) &&
+  areMost(state, ({ id }) => !state.sessions.has(id));
+
+/** If most slaves get no answers to their heartbeats, this server cannot send by UDP. */
+export function checkAnswers(state: State): void {
+  if (areMost(state, (record) => signsOf(state.sicknesses, record).report?.isUnanswered === true))
+    resign(state);
+}
+
+/** Returns for how long it has been trying. */
+function resign({ sicknesses, effects, now }: State): number {
+  const { deaf } = sicknesses;
+  const since = deaf !== undefined && now - deaf.at < RESIGNING_MS ? deaf.since : now;
+  sicknesses.deaf = { since, at: now };
+  effects.push({ kind: 'resign' });
+  return now - since;
+}

@@ -1,0 +1,110 @@
+/** What the coordination server knows of each slave's health. None of it is journaled; the verdict is, in the slave's record. */
+import type { SlaveId, StoreId } from '../../common/ids.ts';
+import type { HealthReport, Sickness } from '../../common/message/health.ts';
+import { type Instant, LONG_AGO } from '../../common/time.ts';
+import type { SlaveRecord } from '../../common/view.ts';
+import type { Heartbeat } from '../../common/wire/datagram.ts';
+
+/** What is concluded from measurements, which vary. The other sicknesses are facts. */
+export const MEASURED = ['udp', 'disk-slow', 'network', 'disk-hung'] as const satisfies readonly Sickness[];
+
+export type Measured = (typeof MEASURED)[number];
+
+export interface ClockSigns {
+  /** How far the slave's monotonic clock is ahead of ours, by the report that came fastest. */
+  readonly skewMs: number;
+  readonly at: Instant;
+  /** How far the wall clock that it believes is ahead of our monotonic clock, and the one that its system shows. */
+  readonly leadMs: number;
+  readonly systemLeadMs: number;
+}
+
+export interface Signs {
+  readonly store: StoreId;
+  /** The start of the slave that the rest is about. The verdict and its history outlast a restart. */
+  nonce: string;
+  report: HealthReport | undefined;
+  reportedAt: Instant;
+  /** When its last heartbeat came, and whether that said that its disk hangs. */
+  beatAt: Instant;
+  isHung: boolean;
+  /** The last count of its main loop, and since when heartbeats name it. */
+  loop: { readonly counter: number; readonly since: Instant };
+  /** The longest recent delay of its main loop. */
+  lag: { readonly ms: number; readonly at: Instant };
+  clock: ClockSigns | undefined;
+  /** Whether it was told to use the others' time. Undefined: it was told nothing in this session. */
+  isOverruled: boolean | undefined;
+  /** For how long each symptom has shown, less the time for which it has not. */
+  readonly symptomsMs: Map<Measured, number>;
+  verdict: Measured | undefined;
+  /** Since when a sick slave shows no symptom. */
+  wellSince: Instant | undefined;
+  recoveredAt: Instant;
+  relapses: number;
+}
+
+export interface Sicknesses {
+  readonly signs: Map<SlaveId, Signs>;
+  judgedAt: Instant;
+  /** How far the time of most slaves was last ahead of our monotonic clock. Undefined: no majority has agreed yet. */
+  agreedLeadMs: number | undefined;
+  /** Since when, and until when, most slaves are heard by TCP alone (`deafness.ts`). */
+  deaf: { readonly since: Instant; readonly at: Instant } | undefined;
+}
+
+export const noSicknesses = (now: Instant): Sicknesses => ({
+  signs: new Map(),
+  judgedAt: now,
+  agreedLeadMs: undefined,
+  deaf: undefined,
+});
+
+const UNMEASURED = {
+  report: undefined,
+  reportedAt: LONG_AGO,
+  beatAt: LONG_AGO,
+  isHung: false,
+  loop: { counter: -1, since: LONG_AGO },
+  lag: { ms: 0, at: LONG_AGO },
+  clock: undefined,
+  isOverruled: undefined,
+  wellSince: undefined,
+} as const;
+
+/** They begin with the verdict in the journal. */
+export function signsOf({ signs }: Sicknesses, { id, store, boot: { nonce }, sick }: SlaveRecord): Signs {
+  const known = signs.get(id);
+  if (known?.store === store)
+    return known.nonce === nonce ? known : Object.assign(known, UNMEASURED, { nonce });
+  const verdict = MEASURED.find((one) => one === sick);
+  const history = { symptomsMs: new Map(), verdict, recoveredAt: LONG_AGO, relapses: 0 };
+  const fresh: Signs = { store, nonce, ...UNMEASURED, ...history };
+  signs.set(id, fresh);
+  return fresh;
+}
+
+const LAG_HALF_LIFE_MS = 1_000;
+
+/** A main loop counts at least once for each heartbeat. So many intervals without that are no chance. */
+const STILL_BEATS = 1.5;
+
+/** One heartbeat may be lost. A longer silence may be a paused process. */
+const SILENT_BEATS = 2;
+
+const recentLagMs = ({ lag }: Signs, now: Instant): number =>
+  lag.ms * 2 ** ((lag.at - now) / LAG_HALF_LIFE_MS);
+
+export function noteBeat(signs: Signs, beat: Heartbeat, heartbeatMs: number, now: Instant): void {
+  if (beat.loopCounter !== signs.loop.counter) signs.loop = { counter: beat.loopCounter, since: now };
+  const stillMs = now - signs.loop.since;
+  const isStill = stillMs > STILL_BEATS * heartbeatMs;
+  const ms = Math.max(beat.loopLagMs, isStill ? stillMs : 0, beat.isBusy === true ? LAG_HALF_LIFE_MS : 0);
+  if (ms >= recentLagMs(signs, now)) signs.lag = { ms, at: now };
+  signs.beatAt = now;
+  signs.isHung = beat.commitHung;
+}
+
+/** How late its process may have been lately. So much of any delay is not that of a disk or a network. */
+export const lagMsOf = (signs: Signs, heartbeatMs: number, now: Instant): number =>
+  Math.max(recentLagMs(signs, now), now - signs.beatAt - SILENT_BEATS * heartbeatMs);

@@ -1,0 +1,117 @@
+/**
+ * Which slaves show a symptom at this moment, and which show that they are well (protocol U2).
+ *
+ * A slave is only ever compared with the others: if all are equally slow, none shows a symptom. To be well, it must do better
+ * than merely show none, or a slave at the edge would come and go. This file does not know for how long anything has lasted.
+ */
+import type { SlaveId } from '../../common/ids.ts';
+import type { HealthReport } from '../../common/message/health.ts';
+import type { Measured } from './signs.ts';
+
+/** A live slave. */
+export interface Observed {
+  readonly slave: SlaveId;
+  /** Undefined unless one has come lately. */
+  readonly report: HealthReport | undefined;
+  /** Programs of earlier versions send no reports. */
+  readonly isReporting: boolean;
+  readonly lagMs: number;
+  readonly isBeating: boolean;
+  readonly isHung: boolean;
+  readonly verdict: Measured | undefined;
+}
+
+/** Half of what TCP waits before it sends a packet again. */
+const LINK_DELAY_MS = 100;
+
+/** A disk is slow if it takes so many times longer than the slowest of the others, and so much more. */
+const DISK_FACTOR = 3;
+const DISK_MS = 60;
+
+/** A round trip, or a commit, may meet two delays of a main loop. */
+const LAGS = 2;
+
+/** A sick slave is well when it stays below this share of the limits. */
+const WELL_SHARE = 0.5;
+
+interface Link {
+  readonly ends: readonly [Observed, Observed];
+  /** The worse of what both ends have measured, as a share of the limit. */
+  readonly load: number;
+}
+
+export class Symptoms {
+  readonly #slaves: readonly Observed[];
+  readonly #links: readonly Link[];
+  /** Those with which others are compared. */
+  readonly #sound: readonly Observed[];
+
+  constructor(slaves: readonly Observed[]) {
+    this.#slaves = slaves;
+    this.#links = linksAmong(slaves);
+    this.#sound = slaves.filter(({ verdict }) => verdict === undefined || verdict === 'udp');
+  }
+
+  shows(one: Observed, symptom: Measured): boolean {
+    if (symptom === 'network') return this.#isCutOff(one);
+    if (symptom === 'disk-slow') return (this.#diskLoad(one) ?? 0) > 1;
+    const others = this.#slaves.filter((other) => other !== one);
+    const has = symptom === 'udp' ? isUnanswered : ({ isHung }: Observed) => isHung;
+    return has(one) && 2 * others.filter(has).length < others.length;
+  }
+
+  /** Whether what was measured says so. Silence does not. */
+  isWell(one: Observed): boolean {
+    if (!one.isBeating || one.isHung || isUnanswered(one)) return false;
+    if (one.isReporting && one.report?.diskMs === undefined) return false;
+    return (this.#diskLoad(one, 0) ?? 0) <= WELL_SHARE && this.#hasGoodLinks(one);
+  }
+
+  /** Most of its links are slow, and at least two, while most others are not. One slow link has no culprit. */
+  #isCutOff(one: Observed): boolean {
+    const isOfSound = ({ ends }: Link): boolean =>
+      ends.every((end) => end === one || end.verdict !== 'network');
+    if (this.#links.filter(isSlow).length < 2) return false;
+    const links = this.#links.filter(isOfSound);
+    const own = links.filter(({ ends }) => ends.includes(one));
+    const slow = own.filter(isSlow).length;
+    const slowOthers = links.filter(isSlow).length - slow;
+    return slow >= 2 && 2 * slow > own.length && 2 * slowOthers < Math.max(1, links.length - own.length);
+  }
+
+  #hasGoodLinks(one: Observed): boolean {
+    if (one.verdict !== 'network' || this.#slaves.length === 1) return true;
+    const own = this.#links.filter(({ ends }) => ends.includes(one));
+    const others = this.#links.filter(({ ends }) => !ends.includes(one));
+    const usual = others.length === 0 ? 0 : Math.min(...others.map(({ load }) => load));
+    return 2 * own.filter(({ load }) => load <= WELL_SHARE + usual).length > own.length;
+  }
+
+  /** Its commits' time as a share of the limit. `otherwiseMs`: for the others, if none of them has measured. */
+  #diskLoad(one: Observed, otherwiseMs?: number): number | undefined {
+    const ownMs = one.report?.diskMs;
+    if (ownMs === undefined || ownMs <= WELL_SHARE * DISK_MS) return undefined;
+    const others = this.#sound.flatMap((other) => (other === one ? [] : (other.report?.diskMs ?? [])));
+    const othersMs = others.length === 0 ? otherwiseMs : Math.max(...others);
+    return othersMs === undefined ? undefined : ownMs / (DISK_MS + DISK_FACTOR * othersMs + LAGS * one.lagMs);
+  }
+}
+
+const isSlow = ({ load }: Link): boolean => load > 1;
+
+const isUnanswered = ({ report }: Observed): boolean => report?.isUnanswered === true;
+
+function linksAmong(slaves: readonly Observed[]): readonly Link[] {
+  const byName = new Map(slaves.map((one) => [one.slave, one]));
+  const links = new Map<string, Link>();
+  for (const from of slaves) {
+    for (const { slave, delayMs } of from.report?.links ?? []) {
+      const to = byName.get(slave);
+      if (to === undefined || to === from) continue;
+      const name = [from.slave, slave].sort().join(' ');
+      const load = delayMs / (LINK_DELAY_MS + LAGS * (from.lagMs + to.lagMs));
+      if (load >= (links.get(name)?.load ?? 0)) links.set(name, { ends: [from, to], load });
+    }
+  }
+  return [...links.values()];
+}

@@ -1,0 +1,155 @@
+/**
+ * Decides which slaves are sick, and when they are well again (protocol U3).
+ *
+ *     sound ── a symptom has lasted ──► sick ── it has been well for a while, longer after each relapse ──► sound
+ *
+ * The verdict is in the slave's record. So every server knows it, and so does the next leader. A wrong one is never unsafe:
+ * it causes a leadership transfer, or some copying. What follows from it is in `avoidance.ts`.
+ */
+import type { SlaveId } from '../../common/ids.ts';
+import { type HealthReport, severityOf, type Sickness } from '../../common/message/health.ts';
+import { sicknessText } from '../../common/text/sickness-text.ts';
+import type { SlaveRecord } from '../../common/view.ts';
+import type { Heartbeat } from '../../common/wire/datagram.ts';
+import { slaveChange } from '../journal.ts';
+import { note, setRecord, settingsOf, type State } from '../state.ts';
+import { hearClock, isClockWrong } from './clocks.ts';
+import { lagMsOf, MEASURED, type Measured, noteBeat, type Signs, signsOf } from './signs.ts';
+import { type Observed, Symptoms } from './symptoms.ts';
+
+const JUDGED_EVERY_MS = 100;
+
+/** For how long a symptom must show. Writes stand still for the first two, and only get slower with the others. */
+const LASTING_MS: Readonly<Record<Measured, number>> = {
+  network: 300,
+  'disk-hung': 300,
+  udp: 2_000,
+  'disk-slow': 2_500,
+};
+
+/** For how long a slave must be well. That doubles with each relapse that comes soon after a recovery. */
+const WELL_MS = 3_000;
+const DOUBLED_MAX = 4;
+const RELAPSE_MS = 60_000;
+
+/** An older report, or heartbeat, says nothing about now. */
+const FRESH_WINDOWS = 2;
+
+export function onHealth(state: State, slave: SlaveId, report: HealthReport): void {
+  const record = state.view.slaves.get(slave);
+  if (record === undefined) return;
+  const signs = signsOf(state.sicknesses, record);
+  signs.report = report;
+  signs.reportedAt = state.now;
+  hearClock(state, record, report);
+}
+
+/** To be called with the newest heartbeat of a slave that is alive. */
+export function hearSigns(state: State, beat: Heartbeat): void {
+  const record = state.view.slaves.get(beat.slave);
+  if (record !== undefined)
+    noteBeat(signsOf(state.sicknesses, record), beat, settingsOf(state).heartbeatMs, state.now);
+}
+
+/** To be called in every step. Heartbeats make sure that there are enough. */
+export function judgeSlaves(state: State): void {
+  const { sicknesses, now, view } = state;
+  if (now - sicknesses.judgedAt < JUDGED_EVERY_MS) return;
+  // This server may have stood still, and knows nothing of that time.
+  const passedMs = Math.min(now - sicknesses.judgedAt, view.settings.heartbeatMs);
+  sicknesses.judgedAt = now;
+  for (const slave of sicknesses.signs.keys()) if (!view.slaves.has(slave)) sicknesses.signs.delete(slave);
+  const alive = [...view.slaves.values()].filter(({ stage }) => stage !== 'dead');
+  const seen = alive.map((record) => ({ record, observed: observe(state, record) }));
+  const symptoms = new Symptoms(seen.map(({ observed }) => observed));
+  for (const { record, observed } of seen) {
+    const signs = signsOf(sicknesses, record);
+    const lasting = lastingOf(signs, (symptom) => symptoms.shows(observed, symptom), passedMs);
+    if (lasting !== undefined) convict(state, signs, lasting);
+    else if (signs.verdict !== undefined) recover(state, signs, symptoms.isWell(observed));
+    if (state.sessions.has(record.id) || signs.verdict !== undefined) publish(state, record);
+  }
+}
+
+function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observed {
+  const { heartbeatMs, windowMs } = view.settings;
+  const signs = signsOf(sicknesses, record);
+  const isBeating = now - signs.beatAt < FRESH_WINDOWS * windowMs;
+  return {
+    slave: record.id,
+    report: now - signs.reportedAt < FRESH_WINDOWS * windowMs ? signs.report : undefined,
+    isReporting: signs.report !== undefined,
+    lagMs: lagMsOf(signs, heartbeatMs, now),
+    isBeating,
+    isHung: isBeating && signs.isHung,
+    verdict: signs.verdict,
+  };
+}
+
+/** Counts the time for each symptom, and returns the worst that shows and has lasted. */
+function lastingOf(
+  signs: Signs,
+  shows: (symptom: Measured) => boolean,
+  passedMs: number,
+): Measured | undefined {
+  let lasting: Measured | undefined;
+  for (const symptom of MEASURED) {
+    const before = signs.symptomsMs.get(symptom);
+    // The first look says nothing about the time before it.
+    const ms = shows(symptom) ? (before ?? -passedMs) + passedMs : (before ?? 0) - passedMs;
+    if (ms < 0) signs.symptomsMs.delete(symptom);
+    else signs.symptomsMs.set(symptom, Math.min(ms, LASTING_MS[symptom]));
+    if (ms >= LASTING_MS[symptom]) lasting = symptom;
+  }
+  return lasting;
+}
+
+function convict({ now }: State, signs: Signs, symptom: Measured): void {
+  if (signs.verdict === undefined)
+    signs.relapses = now - signs.recoveredAt < RELAPSE_MS ? signs.relapses + 1 : 0;
+  if (severityOf(symptom) > severityOf(signs.verdict)) signs.verdict = symptom;
+  signs.wellSince = undefined;
+}
+
+function recover({ now }: State, signs: Signs, isWell: boolean): void {
+  signs.wellSince = isWell ? (signs.wellSince ?? now) : undefined;
+  const wellMs = WELL_MS * 2 ** Math.min(signs.relapses, DOUBLED_MAX);
+  if (signs.wellSince === undefined || now - signs.wellSince < wellMs) return;
+  signs.verdict = undefined;
+  signs.recoveredAt = now;
+}
+
+/** The cause of a slave's death is known. It must show that it is well before it is trusted again. */
+export function declareSick(state: State, slave: SlaveId, symptom: Measured): void {
+  const record = state.view.slaves.get(slave);
+  if (record === undefined) return;
+  convict(state, signsOf(state.sicknesses, record), symptom);
+  publish(state, record);
+}
+
+/** Puts the worst of what is known of a slave into its record. */
+function publish(state: State, record: SlaveRecord): void {
+  const { id: slave } = record;
+  const sick = sicknessOf(state, record);
+  // Another record of it is on its way to the journal, and must be the last.
+  if (sick === record.sick || state.parting.has(slave) || state.stopping.get(slave) === 'released') return;
+  const changed = { ...record, sick };
+  setRecord(state, changed);
+  state.changes.push(slaveChange(changed));
+  if (sick === undefined) note(state, 'well', `${slave} is well again`, { slave });
+  // Damage has an event that says more.
+  else if (sick !== 'damaged')
+    note(state, 'sick', sicknessText(slave, sick), { level: 'warn', slave, why: sick });
+}
+
+/** What it has not reported to this server yet stays as it was. */
+function sicknessOf(state: State, record: SlaveRecord): Sickness | undefined {
+  const session = state.sessions.get(record.id);
+  const known: readonly (Sickness | false | undefined)[] = [
+    signsOf(state.sicknesses, record).verdict,
+    (session === undefined ? record.sick === 'damaged' : session.damaged !== undefined) && 'damaged',
+    (session?.report?.isLowOnSpace ?? record.sick === 'disk-full') && 'disk-full',
+    (isClockWrong(state, record) ?? record.sick === 'clock') && 'clock',
+  ];
+  return known.flatMap((one) => one || []).sort((a, b) => severityOf(b) - severityOf(a))[0];
+}

@@ -1,0 +1,39 @@
+/** How long commits of the WAL take, from one probe at a time. */
+import type { Instant } from '../../common/time.ts';
+
+/** The result is the median of so many, so that one hiccup does not show. */
+const RECENT = 5;
+
+/** Fewer say nothing. */
+const PROBES_MIN = 3;
+
+/** What was measured longer ago says nothing about now. */
+const STALE_MS = 3_000;
+
+export class DiskProbes {
+  #begunAt: Instant | undefined;
+  #recent: { readonly ms: number; readonly at: Instant }[] = [];
+
+  get isUnderWay(): boolean {
+    return this.#begunAt !== undefined;
+  }
+
+  begun(now: Instant): void {
+    this.#begunAt = now;
+  }
+
+  done(now: Instant): void {
+    this.#recent = [...this.#recent, { ms: now - (this.#begunAt ?? now), at: now }].slice(-RECENT);
+    this.#begunAt = undefined;
+  }
+
+  /** Undefined if that is not known. A probe under way counts with its age, if that is longer. */
+  commitMs(now: Instant): number | undefined {
+    const ageMs = now - (this.#begunAt ?? now);
+    const last = this.#recent.at(-1);
+    if (last !== undefined && !this.isUnderWay && now - last.at > STALE_MS) this.#recent = [];
+    const sorted = this.#recent.map(({ ms }) => ms).sort((a, b) => a - b);
+    if (sorted.length < PROBES_MIN) return ageMs > 0 ? ageMs : undefined;
+    return Math.max(ageMs, sorted[Math.floor((sorted.length - 1) / 2)] ?? 0);
+  }
+}

@@ -1,0 +1,25 @@
+/** What a slave keeps of the probes of its disk and its links (`probing.ts`). */
+import type { SlaveId } from '../../common/ids.ts';
+import { type Instant, LONG_AGO } from '../../common/time.ts';
+import { DiskProbes } from './disk-probes.ts';
+import type { LinkProbes } from './link-probes.ts';
+
+export interface Health {
+  readonly disk: DiskProbes;
+  readonly links: Map<SlaveId, LinkProbes>;
+  /** When it last logged an entry, as owner or as follower. */
+  loggedAt: Instant;
+  probedAt: Instant;
+  reportedAt: Instant;
+  /** Whether the view names a sick slave that is alive. */
+  isAnySick: boolean;
+}
+
+export const newHealth = (): Health => ({
+  disk: new DiskProbes(),
+  links: new Map(),
+  loggedAt: LONG_AGO,
+  probedAt: LONG_AGO,
+  reportedAt: LONG_AGO,
+  isAnySick: false,
+});

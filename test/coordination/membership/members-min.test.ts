@@ -1,0 +1,109 @@
+/** An OK outlives the loss of any one machine (F9, F10), and a copy of a directory is refused (I2). */
+import { expect } from 'chai';
+
+import { withMembersMin } from '../../../src/coordination/membership/members-min.ts';
+import { obey, start } from '../../support/fakes/coordinator-bench.ts';
+import { SickScene, THREE } from '../../support/fakes/sick-scene.ts';
+
+describe('the minimum of members', () => {
+  it('keeps dead members while nobody can take their place', () => {
+    const scene = new SickScene();
+    const [owner, second, third] = scene.roles;
+    scene.kill(third);
+    scene.pass(1_000);
+    scene.kill(second);
+    scene.pass(10_000);
+    expect(scene.bench.members).to.equal(owner + second);
+    scene.kill(owner);
+    start(scene.bench, second);
+    start(scene.bench, third);
+    scene.pass(2_000);
+    expect(scene.bench.members).to.equal(second + third);
+  });
+
+  it('gives the places of dead members to spares at once', () => {
+    const scene = new SickScene('abcde');
+    const [owner, second, third, ...spares] = scene.roles;
+    scene.kill(second);
+    scene.kill(third);
+    scene.pass(2_000);
+    expect([...scene.bench.members].sort()).to.deep.equal([owner, ...spares].sort());
+  });
+
+  it('lets a slave step down only when a spare has its copy', () => {
+    const scene = new SickScene('abc', { ...THREE, replicas: 2 });
+    const [owner, second, spare] = scene.roles;
+    scene.bench.says(owner, { kind: 'step-down' });
+    scene.pass(1_000);
+    expect([scene.bench.members, scene.bench.sent(owner, 'stepped-down').length]).to.deep.equal([
+      second + spare,
+      1,
+    ]);
+  });
+
+  it('comes into force again when every partition has as many', () => {
+    const scene = new SickScene('a', withMembersMin(THREE, { wanted: 2, isMet: false }));
+    expect(scene.bench.journal.settings.membersMin).to.equal(undefined);
+    start(scene.bench, 'b');
+    scene.pass(1_000);
+    expect([
+      scene.bench.journal.settings.membersMin,
+      scene.bench.lastSent('a', 'view').membersMin,
+    ]).to.deep.equal([2, 2]);
+  });
+});
+
+describe('after a power failure', () => {
+  const firstBack = (): readonly [SickScene['bench'], string] => {
+    const { bench: before, roles } = new SickScene('ab', { ...THREE, replicas: 2, membersMin: undefined });
+    const bench = before.restart();
+    bench.reboot(roles[1]);
+    start(bench, roles[1], { isSameKernelBoot: false });
+    obey(bench, 10_000);
+    return [bench, roles[0]];
+  };
+
+  it('the first machine that is back waits for a second', () => {
+    const [bench, other] = firstBack();
+    bench.reboot(other);
+    start(bench, other, { isSameKernelBoot: false });
+    bench.persist();
+    expect(bench.sent(other, 'fence').length).to.equal(1);
+  });
+
+  it('it goes on alone if none comes', () => {
+    const [bench] = firstBack();
+    bench.wait(6_000);
+    expect(bench.members.length).to.equal(1);
+  });
+});
+
+describe('a later start of a store at another address', () => {
+  const BOOT = { boot: { count: 2, nonce: 'copy' }, host: 'elsewhere' };
+
+  /** What the later start is told. The link of the first one stays. */
+  function attempt({ bench }: SickScene): unknown {
+    const link = bench.links.get('a') ?? 0;
+    bench.register('a', BOOT);
+    bench.persist();
+    const { isFinal, isStale } = bench.sent('a', 'refused').at(-1) ?? {};
+    bench.links.set('a', link);
+    return { isFinal, isStale };
+  }
+
+  it('is refused for good if the first is still heard', () => {
+    const scene = new SickScene();
+    expect(attempt(scene)).to.deep.equal({ isFinal: false, isStale: undefined });
+    scene.pass(1_000);
+    expect(attempt(scene)).to.deep.equal({ isFinal: true, isStale: true });
+  });
+
+  it('is taken when the first has fallen silent', () => {
+    const scene = new SickScene();
+    attempt(scene);
+    scene.names.delete('a');
+    scene.pass(1_400);
+    attempt(scene);
+    expect(scene.bench.stageOf('a')).to.not.equal('dead');
+  });
+});

@@ -1,0 +1,59 @@
+/** A leader that gets no UDP does not take the others for dead (U5). */
+import { expect } from 'chai';
+
+import { SickScene } from '../../support/fakes/sick-scene.ts';
+
+const stagesIn = ({ bench }: SickScene): string => [...'abc'].map((name) => bench.stageOf(name)).join(' ');
+
+describe('heartbeats that are missing', () => {
+  it('from most slaves, which are heard by TCP, make the leader resign', () => {
+    const scene = new SickScene();
+    for (const name of 'bc') scene.faults.set(name, { beat: 'lost' });
+    scene.pass(2_400);
+    expect(stagesIn(scene)).to.not.include('dead');
+    expect(scene.bench.of('resign')).to.not.deep.equal([]);
+  });
+
+  it('are deaths after all if no other server takes over', () => {
+    const scene = new SickScene();
+    for (const name of 'bc') scene.faults.set(name, { beat: 'lost' });
+    scene.pass(6_000);
+    expect(stagesIn(scene)).to.equal('alive dead dead');
+  });
+
+  it('from one slave keep it from being a member again before it is heard', () => {
+    const scene = new SickScene();
+    scene.faults.set('c', { beat: 'lost' });
+    scene.pass(1_400);
+    scene.bench.mute.add('c');
+    scene.bench.register('c');
+    scene.pass(400);
+    expect([scene.sick, scene.bench.members.includes('c')]).to.deep.equal(['c:udp', false]);
+    expect(scene.bench.of('resign')).to.deep.equal([]);
+  });
+
+  it('from most slaves of a new leader are waited for longer', () => {
+    const bench = new SickScene().bench.restart();
+    bench.wait(5_000);
+    expect(bench.stageOf('a')).to.equal('suspect');
+    bench.wait(7_000);
+    expect(bench.stageOf('a')).to.equal('dead');
+  });
+});
+
+describe('answers to heartbeats that are missing', () => {
+  it('at one slave cost it the partition, but not its copy', () => {
+    const scene = new SickScene();
+    const [owner] = scene.roles;
+    scene.faults.set(owner, { isUnanswered: true });
+    scene.pass(3_000);
+    expect([scene.sick, scene.bench.members.indexOf(owner)]).to.deep.equal([`${owner}:udp`, 2]);
+  });
+
+  it('at most slaves make the leader resign', () => {
+    const scene = new SickScene();
+    for (const name of 'bc') scene.faults.set(name, { isUnanswered: true });
+    scene.pass(3_000);
+    expect([scene.sick, scene.bench.of('resign').length > 0]).to.deep.equal(['', true]);
+  });
+});

@@ -1,0 +1,120 @@
+/** The sick machine goes, the sound ones stay, and it comes back by itself (U2 to U4). */
+import { expect } from 'chai';
+
+import { statusOf } from '../../../src/coordination/reporting/status.ts';
+import { type Fault, SickScene, THREE } from '../../support/fakes/sick-scene.ts';
+import { NO_WRITES } from '../../../src/common/message/trace.ts';
+
+const FAULTS: Readonly<Record<string, readonly [Fault, number]>> = {
+  'disk-slow': [{ diskMs: 200 }, 3_600],
+  'disk-hung': [{ beat: { commitHung: true } }, 800],
+  network: [{ delayMs: 300 }, 1_000],
+};
+
+describe('a sick slave', () => {
+  for (const [sickness, [fault, withinMs]] of Object.entries(FAULTS)) {
+    for (const [place, role] of ['owner', 'follower'].entries()) {
+      it(`is removed within ${withinMs} ms: ${sickness} at the ${role}`, () => {
+        const scene = new SickScene();
+        const name = scene.roles[place] ?? '';
+        const others = scene.bench.members.replace(name, '');
+        scene.faults.set(name, fault);
+        scene.pass(withinMs);
+        expect([scene.sick, scene.bench.members]).to.deep.equal([`${name}:${sickness}`, others]);
+      });
+    }
+
+    it(`is nobody if all are alike: ${sickness}`, () => {
+      const scene = new SickScene();
+      const before = scene.bench.configuration;
+      for (const name of scene.names) scene.faults.set(name, fault);
+      scene.pass(10_000);
+      expect([scene.sick, scene.bench.configuration]).to.deep.equal(['', before]);
+    });
+  }
+
+  it('is not waited for by the fence that removes it', () => {
+    const scene = new SickScene();
+    const [owner, second, third] = scene.roles;
+    scene.faults.set(owner, { delayMs: 300 });
+    scene.deaf.add(owner);
+    scene.pass(800);
+    expect(scene.bench.members).to.equal(second + third);
+  });
+
+  it('is not one whose main loop is late, or that has had one hiccup', () => {
+    const scene = new SickScene();
+    scene.faults.set('a', { delayMs: 300, diskMs: 300, beat: { loopLagMs: 200 } });
+    scene.pass(5_000);
+    scene.faults.set('a', {});
+    scene.faults.set('b', { diskMs: 900 });
+    scene.pass(1_600);
+    expect(scene.sick).to.equal('');
+  });
+
+  it('returns when it has been well for a while, and for longer after a relapse', () => {
+    const scene = new SickScene();
+    const wellAfterMs = (): number => {
+      scene.faults.set('a', { delayMs: 300 });
+      scene.pass(2_000);
+      scene.faults.clear();
+      const since = scene.bench.now;
+      while (scene.bench.members.length < 3 && scene.bench.now < since + 60_000) scene.pass(200);
+      return Math.floor((scene.bench.now - since) / 1_000);
+    };
+    expect([wellAfterMs(), wellAfterMs(), wellAfterMs()]).to.deep.equal([3, 6, 12]);
+  });
+
+  it('stays away while it is just below the limit', () => {
+    const scene = new SickScene();
+    scene.faults.set('a', { delayMs: 300 });
+    scene.pass(2_000);
+    scene.faults.set('a', { delayMs: 90 });
+    scene.pass(20_000);
+    expect(scene.sick).to.equal('a:network');
+  });
+
+  it('is a member again if it is needed, but not the owner', () => {
+    const scene = new SickScene();
+    const [owner, second, third] = scene.roles;
+    scene.faults.set(owner, { diskMs: 200 });
+    scene.pass(4_000);
+    scene.kill(second);
+    scene.pass(1_000);
+    expect(scene.bench.members).to.equal(third + owner);
+  });
+
+  it('with a nearly full disk keeps its copy, but hands the partition over', () => {
+    const scene = new SickScene();
+    const [owner, second, third] = scene.roles;
+    const counts = { ownKeys: 0, previousKeys: 0, ownPartitions: 1, previousPartitions: 0 };
+    const work = { commands: 0, copiedBytes: 0, writeTimes: NO_WRITES };
+    scene.bench.says(owner, { kind: 'report', ...counts, ...work, isLowOnSpace: true });
+    scene.pass(600);
+    expect([scene.sick, scene.bench.members]).to.deep.equal([`${owner}:disk-full`, second + third + owner]);
+  });
+
+  it('is replaced by a spare', () => {
+    const scene = new SickScene('abcd');
+    const [owner, second, third, spare] = scene.roles;
+    scene.faults.set(third, { delayMs: 300 });
+    scene.pass(2_000);
+    expect(scene.bench.members).to.equal(owner + second + spare);
+  });
+
+  it('is asked to hand over where the members elect their owner', () => {
+    const scene = new SickScene('abc', { ...THREE, replication: 'raft' });
+    const [owner, second] = scene.roles;
+    scene.faults.set(owner, { diskMs: 200 });
+    scene.pass(4_000);
+    expect(scene.bench.lastSent(owner, 'wish').partitions[0]?.leads).to.equal(second);
+  });
+
+  it('is named in the status, also by the next leader', () => {
+    const scene = new SickScene();
+    scene.faults.set('b', { delayMs: 300 });
+    scene.pass(2_000);
+    const { slaves } = statusOf(scene.bench.restart().state);
+    expect(slaves.map(({ sick }) => sick)).to.deep.equal([undefined, 'network', undefined]);
+  });
+});

@@ -1,0 +1,123 @@
+/** A cluster that keeps a sick machine, or sends away a sound one. */
+import type { Bug } from '../bug.ts';
+
+const VERDICTS = 'test/coordination/sickness/verdicts.test.ts';
+const MEMBERS = 'test/coordination/membership/members-min.test.ts';
+const PROBING = 'test/slave/health/probing.test.ts';
+const FENCING = 'src/coordination/reconfiguration/fencing.ts';
+
+export const sickness: readonly Bug[] = [
+  {
+    name: 'small-probes',
+    rule: 'U1',
+    leavesOut: 'Probes fit into one packet, so a link that drops large ones looks sound.',
+    test: PROBING,
+    edits: [{ file: 'src/slave/health/probing.ts', find: 'items: PADDING', replace: 'items: []' }],
+  },
+  {
+    name: 'slow-without-comparison',
+    rule: 'U2',
+    leavesOut: 'A disk is slow whatever the others take.',
+    test: VERDICTS,
+    edits: [
+      { file: 'src/coordination/sickness/symptoms.ts', find: 'DISK_FACTOR = 3', replace: 'DISK_FACTOR = 0' },
+    ],
+  },
+  {
+    name: 'relapse-costs-nothing',
+    rule: 'U3',
+    leavesOut: 'A slave that is sick again and again returns as quickly as at first.',
+    test: VERDICTS,
+    edits: [
+      { file: 'src/coordination/sickness/verdicts.ts', find: 'DOUBLED_MAX = 4', replace: 'DOUBLED_MAX = 0' },
+    ],
+  },
+  {
+    name: 'sick-owner-stays',
+    rule: 'U4',
+    leavesOut: 'The placement does not look at the health of an owner.',
+    test: VERDICTS,
+    edits: [
+      {
+        file: 'src/coordination/reconfiguration/target.ts',
+        find: 'soundFirst(view, wanted)',
+        replace: 'wanted',
+      },
+    ],
+  },
+  {
+    name: 'deaf-leader-buries',
+    rule: 'U5',
+    leavesOut: 'A leader that gets no UDP declares all others dead.',
+    test: 'test/coordination/sickness/deafness.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/liveness/failure-detection.ts',
+        find: 'isSpared(state, slave)',
+        replace: 'false',
+      },
+    ],
+  },
+  {
+    name: 'resigns-for-the-sick',
+    rule: 'U6',
+    leavesOut: 'A sick leader resigns although no standby is better off.',
+    test: 'test/coordination/leading/resigning.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/leading/resigning.ts',
+        find: '< severityOf(own)',
+        replace: '<= severityOf(own)',
+      },
+    ],
+  },
+  {
+    name: 'every-clock-is-believed',
+    rule: 'U7',
+    leavesOut: 'A slave goes by its own clock, whatever the others say.',
+    test: 'test/coordination/sickness/clocks.test.ts',
+    edits: [
+      { file: 'src/coordination/sickness/clocks.ts', find: '!isRight(clock, leadMs)', replace: 'false' },
+    ],
+  },
+  {
+    name: 'fence-ends-with-one',
+    rule: 'F9',
+    leavesOut: 'A fence leaves one member although no other can be added.',
+    test: MEMBERS,
+    edits: [{ file: FENCING, find: '!isTooFew(state, round, result)', replace: 'true' }],
+  },
+  {
+    name: 'ok-on-one-disk',
+    rule: 'F9',
+    leavesOut: 'A write that was under way is acknowledged by the last member.',
+    test: PROBING,
+    edits: [
+      {
+        file: 'src/slave/replication/history.ts',
+        find: 'first.isLogged && isShort(replica, host)',
+        replace: 'false',
+      },
+    ],
+  },
+  {
+    name: 'first-back-goes-on',
+    rule: 'F10',
+    leavesOut: 'After a power failure the first member that answers decides which writes count.',
+    test: MEMBERS,
+    edits: [{ file: FENCING, find: '!isInDoubt(state, round)', replace: 'true' }],
+  },
+  {
+    name: 'copy-expels-original',
+    rule: 'I2',
+    leavesOut: 'A copy of a directory takes the place of the slave that uses it.',
+    test: MEMBERS,
+    edits: [
+      {
+        file: 'src/coordination/membership/registration.ts',
+        find: ' ?? refusalOfClone(state, known, message)',
+        replace: '',
+      },
+    ],
+  },
+];
