@@ -3,7 +3,7 @@
 import { endWith } from '../common/config/io/command-line.ts';
 import { runProgram } from '../common/io/process.ts';
 import { readServerCommandLine } from './config/io/command-line.ts';
-import { daemonize, takeDaemonMark } from './io/daemon.ts';
+import { DAEMON_ENV, daemonize, takeDaemonMark } from './io/daemon.ts';
 import { logFileComplaint, logOf } from './io/log-file.ts';
 import { startMachine } from './io/machine.ts';
 import { isDaemonWanted } from './io/service.ts';
@@ -27,5 +27,6 @@ runProgram({
   name,
   log,
   stopMs: config.drainTimeoutMs,
+  inheritance: { input, env: isDaemon ? DAEMON_ENV : undefined },
   start: (ending) => startMachine(setup, { log, ending }),
 });

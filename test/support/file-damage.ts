@@ -3,6 +3,7 @@
  *
  *      node --import tsx test/support/file-damage-trials.ts sound|damaged FIRST_SEED COUNT
  */
+import { EventEmitter, once } from 'node:events';
 import { cpSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -102,15 +103,20 @@ export async function tryDamage(original: Original, seed: number): Promise<strin
   cpSync(original.dir, dir, { recursive: true });
   const what = damageIn(dir, random);
   let store: DiskStore;
+  const found = new EventEmitter();
+  const damaged = once(found, 'damage');
   try {
     // Without an index, as with a large table, nothing is learnt from the damaged file itself.
-    store = openAt(dir, { indexBytesMax: 0 });
+    store = openAt(dir, { indexBytesMax: 0, onDamage: () => found.emit('damage') });
   } catch (error) {
     return error instanceof StoreFailure && error.reason === 'damaged'
       ? undefined
       : `${what}: ${String(error)}`;
   }
-  const complaint = await complaintAbout(store, original);
+  const complaint = complaintAbout(store, original);
+  // LMDB must not crash wherever the check has found nothing.
+  const changes = original.tables.map(({ key }) => put(key.toString(), 'new'));
+  await Promise.race([commit(store.tables, changes), damaged]);
   await store.close();
   return complaint && `${what}: ${complaint}`;
 }
@@ -145,7 +151,7 @@ function damageIn(dir: string, random: Prng): string {
   return `${kind} at ${at} of ${name}`;
 }
 
-async function complaintAbout(store: DiskStore, { log, tables }: Original): Promise<string | undefined> {
+function complaintAbout(store: DiskStore, { log, tables }: Original): string | undefined {
   if (textOf(store.range(...EVERYTHING)) !== log) return 'the log has changed';
   const written = new Set(tables.map((record) => textOf([record])));
   const isWritten = (record: StoredRecord): boolean => written.has(textOf([record]));
@@ -153,14 +159,7 @@ async function complaintAbout(store: DiskStore, { log, tables }: Original): Prom
   if (store.tablesDamage === undefined && !salvaged.every(isWritten))
     return 'it has a record that is outdated';
   const wrong = tables.find(({ key }) => isWrong(store, key, isWritten));
-  if (wrong !== undefined) return `${wrong.key.toString()} is missing or outdated`;
-  // LMDB must be able to write wherever the check has found nothing.
-  if (store.tablesDamage === undefined)
-    await commit(
-      store.tables,
-      tables.map(({ key }) => put(key.toString(), 'new')),
-    );
-  return undefined;
+  return wrong && `${wrong.key.toString()} is missing or outdated`;
 }
 
 function isWrong(store: DiskStore, key: Buffer, isWritten: (record: StoredRecord) => boolean): boolean {

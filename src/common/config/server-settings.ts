@@ -15,7 +15,7 @@ import { usersSettings } from './users-settings.ts';
 
 const { httpPort, replication, minCopies, allowFlush, rejoinGraceMs } = coordinationSettings;
 const { heartbeatMs, windowMs, promiseMs, requestTimeoutMs, scriptTimeLimitMs } = coordinationSettings;
-const { zone, copyRate, drainTimeoutMs, durability, scrubIntervalMs, logKeepBytes } = slaveSettings;
+const { zone, copyRate, drainTimeoutMs, durability, scrubIntervalMs, salvage, logKeepBytes } = slaveSettings;
 
 export const serverSettings = {
   bind: {
@@ -108,6 +108,7 @@ export const serverSettings = {
   databases: divisionSettings.databases,
   allowFlush: { ...allowFlush, preset: 'yes', why: 'They work, as in Redis.' },
   scrubIntervalMs,
+  salvage,
   logKeepBytes,
   ...socketsSettings,
   ...logSettings,

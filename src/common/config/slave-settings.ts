@@ -149,6 +149,15 @@ export const slaveSettings = {
     what: 'ms after which a slave checks all its data again; with much data, one slow pass follows the other',
     why: 'Damage must be found while other replicas are sound. The scrub takes about 2 % of one processor at most.',
   },
+  salvage: {
+    kind: 'choice',
+    option: 'salvage',
+    group: 'Advanced',
+    choices: ['no', 'yes'],
+    preset: 'no',
+    what: 'whether to open what can be read of a damaged directory, and never to set it aside',
+    why: 'Only for saving the last copy of the data. Acknowledged writes may be missing.',
+  },
   logKeepBytes: {
     kind: 'integer',
     option: 'log-keep',

@@ -29,6 +29,7 @@ import { type Log, oneLine, writeAll } from './log.ts';
 import { skipExitHandlers } from './native.ts';
 import { letOthersFinish, raisePriority } from './priority.ts';
 import { memoryLimitBytes } from './resources.ts';
+import { type Inheritance, restartInPlace } from './restart.ts';
 
 /**
  * How long a graceful stop may take: longer than children get (5 s), and less than the 10 s after which containers are
@@ -66,6 +67,8 @@ export interface Ending {
   end(why: string, status?: number): void;
   /** Exits with status 1 at once. `line` is logged, and should say what to do. */
   fail(line: string): never;
+  /** Starts again at once, in the same process. Where it cannot, it exits with status 1. `why` is logged. */
+  restart(why: string): never;
 }
 
 export interface ProgramOptions {
@@ -73,6 +76,8 @@ export interface ProgramOptions {
   readonly log: Log;
   /** Additional time for a graceful stop. */
   readonly stopMs?: number;
+  /** What a start in the same process needs again. */
+  readonly inheritance?: Inheritance;
   /** If this rejects, the error's message is logged and the exit status is 1. */
   readonly start: (ending: Ending) => Promise<Running>;
 }
@@ -89,11 +94,14 @@ class Life {
   readonly #log: Log;
   readonly #start: ProgramOptions['start'];
   readonly #patienceMs: number;
+  readonly #inheritance: Inheritance;
+  #parentFd: number | undefined;
   #running: Running | undefined;
   #stopping: { readonly why: string; readonly status: number; readonly since: Instant } | undefined;
   #isHurried = false;
 
-  constructor({ name, log, start, stopMs = 0 }: ProgramOptions) {
+  constructor({ name, log, start, stopMs = 0, inheritance = {} }: ProgramOptions) {
+    this.#inheritance = inheritance;
     this.#name = name;
     this.#log = log;
     this.#patienceMs = STOP_PATIENCE_MS + stopMs;
@@ -122,6 +130,7 @@ class Life {
     const ending: Ending = {
       end: (why, status = 0) => this.#stop(why, status, this.#patienceMs),
       fail: (line) => this.#fail(line),
+      restart: (why) => this.#restart(why),
     };
     this.#start(ending).then(
       (running) => this.#onStarted(running),
@@ -191,6 +200,20 @@ class Life {
     process.exit(1);
   }
 
+  #restart(why: string): never {
+    this.#log.warn(oneLine(`${this.#name} must start again: ${why}`));
+    const { env, input } = this.#inheritance;
+    const descriptors = this.#parentFd === undefined ? [] : [this.#parentFd];
+    const parent = this.#parentFd !== undefined && { [PARENT_FD_VARIABLE]: `${this.#parentFd}` };
+    const obstacle =
+      this.#stopping === undefined
+        ? restartInPlace({ env: { ...env, ...parent }, input, descriptors })
+        : 'it is stopping';
+    this.#fail(
+      `${this.#name} does not start again by itself (${obstacle}): start it, which mends this: ${why}`,
+    );
+  }
+
   #watchParent(): void {
     const text = process.env[PARENT_FD_VARIABLE];
     if (text === undefined) return;
@@ -199,6 +222,7 @@ class Life {
     const pipe = parentPipe(text);
     if (pipe === undefined)
       this.#fail(`${PARENT_FD_VARIABLE}=${text} is not an open pipe: start this program without it`);
+    this.#parentFd = Number(text);
     pipe
       .on('error', () => undefined)
       .on('close', () => this.#stop('the process that started it has exited', 0, ORPHAN_PATIENCE_MS))

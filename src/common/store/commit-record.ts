@@ -134,6 +134,15 @@ export function intactCommitsBehind(
   }
 }
 
+/** Where the intact records at the start of these bytes end. It is quicker than decoding them. */
+export function intactBytesIn(bytes: Buffer, generation: Buffer): number {
+  for (let at = 0; ;) {
+    const length = intactLength(bytes.subarray(at), generation);
+    if (length === undefined) return at;
+    at += length;
+  }
+}
+
 /** How long the first record in these bytes says that it is. */
 export const claimedLength = (bytes: Buffer): number =>
   bytes.length < HEADER_BYTES ? 0 : Math.min(bytes.readUInt32BE(8), COMMIT_BYTES_MAX);

@@ -78,8 +78,8 @@ export interface Linked extends Segment {
 export function findLog(segments: readonly Segment[], letter: string | undefined): Found | undefined {
   const byNumber = new Map(segments.map((segment) => [segment.number, segment]));
   for (const last of [...segments].sort((a, b) => b.number - a.number)) {
-    const chain = chainTo(last, byNumber, letter);
-    if (chain !== undefined) return read(chain, letter);
+    const { chain, isWhole } = chainTo(last, byNumber, letter);
+    if (isWhole) return read(chain, letter);
     if (last.isBehindFlush)
       throw new StoreFailure(
         `commit ${last.after} is missing from the write-ahead log, although later ones are there`,
@@ -88,33 +88,28 @@ export function findLog(segments: readonly Segment[], letter: string | undefined
   return undefined;
 }
 
-/** The newest log that has no gap, or else the last segment alone, which has all small records. */
+/** The last segment, and those before it as far back as there is no gap. */
 export function salvageLog(segments: readonly Segment[], letter: string | undefined): Found | undefined {
   const byNumber = new Map(segments.map((segment) => [segment.number, segment]));
-  const newestFirst = [...segments].sort((a, b) => b.number - a.number);
-  for (const last of newestFirst) {
-    const chain = chainTo(last, byNumber, letter);
-    if (chain !== undefined) return read(chain, letter);
-  }
-  return newestFirst.length === 0 ? undefined : read(newestFirst.slice(0, 1), letter);
+  const last = byNumber.get(Math.max(...byNumber.keys()));
+  return last && read(chainTo(last, byNumber, letter).chain, letter);
 }
 
-/** Undefined if something is missing. */
 function chainTo(
   last: Segment,
   byNumber: ReadonlyMap<number, Segment>,
   letter: string | undefined,
-): readonly Segment[] | undefined {
+): { readonly chain: readonly Segment[]; readonly isWhole: boolean } {
   // The log is deleted from the front, and only the last segment knows up to where.
   const [first] = read([last], letter).records.log;
   const chain = [last];
   for (let next = last; next.log[0] < next.log[1] && first < next.log[1];) {
     const before = byNumber.get(next.previous);
-    if (before === undefined || endOf(before) < next.after) return undefined;
+    if (before === undefined || endOf(before) < next.after) return { chain, isWhole: false };
     chain.unshift(before);
     next = before;
   }
-  return chain;
+  return { chain, isWhole: true };
 }
 
 function read(chain: readonly Segment[], letter: string | undefined): Found {

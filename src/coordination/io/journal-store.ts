@@ -3,6 +3,7 @@
  *
  *     directory ─► store ─┬─ a journal       its cluster, with the settings of this start
  *                         ├─ empty           others may have the journal; if nobody has, a new cluster
+ *                         ├─ damaged         set aside, if there are other servers
  *                         └─ anything else   refused, with a message that says what to do
  *
  * The journal always waits for the disk, whatever the slaves' `--durability`. The format of the records is in `journal.ts`.
@@ -13,10 +14,11 @@ import { resolve } from 'node:path';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import { wallNow } from '../../common/io/clock.ts';
 import { invariant } from '../../common/invariant.ts';
-import { type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
+import { JOURNAL_CHECK_MS, type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
 import { Keeper, KEEPER_KEYS } from '../../common/journal/keeper.ts';
 import type { DurableStore } from '../../common/store/io/durable-store.ts';
 import { openDiskStore } from '../../common/store/io/disk-store.ts';
+import { finishSettingAside, hasSetAside, isDamage, setAside } from '../../common/store/io/set-aside.ts';
 import { LaterFormat } from '../../common/store/format.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { type Replication, REPLICATIONS } from '../../common/replication.ts';
@@ -51,6 +53,8 @@ class JournalError extends Error {
 
 export interface JournalOptions {
   readonly dir: string;
+  /** Whether there are other servers. Then a damaged journal is set aside, and an empty one is another voter (J5). */
+  readonly hasOthers: boolean;
   readonly warn: (text: string) => void;
   /** Called if the store fails later, while it is in use. The server must stop. `line` says what to do. */
   readonly onFailure: (line: string) => void;
@@ -60,6 +64,8 @@ export interface JournalDirectory {
   readonly store: DurableStore;
   readonly own: OwnDirectory;
   readonly keeper: Keeper;
+  /** Whether a damaged one was set aside here. So there has been a cluster. */
+  readonly hasLostJournal: boolean;
 }
 
 /** What a journal counts as that was never kept anywhere else: one change, and one vote. */
@@ -68,11 +74,33 @@ const FIRST = { term: 0, number: 1 };
 /** Rejects with a `JournalError` if the directory is in use, unwritable, damaged, or holds something else. */
 export async function openJournal(options: JournalOptions): Promise<JournalDirectory> {
   const dir = resolve(options.dir);
+  finishSettingAside(dir);
+  try {
+    return await openAt(dir, options);
+  } catch (error) {
+    const cause = causeOf(error);
+    if (!options.hasOthers || !isDamage(cause)) throw readable(error, dir);
+    options.warn(
+      `the metadata log in ${dir} is damaged (${cause.message}). It was moved to ${setAside(dir)}, ` +
+        'and this server recovers it from the other voters',
+    );
+    return openAt(dir, options);
+  }
+}
+
+const causeOf = (error: unknown): unknown => (error instanceof JournalError ? error.cause : error);
+
+async function openAt(dir: string, options: JournalOptions): Promise<JournalDirectory> {
   const store = openStore(dir, options);
-  const found = journalIn(store, dir);
-  const own = await takeDirectory(store);
-  const before = found && { at: FIRST, lists: [[own.store]], isWhole: true };
-  return { store, own, keeper: new Keeper(own.store, store, before) };
+  try {
+    const found = journalIn(store, dir);
+    const own = await takeDirectory(store);
+    const before = found && { at: FIRST, lists: [[own.store]], isWhole: true };
+    return { store, own, keeper: new Keeper(own.store, store, before), hasLostJournal: hasSetAside(dir) };
+  } catch (error) {
+    if (options.hasOthers && isDamage(causeOf(error))) await store.close();
+    throw error;
+  }
 }
 
 /** Heartbeats can be signed. */
@@ -143,6 +171,8 @@ function openStore(
       durability: 'fsync',
       segmentBytes: SEGMENT_BYTES,
       isReserved: true,
+      checkEveryMs: JOURNAL_CHECK_MS,
+      onDamage: (why) => warn(`the metadata log in ${dir}: ${why}. Check the disk`),
       onFull: (isFull) =>
         warn(
           isFull

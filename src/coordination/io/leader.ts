@@ -126,6 +126,7 @@ export class Leader {
       beside: options.beside,
       zone: config.zone,
       chance: Math.random(),
+      hasLostJournal: directory.hasLostJournal,
       isWanted: () => this.#runner?.hasOrders === true,
       ask: (link, question) => links().ask(link, question),
       hands: {

@@ -98,6 +98,8 @@ export interface LeadershipOptions {
   /** How many directories are to keep the journal. */
   readonly most: number;
   readonly startedAt: Instant;
+  /** Whether its directory has held a journal that was damaged. Then it never begins a cluster (I15). */
+  readonly hasLostJournal?: boolean;
   readonly company: () => Company;
   /** The slave that runs in the same process, if there is one. */
   readonly beside?: SlaveId | undefined;
@@ -222,7 +224,7 @@ export class Leadership {
   get #mayFound(): boolean {
     const { place, servers } = this.#options.company();
     const ignorant = this.#callers.servers.filter(([, { clusterId }]) => clusterId === undefined);
-    return place === 0 && (1 + ignorant.length) * 2 > servers;
+    return this.#options.hasLostJournal !== true && place === 0 && (1 + ignorant.length) * 2 > servers;
   }
 
   /** Slaves of a cluster wait here, and nothing else says that there is one. The first server must not begin another. */

@@ -205,6 +205,7 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
     return {
       why: 'the disk of its directory has failed before: choose an empty directory with --dir',
       isFinal: true,
+      isStale: true,
     };
   }
   if (message.durability === 'os' && traitsOf(state).isSelfGoverned) {
@@ -266,10 +267,15 @@ function refusalOfClone(
   return { why, isFinal: true, isStale: true };
 }
 
-function refusalOfStranger(state: State, known: SlaveRecord, { slave }: Registration): Refusal | undefined {
+function refusalOfStranger(
+  state: State,
+  known: SlaveRecord,
+  { slave, host, port }: Registration,
+): Refusal | undefined {
   if (!isAlive(state, slave)) return undefined;
   const isConnected = state.sessions.get(slave)?.link !== undefined;
-  if (isConnected)
+  // At the same address it has taken the other's place, and that link only looks open.
+  if (isConnected && (host !== known.host || port !== known.port))
     return {
       why: `the id ${slave} is in use by the slave at ${known.host}:${known.port}: choose another with --id`,
       isFinal: true,

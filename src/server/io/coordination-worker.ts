@@ -34,7 +34,7 @@ function fail(line: string): never {
   process.exit(1);
 }
 
-const ending: Ending = { end: fail, fail };
+const ending: Ending = { end: fail, fail, restart: fail };
 
 /** The main thread is asked once at a time. It answers with what it has then, so all who wait can share that. */
 let measuring: Promise<OwnFigures | undefined> | undefined;

@@ -11,6 +11,9 @@ import { say } from '../../common/io/process.ts';
 
 const VARIABLE = 'PIAZZA_IS_DAEMON';
 
+/** What marks a process as the daemon. */
+export const DAEMON_ENV = { [VARIABLE]: '1' };
+
 /** Whether this process is the one that was started so. It can be asked once, and those that it starts do not inherit it. */
 export function takeDaemonMark(): boolean {
   const isDaemon = process.env[VARIABLE] !== undefined;
@@ -22,7 +25,7 @@ export function takeDaemonMark(): boolean {
 export function daemonize(input: Buffer | undefined): Promise<number> {
   const daemon = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     detached: true,
-    env: { ...process.env, [VARIABLE]: '1' },
+    env: { ...process.env, ...DAEMON_ENV },
   });
   // If it has ended before it could read, its status says so.
   daemon.stdin.on('error', () => undefined).end(input);

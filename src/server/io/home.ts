@@ -25,8 +25,10 @@ export function settle(config: ServerConfig, entry: Address | undefined): Machin
   try {
     mkdirSync(home, { recursive: true, mode: 0o700 });
     const own = entry ?? { host: hostname(), port: config.port };
-    const id = kept(join(home, 'id'), () => uniqueNameOf(own, serversOf(config)));
-    if (!isName(id)) throw new Error('its file id does not hold the name of a slave');
+    const name = (): string => uniqueNameOf(own, serversOf(config));
+    const found = kept(join(home, 'id'), name);
+    // The slave's store has the name, too, and corrects a wrong one.
+    const id = isName(found) ? found : keep(join(home, 'id'), name());
     if (entry !== undefined || config.secretFile !== undefined)
       return { id, home, entry, secretFile: config.secretFile };
     const secretFile = join(home, 'secret');
@@ -38,6 +40,9 @@ export function settle(config: ServerConfig, entry: Address | undefined): Machin
     });
   }
 }
+
+/** For a file `id` that was damaged or lost. */
+export const correctId = (home: string, id: string): void => void keep(join(home, 'id'), id);
 
 /** Long names may differ only in what is cut off, as those of the pods of a StatefulSet do. */
 function uniqueNameOf(own: Address, servers: readonly Address[]): string {
@@ -61,7 +66,10 @@ function kept(file: string, make: () => string): string {
   } catch (error) {
     if (codeOf(error) !== 'ENOENT') throw error;
   }
-  const line = make();
+  return keep(file, make());
+}
+
+function keep(file: string, line: string): string {
   writeFileSync(`${file}.new`, `${line}\n`, { mode: 0o600, flush: true });
   renameSync(`${file}.new`, file);
   return line;

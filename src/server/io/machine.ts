@@ -14,13 +14,14 @@ import { type Ending, type Running, say } from '../../common/io/process.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { startSlave } from '../../slave/io/slave-start.ts';
+import { OtherSlave } from '../../slave/io/store-identity.ts';
 import type { Setup } from '../config/setup.ts';
 import { findingsOf, partsOf } from '../parts.ts';
 import { hostsOf } from './binding.ts';
 import { CoordinationThread } from './coordination-thread.ts';
 import { openEntrances } from './entrances.ts';
 import { keepClientsOut, untilLoaded } from './dump-wiring.ts';
-import { settle } from './home.ts';
+import { correctId, settle } from './home.ts';
 import { refuseSecondCluster } from './lone-machine.ts';
 import { ownEntryOf } from './own-entry.ts';
 import { redisFilesOf } from './redis-files.ts';
@@ -57,6 +58,11 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
     log,
     ending,
     coordination,
+    isOnlyMachine: config.servers.length <= 1,
+  }).catch((error: unknown) => {
+    if (!(error instanceof OtherSlave)) throw error;
+    correctId(home, error.slave);
+    return ending.restart(`${home}/id named ${machine.id}, but the data is that of ${error.slave}`);
   });
   coordination.figures = () => slave.figures;
   const stopping = new AbortController();

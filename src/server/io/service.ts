@@ -4,6 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 
 import type { Log } from '../../common/io/log.ts';
 import { type Call, type Koffi, native } from '../../common/io/native.ts';
+import { hasRestarted } from '../../common/io/restart.ts';
 import { codeOf, messageOf } from '../../common/util/thrown.ts';
 import type { RedisSettings } from '../config/redis-settings.ts';
 
@@ -55,7 +56,8 @@ export class Service {
   }
 
   ready(): void {
-    if (this.#manager === 'upstart') process.kill(process.pid, 'SIGSTOP');
+    // Upstart lets it go on only once.
+    if (this.#manager === 'upstart' && !hasRestarted()) process.kill(process.pid, 'SIGSTOP');
     this.#notify('READY=1');
   }
 

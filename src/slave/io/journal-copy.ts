@@ -4,16 +4,23 @@
  */
 import { join } from 'node:path';
 
+import type { Log } from '../../common/io/log.ts';
 import { proverOf, type Prove } from '../../common/io/store-key.ts';
-import { type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
+import { JOURNAL_CHECK_MS, type OwnDirectory, takeDirectory } from '../../common/journal/io/own-directory.ts';
 import { type Answer, Keeper, type Question } from '../../common/journal/keeper.ts';
 import { keeperClaim } from '../../common/message/claims.ts';
 import type { Registration } from '../../common/message/control.ts';
 import { type DiskStore, openDiskStore } from '../../common/store/io/disk-store.ts';
+import { finishSettingAside, isDamage, setAside } from '../../common/store/io/set-aside.ts';
 import type { StoreFailure } from '../../common/store/ordered-store.ts';
 
 /** `dir`: the slave's directory. */
 export const journalDirectory = (dir: string): string => join(dir, 'journal');
+
+interface Events {
+  readonly log: Log;
+  readonly onFailure: (error: StoreFailure) => void;
+}
 
 export class JournalCopy {
   readonly #store: DiskStore;
@@ -26,9 +33,36 @@ export class JournalCopy {
     this.#prove = proverOf(secret);
   }
 
-  static async open(dir: string, onFailure: (error: StoreFailure) => void): Promise<JournalCopy> {
-    const store = openDiskStore({ dir: journalDirectory(dir), durability: 'fsync', onFailure });
-    return new JournalCopy(store, await takeDirectory(store));
+  /** A damaged one is set aside. An empty one is another voter (J5). */
+  static async open(dir: string, events: Events): Promise<JournalCopy> {
+    const own = journalDirectory(dir);
+    finishSettingAside(own);
+    try {
+      return await JournalCopy.#openAt(own, events);
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+      events.log.warn(
+        `the metadata log in ${own} is damaged (${error.message}), and was moved to ${setAside(own)}`,
+      );
+      return JournalCopy.#openAt(own, events);
+    }
+  }
+
+  static async #openAt(dir: string, { log, onFailure }: Events): Promise<JournalCopy> {
+    const onDamage = (why: string): void => log.warn(`the metadata log in ${dir}: ${why}. Check the disk`);
+    const store = openDiskStore({
+      dir,
+      durability: 'fsync',
+      checkEveryMs: JOURNAL_CHECK_MS,
+      onDamage,
+      onFailure,
+    });
+    try {
+      return new JournalCopy(store, await takeDirectory(store));
+    } catch (error) {
+      await store.close();
+      throw error;
+    }
   }
 
   /** What the slave says of it when it registers. */

@@ -4,22 +4,35 @@ import type { SlaveConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import { SeldomLine } from '../../common/io/seldom-line.ts';
 import type { DurableStore } from '../../common/store/io/durable-store.ts';
+import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
+import { logSpan } from '../log/store-layout.ts';
+import { noteDamage } from '../replication/damage.ts';
 import { recover } from '../replication/recovery.ts';
-import { type Config, init, type State } from '../state.ts';
+import { type Config, init, replicasOf, type State } from '../state.ts';
 import { interpreterFor } from './interpreter.ts';
-import { failureLine, markFailed, type Taken, takeIdentity } from './store-identity.ts';
+import { type Taken, takeIdentity } from './store-identity.ts';
 
-/** `nonce` names this start. Rejects with a message for a person. */
+/** No slave writes so many records of its log in a millisecond. */
+const RECORDS_A_MS = 1_000;
+
+interface Start {
+  /** It names this start. */
+  readonly nonce: string;
+  /** Why the store is salvaged, if it is. */
+  readonly damage: string | undefined;
+}
+
+/** Rejects with `BrokenStore`, or with a message for a person. */
 export async function readStore(
   store: DurableStore,
   { config, log }: { readonly config: SlaveConfig; readonly log: Log },
-  nonce: string,
+  { nonce, damage }: Start,
 ): Promise<{ readonly taken: Taken; readonly state: State }> {
-  try {
-    const taken = await takeIdentity(store, config);
-    const { slave, store: id } = taken.identity;
-    const { logKeepBytes, copyRate, scrubIntervalMs } = config;
+  const taken = await takeIdentity(store, config, damage !== undefined);
+  const { slave, store: id } = taken.identity;
+  const { logKeepBytes, copyRate, scrubIntervalMs } = config;
+  const recovered = (from: OrderedStore): State => {
     const state = init(
       {
         self: { slave, store: id },
@@ -33,12 +46,28 @@ export async function readStore(
       store.tables,
       { now: now(), wall: wallNow() },
     );
-    recover(state, store);
-    return { taken, state };
+    recover(state, from);
+    return state;
+  };
+  if (damage === undefined) return { taken, state: recovered(store) };
+  const state = salvaged(store, recovered, log);
+  for (const { table } of replicasOf(state)) noteDamage(state.host, table, damage);
+  // The numbers of the records that were lost must not come again.
+  state.records.nextIndex = Math.max(state.records.nextIndex, Math.floor(wallNow()) * RECORDS_A_MS);
+  return { taken, state };
+}
+
+function salvaged(store: OrderedStore, recovered: (from: OrderedStore) => State, log: Log): State {
+  try {
+    return recovered(store);
   } catch (error) {
     if (!(error instanceof BrokenStore)) throw error;
-    markFailed(config.dir, error.message);
-    throw new Error(failureLine(config, error), { cause: error });
+    log.warn(`${error.message}: the writes since the last checkpoint are left out`);
+    return recovered({
+      get: (key) => store.get(key),
+      range: (from, to, limit) => (from[0] === logSpan.from[0] ? [] : store.range(from, to, limit)),
+      commit: (changes, done) => store.commit(changes, done),
+    });
   }
 }
 

@@ -14,6 +14,8 @@ export interface SlaveOptions {
   readonly ending: Ending;
   /** The coordination server in the same process, in `piazza-server`. */
   readonly coordination?: Coordination;
+  /** Whether it is known that the cluster has no other slave. */
+  readonly isOnlyMachine?: boolean;
 }
 
 export interface RunningSlave extends Running {

@@ -3,10 +3,10 @@ import { randomBytes } from 'node:crypto';
 
 import { secretIn } from '../../common/io/cluster-secret.ts';
 import { JournalCopy } from './journal-copy.ts';
-import { readStore } from './read-store.ts';
 import type { RunningSlave, SlaveOptions } from './running-slave.ts';
 import { SlaveProcess } from './slave-process.ts';
-import { failureLine, openStore } from './store-identity.ts';
+import { failureLine } from './store-identity.ts';
+import { type Opening, openOrReplace } from './store-opening.ts';
 
 const NONCE_BYTES = 12;
 
@@ -17,9 +17,9 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
   const { config, log, ending } = options;
   const secret = secretIn(config.secretFile, log);
   const started: { slave?: SlaveProcess } = {};
-  const store = openStore(config, {
+  const events: Opening['events'] = {
     onFailure: (error) => {
-      if (started.slave === undefined) ending.fail(failureLine(config, error));
+      if (started.slave === undefined) ending.fail(failureLine(options, error));
       else started.slave.fail(error);
     },
     onDamage: (why) => started.slave?.onDamage(why),
@@ -30,13 +30,13 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
           : `the disk of ${config.dir} has space again`,
       ),
     isBehind: () => started.slave?.isBehind === true,
-  });
+  };
   const nonce = randomBytes(NONCE_BYTES).toString('hex');
-  const { taken, state } = await readStore(store, options, nonce);
+  const { store, taken, state } = await openOrReplace(options, { nonce, events });
   const journal =
     config.storage === 'memory'
       ? undefined
-      : await JournalCopy.open(config.dir, (error) => started.slave?.fail(error));
+      : await JournalCopy.open(config.dir, { log, onFailure: (error) => started.slave?.fail(error) });
   const slave = new SlaveProcess(options, { store, taken, state, secret, journal });
   started.slave = slave;
   await slave.start();

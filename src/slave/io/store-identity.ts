@@ -4,7 +4,7 @@
  *     i │ sealed { format, store id, its key, cluster id, slave, boots, kernel boot }       FAILED: a file beside the data
  *
  * A store gets its id once, when it is empty, and counts its starts. So the cluster can tell a slave that returns from
- * a stranger, and from an old copy that was put back (I1, I2). After a disk error the data is never used again (I3).
+ * a stranger, and from an old copy that was put back (I1, I2). After a disk error the data is set aside (I3, I15).
  * The mark for that outlives the process that met the error. Lack of space is not such an error.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -18,11 +18,15 @@ import { newStoreKey } from '../../common/io/store-key.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import type { DurableStore } from '../../common/store/io/durable-store.ts';
 import { type DiskStoreOptions, openDiskStore } from '../../common/store/io/disk-store.ts';
+import { syncDirectory } from '../../common/store/io/segment-files.ts';
+import { FAILED_FILE } from '../../common/store/io/set-aside.ts';
 import { checkFormat } from '../../common/store/format.ts';
 import { type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { BrokenStore, seal, unseal } from '../../common/store/sealed.ts';
-import { IDENTITY_KEY, LOG_LETTER } from '../log/store-layout.ts';
+import { IDENTITY_KEY, isDataKey, LOG_LETTER } from '../log/store-layout.ts';
+import { isIntact } from '../storage/record.ts';
 import { openMemoryStorage } from './memory-storage.ts';
+import type { SlaveOptions } from './running-slave.ts';
 
 export interface Identity {
   /** The level of its cluster. Undefined in stores from before there were formats. */
@@ -45,21 +49,36 @@ export interface Taken {
   readonly isSameKernelBoot: boolean;
 }
 
-const FAILED_FILE = 'FAILED';
+/** The directory is that of another slave. */
+export class OtherSlave extends Error {
+  override readonly name = 'OtherSlave';
+  readonly slave: SlaveId;
 
-/** Opens the store that the settings name. If it may not be used, throws with a message that says what to do. */
+  constructor(slave: SlaveId, { id, dir }: SlaveConfig) {
+    super(`${dir} holds the data of slave ${slave}, not of ${id}: choose another directory with --dir`);
+    this.slave = slave;
+  }
+}
+
+/** Opens the store that the settings name. Throws a `StoreFailure` if it cannot. */
 export function openStore(
-  { dir, storage, durability }: SlaveConfig,
-  options: Pick<DiskStoreOptions, 'onFull' | 'onDamage' | 'onFailure' | 'isBehind'>,
+  { dir, storage, durability, scrubIntervalMs }: SlaveConfig,
+  options: Pick<DiskStoreOptions, 'onFull' | 'onDamage' | 'onFailure' | 'isBehind' | 'isSalvaging'>,
 ): DurableStore {
   if (storage === 'memory') return openMemoryStorage();
-  if (existsSync(join(dir, FAILED_FILE))) {
-    throw new Error(
-      `the disk of ${dir} has failed before (${reasonIn(dir)}), and its data cannot be trusted: ` +
-        'start with an empty directory; the cluster copies the data to it again',
-    );
-  }
-  return openDiskStore({ dir, durability, logLetter: LOG_LETTER, ...options });
+  return openDiskStore({
+    dir,
+    durability,
+    logLetter: LOG_LETTER,
+    isIntact: ({ key, value }) => !isDataKey(key) || isIntact(key, value),
+    checkEveryMs: scrubIntervalMs,
+    ...options,
+  });
+}
+
+/** @throws BrokenStore if the directory has the mark. */
+export function checkNotFailed(dir: string): void {
+  if (existsSync(join(dir, FAILED_FILE))) throw new BrokenStore(`it has failed before (${reasonIn(dir)})`);
 }
 
 /** Whether a store ended only because the disk was full. What it has called durable is there, and the next start goes on. */
@@ -67,19 +86,29 @@ export const lackedSpace = (error: Error): boolean =>
   error instanceof StoreFailure && error.reason === 'no-space';
 
 /** What the operator reads when a store has failed. */
-export const failureLine = ({ dir }: SlaveConfig, error: Error): string =>
-  lackedSpace(error)
-    ? `the disk of ${dir} is full, and the store cannot go on without a new start: ${error.message}. ` +
+export function failureLine({ config: { dir }, isOnlyMachine }: SlaveOptions, error: Error): string {
+  if (lackedSpace(error)) {
+    return (
+      `the disk of ${dir} is full, and the store cannot go on without a new start: ${error.message}. ` +
       'Its data is whole: free some space, then start this slave again'
-    : `the data in ${dir} can no longer be trusted: ${error.message}. ` +
-      'Check the disk, then start this slave with an empty directory: the cluster copies the data to it again';
+    );
+  }
+  const advice =
+    isOnlyMachine === true
+      ? 'No other machine has it: restore a backup into an empty directory, or save what is readable with --salvage yes (docs/troubleshooting.md)'
+      : 'Check the disk, then start this slave again: it sets this data aside, and the cluster copies it anew';
+  return `the data in ${dir} can no longer be trusted: ${error.message}. ${advice}`;
+}
 
-/** Leaves a mark in the directory, if the disk still accepts one. */
-export function markFailed(dir: string, why: string): void {
+/** Leaves a mark in the directory, unless it has one. Returns false if the disk does not accept it. */
+export function markFailed(dir: string, why: string): boolean {
   try {
-    writeFileSync(join(dir, FAILED_FILE), `${why}\n`);
+    if (!existsSync(join(dir, FAILED_FILE)))
+      writeFileSync(join(dir, FAILED_FILE), `${why}\n`, { flush: true });
+    syncDirectory(dir);
+    return true;
   } catch {
-    // The disk has failed already, so this is no surprise.
+    return false;
   }
 }
 
@@ -94,33 +123,40 @@ function reasonIn(dir: string): string {
 /**
  * Reads whose store this is, or names it if it is empty, and counts this start. That is durable when the promise
  * resolves.
- * @throws BrokenStore, or an Error with a message for the operator if the store belongs to another slave.
+ * @throws BrokenStore, OtherSlave, or an Error with a message for the operator.
  */
-export async function takeIdentity(store: DurableStore, { id, dir }: SlaveConfig): Promise<Taken> {
-  const before = readIdentity(store);
-  try {
-    checkFormat(before?.format, LEVEL);
-  } catch (error) {
-    throw new Error(`the data in ${dir} ${messageOf(error)}`, { cause: error });
-  }
+export async function takeIdentity(
+  store: DurableStore,
+  config: SlaveConfig,
+  isSalvaging: boolean,
+): Promise<Taken> {
+  const before = ownIdentityIn(store, config);
+  if (before === undefined && isSalvaging) throw new BrokenStore('it lacks the name of its slave');
   const kernelBoot = kernelBootId() ?? '';
-  if (before !== undefined && before.slave !== id) {
-    throw new Error(
-      `${dir} holds the data of slave ${before.slave}, not of ${id}: choose another directory with --dir`,
-    );
-  }
   const identity: Identity = {
     ...(before === undefined
       ? { ...newStoreKey(), format: 1 }
       : { store: before.store, secret: before.secret, format: before.format }),
     clusterId: before?.clusterId,
-    slave: slaveId(id),
-    boots: (before?.boots ?? 0) + 1,
+    slave: slaveId(config.id),
+    // A damaged log may have lost the count of the last start.
+    boots: (before?.boots ?? 0) + (isSalvaging ? 2 : 1),
     kernelBoot,
   };
   await new Promise<void>((resolve) => writeIdentity(store, identity, resolve));
   const isSameKernelBoot = before === undefined || (kernelBoot !== '' && before.kernelBoot === kernelBoot);
   return { identity, isSameKernelBoot };
+}
+
+function ownIdentityIn(store: DurableStore, config: SlaveConfig): Identity | undefined {
+  const found = readIdentity(store);
+  try {
+    checkFormat(found?.format, LEVEL);
+  } catch (error) {
+    throw new Error(`the data in ${config.dir} ${messageOf(error)}`, { cause: error });
+  }
+  if (found !== undefined && found.slave !== config.id) throw new OtherSlave(found.slave, config);
+  return found;
 }
 
 /**
@@ -147,8 +183,10 @@ function writeIdentity(store: OrderedStore, identity: Identity, done: () => void
 export function readIdentity(store: DurableStore): Identity | undefined {
   const bytes = store.get(IDENTITY_KEY);
   if (bytes !== undefined) return unseal(bytes, 'the identity of this store') as Identity;
-  if (!isEmpty(store) || !isEmpty(store.tables))
-    throw new BrokenStore('it holds data, but not the name of its slave');
+  // The log is whole, so it is that of another program.
+  if (!isEmpty(store))
+    throw new Error("this directory holds something other than a slave's data: choose another with --dir");
+  if (!isEmpty(store.tables)) throw new BrokenStore('it holds data, but not the name of its slave');
   return undefined;
 }
 

@@ -142,6 +142,8 @@ export const keyOfExpiry = ({ key: bytes, value: rest }: StoredRecord): Key =>
         nameIn(bytes, EXPIRY_PREFIX_BYTES + DATABASE_BYTES, rest),
       );
 
+export const isDataKey = (bytes: Buffer): boolean => bytes[0] === LETTER.data;
+
 /** In which database a record is. */
 export const databaseOfData = (bytes: Buffer): number => Math.max(0, bytes.readUInt16BE(3) - SLOTS);
 

@@ -1,14 +1,15 @@
 /**
  * A disk that takes its time, or that fails: strace changes what the kernel answers to a server that runs.
  *
- * A server whose disk has failed must stop itself and say why. A slave must not start again on that directory. It comes
- * back with an empty one, so this costs a store. A coordination server says that it may be started again there.
+ * A server whose disk has failed must stop itself and say why. A slave must not use that data again. It sets it aside,
+ * and comes back empty, so this costs a store. A coordination server says that it may be started again there.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { hasSetAside } from '../../../src/common/store/io/set-aside.ts';
 import { pause } from '../../support/processes/program.ts';
 import { type Fault, missing, startAgain, victimOf, type World } from '../fault.ts';
 import { RespClient } from '../resp-client.ts';
@@ -21,9 +22,6 @@ const DELAY_MAX_MS = 400;
 
 /** With writes coming in, a disk is asked many times a second. */
 const STOP_PATIENCE_MS = 10_000;
-
-/** It refuses before it has looked at anything but a file's name. */
-const REFUSAL_PATIENCE_MS = 10_000;
 
 const ORDER_MS = 1_000;
 
@@ -111,12 +109,11 @@ const isSlaveFailed = ({ seat: { program, dir } }: Server): boolean =>
   program === 'slave-server' || existsSync(join(dir, 'piazza-server/slave/FAILED'));
 
 async function returnsEmpty({ finding }: World, slave: Server): Promise<void> {
-  slave.start();
-  const end = await slave.endWithin(REFUSAL_PATIENCE_MS);
-  if (end?.status !== 1) finding(`${slave.id} started again on a directory whose disk had failed`);
-  await slave.kill();
-  slave.empty();
+  const { program, dir } = slave.seat;
   await startAgain([slave]);
+  const own = program === 'slave-server' ? dir : join(dir, 'piazza-server/slave');
+  if (existsSync(join(own, 'FAILED')) || !hasSetAside(own))
+    finding(`${slave.id} started again on data whose disk had failed`);
 }
 
 export const diskCallFaults: readonly Fault[] = [slow, failing];

@@ -61,8 +61,8 @@ export const flushes: readonly Bug[] = [
     edits: [
       {
         file: 'src/common/store/segments.ts',
-        find: 'if (before === undefined || endOf(before) < next.after) return undefined;',
-        replace: 'if (before === undefined) return undefined;',
+        find: 'if (before === undefined || endOf(before) < next.after) return',
+        replace: 'if (before === undefined) return',
       },
     ],
   },

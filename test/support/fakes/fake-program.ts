@@ -4,10 +4,12 @@
  * Its one argument says how it behaves; it prints `started`, and `stopped` with the reason when it was stopped.
  */
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { argv } from 'node:process';
 
 import { createLog } from '../../../src/common/io/log.ts';
 import { type Ending, runProgram, say } from '../../../src/common/io/process.ts';
+import { hasRestarted } from '../../../src/common/io/restart.ts';
 import { Bug } from '../../../src/common/invariant.ts';
 
 const behaviour = argv[2] ?? 'live';
@@ -30,6 +32,14 @@ function afterStart(ending: Ending): void {
     case 'end later':
       setImmediate(() => ending.end('it has run', 0));
       break;
+    case 'restart':
+      if (hasRestarted())
+        say(`again as ${process.pid}: ${readFileSync(0, 'utf8')}, ${process.env['KEPT'] ?? ''}`);
+      else ending.restart('it wants to');
+      break;
+    case 'restart always':
+      ending.restart('it wants to');
+      break;
     case 'fail':
       ending.fail('the disk is full:\nmake room');
   }
@@ -49,6 +59,7 @@ async function stop(why: string): Promise<void> {
 runProgram({
   name: 'fake',
   log,
+  inheritance: { input: Buffer.from('its input'), env: { KEPT: 'its variable' } },
   start: async (ending) => {
     if (behaviour === 'no start') throw new Error('port 7000 is already in use: choose another');
     setInterval(() => undefined, 1_000);

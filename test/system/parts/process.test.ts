@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 
 import { expect } from 'chai';
 
+import { native } from '../../../src/common/io/native.ts';
 import { PARENT_FD_VARIABLE } from '../../../src/common/io/process.ts';
 import { until } from '../../support/processes/program.ts';
 import { lives, Spawned } from '../../support/processes/spawned.ts';
@@ -157,6 +158,24 @@ describe('a program', function () {
     program.process.stdio[3]?.destroy();
     expect(await program.ended).to.deep.equal({ status: 0, signal: undefined });
     expect(program.lines).to.include('stopped: the process that started it has exited');
+  });
+
+  (native() === undefined ? describe.skip : describe)('that starts again', () => {
+    it('keeps its pid, its input and its parent', async () => {
+      const program = run('restart', { ...process.env, [PARENT_FD_VARIABLE]: '3' });
+      expect(await program.line('again')).to.equal(
+        `again as ${program.process.pid}: its input, its variable`,
+      );
+      program.process.stdio[3]?.destroy();
+      expect(await program.ended).to.deep.equal({ status: 0, signal: undefined });
+    });
+
+    it('exits with 1 after three times', async () => {
+      const program = run('restart always');
+      expect(await program.ended).to.deep.equal({ status: 1, signal: undefined });
+      expect(program.lines).to.have.length(4);
+      expect(program.errors.at(-1)).to.contain('3 times in ten minutes');
+    });
   });
 
   it('takes a larger share of the processors, unless it was started with `nice`', async function () {

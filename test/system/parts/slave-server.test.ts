@@ -316,12 +316,13 @@ describe('a slave server', function () {
   });
 
   (canTrace() ? describe : describe.skip)('on a disk that strace breaks', () => {
-    it('says so, answers that the outcome is uncertain, ends with 1 and is not started there again', async () => {
+    it('says so, answers that the outcome is uncertain, ends with 1 and starts again with an empty store', async () => {
       const slave = start('s1', '--durability', 'fsync');
       const { port } = await ready(slave);
       await scene.coordination.configure('s1');
       const client = wire(port);
       expect(await client.ask('SET a 1')).to.deep.equal(['+OK\r\n']);
+      const { store } = scene.coordination.registration('s1');
       const broken = join(scene.folder, 's1', 'log.0');
       const rule = ['-f', '-qq', '-o', '/dev/null', '-P', broken, '-e', 'inject=fdatasync:error=EIO'];
       const strace = spawn('strace', [...rule, '-p', `${slave.process.pid}`], { stdio: 'ignore' });
@@ -336,13 +337,14 @@ describe('a slave server', function () {
         await client.over();
         expect((await scene.coordination.message('s1', 'failed')).why).to.match(/EIO/);
         expect(await slave.ended).to.deep.equal({ status: 1, signal: undefined });
-        expect(slave.errors.at(-1)).to.match(/can no longer be trusted: .*EIO.*empty directory/);
+        expect(slave.errors.at(-1)).to.match(/can no longer be trusted: .*EIO.*sets this data aside/);
       } finally {
         strace.kill();
       }
       const again = start('s1');
-      expect(await again.ended).to.deep.equal({ status: 1, signal: undefined });
-      expect(again.errors.at(-1)).to.match(/has failed before .*EIO/);
+      await ready(again);
+      expect(again.errors.join()).to.match(/has failed before .*EIO.* moved to .*damaged\.1/);
+      expect(scene.coordination.registration('s1').store).not.to.equal(store);
     });
   });
 
@@ -381,12 +383,10 @@ describe('a slave server', function () {
       for (const attempt of ['first', 'second']) expect(await endOf(start('s1')), attempt).to.match(why);
     });
 
-    it('marks a broken one, and refuses it from then on', async () => {
+    it("leaves a coordination server's where it is", async () => {
       await put(Buffer.from('d'), Buffer.from('whose?'));
-      expect(await endOf(start('s1'))).to.match(
-        /can no longer be trusted: it holds data, but not the name of its slave/,
-      );
-      expect(await endOf(start('s1'))).to.match(/has failed before .*start with an empty directory/);
+      for (const attempt of ['first', 'second'])
+        expect(await endOf(start('s1')), attempt).to.match(/holds something other than a slave's data/);
     });
   });
 });

@@ -12,6 +12,9 @@ import { seal, unseal } from '../../store/sealed.ts';
 import { wallNow } from '../../io/clock.ts';
 import { DIRECTORY_KEY } from '../keeper.ts';
 
+/** How often the files of a metadata log are checked (I14). They are small. */
+export const JOURNAL_CHECK_MS = 30_000;
+
 export interface OwnDirectory {
   readonly store: StoreId;
   /** The private key of which the id is the fingerprint. */

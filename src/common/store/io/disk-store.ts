@@ -50,7 +50,7 @@ export interface DiskStoreOptions {
    */
   readonly durability: Durability;
   /** Keys that begin with this letter are a log, which is read only at the start (`records.ts`). */
-  readonly logLetter?: string;
+  readonly logLetter?: string | undefined;
   /** The usual size of a segment. Tests set a small number. */
   readonly segmentBytes?: number;
   /** Whether the space for two segments is taken from the start. So a store of small records goes on when others have filled the disk. */

@@ -107,8 +107,9 @@ export class LmdbFile {
     const version = { read, meta: readMeta(read) };
     const { size: fileBytes } = fstatSync(this.#fd);
     const trees = new FileCheck(version, fileBytes).namedTrees();
-    for (const name of trees.keys())
-      if (!TREE_NAMES.some((known) => known === name)) throw damage('it has a tree with a wrong name');
+    // A new file gets its trees one by one, and a later version may have more.
+    if (trees.size >= TREE_NAMES.length && !TREE_NAMES.every((name) => trees.has(name)))
+      throw damage('it has a tree with a wrong name');
     return {
       fileBytes,
       trees,

@@ -38,7 +38,8 @@ export function checkDirectory(dir: string): void {
   try {
     const { size } = fstatSync(fd);
     if (size === 0 || isEnvironment(fd, size)) return;
-    if (!isUnborn(dir, fd, size)) throw new StoreFailure(`${path} is damaged, or was not written by Piazza`);
+    if (hasLog(dir)) throw new StoreFailure(`${path} is damaged`);
+    if (!isUnborn(fd, size)) throw new Error(`${path} is damaged, or was not written by Piazza`);
     ftruncateSync(fd, 0);
   } finally {
     closeSync(fd);
@@ -46,11 +47,12 @@ export function checkDirectory(dir: string): void {
 }
 
 /** The power failed while LMDB made the file. Nothing was stored yet: a log is begun only behind it. */
-function isUnborn(dir: string, fd: number, size: number): boolean {
+function isUnborn(fd: number, size: number): boolean {
   const first = headerAt(fd, 0);
-  const isOurs = size <= UNBORN_BYTES_MAX && (isMeta(first) || first.every((byte) => byte === 0));
-  return isOurs && readdirSync(dir).every((name) => !/^(log|journal)\.\d+$/.test(name));
+  return size <= UNBORN_BYTES_MAX && (isMeta(first) || first.every((byte) => byte === 0));
 }
+
+const hasLog = (dir: string): boolean => readdirSync(dir).some((name) => /^(log|journal)\.\d+$/.test(name));
 
 function checkSpace(dir: string): void {
   if (spaceOf(statfsSync(dir)).freeBytes < FREE_BYTES_MIN)

@@ -1,4 +1,5 @@
 /** Finds the log in a directory's segment files, and tells a damaged one from one that a crash has torn (I9 to I11). */
+import { codeOf } from '../../util/thrown.ts';
 import { endsBefore, type FlushMark, flushMarksBehind } from '../flush-mark.ts';
 import { StoreFailure } from '../ordered-store.ts';
 import { decodeSegment, endOf, findLog, type Found, salvageLog, type Segment } from '../segments.ts';
@@ -16,7 +17,7 @@ export class LogFinding {
     this.#letter = letter;
     this.#marks = mark === undefined ? [] : [mark];
     for (const file of files) {
-      const bytes = bytesOf(file);
+      const bytes = contentOf(file);
       const segment = decodeSegment(bytes);
       const later = flushMarksBehind(bytes, segment?.length ?? 0).at(-1);
       if (later !== undefined) this.#marks.push(later);
@@ -51,8 +52,18 @@ export class LogFinding {
     );
   }
 
-  /** As much as can be read without a gap. */
+  /** Its end, as far back as it can be read. */
   salvaged(): Found | undefined {
     return salvageLog(this.#segments, this.#letter);
+  }
+}
+
+function contentOf(file: SegmentFile): Buffer {
+  try {
+    return bytesOf(file);
+  } catch (error) {
+    // A bad sector, or a file system that has checksums of its own.
+    if (codeOf(error) === 'EIO') throw new StoreFailure('a file of the write-ahead log cannot be read (EIO)');
+    throw error;
   }
 }

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
 import { codeOf } from '../../util/thrown.ts';
-import { claimedLength, decodeRun, generationIn } from '../commit-record.ts';
+import { claimedLength, generationIn, intactBytesIn } from '../commit-record.ts';
 import type { SegmentFile } from './segment-files.ts';
 
 /** Checking a piece takes less than a millisecond, and a whole segment about two seconds. */
@@ -28,7 +28,7 @@ export class SegmentCheck {
     for (let at = 0, wanted = PIECE_BYTES; at < part.length && part.isNeeded();) {
       const piece = await this.#read(part.file, at, Math.min(wanted, part.length - at));
       generation ??= generationIn(piece);
-      const { length } = decodeRun(piece, generation);
+      const length = intactBytesIn(piece, generation);
       const claimed = claimedLength(piece);
       const isLarger = length === 0 && claimed > wanted && at + claimed <= part.length;
       if (length === 0 && !isLarger) return part.isNeeded();

@@ -141,7 +141,7 @@ function lengthen(fd: number, bytes: number): void {
 }
 
 /** Makes the names in a directory durable. Syncing the files does not do that. Windows refuses it (EPERM). */
-function syncDirectory(dir: string): void {
+export function syncDirectory(dir: string): void {
   if (process.platform === 'win32') return;
   const fd = openSync(dir, 'r');
   try {

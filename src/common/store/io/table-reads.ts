@@ -18,11 +18,16 @@ import { BrokenStore } from '../sealed.ts';
 import type { LmdbTree } from './lmdb-environment.ts';
 import type { LmdbFile } from './lmdb-file.ts';
 
-/** `MDB_PAGE_NOTFOUND` and `MDB_CORRUPTED`. */
+/** `MDB_PAGE_NOTFOUND` and `MDB_CORRUPTED`. A page that is twice in the free list has no code of its own. */
 const DAMAGE_CODES: readonly unknown[] = [-30_797, -30_796];
 
+/** Of a key, in a message. */
+const SHOWN_BYTES = 64;
+
 export const saysDamaged = (error: unknown): error is Error =>
-  error instanceof Error && 'code' in error && DAMAGE_CODES.includes(error.code);
+  error instanceof Error &&
+  'code' in error &&
+  (DAMAGE_CODES.includes(error.code) || /^MDB_BAD_TXN.*freelist/.test(error.message));
 
 export interface Sources {
   readonly tree: Pick<LmdbTree, 'get' | 'entries'>;
@@ -120,7 +125,7 @@ export class TableReads {
     const { index, isIntact } = this.#sources;
     const { value, neighbours } = reader.around(key);
     if (index.isDropped && !neighbours.every(isIntact))
-      throw damage(`a record beside ${key.toString('hex')} does not match its checksum`);
+      throw damage(`a record beside ${key.toString('hex', 0, SHOWN_BYTES)} does not match its checksum`);
     return value;
   }
 
@@ -136,7 +141,7 @@ export class TableReads {
     this.#changed ??= new Set(this.#changes.flatMap((change) => ('key' in change ? nameOf(change.key) : [])));
     if (this.#changed.has(nameOf(key))) return;
     throw damage(
-      `the record ${key.toString('hex')} ${value === undefined ? 'is missing' : 'was not written so'}`,
+      `the record ${key.toString('hex', 0, SHOWN_BYTES)} ${value === undefined ? 'is missing' : 'was not written so'}`,
     );
   }
 }

@@ -1,0 +1,70 @@
+/**
+ * Starts the program again in the same process (execve), so that whoever waits for it, or knows its pid, notices nothing. To the
+ * rest of the cluster it is a crash and a new start.
+ */
+import { readdirSync, writeSync } from 'node:fs';
+
+import { wallNow } from './clock.ts';
+import { type Call, native } from './native.ts';
+import { startPrompt } from './priority.ts';
+
+/** When the process has started again, in milliseconds since 1970. */
+const VARIABLE = 'PIAZZA_RESTARTS';
+
+/** A disk that damages data more often than this needs a person. */
+const RESTARTS_MAX = 3;
+const PERIOD_MS = 600_000;
+
+const [F_SETFD, FD_CLOEXEC] = [2, 1];
+
+/** What the first start was given, and has used up. */
+export interface Inheritance {
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  /** What has come on standard input. */
+  readonly input?: Buffer | undefined;
+  /** Descriptors that stay open, beside the first three. */
+  readonly descriptors?: readonly number[];
+}
+
+type Execute = (
+  path: string,
+  words: readonly (string | undefined)[],
+  env: readonly (string | undefined)[],
+) => number;
+
+export const hasRestarted = (): boolean => process.env[VARIABLE] !== undefined;
+
+/** Returns only if it cannot, and says why. */
+export function restartInPlace({ env, input, descriptors = [] }: Inheritance): string {
+  const now = Math.floor(wallNow());
+  const recent = (process.env[VARIABLE]?.split(',') ?? []).map(Number).filter((at) => now - at < PERIOD_MS);
+  if (recent.length >= RESTARTS_MAX) return `it has done so ${RESTARTS_MAX} times in ten minutes`;
+  const koffi = native();
+  if (koffi === undefined) return 'that needs Linux and the package koffi';
+  const library = koffi.load('');
+  const find = (definition: string): Call => library.func(definition) as Call; // As it is declared there.
+  if (input !== undefined && !putOnInput(find, input)) return `error ${koffi.errno()} of the system`;
+  keepOnly(find, [0, 1, 2, ...descriptors]);
+  const variables = Object.entries({ ...process.env, ...env, [VARIABLE]: [...recent, now].join() });
+  const words = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
+  const execute = library.func('int execve(const char *, const char **, const char **)') as Execute; // As above.
+  return startPrompt(() => {
+    // Each list ends with a null pointer.
+    execute(process.execPath, [...words, undefined], [...variables.map((pair) => pair.join('=')), undefined]);
+    return `error ${koffi.errno()} of the system`;
+  });
+}
+
+/** In a file in memory, since it may hold passwords. */
+function putOnInput(find: (definition: string) => Call, input: Buffer): boolean {
+  const file = find('int memfd_create(void *, uint)')(Buffer.from('input\0'), 0);
+  if (file < 0 || writeSync(file, input, 0, input.length, 0) < input.length) return false;
+  return find('int dup2(int, int)')(file, 0) === 0;
+}
+
+/** Node marks even the first three to be closed, and LMDB leaves its file open. */
+function keepOnly(find: (definition: string) => Call, kept: readonly number[]): void {
+  const control = find('int fcntl(int, int, int)');
+  for (const fd of readdirSync('/proc/self/fd').map(Number))
+    control(fd, F_SETFD, kept.includes(fd) ? 0 : FD_CLOEXEC);
+}

@@ -1,0 +1,80 @@
+/**
+ * What a starting slave does with its directory (I15).
+ *
+ *     sound, or only its tables are damaged ─► it goes on with it
+ *     marked as failed, or unreadable ─┬─► --salvage: it opens what can be read, as damaged
+ *                                      ├─► the only machine: it refuses, since nobody could fill an empty store
+ *                                      └─► it sets the files aside, and joins with an empty store
+ */
+import type { DiskStoreOptions } from '../../common/store/io/disk-store.ts';
+import type { DurableStore } from '../../common/store/io/durable-store.ts';
+import { finishSettingAside, isDamage, setAside } from '../../common/store/io/set-aside.ts';
+import type { State } from '../state.ts';
+import { readStore } from './read-store.ts';
+import type { SlaveOptions } from './running-slave.ts';
+import { checkNotFailed, failureLine, markFailed, openStore, type Taken } from './store-identity.ts';
+
+export interface Opened {
+  readonly store: DurableStore;
+  readonly taken: Taken;
+  readonly state: State;
+}
+
+export interface Opening {
+  /** It names this start. */
+  readonly nonce: string;
+  readonly events: Pick<DiskStoreOptions, 'onFull' | 'onDamage' | 'onFailure' | 'isBehind'>;
+}
+
+/** Whether an empty store would be filled by others. */
+export const mayRebuild = ({ config, isOnlyMachine }: SlaveOptions): boolean =>
+  isOnlyMachine !== true && config.salvage === 'no';
+
+/** Rejects with a message for a person. */
+export async function openOrReplace(options: SlaveOptions, opening: Opening): Promise<Opened> {
+  const { config, log } = options;
+  if (config.storage === 'memory') return open(options, opening);
+  finishSettingAside(config.dir);
+  try {
+    checkNotFailed(config.dir);
+    return await open(options, opening);
+  } catch (error) {
+    if (!isDamage(error)) throw error;
+    if (config.salvage === 'yes') return salvage(options, opening, error.message);
+    if (!mayRebuild(options)) throw new Error(failureLine(options, error), { cause: error });
+    log.warn(
+      `the data in ${config.dir} cannot be trusted: ${error.message}. It was moved to ${setAside(config.dir)}, ` +
+        'and this slave joins with an empty store. Check the disk, and delete that folder when the cluster is safe',
+    );
+    return open(options, opening);
+  }
+}
+
+async function salvage(options: SlaveOptions, opening: Opening, why: string): Promise<Opened> {
+  const { dir } = options.config;
+  // From now on its log would pass for whole.
+  if (!markFailed(dir, why))
+    throw new Error(`cannot write in ${dir}: copy it to a sound disk, and salvage it there`);
+  try {
+    return await open(options, opening, why);
+  } catch (error) {
+    if (!isDamage(error)) throw error;
+    throw new Error(`nothing in ${dir} can be salvaged: ${error.message}. Restore a backup`, {
+      cause: error,
+    });
+  }
+}
+
+/** `damage`: why it is salvaged. */
+async function open(options: SlaveOptions, { nonce, events }: Opening, damage?: string): Promise<Opened> {
+  let isKept = true;
+  const onDamage = (why: string): void => (isKept ? events.onDamage?.(why) : undefined);
+  const store = openStore(options.config, { ...events, onDamage, isSalvaging: damage !== undefined });
+  try {
+    return { store, ...(await readStore(store, options, { nonce, damage })) };
+  } catch (error) {
+    isKept = false;
+    if (isDamage(error)) await store.close();
+    throw error;
+  }
+}

@@ -1,0 +1,185 @@
+/** LMDB's file with damage: no start and no read crashes, and none takes a damaged key for absent (I12 to I14). */
+import {
+  copyFileSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+import fc from 'fast-check';
+
+import type { DiskStore, DiskStoreOptions } from '../../../src/common/store/io/disk-store.ts';
+import { BrokenStore } from '../../../src/common/store/sealed.ts';
+import {
+  commit,
+  EVERYTHING,
+  flipAt,
+  isIntact,
+  openAt,
+  overwrite,
+  placeOf,
+  put,
+} from '../../support/damaged-stores.ts';
+import { makeOriginal, tryDamage, trySoundFiles } from '../../support/file-damage.ts';
+
+const PAGE_BYTES = 4_096;
+const NAMES = Array.from({ length: 400 }, (_, index) => `key-${1_000 + 2 * index}`);
+const VICTIM = Buffer.from('key-1300');
+
+describe('the file of the tables', () => {
+  let dir: string;
+  let path: string;
+  let store: DiskStore | undefined;
+  let told: string[];
+
+  async function reopened(options: Partial<DiskStoreOptions> = {}): Promise<DiskStore> {
+    await store?.close();
+    store = openAt(dir, { onDamage: (why) => told.push(why), ...options });
+    return store;
+  }
+
+  async function filled(options: Partial<DiskStoreOptions> = {}): Promise<DiskStore> {
+    const opened = await reopened(options);
+    await commit(
+      opened.tables,
+      NAMES.map((name) => put(name, 'v'.repeat(40))),
+    );
+    return opened;
+  }
+
+  /** The key of a record, and not its copy in a branch. */
+  const victimAt = (): number =>
+    readFileSync(path).lastIndexOf(Buffer.concat([VICTIM, put(VICTIM.toString(), 'v'.repeat(40)).value]));
+  const pageAt = (): number => victimAt() - (victimAt() % PAGE_BYTES);
+
+  beforeEach(() => {
+    dir = mkdtempSync(join(tmpdir(), 'piazza-damaged-tables-'));
+    path = join(dir, 'data.mdb');
+    [store, told] = [undefined, []];
+  });
+
+  afterEach(async () => {
+    await store?.close();
+    rmSync(dir, { recursive: true });
+  });
+
+  const hidings: Readonly<Record<string, () => void>> = {
+    'a bit in its name that leaves it in order': () => flipAt(path, victimAt() + VICTIM.length - 1),
+    'a bit in its name that puts it out of order': () => flipAt(path, victimAt(), 4),
+    'too low a number of records in its page': () => overwrite(path, pageAt() + 20, Buffer.from([2])),
+  };
+  for (const [how, indexBytesMax] of [
+    ['with', undefined],
+    ['without', 0],
+  ] as const) {
+    for (const [what, damage] of Object.entries(hidings)) {
+      it(`does not call a key absent after ${what}, ${how} an index`, async () => {
+        const { tables } = await filled(indexBytesMax === undefined ? {} : { indexBytesMax });
+        expect(tables.get(Buffer.from('key-1301'))).to.equal(undefined);
+        damage();
+        expect(() => tables.get(VICTIM)).to.throw(BrokenStore);
+      });
+    }
+  }
+
+  it('does not give an old value, or a deleted key, from an old version of a page', async () => {
+    const { tables } = await filled();
+    const old = readFileSync(path).subarray(pageAt(), pageAt() + PAGE_BYTES);
+    const next = Buffer.from('key-1302');
+    await commit(tables, [put('key-1300', 'fresh'), { kind: 'delete', key: next }]);
+    const [, fresh] = placeOf(dir, 'data.mdb', 'fresh');
+    overwrite(path, fresh - (fresh % PAGE_BYTES) + 16, old.subarray(16));
+    for (const key of [VICTIM, next])
+      expect(() => tables.get(key)).to.throw(BrokenStore, 'was not written so');
+  });
+
+  it('does not call a key absent in a snapshot', async () => {
+    const snapshot = (await filled()).tables.snapshot();
+    flipAt(path, victimAt(), 4);
+    expect(() => snapshot.get(VICTIM)).to.throw(BrokenStore);
+  });
+
+  it('says so once, gives what is intact, drops commits, and closes', async () => {
+    const opened = await filled();
+    const { tables } = opened;
+    overwrite(path, pageAt(), Buffer.alloc(PAGE_BYTES));
+    expect(() => tables.checkedRange(...EVERYTHING)).to.throw(BrokenStore);
+    expect(() => tables.get(VICTIM)).to.throw(BrokenStore);
+    expect(tables.get(Buffer.from('key-1000'))).to.have.length(44);
+    expect(tables.snapshot().get(Buffer.from('key-1798'))).to.have.length(44);
+    tables.commit([put('key-1000', 'new')], () => told.push('done'));
+    await commit(opened, [put('l1', 'the log goes on')]);
+    await opened.close();
+    expect(told).to.deep.equal([opened.tablesDamage]);
+  });
+
+  it('is opened with a zeroed page, and salvaged without it', async () => {
+    await (await filled()).close();
+    overwrite(path, pageAt(), Buffer.alloc(PAGE_BYTES));
+    const { tables, tablesDamage } = await reopened();
+    expect(tablesDamage).to.contain('has a wrong header');
+    const { records, isComplete } = tables.salvageRange(...EVERYTHING);
+    expect(isComplete).to.equal(false);
+    expect(records.length).to.be.within(NAMES.length - 70, NAMES.length - 1);
+  });
+
+  it('loses only one record to a key that is out of order, when it is salvaged', async () => {
+    const { tables } = await filled();
+    flipAt(path, victimAt(), 4);
+    expect(tables.salvageRange(...EVERYTHING).records.filter(isIntact)).to.have.length(NAMES.length - 1);
+  });
+
+  it('is damaged if an older version is put back', async () => {
+    await filled();
+    copyFileSync(path, `${path}.old`);
+    await commit((await reopened()).tables, [put('later', '')]);
+    await store?.close();
+    copyFileSync(`${path}.old`, path);
+    for (const start of ['first', 'second'])
+      expect((await reopened()).tablesDamage, start).to.contain('was on disk');
+  });
+
+  it('is opened whatever lock.mdb holds', async () => {
+    for (const bytes of [Buffer.alloc(3, 0xff), Buffer.alloc(8_300, 0xff), Buffer.alloc(100_000, 1)]) {
+      await (await filled()).close();
+      writeFileSync(join(dir, 'lock.mdb'), bytes);
+      expect((await reopened()).tables.get(VICTIM)).to.have.length(44);
+    }
+  });
+
+  const unread: Readonly<Record<string, () => void>> = {
+    deleted: () => rmSync(path),
+    'cut off': () => truncateSync(path, statSync(path).size - PAGE_BYTES),
+    'damaged in a meta page': () => flipAt(path, 152, 4),
+  };
+  for (const [what, damage] of Object.entries(unread)) {
+    it(`is found ${what} while it is in use`, async () => {
+      const opened = await filled();
+      await opened.checkFiles();
+      expect(opened.tablesDamage).to.equal(undefined);
+      damage();
+      await opened.checkFiles();
+      expect(opened.tablesDamage).to.contain('data.mdb is damaged');
+    });
+  }
+
+  it('is never called damaged when only LMDB has written it', async () => {
+    for (const seed of [1, 2, 3])
+      expect(await trySoundFiles(join(dir, `${seed}`), seed, 25), `seed ${seed}`).to.equal(undefined);
+  }).timeout(20_000);
+
+  it('gives what was written or an error, whichever file is flipped, zeroed, cut or deleted', async () => {
+    const original = await makeOriginal(join(dir, 'original'));
+    await fc.assert(
+      fc.asyncProperty(fc.noShrink(fc.nat()), async (seed) => {
+        expect(await tryDamage(original, seed)).to.equal(undefined);
+      }),
+    );
+  }).timeout(60_000);
+});
