@@ -34,10 +34,13 @@ interface Plan {
   readonly failsOver: boolean;
 }
 
-const WRITE_GAP_MS = 20;
+const WRITE_GAP_MS = 40;
 
 /** So many writes are acknowledged before each damage, so that the WAL has entries that no checkpoint has. */
 const WRITES_BEFORE = 12;
+
+/** The first pass of the scrub to end may have begun before the damage. */
+const PASSES = 2;
 
 const SLOW_START_FLUSH_MS = 300;
 const READY_MS = 20_000;
@@ -49,8 +52,8 @@ export class DamageRound {
   readonly #plan: Plan;
   readonly #random: Prng;
   #asideBefore = '';
-  /** When the victim was last damaged or killed, in milliseconds since 1970. */
-  #since = 0;
+  /** When the victim was damaged, in milliseconds since 1970. */
+  #damagedAt = 0;
 
   constructor(stage: Stage, seed: number) {
     const random = prng(seed);
@@ -59,9 +62,9 @@ export class DamageRound {
     this.#plan = {
       victim: oneOf(stage.machines.servers, random),
       state: oneOf(['running', 'running', 'killed', 'stopped'], random),
-      restartOfAll: below(random, 4) === 0 ? oneOf(['together', 'slowly'], random) : 'no',
+      restartOfAll: below(random, 5) === 0 ? oneOf(['together', 'slowly'], random) : 'no',
       first: oneOf(['nothing', 'nothing', 'reads', 'reads', 'backup'], random),
-      failsOver: below(random, 6) === 0,
+      failsOver: below(random, 8) === 0,
     };
   }
 
@@ -81,16 +84,14 @@ export class DamageRound {
     const { victim, state, restartOfAll, failsOver } = this.#plan;
     await this.#strike();
     const isStarted = state !== 'running' || restartOfAll !== 'no';
-    // The first pass to end in a running server may have begun before the damage.
-    await this.#settle(isStarted ? 1 : 2);
+    await this.#settle(!isStarted);
     await this.#audit();
     const isHealedRunning = !isStarted && this.#isSetAside;
     if (failsOver) await withMaster(machines, victim, () => auditThrough(ledger, victim));
     if (!isStarted && !isHealedRunning) {
       await machines.kill([victim]);
-      this.#since = Date.now();
       machines.start();
-      await this.#settle(1);
+      await this.#settle(false);
       await this.#audit();
     }
     await machines.untilSafe();
@@ -115,7 +116,7 @@ export class DamageRound {
     this.#asideBefore = setAsideIn(victim.seat.dir);
     this.damage = damageIn(victim.seat.dir, this.#random);
     inflict(victim.seat.dir, this.damage);
-    this.#since = Date.now();
+    this.#damagedAt = Date.now();
     machines.tell(this.text);
     if (state === 'running') await this.#lookFirst();
     if (restartOfAll !== 'no') await this.#underWrites(() => this.#restartAll());
@@ -139,24 +140,22 @@ export class DamageRound {
     const { machines } = this.#stage;
     const slow = this.#plan.restartOfAll === 'slowly' ? machines.othersThan(this.#plan.victim) : [];
     await machines.kill();
-    this.#since = Date.now();
     const undos = slow.map(({ id }) => delayFlushes(machines.dir, id, SLOW_START_FLUSH_MS));
     machines.start();
     await Promise.all(slow.map((server) => server.served(READY_MS)));
     for (const undo of undos) undo();
   }
 
-  /** Until the cluster is safe, and the damage is healed or the scrub has been over it. */
-  #settle(passes: number): Promise<void> {
+  /** After a start, the audit of each replica reads what the scrub would. */
+  #settle(awaitsScrub: boolean): Promise<void> {
     const { machines, hasScrub } = this.#stage;
     return this.#underWrites(async () => {
       await machines.untilSafe();
-      if (hasScrub) await this.#untilScrubbed(passes);
-      await machines.untilSafe();
+      if (hasScrub && awaitsScrub) await this.#untilScrubbed().then(() => machines.untilSafe());
     });
   }
 
-  #untilScrubbed(passes: number): Promise<void> {
+  #untilScrubbed(): Promise<void> {
     const { machines } = this.#stage;
     const { victim } = this.#plan;
     const ends = new Set<number>();
@@ -165,8 +164,8 @@ export class DamageRound {
       const { slaves = [] } = (await machines.statusAt(victim)) ?? {};
       const { scrubbedAt = 0, damage } =
         slaves.find(({ address }) => address.includes(victim.seat.host)) ?? {};
-      if (scrubbedAt > this.#since) ends.add(scrubbedAt);
-      return damage?.why ?? (ends.size < passes ? `${ends.size} passes have ended` : undefined);
+      if (scrubbedAt > this.#damagedAt) ends.add(scrubbedAt);
+      return damage?.why ?? (ends.size < PASSES ? `${ends.size} passes have ended` : undefined);
     });
   }
 

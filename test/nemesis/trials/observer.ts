@@ -42,8 +42,7 @@ export class Observer {
     this.leader = this.#machines.leaderIn(status);
     for (const slave of status.slaves) {
       const [server] = this.#machines.namedIn(slave.address);
-      if ('sick' in slave && slave.sick !== undefined)
-        this.blamed.add(`${server?.id} ${reasonIn(slave.sick)}`);
+      if (slave.sick !== undefined) this.blamed.add(`${server?.id} ${slave.sick}`);
     }
   }
 
@@ -89,6 +88,3 @@ export class Observer {
     return [...new Set(blames)];
   }
 }
-
-const reasonIn = (sick: unknown): string =>
-  typeof sick === 'object' && sick !== null && 'reason' in sick ? String(sick.reason) : String(sick);
