@@ -60,6 +60,11 @@ export class MachineClock implements Clocks {
     return ms / this.#rate;
   }
 
+  /** Its wall clock is kept right by another machine's. */
+  synchronize(): void {
+    this.#jumpedMs = Math.round(this.#jumpedMs / 100);
+  }
+
   jump(ms: number): void {
     this.#jumpedMs += ms;
   }

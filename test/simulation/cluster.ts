@@ -333,6 +333,7 @@ export class Cluster {
     if (!slave.isUp) return;
     this.#witness.crashing(slave);
     slave.crash();
+    slave.isSameKernelBoot = true;
     this.#gone(slave);
   }
 

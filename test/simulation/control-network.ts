@@ -226,7 +226,7 @@ export class ControlNetwork {
           link.registeredAt = this.#world.now;
         }
         if (message.kind === 'refused' && message.leader !== undefined) this.#turnTo(slave, message.leader);
-        slave.feed({ kind: 'control', message });
+        slave.hear(message);
       },
     );
   }
@@ -399,9 +399,10 @@ export class ControlNetwork {
 
   /** The answer to a heartbeat. */
   heard(server: CoordinationProcess, slave: SlaveProcess): void {
-    if (!this.#hasOthers || !this.#cuts.carriesDatagram(server.name, slave.id)) return;
+    if (!this.#cuts.carriesDatagram(server.name, slave.id)) return;
     this.#world.in(1, () =>
       slave.process.to(() => {
+        slave.answeredAt = this.#world.now;
         const link = this.#ofSlave.get(slave);
         if (link?.server === server && link.registeredAt !== undefined) link.answeredAt = this.#world.now;
       }),

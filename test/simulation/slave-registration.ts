@@ -12,6 +12,7 @@ import { signedBy } from './signatures.ts';
 interface Registering {
   readonly id: SlaveId;
   readonly host: string;
+  readonly isSameKernelBoot: boolean;
   readonly nonce: string;
   readonly state: State;
   readonly directory: Directory;
@@ -24,7 +25,7 @@ export function signedRegistrationOf(slave: Registering, zone: string | undefine
     clusterId,
     boot: { count: boots, nonce: slave.nonce },
     kernelBoot: 'k',
-    isSameKernelBoot: true,
+    isSameKernelBoot: slave.isSameKernelBoot,
     durability: 'fsync',
     host: slave.host,
     port: 1,

@@ -11,6 +11,15 @@ import type { Given } from './lease-truths.ts';
 
 export type Happening = Untimed<Input>;
 
+export interface Name {
+  readonly id: SlaveId;
+  readonly zone: string | undefined;
+  /** Its address, if that is not its id. */
+  readonly host?: string;
+  /** One machine after the other is sick in its run. */
+  readonly isInSickRun?: boolean;
+}
+
 /** Comes behind the effects of each step. */
 export interface Stepped {
   readonly kind: 'stepped';

@@ -17,3 +17,6 @@ export interface Stall {
 
 /** The watchdog takes so long to notice that the main loop is late. */
 export const NOTICED_MS = 150;
+
+/** After so many windows without an answer to a heartbeat a slave reports that, as in production. */
+export const UNANSWERED_WINDOWS = 3;

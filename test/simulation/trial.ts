@@ -85,8 +85,7 @@ export class Trial {
 
   constructor(plan: Plan, onlooker?: Onlooker) {
     const { pace, replicas, partitions, replication } = plan;
-    const minCopies = plan.sicknesses === undefined ? 1 : 2;
-    const settings = { ...SETTINGS, ...pace, minCopies, replicas, partitions, replication };
+    const settings = { ...SETTINGS, ...pace, ...copiesOf(plan), replicas, partitions, replication };
     this.#plan = plan;
     this.cluster = new Cluster(new World(plan.seed), settings, plan, onlooker);
     this.#workload = new Workload(this.cluster);
@@ -148,6 +147,7 @@ export class Trial {
     const plan = this.#plan;
     const workload = this.#workload;
     for (let index = 1; index <= plan.slaves; index += 1) cluster.addSlave(`s${index}`);
+    if (plan.sicknesses !== undefined) this.#sick.prepare();
     for (const fault of plan.faults) cluster.world.at(fault.at, () => strike(cluster, fault));
     yield { until: QUIET_MS - 500 };
     workload.start(plan.clients);
@@ -250,6 +250,12 @@ export class Trial {
     });
     yield { until: world.now + READING_MS };
   }
+}
+
+/** Where machines are sick, a write needs two copies: by the default of `piazza-server`, or by `--min-replicas`. */
+function copiesOf({ sicknesses, servers }: Plan): Pick<ClusterSettings, 'minCopies' | 'membersMin'> {
+  if (sicknesses === undefined) return { minCopies: 1 };
+  return servers === 1 ? { minCopies: 2 } : { minCopies: 1, membersMin: 2 };
 }
 
 /** Runs with sick machines are long enough without it, so only some of them have it. */

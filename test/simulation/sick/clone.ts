@@ -1,6 +1,6 @@
 /**
- * A copy of a running slave's directory, which is started at another address, and again whenever it has been refused for good.
- * It talks only to the coordination servers: to be admitted is a failure already.
+ * A copy of a running slave's directory, which is started at another address, and again, with its data set aside, whenever it has
+ * been refused for good. It talks only to the coordination servers: to be admitted is a failure already.
  */
 import { invariant } from '../../../src/common/invariant.ts';
 import type { Cluster } from '../cluster.ts';
@@ -44,7 +44,10 @@ export class Clone {
     const { world, control } = this.#cluster;
     if (isFinal) this.refusals += 1;
     if (!isFinal) return control.break(this.#slave);
-    world.in(0, () => this.#stop());
+    world.in(0, () => {
+      this.#stop();
+      this.#slave.directory = this.#slave.directory.wiped();
+    });
     world.in(world.between(RESTART_MS.least, RESTART_MS.most), () => this.#start());
   }
 

@@ -9,10 +9,15 @@
  *   3. The sick one is a member again by itself, and its damage is gone.
  *   4. No partition's clock runs away with one machine's, and no key expires by it.
  */
+import type { SlaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
+import type { View } from '../../../src/common/view.ts';
 import { clockOf } from '../../../src/slave/replication/replica.ts';
+import { replicasOf } from '../../../src/slave/state.ts';
 import type { Cluster } from '../cluster.ts';
+import type { CoordinationProcess } from '../coordination.ts';
 import type { Leg } from '../leg.ts';
+import type { SlaveProcess } from '../slave.ts';
 import { DATED } from '../wishes.ts';
 import type { Workload } from '../workload.ts';
 import type { Sickness, Situation } from './kinds.ts';
@@ -48,9 +53,15 @@ export class SickCourse {
     this.#workload = workload;
   }
 
+  /** To be called when the slaves have just started. */
+  prepare(): void {
+    const { control, slaves, servers } = this.#cluster;
+    control.asksFirst = true;
+    for (const { process } of [...slaves.values(), ...servers]) process.clock.synchronize();
+  }
+
   *go(sicknesses: readonly Sickness[]): Generator<Leg, void> {
     const cluster = this.#cluster;
-    cluster.control.asksFirst = true;
     this.#machines = machinesOf(cluster);
     yield* this.#heal('the start');
     this.#writers = writersIn(cluster);
@@ -109,7 +120,7 @@ export class SickCourse {
   *#heal(what: string, check = (): void => undefined): Generator<Leg, void> {
     yield* this.#watch(HEALING_MS, check, () => this.#ailment() === undefined);
     const ailment = this.#ailment();
-    invariant(ailment === undefined, `long after ${what}, ${ailment}`);
+    invariant(ailment === undefined, () => `long after ${what}, ${ailment}\n${replicasText(this.#cluster)}`);
     this.#cluster.say('── all are well');
   }
 
@@ -118,13 +129,7 @@ export class SickCourse {
     const { health, coordination, servers, slaves, isLed } = this.#cluster;
     if (health !== 'healthy' || !isLed) return `the cluster is ${health}`;
     if (servers.some(({ isUp }) => !isUp)) return 'a coordination server is down';
-    for (const { id, isUp, nonce, directory, state } of slaves.values()) {
-      const session = coordination.state.sessions.get(id);
-      if (!isUp || session?.nonce !== nonce || session.report === undefined) return `${id} is not back`;
-      if (directory.hasDamagedTable || state.host.damage !== undefined) return `${id} is damaged`;
-      if (session.report.outOfSync) return `${id} is out of sync`;
-    }
-    return undefined;
+    return [...slaves.values()].map((slave) => ailmentOf(slave, coordination)).find(Boolean);
   }
 
   #check({ what, since, sick, served, expected }: Watched): void {
@@ -144,21 +149,12 @@ export class SickCourse {
     }
   }
 
-  /** `sick`: the one that may go. */
+  /** By what slaves were told: a leader that is cut off decides nothing. `sick`: the one that may go. */
   #checkMembers(what: string, sick: Machine | undefined): void {
-    const { coordination, settings } = this.#cluster;
-    if (!coordination.isLeading) return;
-    const { slaves, configurations } = coordination.state.view;
-    const spared = sick?.slave.id;
-    for (const { id, stage } of slaves.values())
-      invariant(stage !== 'dead' || id === spared, () => `${what}: ${id} is declared dead`);
-    const soundMin = Math.min(settings.replicas, slaves.size) - (sick === undefined ? 0 : 1);
-    configurations.forEach(({ members }, partition) =>
-      invariant(
-        members.filter(({ slave }) => slave !== spared).length >= soundMin,
-        () => `${what}: partition ${partition} is left with ${members.map(({ slave }) => slave).join(', ')}`,
-      ),
-    );
+    for (const { slave } of this.#machines) {
+      const { view } = slave.state;
+      if (slave.isUp && view !== undefined && slave !== sick?.slave) checkMembers(what, view, sick?.slave.id);
+    }
   }
 
   #checkClocks(what: string): void {
@@ -195,6 +191,34 @@ interface Watched extends Onset {
   readonly served: readonly Writer[];
 }
 
+function ailmentOf(
+  { id, isUp, nonce, directory, state }: SlaveProcess,
+  leader: CoordinationProcess,
+): string | undefined {
+  const session = leader.state.sessions.get(id);
+  if (!isUp || session?.nonce !== nonce || session.report === undefined) return `${id} is not back`;
+  if (directory.hasDamagedTable || state.host.damage !== undefined) return `${id} is damaged`;
+  const { sick } = leader.state.view.slaves.get(id) ?? {};
+  if (sick !== undefined) return `${id} counts as sick: ${sick}`;
+  return session.report.outOfSync ? `${id} is out of sync` : undefined;
+}
+
+function checkMembers(
+  what: string,
+  { slaves, configurations, settings }: View,
+  sick: SlaveId | undefined,
+): void {
+  for (const { id, stage } of slaves.values())
+    invariant(stage !== 'dead' || id === sick, () => `${what}: ${id} is declared dead`);
+  const soundMin = Math.min(settings.replicas, slaves.size) - (sick === undefined ? 0 : 1);
+  configurations.forEach(({ members }, partition) =>
+    invariant(
+      members.filter(({ slave }) => slave !== sick).length >= soundMin,
+      () => `${what}: partition ${partition} is left with ${members.map(({ slave }) => slave).join(', ')}`,
+    ),
+  );
+}
+
 /** At the gateways of the slaves, if they have them. */
 function writersIn(cluster: Cluster): readonly Writer[] {
   const inSlaves = [...cluster.slaves.values()].flatMap(({ id, gateway }) =>
@@ -203,4 +227,15 @@ function writersIn(cluster: Cluster): readonly Writer[] {
   return inSlaves.length > 0
     ? inSlaves
     : cluster.servers.map(({ name, gateway }) => new Writer(cluster, name, gateway));
+}
+
+/** Where each slave stands, for whoever must find out why nothing moves. */
+function replicasText({ slaves }: Cluster): string {
+  const lines = [...slaves.values()].flatMap(({ id, state }) =>
+    replicasOf(state).map(({ partition, role, fence, configuration: { epoch, members }, log }) => {
+      const list = members.map(({ slave }) => slave).join(' ');
+      return `  partition ${partition} at ${id}: ${role.kind} under ${epoch} (${list}), fence ${fence}, log ${log.base.seq} to ${log.end.seq}`;
+    }),
+  );
+  return lines.sort().join('\n');
 }

@@ -38,6 +38,11 @@ export class Machine {
     this.#cluster.crashSlave(this.slave);
   }
 
+  losePower(): void {
+    this.crash();
+    this.slave.isSameKernelBoot = false;
+  }
+
   start(): void {
     if (this.server !== undefined) this.#cluster.startServer(this.server);
     this.#cluster.startSlave(this.slave);

@@ -89,7 +89,8 @@ export const ONSETS: Readonly<Record<SicknessKind, (one: Case) => Onset>> = {
 };
 
 function restart({ cluster: { world } }: Case, machine: Machine, meanwhile?: () => void): void {
-  machine.crash();
+  if (world.chance(50)) machine.crash();
+  else machine.losePower();
   meanwhile?.();
   world.in(world.between(RESTART_MS.least, RESTART_MS.most), () => machine.start());
 }
@@ -110,18 +111,21 @@ function afterDamage(one: Case): Onset {
   world.in(world.between(0, ms - 1), () => {
     note(`damage-then-${sequel}`);
     if (sequel === 'reads') workload.readAll(() => undefined);
-    else if (sequel === 'power-failure') failPower(one);
+    else if (sequel === 'power-failure') failPower(one, world.chance(50));
     else restart(one, world.pick(others));
   });
   return { expected: sequel === 'reads' ? 'service' : 'safety' };
 }
 
-/** All machines lose power. Their slaves become ready one by one, mostly the sick one first; their servers may be quicker. */
-function failPower({ cluster, sick, others, ms }: Case): void {
+/** All machines lose power, or their processes are killed. Their slaves become ready one by one, mostly the sick one first; their servers may be quicker. */
+function failPower({ cluster, sick, others, ms }: Case, isKill = false): void {
   const { world, servers } = cluster;
-  cluster.say('── all machines lose power');
+  cluster.say(isKill ? '── all processes are killed' : '── all machines lose power');
   const order = world.chance(70) ? [sick, ...others] : [...others, sick];
-  for (const machine of order) machine.crash();
+  for (const machine of order) {
+    if (isKill) machine.crash();
+    else machine.losePower();
+  }
   for (const server of servers) cluster.crashServer(server);
   const areServersQuick = sick.server === undefined || world.chance(70);
   if (areServersQuick)

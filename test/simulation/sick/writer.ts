@@ -3,13 +3,14 @@
  * own, and no part of the history.
  *
  * Invariants
- *   1. What it is told `OK` for has been on the disks of as many slaves as `minCopies` says.
+ *   1. What it is told `OK` for has been on the disks of as many slaves as the settings ask for.
  */
 import type { SlaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf } from '../../../src/common/slot.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
+import { copiesMinOf } from '../../../src/common/view.ts';
 import { logSpan } from '../../../src/slave/log/store-layout.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Connection } from '../connection.ts';
@@ -94,9 +95,9 @@ export class Writer {
       return;
     }
     this.acknowledged.push(world.now);
-    if (write.disks.size < settings.minCopies) this.#searchLogs(write);
+    if (write.disks.size < copiesMinOf(settings)) this.#searchLogs(write);
     invariant(
-      write.disks.size >= settings.minCopies,
+      write.disks.size >= copiesMinOf(settings),
       () =>
         `${write.mark} is acknowledged, and is only on the disk of ${[...write.disks].join(', ') || 'nobody'}`,
     );
