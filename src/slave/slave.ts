@@ -127,7 +127,7 @@ function note(state: State, input: Noted): void {
       return;
     case 'peer-closed':
       state.links.delete(input.slave);
-      state.health.links.delete(input.slave);
+      state.health.links.get(input.slave)?.closed(input.now);
       return;
     case 'control-closed':
       state.isRegistered = false;

@@ -1,4 +1,4 @@
-/** What a slave measures of its machine, and what the coordination server concludes from that (protocol U1 to U7). */
+/** What a slave measures of its machine, and what the coordination server concludes from that (protocol U1 to U8). */
 import type { SlaveId } from '../ids.ts';
 
 export interface LinkDelay {

@@ -40,6 +40,7 @@ const PATIENCE_MS = 60_000;
 export const needsQuorumCheck = (message: ToSlave): boolean =>
   message.kind === 'confirmed' ||
   message.kind === 'drained' ||
+  message.kind === 'buried' ||
   (message.kind === 'refused' && message.isFinal);
 
 interface Parting {
@@ -191,13 +192,16 @@ export class Leadership {
   #standsAt(now: Instant): Instant {
     if (!this.#hasOthers) return now;
     const turn = this.#hearing.standsAt(now, this.#options.company(), this.#leading.lastCandidacy);
-    return after(turn, this.#resigning.delayMs(now));
+    return after(turn, this.#resigning.delayMs(this.#otherBesides, now));
   }
 
   /** Whether it leads on a sick machine, and will give way at its next look (U6). */
   mustResign(now: Instant): boolean {
-    const standbys = this.#callers.servers.map(([, { beside }]) => beside);
-    return this.#resigning.isDue(standbys, now) && this.#leading.isLeading;
+    return this.#resigning.isDue(this.#otherBesides, now) && this.#leading.isLeading;
+  }
+
+  get #otherBesides(): readonly (SlaveId | undefined)[] {
+    return this.#callers.servers.map(([, { beside }]) => beside);
   }
 
   noteDeaf(now: Instant): void {

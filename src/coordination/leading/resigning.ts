@@ -10,8 +10,8 @@ import type { View } from '../../common/view.ts';
 /** If no other server can lead, this one is elected again. That costs the cluster its leader no more often than this. */
 const AGAIN_MS = 10_000;
 
-/** Longer than an election by the others takes. */
-const CAMPAIGN_DELAY_MS = 1_500;
+/** Far longer than an election by the others takes. A candidate's higher term would depose their leader. */
+const CAMPAIGN_DELAY_MS = 6_000;
 
 /** A leader whose network is sound first completes the failover of its own slave. */
 const FAILOVER_MS = 2_000;
@@ -44,7 +44,7 @@ export class Resigning {
     this.#sickSince = own === undefined ? undefined : (this.#sickSince ?? now);
     if (this.#sickSince === undefined || now < after(this.#resignedAt, AGAIN_MS)) return false;
     if (own !== 'network' && own !== 'udp' && now < after(this.#sickSince, FAILOVER_MS)) return false;
-    return standbys.some((slave) => severityOf(this.#sicknessOf(slave)) < severityOf(own));
+    return this.#isAnyBetter(standbys, own);
   }
 
   resigned(now: Instant): void {
@@ -52,9 +52,14 @@ export class Resigning {
   }
 
   /** How much later than its turn this server campaigns. */
-  delayMs(now: Instant): number {
-    const isUnwell = this.#sicknessOf(this.#beside) !== undefined || now < after(this.#resignedAt, AGAIN_MS);
-    return isUnwell ? CAMPAIGN_DELAY_MS : 0;
+  delayMs(others: readonly (SlaveId | undefined)[], now: Instant): number {
+    const own =
+      this.#sicknessOf(this.#beside) ?? (now < after(this.#resignedAt, AGAIN_MS) ? 'udp' : undefined);
+    return this.#isAnyBetter(others, own) ? CAMPAIGN_DELAY_MS : 0;
+  }
+
+  #isAnyBetter(others: readonly (SlaveId | undefined)[], own: Sickness | undefined): boolean {
+    return others.some((slave) => severityOf(this.#sicknessOf(slave)) < severityOf(own));
   }
 
   #sicknessOf(slave: SlaveId | undefined): Sickness | undefined {

@@ -5,12 +5,13 @@ import { ANSWERED_ONE_IN } from '../../common/wire/datagram.ts';
 import { after } from '../../common/time.ts';
 import { closeAllOf } from '../reporting/outages.ts';
 import {
-  type Effect as TallyEffect,
   complaints,
+  type Effect as TallyEffect,
   hasComplaints,
   isNewest,
   quietMsOf,
   step as stepTally,
+  tallied,
 } from './heartbeat-tally.ts';
 import { hearBusy, quarantineSuspect } from './busy-slaves.ts';
 import { noteLate } from './lateness.ts';
@@ -76,12 +77,25 @@ export function onHeartbeat(state: State, { heartbeat, from, now }: Input & { ki
   const lateMs = Math.max(quietMs - settingsOf(state).heartbeatMs, heartbeat.loopLagMs);
   if (isNews) noteLate(state.tally.lateness, slave, lateMs, now);
   heed(state, effects);
-  if (complaintsText(state) !== complained) state.mustPlan = true;
+  if (complaintsText(state) !== complained) {
+    state.mustPlan = true;
+    buryCutOff(state);
+  }
   const isStranger = effects.some(({ kind }) => kind === 'stranger');
   if (!isStranger && sequence % ANSWERED_ONE_IN !== 1) return;
   const verdict = isStranger ? 'register-afresh' : 'heard';
   const answer = { clusterId: state.view.clusterId, sequence, verdict } as const;
   state.effects.push({ kind: 'answer-heartbeat', to: from, start: { slave, store, bootNonce }, answer });
+}
+
+/** A slave that has not found a new leader needs no further window if most others have not heard it for one (J11). */
+function buryCutOff(state: State): void {
+  const heard = [...complaints(state.tally, state.now).values()];
+  const alive = tallied(state.tally);
+  for (const slave of alive.filter((one) => !state.sessions.has(one))) {
+    const count = heard.filter((peers) => peers.has(slave)).length;
+    if (count >= 2 && 2 * count > alive.length) buryUnheard(state, slave, 'window');
+  }
 }
 
 /** Which slaves complain about which, as a text that can be compared. */

@@ -1,5 +1,5 @@
 /**
- * When a missed window is no death, because most slaves miss it together (protocol U5).
+ * When a missed window is no death, mostly because most slaves miss it together (protocol U5).
  *
  *     most are heard by TCP, but not by UDP      this server's network is at fault: it resigns
  *     most have not found this server yet        it has just begun to lead, on machines that are starved
@@ -9,13 +9,16 @@
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
-import type { SlaveRecord } from '../../common/view.ts';
-import { settingsOf, type State } from '../state.ts';
+import type { Configuration, SlaveRecord } from '../../common/view.ts';
+import { settingsOf, type State, traitsOf } from '../state.ts';
 import { signsOf } from './signs.ts';
 
 /** Another server has taken over by then, if one can. */
 const RESIGNING_MS = 3_000;
 const FINDING_MS = 10_000;
+
+/** On a network that loses packets, one window may have no heartbeat by chance. */
+const UNLUCKY_WINDOWS = 3;
 
 /** A message that comes so many heartbeats after the last one shows that the process has outlived them. */
 const OUTLIVED_BEATS = 2;
@@ -45,10 +48,20 @@ export function isHeardByTcpOnly(state: State, slave: SlaveId): boolean {
 export function isSpared(state: State, slave: SlaveId): boolean {
   const record = state.view.slaves.get(slave);
   const isHung = (one: SlaveRecord): boolean => signsOf(state.sicknesses, one).isHung;
-  if (record !== undefined && isHung(record)) return areMost(state, isHung);
+  if (record === undefined) return false;
+  if (isHung(record)) return areMost(state, isHung) || holdsUpNobody(state, record);
   if (!state.sessions.has(slave)) return areMostMissing(state);
-  if (!areMost(state, ({ id }) => isHeardByTcpOnly(state, id))) return false;
-  return resign(state) < RESIGNING_MS;
+  if (areMost(state, ({ id }) => isHeardByTcpOnly(state, id))) return resign(state) < RESIGNING_MS;
+  const silentMs = state.now - signsOf(state.sicknesses, record).beatAt;
+  return isHeardByTcpOnly(state, slave) && silentMs < UNLUCKY_WINDOWS * settingsOf(state).windowMs;
+}
+
+/** It is known to hang, and its partitions have gone on without it. It would only register again. */
+function holdsUpNobody(state: State, { id, sick }: SlaveRecord): boolean {
+  const awaited = traitsOf(state).isMajorityEnough ? 1 : Infinity;
+  const isAwaited = ({ members }: Configuration): boolean =>
+    members.slice(0, awaited).some(({ slave }) => slave === id);
+  return sick === 'disk-hung' && state.sessions.has(id) && !state.view.configurations.some(isAwaited);
 }
 
 const areMostMissing = (state: State): boolean =>

@@ -109,7 +109,7 @@ function linksAmong(slaves: readonly Observed[]): readonly Link[] {
       const to = byName.get(slave);
       if (to === undefined || to === from) continue;
       const name = [from.slave, slave].sort().join(' ');
-      const load = delayMs / (LINK_DELAY_MS + LAGS * (from.lagMs + to.lagMs));
+      const load = delayMs / Math.max(LINK_DELAY_MS, LAGS * (from.lagMs + to.lagMs));
       if (load >= (links.get(name)?.load ?? 0)) links.set(name, { ends: [from, to], load });
     }
   }

@@ -22,7 +22,7 @@ const JUDGED_EVERY_MS = 100;
 /** For how long a symptom must show. Writes stand still for the first two, and only get slower with the others. */
 const LASTING_MS: Readonly<Record<Measured, number>> = {
   network: 300,
-  'disk-hung': 300,
+  'disk-hung': 600,
   udp: 2_000,
   'disk-slow': 2_500,
 };

@@ -16,7 +16,7 @@ import { messageOf } from '../../common/util/thrown.ts';
 import { startSlave } from '../../slave/io/slave-start.ts';
 import { OtherSlave } from '../../slave/io/store-identity.ts';
 import type { Setup } from '../config/setup.ts';
-import { findingsOf, partsOf } from '../parts.ts';
+import { DISTANCES, findingsOf, partsOf } from '../parts.ts';
 import { hostsOf } from './binding.ts';
 import { CoordinationThread } from './coordination-thread.ts';
 import { openEntrances } from './entrances.ts';
@@ -58,6 +58,7 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
     log,
     ending,
     coordination,
+    home: machine.entry && { ...machine.entry, port: machine.entry.port + DISTANCES.coordination },
     isOnlyMachine: config.servers.length <= 1,
   }).catch((error: unknown) => {
     if (!(error instanceof OtherSlave)) throw error;

@@ -13,6 +13,8 @@ export interface Health {
   reportedAt: Instant;
   /** Whether the view names a sick slave that is alive. */
   isAnySick: boolean;
+  /** Since when a failover is to be expected (`patience.ts`). */
+  troubleSince: Instant | undefined;
 }
 
 export const newHealth = (): Health => ({
@@ -22,4 +24,5 @@ export const newHealth = (): Health => ({
   probedAt: LONG_AGO,
   reportedAt: LONG_AGO,
   isAnySick: false,
+  troubleSince: undefined,
 });

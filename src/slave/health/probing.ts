@@ -14,6 +14,7 @@ import type { View } from '../../common/view.ts';
 import type { PingItem } from '../peers/messages.ts';
 import type { State } from '../state.ts';
 import { LinkProbes } from './link-probes.ts';
+import { extendDeadlines } from './patience.ts';
 
 /** Probes go on for so long after the last client. */
 const IN_USE_MS = 3_000;
@@ -41,6 +42,7 @@ export const probesDueAt = (state: State): Instant =>
 export function tendHealth(state: State): void {
   const { health, host, view } = state;
   if (!isProbing(state)) health.links.clear();
+  extendDeadlines(state);
   if (view !== undefined && host.now >= probesDueAt(state)) {
     reportHealth(state);
     probeDisk(state);
@@ -82,12 +84,13 @@ function probeDisk({ health, host }: State): void {
 
 function probeLinks(state: State, view: View): void {
   const { health, host } = state;
-  const peers = successorsIn(view, host.self.slave).filter((slave) => state.links.has(slave));
+  const peers = successorsIn(view, host.self.slave);
   for (const slave of health.links.keys()) if (!peers.includes(slave)) health.links.delete(slave);
   for (const slave of peers) {
     const probes = health.links.get(slave) ?? new LinkProbes();
     health.links.set(slave, probes);
-    if (!probes.hasRoom) continue;
+    if (!state.links.has(slave)) probes.closed(host.now);
+    if (!state.links.has(slave) || !probes.hasRoom) continue;
     probes.sent(host.now);
     host.out.send(slave, { kind: 'ping', sentAt: host.now, items: PADDING });
   }

@@ -54,6 +54,8 @@ const REGISTRATION_MS_MAX = 5_000;
 
 export interface ControlOptions {
   readonly servers: readonly Address[];
+  /** The server in the same process. It is asked first who leads, since a sick one may keep a slave waiting. */
+  readonly home?: Address | undefined;
   readonly secret: ClusterSecret | undefined;
   readonly events: ControlEvents;
   readonly log: Log;
@@ -61,6 +63,7 @@ export interface ControlOptions {
 
 export class ControlLink {
   readonly #servers: readonly Address[];
+  readonly #home: Address | undefined;
   readonly #secret: ClusterSecret | undefined;
   readonly #events: ControlEvents;
   readonly #log: Log;
@@ -80,11 +83,14 @@ export class ControlLink {
   readonly #unreached = new Set<Address>();
   /** The server that leads, as another one has told us. */
   #leader: Address | undefined;
+  /** Whom to ask next, unless the leader is known. */
+  #first: Address | undefined;
   /** Asks another server whether it leads, while the present one is silent. */
   #trial: 'none' | 'dialling' | Link = 'none';
   #patience: NodeJS.Timeout | undefined;
 
-  constructor({ servers, secret, events, log }: ControlOptions) {
+  constructor({ servers, home, secret, events, log }: ControlOptions) {
+    this.#home = home;
     this.#servers = servers;
     this.#secret = secret;
     this.#events = events;
@@ -147,6 +153,7 @@ export class ControlLink {
   }
 
   #askAnother(): void {
+    this.#first = this.#otherThanPresent(this.#home);
     const server = this.#otherThanPresent(this.#next());
     if (server === undefined) return;
     this.#trial = 'dialling';
@@ -226,8 +233,8 @@ export class ControlLink {
 
   /** The one that leads, if we were told; otherwise they have their turns. */
   #next(): Address | undefined {
-    const leader = this.#leader;
-    this.#leader = undefined;
+    const leader = this.#leader ?? this.#first;
+    this.#leader = this.#first = undefined;
     if (leader !== undefined) return leader;
     this.#turn += 1;
     return this.#servers[(this.#turn - 1) % this.#servers.length];
@@ -299,11 +306,13 @@ export class ControlLink {
   }
 
   #onClosed(why: string): void {
+    const home = this.#isRegistered ? this.#home : undefined;
     this.#link = undefined;
     this.#isRegistered = false;
     clearTimeout(this.#patience);
     if (this.#isClosed) return;
     this.#events.closed();
+    this.#first = home;
     this.#dialLater(why);
   }
 

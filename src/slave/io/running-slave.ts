@@ -5,6 +5,7 @@ import type { Ending, Running } from '../../common/io/process.ts';
 import type { Coordination, OwnFigures } from '../../gateway/io/port.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
 import type { FrontDesk } from '../../redis/session/front-desk.ts';
+import type { Address } from '../../common/address.ts';
 
 export interface SlaveOptions {
   readonly config: SlaveConfig;
@@ -16,6 +17,8 @@ export interface SlaveOptions {
   readonly coordination?: Coordination;
   /** Whether it is known that the cluster has no other slave. */
   readonly isOnlyMachine?: boolean;
+  /** Its entry in the list of coordination servers, if there is a list. */
+  readonly home?: Address | undefined;
 }
 
 export interface RunningSlave extends Running {

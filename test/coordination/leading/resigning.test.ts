@@ -42,6 +42,6 @@ describe('a leader', () => {
     expect(duesOf(one, 0)).to.deep.equal([true]);
     one.resigned(instant(0));
     one.noteDeaf(instant(3_000));
-    expect([one.delayMs(instant(100)), ...duesOf(one, 3_000)]).to.deep.equal([1_500, false]);
+    expect([one.delayMs(STANDBYS, instant(100)), ...duesOf(one, 3_000)]).to.deep.equal([6_000, false]);
   });
 });

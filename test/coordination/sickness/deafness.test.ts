@@ -25,6 +25,8 @@ describe('heartbeats that are missing', () => {
     const scene = new SickScene();
     scene.faults.set('c', { beat: 'lost' });
     scene.pass(1_400);
+    expect(scene.bench.stageOf('c')).to.not.equal('dead');
+    scene.pass(2_000);
     scene.bench.mute.add('c');
     scene.bench.register('c');
     scene.pass(400);

@@ -7,7 +7,7 @@ import { NO_WRITES } from '../../../src/common/message/trace.ts';
 
 const FAULTS: Readonly<Record<string, readonly [Fault, number]>> = {
   'disk-slow': [{ diskMs: 200 }, 3_600],
-  'disk-hung': [{ beat: { commitHung: true } }, 800],
+  'disk-hung': [{ beat: { commitHung: true } }, 1_000],
   network: [{ delayMs: 300 }, 1_000],
 };
 

@@ -81,6 +81,19 @@ export const sickness: readonly Bug[] = [
     ],
   },
   {
+    name: 'patience-without-end',
+    rule: 'U8',
+    leavesOut: 'Requests wait for as long as there is no leader.',
+    test: PROBING,
+    edits: [
+      {
+        file: 'src/slave/health/patience.ts',
+        find: '(health.troubleSince ?? host.now)',
+        replace: 'host.now',
+      },
+    ],
+  },
+  {
     name: 'fence-ends-with-one',
     rule: 'F9',
     leavesOut: 'A fence leaves one member although no other can be added.',

@@ -63,3 +63,18 @@ describe('a write that is under way when the last follower leaves', () => {
     expect([a?.answers.get(ticket), a?.run(`SET ${K1} y`)]).to.deep.equal([undefined, 'NOREPLICAS']);
   });
 });
+
+describe('a write that waits while a machine is replaced', () => {
+  it('gets one timeout more, and no more than that (U8)', () => {
+    const [a] = cluster(configuration(1, 'ab'), { settings: { ...SETTINGS, membersMin: 2 } });
+    const [ticket = 0] = a?.ask(`SET ${K1} x`) ?? [];
+    a?.fence(2);
+    a?.feed({ kind: 'control-closed' });
+    let waitedMs = 0;
+    for (; !a?.answers.has(ticket) && waitedMs < 10_000; waitedMs += 500) {
+      a?.wait(500);
+      a?.tick();
+    }
+    expect([waitedMs, a?.answers.get(ticket)]).to.deep.equal([6_000, 'UNCERTAIN']);
+  });
+});

@@ -1,0 +1,33 @@
+/**
+ * While a sick machine is found and replaced, requests wait instead of failing (protocol U8).
+ *
+ * That takes longer than after a death: the symptom must last, and a sick leader must be replaced first. So from the first sign
+ * of it, deadlines are put off as for a busy slave (B2), but only for one `--request-timeout`. This is for `piazza-server`
+ * with three machines or more, whose clients have no other server to go to.
+ */
+import { isSlowing } from '../../common/message/health.ts';
+import { after } from '../../common/time.ts';
+import type { View } from '../../common/view.ts';
+import type { State } from '../state.ts';
+
+/** To be called on each tick. */
+export function extendDeadlines(state: State): void {
+  const { health, host, view } = state;
+  if (view?.settings.membersMin === undefined) return;
+  health.troubleSince = isFailingOver(state, view) ? (health.troubleSince ?? host.now) : undefined;
+  if (health.troubleSince !== undefined && host.now < after(health.troubleSince, host.requestTimeoutMs))
+    host.busy.noteBacklog(host.now);
+}
+
+function isFailingOver({ health, host, isRegistered }: State, view: View): boolean {
+  const isStalled = [...health.links].some(
+    ([slave, probes]) =>
+      view.slaves.get(slave)?.sick === undefined &&
+      (probes.delayMs(host.now) ?? 0) > view.settings.heartbeatMs,
+  );
+  if (!isRegistered || isStalled) return true;
+  const gone = [...view.slaves.values()].filter(({ stage, sick }) => stage === 'dead' || isSlowing(sick));
+  return gone.some(({ id }) =>
+    view.configurations.some(({ members }) => members.some(({ slave }) => slave === id)),
+  );
+}
