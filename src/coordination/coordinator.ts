@@ -32,6 +32,7 @@ import { onAbsentServers } from './liveness/absent-servers.ts';
 import { noteLate, OURSELVES } from './liveness/lateness.ts';
 import { isPossible, mayHold } from './membership/credible.ts';
 import { onDamaged, tendDamaged } from './membership/damage.ts';
+import { onDigests } from './membership/digests.ts';
 import { isOnTrial } from './membership/newcomers.ts';
 import { handOver, onGateway, partIfEmpty } from './membership/operator.ts';
 import { onDialled, onFailed, onRegister } from './membership/registration.ts';
@@ -191,6 +192,7 @@ const handlers: Handlers = {
   'hand-over': handOver,
   'step-down': onStepDown,
   leaving: (state, slave) => bury(state, slave, 'it was stopped'),
+  digests: (state, slave, { items }) => onDigests(state, slave, items),
   damaged: onDamaged,
   failed(state, slave, message) {
     onFailed(state, slave, message);

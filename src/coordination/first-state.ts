@@ -56,6 +56,7 @@ export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CA
     closed: new Map(neverGivenOut(configurations, now)),
     concluding: new Map(),
     unfit: new Map(),
+    diverged: new Map(),
     resting: new Map(),
     lost: new Map(),
     target: [],

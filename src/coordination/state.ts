@@ -17,6 +17,7 @@ import type {
   Program,
   Registration,
   SlaveReport,
+  TableDigest,
   ToSlave,
   Wish,
 } from '../common/message/control.ts';
@@ -161,6 +162,8 @@ export interface Session {
   report: SlaveReport | undefined;
   /** The partitions whose tables are damaged there (`membership/damage.ts`). Undefined: it is sound, as far as is known. */
   damaged: Damaged | undefined;
+  /** What it has reported last over this link (`membership/digests.ts`). */
+  digests?: ReadonlyMap<Partition, readonly TableDigest[]>;
   /** It has been sent the whole view. From then on it is sent only changes. */
   isWelcome: boolean;
 }
@@ -256,6 +259,8 @@ export interface State {
   /** Partitions whose new configuration is on its way to the journal. */
   readonly concluding: Map<Partition, Configuration>;
   readonly unfit: Map<Partition, Set<SlaveId>>;
+  /** Partitions whose members hold different data, without a majority (`membership/digests.ts`). */
+  readonly diverged: Map<Partition, readonly SlaveId[]>;
   /** Partitions whose fence no member with all data has answered, and when they are fenced again. */
   readonly resting: Map<Partition, Instant>;
   readonly lost: Map<Partition, readonly SlaveId[]>;

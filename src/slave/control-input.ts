@@ -14,6 +14,7 @@ import { isUnderWay } from '../common/move.ts';
 import { librariesFrom } from '../redis/scripting/libraries.ts';
 import { onConfiguration } from './configurations.ts';
 import { onIrreplaceable, onRebuild, tellDamageAgain } from './damage.ts';
+import { onDiverged } from './digests.ts';
 import { withElections } from './elected.ts';
 import { onConfirmed } from './serving/authority.ts';
 import { quarantine } from './serving/evaluation.ts';
@@ -81,6 +82,7 @@ const hearing: Hearing = {
     state.extra.push(message);
   },
   irreplaceable: (state, { partitions }) => onIrreplaceable(state, partitions),
+  diverged: (state, { partition }) => onDiverged(state, partition),
   rebuild: onRebuild,
   buried: onBuried,
   drain(state) {
@@ -155,6 +157,8 @@ function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of
   // Before any answer to a fence, so that a wrong clock is known before this slave is made an owner (U7).
   reportHealth(state);
   noteView(state, state.view);
+  state.host.comparing.partitions = settings.partitions;
+  state.host.minCopies = settings.minCopies;
   state.view.configurations.forEach((configuration, index) => {
     onConfiguration(state, index as Partition, configuration); // An index of configurations is a partition.
   });

@@ -8,6 +8,7 @@
 import type { SlaveId } from '../common/ids.ts';
 import { scaledToMemory } from '../common/memory-limit.ts';
 import { after, FOREVER, type Instant, sooner } from '../common/time.ts';
+import { reportDigests } from './digests.ts';
 import { evictSome, isEvictionDue } from './eviction/eviction.ts';
 import { sendWaiting, tickGrow } from './migration/sender.ts';
 import { fillSome } from './replication/filling.ts';
@@ -87,6 +88,7 @@ export function tick(state: State): void {
   discardRetired(state, replicas);
   tendHealth(state);
   report(state, replicas);
+  reportDigests(state);
 }
 
 /** When the next tick is due if nothing happens before. An idle slave sleeps. */

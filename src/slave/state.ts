@@ -195,6 +195,8 @@ export interface Scrub {
   share: number;
   /** When the last pass ended. */
   endedAt: Stamp | undefined;
+  /** When the digests of the tables are reported next (`digests.ts`). */
+  digestsDueAt: Instant;
 }
 
 export interface State {
@@ -269,6 +271,8 @@ export const TICK_MS = 100;
 /** The same while a partition changes hands or is copied, since clients may wait for that. */
 export const URGENT_TICK_MS = 20;
 
+const SCRUB_INTERVAL_MS = 30_000;
+
 function newHost(config: Config, tables: TableStore, { now, wall }: Timed): Host {
   const { limits = LIMITS } = config;
   return {
@@ -299,6 +303,7 @@ function newHost(config: Config, tables: TableStore, { now, wall }: Timed): Host
     heldBytes: 0,
     fills: new Deque(),
     pace: newPace(config.copyRate, now, config.copyPart),
+    comparing: { intervalMs: config.scrubIntervalMs ?? SCRUB_INTERVAL_MS, partitions: 1 },
     checked: new Set(),
     copiedBytes: 0,
     samples: { times: NO_WRITES, durations: emptyHistogram(), next: now },
@@ -311,8 +316,6 @@ function newHost(config: Config, tables: TableStore, { now, wall }: Timed): Host
   };
 }
 
-const SCRUB_INTERVAL_MS = 30_000;
-
 /** The start has just checked all records, so the first pass waits for an interval. */
 const newScrub = ({ scrubIntervalMs: intervalMs = SCRUB_INTERVAL_MS }: Config, now: Instant): Scrub => ({
   intervalMs,
@@ -322,6 +325,7 @@ const newScrub = ({ scrubIntervalMs: intervalMs = SCRUB_INTERVAL_MS }: Config, n
   slicedAt: undefined,
   share: 1,
   endedAt: undefined,
+  digestsDueAt: after(now, intervalMs),
 });
 
 export function init(config: Config, tables: TableStore, at: Timed): State {

@@ -27,6 +27,7 @@ export const SLAVE_LIMITS: readonly Limits[] = [
     nearlyLevelEntries: 4,
     parkedRequests: 30,
     fillKeys: 2,
+    scrubRecords: 20,
     recordBytes: 0,
     stepBytes: 400,
     answer: { wholeElements: 1, elements: 1, bytes: 1 },

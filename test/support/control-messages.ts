@@ -106,6 +106,15 @@ export const fromSlaves: fc.Arbitrary<FromSlave> = fc.oneof(
   fc.record(kind('hand-over')),
   fc.record(kind('step-down')),
   fc.record(kind('leaving')),
+  fc.record({
+    ...kind('digests'),
+    items: lists(
+      fc.record({
+        partition: partitions,
+        digests: lists(fc.record({ epoch: epochs, seq: counts, count: safe, digest: safe })),
+      }),
+    ),
+  }),
   fc.record({ ...kind('damaged'), partitions: lists(partitions), why: phrases }),
   fc.record({ ...kind('failed'), why: phrases }),
 );
@@ -160,6 +169,7 @@ export const toSlaves: fc.Arbitrary<ToSlave> = fc.oneof(
   }),
   fc.record({ ...kind('drop-grow'), partition: partitions, epoch: epochs }),
   fc.record({ ...kind('irreplaceable'), partitions: lists(partitions) }),
+  fc.record({ ...kind('diverged'), partition: partitions }),
   fc.record(kind('rebuild')),
   fc.record(kind('buried')),
   fc.record({ ...kind('clock'), wallMs: fc.integer() }),

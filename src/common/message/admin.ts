@@ -182,6 +182,8 @@ export interface Status {
   readonly waiting?: Waiting;
   /** Present and not empty if `state` is `unavailable`, unless no partition has been created yet. */
   readonly lost?: readonly LostPartition[];
+  /** Partitions whose replicas hold different data, without a majority. Left out if there are none. */
+  readonly diverged?: readonly DivergedPartition[];
   readonly coordination?: Coordination;
   /** Left out by servers of earlier versions. */
   readonly journal?: Keeping;
@@ -214,6 +216,12 @@ export interface Where {
   readonly owner?: string;
   /** The other members, in ring order. */
   readonly copies: readonly string[];
+}
+
+export interface DivergedPartition {
+  readonly partition: number;
+  /** The members that were compared, the owner first. */
+  readonly slaves: readonly string[];
 }
 
 export interface Place {
@@ -298,6 +306,7 @@ export type EventKind =
   | 'rebuilding'
   | 'sick'
   | 'well'
+  | 'diverged'
   | 'fenced'
   | 'promoted'
   | 'handed-over'
@@ -382,6 +391,7 @@ const status = record<Status>({
   }),
   waiting: optional(record<Waiting>({ partitions: count, readOnly: count, sinceMs: count })),
   lost: optional(all(record<LostPartition>({ partition: count, slaves: all(phrase) }))),
+  diverged: optional(all(record<DivergedPartition>({ partition: count, slaves: all(phrase) }))),
   coordination: optional(record<Coordination>({ pid: count, uptimeMs: count, version: optional(phrase) })),
   journal: optional(
     record<Keeping>({

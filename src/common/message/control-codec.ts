@@ -49,7 +49,9 @@ import type {
   KeeperClaim,
   LogEnd,
   Newcomer,
+  PartitionDigests,
   Program,
+  TableDigest,
   ToSlave,
   Wish,
 } from './control.ts';
@@ -178,6 +180,10 @@ const wish = record<Wish>({
 const program = record<Program>({ version: phrase, protocol: count, level });
 const keeper = record<KeeperClaim>({ store, mark, proof: phrase });
 
+/** Of a partition, in one message. */
+const DIGESTS_MAX = 4;
+
+const digests = list(record<TableDigest>({ epoch, seq, count, digest: count }), DIGESTS_MAX);
 const damage = { partitions: perPartition(partition), why: phrase };
 
 const lines = list(text(USERS_BYTES_MAX), USERS_BYTES_MAX);
@@ -273,6 +279,7 @@ const fromSlave = union<FromSlave>({
   'hand-over': {},
   'step-down': {},
   leaving: {},
+  digests: { items: perPartition(record<PartitionDigests>({ partition, digests })) },
   damaged: damage,
   failed: { why: phrase },
 });
@@ -325,6 +332,7 @@ const toSlave = union<ToSlave>({
   drained: {},
   'stepped-down': {},
   irreplaceable: { partitions: perPartition(partition) },
+  diverged: { partition },
   rebuild: {},
   buried: {},
   busy: { slaves: perSlave(slave) },
@@ -364,6 +372,8 @@ const TYPES = {
   vetoing: TO_SERVER,
   'hand-over': TO_SERVER,
   leaving: TO_SERVER,
+  digests: TO_SERVER,
+  diverged: FROM_SERVER,
   damaged: TO_SERVER,
   irreplaceable: FROM_SERVER,
   rebuild: FROM_SERVER,

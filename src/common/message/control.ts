@@ -159,6 +159,18 @@ export interface SlaveReport {
   readonly uncertain?: readonly UncertainCount[] | undefined;
 }
 
+/** What a table held when the entries up to a position were applied. All replicas must agree on it (K7). */
+export interface TableDigest extends LogEnd {
+  readonly count: number;
+  readonly digest: number;
+}
+
+export interface PartitionDigests {
+  readonly partition: Partition;
+  /** Of one checkpoint, or of two. */
+  readonly digests: readonly TableDigest[];
+}
+
 export type FromSlave =
   | Registration
   | { readonly kind: 'fenced'; readonly epoch: Epoch; readonly answers: readonly FenceAnswer[] }
@@ -206,6 +218,7 @@ export type FromSlave =
   | { readonly kind: 'step-down' }
   /** The slave stops now. */
   | { readonly kind: 'leaving' }
+  | { readonly kind: 'digests'; readonly items: readonly PartitionDigests[] }
   /** It replaces what the slave has said before. */
   | ({ readonly kind: 'damaged' } & DamageReport)
   /** Its disk has failed, so the data in this store must not be trusted again (I3). */
@@ -286,6 +299,8 @@ export type ToSlave =
   | { readonly kind: 'quarantine'; readonly slave: SlaveId; readonly command: number }
   /** The answer to `functions`. Without a refusal, the change is in force at every server. */
   | { readonly kind: 'functions-done'; readonly number: number; readonly refusal?: string | undefined }
+  /** A majority of the members has other data at a position than this slave, so its table is damaged (K7). */
+  | { readonly kind: 'diverged'; readonly partition: Partition }
   /** No member that is less damaged can take these partitions over from this damaged slave, so its clients need not wait (K3). */
   | { readonly kind: 'irreplaceable'; readonly partitions: readonly Partition[] }
   /** Others have all that this damaged slave holds. It sets its data aside, and joins again as an empty store (K4). */

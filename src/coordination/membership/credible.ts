@@ -43,6 +43,7 @@ const partitionsIn: { readonly [K in FromSlave['kind']]: (message: Of<K>) => rea
   'hand-over': none,
   'step-down': none,
   leaving: none,
+  digests: ({ items }) => each(items),
   damaged: ({ partitions }) => partitions,
   failed: none,
 };

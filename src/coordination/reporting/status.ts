@@ -130,6 +130,9 @@ export function statusOf(state: State): Status {
     lastBackupAt: state.lastBackupAt,
     ...(isUnderWay(move) && { move }),
     ...(levelOf(view) < LEVEL && isFounded(view) && { upgrading: laggardsOf(state) }),
+    ...(state.diverged.size > 0 && {
+      diverged: [...state.diverged].map(([partition, slaves]) => ({ partition, slaves })),
+    }),
     ...(lost.size === 0 ? {} : { lost: [...lost].map(([partition, slaves]) => ({ partition, slaves })) }),
   };
 }

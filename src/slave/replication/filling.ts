@@ -5,9 +5,10 @@
  * confirms a part of its snapshot only when that part is durable (G5). A damaged slave writes nothing to its tables (K2).
  */
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
-import type { BegunFill, Continuation, Host, Replica } from './replica.ts';
+import type { Stamp } from '../../common/time.ts';
+import { type BegunFill, type Continuation, type Host, isMember, type Replica } from './replica.ts';
 import { Fill } from '../storage/fill.ts';
-import { isDirty, leftovers } from '../storage/tables.ts';
+import { digestOfTable, isDirty, leftovers } from '../storage/tables.ts';
 import { noteDamage } from './damage.ts';
 
 /** Begins to write everything that the table holds in memory. To be called only if `mayFill`. */
@@ -79,6 +80,25 @@ export function fillSome(replicas: readonly Replica[], host: Host): void {
     startFill(replica, host);
   }
   advanceFills(host);
+}
+
+/** Of so many partitions, each has a checkpoint for comparison once in a scrub interval. More take turns, since each costs a transaction. */
+const COMPARED_PARTITIONS = 32;
+
+/**
+ * To be called behind each entry that is applied. `before`: the table's stamp until then. The first entry of each period is followed
+ * by a checkpoint, if that may be. Stamps are in the entries, so all members choose the same one (K7).
+ */
+export function fillForComparison(replica: Replica, before: Stamp, host: Host): void {
+  const { table, partition } = replica;
+  const { intervalMs, partitions } = host.comparing;
+  const periodMs = intervalMs * Math.max(1, partitions / COMPARED_PARTITIONS);
+  const offsetMs = (partition / partitions) * periodMs;
+  if (Math.floor((table.stamp + offsetMs) / periodMs) === Math.floor((before + offsetMs) / periodMs)) return;
+  if (before === 0 || !isMember(replica) || !mayFill(replica) || host.damage !== undefined) return;
+  startFill(replica, host, () => {
+    table.agreed = digestOfTable(table);
+  });
 }
 
 /** Fills a table as soon as that is allowed. `then` runs when the fill is durable. */

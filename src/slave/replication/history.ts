@@ -23,6 +23,7 @@ import {
   type Replica,
   type Waiting,
 } from './replica.ts';
+import { fillForComparison } from './filling.ts';
 import { noteCommitted } from './tracing.ts';
 
 export const TRYAGAIN = fault('TRYAGAIN');
@@ -65,7 +66,9 @@ function applyEntry(replica: Replica, seq: number, host: Host): void {
     entry,
     () => `entry ${seq} of partition ${replica.partition} is committed and must be in the log`,
   );
+  const { stamp: before } = replica.table;
   apply(replica.table, entry, host.cache);
+  fillForComparison(replica, before, host);
   host.news?.settle(entry, replica.role.kind === 'owner');
   hearStamp(replica, entry.stamp, host.now);
   const { prepared } = replica;

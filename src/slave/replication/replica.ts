@@ -84,6 +84,8 @@ export interface Host {
   heldBytes: number;
   /** Fills that have begun and are not complete, the oldest first. */
   readonly fills: Deque<BegunFill>;
+  /** What decides at which entries all members make a checkpoint (`filling.ts`). */
+  readonly comparing: { readonly intervalMs: number; partitions: number };
   readonly pace: CopyPace;
   /** Owners that check their table behind a full sync (`migration/source-check.ts`). */
   readonly checked: Set<Replica>;

@@ -20,7 +20,7 @@ import {
 } from '../../common/ids.ts';
 import { fault } from '../../common/fault.ts';
 import { noteProgress } from '../../common/progress.ts';
-import { Failure, type Reply } from '../../common/reply.ts';
+import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import { partitionOf } from '../../common/slot.ts';
 import { keyAbove, type StoredRecord, type StoreSnapshot } from '../../common/store/ordered-store.ts';
 import type { Instant } from '../../common/time.ts';
@@ -48,6 +48,7 @@ import type { Time } from '../../redis/keyspace/time.ts';
 import { type Committed, typeOf } from '../../redis/keyspace/entry.ts';
 import { type EntryPart, partOfEntry } from '../../redis/keyspace/pages/whole-collection.ts';
 import { isPagedString } from '../../redis/types/string/paged-type.ts';
+import type { SnapshotCheck } from '../storage/snapshot-check.ts';
 
 /** The most keys in one page. More would hold up all other clients. */
 export const PAGE_KEYS_MAX = 10_000;
@@ -184,7 +185,12 @@ export interface StoredPart {
   readonly database: number;
   /** What has expired by then is left out. */
   readonly time: Time;
+  /** Undefined: it is known to be incomplete. */
+  readonly check: SnapshotCheck | undefined;
 }
+
+/** Not yet: ask again. */
+export const WAIT = new Simple('WAIT');
 
 const STORED_PAGE = { records: 2_048, bytes: PAGE_BYTES };
 
@@ -196,10 +202,13 @@ export interface StoredPlace extends Place {
 /**
  * Returns `[key after which to go on, or nil at the end, [key, value, expires at, …]]`. The last page of database 0 also names
  * the others that have keys, if there are any. A large collection ends its page, and the next one can go on in the middle of it.
+ * The end of the partition is told only when all of it is checked. Pages without keys may come before that.
  */
 export function storedPageOf(part: StoredPart, place: StoredPlace): Reply {
   const { store, partition, database } = part;
-  const found = store.range(startOf(part, place), databaseSpan(partition, database).to, STORED_PAGE);
+  const from = startOf(part, place);
+  part.check?.beginAt(from);
+  const found = store.range(from, databaseSpan(partition, database).to, STORED_PAGE);
   const isLarge = found.reduce((sum, { key, value }) => sum + key.length + value.length, 0) > PAGE_BYTES;
   // The last one may be large itself, and is then alone in the next page.
   const records = isLarge && found.length > 1 ? found.slice(0, -1) : found;
@@ -209,8 +218,16 @@ export function storedPageOf(part: StoredPart, place: StoredPlace): Reply {
   const { items, end } = told;
   const next = end ?? (isWhole ? undefined : records.at(-1));
   if (next !== undefined) return [keyBytes(keyOfRecord(next)), items];
-  const others = database === 0 ? storedElsewhere(part) : [];
-  return others.length === 0 ? [undefined, items] : [undefined, items, others];
+  const last = records.at(-1);
+  return lastPageOf(part, items, last === undefined ? place.after : keyOfRecord(last));
+}
+
+/** Of a database. `last`: its last key. */
+function lastPageOf(part: StoredPart, items: readonly Reply[], last: Key | undefined): Reply {
+  const others = storedAbove(part);
+  if (others.length > 0) return part.database === 0 ? [undefined, items, others] : [undefined, items];
+  if (part.check?.finish() !== false) return [undefined, items];
+  return last === undefined ? WAIT : [keyBytes(last), items];
 }
 
 function startOf({ partition, database }: StoredPart, { slot, after, element }: StoredPlace): Buffer {
@@ -229,6 +246,7 @@ function toldStored(
   let [from, left] = [element, PAGE_BYTES];
   for (const record of records) {
     const stored = decodeRecord(record.key, record.value);
+    part.check?.take(record);
     if (isGone(stored, part.time.now)) continue;
     const some = partOfEntry(stored, { from, bytes: left }, (page) => storedAt(part, page));
     if (some instanceof Failure) return unreadable(keyOfRecord(record), some);
@@ -251,11 +269,11 @@ export function storedAt(
   return record && decodeRecord(storeKey, record);
 }
 
-/** In which databases other than 0 the partition has keys. */
-function storedElsewhere({ store, partition }: StoredPart): readonly number[] {
+/** In which databases above this one the partition has keys. */
+function storedAbove({ store, partition, database: below }: StoredPart): readonly number[] {
   const found: number[] = [];
   const { to } = dataSpan(partition);
-  for (let next = 1; ;) {
+  for (let next = below + 1; ;) {
     const [record] = store.range(databaseSpan(partition, next).from, to, { records: 1, bytes: 0 });
     const database = record === undefined ? DATABASES_MAX : databaseOfData(record.key);
     if (database >= DATABASES_MAX) return found;

@@ -23,6 +23,7 @@
 import { EMPTY } from '../../common/util/empty.ts';
 import { databaseOf, isHidden, isMark, type Key, type Partition } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
+import type { TableDigest } from '../../common/message/control.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { Change, OrderedStore, RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
@@ -82,6 +83,10 @@ export interface Table {
   /** The pass over it that is under way. */
   scrub: TableScrub | undefined;
   isDamaged: boolean;
+  /** The last checkpoint that the other members have made, too (`digests.ts`). */
+  agreed: TableDigest | undefined;
+  /** From this sequence number on, it holds exactly the effects up to its position. A full sync may bring later ones. */
+  exactFrom: number;
 }
 
 export const emptyTable = (partition: Partition, at: Position = START, incarnation = 0): Table => ({
@@ -111,6 +116,8 @@ export const emptyTable = (partition: Partition, at: Position = START, incarnati
   filling: undefined,
   scrub: undefined,
   isDamaged: false,
+  agreed: undefined,
+  exactFrom: Infinity,
 });
 
 /**
@@ -224,6 +231,14 @@ function hold(table: Table, written: Written, memory: Memory): void {
   if (expiresAt > 0 && expiresAt < table.heldExpiry) table.heldExpiry = expiresAt;
   table.overlayBytes += held.bytes;
 }
+
+/** Of its last checkpoint. */
+export const digestOfTable = ({ filled: { epoch, seq }, count, digest }: Table): TableDigest => ({
+  epoch,
+  seq,
+  count,
+  digest,
+});
 
 /** Whether a fill would change anything. */
 export const isDirty = (table: Table): boolean =>

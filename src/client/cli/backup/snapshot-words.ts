@@ -91,7 +91,7 @@ export class SnapshotWords {
   }
 
   /** For a word that is answered with words. */
-  async say(word: 'FILL' | 'HOLD' | 'TAKE', index: number, name: Buffer): Promise<string> {
+  async say(word: 'FILL' | 'HOLD' | 'TAKE' | 'SALVAGE', index: number, name: Buffer): Promise<string> {
     const reply = await this.#ask(word, index, name);
     return reply instanceof Simple ? reply.text : strange(word);
   }

@@ -30,6 +30,8 @@ export interface Plan {
   readonly partitions: number;
   readonly lost: LostPartitions;
   readonly words: SnapshotWords;
+  /** With --salvage: it is told the partitions of which only what is intact was read. */
+  readonly salvaged?: Set<number> | undefined;
 }
 
 /** Records; or that those since the last such word are a `whole` partition, or must be taken back since it is `torn`. */
@@ -79,7 +81,8 @@ export class Snapshots {
   }
 
   async *#partition(index: number, name: Buffer): AsyncGenerator<Finding> {
-    const { words, partitions } = this.#plan;
+    const { words, partitions, salvaged } = this.#plan;
+    const isSalvaged = salvaged !== undefined && (await words.say('SALVAGE', index, name)) === 'SALVAGED';
     let isBegun = false;
     try {
       for await (const records of wholeRecords(pagesOf({ words, index, partitions, name }))) {
@@ -87,6 +90,7 @@ export class Snapshots {
         yield records;
       }
       this.#left.delete(index);
+      if (isSalvaged) salvaged.add(index);
       yield 'whole';
     } catch (error) {
       if (!(error instanceof TornSnapshot)) throw error;

@@ -3,10 +3,12 @@
  *
  * Each partition is as it was at one instant during the command, with everything that was acknowledged before it began
  * (docs/guarantees.md). With --exact, all partitions are as they were at the same instant. The file appears under its name when it is
- * complete. While a partition is lost, a backup fails, unless it is made --without-lost.
+ * complete. While a partition is lost, a backup fails, unless it is made --without-lost. Damaged data makes it fail, too,
+ * unless it is made with --salvage.
  */
 import { randomBytes } from 'node:crypto';
 
+import { counted } from '../../../common/text/amounts.ts';
 import { isKnown } from '../../../redis/types/collection.ts';
 import type { Family } from '../../../redis/rdb/opening.ts';
 import { RefusedError, UsageError } from '../../errors.ts';
@@ -39,6 +41,8 @@ interface Wish {
   readonly family: Family | undefined;
   /** In bytes per second; 0: as fast as it goes. */
   readonly rate: number;
+  /** With --salvage: the partitions that may lack keys. */
+  readonly salvaged: Set<number> | undefined;
 }
 
 /** A snapshot that nobody reads for a minute ends. So not even the largest value may take as long. */
@@ -59,6 +63,10 @@ export const backup: Command = (parser, run) =>
           type: 'boolean',
           describe: 'write the rest if partitions are lost, and end with status 1',
         })
+        .option('salvage', {
+          type: 'boolean',
+          describe: 'write what is intact if the last replica is damaged, and end with status 1',
+        })
         .option('without-users', { type: 'boolean', describe: 'leave out the users and their passwords' })
         .option('for', {
           type: 'string',
@@ -74,33 +82,51 @@ export const backup: Command = (parser, run) =>
       file,
       exact: isExact = false,
       'without-lost': mayMiss = false,
+      salvage = false,
       'without-users': noUsers,
       for: family,
       rate,
       ...global
     }) =>
-      run(ofAllDatabases(global), async (context) => {
-        const { world, json } = context;
-        const path = plainWord(file);
-        const begunMs = world.monotonicMs();
-        const lost = new LostPartitions(context, mayMiss);
-        const made = await make(context, path, lost, {
+      run(ofAllDatabases(global), (context) => {
+        if (salvage && isExact) throw new UsageError('--salvage cannot be combined with --exact');
+        return backUp(context, plainWord(file), new LostPartitions(context, mayMiss), {
           isExact,
           hasUsers: noUsers !== true,
           family: familyOf(family),
           rate: rateOf(rate),
+          salvaged: salvage ? new Set() : undefined,
         });
-        const tookMs = Math.round(world.monotonicMs() - begunMs);
-        if (lost.count === 0) await reportDone(context);
-        const missing = lost.count === 0 ? {} : { missing: { partitions: lost.count, slaves: lost.slaves } };
-        // With `-`, standard output carries only the data.
-        if (json && path !== STDOUT) await printJson(context, { ...made, tookMs, ...missing });
-        else world.complain(`${made.keys} keys in ${made.bytes} bytes`);
-        if (lost.count === 0) return exit.done;
-        world.complain(lost.text);
-        return exit.refused;
       }),
   );
+
+async function backUp(
+  context: Context,
+  path: string,
+  lost: LostPartitions,
+  wish: Wish,
+): Promise<(typeof exit)['done' | 'refused']> {
+  const { world, json } = context;
+  const begunMs = world.monotonicMs();
+  const made = await make(context, path, lost, wish);
+  const tookMs = Math.round(world.monotonicMs() - begunMs);
+  const damaged = wish.salvaged?.size ?? 0;
+  const isComplete = lost.count === 0 && damaged === 0;
+  if (isComplete) await reportDone(context);
+  const lacks = {
+    ...(lost.count > 0 && { missing: { partitions: lost.count, slaves: lost.slaves } }),
+    ...(damaged > 0 && { salvaged: { partitions: damaged } }),
+  };
+  // With `-`, standard output carries only the data.
+  if (json && path !== STDOUT) await printJson(context, { ...made, tookMs, ...lacks });
+  else world.complain(`${made.keys} keys in ${made.bytes} bytes`);
+  if (lost.count > 0) world.complain(lost.text);
+  if (damaged > 0) world.complain(salvagedText(damaged));
+  return isComplete ? exit.done : exit.refused;
+}
+
+const salvagedText = (partitions: number): string =>
+  `the backup may lack keys: it has only what is intact of ${counted(partitions, 'partition', 'partitions')} on a damaged disk`;
 
 function familyOf(word: string | readonly string[] | undefined): Family | undefined {
   const text = word === undefined ? undefined : plainWord(String(word));
@@ -125,8 +151,9 @@ async function make(context: Context, path: string, lost: LostPartitions, wish: 
   const libraries = await librariesFor('backup', context);
   for (let tries = 1; ; tries += 1) {
     lost.forget();
+    wish.salvaged?.clear();
     const words = new SnapshotWords(context, wish.rate);
-    const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, words };
+    const plan = { backup: randomBytes(8).toString('hex'), partitions, lost, words, salvaged: wish.salvaged };
     const snapshots = wish.isExact ? new ExactSnapshots(context, plan) : new Snapshots(context, plan);
     const about = { ...aboutOf(context.world.wallMs(), partitions), ...users };
     const sink = await context.world.openSink(path, true);

@@ -8,6 +8,8 @@
  *                                                           a page from this slot on, after this key, or from this element of
  *                                                           it on; WAIT; or GONE. It is of one database, as `PIAZZA IN` says
  *     PIAZZA SNAPSHOT REST partition name                   for how many milliseconds nothing should be read (`rests.ts`)
+ *     PIAZZA SNAPSHOT SALVAGE partition name                SALVAGED: this slave is damaged and the last that has it, and READ
+ *                                                           gives what is intact (`salvage.ts`); or OK
  *     PIAZZA SNAPSHOT CLOSE partition name                  OK
  *
  * If all slaves are to be seen at one instant (`pause.ts`), these come between OPEN and the first READ:
@@ -43,11 +45,13 @@ import type { Table } from '../../storage/tables.ts';
 import { isOwnerNow } from '../authority.ts';
 import { ownersTime } from '../committed-reads.ts';
 import { isReplaceable, refusalForDamage } from '../damage.ts';
-import { noteBroken } from '../../replication/damage.ts';
+import { unlessBroken } from '../../replication/damage.ts';
 import type { Answering } from '../../../redis/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { Rests } from './rests.ts';
-import { badPlace, storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
+import { badPlace, storedPageOf, type StoredPart, type StoredPlace, WAIT } from '../scan.ts';
+import { SnapshotCheck } from '../../storage/snapshot-check.ts';
+import { Salvage } from './salvage.ts';
 
 const SNAPSHOTS_MAX = 2;
 /** Nothing can take the place of one in the middle of a partition, so there must be time to read the largest one slowly. */
@@ -66,12 +70,11 @@ const nearlyFull = new Failure('ERR a slave has too little free disk space for a
 /** A HOLD or a TAKE has failed. What follows says why, and begins with the name of this slave. */
 const NO = 'NO';
 
-/** Not yet: ask again. */
-const WAIT = new Simple('WAIT');
 const GONE = new Simple('GONE');
 const FILLED = new Simple('FILLED');
 const HELD = new Simple('HELD');
 const TAKEN = new Simple('TAKEN');
+const SALVAGED = new Simple('SALVAGED');
 
 export interface SnapshotHost {
   readonly state: State;
@@ -97,6 +100,9 @@ interface Part {
   /** The end of its log when this slave was known to own it, and the time. */
   readonly seq: number;
   readonly time: Time;
+  /** One of them, from its first page on. */
+  check?: SnapshotCheck;
+  salvage?: Salvage;
 }
 
 type Link = Pick<Answering, 'database' | 'reply' | 'defer'>;
@@ -118,6 +124,8 @@ interface Snapshot {
   /** Why its pause is broken. */
   why: string | undefined;
   isExact: boolean;
+  /** The partitions for which the reader will take what is intact, and whether it was told that this is needed. */
+  readonly salvaged: Map<Partition, boolean>;
 }
 
 export class Snapshots {
@@ -152,6 +160,7 @@ export class Snapshots {
     if (partition instanceof Failure) return partition;
     if (isWord(word, 'open')) return this.#begin(link, partition, textOf(name), rest);
     if (isWord(word, 'read')) return this.#read({ partition, database: link.database }, textOf(name), rest);
+    if (isWord(word, 'salvage')) return this.#salvage(partition, textOf(name));
     if (isWord(word, 'rest')) return this.#rest(textOf(name));
     if (isWord(word, 'fill')) return this.#fill(textOf(name));
     if (isWord(word, 'hold')) return this.#hold(link, textOf(name));
@@ -268,6 +277,7 @@ export class Snapshots {
       held: undefined,
       why: undefined,
       isExact: false,
+      salvaged: new Map(),
     };
     this.#open.set(name, snapshot);
     this.#host.whenSure((since) => {
@@ -317,22 +327,43 @@ export class Snapshots {
       snapshot.store = this.#host.state.host.tables.snapshot();
     const part = snapshot.parts.get(partition);
     if (part === undefined) return GONE;
-    const { store } = snapshot;
     const { host } = this.#host.state;
-    if (host.damage !== undefined) return this.#refusalOf([part]);
-    try {
-      return store === undefined ? WAIT : storedPageOf({ store, time: part.time, ...place }, from);
-    } catch (error) {
-      noteBroken(host, part.table, error);
-      return this.#refusalOf([part]);
-    }
+    const asked = { time: part.time, ...place };
+    if (snapshot.salvaged.get(partition) === true) return this.#salvagedPage(part, asked, from);
+    const { store } = snapshot;
+    const read = (): Reply =>
+      store === undefined
+        ? WAIT
+        : storedPageOf(
+            { store, check: (part.check ??= new SnapshotCheck(store, partition)), ...asked },
+            from,
+          );
+    const page = host.damage === undefined ? unlessBroken(host, part.table, read) : undefined;
+    return page ?? this.#refusalOf([part], snapshot.salvaged.has(partition));
   }
 
-  /** Of a damaged slave. After GONE, the reader begins again at the next owner. */
-  #refusalOf(parts: readonly Part[]): Reply {
+  /** To be said before the first READ of the partition. If damage is found after it, the snapshot is GONE. */
+  #salvage(partition: Partition, name: string): Reply {
+    const { state } = this.#host;
+    const replica = state.replicas[partition];
+    const isNeeded =
+      state.host.damage !== undefined && replica !== undefined && !isReplaceable(state, replica);
+    this.#open.get(name)?.salvaged.set(partition, isNeeded);
+    return isNeeded ? SALVAGED : OK;
+  }
+
+  #salvagedPage(part: Part, asked: Omit<StoredPart, 'store' | 'check'>, from: StoredPlace): Reply {
+    if (part.replica.table !== part.table) return GONE;
+    if (part.table.applied.seq < part.seq) return WAIT;
+    const store = (part.salvage ??= new Salvage(this.#host.state.host.tables, part.table));
+    return storedPageOf({ store, check: undefined, ...asked }, from);
+  }
+
+  /** Of a damaged slave. After GONE, the reader begins again at the next owner, or salvages. */
+  #refusalOf(parts: readonly Part[], maySalvage = false): Reply {
     const { state } = this.#host;
     const last = parts.find(({ replica }) => !isReplaceable(state, replica));
-    return last === undefined ? GONE : refusalForDamage(state, last.replica);
+    return last === undefined || maySalvage ? GONE : refusalForDamage(state, last.replica);
   }
 
   /** Whether everything is filled. If not, that begins now. Partitions that were wiped are dropped. */

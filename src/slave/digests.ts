@@ -1,0 +1,40 @@
+/**
+ * The digests that a slave reports, so that the coordination server can compare the replicas (K7).
+ *
+ * Only checkpoints at the same position can be compared. Those of an idle partition are. Of a busy one, each member makes one at the
+ * same entry (`replication/filling.ts`), and keeps its digest until the next.
+ *
+ * The parts of a full sync are of different positions. So a new member reports nothing before the position at which its log ended
+ * when it was first seen as a member: no part was read later than that.
+ */
+import type { Partition } from '../common/ids.ts';
+import type { PartitionDigests } from '../common/message/control.ts';
+import { after } from '../common/time.ts';
+import { noteDamage } from './replication/damage.ts';
+import { isMember, type Replica } from './replication/replica.ts';
+import { replicasOf, type State } from './state.ts';
+import { digestOfTable } from './storage/tables.ts';
+
+/** To be called on each tick. */
+export function reportDigests(state: State): void {
+  const { host, scrub } = state;
+  if (host.now < scrub.digestsDueAt || !state.isRegistered || host.damage !== undefined) return;
+  scrub.digestsDueAt = after(host.now, scrub.intervalMs);
+  const items = replicasOf(state).filter(isMember).flatMap(digestsOf);
+  if (items.length > 0) host.out.tell({ kind: 'digests', items });
+}
+
+function digestsOf({ partition, table, log }: Replica): readonly PartitionDigests[] {
+  const exactFrom = (table.exactFrom = Math.min(table.exactFrom, log.end.seq));
+  const { agreed } = table;
+  const last = digestOfTable(table);
+  const all = agreed === undefined || agreed.seq === last.seq ? [last] : [agreed, last];
+  const digests = table.isStored ? all.filter(({ seq }) => seq > 0 && seq >= exactFrom) : [];
+  return digests.length === 0 ? [] : [{ partition, digests }];
+}
+
+export function onDiverged({ host, replicas }: State, partition: Partition): void {
+  const replica = replicas[partition];
+  if (replica === undefined || !isMember(replica)) return;
+  noteDamage(host, replica.table, `partition ${partition} holds other data than a majority of its replicas`);
+}

@@ -1,0 +1,103 @@
+/**
+ * What is intact of a table on a damaged slave, in the form of a snapshot of its store (K6).
+ *
+ *     the overlay, which no checkpoint will store ─┐
+ *     the store, without damaged pages and records ─┴─► without collections that lack a page
+ *
+ * It needs no real snapshot, because a damaged slave takes no writes. It does not know what is missing.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import { Failure } from '../../../common/reply.ts';
+import { takeStored } from '../../../common/store/checks.ts';
+import {
+  keyAbove,
+  type RangeLimit,
+  type StoredRecord,
+  type TableStore,
+} from '../../../common/store/ordered-store.ts';
+import { isLargeEntry } from '../../../redis/keyspace/pages/large.ts';
+import { partOfEntry } from '../../../redis/keyspace/pages/whole-collection.ts';
+import { restOfName, type Span } from '../../log/store-layout.ts';
+import { decodeRecord, encodeRecord, isIntact, keyOfRecord } from '../../storage/record.ts';
+import type { Table } from '../../storage/tables.ts';
+import { storedAt } from '../scan.ts';
+
+const ONE = { records: 1, bytes: 0 };
+
+/** So much is read at once, of the store and of a large collection. */
+const SLICE = { records: 2_048, bytes: 1 << 20 };
+
+export class Salvage {
+  readonly #store: TableStore;
+  readonly #table: Table;
+  /** By their keys in the store: whether large collections have all their pages. Each stands for kilobytes on disk. */
+  readonly #verdicts = new Map<string, boolean>();
+
+  constructor(store: TableStore, table: Table) {
+    this.#store = store;
+    this.#table = table;
+  }
+
+  get(key: Buffer): Buffer | undefined {
+    const [record] = takeStored(this.#records({ from: key, to: keyAbove(key) }), ONE);
+    return record?.value;
+  }
+
+  range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
+    return takeStored(this.#whole({ from, to }), limit);
+  }
+
+  *#whole(span: Span): Iterable<StoredRecord> {
+    for (const record of this.#records(span)) if (this.#hasAllPages(record)) yield record;
+  }
+
+  /** Both are in the order of the store. Where both have a key, the overlay knows better. */
+  *#records(span: Span): Iterable<StoredRecord> {
+    const stored = this.#intact(span);
+    let next = stored.next().value;
+    for (const [place, held] of this.#table.overlay.within(span)) {
+      const key = Buffer.from(place, 'latin1');
+      for (; next !== undefined && next.key.compare(key) < 0; next = stored.next().value) yield next;
+      const { stored: value } = held;
+      if (value !== undefined) yield { key, value: encodeRecord(key, value, restOfName(held.key)) };
+    }
+    for (; next !== undefined; next = stored.next().value) yield next;
+  }
+
+  /** The records of the store that match their checksums, unless the overlay has their keys. */
+  *#intact({ from, to }: Span): Generator<StoredRecord, undefined> {
+    const { overlay, hasLeftovers } = this.#table;
+    for (let cursor = from; !hasLeftovers;) {
+      const { records } = this.#store.salvageRange(cursor, to, SLICE);
+      for (const record of records) {
+        noteProgress();
+        if (isIntact(record.key, record.value) && !overlay.has(keyOfRecord(record))) yield record;
+      }
+      const last = records.at(-1)?.key;
+      if (last === undefined || last.compare(cursor) < 0) return;
+      cursor = keyAbove(last);
+    }
+    return undefined;
+  }
+
+  /** It is known before the first part is given out, since a reader cannot take a part back. */
+  #hasAllPages(record: StoredRecord): boolean {
+    const entry = decodeRecord(record.key, record.value);
+    if (!isLargeEntry(entry)) return true;
+    const place = record.key.toString('latin1');
+    const verdict = this.#verdicts.get(place) ?? this.#isReadable(entry);
+    this.#verdicts.set(place, verdict);
+    return verdict;
+  }
+
+  #isReadable(entry: Parameters<typeof partOfEntry>[0]): boolean {
+    const source = { store: this, partition: this.#table.partition };
+    let from = 0;
+    do {
+      const part = partOfEntry(entry, { from, bytes: SLICE.bytes }, (page) => storedAt(source, page));
+      if (part instanceof Failure) return false;
+      from = part.next;
+    } while (from > 0);
+    return true;
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * Holds what a backup has read of a partition against the sum in the same snapshot (K5). So a record that damage hides is missed.
+ *
+ * It counts the records that were given out, each once, and reads the hidden ones behind them itself. A reader that leaves out
+ * keys of its own accord is not checked, since the totals would say nothing then.
+ */
+import type { Partition } from '../../common/ids.ts';
+import { keyAbove, type StoredRecord, type StoreSnapshot } from '../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
+import { dataSpan, sumKey } from '../log/store-layout.ts';
+import { checkRecord, digestOf } from './record.ts';
+import { decodeSum } from './table-sum.ts';
+
+/** So much of the hidden records is read at once. That takes as long as a page of the backup. */
+const SLICE = { records: 4_096, bytes: 4 << 20 };
+
+export class SnapshotCheck {
+  readonly #store: Pick<StoreSnapshot, 'get' | 'range'>;
+  readonly #partition: Partition;
+  /** Everything up to this key is counted. */
+  #last: Buffer;
+  #count = 0;
+  #digest = 0;
+  #isOver = false;
+
+  constructor(store: Pick<StoreSnapshot, 'get' | 'range'>, partition: Partition) {
+    this.#store = store;
+    this.#partition = partition;
+    this.#last = dataSpan(partition).from;
+  }
+
+  /** A page is read from this key on. */
+  beginAt(from: Buffer): void {
+    const next = keyAbove(this.#last);
+    if (!this.#isOver && from.compare(next) > 0)
+      this.#isOver = this.#store.range(next, from, { records: 1, bytes: 0 }).length > 0;
+  }
+
+  /** The record matches its checksum. */
+  take({ key, value }: StoredRecord): void {
+    if (key.compare(this.#last) <= 0) return;
+    this.#last = key;
+    this.#count += 1;
+    this.#digest = (this.#digest + digestOf(value)) >>> 0;
+  }
+
+  /**
+   * To be called when the last visible key was taken, until it returns true.
+   * @throws BrokenStore if the snapshot is not what its sum says.
+   */
+  finish(): boolean {
+    if (this.#isOver) return true;
+    const before = this.#count;
+    const records = this.#store.range(keyAbove(this.#last), dataSpan(this.#partition).to, SLICE);
+    let bytes = 0;
+    for (const record of records) {
+      checkRecord(record.key, record.value);
+      this.take(record);
+      bytes += record.key.length + record.value.length;
+    }
+    if (this.#count > before && (records.length >= SLICE.records || bytes > SLICE.bytes)) return false;
+    this.#compare();
+    this.#isOver = true;
+    return true;
+  }
+
+  #compare(): void {
+    const bytes = this.#store.get(sumKey(this.#partition));
+    const { count, digest } = bytes === undefined ? { count: 0, digest: 0 } : decodeSum(bytes);
+    if (this.#count === count && this.#digest === digest) return;
+    throw new BrokenStore(
+      `a backup has read ${this.#count} records of partition ${this.#partition} (digest ${this.#digest}), its sum says ${count} (${digest})`,
+    );
+  }
+}
