@@ -263,6 +263,8 @@ export class Cluster {
       stored: (changes) => this.diskWatchers.forEach((watcher) => watcher(id, changes)),
       stepped: (happening, effects) => {
         this.truths.checkSlave(slave);
+        const { damage } = slave.state.host;
+        if (damage !== undefined) this.truths.contents.checkBroken(slave, damage.why);
         this.losses.stepped(slave, this.world.now);
         this.#witness.slaveStepped(slave, happening, effects);
         this.traps.slaveSaid(id, effects, this.world.now);

@@ -67,12 +67,18 @@ export function statusText(status: Status, paint: Paint, progress?: string): str
     ...safetyLines(status, paint),
     ...(progress === undefined ? [] : [progress]),
     ...lostLines(status.lost ?? [], paint),
+    ...divergedLines(status, paint),
     ...journalLines(status, paint),
     ...(upgrading === undefined ? [] : [paint(upgradeText(upgrading), 'yellow')]),
     ...(move === undefined ? [] : [paint(readOnlyText(move), 'yellow')]),
     '',
   ];
   return `${lines.join('\n')}\n${slaveTable(status, paint)}${machineTable(status, paint)}`;
+}
+
+function divergedLines({ diverged = [] }: Status, paint: Paint): readonly string[] {
+  const partitions = counted(diverged.length, 'partition', 'partitions');
+  return diverged.length === 0 ? [] : [paint(`the replicas of ${partitions} hold different data: run piazza-client doctor`, 'red')];
 }
 
 /** Within its rejoin grace, a dead slave is waited for. */

@@ -29,6 +29,8 @@ export class Slaves {
   /** Instead of HELD and TAKEN, by the word and how often it came. */
   readonly refusals = new Map<string, string>();
   lost: Status['lost'];
+  /** The partitions whose last replica is damaged. */
+  readonly damaged = new Set<number>();
   onOpen = (): void => undefined;
   readonly #snapshots = new Map<string, readonly Held[]>();
   readonly #counts = new Map<string, number>();
@@ -53,7 +55,7 @@ export class Slaves {
     this.said.push(`${String(word)} ${String(index)}`);
     if (word === 'OPEN') return this.#open();
     if (word === 'FILL' || word === 'HOLD' || word === 'TAKE') return this.#say(word, String(name));
-    if (word !== 'READ') return new Simple('OK');
+    if (word !== 'READ') return this.#other(String(word), Number(index));
     this.#reads += 1;
     const instead = this.instead.get(this.#reads);
     if (instead !== undefined) return instead;
@@ -62,6 +64,10 @@ export class Slaves {
       return GONE;
     }
     return this.#page(Number(index), String(name), { from: Number(from), after });
+  }
+
+  #other(word: string, index: number): Reply {
+    return new Simple(word === 'SALVAGE' && this.damaged.has(index) ? 'SALVAGED' : 'OK');
   }
 
   #page(

@@ -1,0 +1,116 @@
+/** What becomes of damaged slaves (K4), and of replicas that disagree (K7). */
+import { expect } from 'chai';
+
+import { epoch, type Partition, partition, slaveId } from '../../../src/common/ids.ts';
+import type { ClusterSettings } from '../../../src/common/view.ts';
+import { statusOf } from '../../../src/coordination/reporting/status.ts';
+import { type CoordinatorBench, founded, obey, running } from '../../support/fakes/coordinator-bench.ts';
+import { P, SETTINGS } from '../../support/fakes/slave-bench.ts';
+
+const THREE: ClusterSettings = { ...SETTINGS, partitions: 1, replicas: 3 };
+
+const why = 'a record does not match its checksum';
+
+const damage = (bench: CoordinatorBench, name: string, partitions: readonly Partition[] = [P]): void =>
+  bench.says(name, { kind: 'damaged', partitions, why });
+
+const rebuilt = (bench: CoordinatorBench): string =>
+  [...bench.links.keys()].filter((name) => bench.sent(name, 'rebuild').length > 0).join('');
+
+/** All of them say so with their registrations, to a new leader. */
+function allDamaged(before: CoordinatorBench, damaged: Readonly<Record<string, readonly Partition[]>>): CoordinatorBench {
+  const bench = before.restart();
+  for (const [name, partitions] of Object.entries(damaged)) {
+    bench.register(name, { damaged: { partitions, why } });
+    bench.beating.add(name);
+  }
+  obey(bench);
+  return bench;
+}
+
+describe('a damaged slave', () => {
+  for (const replication of ['successor', 'raft'] as const)
+    it(`is rebuilt when it is durable that its store has failed, with ${replication}`, () => {
+      const { bench } = founded('abc', { ...THREE, replication });
+      damage(bench, 'b');
+      expect([bench.stageOf('b'), rebuilt(bench), bench.sent('b', 'buried')]).to.deep.equal(['dead', '', []]);
+      bench.persist();
+      expect([rebuilt(bench), bench.journal.failedStores.length]).to.deep.equal(['b', 1]);
+    });
+
+  it('hears the order again if it registers again', () => {
+    const before = founded('abc', THREE).bench;
+    damage(before, 'b');
+    before.persist();
+    const bench = allDamaged(before, { b: [P] });
+    expect([rebuilt(bench), bench.sent('b', 'refused')]).to.deep.equal(['b', []]);
+  });
+
+  it('stays if it is the last member, however quickly the others have gone', () => {
+    const { bench } = founded('abc', THREE);
+    for (const name of 'abc') damage(bench, name);
+    bench.persist();
+    expect([rebuilt(bench), bench.lastSent('c', 'irreplaceable').partitions]).to.deep.equal(['ab', [P]]);
+    expect(statusOf(bench.state).slaves.at(-1)?.damage).to.deep.equal({ why, partitions: [P] });
+  });
+
+  it('stays if all members are damaged', () => {
+    const bench = allDamaged(running('abc', { settings: THREE }), { a: [P], b: [P], c: [P] });
+    expect([rebuilt(bench), bench.members.length]).to.deep.equal(['', 3]);
+  });
+
+  it('is not sent away for a member whose link is closed, but as soon as that is back', () => {
+    const { bench } = founded('ab');
+    bench.feed({ kind: 'link-closed', link: bench.links.get('b') ?? 0 });
+    damage(bench, 'a');
+    bench.persist();
+    expect(rebuilt(bench)).to.equal('');
+    bench.register('b');
+    bench.persist();
+    expect(rebuilt(bench)).to.equal('a');
+  });
+
+  it('is not sent away if the others would be no majority, with raft', () => {
+    const { bench } = founded('abc', { ...THREE, replication: 'raft' });
+    bench.kill('c');
+    damage(bench, 'b');
+    bench.persist();
+    expect([rebuilt(bench), bench.state.unfit.size]).to.deep.equal(['', 0]);
+  });
+
+  it('leaves a partition to one that is damaged only elsewhere, and keeps the other', () => {
+    const bench = allDamaged(running('ab', { settings: SETTINGS }), { a: [P], b: [partition(1)] });
+    const members = bench.state.view.configurations.map((one) => one.members.map(({ slave }) => slave).join(''));
+    expect([rebuilt(bench), members]).to.deep.equal(['', ['b', 'a']]);
+  });
+});
+
+describe('replicas that report digests', () => {
+  function report(bench: CoordinatorBench, name: string, digest: number, seq = 7): void {
+    const digests = [{ epoch: epoch(1), seq, count: 5, digest }];
+    bench.says(name, { kind: 'digests', items: [{ partition: P, digests }] });
+  }
+
+  const blamed = (bench: CoordinatorBench): string =>
+    [...bench.links.keys()].filter((name) => bench.sent(name, 'diverged').length > 0).join('');
+
+  it('are contradicted only by a majority at the same position', () => {
+    const { bench } = founded('abc', THREE);
+    report(bench, 'a', 1);
+    report(bench, 'b', 2);
+    report(bench, 'c', 2, 8);
+    expect([blamed(bench), statusOf(bench.state).diverged]).to.deep.equal(['', undefined]);
+    report(bench, 'c', 2);
+    expect(blamed(bench)).to.equal('a');
+  });
+
+  it('are named in the status while two disagree, and nobody is blamed', () => {
+    const { bench } = founded('ab');
+    report(bench, 'a', 1);
+    report(bench, 'b', 2);
+    expect(blamed(bench)).to.equal('');
+    expect(statusOf(bench.state).diverged?.[0]?.slaves).to.have.members([slaveId('a'), slaveId('b')]);
+    report(bench, 'a', 2);
+    expect(statusOf(bench.state).diverged).to.equal(undefined);
+  });
+});
