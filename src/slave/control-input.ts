@@ -158,7 +158,6 @@ function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of
   reportHealth(state);
   noteView(state, state.view);
   state.host.comparing.partitions = settings.partitions;
-  state.host.minCopies = settings.minCopies;
   state.view.configurations.forEach((configuration, index) => {
     onConfiguration(state, index as Partition, configuration); // An index of configurations is a partition.
   });

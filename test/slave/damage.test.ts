@@ -4,7 +4,17 @@ import { expect } from 'chai';
 import { NO_MAXMEMORY } from '../../src/common/maxmemory.ts';
 import { damageReportOf } from '../../src/slave/damage.ts';
 import { ServingScene } from '../support/fakes/serving-scene.ts';
-import { cluster, configuration, exchange, K1, K2, K3, P, type SlaveBench, wireView } from '../support/fakes/slave-bench.ts';
+import {
+  cluster,
+  configuration,
+  exchange,
+  K1,
+  K2,
+  K3,
+  P,
+  type SlaveBench,
+  wireView,
+} from '../support/fakes/slave-bench.ts';
 import { hide, scrub, spoil } from '../support/fakes/table-damage.ts';
 import { fillTable } from './migration/growing.ts';
 
@@ -28,7 +38,15 @@ describe('the last replica of a partition, with a damaged record', () => {
   it('reads what is intact, and names the way out for the rest', () => {
     expect(say(`GET ${K1}`)).to.match(/^-DAMAGED .*backup --salvage.*nothing was done$/);
     expect(say(`GET ${K2}`)).to.equal('$6 intact');
-    for (const line of [`GET ${K3}`, `SET ${K3} x`, 'DBSIZE', 'KEYS *', 'SCAN 0', 'FLUSHALL', 'CLUSTER COUNTKEYSINSLOT 1'])
+    for (const line of [
+      `GET ${K3}`,
+      `SET ${K3} x`,
+      'DBSIZE',
+      'KEYS *',
+      'SCAN 0',
+      'FLUSHALL',
+      'CLUSTER COUNTKEYSINSLOT 1',
+    ])
       expect(codeOf(say(line)), line).to.equal('-DAMAGED');
   });
 
@@ -108,7 +126,11 @@ describe('a damaged slave with another member', () => {
 
   it('lets clients wait for the next owner, until it hears that there is none', () => {
     spoil(a, K1);
-    expect([`INCR ${K1}`, `GET ${K2}`, `SET ${K3} x`].map(run)).to.deep.equal(['TRYAGAIN', 'TRYAGAIN', 'TRYAGAIN']);
+    expect([`INCR ${K1}`, `GET ${K2}`, `SET ${K3} x`].map(run)).to.deep.equal([
+      'TRYAGAIN',
+      'TRYAGAIN',
+      'TRYAGAIN',
+    ]);
     a.control({ kind: 'irreplaceable', partitions: [P] });
     expect([`INCR ${K1}`, `GET ${K2}`].map(run)).to.deep.equal(['DAMAGED', 'intact']);
   });

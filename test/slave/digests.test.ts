@@ -2,10 +2,19 @@
 import { expect } from 'chai';
 
 import type { TableDigest } from '../../src/common/message/control.ts';
-import { cluster, configuration, exchange, K1, K2, P, type SlaveBench } from '../support/fakes/slave-bench.ts';
+import {
+  cluster,
+  configuration,
+  exchange,
+  K1,
+  K2,
+  P,
+  type SlaveBench,
+} from '../support/fakes/slave-bench.ts';
 import { SCRUB_MS } from '../support/fakes/table-damage.ts';
 
-const lastOf = (bench: SlaveBench): readonly TableDigest[] => bench.toldOf('digests').at(-1)?.items[0]?.digests ?? [];
+const lastOf = (bench: SlaveBench): readonly TableDigest[] =>
+  bench.toldOf('digests').at(-1)?.items[0]?.digests ?? [];
 
 describe('the digests of two members', () => {
   let a: SlaveBench;

@@ -28,7 +28,8 @@ describe('the scrub', () => {
     'a record that is missing': (bench) => hide(bench, K1),
     'a changed sum': (bench) => spoilAt(bench, sumKey(P)),
     'a sum that is missing': (bench) => tamper(bench, { kind: 'delete', key: sumKey(P) }),
-    'an entry that the expiry index lacks': (bench) => tamper(bench, { kind: 'delete', key: indexKeyOf(bench) }),
+    'an entry that the expiry index lacks': (bench) =>
+      tamper(bench, { kind: 'delete', key: indexKeyOf(bench) }),
   };
 
   for (const [name, damage] of Object.entries(damages))
@@ -81,8 +82,18 @@ describe('the scrub', () => {
 
   it('finds a sound table sound, whatever is stored between its slices', () => {
     const names = fc.constantFrom(...manyNames(8), `{${K1}}${'long'.repeat(300)}`);
-    const ends = fc.constantFrom('SET % a', 'SET % b EX 9999', 'EXPIRE % 7777', 'DEL %', 'MOVE % 2', 'PEXPIRE % 1');
-    const writes = fc.array(fc.tuple(names, ends).map(([name, end]) => end.replace('%', name)), { minLength: 1, maxLength: 5 });
+    const ends = fc.constantFrom(
+      'SET % a',
+      'SET % b EX 9999',
+      'EXPIRE % 7777',
+      'DEL %',
+      'MOVE % 2',
+      'PEXPIRE % 1',
+    );
+    const writes = fc.array(
+      fc.tuple(names, ends).map(([name, end]) => end.replace('%', name)),
+      { minLength: 1, maxLength: 5 },
+    );
     fc.assert(
       fc.property(fc.array(writes, { minLength: 12, maxLength: 12 }), (rounds) => {
         const bench = alone(...manyNames(8).map((name) => `SET ${name} x EX 8888`));
@@ -92,7 +103,10 @@ describe('the scrub', () => {
           fillTable(bench, round);
           bench.tick();
         }
-        expect([bench.state.host.damage?.why, bench.state.scrub.endedAt === undefined]).to.deep.equal([undefined, false]);
+        expect([bench.state.host.damage?.why, bench.state.scrub.endedAt === undefined]).to.deep.equal([
+          undefined,
+          false,
+        ]);
       }),
     );
   });

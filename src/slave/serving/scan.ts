@@ -23,6 +23,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
 import { partitionOf } from '../../common/slot.ts';
 import { keyAbove, type StoredRecord, type StoreSnapshot } from '../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
 import type { Instant } from '../../common/time.ts';
 import { isOwnerNow } from './authority.ts';
 import { unlessBroken } from '../replication/damage.ts';
@@ -248,7 +249,7 @@ function toldStored(
     const stored = decodeRecord(record.key, record.value);
     part.check?.take(record);
     if (isGone(stored, part.time.now)) continue;
-    const some = partOfEntry(stored, { from, bytes: left }, (page) => storedAt(part, page));
+    const some = partOfEntry(stored, { from, bytes: left }, (page) => storedPageAt(part, page));
     if (some instanceof Failure) return unreadable(keyOfRecord(record), some);
     addAll(items, [keyBytes(keyOfRecord(record)), ...toldEntry(some, part.time)]);
     from = 0;
@@ -267,6 +268,13 @@ export function storedAt(
   const storeKey = dataKey(partition, name);
   const record = store.get(storeKey);
   return record && decodeRecord(storeKey, record);
+}
+
+/** @throws BrokenStore if it is missing, since a collection has all its pages. */
+export function storedPageAt(part: Pick<StoredPart, 'store' | 'partition'>, page: Key): StoredValue {
+  const stored = storedAt(part, page);
+  if (stored === undefined) throw new BrokenStore(`a collection of partition ${part.partition} lacks a page`);
+  return stored;
 }
 
 /** In which databases above this one the partition has keys. */

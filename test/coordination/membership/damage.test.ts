@@ -18,7 +18,10 @@ const rebuilt = (bench: CoordinatorBench): string =>
   [...bench.links.keys()].filter((name) => bench.sent(name, 'rebuild').length > 0).join('');
 
 /** All of them say so with their registrations, to a new leader. */
-function allDamaged(before: CoordinatorBench, damaged: Readonly<Record<string, readonly Partition[]>>): CoordinatorBench {
+function allDamaged(
+  before: CoordinatorBench,
+  damaged: Readonly<Record<string, readonly Partition[]>>,
+): CoordinatorBench {
   const bench = before.restart();
   for (const [name, partitions] of Object.entries(damaged)) {
     bench.register(name, { damaged: { partitions, why } });
@@ -80,7 +83,9 @@ describe('a damaged slave', () => {
 
   it('leaves a partition to one that is damaged only elsewhere, and keeps the other', () => {
     const bench = allDamaged(running('ab', { settings: SETTINGS }), { a: [P], b: [partition(1)] });
-    const members = bench.state.view.configurations.map((one) => one.members.map(({ slave }) => slave).join(''));
+    const members = bench.state.view.configurations.map((one) =>
+      one.members.map(({ slave }) => slave).join(''),
+    );
     expect([rebuilt(bench), members]).to.deep.equal(['', ['b', 'a']]);
   });
 });

@@ -1,7 +1,15 @@
 /** No full sync takes damage over (K5). */
 import { expect } from 'chai';
 
-import { cluster, configuration, exchange, K1, K2, K3, type SlaveBench } from '../../support/fakes/slave-bench.ts';
+import {
+  cluster,
+  configuration,
+  exchange,
+  K1,
+  K2,
+  K3,
+  type SlaveBench,
+} from '../../support/fakes/slave-bench.ts';
 import { hide, spoil } from '../../support/fakes/table-damage.ts';
 import { fillTable, grow, grown, manyNames, pair, valueAt } from './growing.ts';
 
@@ -18,7 +26,10 @@ describe('a full sync', () => {
 
   it('of a large table is adopted when all of that is checked, and holds no write back meanwhile', () => {
     const [a, c] = pair();
-    fillTable(a, manyNames(1_500).map((name) => `SET ${name} x`));
+    fillTable(
+      a,
+      manyNames(1_500).map((name) => `SET ${name} x`),
+    );
     grow(a);
     exchange([a, c]);
     expect([grown(a).length, a.run(`SET ${K2} two`)]).to.deep.equal([0, 'OK']);
@@ -56,7 +67,11 @@ describe('a former member of a partition whose last replica is damaged', () => {
 
   it('catches up from the WAL', () => {
     const [a, c] = parted(1 << 20);
-    expect([grown(a).length, valueAt(c, K1), c.replica.log.end.seq]).to.deep.equal([1, 'one', a.replica.log.end.seq]);
+    expect([grown(a).length, valueAt(c, K1), c.replica.log.end.seq]).to.deep.equal([
+      1,
+      'one',
+      a.replica.log.end.seq,
+    ]);
   });
 
   it('is not wiped if the WAL is too short', () => {

@@ -78,7 +78,9 @@ export function statusText(status: Status, paint: Paint, progress?: string): str
 
 function divergedLines({ diverged = [] }: Status, paint: Paint): readonly string[] {
   const partitions = counted(diverged.length, 'partition', 'partitions');
-  return diverged.length === 0 ? [] : [paint(`the replicas of ${partitions} hold different data: run piazza-client doctor`, 'red')];
+  return diverged.length === 0
+    ? []
+    : [paint(`the replicas of ${partitions} hold different data: run piazza-client doctor`, 'red')];
 }
 
 /** Within its rejoin grace, a dead slave is waited for. */

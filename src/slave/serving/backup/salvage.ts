@@ -15,12 +15,14 @@ import {
   type StoredRecord,
   type TableStore,
 } from '../../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../../common/store/sealed.ts';
+import type { Entry } from '../../../redis/keyspace/draft.ts';
 import { isLargeEntry } from '../../../redis/keyspace/pages/large.ts';
 import { partOfEntry } from '../../../redis/keyspace/pages/whole-collection.ts';
 import { restOfName, type Span } from '../../log/store-layout.ts';
 import { decodeRecord, encodeRecord, isIntact, keyOfRecord } from '../../storage/record.ts';
 import type { Table } from '../../storage/tables.ts';
-import { storedAt } from '../scan.ts';
+import { storedPageAt } from '../scan.ts';
 
 const ONE = { records: 1, bytes: 0 };
 
@@ -90,11 +92,20 @@ export class Salvage {
     return verdict;
   }
 
-  #isReadable(entry: Parameters<typeof partOfEntry>[0]): boolean {
+  #isReadable(entry: Entry): boolean {
+    try {
+      return this.#readAll(entry);
+    } catch (error) {
+      if (error instanceof BrokenStore) return false;
+      throw error;
+    }
+  }
+
+  #readAll(entry: Entry): boolean {
     const source = { store: this, partition: this.#table.partition };
     let from = 0;
     do {
-      const part = partOfEntry(entry, { from, bytes: SLICE.bytes }, (page) => storedAt(source, page));
+      const part = partOfEntry(entry, { from, bytes: SLICE.bytes }, (page) => storedPageAt(source, page));
       if (part instanceof Failure) return false;
       from = part.next;
     } while (from > 0);

@@ -264,7 +264,11 @@ describe('backup', () => {
     slaves.damaged.add(2);
     const { world, files } = worldOf(slaves);
     const { status: exit, out, err } = await told(world, 'backup', 'f', '--salvage', '--json');
-    expect([exit, files.size, err.join()]).to.deep.equal([1, 1, 'the backup may lack keys: it has only what is intact of 1 partition on a damaged disk']);
+    expect([exit, files.size, err.join()]).to.deep.equal([
+      1,
+      1,
+      'the backup may lack keys: it has only what is intact of 1 partition on a damaged disk',
+    ]);
     expect(JSON.parse(out)).to.deep.include({ salvaged: { partitions: 1 } });
     expect(slaves.said.join(), 'it is not recorded as a backup').not.to.include('DONE');
     slaves.damaged.clear();

@@ -13,7 +13,11 @@ describe('a backup of the last replica', () => {
   const say = (line: string): string => scene.say(line).join('|');
   const open = (): string => say('PIAZZA SNAPSHOT OPEN 0 0123456789abcdef').replace(/^\$\d+ /, '');
   const read = (name: string, from = '0'): string => say(`PIAZZA SNAPSHOT READ 0 ${name} ${from}`);
-  const wordsIn = (page: string): readonly string[] => page.split(' ').filter((word) => /^\w/.test(word)).sort();
+  const wordsIn = (page: string): readonly string[] =>
+    page
+      .split(' ')
+      .filter((word) => /^\w/.test(word))
+      .sort();
 
   function store(...lines: readonly string[]): void {
     scene.say(...lines);
@@ -40,6 +44,12 @@ describe('a backup of the last replica', () => {
 
   it('fails if a record is hidden', () => {
     hide(scene.bench, K1);
+    expect(read(open())).to.match(/^-DAMAGED /);
+  });
+
+  it('fails if a collection lacks a page', () => {
+    store(`RPUSH ${K3} ${'element '.repeat(20_000).trim()}`);
+    losePage();
     expect(read(open())).to.match(/^-DAMAGED /);
   });
 
