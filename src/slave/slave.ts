@@ -40,6 +40,7 @@ import {
   TICK_MS,
   URGENT_TICK_MS,
 } from './state.ts';
+import { onSpace } from './health/patience.ts';
 
 export function step(state: State, input: Input): readonly Effect[] {
   state.host.now = input.now;
@@ -134,8 +135,7 @@ function note(state: State, input: Noted): void {
       state.hasHeard = false;
       return;
     case 'space':
-      state.host.isLowOnSpace = input.isLow;
-      return;
+      return onSpace(state, input.isLow);
     case 'news':
       state.host.news = newsFor(input.wanted, state.host.news);
       return;

@@ -292,6 +292,7 @@ function newHost(config: Config, tables: TableStore, { now, wall }: Timed): Host
     busy: new BusySlaves(),
     minCopies: 1,
     isLowOnSpace: false,
+    transferUntil: NEVER,
     damage: undefined,
     isSick: false,
     isVetoing: false,

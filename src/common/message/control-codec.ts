@@ -230,6 +230,7 @@ const fromSlave = union<FromSlave>({
     pid: count,
     program: optional(program),
     isLeaving: flag,
+    isLosingPackets: optional(flag),
     zone,
     epoch,
     adopted: perPartition(adopted),

@@ -73,6 +73,8 @@ export interface Registration {
   readonly program?: Program | undefined;
   /** The slave is to leave the cluster and has not handed over everything yet. */
   readonly isLeaving: boolean;
+  /** The last leader has said so. If that ran on the same machine, its verdict may not have reached the others (U6). */
+  readonly isLosingPackets?: boolean | undefined;
   /** Undefined if no zone is set. */
   readonly zone?: string | undefined;
   /** The highest epoch recorded in this store (N4). */

@@ -48,6 +48,7 @@ import {
 } from '../state.ts';
 import { after } from '../../common/time.ts';
 import { signsOf } from '../sickness/signs.ts';
+import { declareSick } from '../sickness/verdicts.ts';
 
 /** After the first slave has registered, wait at most this many windows for others. */
 const GATHERING_WINDOWS_MAX = 5;
@@ -152,6 +153,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
   signsOf(state.sicknesses, record).isOverruled = undefined;
   if (isStart) doubt(state, message);
   state.changes.push(slaveChange(record));
+  if (message.isLosingPackets === true) declareSick(state, message.slave, 'network');
   state.continuations.push(() => {
     if (welcome(state, link, message)) noteRegistered(state, message, before?.stage === 'dead');
   });

@@ -21,6 +21,7 @@ export function registrationOf(state: State, particulars: Particulars): Registra
     isLeaving: state.isLeaving,
     ...oaths,
     ...(damaged && { damaged }),
+    ...(state.view?.slaves.get(slave)?.sick === 'network' && { isLosingPackets: true }),
   };
 }
 

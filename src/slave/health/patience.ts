@@ -6,9 +6,27 @@
  * with three machines or more, whose clients have no other server to go to.
  */
 import { isSlowing } from '../../common/message/health.ts';
-import { after } from '../../common/time.ts';
+import { after, NEVER } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import type { State } from '../state.ts';
+
+/** A leadership transfer takes far less, and the request timeout more. */
+const TRANSFER_MS = 2_000;
+
+/** The disk has become nearly full, or is no longer. That is reported at once. */
+export function onSpace(state: State, isLow: boolean): void {
+  const { host, view } = state;
+  if (isLow === host.isLowOnSpace) return;
+  host.isLowOnSpace = isLow;
+  state.reportedAt = NEVER;
+  const isExpected = isLow && state.isRegistered && view !== undefined && hasRoomElsewhere(state, view);
+  host.transferUntil = isExpected ? after(host.now, TRANSFER_MS) : NEVER;
+}
+
+export const hasRoomElsewhere = ({ host }: State, { slaves }: View): boolean =>
+  [...slaves.values()].some(
+    ({ id, stage, sick }) => id !== host.self.slave && stage !== 'dead' && sick === undefined,
+  );
 
 /** To be called on each tick. */
 export function extendDeadlines(state: State): void {

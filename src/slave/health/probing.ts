@@ -9,12 +9,12 @@
  */
 import { epoch, partition, type SlaveId } from '../../common/ids.ts';
 import type { LinkDelay } from '../../common/message/health.ts';
-import { after, FOREVER, type Instant, later, stamp } from '../../common/time.ts';
+import { after, FOREVER, type Instant, later, NEVER, stamp } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import type { PingItem } from '../peers/messages.ts';
 import type { State } from '../state.ts';
 import { LinkProbes } from './link-probes.ts';
-import { extendDeadlines } from './patience.ts';
+import { extendDeadlines, hasRoomElsewhere } from './patience.ts';
 
 /** Probes go on for so long after the last client. */
 const IN_USE_MS = 3_000;
@@ -57,6 +57,7 @@ export function noteView(state: State, view: View): void {
   state.health.isAnySick = records.some(({ sick, stage }) => sick !== undefined && stage !== 'dead');
   const own = view.slaves.get(state.host.self.slave);
   state.host.isSick = own?.sick !== undefined;
+  if (!hasRoomElsewhere(state, view)) state.host.transferUntil = NEVER;
   if (own?.stage === 'suspect') reportHealth(state);
 }
 

@@ -69,6 +69,8 @@ export interface Host {
   minCopies: number;
   /** The disk is nearly full. */
   isLowOnSpace: boolean;
+  /** Until then its partitions are expected to go to members with more space, and writes wait for that (U4). */
+  transferUntil: Instant;
   /** Undefined: none was found in its tables. */
   damage: Damage | undefined;
   /** The coordination server says that this machine is sick. */

@@ -251,6 +251,7 @@ function permissionFor(
 ): Failure | 'granted' | 'later' {
   if (isShort(replica, host)) return NOREPLICAS;
   const { voting } = host.protocol;
+  if (voting === undefined && host.now < host.transferUntil && replica.peers.size > 0) return TRYAGAIN;
   if (voting === undefined) return grows && host.isLowOnSpace ? NOSPACE : 'granted';
   const ballot = voting.outcomeFor(replica, at, host);
   return ballot === undefined ? 'later' : (objectionIn(ballot, grows) ?? 'granted');
