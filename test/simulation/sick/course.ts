@@ -6,7 +6,7 @@
  * Invariants, beside those of every run
  *   1. The other machines keep their membership. If all are equally slow, or one is cloned, all do.
  *   2. Their clients hear no error, wait for no write longer than 5 s, and have half their former rate after 15 s.
- *   3. The sick one is a member again by itself, and its damage is gone.
+ *   3. The sick one is a member again by itself, without flapping, and its damage is gone.
  *   4. No partition's clock runs away with one machine's, and no key expires by it.
  */
 import type { SlaveId } from '../../../src/common/ids.ts';
@@ -32,6 +32,9 @@ const RATE_MS = 3_000;
 
 /** A scrub interval or two, the longest wait after relapses, and the copy. */
 const HEALING_MS = 120_000;
+
+/** Once too early, and once for good. */
+const RETURNS_MAX = 2;
 
 const LOOK_MS = 20;
 const READING_MS = 2_000;
@@ -86,7 +89,8 @@ export class SickCourse {
     const rates = served.map((writer) => writer.countIn(RATE_MS));
     const since = world.now;
     const onset = ONSETS[kind]({ cluster, workload, sick, others, ms, note: (one) => this.#note(one) });
-    const check = (): void => this.#check({ what, since, sick, served, ...onset });
+    const watched = { what, since, sick, served, isMember: true, returns: 0, ...onset };
+    const check = (): void => this.#check(watched);
     yield* this.#watch(Math.min(ms, RATE_AFTER_MS), check);
     if (ms >= RATE_AFTER_MS && onset.expected === 'service') this.#compareRates(what, served, rates);
     yield* this.#watch(since + ms - world.now, check);
@@ -132,10 +136,12 @@ export class SickCourse {
     return [...slaves.values()].map((slave) => ailmentOf(slave, coordination)).find(Boolean);
   }
 
-  #check({ what, since, sick, served, expected }: Watched): void {
+  #check(watched: Watched): void {
+    const { what, since, sick, served, expected } = watched;
     this.#checkClocks(what);
     if (expected === 'safety') return;
     this.#checkMembers(what, expected === 'calm' ? undefined : sick);
+    this.#checkReturns(watched);
     const { now } = this.#cluster.world;
     for (const { name, acknowledged, trouble } of served) {
       invariant(
@@ -155,6 +161,17 @@ export class SickCourse {
       const { view } = slave.state;
       if (slave.isUp && view !== undefined && slave !== sick?.slave) checkMembers(what, view, sick?.slave.id);
     }
+  }
+
+  #checkReturns(watched: Watched): void {
+    const { what, sick, isMember: wasMember } = watched;
+    const { isLeading, state } = this.#cluster.coordination;
+    if (!isLeading) return;
+    watched.isMember = state.view.configurations.some(({ members }) =>
+      members.some(({ slave }) => slave === sick.slave.id),
+    );
+    if (watched.isMember && !wasMember) watched.returns += 1;
+    invariant(watched.returns <= RETURNS_MAX, () => `${what}: it is taken back ${watched.returns} times`);
   }
 
   #checkClocks(what: string): void {
@@ -189,6 +206,9 @@ interface Watched extends Onset {
   readonly sick: Machine;
   /** Those at the other machines. */
   readonly served: readonly Writer[];
+  /** Of any partition, and how often it has become one again. */
+  isMember: boolean;
+  returns: number;
 }
 
 function ailmentOf(
