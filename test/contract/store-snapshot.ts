@@ -62,6 +62,27 @@ export function storeSnapshotContract(open: () => Promise<SnapshotsUnderTest>): 
     expect(now()).to.deep.equal(['a=2', 'b=3', 'y=2']);
   });
 
+  it('is matched by the checked reads of a sound store, within any bounds and limits', async () => {
+    await write(...Array.from({ length: KEYS }, (_, index) => put(`k${index}`, 'v'.repeat(index * 20))));
+    const { store } = subject;
+    for (const [from, to] of [
+      ['', 'z'],
+      ['k15', 'k2'],
+      ['k150x', 'k17'],
+      ['k2', 'k2'],
+      ['z', 'a'],
+    ] as const) {
+      for (const limit of [ALL, { records: 3, bytes: 1e9 }, { records: 99, bytes: 5_000 }]) {
+        const asked = [bytes(from), bytes(to), limit] as const;
+        const expected = textsOf(store, from, to, limit);
+        const { records, isComplete } = store.salvageRange(...asked);
+        for (const found of [store.checkedRange(...asked), records])
+          expect(textsOf({ range: () => found })).to.deep.equal(expected);
+        expect(isComplete).to.equal(true);
+      }
+    }
+  });
+
   it('gives values of any size, which later reads do not change', async () => {
     const values = [1, 5_000, 70_000, 3_000_000].map((length, index) => `${index}`.repeat(length));
     await write(...values.map((value, index) => put(`k${index}`, value)));

@@ -6,6 +6,7 @@ import { direct } from './bugs/direct.ts';
 import { eviction } from './bugs/eviction.ts';
 import { fences } from './bugs/fences.ts';
 import { fields } from './bugs/fields.ts';
+import { files } from './bugs/files.ts';
 import { flushes } from './bugs/flushes.ts';
 import { grow } from './bugs/grow.ts';
 import { journal } from './bugs/journal.ts';
@@ -39,6 +40,7 @@ export const bugs: readonly Bug[] = [
   ...grow,
   ...stores,
   ...flushes,
+  ...files,
   ...reads,
   ...chain,
   ...twoPhase,

@@ -96,7 +96,9 @@ export class KeyIndex {
 
   #shardOf(bytes: Buffer, from: number, to: number): Shard {
     const factors = this.#factors;
-    let [a, b, c] = [0, 0, 0];
+    let a = 0;
+    let b = 0;
+    let c = 0;
     for (let at = from, factor = 0; at < to; at += 1, factor += LANES) {
       // A zero at the end counts, too.
       const byte = (bytes[at] ?? 0) + 1;

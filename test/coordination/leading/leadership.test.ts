@@ -146,6 +146,13 @@ describe('a coordination server without a journal', () => {
     expect(bench.sources).to.deep.equal(['nobody']);
   });
 
+  it('founds none if a damaged journal was set aside in its directory', () => {
+    const bench = new Bench(undefined, { hasLostJournal: true });
+    bench.register('a', {});
+    bench.look(0, 120_000);
+    expect(bench.sources).to.deep.equal([]);
+  });
+
   it('founds none while a slave is here that belongs to a cluster', () => {
     const bench = new Bench();
     const link = bench.register('a', { clusterId: OURS });

@@ -165,9 +165,15 @@ describe('a start of a slave (I2)', () => {
 describe('a slave under the name of another', () => {
   it('is turned away for good while that one is connected', () => {
     const bench = known();
-    bench.register('a', STRANGER);
+    bench.register('a', { ...STRANGER, port: 7_777 });
     expect(refused(bench, 'a')?.isFinal).to.equal(true);
     expect(refused(bench, 'a')?.why).to.include('in use');
+  });
+
+  it("is told to ask again if it has that one's address, whose link then only looks open", () => {
+    const bench = known();
+    bench.register('a', STRANGER);
+    expect(refused(bench, 'a')?.isFinal).to.equal(false);
   });
 
   it('is told to ask again while that one is being waited for', () => {

@@ -7,6 +7,7 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { roomFor } from '../../util/short-copy.ts';
 import { codeOf } from '../../util/thrown.ts';
 import { FileCheck, type OnRecord } from '../lmdb/file-check.ts';
 import { damage, EMPTY_TREE, META_PAGES, pagesOf, readMeta, type Tree } from '../lmdb/meta.ts';
@@ -119,7 +120,7 @@ export class LmdbFile {
   }
 
   #read(position: number, length: number): Buffer {
-    const bytes = Buffer.alloc(length);
+    const bytes = roomFor(length);
     for (let at = 0; at < length;) {
       const count = this.#readSome(bytes.subarray(at), position + at);
       if (count === 0) throw damage(`it ends before byte ${position + length}`);

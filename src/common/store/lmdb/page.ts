@@ -86,7 +86,7 @@ export class Page {
   }
 
   valueBytesAt(index: number): number {
-    return this.bytes.readUInt32LE(this.#nodeAt(index));
+    return this.#u32(this.#nodeAt(index));
   }
 
   /** Undefined: the value is in this page, behind its key. */
@@ -112,7 +112,8 @@ export class Page {
 
   /** In a leaf, the first record that is not below the key. In a branch, the child that would have the key. */
   indexFor(key: Buffer): number {
-    let [from, to] = [this.isLeaf ? 0 : 1, this.count];
+    let from = this.isLeaf ? 0 : 1;
+    let to = this.count;
     while (from < to) {
       const middle = (from + to) >> 1;
       const order = this.compare(middle, key);
@@ -140,6 +141,10 @@ export class Page {
     return (this.bytes[at] ?? 0) | ((this.bytes[at + 1] ?? 0) << 8);
   }
 
+  #u32(at: number): number {
+    return this.#u16(at) + this.#u16(at + 2) * 0x1_0000;
+  }
+
   #nodeAt(index: number): number {
     return HEADER_BYTES + this.#u16(HEADER_BYTES + 2 * index);
   }
@@ -158,9 +163,7 @@ export class Page {
   #dataBytesOf(node: number): number {
     const flags = this.#u16(node + 4);
     if (this.#kind !== 'trees' && flags === NODE.overflow) return OVERFLOW_BYTES;
-    return flags === (this.#kind === 'trees' ? NODE.tree : NODE.plain)
-      ? this.bytes.readUInt32LE(node)
-      : Infinity;
+    return flags === (this.#kind === 'trees' ? NODE.tree : NODE.plain) ? this.#u32(node) : Infinity;
   }
 
   /** So a wrong number of records shows, and so does a wrong size. */
@@ -169,7 +172,8 @@ export class Page {
     if (lower !== 2 * this.count || lower === 0 || lower > upper) return false;
     let [used, starts, ends] = [0, this.bytes.length, HEADER_BYTES + upper];
     for (let index = 0; index < this.count; index += 1) {
-      const [node, length] = [this.#nodeAt(index), this.#lengthAt(index)];
+      const node = this.#nodeAt(index);
+      const length = this.#lengthAt(index);
       if (length === 0 || node < HEADER_BYTES + upper) return false;
       used += length;
       // Each node begins where another one ends.

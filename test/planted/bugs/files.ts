@@ -1,0 +1,78 @@
+/** Damaged files that are believed. The simulation has no files, so tests of the real store find these. */
+import type { Bug } from '../bug.ts';
+
+const IO = 'src/common/store/io';
+const LOG_TEST = 'test/system/parts/damaged-log.test.ts';
+const TABLES_TEST = 'test/system/parts/damaged-tables.test.ts';
+
+export const files: readonly Bug[] = [
+  {
+    name: 'flush-not-marked',
+    rule: 'I10',
+    leavesOut: 'A flush leaves no mark in the file, so a damaged last commit passes for a torn one.',
+    test: LOG_TEST,
+    edits: [{ file: `${IO}/segment-log.ts`, find: '    this.marks.noteLog(this.#flushed);\n', replace: '' }],
+  },
+  {
+    name: 'no-look-behind-damage',
+    rule: 'I10',
+    leavesOut: 'The marks in commits behind a damaged one are not read.',
+    test: LOG_TEST,
+    edits: [
+      {
+        file: `${IO}/log-finding.ts`,
+        find: 'if (later !== undefined) this.#marks.push(later);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'empty-tree-is-a-new-store',
+    rule: 'I11',
+    leavesOut: 'A store without data.mdb is new, whatever its log holds.',
+    test: LOG_TEST,
+    edits: [{ file: `${IO}/store-start.ts`, find: '&& finding.hasRecords', replace: '&& false' }],
+  },
+  {
+    name: 'pages-not-checked',
+    rule: 'I12',
+    leavesOut: 'The number and the sizes of the records in a page are believed.',
+    test: TABLES_TEST,
+    edits: [
+      {
+        file: 'src/common/store/lmdb/page.ts',
+        find: 'if (!this.#isPacked()) return',
+        replace: 'if (false) return',
+      },
+    ],
+  },
+  {
+    name: 'miss-believed',
+    rule: 'I13',
+    leavesOut: 'A key that LMDB does not find is absent, whatever the index says.',
+    test: TABLES_TEST,
+    edits: [
+      {
+        file: `${IO}/table-reads.ts`,
+        find: 'if (this.#sources.index.agrees(key, value)) return;',
+        replace: 'if (value === undefined || this.#sources.index.agrees(key, value)) return;',
+      },
+    ],
+  },
+  {
+    name: 'segments-not-read-again',
+    rule: 'I14',
+    leavesOut: 'A running store does not notice damage in its log.',
+    test: LOG_TEST,
+    edits: [{ file: `${IO}/file-watch.ts`, find: 'await this.#segments.isDamaged(part)', replace: 'false' }],
+  },
+  {
+    name: 'last-copy-deleted',
+    rule: 'I15',
+    leavesOut: 'Data that was set aside is deleted although a partition has no live member.',
+    test: 'test/slave/io/set-aside-data.test.ts',
+    edits: [
+      { file: 'src/slave/io/set-aside-data.ts', find: 'members.some(isLive)', replace: 'members.length > 0' },
+    ],
+  },
+];
