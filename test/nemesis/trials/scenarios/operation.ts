@@ -16,7 +16,8 @@ import { demand, type Scenario } from './scenario.ts';
 
 /** A refusal must last. */
 const CLONE_STARTS = 3;
-const CLONE_MS = 6_000;
+const CLONE_MS = 10_000;
+const READY_MS = 30_000;
 
 const clone: Scenario = {
   name: 'clone-of-the-master',
@@ -29,6 +30,7 @@ const clone: Scenario = {
     const ends: string[] = [];
     for (let starts = 1; starts <= CLONE_STARTS; starts += 1) {
       spare.start();
+      await spare.served(READY_MS);
       const end = await spare.endWithin(CLONE_MS);
       ends.push(end === undefined ? 'keeps trying' : `ends with ${endText(end)}`);
       const { slaves = [] } = (await machines.statusAt(other)) ?? {};

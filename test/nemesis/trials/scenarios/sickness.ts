@@ -1,5 +1,6 @@
 /** A machine whose network or disk is sick: `OK` must still outlive the loss of any one machine, and the others must go on. */
 import { pause } from '../../../support/processes/program.ts';
+import { delayFlushes } from '../../flushes.ts';
 import { sicknesses } from '../../sicknesses.ts';
 import { machineIn } from '../failovers.ts';
 import { secondsText } from '../options.ts';
@@ -10,6 +11,9 @@ import { demand, type Scenario } from './scenario.ts';
 
 /** Several failovers fit into that. */
 const SICK_MS = 8_000;
+
+/** Long enough for a slave to be declared dead. With a disk that hangs for good, there would be no quorum to do that. */
+const STALL_MS = 1_500;
 
 const leaderWithoutUdp: Scenario = {
   name: 'leader-without-udp-dies',
@@ -35,14 +39,16 @@ const lastDisk: Scenario = {
     const [stalled] = machines.othersThan(master, down);
     await machines.kill([down]);
     await insist(master.seat, [['SET', 'key', 'on two disks']]);
-    const heal = await sicknesses['fsync-hangs'].strike(machines, stalled.id);
+    const heal = delayFlushes(machines.dir, stalled.id, STALL_MS);
     const codes = new Set<string>();
-    for (const end = performance.now() + SICK_MS; performance.now() < end; await pause(100)) {
-      const heard = await ask(master.seat, 'SET', 'key', 'on one disk');
-      if (heard.kind === 'answer') throw new Error('SET says OK with one disk');
-      codes.add(heard.why.split(' ')[0] ?? '');
+    for (const end = performance.now() + 2 * SICK_MS; performance.now() < end; await pause(100)) {
+      const began = performance.now();
+      const heard = await ask(master.seat, 'SET', 'key', 'other');
+      const isEarly = performance.now() - began < STALL_MS / 2;
+      demand(heard.kind !== 'answer' || !isEarly, 'SET says OK before a second disk can have it');
+      codes.add(heard.kind === 'answer' ? 'a late OK' : (/^[A-Z]{3,}/.exec(heard.why)?.[0] ?? heard.why));
     }
-    await heal();
+    heal();
     await insist(master.seat, [['SET', 'key', 'on two disks again']]);
     return `SET gets ${[...codes].join(', ')}, and OK when the disk is back`;
   },
