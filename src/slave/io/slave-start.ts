@@ -6,7 +6,7 @@ import { JournalCopy } from './journal-copy.ts';
 import type { RunningSlave, SlaveOptions } from './running-slave.ts';
 import { SlaveProcess } from './slave-process.ts';
 import { failureLine } from './store-identity.ts';
-import { type Opening, openOrReplace } from './store-opening.ts';
+import { type Opening, openOrReplace } from './store/store-opening.ts';
 
 const NONCE_BYTES = 12;
 

@@ -70,9 +70,13 @@ export const files: readonly Bug[] = [
     name: 'last-copy-deleted',
     rule: 'I15',
     leavesOut: 'Data that was set aside is deleted although a partition has no live member.',
-    test: 'test/slave/io/set-aside-data.test.ts',
+    test: 'test/slave/io/store/set-aside-data.test.ts',
     edits: [
-      { file: 'src/slave/io/set-aside-data.ts', find: 'members.some(isLive)', replace: 'members.length > 0' },
+      {
+        file: 'src/slave/io/store/set-aside-data.ts',
+        find: 'members.some(isLive)',
+        replace: 'members.length > 0',
+      },
     ],
   },
 ];

@@ -6,13 +6,13 @@
  *                                      ├─► the only machine: it refuses, since nobody could fill an empty store
  *                                      └─► it sets the files aside, and joins with an empty store
  */
-import type { DiskStoreOptions } from '../../common/store/io/disk-store.ts';
-import type { DurableStore } from '../../common/store/io/durable-store.ts';
-import { finishSettingAside, isDamage, setAside } from '../../common/store/io/set-aside.ts';
-import type { State } from '../state.ts';
+import type { DiskStoreOptions } from '../../../common/store/io/disk-store.ts';
+import type { DurableStore } from '../../../common/store/io/durable-store.ts';
+import { finishSettingAside, isDamage, setAside } from '../../../common/store/io/set-aside.ts';
+import type { State } from '../../state.ts';
 import { readStore } from './read-store.ts';
-import type { SlaveOptions } from './running-slave.ts';
-import { checkNotFailed, failureLine, markFailed, openStore, type Taken } from './store-identity.ts';
+import type { SlaveOptions } from '../running-slave.ts';
+import { checkNotFailed, failureLine, markFailed, openStore, type Taken } from '../store-identity.ts';
 
 export interface Opened {
   readonly store: DurableStore;

@@ -1,17 +1,17 @@
 /** What a starting slave finds in its directory: its name, and its part of the data. */
-import { now, wallNow } from '../../common/io/clock.ts';
-import type { SlaveConfig } from '../../common/config/schema.ts';
-import type { Log } from '../../common/io/log.ts';
-import { SeldomLine } from '../../common/io/seldom-line.ts';
-import type { DurableStore } from '../../common/store/io/durable-store.ts';
-import type { OrderedStore } from '../../common/store/ordered-store.ts';
-import { BrokenStore } from '../../common/store/sealed.ts';
-import { logSpan } from '../log/store-layout.ts';
-import { noteDamage } from '../replication/damage.ts';
-import { recover } from '../replication/recovery.ts';
-import { type Config, init, replicasOf, type State } from '../state.ts';
-import { interpreterFor } from './interpreter.ts';
-import { type Taken, takeIdentity } from './store-identity.ts';
+import { now, wallNow } from '../../../common/io/clock.ts';
+import type { SlaveConfig } from '../../../common/config/schema.ts';
+import type { Log } from '../../../common/io/log.ts';
+import { SeldomLine } from '../../../common/io/seldom-line.ts';
+import type { DurableStore } from '../../../common/store/io/durable-store.ts';
+import type { OrderedStore } from '../../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../../common/store/sealed.ts';
+import { logSpan } from '../../log/store-layout.ts';
+import { noteDamage } from '../../replication/damage.ts';
+import { recover } from '../../replication/recovery.ts';
+import { type Config, init, replicasOf, type State } from '../../state.ts';
+import { interpreterFor } from '../interpreter.ts';
+import { type Taken, takeIdentity } from '../store-identity.ts';
 
 /** No slave writes so many records of its log in a millisecond. */
 const RECORDS_A_MS = 1_000;

@@ -1,8 +1,8 @@
 /** Deletes older data that a slave has set aside, once it cannot be the last copy of anything (I15). */
-import type { Log } from '../../common/io/log.ts';
-import { deleteOlderSetAside } from '../../common/store/io/set-aside.ts';
-import { messageOf } from '../../common/util/thrown.ts';
-import { hasMember, type Member, type View } from '../../common/view.ts';
+import type { Log } from '../../../common/io/log.ts';
+import { deleteOlderSetAside } from '../../../common/store/io/set-aside.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
+import { hasMember, type Member, type View } from '../../../common/view.ts';
 
 export class SetAsideData {
   readonly #dir: string;

@@ -1,9 +1,9 @@
 /** When older data that was set aside may be deleted (I15). */
 import { expect } from 'chai';
 
-import { epoch, slaveId, type StoreId } from '../../../src/common/ids.ts';
-import type { Configuration, Member, View } from '../../../src/common/view.ts';
-import { isReplaced } from '../../../src/slave/io/set-aside-data.ts';
+import { epoch, slaveId, type StoreId } from '../../../../src/common/ids.ts';
+import type { Configuration, Member, View } from '../../../../src/common/view.ts';
+import { isReplaced } from '../../../../src/slave/io/store/set-aside-data.ts';
 
 const member = (slave: string, store: string): Member => ({ slave: slaveId(slave), store: store as StoreId });
 const [self, former, other] = [member('s1', 'new'), member('s1', 'old'), member('s2', 'sound')];

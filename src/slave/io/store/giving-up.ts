@@ -1,0 +1,17 @@
+/** Ends a slave whose store has failed, or is damaged (I3, I15). */
+import { BrokenStore } from '../../../common/store/sealed.ts';
+import type { SlaveOptions } from '../running-slave.ts';
+import { failureLine, lackedSpace, markFailed } from '../store-identity.ts';
+import { mayRebuild } from './store-opening.ts';
+
+/** After damage the process starts again, with an empty store. A disk that refuses writes would only fail again. */
+export function giveUpStore(options: SlaveOptions, error: Error): void {
+  const { config, ending } = options;
+  const isMarked = !lackedSpace(error) && config.storage === 'lmdb' && markFailed(config.dir, error.message);
+  const restarts = isMarked && error instanceof BrokenStore && mayRebuild(options);
+  // When this turn ends, the system has the slave's last messages.
+  setImmediate(() => {
+    if (restarts) ending.restart(`the data in ${config.dir} is damaged: ${error.message}`);
+    else ending.fail(failureLine(options, error));
+  });
+}
