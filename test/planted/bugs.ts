@@ -2,6 +2,7 @@
 import type { Bug } from './bug.ts';
 import { chain } from './bugs/chain.ts';
 import { busy } from './bugs/busy.ts';
+import { damage } from './bugs/damage.ts';
 import { direct } from './bugs/direct.ts';
 import { eviction } from './bugs/eviction.ts';
 import { fences } from './bugs/fences.ts';
@@ -39,6 +40,7 @@ export const bugs: readonly Bug[] = [
   ...leases,
   ...grow,
   ...stores,
+  ...damage,
   ...flushes,
   ...files,
   ...reads,

@@ -1,0 +1,97 @@
+/** Damage that is missed, believed or passed on, and sound data that is taken for damaged. */
+import type { Bug } from '../bug.ts';
+
+export const damage: readonly Bug[] = [
+  {
+    name: 'scrub-ignores-checkpoints',
+    rule: 'K1',
+    leavesOut: 'A checkpoint does not correct the totals of a pass, so a sound table is taken for damaged.',
+    test: 'test/slave/scrub.test.ts',
+    edits: [
+      {
+        file: 'src/slave/storage/fill.ts',
+        find: '    this.#scrub = table.scrub;\n',
+        replace: '    this.#scrub = undefined;\n',
+      },
+    ],
+  },
+  {
+    name: 'checkpoint-replaces-unchecked',
+    rule: 'K2',
+    leavesOut: 'A checkpoint takes the digest of a damaged record off the sum, and tells nobody.',
+    test: 'test/slave/damage.test.ts',
+    edits: [
+      {
+        file: 'src/slave/storage/fill.ts',
+        find: '      if (record !== undefined) checkRecord(storeKey, record);\n',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'miss-of-damaged-table-believed',
+    rule: 'K3',
+    leavesOut: 'A key that a damaged table lacks is taken for absent.',
+    test: 'test/slave/damage.test.ts',
+    edits: [
+      {
+        file: 'src/slave/storage/tables.ts',
+        find: '  if (bytes === undefined) checkComplete(table);\n',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'rebuilt-for-a-damaged-member',
+    rule: 'K4',
+    leavesOut: 'A damaged slave is sent away although the other members are damaged, too.',
+    test: 'test/coordination/membership/damage.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/membership/damage.ts',
+        find: '.filter(({ damaged }) => damaged === undefined);',
+        replace: ';',
+      },
+    ],
+  },
+  {
+    name: 'learner-adopted-unchecked',
+    rule: 'K5',
+    leavesOut: 'A learner becomes a member without the record that damage has hidden at its owner.',
+    test: 'test/slave/migration/source-check.test.ts',
+    edits: [{ file: 'src/slave/migration/sender.ts', find: ' || !isSourceSound(grow)', replace: '' }],
+  },
+  {
+    name: 'backup-ends-unchecked',
+    rule: 'K5',
+    leavesOut: 'A backup ends without a record that damage has hidden, and passes for whole.',
+    test: 'test/slave/serving/backup/salvage.test.ts',
+    edits: [{ file: 'src/slave/storage/snapshot-check.ts', find: '    this.#compare();\n', replace: '' }],
+  },
+  {
+    name: 'salvage-begins-a-broken-collection',
+    rule: 'K6',
+    leavesOut: 'A collection that lacks a page is not left out, so the salvage fails.',
+    test: 'test/slave/serving/backup/salvage.test.ts',
+    edits: [
+      {
+        file: 'src/slave/serving/backup/salvage.ts',
+        find: 'if (this.#hasAllPages(record)) yield record;',
+        replace: 'yield record;',
+      },
+    ],
+  },
+  {
+    name: 'half-of-the-members-outvote',
+    rule: 'K7',
+    leavesOut: 'One of two replicas that differ is rebuilt from the other, which may be the wrong one.',
+    test: 'test/coordination/membership/damage.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/membership/digests.ts',
+        find: '2 * length > members',
+        replace: '2 * length >= members',
+      },
+    ],
+  },
+];
