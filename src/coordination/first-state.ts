@@ -25,10 +25,7 @@ const KEPT_STAGES: ReadonlySet<Stage> = new Set(['dead', 'draining']);
 
 export function init(journal: Journal, { now, wall }: Timed, policy: Policy = CALM_POLICY): State {
   const { clusterId, settings, configurations, level, lastNumber } = journal;
-  invariant(
-    configurations.length === settings.partitions,
-    'the journal has a configuration for each partition',
-  );
+  invariant(configurations.length === settings.partitions, 'each partition has a configuration');
   // Slaves in the journal may be alive. They have one full window to send a heartbeat.
   const { slaves, changes } = listed(journal);
   const view = { clusterId, epoch: lastNumber, settings, level, slaves: unheard(slaves), configurations };

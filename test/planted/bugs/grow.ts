@@ -33,7 +33,7 @@ export const grow: readonly Bug[] = [
       },
       {
         file: SENDER,
-        find: "  if (grow?.stage !== 'levelling') return;\n  const lack",
+        find: "  if (grow?.stage !== 'levelling' || !isSourceSound(grow)) return;\n  const lack",
         replace: "  if (grow === undefined || grow.stage === 'adopting') return;\n  const lack",
       },
     ],

@@ -70,11 +70,8 @@ export const stores: readonly Bug[] = [
       },
       {
         file: 'src/slave/storage/record.ts',
-        find: `  if (
-    bytes.length < HEAD_BYTES ||
-    checksum(bytes.subarray(4), checksum(storeKey)) !== bytes.readUInt32BE(0)
-  ) {`,
-        replace: '  if (bytes.length < HEAD_BYTES) {',
+        find: ' && checksum(bytes.subarray(4), checksum(storeKey)) === bytes.readUInt32BE(0);',
+        replace: ';',
       },
       {
         file: 'src/slave/storage/table-sum.ts',
@@ -106,10 +103,10 @@ export const stores: readonly Bug[] = [
     edits: [
       {
         file: RECOVERY,
-        find: `    if (sum.incarnation < incarnation) {
-      table.hasLeftovers = true;
-      return table;
-    }
+        find: `  if (sum.incarnation < incarnation) {
+    table.hasLeftovers = true;
+    return table;
+  }
 `,
         replace: '',
       },
