@@ -197,7 +197,9 @@ export class Leadership {
 
   /** Whether it leads on a sick machine, and will give way at its next look (U6). */
   mustResign(now: Instant): boolean {
-    return this.#resigning.isDue(this.#otherBesides, now) && this.#leading.isLeading;
+    const others = new Set(this.#callers.servers.map(([, { keeper }]) => keeper?.store));
+    const isDispensable = 2 * others.size > this.#options.company().servers;
+    return this.#resigning.isDue(this.#otherBesides, now) && this.#leading.isLeading && isDispensable;
   }
 
   get #otherBesides(): readonly (SlaveId | undefined)[] {
@@ -390,7 +392,7 @@ export class Leadership {
     const { kind, term } = question;
     if (kind === 'support') {
       const whom = this.#hearing.whom(now);
-      if (this.isHeard(now) || (whom !== undefined && whom !== server))
+      if (this.isHeard(now) || this.#resigning.isAbstaining(now) || (whom !== undefined && whom !== server))
         return answer({ kind: 'supported', term, isGiven: false, mark: own.durable });
       this.#hearing.supported(server, now);
     } else if (kind !== 'fetch' && term >= own.mark.term) this.#hearing.heard(server, now, this.#windowMs);
@@ -413,7 +415,7 @@ export class Leadership {
   /** Slaves that get no answer here, and should look elsewhere: another server leads, or they have waited since then. */
   waitingInVain(then: Instant, now: Instant): readonly LinkId[] {
     if (this.#leading.isLeading) return [];
-    const isElsewhere = this.leaderAt(now) !== undefined;
+    const isElsewhere = this.leaderAt(now) !== undefined || this.#resigning.isAbstaining(now);
     const isInVain = (link: LinkId, { since, clusterId }: Caller): boolean =>
       isElsewhere ||
       since <= after(then, this.#soonerMs(link)) ||

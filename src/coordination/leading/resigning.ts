@@ -13,6 +13,8 @@ const AGAIN_MS = 10_000;
 /** Far longer than an election by the others takes. A candidate's higher term would depose their leader. */
 const CAMPAIGN_DELAY_MS = 6_000;
 
+const ABSTAINING_MS = 3_000;
+
 /** A leader whose network is sound first completes the failover of its own slave. */
 const FAILOVER_MS = 2_000;
 
@@ -49,6 +51,14 @@ export class Resigning {
 
   resigned(now: Instant): void {
     this.#resignedAt = now;
+  }
+
+  /**
+   * Whether it has just resigned, and leaves the election to the others. It has the newest metadata log, which the winner would
+   * have to fetch over its network. Slaves must not wait here either.
+   */
+  isAbstaining(now: Instant): boolean {
+    return now < after(this.#resignedAt, ABSTAINING_MS);
   }
 
   /** How much later than its turn this server campaigns. */
