@@ -63,6 +63,8 @@ export class ControlNetwork {
   weather: Weather = CALM;
   /** A slave keeps a silent server while the others say that it leads, as in production. Otherwise links break more often. */
   asksFirst = false;
+  /** The server in a slave's own process, which it asks first when it has lost the leader. */
+  readonly beside = new Map<SlaveProcess, CoordinationProcess>();
   readonly #world: World;
   readonly #servers: readonly CoordinationProcess[];
   readonly #windowMs: number;
@@ -345,6 +347,8 @@ export class ControlNetwork {
     link.isOpenAtSlave = false;
     const { slave } = link;
     const { life } = slave.process;
+    const beside = this.beside.get(slave);
+    if (beside !== undefined && link.registeredAt !== undefined) this.#turnTo(slave, beside.name);
     slave.process.to(() => slave.feed({ kind: 'control-closed' }));
     this.#world.in(this.#world.between(50, 150), () => {
       if (slave.process.life === life) this.connect(slave);

@@ -59,13 +59,15 @@ export class SickCourse {
   /** To be called when the slaves have just started. */
   prepare(): void {
     const { control, slaves, servers } = this.#cluster;
+    this.#machines = machinesOf(this.#cluster);
     control.asksFirst = true;
+    for (const { slave, server } of this.#machines)
+      if (server !== undefined) control.beside.set(slave, server);
     for (const { process } of [...slaves.values(), ...servers]) process.clock.synchronize();
   }
 
   *go(sicknesses: readonly Sickness[]): Generator<Leg, void> {
     const cluster = this.#cluster;
-    this.#machines = machinesOf(cluster);
     yield* this.#heal('the start');
     this.#writers = writersIn(cluster);
     for (const name of DATED) this.#workload.ask(['SET', name, name, 'PX', `${LIFE_MS}`]);
