@@ -462,5 +462,5 @@ function believesDamage({ directory, state }: SlaveProcess): boolean {
     return false;
   if (damaged.store === 'log') return true;
   const table = state.replicas[partitionOfKey(damaged.key)]?.table;
-  return table !== undefined && !table.hasLeftovers;
+  return table !== undefined && !table.hasLeftovers && !table.isDamaged;
 }

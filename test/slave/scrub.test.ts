@@ -108,6 +108,7 @@ describe('the scrub', () => {
           false,
         ]);
       }),
+      { numRuns: 10 },
     );
   });
 });

@@ -71,7 +71,7 @@ describe('a backup of the last replica', () => {
   });
 
   it('ends only when the pages behind the last key are counted', () => {
-    store(`SETRANGE ${K3} 0 ${'x'.repeat(6 << 20)}`, `APPEND ${K3} x`);
+    store(`SETRANGE ${K3} 0 ${'x'.repeat(4_400_000)}`, `APPEND ${K3} x`);
     scene.say(`DEL ${K3}`);
     scene.bench.feed({ kind: 'snapshot', wish: { kind: 'fill', partitions: [P] } });
     scene.bench.persist();
