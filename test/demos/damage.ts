@@ -45,12 +45,15 @@ const KINDS = ['flip', 'zero-page', 'flip', 'cut'] as const;
 
 let damages = 0;
 
-/** In the record of some job; undefined before the first checkpoint. */
-function damageFor({ dir }: PiazzaServer): Damage | undefined {
+/** In the record of some job, and in its older versions, which look the same. None before the first checkpoint. */
+function damagesFor({ dir }: PiazzaServer): readonly Damage[] {
   const places = [...readFileSync(join(dir, TABLES), 'latin1').matchAll(JOB_KEY)];
-  const offset = places[Math.floor(Math.random() * places.length)]?.index;
+  const chosen = places[Math.floor(Math.random() * places.length)]?.[0];
   const kind = KINDS[damages % KINDS.length] ?? 'flip';
-  return offset === undefined ? undefined : { kind, file: TABLES, offset, detail: 0 };
+  const all = places
+    .filter(([key]) => key === chosen)
+    .map(({ index: offset }): Damage => ({ kind, file: TABLES, offset, detail: 0 }));
+  return kind === 'cut' ? all.slice(0, 1) : all;
 }
 
 async function restartIfEnded(server: PiazzaServer): Promise<void> {
@@ -78,11 +81,11 @@ async function strike(servers: readonly PiazzaServer[], progress: string): Promi
   for (let dueMs = began; !isNoticed() || !(await areSafe(servers)); await pause(LOOK_MS)) {
     if (passedMs() > began + HEAL_MS) throw new Error(`${victim.host} has not healed within ${HEAL_MS} ms`);
     await restartIfEnded(victim);
-    const damage =
-      passedMs() >= dueMs && (await areSafe(servers)) && !isNoticed() ? damageFor(victim) : undefined;
-    if (damage === undefined) continue;
-    tell(`  ${damageText(damage)}`);
-    inflict(victim.dir, damage);
+    const isDue = passedMs() >= dueMs && (await areSafe(servers)) && !isNoticed();
+    const some = isDue ? damagesFor(victim) : [];
+    if (some[0] === undefined) continue;
+    tell(`  ${damageText(some[0])}${some.length > 1 ? `, and ${some.length - 1} more places` : ''}`);
+    for (const damage of some) inflict(victim.dir, damage);
     dueMs = passedMs() + NOTICE_MS;
   }
   damages += 1;

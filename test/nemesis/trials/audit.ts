@@ -5,7 +5,15 @@ import { join } from 'node:path';
 import { newReader } from '../../../src/client/cli/backup/dump-file.ts';
 import { pause } from '../../support/processes/program.ts';
 import type { Server } from '../server.ts';
-import { type Content, ELEMENT, elementOf, keyTypes, numbersOf, textsIn } from './ledger-keys.ts';
+import {
+  type Content,
+  ELEMENT,
+  elementOf,
+  keyTypes,
+  numbersOf,
+  roundedExpiry,
+  textsIn,
+} from './ledger-keys.ts';
 import { contentsOf, type Entry, isPresent, type Ledger, type Reading } from './ledger.ts';
 import type { Machines } from './machines.ts';
 import { insist } from './pipeline.ts';
@@ -104,7 +112,7 @@ export function auditBackup({ entries }: Ledger, dumped: ReadonlyMap<string, Dum
 /** Of a collection only the elements are compared, which stand in its record as they are. */
 function isDumpOf({ key, type }: Entry, content: Content, dumped: Dumped | undefined): boolean {
   if (dumped === undefined || !isPresent(content)) return dumped === undefined && !isPresent(content);
-  if (dumped.expiresAt !== content.expiresAt) return false;
+  if (roundedExpiry(dumped.expiresAt ?? 0) !== (content.expiresAt ?? 0)) return false;
   const numbers = numbersOf(content);
   if (type === 'string' || type === 'counter') return dumped.value === keyTypes[type].texts(key, numbers)[0];
   const elements = [...new Set(dumped.value.match(ELEMENT))].sort();

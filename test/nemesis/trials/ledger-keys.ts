@@ -24,6 +24,13 @@ export interface KeyType {
   order?(texts: readonly string[]): readonly string[];
 }
 
+/** A partition's clock runs a little ahead after a failover, and the instants that it tells move with it. */
+const EXPIRY_GRAIN_MS = 20_000;
+
+/** What is not an instant stays as it is. */
+export const roundedExpiry = (ms: number): number =>
+  ms > 0 ? Math.round(ms / EXPIRY_GRAIN_MS) * EXPIRY_GRAIN_MS : ms;
+
 const STEP = 1_000_000;
 
 export const elementOf = (key: string, number: number): string => `<${key}#${`${number}`.padStart(6, '0')}>`;

@@ -12,6 +12,7 @@ import {
   type KeyType,
   keyTypes,
   numbersOf,
+  roundedExpiry,
   textsIn,
   TYPE_NAMES,
   type TypeName,
@@ -122,7 +123,7 @@ export class Ledger {
   }
 
   #expiry({ key, content }: Entry): Change {
-    const expiresAt = Date.now() + DAY_MS + below(this.#random, DAY_MS);
+    const expiresAt = roundedExpiry(Date.now() + DAY_MS + below(this.#random, DAY_MS));
     return { command: ['PEXPIREAT', key, `${expiresAt}`], content: { ...content, expiresAt } };
   }
 
@@ -175,7 +176,7 @@ const deletion = ({ key, content: { to } }: Entry): Change => ({
 
 function foundText({ type }: Entry, value: Answer, expiry: Answer): string {
   const { order = (texts) => texts }: KeyType = keyTypes[type];
-  return `${order(textsIn(value)).join(' ') || 'nothing'}, expiry ${expiry}`;
+  return `${order(textsIn(value)).join(' ') || 'nothing'}, expiry ${roundedExpiry(Number(expiry))}`;
 }
 
 const dueText = ({ key, type }: Entry, content: Content): string =>
