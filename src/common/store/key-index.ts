@@ -34,7 +34,7 @@ export class KeyIndex {
   readonly #factors: Int32Array;
   readonly #bytesMax: number;
   #shards: (Shard | undefined)[] | undefined = [];
-  #bytes = 0;
+  #bytes = SLOT_BYTES * SLOTS_MIN * 2 ** SHARD_BITS;
   /** The hash of the key that was last looked for. */
   readonly #hash = new Int32Array(LANES);
 
@@ -44,6 +44,7 @@ export class KeyIndex {
       random.readInt32LE(4 * index),
     );
     this.#bytesMax = bytesMax;
+    if (this.#bytes > bytesMax) this.drop();
   }
 
   /** Then it knows nothing any more. */

@@ -47,7 +47,8 @@ describe('the index of keys', () => {
   });
 
   it('is dropped when it outgrows its memory, and then contradicts nothing', () => {
-    const index = indexOf(1, 1_024);
+    const index = indexOf(1, 70_000);
+    expect(index.isDropped).to.equal(false);
     for (let number = 0; number < 5_000; number += 1) index.set(bytes(`${number}`), 0);
     expect([index.isDropped, index.agrees(bytes('1'), undefined)]).to.deep.equal([true, true]);
   });

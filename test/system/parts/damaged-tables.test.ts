@@ -88,6 +88,20 @@ describe('the file of the tables', () => {
     }
   }
 
+  for (const step of [-4, 4]) {
+    it(`calls no key absent after a key in a branch has moved by ${step}, without an index`, async () => {
+      const { tables } = await filled({ indexBytesMax: 0 });
+      const bytes = readFileSync(path);
+      const twice = NAMES.find((name) => bytes.indexOf(name) !== bytes.lastIndexOf(name)) ?? '';
+      const inBranch = [bytes.indexOf(twice), bytes.lastIndexOf(twice)].find(
+        (at) => bytes[at - (at % PAGE_BYTES) + 18] === 1,
+      );
+      const number = Number(twice.slice(4));
+      overwrite(path, inBranch ?? 0, Buffer.from(`key-${number + step}`));
+      expect(() => tables.get(Buffer.from(`key-${number + step / 2}`))).to.throw(BrokenStore, 'out of order');
+    });
+  }
+
   it('does not give an old value, or a deleted key, from an old version of a page', async () => {
     const { tables } = await filled();
     const old = readFileSync(path).subarray(pageAt(), pageAt() + PAGE_BYTES);

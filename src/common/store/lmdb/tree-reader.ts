@@ -44,11 +44,14 @@ export class TreeReader {
   /** The record of a key, or if it has none, those of its page on both sides of it. */
   around(key: Buffer): { readonly value?: Buffer; readonly neighbours: readonly StoredRecord[] } {
     if (this.#tree.depth === 0) return { neighbours: [] };
-    let page = this.#page(this.#root);
-    while (!page.isLeaf) page = this.#page(page.childAt(page.indexFor(key)));
+    const page = this.#leafFor(key, false);
     const index = page.indexFor(key);
     if (index < page.count && page.compare(index, key) === 0)
       return { value: valueOf(this.#version, { page, index }), neighbours: [] };
+    // A damaged key in a branch leads to the leaf beside the right one, whose keys then break its bounds.
+    const { low, high } = page.ref;
+    if (index === 0 && low !== undefined) this.#leafFor(low, true);
+    if (index === page.count && high !== undefined) this.#leafFor(high, false);
     const neighbours = [index - 1, index]
       .filter((at) => at >= 0 && at < page.count)
       .map((at) => ({ key: page.keyAt(at), value: valueOf(this.#version, { page, index: at }) }));
@@ -73,6 +76,17 @@ export class TreeReader {
 
   get #root(): PageRef {
     return { number: this.#tree.root, height: this.#tree.depth };
+  }
+
+  /** `isBelow`: the one for the keys just below it. */
+  #leafFor(key: Buffer, isBelow: boolean): Page {
+    let page = this.#page(this.#root);
+    while (!page.isLeaf) {
+      const index = page.indexFor(key);
+      const isBound = isBelow && index > 0 && page.compare(index, key) === 0;
+      page = this.#page(page.childAt(isBound ? index - 1 : index));
+    }
+    return page;
   }
 
   #found(search: Search): Iterable<Found> {
