@@ -269,6 +269,7 @@ const fromSlave = union<FromSlave>({
     systemWallMs: wallMs,
     diskMs: optional(ms),
     links: perSlave(record<LinkDelay>({ slave, delayMs: ms })),
+    lagMs: optional(ms),
     isUnanswered: optional(flag),
   },
   vetoing: { isOn: flag },

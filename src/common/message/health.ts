@@ -18,6 +18,8 @@ export interface HealthReport {
   readonly diskMs?: number | undefined;
   /** The links that were measured lately. */
   readonly links: readonly LinkDelay[];
+  /** The longest stall of its event loop since the last report. */
+  readonly lagMs?: number | undefined;
   /** Answers to its heartbeats do not arrive. */
   readonly isUnanswered?: boolean | undefined;
 }

@@ -95,12 +95,16 @@ const SILENT_BEATS = 2;
 const recentLagMs = ({ lag }: Signs, now: Instant): number =>
   lag.ms * 2 ** ((lag.at - now) / LAG_HALF_LIFE_MS);
 
+export function noteLag(signs: Signs, ms: number, now: Instant): void {
+  if (ms >= recentLagMs(signs, now)) signs.lag = { ms, at: now };
+}
+
 export function noteBeat(signs: Signs, beat: Heartbeat, heartbeatMs: number, now: Instant): void {
   if (beat.loopCounter !== signs.loop.counter) signs.loop = { counter: beat.loopCounter, since: now };
   const stillMs = now - signs.loop.since;
   const isStill = stillMs > STILL_BEATS * heartbeatMs;
   const ms = Math.max(beat.loopLagMs, isStill ? stillMs : 0, beat.isBusy === true ? LAG_HALF_LIFE_MS : 0);
-  if (ms >= recentLagMs(signs, now)) signs.lag = { ms, at: now };
+  noteLag(signs, ms, now);
   signs.beatAt = now;
   signs.isHung = beat.commitHung;
 }

@@ -14,7 +14,7 @@ import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { slaveChange } from '../journal.ts';
 import { note, setRecord, settingsOf, type State } from '../state.ts';
 import { hearClock, isClockWrong } from './clocks.ts';
-import { lagMsOf, MEASURED, type Measured, noteBeat, type Signs, signsOf } from './signs.ts';
+import { lagMsOf, type Measured, MEASURED, noteBeat, noteLag, type Signs, signsOf } from './signs.ts';
 import { type Observed, Symptoms } from './symptoms.ts';
 
 const JUDGED_EVERY_MS = 100;
@@ -41,6 +41,7 @@ export function onHealth(state: State, slave: SlaveId, report: HealthReport): vo
   const signs = signsOf(state.sicknesses, record);
   signs.report = report;
   signs.reportedAt = state.now;
+  noteLag(signs, report.lagMs ?? 0, state.now);
   hearClock(state, record, report);
 }
 

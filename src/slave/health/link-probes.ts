@@ -4,7 +4,7 @@
  * A delay counts from the link's fastest round trip, so distance is none. The worst of three signs counts:
  *
  *     a stall      the mean of the last probes is high; one without an answer counts with its age
- *     losses       several probes of the last seconds, one after the other, had to be sent again
+ *     losses       several probes of the last seconds had to be sent again, and one just now
  *     no link      it cannot be opened
  */
 import type { Instant } from '../../common/time.ts';
@@ -69,7 +69,8 @@ export class LinkProbes {
     const fastestMs = answered.length === 0 ? 0 : Math.min(...answered);
     const recent = [...answered, ...ages].slice(-Math.max(RECENT, ages.length));
     const meanMs = recent.reduce((sum, ms) => sum + Math.max(0, ms - fastestMs), 0) / recent.length;
-    return Math.max(meanMs, LOSS_SHARE * ((this.#waitsMs[LOSSES - 1] ?? 0) - fastestMs));
+    const lossMs = Math.min(this.#waitsMs[LOSSES - 1] ?? 0, Math.max(...recent));
+    return Math.max(meanMs, LOSS_SHARE * (lossMs - fastestMs));
   }
 
   /** The longest first. Probes that have waited for the same packet count once. */

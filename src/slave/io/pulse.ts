@@ -13,6 +13,8 @@ import { traits } from '../../common/replication.ts';
 import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
 import type { ClusterSettings, Member } from '../../common/view.ts';
 import { type HeartbeatSender, type Pace, startHeartbeats } from './heartbeat-sender.ts';
+import type { HealthReport } from '../../common/message/health.ts';
+import { LoopDelay } from '../health/io/loop-delay.ts';
 
 export interface PulseOptions {
   readonly self: Member;
@@ -39,6 +41,7 @@ const LOOKS_FOR_ELECTIONS = 4;
 /** For the work of a turn that has no limit of its own, such as a command on many millions of elements. */
 const TURN_MS_BESIDE = 25_000;
 
+/** A few lost datagrams do not explain so many windows without an answer. */
 const UNANSWERED_WINDOWS = 3;
 
 const paceOf = ({
@@ -59,6 +62,7 @@ export class Pulse {
   #sender: HeartbeatSender | undefined;
   #registeredAt = now();
   #windowMs = Infinity;
+  readonly #loopDelay = new LoopDelay();
 
   constructor(options: PulseOptions) {
     this.#options = options;
@@ -76,9 +80,10 @@ export class Pulse {
     return agoMs === Infinity ? this.#registeredAt : later(this.#registeredAt, after(now(), -agoMs));
   }
 
-  /** Whether answers to heartbeats have been missing for longer than a few lost ones explain. */
-  get isUnanswered(): boolean {
-    return now() > after(this.answeredAt, UNANSWERED_WINDOWS * this.#windowMs);
+  /** Adds what the state machine cannot measure. */
+  completed(report: HealthReport): HealthReport {
+    const isUnanswered = now() > after(this.answeredAt, UNANSWERED_WINDOWS * this.#windowMs);
+    return { isUnanswered, lagMs: this.#loopDelay.take(report.links.length > 0), ...report };
   }
 
   /** When the main loop was last found busy (B1). */
@@ -111,6 +116,7 @@ export class Pulse {
   async stop(): Promise<void> {
     const sender = this.#sender;
     this.#sender = undefined;
+    this.#loopDelay.take(false);
     await sender?.stop();
   }
 }

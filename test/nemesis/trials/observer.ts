@@ -43,6 +43,8 @@ export class Observer {
     for (const slave of status.slaves) {
       const [server] = this.#machines.namedIn(slave.address);
       if (slave.sick !== undefined) this.blamed.add(`${server?.id} ${slave.sick}`);
+      // Where no packet gets through in one direction, nothing tells it from a dead machine.
+      else if (slave.state === 'dead') this.blamed.add(`${server?.id} dead`);
     }
   }
 

@@ -1,0 +1,32 @@
+/**
+ * The longest stall of the event loop between two health reports. Heartbeats have only a sample, and miss most short ones.
+ * Node's `monitorEventLoopDelay` misses the stall that follows each reset.
+ */
+import { now } from '../../../common/io/clock.ts';
+
+const LOOK_EVERY_MS = 25;
+
+export class LoopDelay {
+  #timer: NodeJS.Timeout | undefined;
+  #lookedAt = now();
+  #longestMs = 0;
+
+  /** `isWanted`: whether to go on measuring, which wakes the loop. */
+  take(isWanted: boolean): number {
+    if (this.#timer !== undefined) this.#look();
+    const ms = this.#longestMs;
+    this.#longestMs = 0;
+    this.#lookedAt = now();
+    if (isWanted) this.#timer ??= setInterval(() => this.#look(), LOOK_EVERY_MS).unref();
+    else {
+      clearInterval(this.#timer);
+      this.#timer = undefined;
+    }
+    return ms;
+  }
+
+  #look(): void {
+    this.#longestMs = Math.max(this.#longestMs, now() - this.#lookedAt - LOOK_EVERY_MS);
+    this.#lookedAt = now();
+  }
+}
