@@ -63,6 +63,8 @@ export function orderRebuild(state: State, link: LinkId): void {
 function sendAway(state: State, session: Session): void {
   const { slave, store, link } = session;
   state.failedStores.add(store);
+  // Its log will not be there to be the best one, so it must not stand in for the answer of another member (F10).
+  for (const { answers } of state.fences.values()) answers.delete(slave);
   note(state, 'rebuilding', `${slave} sets its damaged data aside, and is rebuilt from other replicas`, {
     slave,
   });

@@ -220,8 +220,9 @@ function resultOf(state: State, partition: Partition): Configuration | undefined
   const round = state.fences.get(partition);
   if (round === undefined) return undefined;
   const effective = effectiveOf(configurationAt(state, partition), round.answers);
+  // A slave may have answered, and have returned with an empty store since.
   const full = effective.members.filter(
-    ({ slave, store }) => round.answers.get(slave)?.store === store && isAlive(state, slave),
+    ({ slave, store }) => round.answers.get(slave)?.store === store && isAwaited(state, { slave, store }),
   );
   if (full.length === 0) return undefined;
   const members = chooseMembers(full, round.intention);

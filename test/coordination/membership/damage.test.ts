@@ -2,10 +2,11 @@
 import { expect } from 'chai';
 
 import { epoch, type Partition, partition, slaveId } from '../../../src/common/ids.ts';
+import type { FromSlave } from '../../../src/common/message/control.ts';
 import type { ClusterSettings } from '../../../src/common/view.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
 import { type CoordinatorBench, founded, obey, running } from '../../support/fakes/coordinator-bench.ts';
-import { P, SETTINGS } from '../../support/fakes/slave-bench.ts';
+import { P, SETTINGS, storeOf } from '../../support/fakes/slave-bench.ts';
 
 const THREE: ClusterSettings = { ...SETTINGS, partitions: 1, replicas: 3 };
 
@@ -39,6 +40,27 @@ describe('a damaged slave', () => {
       expect([bench.stageOf('b'), rebuilt(bench), bench.sent('b', 'buried')]).to.deep.equal(['dead', '', []]);
       bench.persist();
       expect([rebuilt(bench), bench.journal.failedStores.length]).to.deep.equal(['b', 1]);
+    });
+
+  const endings: Readonly<Record<string, FromSlave>> = {
+    rebuilt: { kind: 'damaged', partitions: [P], why },
+    'started on a new disk': { kind: 'failed', why },
+  };
+
+  for (const [name, message] of Object.entries(endings))
+    it(`is not chosen by a fence that it has answered before it was ${name}`, () => {
+      const { bench } = founded('abc', THREE);
+      bench.kill('c');
+      bench.persist();
+      bench.answers('a');
+      bench.says('a', message);
+      bench.persist();
+      bench.reboot('a');
+      bench.register('a', { store: storeOf('z') });
+      bench.persist();
+      bench.answers('b');
+      bench.persist();
+      expect(bench.members).to.equal('b');
     });
 
   it('hears the order again if it registers again', () => {

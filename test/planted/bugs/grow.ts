@@ -155,7 +155,7 @@ export const grow: readonly Bug[] = [
       },
       {
         file: FENCING,
-        find: 'round.answers.get(slave)?.store === store && isAlive(state, slave)',
+        find: 'round.answers.get(slave)?.store === store && isAwaited(state, { slave, store })',
         replace: 'round.answers.has(slave) && isAlive(state, slave)',
       },
       {
