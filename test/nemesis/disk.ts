@@ -5,10 +5,13 @@
  * Mounts are made inside the namespaces of room.ts and end with them.
  */
 import { mkdirSync } from 'node:fs';
-import { open, rm, statfs, truncate } from 'node:fs/promises';
+import { appendFile, open, rm, statfs, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { toolOutput } from '../support/processes/tools.ts';
+import { codeOf } from '../../src/common/util/thrown.ts';
+
+const LAST_BYTES = 8 << 20;
 
 export type DiskKind = 'plain' | 'tmpfs' | 'xfs' | 'ext4';
 
@@ -67,8 +70,13 @@ export class Disk {
   async fill(leaveBytes: number): Promise<() => Promise<void>> {
     const path = join(this.#mountPoint, 'ballast');
     const { bavail, bsize } = await statfs(this.#mountPoint);
-    const bytes = bavail * bsize - leaveBytes;
+    // A server that writes meanwhile takes some of the last room, and then `fallocate` would take nothing.
+    const bytes = bavail * bsize - Math.max(leaveBytes, LAST_BYTES);
     if (bytes > 0) await toolOutput('fallocate', ['--length', `${bytes}`, path]);
+    if (leaveBytes < LAST_BYTES)
+      await appendFile(path, Buffer.alloc(LAST_BYTES - leaveBytes)).catch((error: unknown) => {
+        if (codeOf(error) !== 'ENOSPC') throw error;
+      });
     return () => rm(path, { force: true });
   }
 }
