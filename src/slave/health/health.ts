@@ -13,8 +13,9 @@ export interface Health {
   reportedAt: Instant;
   /** Whether the view names a sick slave that is alive. */
   isAnySick: boolean;
-  /** Since when a failover is to be expected (`patience.ts`). */
-  troubleSince: Instant | undefined;
+  /** The first and the last sign of the latest failover (`patience.ts`). */
+  troubleSince: Instant;
+  troubleAt: Instant;
 }
 
 export const newHealth = (): Health => ({
@@ -24,5 +25,6 @@ export const newHealth = (): Health => ({
   probedAt: LONG_AGO,
   reportedAt: LONG_AGO,
   isAnySick: false,
-  troubleSince: undefined,
+  troubleSince: LONG_AGO,
+  troubleAt: LONG_AGO,
 });

@@ -32,9 +32,12 @@ export const hasRoomElsewhere = ({ host }: State, { slaves }: View): boolean =>
 export function extendDeadlines(state: State): void {
   const { health, host, view } = state;
   if (view?.settings.membersMin === undefined) return;
-  health.troubleSince = isFailingOver(state, view) ? (health.troubleSince ?? host.now) : undefined;
-  if (health.troubleSince !== undefined && host.now < after(health.troubleSince, host.requestTimeoutMs))
-    host.busy.noteBacklog(host.now);
+  const { now, requestTimeoutMs } = host;
+  if (!isFailingOver(state, view)) return;
+  // Signs that come and go are one failover, or no request would ever be overdue.
+  if (now >= after(health.troubleAt, requestTimeoutMs)) health.troubleSince = now;
+  health.troubleAt = now;
+  if (now < after(health.troubleSince, requestTimeoutMs)) host.busy.noteBacklog(now);
 }
 
 function isFailingOver({ health, host, isRegistered }: State, view: View): boolean {

@@ -88,8 +88,8 @@ export const sickness: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/health/patience.ts',
-        find: '(health.troubleSince ?? host.now)',
-        replace: 'host.now',
+        find: 'now < after(health.troubleSince, requestTimeoutMs)',
+        replace: 'true',
       },
     ],
   },
