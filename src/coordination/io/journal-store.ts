@@ -18,7 +18,13 @@ import { JOURNAL_CHECK_MS, type OwnDirectory, takeDirectory } from '../../common
 import { Keeper, KEEPER_KEYS } from '../../common/journal/keeper.ts';
 import type { DurableStore } from '../../common/store/io/durable-store.ts';
 import { openDiskStore } from '../../common/store/io/disk-store.ts';
-import { finishSettingAside, hasSetAside, isDamage, setAside } from '../../common/store/io/set-aside.ts';
+import {
+  deleteOlderSetAside,
+  finishSettingAside,
+  hasSetAside,
+  isDamage,
+  setAside,
+} from '../../common/store/io/set-aside.ts';
 import { LaterFormat } from '../../common/store/format.ts';
 import { type Change, type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { type Replication, REPLICATIONS } from '../../common/replication.ts';
@@ -84,6 +90,8 @@ export async function openJournal(options: JournalOptions): Promise<JournalDirec
       `the metadata log in ${dir} is damaged (${cause.message}). It was moved to ${setAside(dir)}, ` +
         'and this server recovers it from the other voters',
     );
+    // An outdated metadata log must never be used again (I2).
+    await deleteOlderSetAside(dir);
     return openAt(dir, options);
   }
 }

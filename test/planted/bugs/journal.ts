@@ -175,7 +175,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: 'if (this.isHeard(now) || (whom !== undefined && whom !== server))',
+        find: 'if (this.isHeard(now) || this.#resigning.isAbstaining(now) || (whom !== undefined && whom !== server))',
         replace: 'if (term < 0)',
       },
     ],

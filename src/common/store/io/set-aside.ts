@@ -74,7 +74,7 @@ function move(dir: string): string {
   return folder;
 }
 
-/** Only when the cluster is known to have all its data elsewhere. The newest stays, for whoever looks for the cause. */
+/** Only when they cannot be the last copy of anything. The newest stays, for whoever looks for the cause. */
 export async function deleteOlderSetAside(dir: string): Promise<void> {
   for (const number of numbersIn(dir).slice(0, -1)) await rm(folderOf(dir, number), { recursive: true });
 }
