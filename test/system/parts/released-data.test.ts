@@ -10,8 +10,11 @@
  *     format-6    commit 9cc481a: long keys, and long answers that are kept
  *     format-7    commit 20deb18: one `piazza-server`, beside a dump that it has loaded, of which a key was deleted since
  *     format-8    commit 60165cd: streams with groups, fields with expiry times, strings on pages, and a `maxmemory`
- *     format-9    commit dcd115b2: one `piazza-server` with all types, in one record and on pages
- *     moving-9    commit dcd115b2: one `piazza-server` during `move-in`, the spool, and a dump of the source at the spool's end
+ *
+ * Commit dcd115b2 has format 8, too:
+ *
+ *     format-8-server    one `piazza-server` with all types, in one record and on pages
+ *     format-8-moving    one `piazza-server` during `move-in`, the spool, and a dump of the source at the spool's end
  */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -26,6 +29,9 @@ import { describeWith, redis7, startServer } from '../../support/processes/real-
 import { toolOutput } from '../../support/processes/tools.ts';
 
 const FIXTURES = 'test/fixtures';
+
+/** It is in the middle of a move, and has a test of its own. */
+const MOVING = 'format-8-moving.tar.gz';
 
 const numbered = Array.from({ length: 60 }, (_, index) => index + 1);
 
@@ -200,7 +206,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-6.tar.gz': [checkLarge, checkLong, checkDatabase],
   'format-7.tar.gz': [checkDatabase],
   'format-8.tar.gz': [checkLevel5],
-  'format-9.tar.gz': [checkLevel5, checkCollections, checkDatabase],
+  'format-8-server.tar.gz': [checkLevel5, checkCollections, checkDatabase],
 };
 
 /** Answers are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */
@@ -251,7 +257,9 @@ describe('data of a released version', function () {
       now: () => programs.map(({ tail }) => tail).join('\n'),
     });
 
-  for (const archive of readdirSync(FIXTURES).filter((name) => name.startsWith('format-'))) {
+  for (const archive of readdirSync(FIXTURES).filter(
+    (name) => name.startsWith('format-') && name !== MOVING,
+  )) {
     it(`is whole: ${archive}`, async () => {
       const redis = await open(archive);
       const names = Object.keys(VALUES);
@@ -268,7 +276,7 @@ describe('data of a released version', function () {
   describeWith(redis7(), 'in the middle of a move', (program) => {
     // The source has counted `moved` to 3, and then set `late`. The last two writes are only in the spool.
     it('goes on from its marks, applies nothing twice, and is cut over', async () => {
-      const redis = await open('moving-9.tar.gz');
+      const redis = await open(MOVING);
       await untilKeysAnswer(redis, ['plain']);
       const [id] = (await redis.call('PIAZZA', 'MOVE')) as string[];
       expect(await redis.mget('moved', 'late')).to.deep.equal(['2', null]);
