@@ -1,5 +1,5 @@
 /**
- * `npm run planted -- [--only NAME] [--seeds 300] [--first 1]`: is each planted bug found?
+ * `npm run planted -- [--only NAME] [--seeds 300] [--first 1] [--minutes 4] [--children 2]`: is each planted bug found?
  *
  *     for each bug:   a private copy with the bug   ─► seeds 1, 2, 3 … until somebody complains, or its test
  *                     the same without the bug      ─► must pass: else it was not the bug that was found
