@@ -5,6 +5,7 @@
  *
  * `--shiviz FILE [--partition 13] [--from 3500 --to 6000]` draws a run as a space-time diagram (`space-time.ts`).
  * `--sick [--sickness slow-disk,clone]` makes one machine after the other sick, in place of the usual faults (`sick/course.ts`).
+ * `--sequel power-failure` says what follows damage there.
  * `--troubled 20000` makes the trouble last for so many milliseconds, for more seeds in the same time.
  * `--story` tells each run; `--shrink` looks for a shorter plan that fails too, and tells that one; `--twice`
  * runs each seed twice and compares. What a run never reached it has not tested: with forty seeds or more,
@@ -17,7 +18,7 @@ import { REPLICATIONS } from '../../src/common/replication.ts';
 import { addCoverage, type Coverage, neverHappened, newCoverage } from './coverage.ts';
 import { type Choice, faultsNamed, type Plan, planOf } from './plan.ts';
 import { shrunk } from './shrink.ts';
-import { sicknessesNamed, type Situation, SITUATIONS } from './sick/kinds.ts';
+import { SEQUELS, sicknessesNamed, type Situation, SITUATIONS } from './sick/kinds.ts';
 import { sickPlanOf } from './sick/plan.ts';
 import { type Frame, SpaceTime } from './space-time.ts';
 import { storyOf } from './story.ts';
@@ -39,6 +40,7 @@ const { values } = parseArgs({
     faults: { type: 'string' },
     sick: { type: 'boolean', default: false },
     sickness: { type: 'string' },
+    sequel: { type: 'string' },
     troubled: { type: 'string' },
     shiviz: { type: 'string' },
     partition: { type: 'string' },
@@ -62,6 +64,7 @@ const choice: Choice = {
 };
 
 const sicknesses = sicknessesNamed(values.sickness);
+const sequel = SEQUELS.find((name) => name === values.sequel);
 const isSick = values.sick || sicknesses !== undefined;
 
 const frame: Frame = {
@@ -83,7 +86,7 @@ interface Sum {
 }
 
 function run(seed: number, sum: Sum): void {
-  const plan = isSick ? sickPlanOf(seed, { ...choice, sicknesses }) : planOf(seed, choice);
+  const plan = isSick ? sickPlanOf(seed, { ...choice, sicknesses, sequel }) : planOf(seed, choice);
   const spaceTime = values.shiviz === undefined ? undefined : new SpaceTime(frame);
   const outcome = attempt(plan, spaceTime);
   if (spaceTime !== undefined) writeFileSync(values.shiviz ?? '', `${spaceTime.lines.join('\n')}\n`);
@@ -115,7 +118,16 @@ function tellShrunk(plan: Plan): void {
 /** What was not left to the seed must not be there, either. */
 function optionsText(): string {
   const { replication, servers, slaves, replicas, partitions, faults, sickness } = values;
-  const given = Object.entries({ replication, servers, slaves, replicas, partitions, faults, sickness });
+  const given = Object.entries({
+    replication,
+    servers,
+    slaves,
+    replicas,
+    partitions,
+    faults,
+    sickness,
+    sequel,
+  });
   return given.map(([name, value]) => (value === undefined ? '' : ` --${name} ${value}`)).join('');
 }
 

@@ -75,7 +75,7 @@ export class SickCourse {
     for (const writer of this.#writers) writer.isStopped = true;
   }
 
-  *#suffer({ kind, role, ms }: Sickness): Generator<Leg, void> {
+  *#suffer({ kind, role, ms, sequel }: Sickness): Generator<Leg, void> {
     const [cluster, workload] = [this.#cluster, this.#workload];
     const { world } = cluster;
     yield { until: world.now + RATE_MS + world.between(0, 2_000) };
@@ -90,7 +90,15 @@ export class SickCourse {
     const served = this.#writers.filter(({ gateway }) => !sick.processes.includes(gateway.process));
     const rates = served.map((writer) => writer.countIn(RATE_MS));
     const since = world.now;
-    const onset = ONSETS[kind]({ cluster, workload, sick, others, ms, note: (one) => this.#note(one) });
+    const onset = ONSETS[kind]({
+      cluster,
+      workload,
+      sick,
+      others,
+      ms,
+      sequel,
+      note: (one) => this.#note(one),
+    });
     const watched = { what, since, sick, served, isMember: true, returns: 0, ...onset };
     const check = (): void => this.#check(watched);
     yield* this.#watch(Math.min(ms, RATE_AFTER_MS), check);

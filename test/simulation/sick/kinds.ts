@@ -29,11 +29,16 @@ export const SICKNESSES = Object.keys(SICKNESS_MS) as readonly SicknessKind[]; /
 /** A follower does not lead either, if there is such a machine. */
 export const ROLES = ['owner', 'leader', 'follower'] as const;
 
+/** What follows damage. */
+export const SEQUELS = ['none', 'reads', 'power-failure', 'crash-of-another'] as const;
+
 export interface Sickness {
   readonly kind: SicknessKind;
   /** What the machine is when it begins. */
   readonly role: (typeof ROLES)[number];
   readonly ms: number;
+  /** Undefined: that is left to chance. */
+  readonly sequel?: (typeof SEQUELS)[number] | undefined;
 }
 
 /** What happens besides, or in which way. */

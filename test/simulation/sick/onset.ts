@@ -6,7 +6,7 @@ import { strike } from '../faults.ts';
 import { type Loss, PacketLoss } from '../packet-loss.ts';
 import type { Workload } from '../workload.ts';
 import { Clone } from './clone.ts';
-import type { SicknessKind, Situation } from './kinds.ts';
+import { SEQUELS, type Sickness, type SicknessKind, type Situation } from './kinds.ts';
 import type { Machine } from './machine.ts';
 
 const SLOW_DISK_MS = 200;
@@ -18,12 +18,11 @@ const YEAR_MS = 365 * 24 * HOUR_MS;
 /** How long a machine that is started again is away. */
 const RESTART_MS = { least: 20, most: 900 };
 
-export interface Case {
+export interface Case extends Pick<Sickness, 'ms' | 'sequel'> {
   readonly cluster: Cluster;
   readonly workload: Workload;
   readonly sick: Machine;
   readonly others: readonly Machine[];
-  readonly ms: number;
   /** Counts it, and puts it into the story. */
   note(situation: Situation): void;
 }
@@ -106,7 +105,7 @@ function damageTable({ cluster, sick, note }: Case): void {
 function afterDamage(one: Case): Onset {
   const { cluster, workload, others, ms, note } = one;
   const { world } = cluster;
-  const sequel = world.pick(['none', 'reads', 'power-failure', 'crash-of-another'] as const);
+  const sequel = one.sequel ?? world.pick(SEQUELS);
   if (sequel === 'none') return { expected: 'service' };
   world.in(world.between(0, ms - 1), () => {
     note(`damage-then-${sequel}`);

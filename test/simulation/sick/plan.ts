@@ -25,7 +25,7 @@ const SHAPES = [
   { servers: 1, slaves: 4, partitions: 8 },
 ] as const;
 
-export interface SickChoice extends Omit<Choice, 'kinds' | 'troubledMs'> {
+export interface SickChoice extends Omit<Choice, 'kinds' | 'troubledMs'>, Pick<Sickness, 'sequel'> {
   readonly sicknesses?: readonly SicknessKind[] | undefined;
   /** How many come in turn. */
   readonly count?: number;
@@ -46,7 +46,7 @@ export function sickPlanOf(seed: number, choice: SickChoice = {}): Plan {
   const sicknessOf = (): Sickness => {
     const kind = oneOf(kinds);
     const [least, most] = SICKNESS_MS[kind];
-    return { kind, role: oneOf(ROLES), ms: least + below(random, most - least + 1) };
+    return { kind, role: oneOf(ROLES), ms: least + below(random, most - least + 1), sequel: choice.sequel };
   };
   const usual = planOf(seed, {
     weather: CALM,
