@@ -134,25 +134,58 @@ export function intactCommitsBehind(
   }
 }
 
-/** Where the intact records at the start of these bytes end. It is quicker than decoding them. */
-export function intactBytesIn(bytes: Buffer, generation: Buffer): number {
-  for (let at = 0; ;) {
-    const length = intactLength(bytes.subarray(at), generation);
-    if (length === undefined) return at;
-    at += length;
+/** Checks the records of one generation from a file's start, in pieces of any size. It keeps only a header. */
+export class RecordCheck {
+  readonly #header = Buffer.alloc(HEADER_BYTES);
+  #generation: Buffer | undefined;
+  /** How much of the present record has been seen, and the checksum of that. */
+  #seen = 0;
+  #sum = 0;
+
+  get isBetweenRecords(): boolean {
+    return this.#seen === 0;
+  }
+
+  /** Returns false if a record is damaged. Then it must be given no more. */
+  take(piece: Buffer): boolean {
+    for (let at = 0; at < piece.length;) {
+      const isHeader = this.#seen < HEADER_BYTES;
+      const part = piece.subarray(at, at + (isHeader ? HEADER_BYTES : this.#length) - this.#seen);
+      if (isHeader) part.copy(this.#header, this.#seen);
+      else this.#sum = checksum(part, this.#sum);
+      this.#seen += part.length;
+      at += part.length;
+      if (this.#seen < HEADER_BYTES) break;
+      if (isHeader && !this.#beginRecord()) return false;
+      if (this.#seen < this.#length) continue;
+      if (this.#sum !== this.#header.readUInt32BE(4)) return false;
+      this.#seen = 0;
+    }
+    return true;
+  }
+
+  get #length(): number {
+    return this.#header.readUInt32BE(8);
+  }
+
+  #beginRecord(): boolean {
+    this.#generation ??= Buffer.from(generationIn(this.#header));
+    this.#sum = checksum(this.#header.subarray(8));
+    return isHeaderOf(this.#header, this.#generation);
   }
 }
 
-/** How long the first record in these bytes says that it is. */
-export const claimedLength = (bytes: Buffer): number =>
-  bytes.length < HEADER_BYTES ? 0 : Math.min(bytes.readUInt32BE(8), COMMIT_BYTES_MAX);
+function isHeaderOf(bytes: Buffer, generation: Buffer): boolean {
+  if (bytes.length < HEADER_BYTES || bytes.readUInt32BE(0) !== MAGIC) return false;
+  const length = bytes.readUInt32BE(8);
+  return length >= HEADER_BYTES && length <= COMMIT_BYTES_MAX && generationIn(bytes).equals(generation);
+}
 
 /** The length of the first record in these bytes. Undefined if it is incomplete, damaged, or of another generation. */
 function intactLength(bytes: Buffer, generation: Buffer): number | undefined {
-  if (bytes.length < HEADER_BYTES || bytes.readUInt32BE(0) !== MAGIC) return undefined;
+  if (!isHeaderOf(bytes, generation)) return undefined;
   const length = bytes.readUInt32BE(8);
-  if (length < HEADER_BYTES || length > bytes.length || length > COMMIT_BYTES_MAX) return undefined;
-  if (!generationIn(bytes).equals(generation)) return undefined;
+  if (length > bytes.length) return undefined;
   return checksum(bytes.subarray(8, length)) === bytes.readUInt32BE(4) ? length : undefined;
 }
 

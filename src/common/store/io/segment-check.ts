@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
 import { codeOf } from '../../util/thrown.ts';
-import { claimedLength, generationIn, intactBytesIn } from '../commit-record.ts';
+import { RecordCheck } from '../commit-record.ts';
 import type { SegmentFile } from './segment-files.ts';
 
 /** Checking a piece takes less than a millisecond, and a whole segment about two seconds. */
@@ -24,19 +24,14 @@ export class SegmentCheck {
   idle: Promise<unknown> = Promise.resolve();
 
   async isDamaged(part: Part): Promise<boolean> {
-    let generation: Buffer | undefined;
-    for (let at = 0, wanted = PIECE_BYTES; at < part.length && part.isNeeded();) {
-      const piece = await this.#read(part.file, at, Math.min(wanted, part.length - at));
-      generation ??= generationIn(piece);
-      const length = intactBytesIn(piece, generation);
-      const claimed = claimedLength(piece);
-      const isLarger = length === 0 && claimed > wanted && at + claimed <= part.length;
-      if (length === 0 && !isLarger) return part.isNeeded();
-      wanted = isLarger ? claimed : PIECE_BYTES;
-      at += length;
+    const records = new RecordCheck();
+    for (let at = 0; at < part.length && part.isNeeded();) {
+      const piece = await this.#read(part.file, at, Math.min(PIECE_BYTES, part.length - at));
+      if (piece.length === 0 || !records.take(piece)) return part.isNeeded();
+      at += piece.length;
       await pause(PAUSE_MS, undefined, { ref: false });
     }
-    return false;
+    return !records.isBetweenRecords && part.isNeeded();
   }
 
   async #read({ fd }: SegmentFile, position: number, length: number): Promise<Buffer> {
