@@ -9,14 +9,8 @@ import type { TableStore } from '../../common/store/ordered-store.ts';
 
 export function openMemoryStorage(): DurableStore {
   const log = quick();
-  return {
-    ...log,
-    tables: quick(),
-    close: () =>
-      new Promise((resolve) => {
-        log.commit([], resolve);
-      }),
-  };
+  const flush = (): Promise<void> => new Promise((resolve) => log.commit([], resolve));
+  return { ...log, tables: quick(), flush, close: flush };
 }
 
 function quick(): TableStore {

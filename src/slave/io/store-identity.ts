@@ -143,7 +143,9 @@ export async function takeIdentity(
     boots: (before?.boots ?? 0) + (isSalvaging ? 2 : 1),
     kernelBoot,
   };
-  await new Promise<void>((resolve) => writeIdentity(store, identity, resolve));
+  writeIdentity(store, identity);
+  // Also with `os`: the journal must never know a count that a power failure can take from the store (I2).
+  await store.flush();
   const isSameKernelBoot = before === undefined || (kernelBoot !== '' && before.kernelBoot === kernelBoot);
   return { identity, isSameKernelBoot };
 }
@@ -176,8 +178,8 @@ export function belonging(
   return { ...taken, identity: news };
 }
 
-function writeIdentity(store: OrderedStore, identity: Identity, done: () => void = () => undefined): void {
-  store.commit([{ kind: 'put', key: IDENTITY_KEY, value: seal(identity) }], done);
+function writeIdentity(store: OrderedStore, identity: Identity): void {
+  store.commit([{ kind: 'put', key: IDENTITY_KEY, value: seal(identity) }], () => undefined);
 }
 
 export function readIdentity(store: DurableStore): Identity | undefined {

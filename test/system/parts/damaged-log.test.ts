@@ -5,8 +5,10 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
+import type { SlaveConfig } from '../../../src/common/config/schema.ts';
 import type { DiskStore, DiskStoreOptions } from '../../../src/common/store/io/disk-store.ts';
 import { StoreFailure } from '../../../src/common/store/ordered-store.ts';
+import { takeIdentity } from '../../../src/slave/io/store-identity.ts';
 import { commit, EVERYTHING, flipAt, openAt, placeOf, put } from '../../support/damaged-stores.ts';
 
 describe('a write-ahead log', () => {
@@ -85,6 +87,14 @@ describe('a write-ahead log', () => {
     writeFileSync(join(left, 'flushed'), mark);
     flipAt(...placeOf(left, 'log.0', 'torn'));
     expect(namesIn(opened(left))).to.equal('l0,l1,l2');
+  });
+
+  it('has the count of a start on disk before the slave may register, also with --durability os', async () => {
+    const store = opened(dir, { durability: 'os' });
+    const mark = readFileSync(join(dir, 'flushed'));
+    // It needs no other setting.
+    await takeIdentity(store, { id: 'a', dir } as SlaveConfig, false);
+    expect(readFileSync(join(dir, 'flushed'))).not.to.deep.equal(mark);
   });
 
   it('is opened with a damaged mark', async () => {

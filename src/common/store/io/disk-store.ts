@@ -194,6 +194,10 @@ export class DiskStore implements DurableStore {
     this.#schedule();
   }
 
+  flush(): Promise<void> {
+    return new Promise((resolve) => this.commit([], () => resolve(this.#onDisk())));
+  }
+
   /** How much can still be written: the free space on the disk (or below `mapSizeMax`) and in the file itself. */
   freeBytes(): number {
     const { freeBytes } = spaceOf(statfsSync(this.#options.dir));
@@ -277,7 +281,7 @@ export class DiskStore implements DurableStore {
     return {
       log: this.#log,
       checkTables: () => this.tables.checkFile(),
-      flush: () => new Promise((resolve) => this.commit([], () => resolve(this.#onDisk()))),
+      flush: () => this.flush(),
       damaged: (why) => this.#tellDamage(why),
       failed: (error) => void this.#fail(error),
     };
