@@ -12,7 +12,7 @@ import { reportDigests } from './digests.ts';
 import { evictSome, isEvictionDue } from './eviction/eviction.ts';
 import { sendWaiting, tickGrow } from './migration/sender.ts';
 import { fillSome } from './replication/filling.ts';
-import { trimRecords } from './log/record-log.ts';
+import { hasOutdated, trimRecords } from './log/record-log.ts';
 import { discard } from './replication/oath.ts';
 import { giveUpLate } from './replication/history.ts';
 import { remindSource } from './replication/copy.ts';
@@ -164,7 +164,8 @@ function fillTables(state: State, replicas: readonly Replica[]): void {
   const isRound = host.now - state.filledAt >= FILL_ROUND_MS;
   if (isRound) state.filledAt = host.now;
   const isDue = (replica: Replica): boolean =>
-    replica.table.overlay.size >= TABLE_KEYS_MAX || (isRound && isFillDue(replica, host.now));
+    replica.table.overlay.size >= TABLE_KEYS_MAX ||
+    (isRound && (hasOutdated(state.records) || isFillDue(replica, host.now)));
   fillSome(isMuch ? replicas : replicas.filter(isDue), host);
   trim(state);
 }
@@ -193,11 +194,13 @@ function trim(state: State): void {
   const isFilled = (index: number, seq: number): boolean => {
     const replica = state.replicas[index];
     if (replica === undefined || replica.log.end.seq < seq) return true;
-    return Math.min(replica.table.filled.seq, lackedAfter(replica)) >= seq;
+    // A learner is fed from memory, so it need not keep damaged records on disk.
+    return replica.table.filled.seq >= seq && (hasOutdated(records) || lackedAfter(replica) >= seq);
   };
   for (const { partition, seq } of trimRecords(records, config.logKeepBytes, isFilled, host.out.changes)) {
-    const log = state.replicas[partition]?.log;
-    if (log !== undefined && seq <= log.end.seq) log.dropUpTo(seq);
+    const replica = state.replicas[partition];
+    if (replica !== undefined && seq <= replica.log.end.seq)
+      replica.log.dropUpTo(Math.min(seq, lackedAfter(replica)));
   }
 }
 

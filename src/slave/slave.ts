@@ -21,7 +21,7 @@ import { spreadElected } from './elected.ts';
 import { checkTallies } from './eviction/eviction.ts';
 import { nextTickOf, tick } from './housekeeping.ts';
 import { newsFor } from './replication/key-changes.ts';
-import { addRecord } from './log/record-log.ts';
+import { addRecord, outdateRecords } from './log/record-log.ts';
 import { isAboutLeases } from './peers/messages.ts';
 import { noteDamage } from './replication/damage.ts';
 import { dropHeld } from './replication/leases.ts';
@@ -55,6 +55,7 @@ export function step(state: State, input: Input): readonly Effect[] {
   else if (input.kind === 'snapshot') onSnapshotWish(state, input.wish);
   else if (input.kind === 'step-down') askToStop(state, input.kind);
   else if (input.kind === 'damaged') noteDamage(state.host, undefined, input.why);
+  else if (input.kind === 'log-damaged') outdateRecords(state.records, state.host.out.logItems);
   else dispatch(state, input);
   endCalm(state);
   tendPauses(state);
@@ -83,7 +84,7 @@ export const wakeAt = (state: State): Instant => state.nextTick;
 
 function dispatch(
   state: State,
-  input: Exclude<Input, { kind: 'tick' | 'turn' | 'snapshot' | 'step-down' | 'damaged' }>,
+  input: Exclude<Input, { kind: 'tick' | 'turn' | 'snapshot' | 'step-down' | 'damaged' | 'log-damaged' }>,
 ): void {
   switch (input.kind) {
     case 'requests':

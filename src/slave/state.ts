@@ -82,6 +82,8 @@ export type Input = Timed &
     | { readonly kind: 'space'; readonly isLow: boolean }
     /** The store has found damage. The scrub finds out which tables it concerns (K2). */
     | { readonly kind: 'damaged'; readonly why: string }
+    /** The WAL on disk is damaged. What it holds is in memory, too (I14). */
+    | { readonly kind: 'log-damaged' }
     /** Whether anybody wants to hear which keys change. */
     | { readonly kind: 'news'; readonly wanted: WantedNews }
     | { readonly kind: 'snapshot'; readonly wish: SnapshotWish }

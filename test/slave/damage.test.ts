@@ -104,6 +104,37 @@ describe('the last replica of a partition, with a damaged record', () => {
   });
 });
 
+describe('a slave whose WAL is damaged on disk', () => {
+  function mend(bench: SlaveBench): void {
+    bench.feed({ kind: 'log-damaged' });
+    for (let round = 0; round < 3; round += 1) {
+      bench.persist();
+      bench.wait(500);
+      bench.tick();
+    }
+    bench.persist();
+  }
+
+  it('makes a checkpoint, drops all records, and goes on', () => {
+    const { bench } = new ServingScene();
+    bench.run(`SET ${K1} logged`);
+    mend(bench);
+    expect([bench.state.records.bytes, bench.state.host.damage]).to.deep.equal([0, undefined]);
+    expect([`GET ${K1}`, `SET ${K2} later`].map((line) => bench.run(line))).to.deep.equal(['logged', 'OK']);
+    expect(bench.restart().replica.log.end.seq).to.equal(bench.replica.log.end.seq);
+  });
+
+  it('keeps an entry that is not committed, until it is', () => {
+    const [a, b] = cluster(configuration(3, 'ab'), {}, 'ab') as [SlaveBench, SlaveBench];
+    a.ask(`SET ${K1} waiting`);
+    mend(a);
+    expect(a.state.records.bytes).to.be.above(0);
+    exchange([a, b]);
+    mend(a);
+    expect(a.state.records.bytes).to.equal(0);
+  });
+});
+
 describe('a damaged slave with another member', () => {
   let a: SlaveBench;
   let b: SlaveBench;

@@ -23,6 +23,7 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
       else started.slave.fail(error);
     },
     onDamage: (why) => started.slave?.onDamage(why),
+    onLogDamage: (why) => started.slave?.onLogDamage(why),
     onFull: (isFull) =>
       log.warn(
         isFull

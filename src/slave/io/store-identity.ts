@@ -60,10 +60,15 @@ export class OtherSlave extends Error {
   }
 }
 
+export type StoreEvents = Pick<
+  DiskStoreOptions,
+  'onFull' | 'onDamage' | 'onLogDamage' | 'onFailure' | 'isBehind'
+>;
+
 /** Opens the store that the settings name. Throws a `StoreFailure` if it cannot. */
 export function openStore(
   { dir, storage, durability, scrubIntervalMs }: SlaveConfig,
-  options: Pick<DiskStoreOptions, 'onFull' | 'onDamage' | 'onFailure' | 'isBehind' | 'isSalvaging'>,
+  options: StoreEvents & Pick<DiskStoreOptions, 'isSalvaging'>,
 ): DurableStore {
   if (storage === 'memory') return openMemoryStorage();
   return openDiskStore({

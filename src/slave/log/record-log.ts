@@ -11,6 +11,7 @@
 import { addAll } from '../../common/util/add-to.ts';
 import type { Partition } from '../../common/ids.ts';
 import { Deque } from '../../common/util/deque.ts';
+import { EMPTY } from '../../common/util/empty.ts';
 import { joined } from '../../common/util/slices.ts';
 import type { Change } from '../../common/store/ordered-store.ts';
 import { placesOf } from './entry.ts';
@@ -26,10 +27,17 @@ interface LogRecord {
 export interface RecordLog {
   nextIndex: number;
   bytes: number;
+  /** Records before this one may be damaged on disk, and are dropped as soon as they may be. */
+  soundFrom: number;
   readonly records: Deque<LogRecord>;
 }
 
-export const emptyRecordLog = (): RecordLog => ({ nextIndex: 1, bytes: 0, records: new Deque() });
+export const emptyRecordLog = (): RecordLog => ({
+  nextIndex: 1,
+  bytes: 0,
+  soundFrom: 0,
+  records: new Deque(),
+});
 
 /** Adds the record of a turn, unless the turn logged nothing. */
 export function addRecord(log: RecordLog, items: readonly Buffer[], changes: Change[]): void {
@@ -48,14 +56,23 @@ export function noteRecord(log: RecordLog, index: number, value: Buffer): void {
   log.nextIndex = index + 1;
 }
 
+/** None of the present records is to be kept. Since the last one always stays, this turn logs one, if only an empty one. */
+export function outdateRecords(log: RecordLog, items: Buffer[]): void {
+  log.soundFrom = log.nextIndex;
+  items.push(EMPTY);
+}
+
+export const hasOutdated = ({ records, soundFrom }: RecordLog): boolean =>
+  (records.at(0)?.index ?? soundFrom) < soundFrom;
+
 export interface Droppable {
   readonly partition: Partition;
   readonly seq: number;
 }
 
 /**
- * Drops the oldest records while more than `keepBytes` are kept, and while `isFilled` says that their entries are in
- * the tables. Returns the entries in them. The last record stays: the next start continues its number.
+ * Drops the oldest records while more than `keepBytes` are kept or they are outdated, and while `isFilled` says that their
+ * entries are in the tables. Returns the entries in them. The last record stays: the next start continues its number.
  */
 export function trimRecords(
   log: RecordLog,
@@ -67,7 +84,7 @@ export function trimRecords(
   const oldest = log.records.at(0);
   for (
     let record = oldest;
-    record !== undefined && log.records.length > 1 && log.bytes > keepBytes;
+    record !== undefined && log.records.length > 1 && (log.bytes > keepBytes || hasOutdated(log));
     record = log.records.at(0)
   ) {
     const entries: Droppable[] = [];

@@ -67,6 +67,14 @@ export const files: readonly Bug[] = [
     edits: [{ file: `${IO}/file-watch.ts`, find: 'await this.#segments.isDamaged(part)', replace: 'false' }],
   },
   {
+    name: 'damaged-log-kept',
+    rule: 'I14',
+    leavesOut:
+      'Records that are damaged on disk are kept for returning members, so a sound slave is damaged.',
+    test: 'test/slave/damage.test.ts',
+    edits: [{ file: 'src/slave/log/record-log.ts', find: 'log.soundFrom = log.nextIndex;', replace: '' }],
+  },
+  {
     name: 'last-copy-deleted',
     rule: 'I15',
     leavesOut: 'Data that was set aside is deleted although a partition has no live member.',

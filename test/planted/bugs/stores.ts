@@ -146,8 +146,8 @@ export const stores: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/housekeeping.ts',
-        find: 'Math.min(replica.table.filled.seq, lackedAfter(replica)) >= seq;',
-        replace: 'Math.min(replica.table.applied.seq, lackedAfter(replica)) >= seq;',
+        find: 'replica.table.filled.seq >= seq &&',
+        replace: 'replica.table.applied.seq >= seq &&',
       },
     ],
   },

@@ -12,7 +12,10 @@ import {
   startPiazzaServers,
   untilHealthy,
 } from '../../support/processes/piazza-servers.ts';
-import { until } from '../../support/processes/program.ts';
+import { pause, until } from '../../support/processes/program.ts';
+
+/** Nothing outside shows when the checkpoint is done and the log is trimmed. */
+const CHECKPOINT_MS = 3_000;
 
 const partOf = (server: PiazzaServer, name: string): string => join(server.dir, 'piazza-server', name);
 
@@ -56,9 +59,23 @@ describe('a piazza-server with a damaged directory', function () {
       expect(existsSync(partOf(victim, `${part}/damaged.1`)), part).to.equal(true);
   });
 
-  it('is rebuilt in the same process when its log is deleted while it runs', async () => {
+  it('goes on alone when its log is deleted while it runs, and starts again', async () => {
+    const server = await started(1, ['--scrub-interval', '200']);
+    const dir = partOf(server, 'slave');
+    deleteLog(dir);
+    await until('a warning', async () =>
+      server.program.errors.join().includes('a checkpoint is to replace it'),
+    );
+    await pause(CHECKPOINT_MS);
+    expect(await ask(server, 'SET', 'later', 'written-after')).to.equal('OK');
+    await server.kill();
+    await server.start();
+    expect(await ask(server, 'MGET', 'late', 'later')).to.deep.equal(['written-last', 'written-after']);
+  });
+
+  it('is rebuilt in the same process when its tables are deleted while it runs', async () => {
     const victim = await started(3, ['--scrub-interval', '200']);
-    deleteLog(partOf(victim, 'slave'));
+    rmSync(partOf(victim, 'slave/data.mdb'));
     await victim.program.line('ready ', 1);
     await untilHealthy(servers);
     expect(await ask(victim, 'GET', 'late')).to.equal('written-last');

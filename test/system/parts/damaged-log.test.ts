@@ -136,10 +136,13 @@ describe('a write-ahead log', () => {
     const told = async (
       options: Partial<DiskStoreOptions>,
       damage: () => void,
+      meanwhile?: (store: DiskStore) => Promise<void>,
     ): Promise<readonly string[]> => {
       const whys: string[] = [];
       const store = await running({ onDamage: (why) => whys.push(why), ...options });
       damage();
+      await store.checkFiles();
+      await meanwhile?.(store);
       await store.checkFiles();
       await new Promise(setImmediate);
       return whys;
@@ -162,6 +165,17 @@ describe('a write-ahead log', () => {
     for (const [what, damage] of Object.entries(damages)) {
       it(`reports ${what}`, async () => {
         expect((await told({}, () => damage(dir))).join()).to.contain('write-ahead log');
+      });
+
+      it(`outlives ${what}, if the records are deleted before the next check`, async () => {
+        let asked = 0;
+        const trim = (store: DiskStore): Promise<void> =>
+          commit(store, [
+            { kind: 'put', key: Buffer.from('l3'), value: Buffer.alloc(0) },
+            { kind: 'delete-range', from: Buffer.from('l0'), to: Buffer.from('l3') },
+          ]);
+        const whys = await told({ onLogDamage: () => (asked += 1) }, () => damage(dir), trim);
+        expect([whys, asked, namesIn(opened(killed()))]).to.deep.equal([[], 1, 'l3']);
       });
 
       it(`mends ${what}, if it has only small records`, async () => {

@@ -74,6 +74,8 @@ export interface DiskStoreOptions {
   readonly onFull?: (isFull: boolean) => void;
   /** Called once, in a later turn, when a read or a check finds a damaged file. The store goes on as far as it can. */
   readonly onDamage?: (why: string) => void;
+  /** Called when a check finds records of the log damaged. If all present ones are deleted within seconds, that does no harm. */
+  readonly onLogDamage?: (why: string) => void;
   /** Called once. The store does nothing afterwards. */
   readonly onFailure: (error: StoreFailure) => void;
 }
@@ -282,6 +284,7 @@ export class DiskStore implements DurableStore {
       log: this.#log,
       checkTables: () => this.tables.checkFile(),
       flush: () => this.flush(),
+      logDamaged: (why) => this.#options.onLogDamage?.(why),
       damaged: (why) => this.#tellDamage(why),
       failed: (error) => void this.#fail(error),
     };

@@ -1,8 +1,8 @@
 /**
  * Looks now and then whether the next start would find a store's files whole (I14).
  *
- * A new segment has all small records again. So a damaged one is mended by beginning another, unless it holds records of
- * the log that are still needed.
+ * A new segment has all small records again. So a damaged one is mended by beginning another. If it holds records of the
+ * log, the store's user is asked to delete them. It is damage only if they are still there at the next check.
  */
 import { type Part, SegmentCheck } from './segment-check.ts';
 import type { SegmentLog } from './segment-log.ts';
@@ -12,9 +12,13 @@ export interface Watched {
   checkTables(): void;
   /** Commits nothing, and resolves when that is on disk. */
   flush(): Promise<void>;
+  logDamaged(why: string): void;
   damaged(why: string): void;
   failed(error: unknown): void;
 }
+
+/** The time for a checkpoint of all tables, on a slow disk. */
+const DELETING_MS = 10_000;
 
 export class FileWatch {
   readonly #store: Watched;
@@ -22,6 +26,9 @@ export class FileWatch {
   readonly #segments = new SegmentCheck();
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
+  /** Damaged segments whose records are to be deleted before the next check. */
+  readonly #damaged: { readonly part: Part; readonly why: string }[] = [];
+  #hasGivenUp = false;
 
   constructor(store: Watched, everyMs: number | undefined) {
     this.#store = store;
@@ -34,6 +41,7 @@ export class FileWatch {
     const { log } = this.#store;
     this.#store.checkTables();
     log.marks.renew();
+    await this.#reportNeeded();
     for (const { isLost, ...found } of log.parts) {
       const part = { ...found, isNeeded: () => !this.#isStopped && found.isNeeded() };
       if (isLost) await this.#mend(part, 'was deleted or replaced');
@@ -52,7 +60,20 @@ export class FileWatch {
     if (!part.isNeeded()) return;
     this.#store.log.endSegment();
     await this.#store.flush();
-    if (part.isNeeded()) this.#store.damaged(`a file of the write-ahead log ${what}`);
+    if (!part.isNeeded() || this.#hasGivenUp) return;
+    const why = `a file of the write-ahead log ${what}`;
+    this.#damaged.push({ part, why });
+    this.#store.logDamaged(why);
+  }
+
+  async #reportNeeded(): Promise<void> {
+    if (this.#damaged.length === 0) return;
+    // A segment is free only after a flush that began behind the deletion.
+    await this.#store.flush();
+    const needed = this.#damaged.splice(0).find(({ part }) => part.isNeeded());
+    if (needed === undefined) return;
+    this.#hasGivenUp = true;
+    this.#store.damaged(needed.why);
   }
 
   #schedule(): void {
@@ -63,6 +84,6 @@ export class FileWatch {
         (error: unknown) => this.#store.failed(error),
       );
     };
-    this.#timer = setTimeout(run, this.#everyMs).unref();
+    this.#timer = setTimeout(run, this.#damaged.length > 0 ? DELETING_MS : this.#everyMs).unref();
   }
 }

@@ -6,13 +6,19 @@
  *                                      ├─► the only machine: it refuses, since nobody could fill an empty store
  *                                      └─► it sets the files aside, and joins with an empty store
  */
-import type { DiskStoreOptions } from '../../../common/store/io/disk-store.ts';
 import type { DurableStore } from '../../../common/store/io/durable-store.ts';
 import { finishSettingAside, isDamage, setAside } from '../../../common/store/io/set-aside.ts';
 import type { State } from '../../state.ts';
 import { readStore } from './read-store.ts';
 import type { SlaveOptions } from '../running-slave.ts';
-import { checkNotFailed, failureLine, markFailed, openStore, type Taken } from '../store-identity.ts';
+import {
+  checkNotFailed,
+  failureLine,
+  markFailed,
+  openStore,
+  type StoreEvents,
+  type Taken,
+} from '../store-identity.ts';
 
 export interface Opened {
   readonly store: DurableStore;
@@ -23,7 +29,7 @@ export interface Opened {
 export interface Opening {
   /** It names this start. */
   readonly nonce: string;
-  readonly events: Pick<DiskStoreOptions, 'onFull' | 'onDamage' | 'onFailure' | 'isBehind'>;
+  readonly events: StoreEvents;
 }
 
 /** Whether an empty store would be filled by others. */
