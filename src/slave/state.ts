@@ -377,7 +377,14 @@ export function init(config: Config, tables: TableStore, at: Timed): State {
 
 /** The replica of a partition. An empty one is made when it is first asked for. */
 export function replicaAt(state: State, index: Partition): Replica {
-  return (state.replicas[index] ??= emptyReplica(index));
+  return (state.replicas[index] ??= newReplica(state, index));
+}
+
+/** A salvaged store may have lost every trace of a partition (K8). */
+function newReplica({ host }: State, index: Partition): Replica {
+  const replica = emptyReplica(index);
+  replica.table.isDamaged = host.damage?.isSalvaged === true;
+  return replica;
 }
 
 export const replicasOf = (state: State): readonly Replica[] =>

@@ -231,6 +231,7 @@ const fromSlave = union<FromSlave>({
     program: optional(program),
     isLeaving: flag,
     isLosingPackets: optional(flag),
+    isSalvaged: optional(flag),
     zone,
     epoch,
     adopted: perPartition(adopted),

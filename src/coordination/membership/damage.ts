@@ -60,6 +60,30 @@ export function orderRebuild(state: State, link: LinkId): void {
   state.continuations.push(() => state.effects.push({ kind: 'send', link, message: { kind: 'rebuild' } }));
 }
 
+/**
+ * Why a store that was opened with `--salvage` may not join. Its log may lack acknowledged writes, so it must never be compared with
+ * that of another member (K8). Members that govern themselves would count its vote as soon as they return.
+ */
+export function refusalOfSalvaged(
+  state: State,
+  self: Member,
+): { readonly why: string; readonly isFinal: boolean; readonly needsHelp: true } | undefined {
+  const lists = partitionsOf(state, self).map((partition) => membersOf(state, partition));
+  const held = lists.filter((members) => members.some((member) => sameMember(member, self)));
+  if (held.length === 0) {
+    const why = 'no partition needs its damaged data: start it without --salvage';
+    return { why, isFinal: true, needsHelp: true };
+  }
+  const mayServe = (member: Member): boolean =>
+    traitsOf(state).isSelfGoverned
+      ? state.view.slaves.get(member.slave)?.store === member.store
+      : isAwaited(state, member);
+  const other = held.flat().find((member) => member.slave !== self.slave && mayServe(member));
+  if (other === undefined) return undefined;
+  const why = `${other.slave} has a replica of its data, so --salvage may not be needed`;
+  return { why, isFinal: false, needsHelp: true };
+}
+
 function sendAway(state: State, session: Session): void {
   const { slave, store, link } = session;
   state.failedStores.add(store);

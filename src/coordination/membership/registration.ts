@@ -3,6 +3,7 @@
  *
  *     another cluster's store        refused
  *     a store whose disk failed      refused
+ *     a store opened with --salvage  refused unless it is the last live member of its partitions, failed or not
  *     an id in use by another store  refused while that one lives
  *     same store, same start         a reconnection
  *     same store, later start        a restart: an owner needs a new epoch, a copy goes on
@@ -22,7 +23,7 @@ import { askFence } from '../reconfiguration/fencing.ts';
 import { step as stepTally } from '../liveness/heartbeat-tally.ts';
 import { OTHER_COPIES, slaveChange } from '../journal.ts';
 import { canJudgeJournal } from './credible.ts';
-import { onDamaged, orderRebuild } from './damage.ts';
+import { onDamaged, orderRebuild, refusalOfSalvaged } from './damage.ts';
 import { next } from './stages.ts';
 import { endGraces, noteReturn } from './grace.ts';
 import { lookForMissing } from './missing.ts';
@@ -159,9 +160,11 @@ function admit(state: State, link: LinkId, message: Registration): void {
   });
 }
 
-function refuse(state: State, link: LinkId, { slave, store, damaged }: Registration, refusal: Refusal): void {
+function refuse(state: State, link: LinkId, message: Registration, refusal: Refusal): void {
+  const { slave, store, damaged, isSalvaged = false } = message;
   // It has not heard the order. The codec has checked the store's form.
-  if (damaged !== undefined && state.failedStores.has(store as StoreId)) return orderRebuild(state, link);
+  if (damaged !== undefined && !isSalvaged && state.failedStores.has(store as StoreId))
+    return orderRebuild(state, link);
   const { needsHelp, ...told } = refusal;
   const { why, isFinal } = told;
   state.effects.push({ kind: 'send', link, message: { kind: 'refused', ...told } });
@@ -203,7 +206,10 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
       isFinal: true,
     };
   }
-  if (state.failedStores.has(store)) {
+  if (message.isSalvaged === true) {
+    const refusal = refusalOfSalvaged(state, { slave: message.slave, store });
+    if (refusal !== undefined) return refusal;
+  } else if (state.failedStores.has(store)) {
     return {
       why: 'the disk of its directory has failed before: choose an empty directory with --dir',
       isFinal: true,

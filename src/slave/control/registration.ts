@@ -2,6 +2,7 @@
 import type { Registration } from '../../common/message/control.ts';
 import type { Instant } from '../../common/time.ts';
 import { damageReportOf } from '../damage.ts';
+import { isSalvaged } from '../replication/damage.ts';
 import { isAuthority } from '../replication/replica.ts';
 import { oathsOf, replicasOf, type State } from '../state.ts';
 
@@ -21,6 +22,7 @@ export function registrationOf(state: State, particulars: Particulars): Registra
     isLeaving: state.isLeaving,
     ...oaths,
     ...(damaged && { damaged }),
+    ...(isSalvaged(state.host) && { isSalvaged: true }),
     ...(state.view?.slaves.get(slave)?.sick === 'network' && { isLosingPackets: true }),
   };
 }

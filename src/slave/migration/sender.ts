@@ -27,7 +27,7 @@ import type { Grow, Owner } from '../replication/role.ts';
 import type { Member } from '../../common/view.ts';
 import { hasRoom, nextInTurn, noteAnswered, noteSent, transferMsOf, wait } from './pace.ts';
 import { snapshotPart, type SnapshotPart } from '../storage/snapshot-part.ts';
-import { unlessBroken } from '../replication/damage.ts';
+import { isSalvaged, unlessBroken } from '../replication/damage.ts';
 import { advanceCheck, beginCheck, isSourceSound } from './source-check.ts';
 
 /** New writes are held back for at most this long while a learner is nearly level. Then they go on, and are held back again later. */
@@ -100,6 +100,8 @@ function refusalOf(replica: Replica, { epoch, base }: Order): string | undefined
 function begin(replica: Replica, grow: Grow, host: Host): void {
   const { partition } = replica;
   grow.askedAt = host.now;
+  // Not even its WAL is whole, and the learner would pass for sound (K8).
+  if (isSalvaged(host)) return;
   host.out.send(grow.learner.member.slave, {
     kind: 'copy-begin',
     partition,

@@ -17,12 +17,21 @@ export function noteDamage(host: Host, table: Table | undefined, why: string): v
     why: why.slice(0, WHY_LENGTH_MAX),
     isTold: false,
     isSurveyed: false,
+    isSalvaged: false,
     irreplaceable: new Set(),
   };
   if (table === undefined || table.isDamaged) return;
   table.isDamaged = true;
   host.damage.isTold = false;
 }
+
+/** Nothing that a salvaged store holds or lacks is believed (K8). */
+export function noteSalvaged(host: Host, tables: readonly Table[], why: string): void {
+  for (const table of [undefined, ...tables]) noteDamage(host, table, why);
+  if (host.damage !== undefined) host.damage.isSalvaged = true;
+}
+
+export const isSalvaged = ({ damage }: Host): boolean => damage?.isSalvaged === true;
 
 /** For what a read has thrown. Anything but damage is thrown again. */
 export function noteBroken(host: Host, table: Table | undefined, error: unknown): void {

@@ -116,6 +116,8 @@ export interface Damage {
   isTold: boolean;
   /** Whether a pass of the scrub has begun since, to find out what else is damaged. */
   isSurveyed: boolean;
+  /** Whether the store was opened with `--salvage`, so that its WAL may lack acknowledged writes (K8). */
+  isSalvaged: boolean;
   /** The partitions that nobody can take over, as the coordination server has said last. */
   irreplaceable: ReadonlySet<Partition>;
 }

@@ -112,6 +112,41 @@ describe('a damaged slave', () => {
   });
 });
 
+describe('a salvaged store', () => {
+  /** Returns what it is answered, after its disk has failed. */
+  function salvage(bench: CoordinatorBench, name: string): string {
+    bench.reboot(name);
+    bench.register(name, { damaged: { partitions: [P], why }, isSalvaged: true });
+    bench.persist();
+    return bench.sent(name, 'refused').at(-1)?.why ?? `${bench.stageOf(name)}${rebuilt(bench)}`;
+  }
+
+  it('is admitted as the last member, although its disk has failed, and stays damaged', () => {
+    const { bench } = founded('a', { ...THREE, replicas: 1 });
+    bench.says('a', { kind: 'failed', why });
+    bench.persist();
+    salvage(bench, 'a');
+    obey(bench);
+    expect([bench.members, rebuilt(bench), bench.sent('a', 'refused')]).to.deep.equal(['a', '', []]);
+    expect(bench.lastSent('a', 'irreplaceable').partitions).to.deep.equal([P]);
+    expect(bench.journal.failedStores).to.have.length(1);
+  });
+
+  it('waits while another member lives, and is refused when that has taken over', () => {
+    const { bench } = founded('ab', { ...THREE, replicas: 2 });
+    bench.says('a', { kind: 'failed', why });
+    expect(salvage(bench, 'a')).to.contain('b has a replica');
+    obey(bench);
+    expect(salvage(bench, 'a')).to.contain('no partition needs');
+  });
+
+  it('gets no vote among members that may return, with raft', () => {
+    const { bench } = founded('abc', { ...THREE, replication: 'raft' });
+    for (const name of 'abc') bench.kill(name);
+    expect(salvage(bench, 'a')).to.contain('has a replica');
+  });
+});
+
 describe('replicas that report digests', () => {
   function report(bench: CoordinatorBench, name: string, digest: number, seq = 7): void {
     const digests = [{ epoch: epoch(1), seq, count: 5, digest }];

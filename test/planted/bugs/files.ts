@@ -75,6 +75,13 @@ export const files: readonly Bug[] = [
     edits: [{ file: 'src/slave/log/record-log.ts', find: 'log.soundFrom = log.nextIndex;', replace: '' }],
   },
   {
+    name: 'salvaged-store-feeds-a-learner',
+    rule: 'K8',
+    leavesOut: 'A former member is brought up to date from a WAL that may lack acknowledged writes.',
+    test: 'test/slave/migration/source-check.test.ts',
+    edits: [{ file: 'src/slave/migration/sender.ts', find: 'if (isSalvaged(host)) return;', replace: '' }],
+  },
+  {
     name: 'last-copy-deleted',
     rule: 'I15',
     leavesOut: 'Data that was set aside is deleted although a partition has no live member.',

@@ -1,6 +1,7 @@
 /** No full sync takes damage over (K5). */
 import { expect } from 'chai';
 
+import { noteSalvaged } from '../../../src/slave/replication/damage.ts';
 import {
   cluster,
   configuration,
@@ -48,7 +49,7 @@ describe('a full sync', () => {
 });
 
 describe('a former member of a partition whose last replica is damaged', () => {
-  function parted(logKeepBytes: number): readonly [SlaveBench, SlaveBench] {
+  function parted(logKeepBytes: number, isSalvaged = false): readonly [SlaveBench, SlaveBench] {
     const [a, c] = cluster(configuration(3, 'ac'), { logKeepBytes }, 'ac') as [SlaveBench, SlaveBench];
     for (const text of [`SET ${K1} one`, `SET ${K2} two`]) {
       a.ask(text);
@@ -60,6 +61,7 @@ describe('a former member of a partition whose last replica is damaged', () => {
     a.fill();
     spoil(a, K1);
     a.run(`GET ${K1}`);
+    if (isSalvaged) noteSalvaged(a.state.host, [], 'its WAL is cut off');
     grow(a, { number: 5, base: 4 });
     exchange([a, c]);
     return [a, c];
@@ -72,6 +74,11 @@ describe('a former member of a partition whose last replica is damaged', () => {
       'one',
       a.replica.log.end.seq,
     ]);
+  });
+
+  it('gets nothing from a salvaged WAL', () => {
+    const [a, c] = parted(1 << 20, true);
+    expect([grown(a).length, c.replica.role.kind, valueAt(c, K1)]).to.deep.equal([0, 'absent', 'one']);
   });
 
   it('is not wiped if the WAL is too short', () => {

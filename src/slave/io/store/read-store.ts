@@ -7,7 +7,7 @@ import type { DurableStore } from '../../../common/store/io/durable-store.ts';
 import type { OrderedStore } from '../../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../../common/store/sealed.ts';
 import { logSpan } from '../../log/store-layout.ts';
-import { noteDamage } from '../../replication/damage.ts';
+import { noteSalvaged } from '../../replication/damage.ts';
 import { recover } from '../../replication/recovery.ts';
 import { type Config, init, replicasOf, type State } from '../../state.ts';
 import { interpreterFor } from '../interpreter.ts';
@@ -51,7 +51,8 @@ export async function readStore(
   };
   if (damage === undefined) return { taken, state: recovered(store) };
   const state = salvaged(store, recovered, log);
-  for (const { table } of replicasOf(state)) noteDamage(state.host, table, damage);
+  const tables = replicasOf(state).map(({ table }) => table);
+  noteSalvaged(state.host, tables, damage);
   // The numbers of the records that were lost must not come again.
   state.records.nextIndex = Math.max(state.records.nextIndex, Math.floor(wallNow()) * RECORDS_A_MS);
   return { taken, state };
