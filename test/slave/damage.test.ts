@@ -16,7 +16,7 @@ import {
   wireView,
 } from '../support/fakes/slave-bench.ts';
 import { hide, scrub, spoil } from '../support/fakes/table-damage.ts';
-import { fillTable } from './migration/growing.ts';
+import { fillTable, grow, grown, pair, valueAt } from './migration/growing.ts';
 
 const codeOf = (answer: string | undefined): string | undefined => answer?.split(' ')[0];
 
@@ -122,6 +122,16 @@ describe('a slave whose WAL is damaged on disk', () => {
     expect([bench.state.records.bytes, bench.state.host.damage]).to.deep.equal([0, undefined]);
     expect([`GET ${K1}`, `SET ${K2} later`].map((line) => bench.run(line))).to.deep.equal(['logged', 'OK']);
     expect(bench.restart().replica.log.end.seq).to.equal(bench.replica.log.end.seq);
+  });
+
+  it('drops records that a learner lacks, and feeds it from memory', () => {
+    const [a, c] = pair();
+    grow(a);
+    a.run(`SET ${K1} logged`);
+    mend(a);
+    expect([a.state.records.bytes, a.replica.log.base.seq]).to.deep.equal([0, a.replica.log.end.seq - 1]);
+    exchange([a, c]);
+    expect([grown(a).length, valueAt(c, K1)]).to.deep.equal([1, 'logged']);
   });
 
   it('keeps an entry that is not committed, until it is', () => {
