@@ -83,7 +83,7 @@ export type Input = Timed &
     /** The store has found damage. The scrub finds out which tables it concerns (K2). */
     | { readonly kind: 'damaged'; readonly why: string }
     /** The WAL on disk is damaged. What it holds is in memory, too (I14). */
-    | { readonly kind: 'log-damaged' }
+    | { readonly kind: 'log-damaged'; readonly why: string }
     /** Whether anybody wants to hear which keys change. */
     | { readonly kind: 'news'; readonly wanted: WantedNews }
     | { readonly kind: 'snapshot'; readonly wish: SnapshotWish }

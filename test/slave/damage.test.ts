@@ -106,7 +106,7 @@ describe('the last replica of a partition, with a damaged record', () => {
 
 describe('a slave whose WAL is damaged on disk', () => {
   function mend(bench: SlaveBench): void {
-    bench.feed({ kind: 'log-damaged' });
+    bench.feed({ kind: 'log-damaged', why: 'a file is damaged' });
     for (let round = 0; round < 3; round += 1) {
       bench.persist();
       bench.wait(500);

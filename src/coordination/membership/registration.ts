@@ -206,16 +206,8 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
       isFinal: true,
     };
   }
-  if (message.isSalvaged === true) {
-    const refusal = refusalOfSalvaged(state, { slave: message.slave, store });
-    if (refusal !== undefined) return refusal;
-  } else if (state.failedStores.has(store)) {
-    return {
-      why: 'the disk of its directory has failed before: choose an empty directory with --dir',
-      isFinal: true,
-      isStale: true,
-    };
-  }
+  const distrust = refusalOfStore(state, message, store);
+  if (distrust !== undefined) return distrust;
   if (message.durability === 'os' && traitsOf(state).isSelfGoverned) {
     return {
       why: `with --replication ${settingsOf(state).replication}, a slave must not forget its vote: start it with --durability fsync`,
@@ -233,6 +225,20 @@ function refusalOf(state: State, message: Registration): Refusal | undefined {
   if (known === undefined) return refusalOfAnother(state);
   if (known.store !== store) return refusalOfStranger(state, known, message);
   return refusalOfBoot(known, message) ?? refusalOfClone(state, known, message);
+}
+
+function refusalOfStore(
+  state: State,
+  { slave, isSalvaged }: Registration,
+  store: StoreId,
+): Refusal | undefined {
+  if (isSalvaged === true) return refusalOfSalvaged(state, { slave, store });
+  if (!state.failedStores.has(store)) return undefined;
+  return {
+    why: 'the disk of its directory has failed before: choose an empty directory with --dir',
+    isFinal: true,
+    isStale: true,
+  };
 }
 
 /** A view with one more slave could not be read by any slave. */

@@ -23,7 +23,10 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
       else started.slave.fail(error);
     },
     onDamage: (why) => started.slave?.onDamage(why),
-    onLogDamage: (why) => started.slave?.onLogDamage(why),
+    onLogDamage: (why) => {
+      log.warn(`in ${config.dir}, ${why}: a checkpoint is to replace it. Check the disk`);
+      started.slave?.onDamage(why, 'log-damaged');
+    },
     onFull: (isFull) =>
       log.warn(
         isFull
