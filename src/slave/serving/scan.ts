@@ -39,7 +39,7 @@ import {
   slotSpan,
   type Span,
 } from '../log/store-layout.ts';
-import { decodeRecord, keyOfRecord, type StoredValue } from '../storage/record.ts';
+import { checkRecord, decodeRecord, keyOfRecord, type StoredValue } from '../storage/record.ts';
 import { checkComplete, countKeys, lookup, storedRange, type Table } from '../storage/tables.ts';
 import { snapshotPart } from '../storage/snapshot-part.ts';
 import { shiftedRecord } from '../../redis/types/collection.ts';
@@ -283,6 +283,8 @@ function storedAbove({ store, partition, database: below }: StoredPart): readonl
   const { to } = dataSpan(partition);
   for (let next = below + 1; ;) {
     const [record] = store.range(databaseSpan(partition, next).from, to, { records: 1, bytes: 0 });
+    // A damaged key would make the reader pass over a database.
+    if (record !== undefined) checkRecord(record.key, record.value);
     const database = record === undefined ? DATABASES_MAX : databaseOfData(record.key);
     if (database >= DATABASES_MAX) return found;
     found.push(database);

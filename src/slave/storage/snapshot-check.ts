@@ -29,11 +29,19 @@ export class SnapshotCheck {
     this.#last = dataSpan(partition).from;
   }
 
-  /** A page is read from this key on. */
+  /**
+   * A page is read from this key on.
+   * @throws BrokenStore if what lies before it was not left out by the reader, but put there by damage.
+   */
   beginAt(from: Buffer): void {
     const next = keyAbove(this.#last);
-    if (!this.#isOver && from.compare(next) > 0)
-      this.#isOver = this.#store.range(next, from, { records: 1, bytes: 0 }).length > 0;
+    if (this.#isOver || from.compare(next) <= 0) return;
+    const [skipped] = this.#store.range(next, from, { records: 1, bytes: 0 });
+    if (skipped === undefined) return;
+    checkRecord(skipped.key, skipped.value);
+    if (skipped.key.compare(next) < 0)
+      throw new BrokenStore(`partition ${this.#partition} has keys out of order`);
+    this.#isOver = true;
   }
 
   /** The record matches its checksum. */

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { PAGES } from '../../../../src/common/ids.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
-import { databaseSpan } from '../../../../src/slave/log/store-layout.ts';
+import { databaseSpan, dataSpan, slotSpan } from '../../../../src/slave/log/store-layout.ts';
 import { ServingScene } from '../../../support/fakes/serving-scene.ts';
 import { K1, K2, K3, P } from '../../../support/fakes/slave-bench.ts';
 import { hide, scrub, spoil, tamper } from '../../../support/fakes/table-damage.ts';
@@ -45,6 +45,17 @@ describe('a backup of the last replica', () => {
   it('fails if a record is hidden', () => {
     hide(scene.bench, K1);
     expect(read(open())).to.match(/^-DAMAGED /);
+  });
+
+  it('fails if damage has moved the first key before the place where its reader begins', () => {
+    const { from, to } = dataSpan(P);
+    const slot = Math.min(slotOf(K1), slotOf(K2));
+    for (const { key, value } of scene.bench.tables.range(from, to, { records: 1, bytes: 0 })) {
+      const lower = slotSpan(P, slot - 1, 0).from;
+      tamper(scene.bench, { kind: 'delete', key });
+      tamper(scene.bench, { kind: 'put', key: Buffer.concat([lower, key.subarray(lower.length)]), value });
+    }
+    expect(read(open(), `${slot}`)).to.match(/^-DAMAGED /);
   });
 
   it('fails if a collection lacks a page', () => {
