@@ -6,6 +6,9 @@
  *
  * A damaged slave may hold all that is left of a partition. So it is sent away only for members that are connected, and have said
  * with their registration that they are sound. It is declared dead in the same step, so that no fence can count on it afterwards.
+ *
+ * With `raft`, a member that is connected may be too far behind to count for a majority, and only the owner knows. So the members
+ * remove a damaged slave from their lists first (R13), and it is rebuilt when it is in none.
  */
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import type { DamageReport } from '../../common/message/control.ts';
@@ -102,7 +105,8 @@ function sendAway(state: State, session: Session): void {
 
 function keep(state: State, session: Session, damaged: Damaged, held: readonly Partition[]): void {
   for (const partition of held)
-    if (mayLeave(state, session, partition))
+    if (isNeeded(state, session, partition)) withdrawRemoval(state, session.slave, partition);
+    else if (mayLeave(state, session, partition))
       state.unfit.set(partition, (state.unfit.get(partition) ?? new Set()).add(session.slave));
   const partitions = held.filter((partition) => isIrreplaceable(state, session, partition));
   if (damaged.irreplaceable?.join() === partitions.join()) return;
@@ -140,20 +144,29 @@ function othersOf(state: State, { slave: self }: Session, partition: Partition):
   });
 }
 
-/** Whether the partition goes on if this member is gone at once. Members that govern themselves may be changing their list. */
+/** Whether the partition goes on if this member is gone at once. */
 function canDoWithout(state: State, session: Session, partition: Partition): boolean {
   const sound = othersOf(state, session, partition).filter(({ damaged }) => damaged === undefined);
-  if (!traitsOf(state).isSelfGoverned) return sound.length > 0;
-  return 2 * sound.length > membersOf(state, partition).length && !state.wishes.has(partition);
+  return sound.length > 0 && !traitsOf(state).isSelfGoverned;
+}
+
+/** Whether the other members are too few for a majority of a list without this one. */
+const isNeeded = (state: State, session: Session, partition: Partition): boolean =>
+  traitsOf(state).isSelfGoverned &&
+  2 * othersOf(state, session, partition).length < configurationAt(state, partition).members.length;
+
+/** The owner would refuse to remove it, and that wish would keep back the one that helps. */
+function withdrawRemoval({ unfit }: State, slave: SlaveId, partition: Partition): void {
+  unfit.get(partition)?.delete(slave);
+  if (unfit.get(partition)?.size === 0) unfit.delete(partition);
 }
 
 /** Whether the partition is better off with a list that lacks this member. */
 function mayLeave(state: State, session: Session, partition: Partition): boolean {
   const configuration = configurationAt(state, partition);
   const others = othersOf(state, session, partition);
-  const areEnough = !traitsOf(state).isSelfGoverned || 2 * others.length > configuration.members.length - 1;
   const hasBetter = others.some((other) => harmOf(other, partition) < harmOf(session, partition));
-  return hasMember(configuration, session) && areEnough && hasBetter;
+  return hasMember(configuration, session) && hasBetter;
 }
 
 /** A member that is alive and has not registered yet is worth waiting for. */

@@ -82,7 +82,8 @@ function limitsOf(state: State): (step: WishStep) => boolean {
     }
     closing += 1;
     const usual = isLeaving ? ONE_IN.leaving : ONE_IN.balance;
-    const oneIn = severityIn(state.view, owner) > 0 ? ONE_IN.stopping : usual;
+    const isForSick = [owner, wish.goes?.slave ?? owner].some((slave) => severityIn(state.view, slave) > 0);
+    const oneIn = isForSick ? ONE_IN.stopping : usual;
     return closing <= Math.max(1, settingsOf(state).partitions / oneIn);
   };
 }

@@ -33,14 +33,46 @@ function allDamaged(
 }
 
 describe('a damaged slave', () => {
-  for (const replication of ['successor', 'raft'] as const)
-    it(`is rebuilt when it is durable that its store has failed, with ${replication}`, () => {
-      const { bench } = founded('abc', { ...THREE, replication });
-      damage(bench, 'b');
-      expect([bench.stageOf('b'), rebuilt(bench), bench.sent('b', 'buried')]).to.deep.equal(['dead', '', []]);
-      bench.persist();
-      expect([rebuilt(bench), bench.journal.failedStores.length]).to.deep.equal(['b', 1]);
+  it('is rebuilt when it is durable that its store has failed', () => {
+    const { bench } = founded('abc', THREE);
+    damage(bench, 'b');
+    expect([bench.stageOf('b'), rebuilt(bench), bench.sent('b', 'buried')]).to.deep.equal(['dead', '', []]);
+    bench.persist();
+    expect([rebuilt(bench), bench.journal.failedStores.length]).to.deep.equal(['b', 1]);
+  });
+
+  describe('with raft', () => {
+    let bench: CoordinatorBench;
+    let [owner, damaged, third] = ['', '', ''];
+    const wishedAway = (): string | undefined => bench.lastSent(owner, 'wish').partitions[0]?.goes?.slave;
+
+    beforeEach(() => {
+      ({ bench } = founded('abc', { ...THREE, replication: 'raft' }));
+      [owner = '', damaged = '', third = ''] = bench.members.split('');
+      damage(bench, damaged);
+      bench.wait(100);
     });
+
+    it('is rebuilt only when the members have removed it', () => {
+      expect([rebuilt(bench), wishedAway()]).to.deep.equal(['', damaged]);
+      const members = bench.configuration.members.filter(({ slave }) => slave !== damaged);
+      const configuration = { ...bench.configuration, epoch: epoch(bench.configuration.epoch + 8), members };
+      bench.says(owner, { kind: 'elected', items: [{ partition: P, configuration }] });
+      bench.wait(100);
+      expect(rebuilt(bench)).to.equal(damaged);
+    });
+
+    it('stays until a member that is too far behind has been removed', () => {
+      bench.says(owner, {
+        kind: 'unfit',
+        partition: P,
+        epoch: bench.configuration.epoch,
+        slave: slaveId(third),
+      });
+      bench.wait(100);
+      expect([rebuilt(bench), wishedAway()]).to.deep.equal(['', third]);
+    });
+  });
 
   const endings: Readonly<Record<string, FromSlave>> = {
     rebuilt: { kind: 'damaged', partitions: [P], why },
