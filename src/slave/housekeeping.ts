@@ -7,11 +7,13 @@
  */
 import type { SlaveId } from '../common/ids.ts';
 import { scaledToMemory } from '../common/memory-limit.ts';
+import { severityOf } from '../common/message/health.ts';
 import { after, FOREVER, type Instant, sooner } from '../common/time.ts';
 import { reportDigests } from './digests.ts';
 import { evictSome, isEvictionDue } from './eviction/eviction.ts';
 import { sendWaiting, tickGrow } from './migration/sender.ts';
-import { fillSome } from './replication/filling.ts';
+import { isCheckBehind } from './migration/source-check.ts';
+import { abandonDropped, fillSome } from './replication/filling.ts';
 import { hasOutdated, trimRecords } from './log/record-log.ts';
 import { discard } from './replication/oath.ts';
 import { giveUpLate } from './replication/history.ts';
@@ -83,6 +85,7 @@ export function tick(state: State): void {
   renewLeases(state, replicas);
   sweepSome(state, replicas);
   evictSome(state);
+  abandonDropped(replicas, host);
   scrubSome(state);
   fillTables(state, replicas);
   discardRetired(state, replicas);
@@ -160,13 +163,18 @@ function renewLeases(state: State, replicas: readonly Replica[]): void {
 function fillTables(state: State, replicas: readonly Replica[]): void {
   const { host } = state;
   host.heldBytes = replicas.reduce((sum, { table }) => sum + table.overlayBytes, 0);
+  if (host.damage !== undefined) {
+    const surplusBytes = Math.max(0, state.records.bytes - state.config.logKeepBytes);
+    host.damage.isFull = host.heldBytes + surplusBytes >= scaledToMemory(host.limits.damagedBytes);
+  }
   const isMuch = host.heldBytes >= scaledToMemory(FILL_BYTES);
   const isRound = host.now - state.filledAt >= FILL_ROUND_MS;
   if (isRound) state.filledAt = host.now;
   const isDue = (replica: Replica): boolean =>
     replica.table.overlay.size >= TABLE_KEYS_MAX ||
     (isRound && (hasOutdated(state.records) || isFillDue(replica, host.now)));
-  fillSome(isMuch ? replicas : replicas.filter(isDue), host);
+  const due = replicas.filter((replica) => (isMuch || isDue(replica)) && !isCheckBehind(replica, host));
+  fillSome(due, host);
   trim(state);
 }
 
@@ -178,16 +186,25 @@ function isFillDue({ partition, filledAt }: Replica, now: Instant): boolean {
 
 /**
  * Wipes the data of a former member when it has been kept for long enough, or when the disk is short of space. One
- * partition at a time.
+ * partition at a time. It stays while it may be the last sound data of the partition (G4).
  */
 function discardRetired(state: State, replicas: readonly Replica[]): void {
   const { host } = state;
   if (host.damage !== undefined) return;
   const isOver = ({ role }: Replica): boolean =>
     host.isLowOnSpace || (role.kind === 'absent' && host.now - role.retiredAt > RETIRED_KEEP_MS);
-  const replica = replicas.find((one) => isRetired(one) && isOver(one));
+  const replica = replicas.find((one) => isRetired(one) && isOver(one) && hasSoundMember(state, one));
   if (replica !== undefined) discard(replica, host);
 }
+
+/** A sickness that is worse than damage may hide it. */
+const hasSoundMember = ({ view }: State, { partition }: Replica): boolean =>
+  view?.configurations.at(partition)?.members.some(({ slave, store }) => {
+    const record = view.slaves.get(slave);
+    return (
+      record?.store === store && record.stage !== 'dead' && severityOf(record.sick) < severityOf('damaged')
+    );
+  }) === true;
 
 function trim(state: State): void {
   const { records, config, host } = state;

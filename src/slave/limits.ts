@@ -25,6 +25,8 @@ export interface Limits {
   readonly fillKeys: number;
   /** A slice of the scrub reads so many small records, or so many KiB, which is a millisecond or two of work. */
   readonly scrubRecords: number;
+  /** A damaged slave makes no checkpoints. It takes no more entries when so much waits for one, in memtables and in the log. */
+  readonly damagedBytes: number;
   /** A collection with more bytes is kept on pages. */
   readonly recordBytes: number;
   /** An answer with more elements or bytes comes in parts, and each has so many (`serving/long-answers.ts`). */
@@ -42,6 +44,7 @@ export const LIMITS: Limits = {
   parkedRequests: 10_000,
   fillKeys: 2_048,
   scrubRecords: 1_024,
+  damagedBytes: 128 << 20,
   recordBytes: RECORD_BYTES_MAX,
   answer: { wholeElements: 4_096, elements: 512, bytes: 1 << 20 },
 };

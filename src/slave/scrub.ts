@@ -76,6 +76,6 @@ function end(state: State): void {
   state.isReportDue = true;
 }
 
-/** A store that has found damage never finishes the fills that were under way. */
+/** A damaged slave's fill may never end. If it is abandoned, another pass begins. */
 const isWorthScrubbing = ({ isStored, isDamaged, filling }: Table, { damage }: Host): boolean =>
   isStored && !isDamaged && (filling === undefined || damage === undefined);

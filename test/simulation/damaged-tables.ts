@@ -30,6 +30,7 @@ export interface DamageWatch {
   damaged(): DamagedRecord | undefined;
   /** The store itself has noticed, and is about to throw. */
   found(why: string): void;
+  isDroppingCommits?(): boolean;
 }
 
 /** A store keeps the buffer that it was given last, so a record that was written again is another one. */
@@ -38,6 +39,9 @@ export const isStillIn = (store: Reader, { key, value }: DamagedRecord): boolean
 export function damagedTables(store: TableStore, watch: DamageWatch): TableStore {
   const reader = new DamagedReader(store, watch);
   return {
+    get isDroppingCommits() {
+      return watch.isDroppingCommits?.() === true;
+    },
     get: (key) => reader.get(key),
     range: (from, to, limit) => reader.range(from, to, limit),
     checkedRange: (from, to, limit) => reader.range(from, to, limit),

@@ -56,6 +56,7 @@ export class SlaveCommits {
     return damagedTables(directory.tables, {
       damaged: () => directory.damagedRecord,
       found: (why) => this.#onDamage(why),
+      isDroppingCommits: () => this.#hasFoundDamage && directory.tables.pending === 0,
     });
   }
 

@@ -28,6 +28,7 @@ export const SLAVE_LIMITS: readonly Limits[] = [
     parkedRequests: 30,
     fillKeys: 2,
     scrubRecords: 20,
+    damagedBytes: 4_000,
     recordBytes: 0,
     stepBytes: 400,
     answer: { wholeElements: 1, elements: 1, bytes: 1 },

@@ -184,11 +184,42 @@ describe('a damaged slave with another member', () => {
     expect([b.replica.table.filled, b.replica.log.end]).to.deep.equal([filled, a.replica.log.end]);
   });
 
+  it('takes no more entries when it holds too much, but still stores a fence', () => {
+    Object.assign(b.state.host, { limits: { ...b.state.host.limits, damagedBytes: 4_096 } });
+    b.feed({ kind: 'damaged', why: 'a page is damaged' });
+    const write = (): string | undefined => {
+      b.tick();
+      return run(`SET ${K3} ${'x'.repeat(1_000)}`);
+    };
+    const answers = Array.from({ length: 6 }, write);
+    expect([answers[0], answers[5]]).to.deep.equal(['OK', undefined]);
+    const { end } = b.replica.log;
+    a.wait(1_000);
+    a.tick();
+    exchange([a, b]);
+    b.fence(4);
+    b.persist();
+    expect([b.replica.log.end, b.toldOf('fenced').length]).to.deep.equal([end, 1]);
+  });
+
   it('finds out at once which tables are concerned by what the store has found', () => {
     hide(b, K1);
     b.feed({ kind: 'damaged', why: 'a page is damaged' });
     b.tick();
     expect(b.toldOf('damaged').map(({ partitions }) => partitions)).to.deep.equal([[], [P]]);
+  });
+
+  it('abandons a checkpoint that its store has dropped, and then checks that table', () => {
+    run(`SET ${K3} x`);
+    run(`SET ${K3} y`);
+    hide(b, K1);
+    b.feed({ kind: 'snapshot', wish: { kind: 'fill', partitions: [P] } });
+    b.feed({ kind: 'damaged', why: 'a page is damaged' });
+    b.tick();
+    expect([b.tables.pending, b.replica.table.isDamaged]).to.deep.equal([1, false]);
+    Object.assign(b.tables, { isDroppingCommits: true });
+    b.tick();
+    expect(b.replica.table).to.include({ filling: undefined, isDamaged: true });
   });
 
   it('sets its data aside only when it is told to', () => {

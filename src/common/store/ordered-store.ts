@@ -56,6 +56,8 @@ export interface StoreSnapshot extends Pick<OrderedStore, 'get' | 'range'> {
 
 /** The store of a slave's tables. */
 export interface TableStore extends OrderedStore {
+  /** True once it drops commits because of damage, and none is being written. One that is not done by then never will be. */
+  readonly isDroppingCommits?: boolean;
   snapshot(): StoreSnapshot;
   /**
    * Like `range`, but it checks every page on its way, and so cannot crash on a damaged file. It is for the scrub.

@@ -10,6 +10,16 @@ import { growOf, type Host, type Replica } from '../replication/replica.ts';
 import type { Grow } from '../replication/role.ts';
 import { TableScrub } from '../storage/table-scrub.ts';
 
+/** While a fill waits for the check, a slice is so many times as large as usual. */
+const CATCH_UP_FACTOR = 4;
+
+/**
+ * Whether the next fill must wait, because the check reads only between fills. It waits for a bounded number of slices, and
+ * writes stop if too much is held meanwhile.
+ */
+export const isCheckBehind = (replica: Replica, { checked }: Host): boolean =>
+  checked.has(replica) && replica.table.scrub?.isBehind === true;
+
 /** Whether nothing speaks against what the learner was sent. */
 export const isSourceSound = ({ check }: Grow): boolean => check === undefined || check.isDone;
 
@@ -29,7 +39,8 @@ export function advanceCheck(replica: Replica, host: Host): boolean {
   // A fill that was abandoned has taken the pass with it. Then the grow makes no progress, and is given up.
   const isWanted = (): boolean => grow?.check !== undefined && grow.check === table.scrub && !table.isDamaged;
   if (grow !== undefined && isWanted() && table.filling === undefined) {
-    advanceScrub(table, host.limits.scrubRecords, host);
+    const factor = isCheckBehind(replica, host) ? CATCH_UP_FACTOR : 1;
+    advanceScrub(table, factor * host.limits.scrubRecords, host);
     grow.checkedAt = host.now;
   }
   return !isWanted() && host.checked.delete(replica);

@@ -21,6 +21,7 @@ import {
 } from '../peers/messages.ts';
 import { adopt } from './oath.ts';
 import { entryBytes } from '../log/entry.ts';
+import { isOutOfRoom } from './damage.ts';
 import { advance, cutAfter, merge } from './history.ts';
 import { give } from './leases.ts';
 import type { Sent } from './protocol.ts';
@@ -163,7 +164,8 @@ export function onAppend(
   for (const item of message.items) {
     const replica = find(item);
     if (replica === undefined) continue;
-    if (!isForUs(replica, from, item, host)) continue;
+    // It reports no gap for lack of room, or the source would send everything again at once.
+    if (!isForUs(replica, from, item, host) || isOutOfRoom(replica, host)) continue;
     if (!appendItem(replica, item, host)) {
       const { partition, epoch } = item;
       host.out.ack(from, { partition, epoch, seq: replica.durable, echo: message.sentAt, isGap: true });

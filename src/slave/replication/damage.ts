@@ -6,7 +6,7 @@
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { TableScrub } from '../storage/table-scrub.ts';
 import type { Table } from '../storage/tables.ts';
-import type { Host } from './replica.ts';
+import type { Host, Replica } from './replica.ts';
 
 /** It is sent with each registration. */
 const WHY_LENGTH_MAX = 512;
@@ -18,6 +18,7 @@ export function noteDamage(host: Host, table: Table | undefined, why: string): v
     isTold: false,
     isSurveyed: false,
     isSalvaged: false,
+    isFull: false,
     irreplaceable: new Set(),
   };
   if (table === undefined || table.isDamaged) return;
@@ -32,6 +33,13 @@ export function noteSalvaged(host: Host, tables: readonly Table[], why: string):
 }
 
 export const isSalvaged = ({ damage }: Host): boolean => damage?.isSalvaged === true;
+
+/**
+ * Whether a follower takes no more entries, since no checkpoint frees its memory. It still takes those up to the first of a new
+ * epoch, or no owner could open with the list that replaces it (R13).
+ */
+export const isOutOfRoom = ({ log, configuration }: Replica, { damage }: Host): boolean =>
+  damage?.isFull === true && log.end.epoch === configuration.epoch;
 
 /** For what a read has thrown. Anything but damage is thrown again. */
 export function noteBroken(host: Host, table: Table | undefined, error: unknown): void {

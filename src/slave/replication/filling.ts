@@ -6,9 +6,16 @@
  */
 import { BUSY_WAIT_MS_MAX } from '../../common/busy.ts';
 import type { Stamp } from '../../common/time.ts';
-import { type BegunFill, type Continuation, type Host, isMember, type Replica } from './replica.ts';
+import {
+  type BegunFill,
+  type Continuation,
+  type Damage,
+  type Host,
+  isMember,
+  type Replica,
+} from './replica.ts';
 import { Fill } from '../storage/fill.ts';
-import { digestOfTable, isDirty, leftovers } from '../storage/tables.ts';
+import { digestOfTable, isDirty, leftovers, type Table } from '../storage/tables.ts';
 import { noteDamage } from './damage.ts';
 
 /** Begins to write everything that the table holds in memory. To be called only if `mayFill`. */
@@ -26,7 +33,7 @@ function advanceFills(host: Host): void {
     const isWanted = replica.table === fill.table;
     if (isWanted && host.damage === undefined) keys = fill.advance(keys);
     if (fill.damage !== undefined) noteDamage(host, fill.table, fill.damage.message);
-    if (host.damage !== undefined) abandon(fill);
+    if (host.damage !== undefined) abandon(fill.table, fill, host.damage);
     else if (isWanted && !fill.isComplete) return;
     else if (isWanted) commit(begun, host);
     host.fills.shift();
@@ -34,11 +41,17 @@ function advanceFills(host: Host): void {
 }
 
 /** The store stays as it was. A pass of the scrub has counted on the changes, so it must begin again. */
-function abandon(fill: Fill): void {
-  const { table } = fill;
+function abandon(table: Table, { isFirst }: Pick<Fill, 'isFirst'>, damage: Damage): void {
   table.filling = undefined;
   table.scrub = undefined;
-  table.isStored = !fill.isFirst;
+  table.isStored = !isFirst;
+  damage.isSurveyed = false;
+}
+
+/** Abandons the fills whose commits the store has dropped (I13). Until it says so, one of them may still be written. */
+export function abandonDropped(replicas: readonly Replica[], { damage, tables }: Host): void {
+  if (damage === undefined || tables.isDroppingCommits !== true) return;
+  for (const { table } of replicas) if (table.filling !== undefined) abandon(table, table.filling, damage);
 }
 
 function commit({ replica, fill, then }: BegunFill, host: Host): void {

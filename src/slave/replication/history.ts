@@ -23,6 +23,7 @@ import {
   type Replica,
   type Waiting,
 } from './replica.ts';
+import { isOutOfRoom } from './damage.ts';
 import { fillForComparison } from './filling.ts';
 import { noteCommitted } from './tracing.ts';
 
@@ -155,7 +156,7 @@ export function giveUpLate(replica: Replica, host: Host): void {
 
 /**
  * Takes in entries of an authoritative log. Entries that are here already are skipped, and those that contradict it are
- * cut off. Returns false if there is a gap between our log and the entries.
+ * cut off. Returns false if there is a gap between our log and the entries, or no room for them.
  */
 export function merge(replica: Replica, entries: readonly Entry[], host: Host): boolean {
   const { log } = replica;
@@ -163,7 +164,7 @@ export function merge(replica: Replica, entries: readonly Entry[], host: Host): 
     if (log.epochAt(entry.seq) === entry.epoch) continue;
     if (entry.seq <= log.base.seq) return false;
     if (entry.seq <= log.end.seq) cutAfter(replica, entry.seq - 1, host);
-    if (!log.isNext(entry)) return false;
+    if (!log.isNext(entry) || isOutOfRoom(replica, host)) return false;
     log.append(entry);
     host.out.logItems.push(entryBytes(entry));
   }

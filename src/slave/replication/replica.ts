@@ -118,6 +118,8 @@ export interface Damage {
   isSurveyed: boolean;
   /** Whether the store was opened with `--salvage`, so that its WAL may lack acknowledged writes (K8). */
   isSalvaged: boolean;
+  /** Whether it holds as much as it may without a checkpoint, as of the last tick. */
+  isFull: boolean;
   /** The partitions that nobody can take over, as the coordination server has said last. */
   irreplaceable: ReadonlySet<Partition>;
 }

@@ -29,6 +29,9 @@ export interface Expected {
 const BYTES_A_RECORD = 1_024;
 const SEEK_COST = 16;
 
+/** A pass that reads so many times what fills write comes to an end, however the table grows. */
+const READ_FACTOR = 2;
+
 interface Stage extends Span {
   readonly kind: 'records' | 'sum' | 'index';
 }
@@ -43,6 +46,8 @@ export class TableScrub {
   #digest = 0;
   /** The digest of the index entries that the records call for, less that of those which are there. */
   #unindexed = 0;
+  /** What it has yet to read to keep ahead of the fills. */
+  #backlog = 0;
   #hasSum = false;
   #isDone = false;
 
@@ -61,6 +66,11 @@ export class TableScrub {
     return this.#isDone;
   }
 
+  /** Whether the table may outgrow it if another fill comes now. */
+  get isBehind(): boolean {
+    return this.#backlog > 0;
+  }
+
   /**
    * Reads on for about this budget, and returns what is left of it. No fill of the table may be under way.
    * @throws BrokenStore if the table is damaged.
@@ -69,7 +79,9 @@ export class TableScrub {
     let left = budget;
     for (let [stage] = this.#stages; stage !== undefined; [stage] = this.#stages) {
       if (left <= 0) return left;
-      left -= this.#slice(store, stage, expected, left);
+      const cost = this.#slice(store, stage, expected, left);
+      this.#backlog = Math.max(0, this.#backlog - cost);
+      left -= cost;
     }
     this.#conclude(expected);
     return left;
@@ -77,11 +89,17 @@ export class TableScrub {
 
   /** A fill adds this record, or removes it. */
   noteRecord(key: Buffer, value: Buffer, more: 1 | -1): void {
+    if (more > 0) this.#noteWritten(key, value);
     if (key.compare(this.#cursor) < 0) this.#countRecord({ key, value }, more);
   }
 
   noteIndexEntry(key: Buffer, value: Buffer, more: 1 | -1): void {
+    if (more > 0) this.#noteWritten(key, value);
     if (key.compare(this.#cursor) < 0) this.#countIndexEntry(key, value, -more);
+  }
+
+  #noteWritten(key: Buffer, value: Buffer): void {
+    this.#backlog += READ_FACTOR * (1 + (key.length + value.length) / BYTES_A_RECORD);
   }
 
   /** Returns what it has cost. */

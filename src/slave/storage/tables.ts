@@ -79,7 +79,7 @@ export interface Table {
   /** How often it was filled. */
   fills: number;
   /** The fill that is under way (`fill.ts`). It is shown each key before that changes. */
-  filling: { include(held: Held): void } | undefined;
+  filling: { readonly isFirst: boolean; include(held: Held): void } | undefined;
   /** The pass over it that is under way. */
   scrub: TableScrub | undefined;
   isDamaged: boolean;

@@ -55,6 +55,40 @@ export const damage: readonly Bug[] = [
     ],
   },
   {
+    name: 'damaged-follower-without-bound',
+    rule: 'K2',
+    leavesOut: 'A damaged follower takes entries until its memory runs out.',
+    test: 'test/slave/damage.test.ts',
+    edits: [{ file: 'src/slave/replication/damage.ts', find: 'damage?.isFull === true', replace: 'false' }],
+  },
+  {
+    name: 'rebuilt-while-listed',
+    rule: 'K4',
+    leavesOut: 'With raft, a damaged member is sent away for one that is too far behind.',
+    test: 'test/coordination/membership/damage.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/membership/damage.ts',
+        find: ' && !traitsOf(state).isSelfGoverned',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'last-sound-copy-discarded',
+    rule: 'G4',
+    leavesOut: 'A former member wipes its data although every member is damaged or dead.',
+    test: 'test/slave/migration/source-check.test.ts',
+    edits: [{ file: 'src/slave/housekeeping.ts', find: ' && hasSoundMember(state, one)', replace: '' }],
+  },
+  {
+    name: 'checkpoints-outrun-the-check',
+    rule: 'K5',
+    leavesOut: 'A table grows faster than it is checked, so its learner is never adopted.',
+    test: 'test/slave/migration/source-check.test.ts',
+    edits: [{ file: 'src/slave/housekeeping.ts', find: ' && !isCheckBehind(replica, host)', replace: '' }],
+  },
+  {
     name: 'learner-adopted-unchecked',
     rule: 'K5',
     leavesOut: 'A learner becomes a member without the record that damage has hidden at its owner.',

@@ -1,6 +1,7 @@
 /** No full sync takes damage over (K5). */
 import { expect } from 'chai';
 
+import { NEVER } from '../../../src/common/time.ts';
 import { noteSalvaged } from '../../../src/slave/replication/damage.ts';
 import {
   cluster,
@@ -10,6 +11,7 @@ import {
   K2,
   K3,
   type SlaveBench,
+  wireView,
 } from '../../support/fakes/slave-bench.ts';
 import { hide, spoil } from '../../support/fakes/table-damage.ts';
 import { fillTable, grow, grown, manyNames, pair, valueAt } from './growing.ts';
@@ -36,6 +38,24 @@ describe('a full sync', () => {
     expect([grown(a).length, a.run(`SET ${K2} two`)]).to.deep.equal([0, 'OK']);
     a.tick();
     exchange([a, c]);
+    expect(grown(a)).to.have.length(1);
+  });
+
+  it('is adopted although each checkpoint adds more than a slice of the check reads', () => {
+    const [a, c] = pair();
+    Object.assign(a.state.host, { limits: { ...a.state.host.limits, scrubRecords: 4 } });
+    const inserts = manyNames(3_000).map((name) => `SET ${name} x`);
+    fillTable(a, inserts.splice(0, 200));
+    grow(a);
+    exchange([a, c]);
+    while (inserts.length > 0 && grown(a).length === 0) {
+      a.ask(...inserts.splice(0, a.replica.table.overlay.size === 0 ? 100 : 1));
+      exchange([a, c]);
+      // Only checkpoints go by this time.
+      a.state.filledAt = a.replica.filledAt = NEVER;
+      a.tick();
+      exchange([a, c]);
+    }
     expect(grown(a)).to.have.length(1);
   });
 
@@ -85,4 +105,21 @@ describe('a former member of a partition whose last replica is damaged', () => {
     const [a, c] = parted(0);
     expect([grown(a).length, valueAt(c, K1)]).to.deep.equal([0, 'one']);
   });
+
+  for (const state of [{ sick: 'damaged' }, { sick: 'disk-hung' }, { stage: 'dead' }] as const)
+    it(`keeps its data while the only member is ${Object.values(state).join()}`, () => {
+      const [, c] = parted(0);
+      const view = wireView(configuration(4, 'a'));
+      const isKeptAfter = (slaves: typeof view.slaves): boolean => {
+        c.control({ kind: 'view', epoch: view.epoch, slaves, gone: [], configurations: [] });
+        c.feed({ kind: 'space', isLow: true });
+        c.wait(310_000);
+        c.tick();
+        return valueAt(c, K1) !== undefined;
+      };
+      c.announce(configuration(6, 'a'));
+      const slaves = view.slaves.slice(0, 1);
+      expect(isKeptAfter(slaves.map((record) => ({ ...record, ...state })))).to.equal(true);
+      expect(isKeptAfter(slaves)).to.equal(false);
+    });
 });

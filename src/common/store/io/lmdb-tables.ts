@@ -88,6 +88,10 @@ export class LmdbTables implements TableStore {
     return this.#damage;
   }
 
+  get isDroppingCommits(): boolean {
+    return this.#damage !== undefined && !this.#isWorking;
+  }
+
   noteDamage(why: string): void {
     if (this.#damage !== undefined) return;
     this.#damage = why;

@@ -100,8 +100,9 @@ describe('the store of the tables', () => {
     desk.tables.noteDamage('a page');
     desk.tables.noteDamage('another page');
     void desk.commit(put('y'));
+    expect(desk.tables.isDroppingCommits).to.equal(false);
     await new Promise(setImmediate);
-    expect(desk.did).to.deep.equal(['damaged: a page']);
+    expect([desk.did, desk.tables.isDroppingCommits]).to.deep.equal([['damaged: a page'], true]);
     expect(desk.tables.isIdle).to.equal(true);
   });
 
