@@ -268,6 +268,7 @@ const fromSlave = union<FromSlave>({
     atMs: ms,
     wallMs,
     systemWallMs: wallMs,
+    isOverruled: optional(flag),
     diskMs: optional(ms),
     links: perSlave(record<LinkDelay>({ slave, delayMs: ms })),
     lagMs: optional(ms),

@@ -5,8 +5,7 @@
  *
  * It is only due, too, when a cluster comes from one machine or from an earlier version. Its writes go on as they did.
  */
-import type { ClusterSettings } from '../../common/view.ts';
-import { isAwaited } from '../reconfiguration/fencing.ts';
+import type { ClusterSettings, Member } from '../../common/view.ts';
 import { headChangeOf } from '../reconfiguration/results.ts';
 import { settingsOf, type State } from '../state.ts';
 
@@ -26,13 +25,16 @@ export function withMembersMin(settings: ClusterSettings, { wanted, isMet }: Sta
 
 export function enforceMembersMin(state: State): void {
   const { membersMinDue: wanted } = settingsOf(state);
-  if (wanted === undefined || isAnyShort(state, wanted)) return;
+  // A new leader takes every slave for alive at first, also those that are gone for good.
+  const isHere = ({ slave, store }: Member): boolean => state.sessions.get(slave)?.store === store;
+  if (wanted === undefined || isAnyShort(state, wanted, isHere)) return;
   state.view = { ...state.view, settings: withMembersMin(settingsOf(state), { wanted, isMet: true }) };
   state.changes.push(headChangeOf(state));
 }
 
-/** Whether a partition has fewer live members. */
-export const isAnyShort = (state: State, membersMin: number): boolean =>
-  state.view.configurations.some(
-    ({ members }) => members.filter((member) => isAwaited(state, member)).length < membersMin,
-  );
+/** Whether a partition has fewer members that count. */
+export const isAnyShort = (
+  { view }: State,
+  membersMin: number,
+  counts: (member: Member) => boolean,
+): boolean => view.configurations.some(({ members }) => members.filter(counts).length < membersMin);

@@ -50,6 +50,7 @@ import {
 import { after } from '../../common/time.ts';
 import { signsOf } from '../sickness/signs.ts';
 import { declareSick } from '../sickness/verdicts.ts';
+import { forgetClock } from '../sickness/clocks.ts';
 
 /** After the first slave has registered, wait at most this many windows for others. */
 const GATHERING_WINDOWS_MAX = 5;
@@ -150,8 +151,7 @@ function admit(state: State, link: LinkId, message: Registration): void {
   setRecord(state, record);
   open(state, link, message, isStart);
   if (message.damaged !== undefined) onDamaged(state, message.slave, message.damaged);
-  // It is told anew whether its clock is believed.
-  signsOf(state.sicknesses, record).isOverruled = undefined;
+  forgetClock(state, record);
   if (isStart) doubt(state, message);
   state.changes.push(slaveChange(record));
   if (message.isLosingPackets === true) declareSick(state, message.slave, 'network');

@@ -91,7 +91,7 @@ function situationOf(state: State): Situation {
     resting: restingOf(state),
     serving: new Set(state.serving.keys()),
     full: unableToLearn(state),
-    avoided: avoidedIn(view),
+    avoided: avoidedIn(state),
   };
 }
 

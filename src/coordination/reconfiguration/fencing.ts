@@ -12,7 +12,7 @@ import { addTo } from '../../common/util/add-to.ts';
 import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
 import type { FenceAnswer } from '../../common/message/control.ts';
 import { after, DRIFT, type Instant } from '../../common/time.ts';
-import { type Configuration, historyOf, type Member, sameMember } from '../../common/view.ts';
+import { type Configuration, historyOf, type Member } from '../../common/view.ts';
 import { close } from '../reporting/outages.ts';
 import { isHeard } from '../liveness/heartbeat-tally.ts';
 import { chooseMembers } from './replicate.ts';
@@ -23,17 +23,15 @@ import {
   type FenceRound,
   type HeardAnswer,
   isAlive,
-  isAvailable,
   nextNumber,
   patienceMsOf,
   sendTo,
-  settingsOf,
   type State,
 } from '../state.ts';
 import { sumFenced } from '../reporting/summary.ts';
 import { isBlocking } from '../../common/message/health.ts';
 import { avoidedIn } from '../sickness/avoidance.ts';
-import { unableToLearn } from './learners.ts';
+import { isTooFew, mustStayFenced } from './fence-holds.ts';
 
 /** How long an owner may finish its writes before a hand-over. */
 const CALM_FIRST_MS = 250;
@@ -42,9 +40,6 @@ const CALM_MORE_MS = 1_000;
 
 /** How much longer to wait for a member that is slow but alive. */
 const SLOW_MS = 1_500;
-
-/** Machines that lose power together are back within this time of each other. */
-const SECOND_ANSWER_MS = 15_000;
 
 export function startFences(state: State, steps: readonly (Step & { kind: 'fence' })[]): void {
   if (steps.length === 0) return;
@@ -131,9 +126,9 @@ export function concludeFences(state: State): void {
     if (state.intentions.get(partition)?.epoch !== round.epoch || state.concluding.has(partition)) continue;
     if (isWaiting(state, round) || round.answers.size === 0) continue;
     if (state.now < leasesEnd(round.answers)) continue;
-    const result = resultOf(state, partition);
+    const result = bestResultOf(state, partition, round);
     if (result === undefined) giveUp(state, partition);
-    else if (!isTooFew(state, round, result) && !isInDoubt(state, round)) results.set(partition, result);
+    else if (!mustStayFenced(state, round, result)) results.set(partition, result);
   }
   conclude(state, results);
 }
@@ -159,42 +154,14 @@ function isWaiting(state: State, { intention, answers, until }: FenceRound): boo
 
 /** A sick member is not waited for once a sound one has answered, unless it is slow and needed (U4). */
 function isPassedOver(
-  { view }: State,
+  state: State,
   slave: SlaveId,
   { intention, answers }: Pick<FenceRound, 'intention' | 'answers'>,
 ): boolean {
-  const sick = view.slaves.get(slave)?.sick;
+  const sick = state.view.slaves.get(slave)?.sick;
   if (sick === undefined || !(isBlocking(sick) || intention.without.includes(slave))) return false;
-  const avoided = avoidedIn(view);
+  const avoided = avoidedIn(state);
   return avoided.has(slave) && [...answers.keys()].some((other) => !avoided.has(other));
-}
-
-/**
- * Whether the partition would have too few members to take writes, and nobody to add. Then those that are missing stay
- * members: each has every acknowledged write, and may be all that is left when it returns (F9).
- */
-function isTooFew(state: State, { intention, answers }: FenceRound, { members }: Configuration): boolean {
-  if (members.length >= (settingsOf(state).membersMin ?? 1)) return false;
-  const unable = unableToLearn(state);
-  const isSpare = ({ slave, store }: Member): boolean =>
-    isAvailable(state, slave) &&
-    !unable.has(slave) &&
-    !members.some((member) => member.slave === slave) &&
-    (answers.has(slave) || !intention.ask.some((member) => sameMember(member, { slave, store })));
-  return ![...state.sessions.values()].some(isSpare);
-}
-
-/**
- * Whether the only answer is from a machine that has lost power, while other members may still be starting. Its WAL may have
- * lost its last commit, which looks like a torn write (F10).
- */
-function isInDoubt(state: State, { intention, answers }: FenceRound): boolean {
-  const [only, second] = answers.keys();
-  const session = only === undefined || second !== undefined ? undefined : state.sessions.get(only);
-  if (session?.isAfterCrash !== true || state.now >= after(session.since, SECOND_ANSWER_MS)) return false;
-  return intention.ask.some(
-    ({ slave, store }) => slave !== only && state.view.slaves.get(slave)?.store === store,
-  );
 }
 
 export const isAwaited = (state: State, { slave, store }: Member): boolean =>
@@ -215,10 +182,19 @@ function leasesEnd(answers: ReadonlyMap<SlaveId, HeardAnswer>): Instant {
   return end as Instant; // A sum of an instant and a duration.
 }
 
+/**
+ * A member that was to be left out stays if there would be too few without it, and it has answered. If it is still cut off or
+ * sick, the next fence follows, but not before a window is over.
+ */
+function bestResultOf(state: State, partition: Partition, round: FenceRound): Configuration | undefined {
+  const result = resultOf(state, partition, round);
+  if (result === undefined || state.now < round.until || !isTooFew(state, round, result)) return result;
+  const without = [...(state.unfit.get(partition) ?? [])];
+  return resultOf(state, partition, { ...round, intention: { ...round.intention, without } });
+}
+
 /** The configuration that follows from the answers; undefined if no slave that answered has all data. */
-function resultOf(state: State, partition: Partition): Configuration | undefined {
-  const round = state.fences.get(partition);
-  if (round === undefined) return undefined;
+function resultOf(state: State, partition: Partition, round: FenceRound): Configuration | undefined {
   const effective = effectiveOf(configurationAt(state, partition), round.answers);
   // A slave may have answered, and have returned with an empty store since.
   const full = effective.members.filter(

@@ -1,15 +1,15 @@
 /** Which slaves cannot become learners now. */
 import type { SlaveId } from '../../common/ids.ts';
-import type { State } from '../state.ts';
+import { avoidedIn } from '../sickness/avoidance.ts';
+import type { Session, State } from '../state.ts';
 
-/** One whose heartbeats do not arrive would be a member for a window, and then hold up all writes until it is declared dead. */
-export const unableToLearn = ({ sessions, newcomers, view }: State): ReadonlySet<SlaveId> =>
-  new Set(
-    [...sessions.values()].flatMap(({ slave, report, damaged }) =>
-      report?.isLowOnSpace === true ||
-      damaged !== undefined ||
-      (newcomers.unheard.has(slave) && view.slaves.get(slave)?.sick === 'udp')
-        ? slave
-        : [],
-    ),
-  );
+export function unableToLearn(state: State): ReadonlySet<SlaveId> {
+  const unable = [...state.sessions.values()].filter((session) => isUnable(state, session));
+  return new Set([...unable.map(({ slave }) => slave), ...avoidedIn(state)]);
+}
+
+/** One whose heartbeats are lost would be a member for a moment, and then hold up all writes until it is declared dead. */
+const isUnable = ({ newcomers, view }: State, { slave, report, damaged }: Session): boolean =>
+  report?.isLowOnSpace === true ||
+  damaged !== undefined ||
+  (newcomers.unheard.has(slave) && view.slaves.get(slave)?.sick === 'udp');

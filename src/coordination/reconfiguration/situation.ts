@@ -73,7 +73,7 @@ export interface Situation {
   readonly resting: ReadonlySet<Partition>;
   /** Partitions that their owner has opened. Only those can be copied. */
   readonly serving: ReadonlySet<Partition>;
-  /** Slaves that cannot be learners: their disk is too full, their data is damaged, or they have not been heard. */
+  /** Slaves that cannot be learners: their disk is too full, or they are otherwise sick (`learners.ts`). */
   readonly full: ReadonlySet<SlaveId>;
   /** Sick slaves that slow down the others (`sickness/avoidance.ts`). */
   readonly avoided: ReadonlySet<SlaveId>;

@@ -19,6 +19,7 @@ import { zoneNames } from '../placement/zoned-copies.ts';
 import { configurationAt, isAlive, type Seating, settingsOf, type State } from '../state.ts';
 import { avoidedIn, soundFirst } from '../sickness/avoidance.ts';
 import { isAnyShort } from '../membership/members-min.ts';
+import { isAwaited } from './fencing.ts';
 
 /** Computes the target again when something that it depends on has changed. */
 export function retarget(state: State): void {
@@ -42,12 +43,17 @@ export function retarget(state: State): void {
 /** Writes wait for a second member, so no dead slave is waited for while another one could take its place (F9). */
 function giveUpDead(state: State): void {
   const { membersMin } = settingsOf(state);
-  if (membersMin !== undefined && state.now >= state.planFrom && isAnyShort(state, membersMin))
+  if (
+    membersMin !== undefined &&
+    state.now >= state.planFrom &&
+    isAnyShort(state, membersMin, (member) => isAwaited(state, member))
+  )
     endGraces(state.grace);
 }
 
-function seatedSlaves({ view, newcomers, grace, now }: State): readonly SlaveId[] {
-  const avoided = avoidedIn(view);
+function seatedSlaves(state: State): readonly SlaveId[] {
+  const { view, newcomers, grace, now } = state;
+  const avoided = avoidedIn(state);
   const alive = [...view.slaves.values()].filter(
     ({ id, stage }) => (stage !== 'dead' && !isOnTrial(newcomers, id)) || isAwaitedBack(grace, id, now),
   );

@@ -11,6 +11,7 @@ import { isSlowing, severityOf } from '../../common/message/health.ts';
 import { traits } from '../../common/replication.ts';
 import { copiesMinOf, type View } from '../../common/view.ts';
 import type { Placement } from '../placement/placement.ts';
+import type { State } from '../state.ts';
 
 export const severityIn = ({ slaves }: View, slave: SlaveId): number => severityOf(slaves.get(slave)?.sick);
 
@@ -18,11 +19,12 @@ export const severityIn = ({ slaves }: View, slave: SlaveId): number => severity
 export const soundMinOf = ({ settings }: View): number =>
   Math.max(copiesMinOf(settings), settings.replicas === 1 ? 1 : 2);
 
-export function avoidedIn(view: View): ReadonlySet<SlaveId> {
+export function avoidedIn({ view, stopping }: Pick<State, 'view' | 'stopping'>): ReadonlySet<SlaveId> {
   if (traits[view.settings.replication].isMajorityEnough) return new Set();
   const slaves = [...view.slaves.values()];
   const sound = slaves.filter(
-    ({ stage, sick }) => stage !== 'dead' && stage !== 'draining' && !isSlowing(sick),
+    ({ id, stage, sick }) =>
+      stage !== 'dead' && stage !== 'draining' && !stopping.has(id) && !isSlowing(sick),
   );
   return new Set(
     sound.length < soundMinOf(view) ? [] : slaves.flatMap(({ id, sick }) => (isSlowing(sick) ? id : [])),

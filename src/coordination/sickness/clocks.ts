@@ -2,7 +2,8 @@
  * Compares the slaves' wall clocks, and tells a slave that the others contradict which time it is (protocol U7).
  *
  *     most slaves agree ─► their time counts, also when some have gone since
- *     no majority yet ───► the earliest clock counts that was not wrong before, since a late one costs no key its life
+ *     no majority yet ───► owners keep their clocks, which their partitions go by already. For the other slaves the
+ *                          earliest clock counts, since a late one costs no key its life
  *
  * Each time is kept as its lead over this server's monotonic clock, so this server's own wall clock does not matter.
  */
@@ -17,16 +18,21 @@ const AGREED_MS = 2_000;
 /** Monotonic clocks drift apart by less than this share of the time. */
 const DRIFT_SHARE = 0.001;
 
+const STEP_MS = 100;
+
 const agree = (aMs: number, bMs: number): boolean => Math.abs(aMs - bMs) <= AGREED_MS;
 
 export function hearClock(state: State, record: SlaveRecord, report: HealthReport): void {
   const { sicknesses, now } = state;
   const signs = signsOf(sicknesses, record);
   const before = signs.clock;
-  const knownMs = before === undefined ? -Infinity : before.skewMs - DRIFT_SHARE * (now - before.at);
+  const ownLeadMs = report.systemWallMs - report.atMs;
+  // Otherwise its monotonic clock may have stood still, in a suspend.
+  const isSteady = before !== undefined && Math.abs(ownLeadMs - before.ownLeadMs) < STEP_MS;
+  const knownMs = isSteady ? before.skewMs - DRIFT_SHARE * (now - before.at) : -Infinity;
   const skewMs = Math.max(report.atMs - now, knownMs);
-  const leadOf = (wallMs: number): number => wallMs - report.atMs + skewMs;
-  const clock = { skewMs, at: now, leadMs: leadOf(report.wallMs), systemLeadMs: leadOf(report.systemWallMs) };
+  const leadMs = report.wallMs - report.atMs + skewMs;
+  const clock = { skewMs, at: now, ownLeadMs, leadMs, systemLeadMs: ownLeadMs + skewMs };
   signs.clock = clock;
   const { agreedLeadMs } = sicknesses;
   // The usual case must not cost a look at all slaves.
@@ -50,16 +56,34 @@ function compare(state: State, reporter: SlaveRecord): void {
     known.map(({ leadMs }) => leadMs),
     sicknesses.agreedLeadMs,
   );
-  const unsuspected = known.filter(({ record }) => record.sick !== 'clock');
-  const leadMs = sicknesses.agreedLeadMs ?? Math.min(...unsuspected.map((one) => one.leadMs));
+  const unsuspected = known.filter(
+    ({ record, signs }) => record.sick !== 'clock' && signs.report?.isOverruled !== true,
+  );
+  const owners =
+    sicknesses.agreedLeadMs === undefined ? unsuspected.filter(({ record }) => isOwner(state, record)) : [];
+  const leadMs =
+    sicknesses.agreedLeadMs ??
+    Math.min(...(owners.length > 0 ? owners : unsuspected).map((one) => one.leadMs));
   // Only clocks that were wrong are here. Whatever their slaves were told before is better.
   if (leadMs === Infinity) return;
-  for (const { record, signs, ...clock } of known) {
-    const isOverruled = !isRight(clock, leadMs);
+  for (const one of known) {
+    const { record, signs } = one;
+    const isOverruled = !isRight(one, leadMs) && (signs.isOverruled === true || !owners.includes(one));
     if (isOverruled === signs.isOverruled && !(isOverruled && record === reporter)) continue;
     signs.isOverruled = isOverruled;
     sendTo(state, record.id, { kind: 'clock', wallMs: isOverruled ? now + leadMs : undefined });
   }
+}
+
+const isOwner = ({ view }: State, { id, boot }: SlaveRecord): boolean =>
+  view.configurations.some(
+    ({ members, ownerNonce }) => members[0]?.slave === id && ownerNonce === boot.nonce,
+  );
+
+/** It has registered. Its clocks may have stood still meanwhile, and it is told anew whether they are believed. */
+export function forgetClock({ sicknesses }: State, record: SlaveRecord): void {
+  const signs = signsOf(sicknesses, record);
+  signs.clock = signs.isOverruled = undefined;
 }
 
 /** The time of most clocks, and of at least two. Otherwise `before`, as long as one of them agrees with it. */

@@ -47,7 +47,10 @@ export function isHeardByTcpOnly(state: State, slave: SlaveId): boolean {
 /** Whether a slave whose window has ended without a heartbeat that counts gets another one. */
 export function isSpared(state: State, slave: SlaveId): boolean {
   const record = state.view.slaves.get(slave);
-  const isHung = (one: SlaveRecord): boolean => signsOf(state.sicknesses, one).isHung;
+  const isHung = (one: SlaveRecord): boolean => {
+    const { isHung: says, beatAt } = signsOf(state.sicknesses, one);
+    return says && state.now < after(beatAt, settingsOf(state).windowMs);
+  };
   if (record === undefined) return false;
   if (isHung(record)) return areMost(state, isHung) || holdsUpNobody(state, record);
   if (!state.sessions.has(slave)) return areMostMissing(state);

@@ -14,6 +14,8 @@ export interface ClockSigns {
   /** How far the slave's monotonic clock is ahead of ours, by the report that came fastest. */
   readonly skewMs: number;
   readonly at: Instant;
+  /** How far its system's wall clock is ahead of its own monotonic one. */
+  readonly ownLeadMs: number;
   /** How far the wall clock that it believes is ahead of our monotonic clock, and the one that its system shows. */
   readonly leadMs: number;
   readonly systemLeadMs: number;

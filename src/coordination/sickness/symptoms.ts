@@ -28,6 +28,9 @@ const LINK_DELAY_MS = 100;
 const DISK_FACTOR = 3;
 const DISK_MS = 60;
 
+/** Beside disks that take so long, one that hangs for a moment is no worse. */
+const NEARLY_HUNG_MS = 200;
+
 /** A round trip, or a commit, may meet two delays of a main loop. */
 const LAGS = 2;
 
@@ -56,8 +59,8 @@ export class Symptoms {
     if (symptom === 'network') return this.#isCutOff(one);
     if (symptom === 'disk-slow') return (this.#diskLoad(one) ?? 0) > 1;
     const others = this.#slaves.filter((other) => other !== one);
-    const has = symptom === 'udp' ? isUnanswered : ({ isHung }: Observed) => isHung;
-    return has(one) && 2 * others.filter(has).length < others.length;
+    const [has, isAlike] = symptom === 'udp' ? [isUnanswered(one), isUnanswered] : [one.isHung, isNearlyHung];
+    return has && 2 * others.filter(isAlike).length < others.length;
   }
 
   /** Whether what was measured says so. Silence does not. */
@@ -98,6 +101,9 @@ export class Symptoms {
 }
 
 const isSlow = ({ load }: Link): boolean => load > 1;
+
+const isNearlyHung = ({ isHung, report }: Observed): boolean =>
+  isHung || (report?.diskMs ?? 0) > NEARLY_HUNG_MS;
 
 const isUnanswered = ({ report }: Observed): boolean => report?.isUnanswered === true;
 

@@ -136,12 +136,12 @@ function takeSetting(sorted: Sorted, directive: Directive, name: RedisName): Com
   return undefined;
 }
 
-/** Redis counts the replicas, and Piazza the owner, too. */
+/** Redis counts the replicas, and Piazza the owner, too. Redis' default, 0, stays the default here. */
 function takeCopies(sorted: Sorted, directive: Directive): Complaint | undefined {
   const replicas = valueOf(directive);
   if (!/^(\d|1[0-5])$/.test(replicas))
     return complaintAbout(directive, 'must be a whole number from 0 to 15');
-  setOption(sorted, directive, 'min-copies', `${Number(replicas) + 1}`);
+  setOption(sorted, directive, 'min-copies', replicas === '0' ? replicas : `${Number(replicas) + 1}`);
   return undefined;
 }
 

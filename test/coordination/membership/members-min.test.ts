@@ -4,6 +4,10 @@ import { expect } from 'chai';
 import { withMembersMin } from '../../../src/coordination/membership/members-min.ts';
 import { obey, start } from '../../support/fakes/coordinator-bench.ts';
 import { SickScene, THREE } from '../../support/fakes/sick-scene.ts';
+import { headChange } from '../../../src/coordination/journal.ts';
+import { NO_WRITES } from '../../../src/common/message/trace.ts';
+import { slaveId } from '../../../src/common/ids.ts';
+import { P } from '../../support/fakes/slave-bench.ts';
 
 describe('the minimum of members', () => {
   it('keeps dead members while nobody can take their place', () => {
@@ -41,6 +45,33 @@ describe('the minimum of members', () => {
     ]);
   });
 
+  it('stays out of force after force-quorum, while the other members are only in the journal', () => {
+    const { bench: before, roles } = new SickScene();
+    const { journal } = before;
+    const settings = withMembersMin(journal.settings, { wanted: 2, isMet: false });
+    before.disk.commit([headChange({ ...journal, settings })], () => undefined);
+    before.persist();
+    const bench = before.restart();
+    start(bench, roles[1]);
+    obey(bench, 3_000);
+    expect([bench.members, bench.journal.settings.membersMin]).to.deep.equal([roles[1], undefined]);
+  });
+
+  it('keeps a member that was cut off for a moment, if nobody can learn', () => {
+    const scene = new SickScene('ab');
+    const { bench } = scene;
+    const [owner, second] = scene.roles;
+    const writeTimes = NO_WRITES;
+    const counts = { ownKeys: 0, previousKeys: 0, ownPartitions: 0, previousPartitions: 0, commands: 0 };
+    for (const name of 'ab')
+      bench.says(name, { kind: 'report', ...counts, copiedBytes: 0, writeTimes, isLowOnSpace: true });
+    scene.faults.set(owner, { beat: { unheard: [slaveId(second)] } });
+    scene.pass(2_000);
+    scene.faults.clear();
+    scene.pass(2_000);
+    expect([bench.members.length, bench.state.closed.size]).to.deep.equal([2, 0]);
+  });
+
   it('comes into force again when every partition has as many', () => {
     const scene = new SickScene('a', withMembersMin(THREE, { wanted: 2, isMet: false }));
     expect(scene.bench.journal.settings.membersMin).to.equal(undefined);
@@ -69,6 +100,15 @@ describe('after a power failure', () => {
     start(bench, other, { isSameKernelBoot: false });
     bench.persist();
     expect(bench.sent(other, 'fence').length).to.equal(1);
+  });
+
+  it('one with damaged data waits for a sound member, however long that takes', () => {
+    const { bench: before, roles } = new SickScene('ab', { ...THREE, replicas: 2, membersMin: undefined });
+    const bench = before.restart();
+    bench.reboot(roles[1]);
+    start(bench, roles[1], { damaged: { partitions: [P], why: 'a bad bit' } });
+    obey(bench, 60_000);
+    expect(bench.members).to.equal(roles[0] + roles[1]);
   });
 
   it('it goes on alone if none comes', () => {

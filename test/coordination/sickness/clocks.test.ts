@@ -39,11 +39,34 @@ describe('the clocks of slaves', () => {
     const scene = new SickScene();
     const bench = scene.bench.restart();
     scene.faults.set('a', { aheadMs: HOUR_MS });
-    for (const name of 'ab') start(bench, name);
+    for (const name of 'ab') {
+      bench.reboot(name);
+      start(bench, name);
+    }
     bench.persist();
     for (const name of 'ab') bench.says(name, scene.reportOf(name));
     const told = [...'ab'].map((name) => bench.lastSent(name, 'clock').wallMs);
     expect(told).to.deep.equal([WALL_AT_ZERO + scene.bench.now, undefined]);
+  });
+
+  it('leave an owner its own where two have never agreed', () => {
+    const scene = new SickScene();
+    const [owner, second] = scene.roles;
+    const bench = scene.bench.restart();
+    scene.faults.set(second, { aheadMs: -HOUR_MS });
+    for (const name of [second, owner]) start(bench, name);
+    bench.persist();
+    for (const name of [second, owner]) bench.says(name, scene.reportOf(name));
+    const told = [owner, second].map((name) => bench.lastSent(name, 'clock').wallMs);
+    expect(told).to.deep.equal([undefined, WALL_AT_ZERO + scene.bench.now]);
+  });
+
+  it('do not take a suspend for a clock that is ahead', () => {
+    const scene = new SickScene();
+    scene.pass(60_000);
+    for (const name of 'ab')
+      scene.bench.says(name, { ...scene.reportOf(name), atMs: scene.bench.now - 60_000 });
+    expect([...'abc'].map((name) => toldTo(scene, name))).to.deep.equal([undefined, undefined, undefined]);
   });
 
   it('do not take a report that is late for a clock that is behind', () => {

@@ -94,6 +94,30 @@ describe('a sick slave', () => {
     expect([scene.sick, scene.bench.members]).to.deep.equal([`${owner}:disk-full`, second + third + owner]);
   });
 
+  it('takes the place of a sound one that is stopped', () => {
+    const scene = new SickScene();
+    const [owner, second, third] = scene.roles;
+    scene.faults.set(third, { diskMs: 200 });
+    scene.pass(4_000);
+    scene.bench.says(second, { kind: 'step-down' });
+    scene.pass(1_000);
+    expect([scene.bench.members, scene.bench.sent(second, 'stepped-down').length]).to.deep.equal([
+      owner + third,
+      1,
+    ]);
+  });
+
+  it('is declared dead when it falls silent after its disk has hung', () => {
+    const scene = new SickScene();
+    scene.faults.set('c', { beat: { commitHung: true } });
+    scene.pass(1_000);
+    scene.bench.register('c');
+    scene.pass(3_000);
+    scene.names.delete('c');
+    scene.pass(2_000);
+    expect(scene.bench.stageOf('c')).to.equal('dead');
+  });
+
   it('is replaced by a spare', () => {
     const scene = new SickScene('abcd');
     const [owner, second, third, spare] = scene.roles;

@@ -4,7 +4,7 @@ import type { Bug } from '../bug.ts';
 const VERDICTS = 'test/coordination/sickness/verdicts.test.ts';
 const MEMBERS = 'test/coordination/membership/members-min.test.ts';
 const PROBING = 'test/slave/health/probing.test.ts';
-const FENCING = 'src/coordination/reconfiguration/fencing.ts';
+const HOLDS = 'src/coordination/reconfiguration/fence-holds.ts';
 
 export const sickness: readonly Bug[] = [
   {
@@ -76,9 +76,7 @@ export const sickness: readonly Bug[] = [
     rule: 'U7',
     leavesOut: 'A slave goes by its own clock, whatever the others say.',
     test: 'test/coordination/sickness/clocks.test.ts',
-    edits: [
-      { file: 'src/coordination/sickness/clocks.ts', find: '!isRight(clock, leadMs)', replace: 'false' },
-    ],
+    edits: [{ file: 'src/coordination/sickness/clocks.ts', find: '!isRight(one, leadMs)', replace: 'false' }],
   },
   {
     name: 'patience-without-end',
@@ -98,7 +96,7 @@ export const sickness: readonly Bug[] = [
     rule: 'F9',
     leavesOut: 'A fence leaves one member although no other can be added.',
     test: MEMBERS,
-    edits: [{ file: FENCING, find: '!isTooFew(state, round, result)', replace: 'true' }],
+    edits: [{ file: HOLDS, find: 'isTooFew(state, round, result) || ', replace: '' }],
   },
   {
     name: 'ok-on-one-disk',
@@ -118,7 +116,14 @@ export const sickness: readonly Bug[] = [
     rule: 'F10',
     leavesOut: 'After a power failure the first member that answers decides which writes count.',
     test: MEMBERS,
-    edits: [{ file: FENCING, find: '!isInDoubt(state, round)', replace: 'true' }],
+    edits: [{ file: HOLDS, find: 'isInDoubt(state, round, result) || ', replace: '' }],
+  },
+  {
+    name: 'damaged-goes-on-alone',
+    rule: 'F10',
+    leavesOut: 'A damaged member that is back first takes the place of the sound ones.',
+    test: MEMBERS,
+    edits: [{ file: HOLDS, find: ' || isAllDamaged(state, round, result)', replace: '' }],
   },
   {
     name: 'copy-expels-original',

@@ -15,7 +15,7 @@ describe('a forced quorum at a machine that was restarted', function () {
 
   after(() => removeAll(servers));
 
-  it('names a time before the writes that it has missed', async () => {
+  it('names a time before the writes that it has missed, and takes writes by itself', async () => {
     const begunAt = Date.now();
     servers = await startPiazzaServers(3);
     const [first, second, survivor] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
@@ -41,5 +41,10 @@ describe('a forced quorum at a machine that was restarted', function () {
     const { out, err } = await force('--yes-the-others-are-gone', '--json');
     const { writesMayBeMissingSince } = JSON.parse(out) as { writesMayBeMissingSince: number };
     expect(writesMayBeMissingSince, err).to.be.within(begunAt, stoppedAt);
+
+    const alone = new Redis({ host: survivor.host, port: survivor.port });
+    await until('a write on one disk', () => alone.set('after', 1).then(Boolean, () => false)).finally(() =>
+      alone.disconnect(),
+    );
   });
 });
