@@ -23,6 +23,8 @@ import type { World } from './world.ts';
 /** One link between two slaves; a new one after every break. */
 interface PeerLink {
   readonly ends: readonly [SlaveProcess, SlaveProcess];
+  /** Their stores when it was opened. */
+  readonly stores: string;
   /** Whether each end holds it open. */
   readonly isOpen: [boolean, boolean];
   /** By direction: when the last frame arrives, so that in calm weather order is kept; of data, and of what goes beside it. */
@@ -40,6 +42,8 @@ interface Span {
 const SILENCE_MS = 5_000;
 
 type Side = 0 | 1;
+
+const storesOf = (a: SlaveProcess, b: SlaveProcess): string => `${a.directory.store} ${b.directory.store}`;
 
 interface Lag {
   readonly until: number;
@@ -111,6 +115,9 @@ export class PeerNetwork {
   #mayConnect(a: SlaveProcess, b: SlaveProcess): boolean {
     if (!a.isUp || !b.isUp || !knows(a, b) || !knows(b, a)) return false;
     const link = this.#links.get(pairOf(a, b));
+    // As in production, a link to a store that the view no longer names is closed.
+    if (link !== undefined && link.stores !== storesOf(a, b))
+      for (const side of [0, 1] as const) this.#close(link, side);
     return !(link?.isOpen.includes(true) ?? false) && this.#cuts.joins(a.id, b.id);
   }
 
@@ -118,6 +125,7 @@ export class PeerNetwork {
     const lastArrival: PeerLink['lastArrival'] = { data: [0, 0], urgent: [0, 0] };
     const link: PeerLink = {
       ends: [a, b],
+      stores: storesOf(a, b),
       isOpen: [true, true],
       lastArrival,
       overdue: [undefined, undefined],
