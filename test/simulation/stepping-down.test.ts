@@ -29,8 +29,11 @@ describe('three slaves that step down in turn while clients are busy', () => {
       for (const slave of [1, 2, 3]) {
         const { acknowledged } = workload;
         strike(cluster, { at: world.now, kind: 'step-down', slave, other: 2, ms: AWAY_MS });
+        // It may have to finish a copy first.
+        const isGone = (): boolean => cluster.slaves.get(slaveId(`s${slave}`))?.isUp === false;
+        world.runUntil(world.now + HEALING_MS, isGone);
+        expect(isGone()).to.equal(true);
         world.runUntil(world.now + AWAY_MS);
-        expect(cluster.slaves.get(slaveId(`s${slave}`))?.isUp).to.equal(false);
         world.runUntil(world.now + HEALING_MS, () => cluster.health === 'healthy');
         expect(workload.acknowledged).to.be.above(acknowledged);
         expect(cluster.health).to.equal('healthy');

@@ -156,7 +156,7 @@ export const slaveSettings = {
     choices: ['no', 'yes'],
     preset: 'no',
     what: 'whether to open what can be read of a damaged directory, and never to set it aside',
-    why: 'Only for saving the last copy of the data. Acknowledged writes may be missing.',
+    why: 'Only for saving the data when no other replica is left. Acknowledged writes may be missing.',
   },
   logKeepBytes: {
     kind: 'integer',

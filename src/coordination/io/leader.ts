@@ -37,18 +37,12 @@ import type { LinkId } from '../state.ts';
 import { Colleagues } from './colleagues.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { heartbeatKeys, type KeyOf } from './heartbeat-keys.ts';
-import {
-  changesOfStart,
-  type JournalDirectory,
-  journalIn,
-  journalOfStart,
-  type StartJournal,
-} from './journal-store.ts';
+import { changesOfStart, type JournalDirectory, type StartJournal } from './journal-store.ts';
 import type { ControlLinks } from './control-links.ts';
 import { type LastContact, lastContactOf } from './last-contact.ts';
 import { Roster } from './roster.ts';
 import type { Leading } from './standby.ts';
-import { StartOptions } from './start-options.ts';
+import { StartJournals } from './start-journals.ts';
 import { addressOf, ownPlaceOf } from './own-address.ts';
 import { TroubleWarning } from './trouble-warning.ts';
 
@@ -94,12 +88,10 @@ export class Leader {
   /** The journal of this start. It changes if others have a newer one than our own directory. */
   #journal: StartJournal;
   #keyOf: KeyOf;
-  readonly #startOptions: StartOptions;
+  readonly #journals: StartJournals;
   #runner: CoordinatorRunner | undefined;
   #timer: NodeJS.Timeout | undefined;
   #lookedAt = NEVER;
-  /** From an operator's `force-quorum` until this server leads. */
-  #isForced = false;
   readonly #warning: TroubleWarning;
   readonly #lastContact: LastContact;
 
@@ -110,10 +102,9 @@ export class Leader {
     this.#lastContact = lastContactOf(config, directory.keeper, log);
     const { own, keeper } = directory;
     const { ownHosts, place, address } = ownPlaceOf(config);
-    const known = this.#known();
-    const isStandingBy = known === undefined && config.coordination.length > 1;
-    this.#startOptions = new StartOptions(config, directory, isStandingBy);
-    this.#journal = this.#journalOfStart(known);
+    this.#journals = new StartJournals(options);
+    const known = this.#journals.stored();
+    this.#journal = this.#journals.next(known);
     this.#keyOf = heartbeatKeys(this.#journal.heartbeatSecret);
     this.#leadership = new Leadership({
       own: keeper,
@@ -200,7 +191,8 @@ export class Leader {
 
   /** Nobody leads, so what this start has found or was told is outdated. */
   #showOwnJournal(): void {
-    if (!this.isLeading && this.elsewhere === undefined) this.#runner?.show(this.#known() ?? this.#journal);
+    if (!this.isLeading && this.elsewhere === undefined)
+      this.#runner?.show(this.#journals.stored() ?? this.#journal);
   }
 
   /** Whether the coordinator has begun. */
@@ -452,7 +444,7 @@ export class Leader {
   rescue(): string | undefined {
     const refusal = this.#leadership.rescue(now());
     if (refusal !== undefined) return refusal;
-    this.#isForced = true;
+    this.#journals.force();
     this.#options.log.warn('an operator forces a new metadata quorum: the other voters are gone for good');
     this.#rest();
     return undefined;
@@ -460,15 +452,14 @@ export class Leader {
 
   #lead(source: Source): void {
     // While another server led, our own directory has changed.
-    if (source !== 'nobody') this.#journal = this.#journalOfStart(this.#known());
+    if (source !== 'nobody') this.#journal = this.#journals.next();
     this.#leadership.commit(changesOfStart(this.#journal), () => this.#begin(source));
   }
 
   #begin(source: Source): void {
     const runner = this.#runner;
     if (runner === undefined) return;
-    this.#startOptions.count();
-    this.#isForced = false;
+    this.#journals.begun();
     const { log, config, begun } = this.#options;
     const { clusterId, heartbeatSecret } = this.#journal;
     const dir = resolve(config.dir);
@@ -499,19 +490,5 @@ export class Leader {
     const former = listed.find(({ address }) => formatAddress(address) === standby.leader?.server);
     const callers = this.#leadership.callers.all.map(([, caller]) => caller);
     return former && callers.find(({ keeper }) => keeper?.store === former.store)?.beside;
-  }
-
-  #known(): Journal | undefined {
-    const { directory, config } = this.#options;
-    return journalIn(directory.store, resolve(config.dir));
-  }
-
-  #journalOfStart(known: Journal | undefined): StartJournal {
-    const { config, log } = this.#options;
-    return journalOfStart(known, config, {
-      areOptionsNew: this.#startOptions.areNew,
-      isForced: this.#isForced,
-      warn: (text) => log.warn(text),
-    });
   }
 }

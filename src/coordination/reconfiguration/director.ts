@@ -33,7 +33,8 @@ import {
 import { sumCopying, sumNotCopied } from '../reporting/summary.ts';
 import { mostCopies, reserve, urgentFirst } from './copying-limits.ts';
 import { reopen, sendWishes } from './wishes.ts';
-import { avoidedIn, severityIn } from '../sickness/avoidance.ts';
+import { avoidedIn } from '../sickness/avoidance.ts';
+import { severityIn } from '../sickness/severity.ts';
 import { unableToLearn } from './learners.ts';
 
 /**

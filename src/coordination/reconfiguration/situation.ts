@@ -3,7 +3,7 @@ import type { Epoch, Partition, SlaveId } from '../../common/ids.ts';
 import type { Wish } from '../../common/message/control.ts';
 import type { Member, View } from '../../common/view.ts';
 import type { Placement } from '../placement/placement.ts';
-import { severityIn } from '../sickness/avoidance.ts';
+import { severityIn } from '../sickness/severity.ts';
 
 /** What is journaled before anybody hears of a step (N1). */
 export type Intention =

@@ -16,7 +16,7 @@ import { mostCopies, reserve, urgentFirst } from './copying-limits.ts';
 import { isAnyLeaving, ONE_IN } from './hand-overs.ts';
 import type { Step } from './situation.ts';
 import { conclude } from './results.ts';
-import { severityIn } from '../sickness/avoidance.ts';
+import { severityIn } from '../sickness/severity.ts';
 
 const REPEAT_MS = 1_000;
 

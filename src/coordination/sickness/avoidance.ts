@@ -7,13 +7,12 @@
  * Where a majority is enough, a slow follower delays nobody, and keeps its place.
  */
 import type { SlaveId } from '../../common/ids.ts';
-import { isSlowing, severityOf } from '../../common/message/health.ts';
+import { isSlowing } from '../../common/message/health.ts';
 import { traits } from '../../common/replication.ts';
 import { copiesMinOf, type View } from '../../common/view.ts';
 import type { Placement } from '../placement/placement.ts';
 import type { State } from '../state.ts';
-
-export const severityIn = ({ slaves }: View, slave: SlaveId): number => severityOf(slaves.get(slave)?.sick);
+import { severityIn } from './severity.ts';
 
 /** A slave that is merely slow is better than a partition with fewer members. */
 export const soundMinOf = ({ settings }: View): number =>

@@ -30,7 +30,7 @@ export interface Signs {
   /** When its last heartbeat came, and whether that said that its disk hangs. */
   beatAt: Instant;
   isHung: boolean;
-  /** The last count of its main loop, and since when heartbeats name it. */
+  /** The last count of its main loop, and since when heartbeats name it, or say that it is busy. */
   loop: { readonly counter: number; readonly since: Instant };
   /** The longest recent delay of its main loop. */
   lag: { readonly ms: number; readonly at: Instant };
@@ -102,7 +102,9 @@ export function noteLag(signs: Signs, ms: number, now: Instant): void {
 }
 
 export function noteBeat(signs: Signs, beat: Heartbeat, heartbeatMs: number, now: Instant): void {
-  if (beat.loopCounter !== signs.loop.counter) signs.loop = { counter: beat.loopCounter, since: now };
+  // A busy slave counts, too, but answers no probe.
+  if (beat.loopCounter !== signs.loop.counter && beat.isBusy !== true)
+    signs.loop = { counter: beat.loopCounter, since: now };
   const stillMs = now - signs.loop.since;
   const isStill = stillMs > STILL_BEATS * heartbeatMs;
   const ms = Math.max(beat.loopLagMs, isStill ? stillMs : 0, beat.isBusy === true ? LAG_HALF_LIFE_MS : 0);

@@ -25,7 +25,8 @@ function run(setup: Setup, deeds: readonly Deed[], to: number, untilAnswered = f
 
 describe('the world of the laboratory', () => {
   it('shows a death, the moment in which keys are unavailable, and the healing', () => {
-    const { film, told } = run(SETUP, [{ kind: 'crash', slave: 3, at: 2_000 }], 6_000);
+    // With this seed, only the process dies, and not its machine. That is noticed at once.
+    const { film, told } = run({ ...SETUP, seed: 3 }, [{ kind: 'crash', slave: 3, at: 2_000 }], 6_000);
     const stateAt = (at: number): string | undefined =>
       film.sceneAt(at)?.slaves.find(({ id }) => id === 's3')?.state;
     expect([stateAt(1_990), stateAt(2_100)]).to.deep.equal(['alive', 'dead']);

@@ -58,12 +58,11 @@ export class SickCourse {
 
   /** To be called when the slaves have just started. */
   prepare(): void {
-    const { control, slaves, servers } = this.#cluster;
+    const { control } = this.#cluster;
     this.#machines = machinesOf(this.#cluster);
     control.asksFirst = true;
     for (const { slave, server } of this.#machines)
       if (server !== undefined) control.beside.set(slave, server);
-    for (const { process } of [...slaves.values(), ...servers]) process.clock.synchronize();
   }
 
   *go(sicknesses: readonly Sickness[]): Generator<Leg, void> {

@@ -1,4 +1,4 @@
-/** One machine of three stops, the others go on and are then lost, and the first is all that is left. */
+/** One machine of three dies, the others go on and are then lost, and the first is all that is left. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -28,7 +28,7 @@ describe('a forced quorum at a machine that was restarted', function () {
         ...args,
       ]);
     await until('a contact', () => existsSync(join(survivor.dir, 'piazza-server/coordination/last-contact')));
-    await survivor.stop();
+    await survivor.kill();
     const stoppedAt = Date.now();
     const client = new Redis({ host: first.host, port: first.port });
     await client.set('missed', 1).finally(() => client.disconnect());
