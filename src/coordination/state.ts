@@ -155,9 +155,10 @@ export interface Session {
   readonly since: Instant;
   /** When its last message came. */
   heardAt: Instant;
-  /** Whether it has come back from a restart of its kernel, and since when another start claims to be it (F10, I2). */
-  readonly isAfterCrash: boolean;
-  rivalSince: Instant | undefined;
+  /** When it came back from a restart of its kernel, if it did (F10). */
+  readonly rebootedAt: Instant | undefined;
+  /** Another start that claims to be this slave, and since when (I2). */
+  rival: { readonly nonce: string; readonly since: Instant } | undefined;
   readonly program: Program | undefined;
   report: SlaveReport | undefined;
   /** The partitions whose tables are damaged there (`membership/damage.ts`). Undefined: it is sound, as far as is known. */

@@ -148,6 +148,7 @@ function onRegistered(state: State, { clusterId, view, tendsDamage = false }: Of
   state.host.protocol = protocols[settings.replication];
   state.view = withElections(state, viewOf(clusterId, view));
   state.isRegistered = true;
+  state.firstRegisteredAt ??= state.host.now;
   state.isDamageTended = tendsDamage;
   tellDamageAgain(state);
   state.host.leaseMs = settings.promiseMs;

@@ -232,6 +232,7 @@ export interface State {
   /** By the names under which their parts are asked for, and how many there have been. */
   readonly longAnswers: { readonly open: Map<string, LongAnswer>; count: number };
   isRegistered: boolean;
+  firstRegisteredAt: Instant | undefined;
   /** Whether the coordination server decides what becomes of a damaged slave. */
   isDamageTended: boolean;
   /** Whether the coordination server has said anything over the present link. The first thing answers a registration. */
@@ -297,6 +298,7 @@ function newHost(config: Config, tables: TableStore, { now, wall }: Timed): Host
     transferUntil: NEVER,
     damage: undefined,
     isSick: false,
+    unwell: { blocking: new Set(), dead: new Set() },
     isVetoing: false,
     now,
     wall,
@@ -351,6 +353,7 @@ export function init(config: Config, tables: TableStore, at: Timed): State {
     pauses: new Map(),
     longAnswers: { open: new Map(), count: 0 },
     isRegistered: false,
+    firstRegisteredAt: undefined,
     isDamageTended: true,
     hasHeard: false,
     named: [],

@@ -58,6 +58,9 @@ const DIAL_MS = 2_000;
 /** A server that has not accepted a slave after so long is given up, if there is another one. */
 const REGISTRATION_MS = 5_000;
 
+/** For so long after it has lost a leader, a slave gives that one less time. */
+const FORMER_LEADER_MS = 500;
+
 export class ControlNetwork {
   /** Of the datagrams. */
   weather: Weather = CALM;
@@ -77,6 +80,8 @@ export class ControlNetwork {
   readonly #turns = new Map<SlaveProcess, number>();
   /** The one that accepted it last gets its heartbeats. */
   readonly #home = new Map<SlaveProcess, CoordinationProcess>();
+  /** When each slave last lost the link on which it was registered. */
+  readonly #lostAt = new Map<SlaveProcess, number>();
   readonly lags = new Map<SlaveProcess, Lag>();
   /** Until when what a slave tells comes a second time. */
   readonly repeats = new Map<SlaveProcess, number>();
@@ -142,7 +147,9 @@ export class ControlNetwork {
     this.#links.set(link.number, link);
     this.#ofSlave.set(slave, link);
     this.tell(slave, slave.registration());
-    if (this.#hasOthers) this.#world.in(REGISTRATION_MS, () => this.#giveUp(link));
+    const isJustLost = this.#world.now < (this.#lostAt.get(slave) ?? -Infinity) + REGISTRATION_MS;
+    const patienceMs = isJustLost && this.#home.get(slave) === server ? FORMER_LEADER_MS : REGISTRATION_MS;
+    if (this.#hasOthers) this.#world.in(patienceMs, () => this.#giveUp(link));
   }
 
   #giveUp(link: ControlLink): void {
@@ -348,6 +355,7 @@ export class ControlNetwork {
     const { slave } = link;
     const { life } = slave.process;
     const beside = this.beside.get(slave);
+    if (link.registeredAt !== undefined) this.#lostAt.set(slave, this.#world.now);
     if (beside !== undefined && link.registeredAt !== undefined) this.#turnTo(slave, beside.name);
     slave.process.to(() => slave.feed({ kind: 'control-closed' }));
     this.#world.in(this.#world.between(50, 150), () => {
@@ -373,8 +381,9 @@ export class ControlNetwork {
     const { view } = slave.state;
     const server = this.#homeOf(slave);
     if (this.#hasOthers) this.#lookElsewhere(slave);
-    if (view === undefined || !this.#cuts.carriesDatagram(slave.id, server.name)) return;
-    this.carryHeartbeat(slave.heartbeat(view), slave);
+    if (view === undefined) return;
+    if (this.#cuts.carriesDatagram(slave.id, server.name)) this.carryHeartbeat(slave.heartbeat(view), slave);
+    else slave.beats += 1;
   }
 
   #homeOf(slave: SlaveProcess | undefined): CoordinationProcess {

@@ -31,12 +31,12 @@ export class ClusterWall {
   }
 
   /** What this machine's own clocks say, for a health report. */
-  get readings(): Pick<HealthReport, 'atMs' | 'wallMs' | 'systemWallMs' | 'isOverruled'> {
+  get readings(): Pick<HealthReport, 'atMs' | 'wallMs' | 'systemWallMs' | 'toldWallMs'> {
     return {
       atMs: this.#clocks.monotonic(),
       wallMs: this.#own.now(),
       systemWallMs: this.#clocks.wall(),
-      isOverruled: this.#leadMs !== undefined,
+      toldWallMs: this.#leadMs === undefined ? undefined : this.now(),
     };
   }
 }

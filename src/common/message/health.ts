@@ -14,8 +14,8 @@ export interface HealthReport {
   /** The time that the slave believes unless it is told otherwise (W4), and the one that its system shows. */
   readonly wallMs: number;
   readonly systemWallMs: number;
-  /** Whether it was told otherwise. */
-  readonly isOverruled?: boolean | undefined;
+  /** The time that it uses, if it was told otherwise. */
+  readonly toldWallMs?: number | undefined;
   /** How long the last commits took. Left out if none was measured lately. */
   readonly diskMs?: number | undefined;
   /** The links that were measured lately. */

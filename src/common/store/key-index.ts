@@ -24,9 +24,12 @@ interface Shard {
   count: number;
 }
 
+/** So much of each value is noted. */
+export const HEAD_BYTES = 4;
+
 /** Of the value between these positions. */
 export function headOf(bytes: Buffer, from = 0, to = bytes.length): number {
-  if (to - from >= 4) return bytes.readInt32LE(from);
+  if (to - from >= HEAD_BYTES) return bytes.readInt32LE(from);
   return to === from ? 0 : bytes.readIntLE(from, to - from);
 }
 

@@ -19,7 +19,7 @@ import { Keeper, KEEPER_KEYS } from '../../common/journal/keeper.ts';
 import type { DurableStore } from '../../common/store/io/durable-store.ts';
 import { openDiskStore } from '../../common/store/io/disk-store.ts';
 import {
-  deleteOlderSetAside,
+  deleteSetAside,
   finishSettingAside,
   hasSetAside,
   isDamage,
@@ -91,7 +91,7 @@ export async function openJournal(options: JournalOptions): Promise<JournalDirec
         'and this server recovers it from the other voters',
     );
     // An outdated metadata log must never be used again (I2).
-    await deleteOlderSetAside(dir);
+    await deleteSetAside(dir, 1);
     return openAt(dir, options);
   }
 }

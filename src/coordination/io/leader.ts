@@ -411,9 +411,10 @@ export class Leader {
     this.#colleagues.attendants.tellAll(notice);
   }
 
-  /** When a slave was last heard to be busy, here or by the server that leads. */
+  /** When a slave was last heard to be busy, here or by the server that leads, or that server has changed. */
   get busyAt(): Instant {
-    return later(this.#runner?.state.busy.at ?? LONG_AGO, this.#colleagues.standby.busyAt);
+    const heardAt = later(this.#runner?.state.busy.at ?? LONG_AGO, this.#colleagues.standby.busyAt);
+    return later(heardAt, this.#leadership.changedAt);
   }
 
   usersChanged(users: UsersRecord): void {

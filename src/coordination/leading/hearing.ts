@@ -5,7 +5,7 @@
  *
  * Whoever supports a candidate gives it some time, too. Otherwise the next server would stand against it.
  */
-import { after, FOREVER, type Instant, NEVER } from '../../common/time.ts';
+import { after, FOREVER, type Instant, LONG_AGO, NEVER } from '../../common/time.ts';
 
 /** Each server waits so much longer than the one before it in the list. */
 const TURN_MS = 150;
@@ -31,6 +31,8 @@ interface Places {
 }
 
 export class Hearing {
+  /** When a leader last came or went. */
+  changedAt = LONG_AGO;
   #heard: { readonly server: string; readonly until: Instant; readonly isLeader: boolean } | undefined;
   #freeSince: Instant;
   /** The server that was heard last. If it has the first turn, nobody waits for that. */
@@ -45,6 +47,7 @@ export class Hearing {
 
   /** A server shows that it leads. */
   heard(server: string, now: Instant, windowMs: number): void {
+    if (this.#heard?.server !== server || !this.#heard.isLeader) this.changedAt = now;
     this.#heard = { server, until: after(now, windowMs), isLeader: true };
   }
 
@@ -56,6 +59,7 @@ export class Hearing {
   /** The link to a server has ended. */
   lost(server: string, now: Instant): void {
     if (this.#heard?.server !== server) return;
+    if (this.#heard.isLeader) this.changedAt = now;
     this.#heard = undefined;
     this.#gone = server;
     this.#freeSince = now;

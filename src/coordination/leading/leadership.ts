@@ -160,6 +160,11 @@ export class Leadership {
     return this.#callers;
   }
 
+  /** When a leader last came or went. A failover can only begin then, so requests wait anew (U8). */
+  get changedAt(): Instant {
+    return this.#hearing.changedAt;
+  }
+
   /** Returns how soon to look again, in milliseconds. */
   look(now: Instant): number {
     this.#isLooking = true;
@@ -258,7 +263,10 @@ export class Leadership {
   #askAround(now: Instant): void {
     if (!this.#hasOthers) return;
     const { term, lists } = this.#leading;
-    if (this.#heard.term !== term) this.#heard = { term, at: now };
+    if (this.#heard.term !== term) {
+      this.#heard = { term, at: now };
+      this.#hearing.changedAt = now;
+    }
     this.#leading.surely(() => {
       this.#heard = { term, at: now };
     });

@@ -63,9 +63,9 @@ export class Resigning {
 
   /** How much later than its turn this server campaigns. */
   delayMs(others: readonly (SlaveId | undefined)[], now: Instant): number {
-    const own =
-      this.#sicknessOf(this.#beside) ?? (now < after(this.#resignedAt, AGAIN_MS) ? 'udp' : undefined);
-    return this.#isAnyBetter(others, own) ? CAMPAIGN_DELAY_MS : 0;
+    // After it has resigned, its view may be an old one, and the others have yet to connect again.
+    const hasResigned = now < after(this.#resignedAt, AGAIN_MS);
+    return hasResigned || this.#isAnyBetter(others, this.#sicknessOf(this.#beside)) ? CAMPAIGN_DELAY_MS : 0;
   }
 
   #isAnyBetter(others: readonly (SlaveId | undefined)[], own: Sickness | undefined): boolean {

@@ -47,7 +47,7 @@ import {
   type State,
   traitsOf,
 } from '../state.ts';
-import { after } from '../../common/time.ts';
+import { after, type Instant } from '../../common/time.ts';
 import { signsOf } from '../sickness/signs.ts';
 import { declareSick } from '../sickness/verdicts.ts';
 import { forgetClock } from '../sickness/clocks.ts';
@@ -273,10 +273,9 @@ function refusalOfClone(
   const isElsewhere = boot.nonce !== known.boot.nonce && (host !== known.host || port !== known.port);
   if (!isElsewhere || session?.link === undefined) return undefined;
   const where = `${known.host}:${known.port}`;
-  session.rivalSince ??= state.now;
-  if (signsOf(state.sicknesses, known).beatAt < after(session.rivalSince, settingsOf(state).windowMs))
+  if (session.rival?.nonce !== boot.nonce) session.rival = { nonce: boot.nonce, since: state.now };
+  if (signsOf(state.sicknesses, known).beatAt < after(session.rival.since, settingsOf(state).windowMs))
     return { why: `its store may still be in use at ${where}`, isFinal: false };
-  session.rivalSince = undefined;
   const why = `its directory is a copy of the one in use at ${where}: choose an empty directory with --dir`;
   return { why, isFinal: true, isStale: true };
 }
@@ -352,13 +351,22 @@ function open(state: State, link: LinkId, message: Registration, isStart: boolea
     report: before?.nonce === boot.nonce ? before.report : undefined,
     damaged: before?.nonce === boot.nonce ? before.damaged : undefined,
     heardAt: state.now,
-    isAfterCrash: isStart ? !message.isSameKernelBoot : before?.isAfterCrash === true,
-    rivalSince: undefined,
+    rebootedAt: rebootOf(state, message, isStart),
+    rival: undefined,
     isWelcome: false,
   };
   state.sessions.set(slave, session);
   state.links.set(link, slave);
   expectHeartbeats(state, session);
+}
+
+/** An earlier leader may have registered this start. Programs of earlier versions do not say when. */
+function rebootOf(state: State, message: Registration, isStart: boolean): Instant | undefined {
+  const { slave, isSameKernelBoot, registeredForMs = isStart ? 0 : undefined } = message;
+  if (isSameKernelBoot) return undefined;
+  return registeredForMs === undefined
+    ? state.sessions.get(slave)?.rebootedAt
+    : after(state.now, -registeredForMs);
 }
 
 /** Its window begins now. */

@@ -6,7 +6,7 @@
  */
 import { after } from '../../common/time.ts';
 import { type Configuration, hasMember, type Member, sameMember } from '../../common/view.ts';
-import { type FenceRound, isAvailable, settingsOf, type State } from '../state.ts';
+import { type FenceRound, isAlive, isAvailable, settingsOf, type State } from '../state.ts';
 import { unableToLearn } from './learners.ts';
 
 /** Machines that lose power together are back within this time of each other. */
@@ -48,11 +48,12 @@ export function isTooFew(state: State, round: FenceRound, result: Configuration)
 function isInDoubt(state: State, round: FenceRound, result: Configuration): boolean {
   const [only, second] = round.answers.keys();
   const session = only === undefined || second !== undefined ? undefined : state.sessions.get(only);
-  if (session?.isAfterCrash !== true || state.now >= after(session.since, SECOND_ANSWER_MS)) return false;
+  if (session?.rebootedAt === undefined || state.now >= after(session.rebootedAt, SECOND_ANSWER_MS))
+    return false;
   return removedBy(state, round, result).length > 0;
 }
 
 /** Whether only damaged members would be left, from which no other can be rebuilt, while one that is missing may be sound (F10). */
 const isAllDamaged = (state: State, round: FenceRound, result: Configuration): boolean =>
   result.members.every(({ slave }) => state.sessions.get(slave)?.damaged !== undefined) &&
-  removedBy(state, round, result).some(({ slave }) => !round.answers.has(slave));
+  removedBy(state, round, result).some(({ slave }) => !round.answers.has(slave) || !isAlive(state, slave));

@@ -3,7 +3,8 @@
  *
  *     most slaves agree ─► their time counts, also when some have gone since
  *     no majority yet ───► owners keep their clocks, which their partitions go by already. For the other slaves the
- *                          earliest clock counts, since a late one costs no key its life
+ *                          earliest clock counts, since a late one costs no key its life. One that was overruled counts
+ *                          with the time that it was told
  *
  * Each time is kept as its lead over this server's monotonic clock, so this server's own wall clock does not matter.
  */
@@ -32,7 +33,8 @@ export function hearClock(state: State, record: SlaveRecord, report: HealthRepor
   const knownMs = isSteady ? before.skewMs - DRIFT_SHARE * (now - before.at) : -Infinity;
   const skewMs = Math.max(report.atMs - now, knownMs);
   const leadMs = report.wallMs - report.atMs + skewMs;
-  const clock = { skewMs, at: now, ownLeadMs, leadMs, systemLeadMs: ownLeadMs + skewMs };
+  const toldLeadMs = report.toldWallMs === undefined ? undefined : report.toldWallMs - report.atMs + skewMs;
+  const clock = { skewMs, at: now, ownLeadMs, leadMs, systemLeadMs: ownLeadMs + skewMs, toldLeadMs };
   signs.clock = clock;
   const { agreedLeadMs } = sicknesses;
   // The usual case must not cost a look at all slaves.
@@ -57,18 +59,20 @@ function compare(state: State, reporter: SlaveRecord): void {
     sicknesses.agreedLeadMs,
   );
   const unsuspected = known.filter(
-    ({ record, signs }) => record.sick !== 'clock' && signs.report?.isOverruled !== true,
+    ({ record, toldLeadMs }) => record.sick !== 'clock' || toldLeadMs !== undefined,
   );
   const owners =
     sicknesses.agreedLeadMs === undefined ? unsuspected.filter(({ record }) => isOwner(state, record)) : [];
   const leadMs =
     sicknesses.agreedLeadMs ??
-    Math.min(...(owners.length > 0 ? owners : unsuspected).map((one) => one.leadMs));
-  // Only clocks that were wrong are here. Whatever their slaves were told before is better.
+    Math.min(...(owners.length > 0 ? owners : unsuspected).map((one) => one.toldLeadMs ?? one.leadMs));
+  // Only clocks that were wrong are here.
   if (leadMs === Infinity) return;
   for (const one of known) {
     const { record, signs } = one;
-    const isOverruled = !isRight(one, leadMs) && (signs.isOverruled === true || !owners.includes(one));
+    const isOverruled =
+      !isRight(one, leadMs) &&
+      (signs.isOverruled === true || one.toldLeadMs !== undefined || !owners.includes(one));
     if (isOverruled === signs.isOverruled && !(isOverruled && record === reporter)) continue;
     signs.isOverruled = isOverruled;
     sendTo(state, record.id, { kind: 'clock', wallMs: isOverruled ? now + leadMs : undefined });

@@ -56,8 +56,13 @@ export function isSpared(state: State, slave: SlaveId): boolean {
   if (!state.sessions.has(slave)) return areMostMissing(state);
   if (areMost(state, ({ id }) => isHeardByTcpOnly(state, id))) return resign(state) < RESIGNING_MS;
   const silentMs = state.now - signsOf(state.sicknesses, record).beatAt;
-  return isHeardByTcpOnly(state, slave) && silentMs < UNLUCKY_WINDOWS * settingsOf(state).windowMs;
+  const unluckyMs = UNLUCKY_WINDOWS * settingsOf(state).windowMs;
+  return silentMs < unluckyMs && (isHeardByTcpOnly(state, slave) || areBeatsLost(state, unluckyMs));
 }
+
+/** A death leaves no gap between two heartbeats. */
+const areBeatsLost = (state: State, withinMs: number): boolean =>
+  aliveOf(state).some((record) => state.now < after(signsOf(state.sicknesses, record).gapAt, withinMs));
 
 /** It is known to hang, and its partitions have gone on without it. It would only register again. */
 function holdsUpNobody(state: State, { id, sick }: SlaveRecord): boolean {

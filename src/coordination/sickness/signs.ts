@@ -19,6 +19,8 @@ export interface ClockSigns {
   /** How far the wall clock that it believes is ahead of our monotonic clock, and the one that its system shows. */
   readonly leadMs: number;
   readonly systemLeadMs: number;
+  /** The same for the time that it was told to use, by this leader or an earlier one. */
+  readonly toldLeadMs: number | undefined;
 }
 
 export interface Signs {
@@ -30,6 +32,9 @@ export interface Signs {
   /** When its last heartbeat came, and whether that said that its disk hangs. */
   beatAt: Instant;
   isHung: boolean;
+  /** The number of that heartbeat, and when one was last found to be missing before the next. */
+  sequence: number | undefined;
+  gapAt: Instant;
   /** The last count of its main loop, and since when heartbeats name it, or say that it is busy. */
   loop: { readonly counter: number; readonly since: Instant };
   /** The longest recent delay of its main loop. */
@@ -67,6 +72,8 @@ const UNMEASURED = {
   reportedAt: LONG_AGO,
   beatAt: LONG_AGO,
   isHung: false,
+  sequence: undefined,
+  gapAt: LONG_AGO,
   loop: { counter: -1, since: LONG_AGO },
   lag: { ms: 0, at: LONG_AGO },
   clock: undefined,
@@ -109,6 +116,8 @@ export function noteBeat(signs: Signs, beat: Heartbeat, heartbeatMs: number, now
   const isStill = stillMs > STILL_BEATS * heartbeatMs;
   const ms = Math.max(beat.loopLagMs, isStill ? stillMs : 0, beat.isBusy === true ? LAG_HALF_LIFE_MS : 0);
   noteLag(signs, ms, now);
+  if (beat.sequence > (signs.sequence ?? Infinity) + 1) signs.gapAt = now;
+  signs.sequence = beat.sequence;
   signs.beatAt = now;
   signs.isHung = beat.commitHung;
 }

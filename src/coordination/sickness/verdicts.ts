@@ -7,7 +7,7 @@
  * it causes a leadership transfer, or some copying. What follows from it is in `avoidance.ts`.
  */
 import type { SlaveId } from '../../common/ids.ts';
-import { type HealthReport, severityOf, type Sickness } from '../../common/message/health.ts';
+import { type HealthReport, isSlowing, severityOf, type Sickness } from '../../common/message/health.ts';
 import { sicknessText } from '../../common/text/sickness-text.ts';
 import type { SlaveRecord } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
@@ -137,10 +137,17 @@ function publish(state: State, record: SlaveRecord): void {
   const changed = { ...record, sick };
   setRecord(state, changed);
   state.changes.push(slaveChange(changed));
+  if (isSlowing(sick) && !isSlowing(record.sick)) extendDeadlines(state);
   if (sick === undefined) note(state, 'well', `${slave} is well again`, { slave });
   // Damage has an event that says more.
   else if (sick !== 'damaged')
     note(state, 'sick', sicknessText(slave, sick), { level: 'warn', slave, why: sick });
+}
+
+/** Gateways wait for its failover as for a busy slave, although finding the cause has used up their time (U8). */
+function extendDeadlines(state: State): void {
+  state.busy.at = state.now;
+  state.effects.push({ kind: 'busy', slaves: [] });
 }
 
 /** What it has not reported to this server yet stays as it was. */

@@ -21,6 +21,7 @@ export function registrationOf(state: State, particulars: Particulars): Registra
     store,
     isLeaving: state.isLeaving,
     ...oaths,
+    registeredForMs: Math.floor(state.host.now - (state.firstRegisteredAt ?? state.host.now)),
     ...(damaged && { damaged }),
     ...(isSalvaged(state.host) && { isSalvaged: true }),
     ...(state.view?.slaves.get(slave)?.sick === 'network' && { isLosingPackets: true }),

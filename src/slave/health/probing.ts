@@ -8,7 +8,7 @@
  * show that it is well again. Otherwise it reports only its clock, and seldom. This file draws no conclusions.
  */
 import { epoch, partition, type SlaveId } from '../../common/ids.ts';
-import type { LinkDelay } from '../../common/message/health.ts';
+import { isBlocking, type LinkDelay } from '../../common/message/health.ts';
 import { after, FOREVER, type Instant, later, NEVER, stamp } from '../../common/time.ts';
 import type { View } from '../../common/view.ts';
 import type { PingItem } from '../peers/messages.ts';
@@ -57,6 +57,10 @@ export function noteView(state: State, view: View): void {
   state.health.isAnySick = records.some(({ sick, stage }) => sick !== undefined && stage !== 'dead');
   const own = view.slaves.get(state.host.self.slave);
   state.host.isSick = own?.sick !== undefined;
+  state.host.unwell = {
+    blocking: new Set(records.flatMap(({ id, sick }) => (isBlocking(sick) ? id : []))),
+    dead: new Set(records.flatMap(({ id, stage }) => (stage === 'dead' ? id : []))),
+  };
   if (!hasRoomElsewhere(state, view)) state.host.transferUntil = NEVER;
   if (own?.stage === 'suspect') reportHealth(state);
 }

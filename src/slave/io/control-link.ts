@@ -52,6 +52,9 @@ const SHORT_ROUNDS = 2;
 /** A server must answer a registration within this time. Otherwise the next one is tried. */
 const REGISTRATION_MS_MAX = 5_000;
 
+/** For a leader that has just been lost. Its network may be the cause, and the next leader does not wait for long (U6). */
+const FORMER_LEADER_MS = 500;
+
 export interface ControlOptions {
   readonly servers: readonly Address[];
   /** The server in the same process. It is asked first who leads, since a sick one may keep a slave waiting. */
@@ -72,6 +75,8 @@ export class ControlLink {
   #server: Address | undefined;
   #isRegistered = false;
   #registeredAt: Instant = NEVER;
+  /** The server with which it was last registered, and when that link ended. */
+  #lost: { readonly server: Address | undefined; readonly at: Instant } | undefined;
   #isClosed = false;
   #isWaitTold = false;
   /** Why the last registration was refused. */
@@ -122,10 +127,16 @@ export class ControlLink {
     if (this.#link === undefined) return;
     this.#link.send(encodeControl(this.#events.registration()));
     clearTimeout(this.#patience);
-    this.#patience = setTimeout(
-      () => this.#link?.destroy('no answer to the registration'),
-      REGISTRATION_MS_MAX,
-    );
+    this.#patience = setTimeout(() => this.#link?.destroy('no answer to the registration'), this.#patienceMs);
+  }
+
+  get #patienceMs(): number {
+    const lost = this.#lost;
+    const isRecent =
+      lost !== undefined && this.#servers.length > 1 && now() < after(lost.at, REGISTRATION_MS_MAX);
+    return isRecent && this.#otherThanPresent(lost.server) === undefined
+      ? FORMER_LEADER_MS
+      : REGISTRATION_MS_MAX;
   }
 
   /** Registers again, unless that is under way: the server does not know this slave any more. */
@@ -299,6 +310,7 @@ export class ControlLink {
     this.#registeredAt = now();
     this.#redial.reset();
     this.#dials = 0;
+    this.#lost = undefined;
     clearTimeout(this.#patience);
     this.#log.info(`registered with the coordination server at ${formatAddress(server)}`);
     this.#isWaitTold = false;
@@ -307,6 +319,7 @@ export class ControlLink {
 
   #onClosed(why: string): void {
     const home = this.#isRegistered ? this.#home : undefined;
+    if (this.#isRegistered) this.#lost = { server: this.#server, at: now() };
     this.#link = undefined;
     this.#isRegistered = false;
     clearTimeout(this.#patience);

@@ -11,12 +11,7 @@ import { type Answer, Keeper, type Question } from '../../common/journal/keeper.
 import { keeperClaim } from '../../common/message/claims.ts';
 import type { Registration } from '../../common/message/control.ts';
 import { type DiskStore, openDiskStore } from '../../common/store/io/disk-store.ts';
-import {
-  deleteOlderSetAside,
-  finishSettingAside,
-  isDamage,
-  setAside,
-} from '../../common/store/io/set-aside.ts';
+import { deleteSetAside, finishSettingAside, isDamage, setAside } from '../../common/store/io/set-aside.ts';
 import type { StoreFailure } from '../../common/store/ordered-store.ts';
 
 /** `dir`: the slave's directory. */
@@ -49,7 +44,7 @@ export class JournalCopy {
       events.log.warn(
         `the metadata log in ${own} is damaged (${error.message}), and was moved to ${setAside(own)}`,
       );
-      await deleteOlderSetAside(own);
+      await deleteSetAside(own, 1);
       return JournalCopy.#openAt(own, events);
     }
   }

@@ -26,17 +26,29 @@ import {
 } from '../../common/time.ts';
 import type { PeerMessage, PingItem } from '../peers/messages.ts';
 import { answerCommitted } from './history.ts';
-import { nthHighest } from './majority.ts';
+import { majorityOf, nthHighest } from './majority.ts';
 import { hearStamp, type Host, isFenced, isMember, isOpen, type Replica, stampNow } from './replica.ts';
 
 /** Gives a lease, if that is allowed now. It is on record before anybody hears of it. */
 export function give(replica: Replica, to: SlaveId, host: Host): boolean {
   const mayGive = isMember(replica) && !isFenced(replica) && replica.swornFence === replica.fence;
-  if (!mayGive || !replica.peers.has(to)) return false;
+  if (!mayGive || !replica.peers.has(to) || isToBeReplaced(replica, to, host)) return false;
   // Where members elect their owner, a lease binds the giver to the owner alone (R2).
   const isBinding = host.protocol.elections === undefined || replica.configuration.members[0]?.slave === to;
   if (isBinding) replica.given.set(to, after(host.now, host.leaseMs));
   return true;
+}
+
+/**
+ * Where members elect their owner, one with a sick network or a hanging disk may never hear, or do, what is wished. So a sound
+ * majority lets its leases run out (U4).
+ */
+function isToBeReplaced({ configuration: { members } }: Replica, slave: SlaveId, host: Host): boolean {
+  const { blocking, dead } = host.unwell;
+  if (!blocking.has(slave) || host.protocol.elections === undefined || members[0]?.slave !== slave)
+    return false;
+  const sound = members.filter((one) => !blocking.has(one.slave) && !dead.has(one.slave));
+  return sound.length >= majorityOf(members.length);
 }
 
 /**

@@ -40,7 +40,7 @@ import {
   type Span,
 } from '../log/store-layout.ts';
 import { checkRecord, decodeRecord, keyOfRecord, type StoredValue } from '../storage/record.ts';
-import { checkComplete, countKeys, lookup, storedRange, type Table } from '../storage/tables.ts';
+import { checkComplete, completeRange, countKeys, lookup, type Table } from '../storage/tables.ts';
 import { snapshotPart } from '../storage/snapshot-part.ts';
 import { shiftedRecord } from '../../redis/types/collection.ts';
 import { toldInstant } from '../../redis/types/generic/expiry-time.ts';
@@ -398,7 +398,7 @@ const PART = { records: 4_096, bytes: 4 << 20 };
 function keysIn(store: State['host']['tables'], { table }: Replica, span: Span): number {
   let count = overlaidIn(table, span);
   for (let { from } = span; ;) {
-    const part = storedRange(store, table, { from, to: span.to }, PART);
+    const part = completeRange(store, table, { from, to: span.to }, PART);
     for (const record of part) if (!table.overlay.has(keyOfRecord(record))) count += 1;
     const last = part.at(-1)?.key;
     if (last === undefined) return count;

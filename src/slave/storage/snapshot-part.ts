@@ -3,14 +3,14 @@ import type { Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import {
   keyAbove,
-  type OrderedStore,
   type RangeLimit,
   type StoredRecord,
+  type TableStore,
 } from '../../common/store/ordered-store.ts';
 import type { Overlay } from './overlay.ts';
 import { decodeRecord, keyOfRecord, type StoredValue } from './record.ts';
 import { dataSpan, type Span } from '../log/store-layout.ts';
-import { type Table, storedRange } from './tables.ts';
+import { completeRange, type Table } from './tables.ts';
 
 /** What a part of a snapshot may have. */
 export interface PartLimit extends RangeLimit {
@@ -31,14 +31,14 @@ export interface SnapshotPart {
  * `limit`.
  */
 export function snapshotPart(
-  store: OrderedStore,
+  store: TableStore,
   table: Table,
   after: Buffer | undefined,
   limit: PartLimit,
 ): SnapshotPart {
   const span = limit.within ?? dataSpan(table.partition);
   const from = after === undefined ? span.from : keyAbove(after);
-  const stored = storedRange(store, table, { from, to: span.to }, limit);
+  const stored = completeRange(store, table, { from, to: span.to }, limit);
   const isWhole = stored.length < limit.records && sizeOf(stored) < limit.bytes;
   const end = isWhole ? undefined : stored.at(-1)?.key;
   const overlaid = table.overlay.within({ from, to: end === undefined ? span.to : keyAbove(end) });

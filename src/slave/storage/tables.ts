@@ -25,7 +25,13 @@ import { databaseOf, isHidden, isMark, type Key, type Partition } from '../../co
 import { invariant } from '../../common/invariant.ts';
 import type { TableDigest } from '../../common/message/control.ts';
 import { noteProgress } from '../../common/progress.ts';
-import type { Change, OrderedStore, RangeLimit, StoredRecord } from '../../common/store/ordered-store.ts';
+import type {
+  Change,
+  OrderedStore,
+  RangeLimit,
+  StoredRecord,
+  TableStore,
+} from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { laterStamp, type Stamp, stamp } from '../../common/time.ts';
 import type { Effect } from '../../redis/keyspace/draft.ts';
@@ -144,7 +150,7 @@ function storedBytes(store: OrderedStore, table: Table, storeKey: Buffer): Buffe
   return bytes;
 }
 
-/** Records of this table, or of its index, in the store. */
+/** Records of this table, or of its index, in the store. Damage may hide some. */
 export function storedRange(
   store: OrderedStore,
   table: Table,
@@ -153,6 +159,17 @@ export function storedRange(
 ): readonly StoredRecord[] {
   checkComplete(table);
   return table.hasLeftovers ? [] : store.range(from, to, limit);
+}
+
+/** The same, but all of them: what is listed may be deleted, copied or counted (I13). */
+export function completeRange(
+  store: TableStore,
+  table: Table,
+  { from, to }: Span,
+  limit: RangeLimit,
+): readonly StoredRecord[] {
+  checkComplete(table);
+  return table.hasLeftovers ? [] : store.checkedRange(from, to, limit);
 }
 
 /** The committed value, even if it has expired: this file does not know the time. */

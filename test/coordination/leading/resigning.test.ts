@@ -36,6 +36,14 @@ describe('a leader', () => {
     );
   });
 
+  it('that has resigned campaigns late, also while it knows of nobody who is better off', () => {
+    const one = resigning({ b: 'network' });
+    one.resigned(instant(0));
+    expect([one.delayMs([], instant(100)), one.delayMs([slaveId('b')], instant(100))]).to.deep.equal([
+      6_000, 6_000,
+    ]);
+  });
+
   it('that is deaf lets the others campaign first, and does not resign again at once', () => {
     const one = resigning({});
     one.noteDeaf(instant(0));

@@ -49,6 +49,21 @@ describe('the clocks of slaves', () => {
     expect(told).to.deep.equal([WALL_AT_ZERO + scene.bench.now, undefined]);
   });
 
+  it('count with the time that an earlier leader has told them', () => {
+    const scene = new SickScene();
+    const bench = scene.bench.restart();
+    scene.faults.set('a', { aheadMs: HOUR_MS }).set('b', { aheadMs: 5_000 });
+    for (const name of 'ab') {
+      bench.reboot(name);
+      start(bench, name);
+    }
+    bench.persist();
+    const wallMs = WALL_AT_ZERO + scene.bench.now;
+    bench.says('b', { ...scene.reportOf('b'), toldWallMs: wallMs });
+    bench.says('a', scene.reportOf('a'));
+    expect([...'ab'].map((name) => bench.lastSent(name, 'clock').wallMs)).to.deep.equal([wallMs, wallMs]);
+  });
+
   it('leave an owner its own where two have never agreed', () => {
     const scene = new SickScene();
     const [owner, second] = scene.roles;

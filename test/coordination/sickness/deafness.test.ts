@@ -34,6 +34,16 @@ describe('heartbeats that are missing', () => {
     expect(scene.bench.of('resign')).to.deep.equal([]);
   });
 
+  it('are waited for longer while those of another slave come with gaps', () => {
+    const scene = new SickScene();
+    scene.names.delete('c');
+    scene.faults.set('b', { beat: { sequence: 1_000 } });
+    scene.pass(1_400);
+    expect(scene.bench.stageOf('c')).to.not.equal('dead');
+    scene.pass(1_400);
+    expect(scene.bench.stageOf('c')).to.equal('dead');
+  });
+
   it('from most slaves of a new leader are waited for longer', () => {
     const bench = new SickScene().bench.restart();
     bench.wait(5_000);

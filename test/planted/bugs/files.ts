@@ -82,6 +82,13 @@ export const files: readonly Bug[] = [
     edits: [{ file: 'src/slave/migration/sender.ts', find: 'if (isSalvaged(host)) return;', replace: '' }],
   },
   {
+    name: 'range-without-bounds',
+    rule: 'I13',
+    leavesOut: 'A damaged key that has left a range is not missed.',
+    test: 'test/system/parts/damaged-tables.test.ts',
+    edits: [{ file: 'src/common/store/io/table-reads.ts', find: 'this.#checkBound(to);', replace: '' }],
+  },
+  {
     name: 'last-copy-deleted',
     rule: 'I15',
     leavesOut: 'Data that was set aside is deleted although a partition has no live member.',
@@ -89,7 +96,7 @@ export const files: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/io/store/set-aside-data.ts',
-        find: 'members.some(isLive)',
+        find: 'members.some(isSound)',
         replace: 'members.length > 0',
       },
     ],

@@ -46,6 +46,28 @@ export const sickness: readonly Bug[] = [
     ],
   },
   {
+    name: 'sick-owner-keeps-leases',
+    rule: 'U4',
+    leavesOut: 'Members that elect their owner wait for a sick one to hand over.',
+    test: 'test/slave/replication/raft/elections.test.ts',
+    edits: [
+      { file: 'src/slave/replication/leases.ts', find: ' || isToBeReplaced(replica, to, host)', replace: '' },
+    ],
+  },
+  {
+    name: 'gaps-mean-nothing',
+    rule: 'U5',
+    leavesOut: 'A leader that is losing heartbeats declares a slave dead after one window.',
+    test: 'test/coordination/sickness/deafness.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/sickness/deafness.ts',
+        find: ' || areBeatsLost(state, unluckyMs)',
+        replace: '',
+      },
+    ],
+  },
+  {
     name: 'deaf-leader-buries',
     rule: 'U5',
     leavesOut: 'A leader that gets no UDP declares all others dead.',

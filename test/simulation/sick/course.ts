@@ -5,12 +5,14 @@
  *
  * Invariants, beside those of every run
  *   1. The other machines keep their membership. If all are equally slow, or one is cloned, all do.
- *   2. Their clients hear no error, wait for no write longer than 5 s, and have half their former rate after 15 s.
+ *   2. Their clients hear no error, wait for no write longer than 5 s, and have half their former rate after 15 s. Random
+ *      losses have no such bound, nor have slow disks everywhere: there writes must go on within 15 s, and may time out.
  *   3. The sick one is a member again by itself, without flapping, and its damage is gone.
  *   4. No partition's clock runs away with one machine's, and no key expires by it.
  */
 import type { SlaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
+import { traits } from '../../../src/common/replication.ts';
 import type { View } from '../../../src/common/view.ts';
 import { clockOf } from '../../../src/slave/replication/replica.ts';
 import { replicasOf } from '../../../src/slave/state.ts';
@@ -146,7 +148,7 @@ export class SickCourse {
   }
 
   #check(watched: Watched): void {
-    const { what, since, sick, served, expected } = watched;
+    const { what, since, sick, served, expected, pauseMsMax = PAUSE_MS_MAX } = watched;
     this.#checkClocks(what);
     if (expected === 'safety') return;
     this.#checkMembers(what, expected === 'calm' ? undefined : sick);
@@ -154,11 +156,11 @@ export class SickCourse {
     const { now } = this.#cluster.world;
     for (const { name, acknowledged, trouble } of served) {
       invariant(
-        now - Math.max(since, acknowledged.at(-1) ?? 0) <= PAUSE_MS_MAX,
-        () => `${what}: no write through ${name} for ${PAUSE_MS_MAX} ms`,
+        now - Math.max(since, acknowledged.at(-1) ?? 0) <= pauseMsMax,
+        () => `${what}: no write through ${name} for ${pauseMsMax} ms`,
       );
       invariant(
-        trouble === undefined || trouble.at < since,
+        trouble === undefined || trouble.at < since || (pauseMsMax > PAUSE_MS_MAX && trouble.isTimeout),
         () => `${what}: the client of ${name} hears ${trouble?.text}`,
       );
     }
@@ -173,14 +175,17 @@ export class SickCourse {
   }
 
   #checkReturns(watched: Watched): void {
-    const { what, sick, isMember: wasMember } = watched;
+    const { what, sick, isMember: wasMember, restarts = 0 } = watched;
     const { isLeading, state } = this.#cluster.coordination;
     if (!isLeading) return;
     watched.isMember = state.view.configurations.some(({ members }) =>
       members.some(({ slave }) => slave === sick.slave.id),
     );
     if (watched.isMember && !wasMember) watched.returns += 1;
-    invariant(watched.returns <= RETURNS_MAX, () => `${what}: it is taken back ${watched.returns} times`);
+    invariant(
+      watched.returns <= RETURNS_MAX + restarts,
+      () => `${what}: it is taken back ${watched.returns} times`,
+    );
   }
 
   #checkClocks(what: string): void {
@@ -239,6 +244,8 @@ function checkMembers(
 ): void {
   for (const { id, stage } of slaves.values())
     invariant(stage !== 'dead' || id === sick, () => `${what}: ${id} is declared dead`);
+  // There a member may fall behind the owner's log, which is very short here. It leaves to be copied anew.
+  if (traits[settings.replication].isMajorityEnough) return;
   const soundMin = Math.min(settings.replicas, slaves.size) - (sick === undefined ? 0 : 1);
   configurations.forEach(({ members }, partition) =>
     invariant(

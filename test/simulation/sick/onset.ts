@@ -12,6 +12,7 @@ import type { Machine } from './machine.ts';
 const SLOW_DISK_MS = 200;
 const LOST_PERCENT = 30;
 const PACKET_BYTES_MAX = 1_400;
+const UNLUCKY_PAUSE_MS = 15_000;
 const HOUR_MS = 3_600_000;
 const YEAR_MS = 365 * 24 * HOUR_MS;
 
@@ -33,6 +34,10 @@ export interface Onset {
    * sick one. `safety`: other machines are struck, too, so only the data is judged.
    */
   readonly expected: 'service' | 'calm' | 'safety';
+  /** How long a write may wait, if that is longer than usual. It may then run into the request timeout. */
+  readonly pauseMsMax?: number;
+  /** How often the sick machine is restarted. It may leave and return each time. */
+  readonly restarts?: number;
   /** Called when its time is over. */
   readonly end?: () => void;
 }
@@ -63,15 +68,23 @@ export const ONSETS: Readonly<Record<SicknessKind, (one: Case) => Onset>> = {
     for (const process of sick.processes) process.diskHangsUntil = cluster.world.now + ms;
     return { expected: 'service' };
   },
-  'nearly-full-disk': ({ sick: { slave } }) => {
+  'nearly-full-disk': ({ cluster, sick: { slave } }) => {
     slave.feed({ kind: 'space', isLow: true });
-    return { expected: 'service', end: () => slave.feed({ kind: 'space', isLow: false }) };
+    // That such a member votes against writes is the purpose of that protocol (V1).
+    const expected = cluster.settings.replication === 'two-phase' ? 'safety' : 'service';
+    return { expected, end: () => slave.feed({ kind: 'space', isLow: false }) };
   },
   'all-disks-slow': ({ cluster: { slaves, servers } }) => ({
     expected: 'calm',
+    // A chain waits for three disks in turn, and a command for those before it on its gateway's link.
+    pauseMsMax: UNLUCKY_PAUSE_MS,
     end: slowDisks([...slaves.values(), ...servers].map(({ process }) => process)),
   }),
-  'lossy-network': (one) => losePackets(one, { percent: LOST_PERCENT }),
+  // By chance a packet is lost many times in a row, and TCP waits twice as long each time.
+  'lossy-network': (one) => ({
+    ...losePackets(one, { percent: LOST_PERCENT }),
+    pauseMsMax: UNLUCKY_PAUSE_MS,
+  }),
   'large-packets-lost': (one) => losePackets(one, { bytesMax: PACKET_BYTES_MAX }),
   'heartbeats-lost': (one) => losePackets(one, { isOfDatagrams: true }),
   'one-way-network': cutOneWay,
@@ -173,7 +186,7 @@ function startWithClock(one: Case, wrongMs: number): Onset {
     });
   restartWith(wrongMs);
   const end = (): void => restartWith(0);
-  if (world.chance(30)) return { expected: 'service', end };
+  if (world.chance(30)) return { expected: 'service', restarts: 2, end };
   world.in(world.between(RESTART_MS.most, ms >> 1), () => {
     const { slave } = others.find((machine) => machine.is('owner')) ?? world.pick(others);
     const number = [...cluster.slaves.values()].indexOf(slave) + 1;

@@ -21,6 +21,9 @@ const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
 
 const THINKING_MS = 100;
 
+/** A gateway's clock may be a little fast. */
+const TIMEOUT_SHARE = 0.99;
+
 /** Every so many-th value needs a full packet. The number shares no factor with that of the partitions. */
 const LARGE_EVERY = 3;
 const LARGE_BYTES = 1_500;
@@ -28,6 +31,7 @@ const LARGE_BYTES = 1_500;
 interface Write {
   /** How its value begins. No other one does. */
   readonly mark: string;
+  readonly sentAt: number;
   readonly disks: Set<SlaveId>;
 }
 
@@ -37,7 +41,7 @@ export class Writer {
   /** When it heard each `OK`. */
   readonly acknowledged: number[] = [];
   /** The latest error, or the end of its connection. */
-  trouble: { readonly at: number; readonly text: string } | undefined;
+  trouble: { readonly at: number; readonly text: string; readonly isTimeout: boolean } | undefined;
   isStopped = false;
   readonly #cluster: Cluster;
   readonly #keys: readonly string[];
@@ -65,7 +69,7 @@ export class Writer {
     if (this.isStopped) return;
     const { world } = this.#cluster;
     if (this.#connection?.isOpen === false) {
-      this.trouble = { at: world.now, text: 'the end of its connection' };
+      this.trouble = { at: world.now, text: 'the end of its connection', isTimeout: false };
       this.#connection = this.#write = undefined;
     }
     if (this.#write === undefined && this.gateway.isUp) this.#send();
@@ -76,7 +80,7 @@ export class Writer {
     const { gateway } = this;
     const connection = (this.#connection ??= gateway.accept((reply) => this.#hear(reply)));
     const mark = `<${this.name} ${(this.#sent += 1)}>`;
-    this.#write = { mark, disks: new Set() };
+    this.#write = { mark, sentAt: this.#cluster.world.now, disks: new Set() };
     const { length } = this.acknowledged;
     const value = length % LARGE_EVERY === 0 ? mark.padEnd(LARGE_BYTES, '.') : mark;
     const args = ['SET', this.#keys[length % this.#keys.length] ?? '', value].map((word) =>
@@ -91,7 +95,8 @@ export class Writer {
     invariant(write, 'only what was asked is answered');
     this.#write = undefined;
     if (reply instanceof Failure) {
-      this.trouble = { at: world.now, text: reply.text };
+      const isTimeout = world.now >= write.sentAt + TIMEOUT_SHARE * settings.requestTimeoutMs;
+      this.trouble = { at: world.now, text: reply.text, isTimeout };
       return;
     }
     this.acknowledged.push(world.now);

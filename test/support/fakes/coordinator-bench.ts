@@ -62,7 +62,7 @@ export class CoordinatorBench {
   readonly unreachable = new Set<string>();
   readonly #boots = new Map<string, number>();
   #nextLink = 1;
-  #sequence = 0;
+  #sequences = new Map<string, number>();
 
   constructor({ settings = ONE, disk = newDisk(settings), now = 10_000, policy }: Options = {}) {
     this.settings = settings;
@@ -131,8 +131,8 @@ export class CoordinatorBench {
   }
 
   beat(name: string, unheard: readonly SlaveId[] = [], more: Partial<Heartbeat> = {}): void {
-    this.#sequence += 1;
-    const sequence = this.#sequence;
+    const sequence = (this.#sequences.get(name) ?? 0) + 1;
+    this.#sequences.set(name, sequence);
     const heartbeat = {
       clusterId: CLUSTER_ID,
       slave: slaveId(name),
@@ -258,7 +258,7 @@ export class CoordinatorBench {
     });
     for (const [name, boot] of this.#boots) again.#boots.set(name, boot);
     again.#nextLink = this.#nextLink;
-    again.#sequence = this.#sequence;
+    again.#sequences = new Map(this.#sequences);
     return again;
   }
 }

@@ -85,7 +85,30 @@ describe('the file of the tables', () => {
         damage();
         expect(() => tables.get(VICTIM)).to.throw(BrokenStore);
       });
+
+      it(`does not list keys without one after ${what}, ${how} an index`, async () => {
+        const { tables } = await filled(indexBytesMax === undefined ? {} : { indexBytesMax });
+        damage();
+        // The bit at the end of its name moves it just out of this range.
+        const [from, to] = [Buffer.from('key-1'), Buffer.from('key-1300a')];
+        expect(() => tables.checkedRange(from, to, EVERYTHING)).to.throw(BrokenStore);
+      });
     }
+  }
+
+  for (const [what, offset, bit] of [
+    ['name', 0, 0],
+    ['value', 'layout'.length, 2],
+  ] as const) {
+    it(`takes a wrong ${what} of the layout's record for damage, and not for another version`, async () => {
+      await (await filled()).close();
+      store = undefined;
+      rmSync(join(dir, 'flushed'));
+      const bytes = readFileSync(path);
+      for (let at = bytes.indexOf('layout3'); at >= 0; at = bytes.indexOf('layout3', at + 1))
+        flipAt(path, at + offset, bit);
+      expect(() => openAt(dir)).to.throw(/layout of data.mdb is damaged/);
+    });
   }
 
   for (const step of [-4, 4]) {

@@ -6,7 +6,7 @@ import { expect } from 'chai';
 
 import { LaterFormat } from '../../../src/common/store/format.ts';
 import {
-  deleteOlderSetAside,
+  deleteSetAside,
   finishSettingAside,
   isDamage,
   setAside,
@@ -40,7 +40,7 @@ describe('setting data aside', function () {
   it('deletes nothing by itself, and ends after five times', async () => {
     for (let count = 0; count < 5; count += 1) setAside(scene.folder);
     expect(() => setAside(scene.folder)).to.throw('replace the disk');
-    await deleteOlderSetAside(scene.folder);
+    await deleteSetAside(scene.folder, 1);
     expect(namesIn()).to.equal('damaged.5');
   });
 

@@ -46,6 +46,10 @@ export class EarlierLayout {
   records(): Records | undefined {
     const { data, meta } = this.#lmdb.earlier;
     const layout = meta.get(LAYOUT_KEY);
+    // Unlike a signpost, that record has no checksum. A later layout changes both.
+    const isSignposted = SIGNPOSTS.some((key) => data.get(key)?.equals(seal({ format: LAYOUT })));
+    if (isSignposted && layout?.toString() !== `${LAYOUT}`)
+      throw new StoreFailure('the record that names the layout of data.mdb is damaged');
     if (layout !== undefined) {
       checkFormat(Number(layout.toString()), LAYOUT);
       return undefined;

@@ -74,7 +74,11 @@ function move(dir: string): string {
   return folder;
 }
 
-/** Only when they cannot be the last copy of anything. The newest stays, for whoever looks for the cause. */
-export async function deleteOlderSetAside(dir: string): Promise<void> {
-  for (const number of numbersIn(dir).slice(0, -1)) await rm(folderOf(dir, number), { recursive: true });
+/** Only when they cannot be the last copy of anything. `kept`: how many of the newest stay. Returns the others. */
+export async function deleteSetAside(dir: string, kept: number): Promise<readonly string[]> {
+  const folders = numbersIn(dir)
+    .slice(0, kept === 0 ? undefined : -kept)
+    .map((number) => folderOf(dir, number));
+  for (const folder of folders) await rm(folder, { recursive: true, force: true });
+  return folders;
 }

@@ -9,7 +9,7 @@
  */
 import { Bug } from '../../invariant.ts';
 import { checkBounds, takeRecords, takeStored } from '../checks.ts';
-import { headOf, type KeyIndex } from '../key-index.ts';
+import { HEAD_BYTES, headOf, type KeyIndex } from '../key-index.ts';
 import { damage } from '../lmdb/meta.ts';
 import type { TreeReader } from '../lmdb/tree-reader.ts';
 import type { Change, RangeLimit, SalvagedRange, StoredRecord } from '../ordered-store.ts';
@@ -79,7 +79,17 @@ export class TableReads {
     checkBounds(from, to);
     const records = takeStored(this.#reader.records({ from, to }), limit);
     for (const { key, value } of records) this.#hold(key, value);
+    this.#checkBound(from);
+    this.#checkBound(to);
     return records;
+  }
+
+  /** A damaged key that has left a range, but is still in order, stands right beside it. */
+  #checkBound(bound: Buffer): void {
+    const { index } = this.#sources;
+    if (index.isDropped) return void this.#unmapped(this.#reader, bound);
+    const { value, neighbours } = this.#reader.around(bound, HEAD_BYTES);
+    for (const one of [{ key: bound, value }, ...neighbours]) this.#hold(one.key, one.value);
   }
 
   salvageRange(from: Buffer, to: Buffer, limit: RangeLimit): SalvagedRange {

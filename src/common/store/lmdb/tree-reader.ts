@@ -41,20 +41,23 @@ export class TreeReader {
     this.#kind = kind;
   }
 
-  /** The record of a key, or if it has none, those of its page on both sides of it. */
-  around(key: Buffer): { readonly value?: Buffer; readonly neighbours: readonly StoredRecord[] } {
+  /** The record of a key, or if it has none, those of its page on both sides of it. `bytesMax`: of each value. */
+  around(
+    key: Buffer,
+    bytesMax = Infinity,
+  ): { readonly value?: Buffer; readonly neighbours: readonly StoredRecord[] } {
     if (this.#tree.depth === 0) return { neighbours: [] };
     const page = this.#leafFor(key, false);
     const index = page.indexFor(key);
     if (index < page.count && page.compare(index, key) === 0)
-      return { value: valueOf(this.#version, { page, index }), neighbours: [] };
+      return { value: valueOf(this.#version, { page, index }, bytesMax), neighbours: [] };
     // A damaged key in a branch leads to the leaf beside the right one, whose keys then break its bounds.
     const { low, high } = page.ref;
     if (index === 0 && low !== undefined) this.#leafFor(low, true);
     if (index === page.count && high !== undefined) this.#leafFor(high, false);
     const neighbours = [index - 1, index]
       .filter((at) => at >= 0 && at < page.count)
-      .map((at) => ({ key: page.keyAt(at), value: valueOf(this.#version, { page, index: at }) }));
+      .map((at) => ({ key: page.keyAt(at), value: valueOf(this.#version, { page, index: at }, bytesMax) }));
     return { neighbours };
   }
 

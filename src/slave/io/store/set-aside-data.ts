@@ -1,34 +1,43 @@
-/** Deletes older data that a slave has set aside, once it cannot be the last copy of anything (I15). */
+/**
+ * Deletes data that a slave has set aside, once it cannot be the last copy of anything (I15). The newest stays for whoever looks
+ * for the cause, unless its space is needed: the rebuild of a store that fills half the disk would never end.
+ */
 import type { Log } from '../../../common/io/log.ts';
-import { deleteOlderSetAside } from '../../../common/store/io/set-aside.ts';
+import { deleteSetAside } from '../../../common/store/io/set-aside.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { hasMember, type Member, type View } from '../../../common/view.ts';
 
 export class SetAsideData {
   readonly #dir: string;
   readonly #log: Log;
-  #isDone = false;
+  /** How many folders the last deletion has left. */
+  #kept = Infinity;
 
   constructor(dir: string, log: Log) {
     this.#dir = dir;
     this.#log = log;
   }
 
-  follow(view: View, self: Member): void {
-    if (this.#isDone || !isReplaced(view, self)) return;
-    this.#isDone = true;
-    deleteOlderSetAside(this.#dir).catch((error: unknown) =>
-      this.#log.warn(`cannot delete old damaged data in ${this.#dir}: ${messageOf(error)}`),
+  follow(view: View, self: Member, isLowOnSpace: boolean): void {
+    const kept = keptBy(view, self, isLowOnSpace);
+    if (kept >= this.#kept) return;
+    this.#kept = kept;
+    deleteSetAside(this.#dir, kept).then(
+      (folders) => folders.forEach((folder) => this.#log.info(`deleted the damaged data in ${folder}`)),
+      (error: unknown) => this.#log.warn(`cannot delete damaged data in ${this.#dir}: ${messageOf(error)}`),
     );
   }
 }
 
-/** Whether this store is a member, and every partition has a live one. After a forfeit, only old folders have the data. */
-export function isReplaced({ slaves, configurations }: View, self: Member): boolean {
-  const isLive = ({ slave, store }: Member): boolean =>
-    slaves.get(slave)?.store === store && slaves.get(slave)?.stage === 'alive';
-  return (
-    configurations.some((configuration) => hasMember(configuration, self)) &&
-    configurations.every(({ members, since }) => since === undefined && members.some(isLive))
-  );
+/** How many of the newest folders stay. */
+export function keptBy({ slaves, configurations }: View, self: Member, isLowOnSpace: boolean): number {
+  const isSound = ({ slave, store }: Member): boolean => {
+    const record = slaves.get(slave);
+    return record?.store === store && record.stage === 'alive' && record.sick !== 'damaged';
+  };
+  // After a forfeit, only old folders have the data.
+  if (!configurations.every(({ members, since }) => since === undefined && members.some(isSound)))
+    return Infinity;
+  if (isLowOnSpace) return 0;
+  return configurations.some((configuration) => hasMember(configuration, self)) ? 1 : Infinity;
 }

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 
 import { epoch, slaveId, type StoreId } from '../../../../src/common/ids.ts';
 import type { Configuration, Member, View } from '../../../../src/common/view.ts';
-import { isReplaced } from '../../../../src/slave/io/store/set-aside-data.ts';
+import { keptBy } from '../../../../src/slave/io/store/set-aside-data.ts';
 
 const member = (slave: string, store: string): Member => ({ slave: slaveId(slave), store: store as StoreId });
 const [self, former, other] = [member('s1', 'new'), member('s1', 'old'), member('s2', 'sound')];
@@ -15,18 +15,23 @@ function viewOf(...configurations: readonly Partial<Configuration>[]): View {
 
 describe('data that was set aside', () => {
   it('is replaced when the new store is a member, and every partition has a live one', () => {
-    expect(isReplaced(viewOf({ members: [other, self] }, { members: [other] }), self)).to.equal(true);
+    expect(keptBy(viewOf({ members: [other, self] }, { members: [other] }), self, false)).to.equal(1);
   });
 
   it('is kept while the new store is no member', () => {
-    expect(isReplaced(viewOf({ members: [other] }), self)).to.equal(false);
+    expect(keptBy(viewOf({ members: [other] }), self, false)).to.equal(Infinity);
   });
 
   it('is kept while a former store is the only member of a partition', () => {
-    expect(isReplaced(viewOf({ members: [self] }, { members: [former] }), self)).to.equal(false);
+    expect(keptBy(viewOf({ members: [self] }, { members: [former] }), self, false)).to.equal(Infinity);
+  });
+
+  it('makes room for the rebuild, unless it may be the last copy', () => {
+    const kept = [other, former].map((one) => keptBy(viewOf({ members: [one] }), self, true));
+    expect(kept).to.deep.equal([0, Infinity]);
   });
 
   it('is kept after a forfeit', () => {
-    expect(isReplaced(viewOf({ members: [self], since: epoch(7) }), self)).to.equal(false);
+    expect(keptBy(viewOf({ members: [self], since: epoch(7) }), self, false)).to.equal(Infinity);
   });
 });

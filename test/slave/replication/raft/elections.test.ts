@@ -8,7 +8,7 @@ import { epoch } from '../../../../src/common/ids.ts';
 import type { CandidacyItem, SupportItem } from '../../../../src/slave/peers/messages.ts';
 import { isFenced } from '../../../../src/slave/replication/replica.ts';
 import { LEASE_MS, RaftGroup } from '../../../support/fakes/raft-group.ts';
-import { P, type SlaveBench } from '../../../support/fakes/slave-bench.ts';
+import { P, type SlaveBench, wireView } from '../../../support/fakes/slave-bench.ts';
 
 const place = (number: number, seq: number) => ({ epoch: epoch(number), seq });
 
@@ -54,6 +54,20 @@ describe('elections', () => {
     group.pass(2 * LEASE_MS);
     expect(group.owners).to.match(/^[bc]$/);
     expect(group.owner.replica.configuration.epoch).to.be.above(3);
+  });
+
+  it('replace an owner whose network is sick, although it hears no wish', () => {
+    const group = new RaftGroup();
+    const { slaves, ...view } = wireView(group.owner.replica.configuration, group.owner.settings);
+    const told = slaves.map((record) =>
+      record.id === 'a' ? { ...record, sick: 'network' as const } : record,
+    );
+    for (const name of 'bc')
+      group
+        .at(name)
+        .control({ kind: 'registered', clusterId: 'c'.repeat(32), view: { ...view, slaves: told } });
+    group.pass(3 * LEASE_MS);
+    expect(group.owners).to.match(/^[bc]$/);
   });
 
   it('§3.4: a candidate needs the votes of a majority of the full cluster', () => {
