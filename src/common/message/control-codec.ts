@@ -269,6 +269,7 @@ const fromSlave = union<FromSlave>({
     atMs: ms,
     wallMs,
     systemWallMs: wallMs,
+    nextMs: optional(count),
     toldWallMs: optional(wallMs),
     diskMs: optional(ms),
     links: perSlave(record<LinkDelay>({ slave, delayMs: ms })),

@@ -18,6 +18,8 @@ export interface HealthReport {
   readonly toldWallMs?: number | undefined;
   /** How long the last commits took. Left out if none was measured lately. */
   readonly diskMs?: number | undefined;
+  /** The next report is due within this time. */
+  readonly nextMs?: number | undefined;
   /** The links that were measured lately. */
   readonly links: readonly LinkDelay[];
   /** The longest stall of its event loop since the last report. */

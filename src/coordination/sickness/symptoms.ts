@@ -15,6 +15,8 @@ export interface Observed {
   readonly report: HealthReport | undefined;
   /** Programs of earlier versions send no reports. */
   readonly isReporting: boolean;
+  /** By how much its next report is late, although none of its heartbeats is missing. */
+  readonly overdueMs: number;
   readonly lagMs: number;
   readonly isBeating: boolean;
   readonly isHung: boolean;
@@ -23,6 +25,9 @@ export interface Observed {
 
 /** Half of what TCP waits before it sends a packet again. */
 const LINK_DELAY_MS = 100;
+
+/** TCP has sent a packet three times by then. */
+const OVERDUE_MS = 700;
 
 /** A disk is slow if it takes so many times longer than the slowest of the others, and so much more. */
 const DISK_FACTOR = 3;
@@ -56,7 +61,7 @@ export class Symptoms {
   }
 
   shows(one: Observed, symptom: Measured): boolean {
-    if (symptom === 'network') return this.#isCutOff(one);
+    if (symptom === 'network') return this.#isCutOff(one) || this.#isCutFromLeader(one);
     if (symptom === 'disk-slow') return (this.#diskLoad(one) ?? 0) > 1;
     const others = this.#slaves.filter((other) => other !== one);
     const [has, isAlike] = symptom === 'udp' ? [isUnanswered(one), isUnanswered] : [one.isHung, isNearlyHung];
@@ -80,6 +85,17 @@ export class Symptoms {
     const slow = own.filter(isSlow).length;
     const slowOthers = links.filter(isSlow).length - slow;
     return slow >= 2 && 2 * slow > own.length && 2 * slowOthers < Math.max(1, links.length - own.length);
+  }
+
+  /**
+   * Its control link stands still, and one of its links with it, while nothing else does. Either end may be at fault, but this one
+   * hears no orders.
+   */
+  #isCutFromLeader(one: Observed): boolean {
+    const isOverdue = ({ overdueMs, lagMs }: Observed): boolean => overdueMs > OVERDUE_MS + LAGS * lagMs;
+    if (!isOverdue(one) || this.#slaves.some((other) => other !== one && isOverdue(other))) return false;
+    const slow = this.#links.filter(isSlow);
+    return slow.length > 0 && slow.every(({ ends }) => ends.includes(one));
   }
 
   #hasGoodLinks(one: Observed): boolean {

@@ -16,6 +16,7 @@ import { note, setRecord, settingsOf, type State } from '../state.ts';
 import { hearClock, isClockWrong } from './clocks.ts';
 import { lagMsOf, type Measured, MEASURED, noteBeat, noteLag, type Signs, signsOf } from './signs.ts';
 import { type Observed, Symptoms } from './symptoms.ts';
+import type { Instant } from '../../common/time.ts';
 
 const JUDGED_EVERY_MS = 100;
 
@@ -34,6 +35,9 @@ const RELAPSE_MS = 60_000;
 
 /** An older report, or heartbeat, says nothing about now. */
 const FRESH_WINDOWS = 2;
+
+/** For so long after a lost heartbeat, the network may be losing reports, too. */
+const GAPS_MS = 3_000;
 
 export function onHealth(state: State, slave: SlaveId, report: HealthReport): void {
   const record = state.view.slaves.get(slave);
@@ -80,12 +84,16 @@ function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observe
     slave: record.id,
     report: now - signs.reportedAt < FRESH_WINDOWS * windowMs ? signs.report : undefined,
     isReporting: signs.report !== undefined,
+    overdueMs: isBeating && now - signs.gapAt > GAPS_MS ? overdueMsOf(signs, now) : 0,
     lagMs: lagMsOf(signs, heartbeatMs, now),
     isBeating,
     isHung: isBeating && signs.isHung,
     verdict: signs.verdict,
   };
 }
+
+const overdueMsOf = ({ report, reportedAt }: Signs, now: Instant): number =>
+  Math.max(0, now - reportedAt - (report?.nextMs ?? Infinity));
 
 /** Counts the time for each symptom, and returns the worst that shows and has lasted. */
 function lastingOf(

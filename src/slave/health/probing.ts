@@ -30,8 +30,9 @@ const PADDING: readonly PingItem[] = Array.from({ length: 100 }, () => ({
   stamp: stamp(0),
 }));
 
-const isProbing = ({ health, usedAt, host }: State): boolean =>
-  health.isAnySick || host.now < after(later(usedAt, health.loggedAt), IN_USE_MS);
+const inUseUntil = ({ health, usedAt }: State): Instant => after(later(usedAt, health.loggedAt), IN_USE_MS);
+
+const isProbing = (state: State): boolean => state.health.isAnySick || state.host.now < inUseUntil(state);
 
 export const probesDueAt = (state: State): Instant =>
   state.view !== undefined && isProbing(state)
@@ -76,7 +77,11 @@ export function reportHealth(state: State): void {
     return delayMs === undefined ? [] : [{ slave, delayMs }];
   });
   const diskMs = health.disk.commitMs(now);
-  host.out.tell({ kind: 'health', atMs: now, wallMs: wall, systemWallMs: wall, diskMs, links });
+  const { heartbeatMs = IDLE_REPORT_MS } = state.view?.settings ?? {};
+  // The end of another's sickness may end the probes at any time.
+  const isInUse = now + 2 * heartbeatMs < inUseUntil(state);
+  const nextMs = isInUse ? heartbeatMs : Math.max(heartbeatMs, IDLE_REPORT_MS);
+  host.out.tell({ kind: 'health', atMs: now, wallMs: wall, systemWallMs: wall, diskMs, links, nextMs });
 }
 
 /** Reads alone cause no fsync. */

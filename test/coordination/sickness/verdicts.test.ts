@@ -33,6 +33,23 @@ describe('a sick slave', () => {
     });
   }
 
+  it('is one that alone does not hear the leader, although its heartbeats arrive', () => {
+    const scene = new SickScene();
+    const [owner, second, third] = scene.roles;
+    scene.faults.set(owner, { cutFrom: second });
+    scene.deaf.add(owner);
+    scene.pass(2_400);
+    expect([scene.sick, scene.bench.members]).to.deep.equal([`${owner}:network`, second + third]);
+  });
+
+  it('is nobody if two do not hear the leader', () => {
+    const scene = new SickScene();
+    const [owner, second, third] = scene.roles;
+    for (const name of [owner, second]) scene.faults.set(name, { cutFrom: third });
+    scene.pass(2_400);
+    expect(scene.sick).to.not.match(new RegExp(`[${owner}${second}]:`));
+  });
+
   it('is not waited for by the fence that removes it', () => {
     const scene = new SickScene();
     const [owner, second, third] = scene.roles;

@@ -24,6 +24,15 @@ export const sickness: readonly Bug[] = [
     ],
   },
   {
+    name: 'one-link-has-no-culprit',
+    rule: 'U2',
+    leavesOut: 'A slave that does not hear the leader stays a member while its heartbeats arrive.',
+    test: VERDICTS,
+    edits: [
+      { file: 'src/coordination/sickness/symptoms.ts', find: ' || this.#isCutFromLeader(one)', replace: '' },
+    ],
+  },
+  {
     name: 'relapse-costs-nothing',
     rule: 'U3',
     leavesOut: 'A slave that is sick again and again returns as quickly as at first.',

@@ -19,6 +19,8 @@ export interface Fault {
   readonly delayMs?: number;
   readonly aheadMs?: number;
   readonly isUnanswered?: boolean;
+  /** It hears nothing from the machine of this slave, which leads. So its reports do not come. */
+  readonly cutFrom?: string;
   /** Its heartbeats say this, or are lost. */
   readonly beat?: Partial<Heartbeat> | 'lost';
 }
@@ -64,19 +66,32 @@ export class SickScene {
   }
 
   #speak(name: string): void {
-    const { beat = {} } = this.faults.get(name) ?? {};
+    const { beat = {}, cutFrom } = this.faults.get(name) ?? {};
     if (beat !== 'lost') this.bench.beat(name, [], beat);
-    this.bench.says(name, this.reportOf(name));
+    if (cutFrom === undefined) this.bench.says(name, this.reportOf(name));
   }
 
   reportOf(name: string): HealthReport {
     const { diskMs = 2, aheadMs = 0, isUnanswered } = this.faults.get(name) ?? {};
     const delayOf = (one: string): number => this.faults.get(one)?.delayMs ?? 0;
+    const cutOf = (other: string): number => (this.faults.get(other)?.cutFrom === name ? 1_000 : 0);
     const links = [...this.names]
       .filter((other) => other !== name)
-      .map((other) => ({ slave: slaveId(other), delayMs: Math.max(delayOf(name), delayOf(other)) }));
+      .map((other) => ({
+        slave: slaveId(other),
+        delayMs: Math.max(delayOf(name), delayOf(other), cutOf(other)),
+      }));
     const { now } = this.bench;
     const wallMs = WALL_AT_ZERO + now + aheadMs;
-    return { kind: 'health', atMs: now, wallMs, systemWallMs: wallMs, diskMs, links, isUnanswered };
+    return {
+      kind: 'health',
+      atMs: now,
+      wallMs,
+      systemWallMs: wallMs,
+      diskMs,
+      links,
+      isUnanswered,
+      nextMs: 200,
+    };
   }
 }
