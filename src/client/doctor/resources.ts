@@ -38,7 +38,8 @@ function disk(report: ProcessReport): Finding | undefined {
   const free = space && `${bytesText(space.freeBytes)} of ${bytesText(space.totalBytes)} free`;
   const advice = 'free space on that disk, enlarge it, or delete keys';
   if (report.slave?.space === 'low') {
-    const text = `${nameOf(report)} refuses writes with NOSPACE: its disk ${free ? `has ${free}` : 'is almost full'}`;
+    const effect = report.slave.own.partitions > 0 ? 'refuses writes with NOSPACE' : 'cannot be a master';
+    const text = `${nameOf(report)} ${effect}: its disk ${free ? `has ${free}` : 'is almost full'}`;
     return { level: 'error', check: 'disk', text, advice };
   }
   if (space === undefined) return undefined;
@@ -77,6 +78,11 @@ function clocks(living: readonly ProcessReport[]): readonly Finding[] {
   const offsetOf = ({ server, usage }: ProcessReport): number | undefined =>
     server?.state === 'leads' ? 0 : usage?.clockOffsetMs;
   const offsets = living.flatMap((report) => offsetOf(report) ?? []).sort((a, b) => a - b);
+  const [first = 0, second = 0] = offsets;
+  if (offsets.length === 2 && second - first >= CLOCK_OFFSET_MS_MAX) {
+    const names = listed(living.filter((report) => offsetOf(report) !== undefined).map(nameOf));
+    return [clockFinding(`the clocks of ${names} are ${offsetText(second - first)} apart`)];
+  }
   const [below = 0, above = 0] = [Math.floor, Math.ceil].map(
     (round) => offsets[round((offsets.length - 1) / 2)],
   );
@@ -85,16 +91,20 @@ function clocks(living: readonly ProcessReport[]): readonly Finding[] {
   return living.flatMap((report) => {
     const aheadMs = (offsetOf(report) ?? median) - median;
     if (Math.abs(aheadMs) < CLOCK_OFFSET_MS_MAX) return [];
-    const far = durationText(Math.round(Math.abs(aheadMs) / 1_000) * 1_000);
-    return {
-      level: 'warning',
-      check: 'clocks',
-      text: `the clock of ${nameOf(report)} is ${far} ${aheadMs > 0 ? 'ahead of' : 'behind'} the others`,
-      advice:
-        'run NTP (chrony, systemd-timesyncd) on all machines: times of expiry and ids of streams come from their clocks',
-    };
+    const side = aheadMs > 0 ? 'ahead of' : 'behind';
+    return clockFinding(`the clock of ${nameOf(report)} is ${offsetText(aheadMs)} ${side} the others`);
   });
 }
+
+const offsetText = (ms: number): string => durationText(Math.round(Math.abs(ms) / 1_000) * 1_000);
+
+const clockFinding = (text: string): Finding => ({
+  level: 'warning',
+  check: 'clocks',
+  text,
+  advice:
+    'run NTP (chrony, systemd-timesyncd) on all machines: times of expiry and ids of streams come from their clocks',
+});
 
 /** Silence must not pass for health. */
 function unreported(living: readonly ProcessReport[]): readonly Finding[] {

@@ -1,4 +1,4 @@
-/** Findings about machines that the cluster has found to be sick. Damaged data has its own (`damage.ts`). */
+/** Findings about machines that the cluster has found to be sick. Damaged data and a full disk have their own. */
 import type { Sickness } from '../../common/message/health.ts';
 import { processReportsOf } from '../../common/message/process-reports.ts';
 import { sicknessText } from '../../common/text/sickness-text.ts';
@@ -7,10 +7,9 @@ import { nameOf, type Observations } from './observations.ts';
 
 const RETURNS = 'The others go on without it, and it returns by itself when it is well';
 
-const ADVICE: Readonly<Record<Exclude<Sickness, 'damaged'>, readonly [Check, string]>> = {
+const ADVICE: Readonly<Record<Exclude<Sickness, 'damaged' | 'disk-full'>, readonly [Check, string]>> = {
   udp: ['udp', 'allow UDP in both directions between it and the ports of the coordination servers'],
   clock: ['clocks', "set its clock, and run NTP. Until then it goes by the others' time"],
-  'disk-full': ['disk', 'free space on its disk, or enlarge it'],
   'disk-slow': ['fsync', `check its disk, and which other programs write to it. ${RETURNS}`],
   network: ['network', `check its link and its MTU. ${RETURNS}`],
   'disk-hung': ['disk', `check its disk, and the free space on it. ${RETURNS}`],
@@ -20,7 +19,7 @@ export function sicknessFindings({ status }: Observations): readonly Finding[] {
   if (status.journal?.trouble !== undefined) return [];
   return processReportsOf(status).flatMap((report) => {
     const sick = report.slave?.sick;
-    if (sick === undefined || sick === 'damaged') return [];
+    if (sick === undefined || sick === 'damaged' || sick === 'disk-full') return [];
     const [check, advice] = ADVICE[sick];
     return { level: 'error', check, text: sicknessText(nameOf(report), sick), advice };
   });

@@ -125,7 +125,7 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'a wrong clock beside only the leader': [
     { b: { usage: { clockOffsetMs: 9_000 } }, c: { slave: { usage: undefined } } },
-    /^warning clocks: the clock of machine b:6379/,
+    /^warning clocks: the clocks of .*machine b:6379.* apart/,
     /^note reports: /,
   ],
   'a closed port for clients': [
@@ -173,8 +173,12 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
     { b: { usage: { disk: disk(1_000, 90), dataBytes: 900 * GIB } } },
     /^warning disk: /,
   ],
+  'a full disk at a replica': [
+    { b: { slave: { space: 'low', sick: 'disk-full', own: { partitions: 0, keys: 0 } } } },
+    /^error disk: machine b:6379 cannot be a master: its disk/,
+  ],
   'a full disk': [
-    { b: { slave: { space: 'low' }, usage: { disk: disk(100, 0.5) } } },
+    { b: { slave: { space: 'low', own: { partitions: 1, keys: 0 } }, usage: { disk: disk(100, 0.5) } } },
     /^error disk: machine b:6379 refuses writes with NOSPACE: its disk has 512.0 MiB/,
   ],
   'a slow fsync': [

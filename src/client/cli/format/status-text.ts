@@ -90,18 +90,29 @@ function copiesText({ healing, slaves }: Status): string {
   return isWaiting ? `${copies} are missing` : `${copies} are being rebuilt or rebalanced`;
 }
 
+function healthyText({ slaves }: Status): string {
+  if (slaves.length === 0) return 'no slave has joined yet, so there is nothing to serve';
+  const damaged = slaves.find(({ damage, own }) => damage !== undefined && own.partitions > 0);
+  return damaged === undefined
+    ? 'every key has all its replicas'
+    : `but the data of ${damaged.id} is DAMAGED, and it takes no writes: run piazza-client doctor`;
+}
+
+function remedyOf({ slaves }: Status): string {
+  const sick = slaves.find((slave) => slave.sick !== undefined && slave.state !== 'dead');
+  return sick === undefined ? 'start another slave' : `${sick.id} is sick, and returns when it is well`;
+}
+
 /** What the state means for users of the cluster right now. */
 export function meaningOf(status: Status): string {
-  const { state, waiting, partitions, lost, slaves } = status;
+  const { state, waiting, partitions, lost } = status;
   switch (state) {
     case 'healthy':
-      return slaves.length === 0
-        ? 'no slave has joined yet, so there is nothing to serve'
-        : 'every key has all its replicas';
+      return healthyText(status);
     case 'healing':
       return waitingText(waiting, partitions) ?? `all data is available; ${copiesText(status)}`;
     case 'degraded':
-      return 'all data is available, but there are too few slaves for all replicas: start another slave';
+      return `all data is available, but there are too few slaves for all replicas: ${remedyOf(status)}`;
     case 'unavailable':
       if (lost === undefined) return absenceText(status);
       return (

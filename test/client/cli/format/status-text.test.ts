@@ -20,6 +20,10 @@ describe('the status page', () => {
     expect(statusText({ ...status, state: 'healing', healing: { partitions: 3 } }, plain)).to.contain(
       'all data is available',
     );
+    const damage = { why: 'a checksum', partitions: [0] };
+    const slaves = status.slaves.map((slave) => ({ ...slave, sick: 'damaged' as const, damage }));
+    expect(statusText({ ...status, slaves }, plain)).to.match(/^healthy +but the data of \w+ is DAMAGED/);
+    expect(statusText({ ...status, slaves, state: 'degraded' }, plain)).to.contain('is sick, and returns');
     expect(statusText({ ...status, state: 'degraded' }, plain)).to.contain('start another slave');
   });
 
