@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The executable `piazza-server`: reads the settings, and runs a coordination server and a slave in one process. */
 import { endWith } from '../common/config/io/command-line.ts';
-import { runProgram } from '../common/io/process.ts';
+import { hideSecretArguments, runProgram } from '../common/io/process.ts';
 import { readServerCommandLine } from './config/io/command-line.ts';
 import { DAEMON_ENV, daemonize, takeDaemonMark } from './io/daemon.ts';
 import { logFileComplaint, logOf } from './io/log-file.ts';
@@ -12,6 +12,7 @@ const name = 'piazza-server';
 const isDaemon = takeDaemonMark();
 const outcome = readServerCommandLine(process.argv.slice(2), process.env);
 if (outcome.kind !== 'setup') endWith(name, outcome);
+hideSecretArguments();
 const { setup, input } = outcome;
 const { config, redis, passedOver, warnings } = setup;
 const complaint = logFileComplaint(config);

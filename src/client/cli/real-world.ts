@@ -19,6 +19,7 @@ import { run } from './run.ts';
 import { exit, type Sink, type Terminal, type World } from './world.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import { wrongWords } from '../../common/io/wrong-words.ts';
+import { hideSecretArguments } from '../../common/io/process.ts';
 
 const HISTORY_FILE = '.piazza_history';
 
@@ -34,6 +35,7 @@ export async function main(): Promise<void> {
   });
   const argv = process.argv.slice(2);
   const wrong = wrongWords(argv, process.env);
+  hideSecretArguments();
   for (const complaint of wrong) process.stderr.write(`piazza-client: ${complaint}\n`);
   const status = wrong.length > 0 ? exit.usage : await run(argv, realWorld(stopSignal()));
   await out('');

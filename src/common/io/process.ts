@@ -30,6 +30,7 @@ import { skipExitHandlers } from './native.ts';
 import { letOthersFinish, raisePriority } from './priority.ts';
 import { memoryLimitBytes } from './resources.ts';
 import { type Inheritance, restartInPlace } from './restart.ts';
+import { withoutSecrets } from '../text/hidden-secrets.ts';
 
 /**
  * How long a graceful stop may take: longer than children get (5 s), and less than the 10 s after which containers are
@@ -247,4 +248,14 @@ function parentPipe(text: string): Socket | undefined {
   } catch {
     return undefined; // Node throws if the descriptor is not open, or is a file.
   }
+}
+
+/**
+ * Every user of a machine can read the arguments of its processes. This overwrites them if they have a password, so it comes after
+ * `wrong-words.ts` has read them. `process.argv` stays as it is.
+ */
+export function hideSecretArguments(): void {
+  const words = [process.argv0, ...process.execArgv, ...process.argv.slice(1)];
+  const shown = withoutSecrets(words).join(' ');
+  if (shown !== words.join(' ')) process.title = shown;
 }

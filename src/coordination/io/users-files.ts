@@ -9,7 +9,7 @@ import { existsSync, readFileSync, renameSync, watchFile, writeFileSync } from '
 import { changedUsers, type UsersChange, type UsersRequest } from '../../redis/users/change.ts';
 import { Mistake } from '../../redis/users/rules.ts';
 import { DEFAULT_USER } from '../../redis/users/user.ts';
-import { linesOf, type Users, usersFrom, usersIn } from '../../redis/users/users.ts';
+import { isOpen, linesOf, type Users, usersFrom, usersIn } from '../../redis/users/users.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import { passwords } from '../../redis/users/io/passwords.ts';
@@ -26,6 +26,9 @@ const noFile =
   'This Redis instance is not configured to use an ACL file. Start the coordination server with --users-file, ' +
   'or use ACL SETUSER: its users are kept';
 
+const noSecret =
+  'a password protects nothing as long as anybody can pass for a server of the cluster: give all servers the same --secret-file first';
+
 interface Around {
   readonly log: Log;
   /** Resolves when the change is in force everywhere, or with the reason why it is not. */
@@ -33,7 +36,9 @@ interface Around {
   readonly users: () => Users;
 }
 
-interface Files extends Partial<Pick<CoordinationConfig, 'password' | 'passwordFile' | 'usersFile'>> {
+interface Files extends Partial<
+  Pick<CoordinationConfig, 'password' | 'passwordFile' | 'usersFile' | 'secretFile'>
+> {
   /** What `requirepass` and `user` say, at `piazza-server`. */
   readonly usersChange?: UsersChange | undefined;
 }
@@ -94,6 +99,7 @@ export class UsersFiles {
 
   /** Carries out what a client has asked for. Resolves with the reason if that fails. */
   async change(request: UsersRequest, by: string): Promise<Refusal> {
+    if (request.kind === 'set' && this.#wouldProtectNothing(request)) return noSecret;
     if (request.kind === 'set' || request.kind === 'delete') return this.#around.order(request, by);
     const { usersFile } = this.#files;
     if (usersFile === undefined) return noFile;
@@ -104,6 +110,15 @@ export class UsersFiles {
     } catch (error) {
       return `${messageOf(error)}. Nothing was changed`;
     }
+  }
+
+  /** Whether the change makes clients log in, while anybody can pass for a server instead. */
+  #wouldProtectNothing(change: UsersChange): boolean {
+    const before = this.#around.users();
+    const after = changedUsers(before, change);
+    return (
+      this.#files.secretFile === undefined && isOpen(before) && !(after instanceof Mistake) && !isOpen(after)
+    );
   }
 
   /** Names and passwords may consist of any bytes, but nobody can type those of another encoding. */

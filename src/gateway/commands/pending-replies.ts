@@ -6,6 +6,7 @@ import type { Ticket } from '../../redis/protocol/answer-queue.ts';
 import type { GatewayHost } from './gateway-host.ts';
 import { causeIn, codeOf, isError, namingCause } from '../refusal.ts';
 import type { Forward } from '../state.ts';
+import { publicCodeOf } from '../../common/text/error-codes.ts';
 
 export type Answer = Pick<Forward, 'request' | 'raw' | 'reply'> & Partial<Pick<Forward, 'lane'>>;
 
@@ -33,7 +34,7 @@ export class PendingReplies {
   }
 
   #fail(ticket: Ticket, raw: Buffer, lane: Answer['lane']): void {
-    this.count(codeOf(raw), causeIn(raw), lane);
+    this.count(publicCodeOf(codeOf(raw)), causeIn(raw), lane);
     ticket.answerRaw(namingCause(raw));
   }
 

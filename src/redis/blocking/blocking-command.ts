@@ -51,7 +51,7 @@ export const mayBlock = ({ blocks }: CommandSpec, args: readonly Buffer[]): bool
 /** Answers the command, or blocks the client with its later commands. Returns false, and does nothing, if it is no blocking call. */
 export function block<C extends { readonly connection: BlockingClient }>(
   client: C,
-  { spec, args }: Command,
+  { spec, args, denial }: Command & Pick<Setup, 'denial'>,
   blocked: BlockedClients,
   router: Router<C>,
 ): boolean {
@@ -69,7 +69,7 @@ export function block<C extends { readonly connection: BlockingClient }>(
     inDatabase(connection, database, () => router.ask(client, sent.spec, requestOf(sent.args), ticket));
   // The bytes of a request are gone after this turn.
   const command = { spec, args: args.map((arg) => Buffer.from(arg)) };
-  blocked.begin(new BlockingCommand(connection, command, { rule, timeoutMs, send }));
+  blocked.begin(new BlockingCommand(connection, command, { rule, timeoutMs, send, denial }));
   if (!blocked.isWaiting(connection)) return true;
   // Not before now: the connection may be about to end, and then says so at once.
   connection.holdBack((hasHungUp) => {
@@ -84,6 +84,8 @@ interface Setup {
   readonly rule: BlockingRule;
   readonly timeoutMs: number;
   readonly send: Send;
+  /** The error if the client's user may not run this command any more. */
+  readonly denial?: ((args: readonly Buffer[]) => Failure | undefined) | undefined;
 }
 
 const always = (): boolean => true;
@@ -99,6 +101,7 @@ class BlockingCommand implements BlockedRequest {
   /** Also those on which it does not block. */
   readonly #allKeys: readonly Key[];
   readonly #send: Send;
+  readonly #denial: () => Failure | undefined;
   readonly #ticket: Ticket;
   #args: readonly Buffer[];
   /** Undefined when it has succeeded. */
@@ -106,7 +109,7 @@ class BlockingCommand implements BlockedRequest {
   /** Gives the client the reply to its last attempt. */
   #tell: () => void = () => undefined;
 
-  constructor(client: BlockingClient, { spec, args }: Command, { rule, timeoutMs, send }: Setup) {
+  constructor(client: BlockingClient, { spec, args }: Command, { rule, timeoutMs, send, denial }: Setup) {
     this.#allKeys = keysIn(client.database, keysOf(spec, args));
     this.client = client;
     this.keys = rule.keys?.(this.#allKeys) ?? this.#allKeys;
@@ -117,6 +120,7 @@ class BlockingCommand implements BlockedRequest {
     this.#spec = spec;
     this.#rule = rule;
     this.#send = send;
+    this.#denial = () => denial?.(args);
     this.#ticket = client.defer();
     this.#args = args;
     this.#resolve = rule.resolve;
@@ -159,6 +163,8 @@ class BlockingCommand implements BlockedRequest {
       else if (onWrongType === undefined) hear('answer');
       else onWrongType(this.#allKeys, this.#query, hear);
     };
+    const denial = this.#denial();
+    if (denial !== undefined) return onReply(denial, () => this.#ticket.answer(denial));
     const args = ready === undefined || retry === undefined ? this.#args : retry(this.#args, ready);
     this.#send(
       { spec: this.#spec, args },

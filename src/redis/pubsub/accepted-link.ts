@@ -45,14 +45,14 @@ export class AcceptedLink implements Link {
   readonly #peer: string;
   readonly #connection: LinkConnection;
 
-  /** Answers the greeting. Undefined if it is refused. */
+  /** Answers the greeting of a server. Undefined if it is refused. */
   static greeted(
     pubsub: PubSub,
     connection: LinkConnection,
     args: readonly Buffer[],
   ): AcceptedLink | undefined {
     const [, , , from, to] = args;
-    const isForUs = connection.isFromServer && to !== undefined && textOf(to) === pubsub.name;
+    const isForUs = to !== undefined && textOf(to) === pubsub.name;
     connection.reply(isForUs ? WELCOME : notThatServer);
     return isForUs ? new AcceptedLink(pubsub, textOf(from), connection) : undefined;
   }

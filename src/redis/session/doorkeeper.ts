@@ -67,12 +67,18 @@ export class Doorkeeper {
     this.#braked.delete(connection);
   }
 
-  /** The error if the client may not run this command. */
-  refusalOf(guest: Guest, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+  /** The error if the client's user may not run this command. */
+  denialOf(guest: Guest, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
     const { connection } = guest;
-    const { user } = connection;
-    const denial = user?.mayDoAll === true ? undefined : this.#accounts.denialOf(connection, spec, args);
-    if (denial !== undefined) return this.#errorFor(guest, denial);
+    if (connection.user?.mayDoAll === true) return undefined;
+    return this.#errorFor(guest, this.#accounts.denialOf(connection, spec, args));
+  }
+
+  /** The same, or the error if no client may run it now. */
+  refusalOf(guest: Guest, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+    const { user } = guest.connection;
+    const denial = this.denialOf(guest, spec, args);
+    if (denial !== undefined) return denial;
     const { isLoading, move } = this.#accounts;
     if ((!isLoading && move === undefined) || user === SERVER) return undefined;
     const { flags } = specIn(spec, args);

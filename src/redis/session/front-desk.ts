@@ -26,9 +26,9 @@ import { isWord } from '../commands/parse/word.ts';
 import { ScanBook } from '../commands/scan-book.ts';
 import { DATABASES_MAX } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { Failure, type Reply } from '../../common/reply.ts';
+import { Failure, OK, type Reply } from '../../common/reply.ts';
 import type { Request } from '../protocol/request.ts';
-import { AcceptedLink, isMeshGreeting } from '../pubsub/accepted-link.ts';
+import { AcceptedLink, isMeshGreeting, notThatServer } from '../pubsub/accepted-link.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
 import { isShared, type PubSub } from '../pubsub/pubsub.ts';
 import type { Libraries } from '../scripting/libraries.ts';
@@ -47,7 +47,7 @@ import { isLibrariesChange } from './functions.ts';
 import { replyInScript } from './in-scripts.ts';
 import type { InfoSection } from './info/info.ts';
 import { RestingClients } from './resting-clients.ts';
-import type { Client, DeskOptions, RoleCommands } from './role.ts';
+import { type Client, type DeskOptions, isFromServer, type RoleCommands } from './role.ts';
 import { keylessReply } from './server-commands.ts';
 import type { Session, Standing, Surroundings } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
@@ -83,6 +83,10 @@ export class FrontDesk<C extends Client> implements Surroundings {
   readonly #piazza: Record<NameAt<'session'>, (client: C, args: readonly Buffer[]) => void> = {
     help: (client, args) => client.connection.reply(this.#help(client, args)),
     in: (client, args) => this.#runElsewhere(client, args),
+    visitor: (client) => {
+      client.isVisitor = true;
+      client.connection.reply(OK);
+    },
   };
 
   constructor(role: RoleCommands<C>, options: DeskOptions) {
@@ -341,6 +345,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   }
 
   #greet(client: C, args: readonly Buffer[]): void {
+    if (!isFromServer(client)) return client.connection.reply(notThatServer);
     client.link = AcceptedLink.greeted(this.pubsub, client.connection, args);
     if (client.link === undefined) return;
     client.isServer = true;
@@ -385,10 +390,15 @@ export class FrontDesk<C extends Client> implements Surroundings {
   #onKeys(client: C, spec: CommandSpec, request: Request): void {
     const { args } = request;
     // The clients of a gateway are blocked there.
-    const mayBlock = spec.blocks !== undefined && !client.isServer;
-    if (mayBlock && block(client, { spec, args }, this.blocked, this.#role)) return;
+    if (spec.blocks !== undefined && !client.isServer && this.#blocks(client, spec, args)) return;
     if (isKeyless(spec, args)) client.connection.reply(keylessReply(spec, args, this));
     else this.#role.onKeys(client, spec, request);
+  }
+
+  #blocks(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean {
+    const denial = (kept: readonly Buffer[]): Failure | undefined =>
+      this.#doorkeeper.denialOf(client, spec, kept);
+    return block(client, { spec, args, denial }, this.blocked, this.#role);
   }
 
   /** A command that needs no key. The role sees to what all servers must hear of. */

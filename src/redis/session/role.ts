@@ -34,9 +34,15 @@ export interface Client {
   readonly transaction: Transaction;
   /** Whether the client is another server of the cluster. Such a client is never paused, listed or killed. */
   isServer: boolean;
+  /** A server has opened the connection for a visitor of its HTTP port, to whom its authority does not extend. */
+  isVisitor?: boolean;
   /** Set if it is a link of the mesh, which brings no commands. */
   link?: AcceptedLink | undefined;
 }
+
+/** Whether the client may say what only servers of the cluster may. */
+export const isFromServer = ({ connection, isVisitor }: Pick<Client, 'connection' | 'isVisitor'>): boolean =>
+  connection.isFromServer && isVisitor !== true;
 
 /**
  * Merges the owner's reply to a transaction with the replies to the commands that need no owner. It is called once, also if

@@ -97,7 +97,8 @@ function logIn(
 ): Failure | undefined {
   const { accounts, nowMs } = around;
   const user = name.toString('latin1');
-  if (accounts.logIn(session, user, password.toString('latin1'), nowMs)) return undefined;
+  const outcome = accounts.logIn(session, user, password.toString('latin1'), nowMs);
+  if (outcome !== 'wrong') return outcome === 'protected' ? accounts.whyNobody() : undefined;
   const [client, context] = [describe(session, around.standingOf(session), nowMs), 'toplevel'] as const;
   accounts.log.note({ reason: 'auth', context, object: textOf(word), user, client, nowMs });
   return wrongPassword;

@@ -19,7 +19,7 @@ import { LoginBrake } from './login-brake.ts';
 import type { Hash } from './rules.ts';
 import type { User } from './rights.ts';
 import { DEFAULT_USER, SERVER } from './user.ts';
-import { openUsers, type Users } from './users.ts';
+import { isOpen, openUsers, type Users } from './users.ts';
 
 /** A client's connection, as far as its user is concerned. */
 export interface Guest {
@@ -110,8 +110,7 @@ export class Accounts {
 
   /** Whether clients need no password: they begin as the user `default`. */
   get isOpen(): boolean {
-    const user = this.#users.get(DEFAULT_USER);
-    return user?.isOn === true && user.isOpen;
+    return isOpen(this.#users);
   }
 
   /** Whether the user `default` has no password, as far as that is known: then a client that gives one must be mistaken. */
@@ -120,27 +119,32 @@ export class Accounts {
   }
 
   /** As whom a client begins. */
-  firstUserOf({ remoteAddress, localAddress }: Omit<Guest, 'user'>): User | undefined {
-    const isNear = isLocal(hostIn(remoteAddress), hostIn(localAddress));
-    const isWelcome = isNear || !this.#isProtected || !this.#isKnown;
-    return this.isOpen && isWelcome ? this.#users.get(DEFAULT_USER) : undefined;
+  firstUserOf(guest: Omit<Guest, 'user'>): User | undefined {
+    return this.isOpen && !this.#isKeptOut(guest) ? this.#users.get(DEFAULT_USER) : undefined;
   }
 
-  /** Returns whether the name and the password are right. */
-  logIn(guest: Guest, name: string, password: string, nowMs: number): boolean {
-    if (!this.#isKnown) return true;
+  /** Protected mode: from another machine, only a password lets a client in. */
+  #isKeptOut({ remoteAddress, localAddress }: Omit<Guest, 'user'>): boolean {
+    const isProtected = this.#isProtected && this.#isKnown && this.isOpen;
+    return isProtected && !isLocal(hostIn(remoteAddress), hostIn(localAddress));
+  }
+
+  /** `protected`: the user takes any password, which is not enough from where the client is. */
+  logIn(guest: Guest, name: string, password: string, nowMs: number): 'accepted' | 'wrong' | 'protected' {
+    if (!this.#isKnown) return 'accepted';
     const hash = this.passwords.hash(password);
     const isOwn =
       name === SERVER.name && this.#ownPassword !== undefined && isAmong([this.#ownPassword], hash);
     const user = isOwn ? SERVER : this.#users.get(name);
     if (user?.isOn === true && (user.isOpen || isAmong(user.passwords, hash))) {
+      if (user.isOpen && !isOwn && this.#isKeptOut(guest)) return 'protected';
       guest.user = user;
-      return true;
+      return 'accepted';
     }
     const host = hostIn(guest.remoteAddress);
     this.brake.noteFailure(host, { name, hash, rules: user }, nowMs);
     this.#onRefused(`${quoted(Buffer.from(name.slice(0, NAME_SHOWN_MAX), 'latin1'))} from ${host}`);
-    return false;
+    return 'wrong';
   }
 
   /** The error for a client that must log in first. */

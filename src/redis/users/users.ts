@@ -106,3 +106,9 @@ function heardOf(line: string): User {
   }
   return userWith(name, rules);
 }
+
+/** Whether clients need no password: they begin as the user `default`. */
+export function isOpen(users: Users): boolean {
+  const user = users.get(DEFAULT_USER);
+  return user?.isOn === true && user.isOpen;
+}

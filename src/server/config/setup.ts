@@ -61,12 +61,13 @@ export function setupOf(
   if (moved.kind === 'complaints') return moved;
 
   const users = usersOf(sorted, given.config, around.hash);
-  const complaints = [...sorted.complaints, ...tlsComplaints(sorted, redis, port)];
+  const complaints = [...sorted.complaints, ...tlsComplaints(sorted, redis, given.config)];
   if (typeof users === 'string') return { complaints: [...complaints, users] };
   if (complaints.length > 0) return { complaints };
   const config = {
     ...moved.config,
     ...tlsOf(redis, isPlainOff),
+    tlsClientCa: clientCaOf(sorted, redis, given.config),
     usersFile: redis.aclfile || given.config.usersFile,
     usersChange: users,
     logFile: redis.logfile || undefined,
@@ -86,23 +87,39 @@ function tlsOf(
   redis: RedisSettings,
   isPlainOff: boolean,
 ): Partial<ServerConfig> & { readonly tlsRules: TlsRules } {
-  if (redis['tls-port'] === '0') return { tlsRules: { isForServersOnly: isPlainOff } };
+  const tlsRules = {
+    passphrase: redis['tls-key-file-pass'] || undefined,
+    protocols: redis['tls-protocols'] || undefined,
+    ciphers: redis['tls-ciphers'] || undefined,
+    ciphersuites: redis['tls-ciphersuites'] || undefined,
+  };
+  if (redis['tls-port'] === '0') return { tlsRules: { ...tlsRules, isForServersOnly: isPlainOff } };
   return {
     tlsCert: redis['tls-cert-file'],
     tlsKey: redis['tls-key-file'],
-    // With `optional`, Redis lets in whoever has no certificate.
-    tlsClientCa: redis['tls-auth-clients'] === 'yes' ? redis['tls-ca-cert-file'] : undefined,
     tlsOnly: isPlainOff ? 'yes' : 'no',
-    tlsRules: {
-      passphrase: redis['tls-key-file-pass'] || undefined,
-      protocols: redis['tls-protocols'] || undefined,
-      ciphers: redis['tls-ciphers'] || undefined,
-      ciphersuites: redis['tls-ciphersuites'] || undefined,
-    },
+    tlsRules,
   };
 }
 
-function tlsComplaints(sorted: Sorted, redis: RedisSettings, port: number): readonly Complaint[] {
+/** The line that asks for clients' certificates beside `--tls-cert`, where that is not the default. */
+function demandOf(sorted: Sorted, { tlsCert }: ServerConfig): Directive | undefined {
+  const line = sorted.redis.get('tls-auth-clients');
+  return tlsCert !== undefined && line?.value === 'yes' ? line.from : undefined;
+}
+
+/** With `optional`, Redis lets in whoever has no certificate. */
+function clientCaOf(sorted: Sorted, redis: RedisSettings, config: ServerConfig): string | undefined {
+  const isDemanded =
+    redis['tls-port'] === '0' ? demandOf(sorted, config) !== undefined : redis['tls-auth-clients'] === 'yes';
+  return (isDemanded && redis['tls-ca-cert-file']) || config.tlsClientCa;
+}
+
+function tlsComplaints(sorted: Sorted, redis: RedisSettings, config: ServerConfig): readonly Complaint[] {
+  const { port } = config;
+  const demand = demandOf(sorted, config);
+  if (demand !== undefined && clientCaOf(sorted, redis, config) === undefined)
+    return [complaintAbout(demand, 'needs tls-ca-cert-file')];
   const from = sorted.redis.get('tls-port')?.from;
   if (from === undefined || redis['tls-port'] === '0') return [];
   const lacks = (name: RedisName): boolean => redis[name] === '';

@@ -51,6 +51,16 @@ describe('a client that must log in', () => {
     expect(desk.connect('10.0.0.1:5').say('GET a')[0]).to.match(/^-DENIED no password is set/);
     expect(desk.connect().say('GET a')).to.deep.equal(['+OK']);
   });
+
+  it('from elsewhere gets in with a real password only, while protected mode holds', () => {
+    const accounts = new Accounts({ passwords, isProtected: true });
+    const others = ['user any on nopass ~* +@all', LOCKED.replace('default', 'app')];
+    accounts.replace(usersFrom(['user default on nopass ~* &* +@all', ...others]));
+    const far = new GuardedDesk(openUsers, accounts).connect('10.0.0.1:5');
+    for (const line of ['AUTH default x', 'HELLO 3 AUTH default x', 'AUTH any x', 'GET a'])
+      expect(far.say(line)[0], line).to.match(/^-DENIED /);
+    expect(far.say('AUTH app x', 'GET a')).to.deep.equal(['+OK', '+OK']);
+  });
 });
 
 describe('clients of one machine', () => {

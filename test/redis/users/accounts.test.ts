@@ -22,7 +22,9 @@ describe('accounts', () => {
     );
     const tried = (name: string, password: string): string | undefined => {
       const guest = guestFrom();
-      expect(accounts.logIn(guest, name, password, 0)).to.equal(guest.user !== undefined);
+      expect(accounts.logIn(guest, name, password, 0)).to.equal(
+        guest.user === undefined ? 'wrong' : 'accepted',
+      );
       return guest.user?.name;
     };
     expect(['one', 'two', 'three', ''].map((password) => tried('app', password))).to.deep.equal([
@@ -66,9 +68,9 @@ describe('accounts', () => {
   it('let in everybody, with any password, until the users are known', () => {
     const accounts = new Accounts({ passwords, isProtected: true });
     const guest = { ...guestFrom(FAR), user: accounts.firstUserOf(guestFrom(FAR)) };
-    expect(accounts.logIn(guest, 'app', 'anything', 0)).to.equal(true);
+    expect(accounts.logIn(guest, 'app', 'anything', 0)).to.equal('accepted');
     expect(guest.user?.name).to.equal('default');
     expect([accounts.replace(openUsers), accounts.replace(openUsers)]).to.deep.equal([true, false]);
-    expect(accounts.logIn(guest, 'app', 'anything', 0)).to.equal(false);
+    expect(accounts.logIn(guest, 'app', 'anything', 0)).to.equal('wrong');
   });
 });

@@ -174,12 +174,19 @@ describe('the setup of piazza-server', () => {
 
     it('lets the system choose for port 0 only if clients have no other way in', () => {
       expect(setup('port 0')).to.include({ isPlainOff: false });
-      expect(setup('port 0\nunixsocket /s').config.tlsRules).to.deep.equal({ isForServersOnly: true });
+      expect(setup('port 0\nunixsocket /s').config.tlsRules).to.include({ isForServersOnly: true });
     });
 
     it('goes by tls-port if there is no other', () => {
       const { config } = setup(`${TLS}port 0\ntls-port 6380`);
       expect(config).to.include({ port: 6380, httpPort: 6460, tlsOnly: 'yes', tlsClientCa: '/a' });
+    });
+
+    it('passes over no demand for certificates beside the options of its own', () => {
+      const own = ['--tls-cert', '/c', '--tls-key', '/k'];
+      expect(setup('tls-ca-cert-file /a\ntls-auth-clients yes', own).config.tlsClientCa).to.equal('/a');
+      expect(complaints('tls-auth-clients yes', own)).to.include('needs tls-ca-cert-file');
+      expect(setup('tls-protocols TLSv1.3', own).config.tlsRules.protocols).to.equal('TLSv1.3');
     });
 
     it('leaves port to plain text beside a tls-port, and certificates unused without one', () => {

@@ -44,6 +44,22 @@ describe('the HTTP server', () => {
   const ask = (path: string, method = 'GET'): Promise<Response> =>
     fetch(`http://${host}:${server?.port}${path}`, { method });
 
+  it('answers pipelined requests in their order, and hangs up on a flood of them', async () => {
+    const answersTo = async (paths: readonly string[]): Promise<string> => {
+      const socket = createConnection({ host, port: server?.port ?? 0 }).on('error', () => undefined);
+      const last = 'GET /healthz HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n';
+      socket.write(paths.map((path) => `GET ${path} HTTP/1.1\r\nhost: localhost\r\n\r\n`).join('') + last);
+      let heard = '';
+      await new Promise((resolve) =>
+        socket.on('data', (bytes) => (heard += String(bytes))).on('close', resolve),
+      );
+      return heard;
+    };
+    expect(await answersTo(['/metrics', '/'])).to.match(/piazza_up.*epoch 12.*ok\n$/s);
+    const flood = await answersTo(Array.from({ length: 2_000 }, () => '/metrics'));
+    expect(flood.split('piazza_up').length).to.be.below(40);
+  });
+
   it('tells the status as JSON and as text', async () => {
     const status = await ask('/status?pretty');
     expect(status.headers.get('content-type')).to.match(/^application\/json/);

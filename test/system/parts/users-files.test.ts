@@ -44,6 +44,15 @@ describe('the files with passwords and users', () => {
       users: () => usersFrom([APP, DEFAULT]),
     });
 
+  it('take no first password without a secret', async () => {
+    const change = { kind: 'set', name: 'default', words: ['resetpass', hashOf('pw')] } as const;
+    const refusalWith = (secretFile?: string) =>
+      files({ secretFile }, () => undefined).change(change, 'a client');
+    expect(
+      [await refusalWith(), await refusalWith('secret')].map((why) => why?.includes('--secret-file')),
+    ).to.deep.equal([true, undefined]);
+  });
+
   it('say at the start who there is: those of the users file alone, or the known ones with a new password', () => {
     const known = { version: 3, lines: [APP, DEFAULT], libraries: ['#!lua …'] };
     expect(usersAtStart({}, known)).to.equal(undefined);

@@ -33,7 +33,7 @@ export const exportFile: Command = (parser, run) =>
           databases: await databasesWithKeys(context),
           libraries: await librariesFor('export', context),
         };
-        const sink = await world.openSink(path);
+        const sink = await world.openSink(path, true);
         const keys = await pour(context, sink, source);
         // With `-`, standard output carries only the data.
         if (context.json && path !== '-') await printJson(context, { keys });

@@ -44,14 +44,17 @@ export interface Metrics {
 export function createMetrics(collect: () => Promise<string>): Metrics {
   const registry = new Registry();
   let firstLook: Promise<void> | undefined;
+  let rendering: Promise<string> | undefined;
+  const render = async (): Promise<string> => {
+    firstLook ??= watchProcess(registry);
+    await firstLook;
+    const ofNode = withoutFalseTypes(await registry.metrics());
+    return (await collect()) + ofNode;
+  };
   return {
     contentType: registry.contentType,
-    text: async () => {
-      firstLook ??= watchProcess(registry);
-      await firstLook;
-      const ofNode = withoutFalseTypes(await registry.metrics());
-      return (await collect()) + ofNode;
-    },
+    // Anybody may ask, so those who do at the same time share the work.
+    text: () => (rendering ??= render().finally(() => (rendering = undefined))),
   };
 }
 

@@ -14,6 +14,7 @@ import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { COMMANDS_MAX } from '../../../common/message/console.ts';
 import { Double, Failure, Pairs, Push, type Reply, Simple } from '../../../common/reply.ts';
 import { decodeReply } from '../../../redis/protocol/decoder.ts';
+import { wouldBlock } from './console-rules.ts';
 import { exchange } from './exchange.ts';
 import { JSON_TYPE, type Route, send, sendText } from './server.ts';
 
@@ -38,6 +39,8 @@ export const commandsRoute =
     if (commands === undefined) return sendText(response, 400, 'a list of commands, each a list of strings');
     if (!mayWrite() && !commands.every(isReading))
       return sendText(response, 403, 'this page may not change anything: see --http-writes');
+    if (commands.some(wouldBlock))
+      return sendText(response, 400, 'a command would block: use its non-blocking form');
     const replies = await exchange(request, { at: at(), secret, commands });
     if (typeof replies === 'string') sendText(response, 502, `the gateway did not answer: ${replies}`);
     else send(response, 200, JSON_TYPE, JSON.stringify(replies.map((raw) => jsonOf(decodeReply(raw)))));

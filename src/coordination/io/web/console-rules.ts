@@ -43,8 +43,7 @@ export function refusalOf(args: readonly Buffer[], mayWrite: boolean): string | 
   const name = (['client', 'piazza'].includes(first) ? `${first} ${second}` : first).toUpperCase();
   const [, why] = REFUSED.find(([names]) => isAmong(names)) ?? [];
   if (why !== undefined) return `ERR ${name} ${why}`;
-  if (first === 'piazza' && !isPublic(second)) return `ERR ${name} is not available in the dashboard`;
-  if (blocks(unwrapped(args))) return `ERR ${name} would block: use its non-blocking form, or redis-cli`;
+  if (wouldBlock(args)) return `ERR ${name} would block: use its non-blocking form, or redis-cli`;
   if (mayWrite || isAmong(ASKING) || isReadOnly(args)) return undefined;
   return 'READONLY this page may not change anything: see --http-writes';
 }
@@ -54,12 +53,6 @@ const NAME_BYTES_MAX = 32;
 
 const lowerCase = (word: Buffer): string => word.toString('latin1', 0, NAME_BYTES_MAX).toLowerCase();
 
-/** With a secret, the connection is encrypted as that of a server. So it must never carry what only servers may say. */
-function isPublic(word: string): boolean {
-  const subcommand = piazzaSubcommandOf(word);
-  return subcommand !== undefined && subcommand.isInternal !== true;
-}
-
 /** The command inside `PIAZZA IN …` and the like. */
 function unwrapped(args: readonly Buffer[]): readonly Buffer[] {
   let at = 0;
@@ -68,7 +61,8 @@ function unwrapped(args: readonly Buffer[]): readonly Buffer[] {
   return args.slice(at);
 }
 
-function blocks(args: readonly Buffer[]): boolean {
+export function wouldBlock(command: readonly Buffer[]): boolean {
+  const args = unwrapped(command);
   const [name = EMPTY] = args;
   if (!lowerCase(name).startsWith('xread')) return commandOf(name)?.blocks !== undefined;
   const words = args.map(lowerCase);

@@ -22,11 +22,9 @@ import { splitInline } from '../../../redis/protocol/inline.ts';
 import { BODY_BYTES_MAX, bodyOf, type CommandOptions } from './commands.ts';
 import { refusalOf } from './console-rules.ts';
 import { cutReplies } from './cut-replies.ts';
-import { exchange, TOO_LONG } from './exchange.ts';
+import { exchange, REPLY_BYTES_MAX, TOO_LONG } from './exchange.ts';
 import { JSON_TYPE, type Route, send, sendText } from './server.ts';
 
-/** Enough for the largest element: a field and its value. */
-const REPLY_BYTES_MAX = 40 * 1024 * 1024;
 const DIGESTS_MAX = 1_000;
 
 export interface Dialled extends Address, Pick<ConsoleServer, 'slave'> {}
@@ -74,7 +72,7 @@ async function run(
     if (refusal !== undefined) return refusal;
     commands.push(args);
   }
-  const replies = await exchange(request, { at, secret, commands, database, bytesMax: REPLY_BYTES_MAX });
+  const replies = await exchange(request, { at, secret, commands, database });
   if (replies === TOO_LONG)
     return `LIMIT the command has run, but its reply exceeds ${bytesText(REPLY_BYTES_MAX)} and is not shown`;
   if (typeof replies === 'string')

@@ -1,9 +1,14 @@
-/** Runs the commands of one HTTP request on a connection of their own, as the user who has sent the request. */
+/**
+ * Runs the commands of one HTTP request on a connection of their own, as the user who has sent the request. The secret encrypts
+ * that connection, so it first gives up the authority of a server.
+ */
 import type { IncomingMessage } from 'node:http';
 
 import type { Address } from '../../../common/address.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { addAll } from '../../../common/util/add-to.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { isWord } from '../../../redis/commands/parse/word.ts';
 import { ClientConnection } from '../../../redis/protocol/io/client-connection.ts';
 import { SIGN } from '../../../redis/protocol/sign.ts';
 import { encodeCommand } from '../../../redis/protocol/writer.ts';
@@ -11,7 +16,10 @@ import { loginOf } from './visitors.ts';
 
 const ANSWER_MS_MAX = 10_000;
 
-/** In place of replies that exceed `bytesMax`. */
+/** Enough for the largest element: a field and its value. */
+export const REPLY_BYTES_MAX = 40 * 1024 * 1024;
+
+/** In place of replies that exceed that. */
 export const TOO_LONG = 'the replies are too long';
 
 export interface Exchange {
@@ -20,7 +28,6 @@ export interface Exchange {
   readonly secret: ClusterSecret | undefined;
   readonly commands: readonly (readonly Buffer[])[];
   readonly database?: number | undefined;
-  readonly bytesMax?: number;
 }
 
 /**
@@ -29,11 +36,11 @@ export interface Exchange {
  */
 export function exchange(
   request: IncomingMessage,
-  { at, secret, commands, database = 0, bytesMax = Infinity }: Exchange,
+  { at, secret, commands, database = 0 }: Exchange,
 ): Promise<readonly Buffer[] | string> {
   // So events show who has given an order.
   const name = ['CLIENT', 'SETNAME', `browser:${request.socket.remoteAddress ?? ''}`];
-  const opening = database === 0 ? [name] : [name, ['SELECT', `${database}`]];
+  const opening = [['PIAZZA', 'VISITOR'], name, ...(database === 0 ? [] : [['SELECT', `${database}`]])];
   const options = { ...at, keepAliveMs: 0, tls: secret?.dialling, login: loginOf(request) };
   return new Promise((resolve) => {
     const replies: Buffer[] = [];
@@ -47,16 +54,16 @@ export function exchange(
       connection.close('done');
     };
     const onProgress = (): void => {
-      if (connection.receivedBytes > bytesMax) return end(TOO_LONG);
+      if (connection.receivedBytes > REPLY_BYTES_MAX) return end(TOO_LONG);
       if (replies.length >= opening.length + commands.length) return end(replies.slice(opening.length));
-      const selected = isSent ? undefined : replies[opening.length - 1];
-      if (selected?.[0] === SIGN.error) end(commands.map(() => selected));
-      else if (selected !== undefined) send();
+      if (isSent || replies.length < opening.length) return;
+      const refusal = refusalIn(replies, commands);
+      if (refusal === undefined) send();
+      else end(commands.map(() => refusal));
     };
     const connection = new ClientConnection(options, {
       opened: () => {
         for (const words of opening) connection.send(encodeCommand(words));
-        if (database === 0) send();
       },
       replies: (some) => {
         addAll(replies, some);
@@ -70,4 +77,18 @@ export function exchange(
     });
     const late = setTimeout(() => connection.close(`no answer within ${ANSWER_MS_MAX} ms`), ANSWER_MS_MAX);
   });
+}
+
+const TOO_OLD = Buffer.from(
+  '-ERR this server is of an earlier version: send PIAZZA commands to it with redis-cli\r\n',
+);
+
+/** By the replies to the opening. A server of an earlier version goes on taking the visitor for a server. */
+function refusalIn(
+  [visitor, , selected]: readonly Buffer[],
+  commands: Exchange['commands'],
+): Buffer | undefined {
+  if (selected?.[0] === SIGN.error) return selected;
+  const isOurs = ([name = EMPTY]: readonly Buffer[]): boolean => isWord(name, 'piazza');
+  return visitor?.[0] === SIGN.error && commands.some(isOurs) ? TOO_OLD : undefined;
 }

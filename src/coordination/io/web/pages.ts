@@ -2,11 +2,13 @@
 import { type Address, dialHost, isLoopback } from '../../../common/address.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
+import type { SlaveId } from '../../../common/ids.ts';
 import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import { keepingText } from '../../../common/text/keeping-text.ts';
 import { bindPort, type Bound } from '../../../common/io/ports.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Gateway, OwnFigures } from '../../../gateway/io/port.ts';
+import type { ClientTls } from '../../../redis/protocol/io/client-tls.ts';
 import type { Accounts } from '../../../redis/users/accounts.ts';
 import type { State } from '../../state.ts';
 import type { LinkCounters } from '../control-links.ts';
@@ -19,7 +21,7 @@ import { dashboardRoutes } from './dashboard.ts';
 import { Live } from './live.ts';
 import { ProxiedPages } from './proxied-pages.ts';
 import { proxyTo } from './proxy.ts';
-import { type HttpOptions, type Route, routeAmong, serveHttp } from './server.ts';
+import { type Route, routeAmong, serveHttp } from './server.ts';
 import { statusPages } from './status-pages.ts';
 import { refusalOf } from './visitors.ts';
 
@@ -28,15 +30,15 @@ interface Sources {
   readonly listener: HeartbeatListener;
   readonly secret: ClusterSecret | undefined;
   readonly accounts: Accounts;
-  readonly certify: HttpOptions['certify'];
+  readonly encryption: ClientTls | undefined;
   readonly happenings: Happenings;
   readonly own: () => Promise<OwnFigures | undefined>;
   readonly links: () => LinkCounters;
   readonly gateway: () => Gateway;
   /** Where that listens. */
   readonly gatewayHost: string;
-  /** Whether it is part of `piazza-server`, whose clients connect to the slave. */
-  readonly isBeside: boolean;
+  /** In `piazza-server`: the slave to which clients connect. */
+  readonly beside: SlaveId | undefined;
   readonly otherGateways: () => readonly Address[];
   readonly state: () => State;
   /** Another server that leads, and has the newest figures. */
@@ -54,8 +56,8 @@ export async function bindPages(
   config: CoordinationConfig & { readonly tlsRules?: TlsRules },
   sources: Sources,
 ): Promise<Pages> {
-  const { observer, listener, secret, accounts, certify, happenings, links, state } = sources;
-  const { gateway, gatewayHost } = sources;
+  const { observer, listener, secret, accounts, encryption, happenings, links, state } = sources;
+  const { gateway } = sources;
   const { host, httpPort, httpWrites } = config;
   const metrics = serverMetrics({
     happenings,
@@ -69,7 +71,7 @@ export async function bindPages(
   const live = new Live({
     state,
     peerPort: listener.port,
-    latencies: sources.isBeside ? undefined : () => gateway().latencies,
+    latencies: sources.beside === undefined ? () => gateway().latencies : undefined,
     journal: () => keepingText(observer.keeping),
   });
   const status = statusPages({
@@ -83,7 +85,7 @@ export async function bindPages(
     live,
     secret,
     text: () => observer.page(),
-    at: () => ({ host: dialHost(gatewayHost), port: gateway().port }),
+    at: () => clientPortOf(sources, host),
     servers: () => serversOf(sources, config.advertise),
     mayWrite: () => httpWrites === 'yes' || (httpWrites === 'auto' && (isLoopback(host) || !accounts.isOpen)),
   });
@@ -96,7 +98,8 @@ export async function bindPages(
     serveHttp({
       host,
       port,
-      certify,
+      certify: encryption?.certify,
+      isMutual: encryption?.isMutual,
       names: namesOf(config),
       orders,
       refusalOf: (request) => refusalOf(accounts, request),
@@ -107,24 +110,32 @@ export async function bindPages(
   return { bound, live, proxied };
 }
 
+/** Where visitors' commands go, so that a pause, MONITOR and ACL LOG see them as those of any client. */
+function clientPortOf({ beside, gateway, gatewayHost, leader, state }: Sources, host: string): Address {
+  const slave = beside && (leader() ?? state()).view.slaves.get(beside);
+  if (slave === undefined || slave.stage === 'dead')
+    return { host: dialHost(gatewayHost), port: gateway().port };
+  return { host: dialHost(host), port: slave.port };
+}
+
 function serversOf(sources: Sources, advertise: string | undefined): readonly Dialled[] {
-  const { isBeside, otherGateways, gateway, gatewayHost, leader, state } = sources;
+  const { beside, otherGateways, gateway, gatewayHost, leader, state } = sources;
   const own = { host: advertise ?? dialHost(gatewayHost), port: gateway().port };
   const slaves = [...(leader() ?? state()).view.slaves.values()].filter(({ stage }) => stage !== 'dead');
   return [
-    ...(isBeside ? [] : [own, ...otherGateways()]),
+    ...(beside === undefined ? [own, ...otherGateways()] : []),
     ...slaves.map(({ id, host, port }) => ({ host, port, slave: id })),
   ];
 }
 
 const GONE = new Failure('ERR another coordination server leads now: try again');
 
-function proxyOf({ leader, ask, certify }: Sources): Route | undefined {
+function proxyOf({ leader, ask, encryption }: Sources): Route | undefined {
   const first = leader();
   if (first === undefined) return undefined;
   return proxyTo({
     address: { host: first.host, port: first.httpPort },
-    isSecure: certify !== undefined,
+    isSecure: encryption?.certify !== undefined,
     // A question over a link that has ended would wait for ever.
     ask: (words) => (leader()?.server === first.server ? ask(first, words) : Promise.resolve(GONE)),
   });

@@ -6,11 +6,13 @@
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer, type Server as SecureServer } from 'node:https';
+import { TLSSocket } from 'node:tls';
 
 import { listen } from '../../../common/io/listen.ts';
 import type { Bound } from '../../../common/io/ports.ts';
 import { WaitingRoom } from '../../../common/io/waiting-room.ts';
 import { misdirection } from './origin.ts';
+import { Turns } from './turns.ts';
 import type { Refused } from './visitors.ts';
 
 const HEADER_BYTES_MAX = 8 * 1024;
@@ -39,6 +41,8 @@ export interface HttpOptions {
   readonly port: number;
   /** Gives the server its certificate. Left out: requests are not encrypted. */
   readonly certify?: ((server: SecureServer) => void) | undefined;
+  /** Whether visitors need a certificate of their own. Probes and metrics do not. */
+  readonly isMutual?: boolean | undefined;
   /** The names with a dot by which this server may be asked. */
   readonly names: readonly string[];
   /** Why this visitor gets no answer; undefined if it may have one. Probes and metrics are for everybody. */
@@ -53,13 +57,16 @@ export interface HttpOptions {
 
 /** Rejects with the system's error (`EADDRINUSE`, …) if it cannot listen there. */
 export async function serveHttp(options: HttpOptions): Promise<Bound> {
-  const server = serverWith(options.certify);
+  const server = serverWith(options);
   const room = new WaitingRoom(server, CONNECTIONS_MAX);
+  const turns = new Turns();
   server.on('request', (request: IncomingMessage, response: ServerResponse) => {
-    room.leave(request.socket);
     response.on('error', () => undefined);
-    response.on('close', () => room.comeBack(request.socket));
-    void routeOf(options, request)(request, response);
+    turns.take(request.socket, response, () => {
+      room.leave(request.socket);
+      response.prependListener('close', () => room.comeBack(request.socket));
+      void routeOf(options, request)(request, response);
+    });
   });
   const port = await listen(server, { host: options.host, port: options.port });
   // No file descriptor was left for a connection. The client will try again.
@@ -67,9 +74,9 @@ export async function serveHttp(options: HttpOptions): Promise<Bound> {
   return { port, close: () => closed(server) };
 }
 
-function serverWith(certify: HttpOptions['certify']): Server {
+function serverWith({ certify, isMutual = false }: HttpOptions): Server {
   if (certify === undefined) return createServer(LIMITS);
-  const secure = createSecureServer(LIMITS);
+  const secure = createSecureServer({ ...LIMITS, requestCert: isMutual, rejectUnauthorized: false });
   certify(secure);
   return secure;
 }
@@ -80,13 +87,20 @@ const PROBES: readonly string[] = ['/healthz', '/readyz', '/safez'];
 /** Collectors of metrics often cannot log in, and metrics contain neither keys nor values. */
 const FOR_ALL: readonly string[] = [...PROBES, '/metrics'];
 
+const NO_CERTIFICATE: Refused = {
+  status: 403,
+  why: 'this page needs a client certificate, as the port for clients does',
+};
+
 function routeOf(options: HttpOptions, request: IncomingMessage): Route {
   const { method, headers } = request;
   const path = pathOf(request);
   const why = PROBES.includes(path) ? undefined : misdirection(headers, options.names);
   if (why !== undefined) return (_, response) => sendText(response, 421, why);
   if (FOR_ALL.includes(path)) return routeAt(path, method, options);
-  const refused = options.refusalOf?.(request);
+  const isUnproven =
+    options.isMutual === true && !(request.socket instanceof TLSSocket && request.socket.authorized);
+  const refused = isUnproven ? NO_CERTIFICATE : options.refusalOf?.(request);
   if (refused !== undefined) return turnAway(refused);
   // Orders go to our own gateway, as those of any client.
   const proxy = isReading(method) ? options.proxy?.() : undefined;

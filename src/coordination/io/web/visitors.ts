@@ -23,24 +23,28 @@ const NEEDED = 'piazza|status';
 /** Undefined if the request may be answered. */
 export function refusalOf(accounts: Accounts, request: IncomingMessage): Refused | undefined {
   const guest = guestOf(request);
-  const login = loginOf(request);
-  if (login === undefined) {
-    guest.user = accounts.firstUserOf(guest);
-    if (guest.user === undefined && accounts.isOpen)
-      return { status: 403, why: accounts.whyNobody().text.replace(/^\w+ /, '') };
-  } else {
-    const now = Date.now();
-    const waitMs = accounts.brake.waitMsOf(hostIn(guest.remoteAddress), now);
-    if (waitMs > 0)
-      return {
-        status: 429,
-        why: `too many wrong passwords: try again in ${Math.ceil(waitMs / 1_000)} seconds`,
-      };
-    accounts.logIn(guest, login.user, login.password, now);
-  }
+  const refused = logIn(accounts, guest, loginOf(request));
+  if (refused !== undefined) return refused;
   if (guest.user === undefined) return { status: 401, why: 'log in as a user of the cluster' };
   if (guest.user.allowed.has(NEEDED)) return undefined;
   return { status: 403, why: `${guest.user.name} may not run PIAZZA STATUS, and so may not see this page` };
+}
+
+/** A wrong password leaves the guest without a user. */
+function logIn(accounts: Accounts, guest: Guest, login: Login | undefined): Refused | undefined {
+  const isProtected = (): Refused => ({ status: 403, why: accounts.whyNobody().text.replace(/^\w+ /, '') });
+  if (login === undefined) {
+    guest.user = accounts.firstUserOf(guest);
+    return guest.user === undefined && accounts.isOpen ? isProtected() : undefined;
+  }
+  const now = Date.now();
+  const waitMs = accounts.brake.waitMsOf(hostIn(guest.remoteAddress), now);
+  if (waitMs > 0)
+    return {
+      status: 429,
+      why: `too many wrong passwords: try again in ${Math.ceil(waitMs / 1_000)} seconds`,
+    };
+  return accounts.logIn(guest, login.user, login.password, now) === 'protected' ? isProtected() : undefined;
 }
 
 function guestOf({ socket }: IncomingMessage): Guest {

@@ -115,6 +115,11 @@ const rows = {
     at: ['session'],
     wrapsFrom: 3,
   },
+  visitor: {
+    syntax: '',
+    summary: "This connection never counts as a server's, although it may have shown the secret",
+    at: ['session'],
+  },
   // Any user may ask: servers of an earlier version could not read a rule that names it.
   help: { syntax: '', summary: 'Prints this list', at: ['session'], isIdempotent: true },
 

@@ -41,6 +41,16 @@ function contextOf(rules: TlsRules): SecureContextOptions {
   };
 }
 
+/** For a port to which only clients come. */
+function contextWithoutServers(rules: TlsRules): SecureContextOptions {
+  const { protocols = MIN_VERSION, ciphers = CIPHERS, ciphersuites = CIPHERSUITES } = rules;
+  return {
+    ...contextOf(rules),
+    minVersion: protocols.includes('1.2') ? MIN_VERSION : 'TLSv1.3',
+    ciphers: [ciphersuites, ciphers, '!PSK', '!aNULL'].join(':'),
+  };
+}
+
 export interface TlsSettings {
   readonly tlsCert: string | undefined;
   readonly tlsKey: string | undefined;
@@ -53,12 +63,15 @@ type Certified = Pick<Server, 'setSecureContext'>;
 
 export class ClientTls implements Encryption {
   readonly isRequired: boolean;
+  /** Whether no client gets in without a certificate of its own. */
+  readonly isMutual: boolean;
   /** It listens nowhere, but is given connections. */
   readonly #server: Server;
   /** Those that are agreeing on keys, by their two ends. */
   readonly #agreeing = new Map<string, Agreed>();
   readonly #others: Certified[] = [];
   readonly #context: SecureContextOptions;
+  readonly #othersContext: SecureContextOptions;
   #certificate: Certificate | undefined;
 
   /** @throws an Error with a message for a person if the certificate cannot be used. */
@@ -66,7 +79,9 @@ export class ClientTls implements Encryption {
     const { tlsCert: cert, tlsKey: key, tlsClientCa: ca, tlsOnly, tlsRules = {} } = settings;
     this.isRequired = cert === undefined ? tlsRules.isForServersOnly === true : tlsOnly === 'yes';
     this.#context = contextOf(tlsRules);
+    this.#othersContext = contextWithoutServers(tlsRules);
     const mustProve = ca !== undefined;
+    this.isMutual = mustProve && this.isRequired;
     this.#server = createServer({
       ...secret.listening,
       ...this.#context,
@@ -96,13 +111,13 @@ export class ClientTls implements Encryption {
     if (certificate === undefined) return undefined;
     return (other) => {
       this.#others.push(other);
-      other.setSecureContext(withoutProof(certificate, this.#context));
+      other.setSecureContext({ ...this.#othersContext, ...certificate });
     };
   }
 
   #show(certificate: Certificate): void {
     this.#server.setSecureContext({ ...this.#context, ...certificate });
-    for (const other of this.#others) other.setSecureContext(withoutProof(certificate, this.#context));
+    for (const other of this.#others) other.setSecureContext({ ...this.#othersContext, ...certificate });
     this.#certificate = certificate;
   }
 
@@ -125,17 +140,6 @@ export class ClientTls implements Encryption {
     agreed?.(encrypted, knowsSecret(encrypted));
   }
 }
-
-/** For a port at which clients need no certificates of their own. */
-const withoutProof = (
-  { cert, key }: Certificate,
-  { passphrase }: SecureContextOptions,
-): SecureContextOptions => ({
-  cert,
-  key,
-  passphrase,
-  minVersion: MIN_VERSION,
-});
 
 /** Undefined without a secret: then the ports for clients do not speak TLS at all. */
 export const clientTlsOf = (

@@ -453,6 +453,8 @@ export class RespConnection implements Holder {
   }
 
   #time({ args }: WireRequest, tookMs: number, reply: Reply, raw: Buffer | undefined): void {
+    // Anybody could fill the reports with such names.
+    if (this.user === undefined && this.figures?.knows(args) === false) return;
     const error = this.figures?.note(args, tookMs, reply, raw);
     if (error !== undefined) this.figures?.onError?.(this, args, error);
     const { handler, limits } = this.#around;

@@ -1,4 +1,5 @@
 /** What the clients of a process do, as it reports that to the leader. */
+import { publicCodeOf } from '../../../common/text/error-codes.ts';
 import { NAME_LENGTH_MAX, type NamedCount, NAMES_MAX, type Usage } from '../../../common/message/usage.ts';
 import type { CommandFigures } from './command-figures.ts';
 
@@ -15,9 +16,16 @@ export function clientUsageOf(desk: CountingDesk, behind?: CountingDesk): Client
   return {
     clients: [...desk.sessions(), ...(behind?.sessions() ?? [])].length,
     commands: desk.commandCount + (behind?.commandCount ?? 0),
-    errors: mostFrequent(desk.figures.errors),
+    errors: mostFrequent(byPublicCode(desk.figures.errors)),
     unknownCommands: mostFrequent(desk.figures.unknownCommands),
   };
+}
+
+function byPublicCode(errors: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  for (const [code, count] of errors)
+    counts.set(publicCodeOf(code), (counts.get(publicCodeOf(code)) ?? 0) + count);
+  return counts;
 }
 
 const mostFrequent = (counts: ReadonlyMap<string, number>): readonly NamedCount[] =>

@@ -91,6 +91,10 @@ export class CommandFigures {
     return this.#unknown;
   }
 
+  knows(args: readonly Buffer[]): boolean {
+    return placeOf(args) !== UNKNOWN;
+  }
+
   addCall(place: number): void {
     add(this.#calls, place, 1);
   }

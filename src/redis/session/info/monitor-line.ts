@@ -1,7 +1,7 @@
 /** A command as MONITOR shows it: `1767225600.123000 [0 127.0.0.1:50000] "set" "colour" "ochre"`. */
-import { EMPTY } from '../../../common/util/empty.ts';
 import { quoted } from '../../../common/text/quoted.ts';
 import { type CommandSpec, subcommandOf } from '../../commands/registry.ts';
+import { redacted } from './redaction.ts';
 
 export interface Seen {
   readonly spec: CommandSpec;
@@ -12,14 +12,11 @@ export interface Seen {
   readonly nowMs: number;
 }
 
-/** Whether the arguments may contain a password. */
-export const isSecretive = ({ name }: CommandSpec): boolean => name === 'auth' || name === 'hello';
-
 /** Undefined for commands that are not shown. As in Redis, these are administrative commands and QUIT. */
 export function monitorLine({ spec, args, client, nowMs }: Seen): string | undefined {
-  const [name = EMPTY, word] = args;
+  const [, word] = args;
   const { flags } = (word && subcommandOf(spec, word)) ?? spec;
   if (flags.includes('admin') || spec.name === 'quit') return undefined;
-  const shown = isSecretive(spec) ? [quoted(name), '"(redacted)"'] : args.map(quoted);
+  const shown = redacted(args).map(quoted);
   return `${(nowMs / 1_000).toFixed(6)} [${client.database} ${client.remoteAddress}] ${shown.join(' ')}`;
 }

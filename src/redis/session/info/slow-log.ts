@@ -8,8 +8,7 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
-import { isSecretive } from './monitor-line.ts';
-import { commandOf } from '../../commands/registry.ts';
+import { redacted } from './redaction.ts';
 import { isWord } from '../../commands/parse/word.ts';
 
 /** In ms. Far longer than a write normally waits for the disks of its copies, and shorter than a failover. */
@@ -38,7 +37,7 @@ export class SlowLog {
   note({ args, tookMs, client, nowMs }: Slow): void {
     const micros = Math.round(tookMs * 1_000);
     const who = [Buffer.from(client.remoteAddress), Buffer.from(client.name, 'latin1')];
-    this.#entries.unshift([this.#next, Math.floor(nowMs / 1_000), micros, shownOf(args), ...who]);
+    this.#entries.unshift([this.#next, Math.floor(nowMs / 1_000), micros, shownOf(redacted(args)), ...who]);
     this.#next += 1;
     if (this.#entries.length > ENTRIES_MAX) this.#entries.pop();
   }
@@ -61,9 +60,6 @@ export class SlowLog {
 
 /** The arguments are copied, because they are slices of the input and would keep all of it in memory. */
 function shownOf(args: readonly Buffer[]): readonly Buffer[] {
-  const [name = EMPTY] = args;
-  const spec = commandOf(name);
-  if (spec !== undefined && isSecretive(spec)) return [Buffer.from(name), Buffer.from('(redacted)')];
   if (args.length <= SHOWN_ARGUMENTS_MAX) return args.map(cutShort);
   const shown = args.slice(0, SHOWN_ARGUMENTS_MAX - 1).map(cutShort);
   return [...shown, Buffer.from(`... (${args.length - shown.length} more arguments)`)];

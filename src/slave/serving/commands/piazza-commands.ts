@@ -32,6 +32,7 @@ import { type Asked, lookOf } from './whole-partitions.ts';
 import { batchWrite } from '../move/batches.ts';
 import { clearingWrite } from '../move/clearing.ts';
 import type { Wanted } from '../request.ts';
+import { isFromServer } from '../../../redis/session/role.ts';
 
 export const askTheGateway = new Failure(
   'ERR slaves do not support this command: send it to the gateway, on the coordination server',
@@ -113,7 +114,7 @@ export class PiazzaCommands {
     const { connection } = client;
     const row = piazzaSubcommandOf(word);
     if (!isHandledAt(row, 'slave')) return connection.reply(askTheGateway);
-    if (row.isInternal === true && !connection.isFromServer) return connection.reply(forServers);
+    if (row.isInternal === true && !isFromServer(client)) return connection.reply(forServers);
     this.#handlers[row.name](client, rest);
   }
 

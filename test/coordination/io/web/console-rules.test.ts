@@ -28,12 +28,6 @@ describe('the commands of the dashboard', () => {
     expect(refusal('xreadgroup group block block streams a >')).to.equal(undefined);
   });
 
-  it('never greet as a server', () => {
-    for (const word of ['hello', 'GATEWAY', 'snapshot', 'page'])
-      expect(refusal(`piazza ${word} a`), word).to.match(/is not available in the dashboard$/);
-    expect(refusal('piazza drain s1')).to.equal(undefined);
-  });
-
   it('only read if the operator wants that', () => {
     for (const line of ['hscan a 0', 'scan 0', 'memory usage a', 'slowlog get', 'info', 'piazza status'])
       expect(refusal(line, false), line).to.equal(undefined);

@@ -51,5 +51,9 @@ describe('SLOWLOG', () => {
     expect(say('SLOWLOG GET 1')).to.include('... (10 more arguments)');
     note('AUTH', 'default', 'secret');
     expect(say('SLOWLOG GET 1')).to.include('*2 $4 AUTH $10 (redacted)');
+    note('ACL', 'SETUSER', 'z', 'on', '>secret');
+    note('CONFIG', 'SET', 'maxmemory', '1gb', 'requirepass', 'secret');
+    note('PIAZZA', 'IN', '0', 'auth', 'secret');
+    expect(say('SLOWLOG GET -1')).to.include('1gb').and.not.include('secret');
   });
 });

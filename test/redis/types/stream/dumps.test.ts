@@ -68,7 +68,7 @@ describe('a payload with a stream', () => {
     );
     const to = new Model();
     restore(to, from.answer(argsOf('DUMP s')) as Buffer);
-    expect(stateOf(to)).to.equal(stateOf(from));
+    expect(stateOf(to)).to.equal(stateOf(from).replace(`added:${-(2n ** 63n)}`, `added:${2n ** 63n - 1n}`));
   });
 
   it('is refused, or makes a sound stream, whichever byte is damaged', () => {
@@ -203,4 +203,11 @@ describe('a line of export with a stream', () => {
     it(`is refused with ${complaint}`, () => {
       expect(imported(lineOf(value))).to.contain(complaint);
     });
+});
+
+describe('the count of added entries', () => {
+  it('is refused in a payload if it would wrap', () => {
+    const payload = Buffer.from('13000000000000000081ffffffffffffffff000a00a35573b2f2953dce', 'hex');
+    expect(restore(new Model(), payload)).to.be.instanceOf(Failure);
+  });
 });

@@ -133,6 +133,16 @@ describe('commands at a slave', () => {
     expect(say(stranger, `PIAZZA TRACE GET ${K1}`)[0]).to.match(/^\*2 /);
   });
 
+  it('of servers are refused to a visitor, whose connection has shown the secret', () => {
+    const visitor = new DeskClient(slave.desk, { id: 8, isFromServer: true });
+    expect(say(visitor, 'PIAZZA VISITOR', 'RESET')).to.deep.equal(['+OK', '+RESET']);
+    for (const words of ['READER', 'IN 0 PIAZZA READER', 'RELAY MESH a b', 'AS default GET a'])
+      expect(say(visitor, `PIAZZA ${words}`)[0], words).to.match(
+        /^-ERR (only servers|this is not the server)/,
+      );
+    expect(say(visitor, 'ACL WHOAMI')).to.deep.equal(['$7 default']);
+  });
+
   it('that tell who owns what are refused while it is cut off', () => {
     isAlone = true;
     expect(say(client, 'CLUSTER SLOTS')[0]).to.match(/^-CLUSTERDOWN .*cut off/);

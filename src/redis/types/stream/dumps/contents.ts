@@ -39,6 +39,11 @@ import {
 } from '../layout.ts';
 import { bytesOfElement } from '../../../keyspace/packed.ts';
 
+/** As for XSETID. A stream that has counted beyond it is dumped with this, so that the dump can be restored. */
+const ADDED_MAX = 2n ** 63n - 1n;
+
+const atMost = (added: bigint): bigint => (added > ADDED_MAX ? ADDED_MAX : added);
+
 export interface WholeGroup extends Position {
   readonly name: Buffer;
   readonly consumers: Consumer[];
@@ -85,7 +90,7 @@ export function wholeStreamOf(contents: Contents): WholeStream {
     firstId: idAt(0),
     lastId: higherOf(head.lastId, idAt(-1)),
     maxDeletedId: head.maxDeletedId,
-    entriesAdded: head.removed + BigInt(entries.length),
+    entriesAdded: atMost(head.removed + BigInt(entries.length)),
   };
   return { summary, entries, groups: [...groups.values()] };
 }
@@ -142,7 +147,9 @@ export class StreamBuilder {
 
   setHead({ lastId, maxDeletedId, entriesAdded }: Omit<Summary, 'length' | 'firstId'>): string | undefined {
     if (isBelow(lastId, this.#topId)) return 'an entry above its last id';
-    const removed = BigInt.asUintN(64, entriesAdded) - BigInt(this.length);
+    const added = BigInt.asUintN(64, entriesAdded);
+    if (added > ADDED_MAX) return 'more added entries than can be counted';
+    const removed = added - BigInt(this.length);
     if (removed < 0n) return 'more entries than were added';
     this.#add(HEAD_KEY, encodeHead({ lastId, maxDeletedId, removed }));
     return undefined;

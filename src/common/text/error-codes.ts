@@ -1,0 +1,10 @@
+/** The first words of errors that may be shown to anybody. A script can put its users' data in that place. */
+import { faults } from '../fault.ts';
+
+const OF_REDIS =
+  'ASK BUSY BUSYGROUP BUSYKEY CROSSSLOT DENIED ERR EXECABORT IDONTKNOW INVALIDOBJ LOADING MOVED NOAUTH NOGROUP NOPERM ' +
+  'NOPROTO NOQUORUM NOSCRIPT NOTBUSY OOM READONLY UNBLOCKED UNKILLABLE WRONGPASS WRONGTYPE';
+
+const KNOWN: ReadonlySet<string> = new Set([...OF_REDIS.split(' '), ...Object.keys(faults)]);
+
+export const publicCodeOf = (code: string): string => (KNOWN.has(code) ? code : 'OTHER');

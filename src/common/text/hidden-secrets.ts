@@ -1,0 +1,21 @@
+/** A command line without its passwords, for the process list. */
+
+const HIDDEN = '***';
+
+const SECRET_OPTION = '(?:-a|--[a-z-]*(?:pass|password|auth))';
+const ALONE = new RegExp(`^${SECRET_OPTION}$`, 'i');
+const WITH_VALUE = new RegExp(`^(${SECRET_OPTION}[= ]).*$`, 'is');
+const IN_URL = /([a-z]+:\/\/[^:/@]*:).*@/is;
+
+/** A rule of `--user` that adds or removes a password. */
+const RULE = /(^|\s)([<>])\S+/g;
+
+export const withoutSecrets = (words: readonly string[]): readonly string[] =>
+  words.map((word, place) =>
+    ALONE.test(words[place - 1] ?? '')
+      ? HIDDEN
+      : word
+          .replace(WITH_VALUE, `$1${HIDDEN}`)
+          .replace(IN_URL, `$1${HIDDEN}@`)
+          .replace(RULE, `$1$2${HIDDEN}`),
+  );
