@@ -73,7 +73,9 @@ function compare(state: State, reporter: SlaveRecord): void {
     const isOverruled =
       !isRight(one, leadMs) &&
       (signs.isOverruled === true || one.toldLeadMs !== undefined || !owners.includes(one));
-    if (isOverruled === signs.isOverruled && !(isOverruled && record === reporter)) continue;
+    // What is told arrives late. If that became the next time to tell, it would fall behind ever further.
+    const isAdrift = record === reporter && Math.abs((one.toldLeadMs ?? Infinity) - leadMs) >= STEP_MS;
+    if (isOverruled === signs.isOverruled && !(isOverruled && isAdrift)) continue;
     signs.isOverruled = isOverruled;
     sendTo(state, record.id, { kind: 'clock', wallMs: isOverruled ? now + leadMs : undefined });
   }

@@ -57,7 +57,11 @@ export function isSpared(state: State, slave: SlaveId): boolean {
   if (areMost(state, ({ id }) => isHeardByTcpOnly(state, id))) return resign(state) < RESIGNING_MS;
   const silentMs = state.now - signsOf(state.sicknesses, record).beatAt;
   const unluckyMs = UNLUCKY_WINDOWS * settingsOf(state).windowMs;
-  return silentMs < unluckyMs && (isHeardByTcpOnly(state, slave) || areBeatsLost(state, unluckyMs));
+  // One whose main loop is stuck goes on sending heartbeats.
+  const isSilent = silentMs >= settingsOf(state).windowMs / 2;
+  return (
+    silentMs < unluckyMs && (isHeardByTcpOnly(state, slave) || (isSilent && areBeatsLost(state, unluckyMs)))
+  );
 }
 
 /** A death leaves no gap between two heartbeats. */

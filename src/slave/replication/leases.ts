@@ -32,12 +32,19 @@ import { hearStamp, type Host, isFenced, isMember, isOpen, type Replica, stampNo
 /** Gives a lease, if that is allowed now. It is on record before anybody hears of it. */
 export function give(replica: Replica, to: SlaveId, host: Host): boolean {
   const mayGive = isMember(replica) && !isFenced(replica) && replica.swornFence === replica.fence;
-  if (!mayGive || !replica.peers.has(to) || isToBeReplaced(replica, to, host)) return false;
+  if (!mayGive || !replica.peers.has(to)) return false;
   // Where members elect their owner, a lease binds the giver to the owner alone (R2).
   const isBinding = host.protocol.elections === undefined || replica.configuration.members[0]?.slave === to;
   if (isBinding) replica.given.set(to, after(host.now, host.leaseMs));
   return true;
 }
+
+/** In an acknowledgement that is no lease. */
+export const NO_ECHO = -1;
+
+/** Gives the next lease to a member that is in sync with this one. */
+export const giveAgain = (replica: Replica, to: SlaveId, host: Host): boolean =>
+  !isToBeReplaced(replica, to, host) && give(replica, to, host);
 
 /**
  * Where members elect their owner, one with a sick network or a hanging disk may never hear, or do, what is wished. So a sound
@@ -135,7 +142,7 @@ export function onPing(find: Find, from: SlaveId, ping: PeerMessage & { kind: 'p
   for (const { partition, epoch, stamp: heard } of ping.items) {
     const replica = find(partition);
     if (replica === undefined || replica.configuration.epoch !== epoch) continue;
-    if (!give(replica, from, host)) continue;
+    if (!giveAgain(replica, from, host)) continue;
     if (replica.configuration.members[0]?.slave === from) hearStamp(replica, heard, host.now);
     items.push({ partition, epoch });
   }

@@ -13,7 +13,7 @@
 import { epoch, type Partition, type SlaveId } from '../../common/ids.ts';
 import { type Instant, instant, NEVER, stamp } from '../../common/time.ts';
 import type { EpochItem, PeerMessage, RenewItem } from '../peers/messages.ts';
-import { give, hold, needsLeases, noteAsked } from './leases.ts';
+import { giveAgain, hold, needsLeases, noteAsked } from './leases.ts';
 import type { Heard, Rolls, WantedLeases } from './rolls.ts';
 import { hearStamp, type Host, isOpen, type Replica, stampNow } from './replica.ts';
 
@@ -109,7 +109,7 @@ export function onRenew(find: Find, from: SlaveId, renew: Renew, host: Host): vo
   for (const item of heard.byPartition) {
     if (item === undefined) continue;
     const replica = find(item.partition);
-    const isGiven = replica?.configuration.epoch === item.epoch && give(replica, from, host);
+    const isGiven = replica?.configuration.epoch === item.epoch && giveAgain(replica, from, host);
     if (!isGiven) except.push({ partition: item.partition, epoch: item.epoch });
     else if (replica.configuration.members[0]?.slave === from)
       hearStamp(replica, stamp(item.lead + sentAt), host.now);

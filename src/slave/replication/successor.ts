@@ -9,7 +9,7 @@
  * answers strong reads. A copy learns it a little later, and answers clients that accept that (READONLY).
  */
 import { settleOwner, tellCommitted } from './owner.ts';
-import { give } from './leases.ts';
+import { giveAgain, NO_ECHO } from './leases.ts';
 import type { Progress } from './progress.ts';
 import { mayReadCopy, type ReplicationProtocol } from './replica.ts';
 
@@ -33,8 +33,8 @@ export const successor: ReplicationProtocol = {
   onStored(replica, taken, host) {
     if (taken === undefined) return settleOwner(replica, host);
     const { partition, configuration, durable: seq } = replica;
-    const { from, sentAt: echo } = taken;
-    give(replica, from, host);
+    const { from, sentAt } = taken;
+    const echo = giveAgain(replica, from, host) ? sentAt : NO_ECHO;
     host.out.ack(from, { partition, epoch: configuration.epoch, seq, echo, isGap: false });
   },
 

@@ -44,6 +44,16 @@ describe('heartbeats that are missing', () => {
     expect(scene.bench.stageOf('c')).to.equal('dead');
   });
 
+  it('spare no slave whose main loop is stuck', () => {
+    const scene = new SickScene();
+    scene.faults.set('c', { beat: { loopCounter: 1 } });
+    for (let round = 1; round <= 40 && scene.bench.stageOf('c') !== 'dead'; round += 1) {
+      scene.faults.set('b', { beat: { sequence: 1_000 * round } });
+      scene.pass(400);
+    }
+    expect(scene.bench.stageOf('c')).to.equal('dead');
+  });
+
   it('from most slaves of a new leader are waited for longer', () => {
     const bench = new SickScene().bench.restart();
     bench.wait(5_000);

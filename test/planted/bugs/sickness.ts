@@ -60,7 +60,24 @@ export const sickness: readonly Bug[] = [
     leavesOut: 'Members that elect their owner wait for a sick one to hand over.',
     test: 'test/slave/replication/raft/elections.test.ts',
     edits: [
-      { file: 'src/slave/replication/leases.ts', find: ' || isToBeReplaced(replica, to, host)', replace: '' },
+      {
+        file: 'src/slave/replication/leases.ts',
+        find: '!isToBeReplaced(replica, to, host) && ',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'refused-lease-is-echoed',
+    rule: 'U4',
+    leavesOut: 'An acknowledgement counts as a lease although none was given.',
+    test: 'test/slave/replication/raft/elections.test.ts',
+    edits: [
+      {
+        file: 'src/slave/replication/successor.ts',
+        find: '? sentAt : NO_ECHO',
+        replace: '? sentAt : sentAt',
+      },
     ],
   },
   {
@@ -71,8 +88,8 @@ export const sickness: readonly Bug[] = [
     edits: [
       {
         file: 'src/coordination/sickness/deafness.ts',
-        find: ' || areBeatsLost(state, unluckyMs)',
-        replace: '',
+        find: 'areBeatsLost(state, unluckyMs)',
+        replace: 'false',
       },
     ],
   },

@@ -4,23 +4,31 @@
  */
 import type { Log } from '../../../common/io/log.ts';
 import { deleteSetAside } from '../../../common/store/io/set-aside.ts';
+import { after, type Instant } from '../../../common/time.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { hasMember, type Member, type View } from '../../../common/view.ts';
+
+/** A new leader takes every slave for alive and sound at first. */
+const CERTAIN_MS = 30_000;
 
 export class SetAsideData {
   readonly #dir: string;
   readonly #log: Log;
   /** How many folders the last deletion has left. */
   #kept = Infinity;
+  #wanted: { readonly kept: number; readonly since: Instant } | undefined;
 
   constructor(dir: string, log: Log) {
     this.#dir = dir;
     this.#log = log;
   }
 
-  follow(view: View, self: Member, isLowOnSpace: boolean): void {
-    const kept = keptBy(view, self, isLowOnSpace);
-    if (kept >= this.#kept) return;
+  /** To be called with each heartbeat. `view`: undefined while it is not registered. */
+  look(view: View | undefined, self: Member, isLowOnSpace: boolean, now: Instant): void {
+    if (this.#kept === 0) return;
+    const kept = view === undefined ? Infinity : keptBy(view, self, isLowOnSpace);
+    if (kept !== this.#wanted?.kept) this.#wanted = { kept, since: now };
+    if (kept >= this.#kept || now < after(this.#wanted.since, kept === 0 ? CERTAIN_MS : 0)) return;
     this.#kept = kept;
     deleteSetAside(this.#dir, kept).then(
       (folders) => folders.forEach((folder) => this.#log.info(`deleted the damaged data in ${folder}`)),
@@ -33,7 +41,7 @@ export class SetAsideData {
 export function keptBy({ slaves, configurations }: View, self: Member, isLowOnSpace: boolean): number {
   const isSound = ({ slave, store }: Member): boolean => {
     const record = slaves.get(slave);
-    return record?.store === store && record.stage === 'alive' && record.sick !== 'damaged';
+    return record?.store === store && record.stage === 'alive' && record.sick === undefined;
   };
   // After a forfeit, only old folders have the data.
   if (!configurations.every(({ members, since }) => since === undefined && members.some(isSound)))

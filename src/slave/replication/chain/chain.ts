@@ -24,11 +24,9 @@ import { bringLevel, heldUpTo, probe, settleOwner, tellCommitted } from '../owne
 import type { Progress } from '../progress.ts';
 import { answerReads, mayReadStrongly, ReadsAnywhere } from '../reads.ts';
 import { type Host, isOpen, type Replica, type ReplicationProtocol } from '../replica.ts';
+import { NO_ECHO } from '../leases.ts';
 
 const NOBODY: readonly Progress[] = [];
-
-/** These acknowledgements take too long to count as leases, so they echo no question. Leases come with pings. */
-const NO_ECHO = -1;
 
 const placeOf = ({ members }: Configuration, slave: SlaveId): number =>
   members.findIndex((member) => member.slave === slave);

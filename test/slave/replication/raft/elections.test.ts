@@ -8,7 +8,7 @@ import { epoch } from '../../../../src/common/ids.ts';
 import type { CandidacyItem, SupportItem } from '../../../../src/slave/peers/messages.ts';
 import { isFenced } from '../../../../src/slave/replication/replica.ts';
 import { LEASE_MS, RaftGroup } from '../../../support/fakes/raft-group.ts';
-import { P, type SlaveBench, wireView } from '../../../support/fakes/slave-bench.ts';
+import { K1, P, type SlaveBench, wireView } from '../../../support/fakes/slave-bench.ts';
 
 const place = (number: number, seq: number) => ({ epoch: epoch(number), seq });
 
@@ -40,6 +40,18 @@ function forsaken(name = 'c'): SlaveBench {
   return bench;
 }
 
+/** Only the others know that. */
+function withSickOwner(): RaftGroup {
+  const group = new RaftGroup();
+  const { slaves, ...view } = wireView(group.owner.replica.configuration, group.owner.settings);
+  const told = slaves.map((record) => (record.id === 'a' ? { ...record, sick: 'network' as const } : record));
+  for (const name of 'bc')
+    group
+      .at(name)
+      .control({ kind: 'registered', clusterId: 'c'.repeat(32), view: { ...view, slaves: told } });
+  return group;
+}
+
 describe('elections', () => {
   it('§3.4: a follower remains one as long as it hears from the leader', () => {
     const group = new RaftGroup();
@@ -57,17 +69,19 @@ describe('elections', () => {
   });
 
   it('replace an owner whose network is sick, although it hears no wish', () => {
-    const group = new RaftGroup();
-    const { slaves, ...view } = wireView(group.owner.replica.configuration, group.owner.settings);
-    const told = slaves.map((record) =>
-      record.id === 'a' ? { ...record, sick: 'network' as const } : record,
-    );
-    for (const name of 'bc')
-      group
-        .at(name)
-        .control({ kind: 'registered', clusterId: 'c'.repeat(32), view: { ...view, slaves: told } });
+    const group = withSickOwner();
     group.pass(3 * LEASE_MS);
     expect(group.owners).to.match(/^[bc]$/);
+  });
+
+  it('do not let such an owner take acknowledgements for leases', () => {
+    const group = withSickOwner();
+    const { owner } = group;
+    const { authorityUntil } = owner.replica;
+    owner.wait(LEASE_MS / 10);
+    const [ticket = 0] = owner.ask(`SET ${K1} x`);
+    group.pass(LEASE_MS / 4);
+    expect([owner.answers.get(ticket), owner.replica.authorityUntil]).to.deep.equal(['OK', authorityUntil]);
   });
 
   it('§3.4: a candidate needs the votes of a majority of the full cluster', () => {
