@@ -49,7 +49,7 @@ function serversBelow(dir: string): readonly number[] {
 
 function wordsOf(pid: string): readonly string[] {
   try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split(/[\0 ]/);
   } catch {
     return []; // It has ended since it was listed.
   }

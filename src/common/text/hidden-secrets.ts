@@ -5,7 +5,7 @@ const HIDDEN = '***';
 const SECRET_OPTION = '(?:-a|--[a-z-]*(?:pass|password|auth))';
 const ALONE = new RegExp(`^${SECRET_OPTION}$`, 'i');
 const WITH_VALUE = new RegExp(`^(${SECRET_OPTION}[= ]).*$`, 'is');
-const IN_URL = /([a-z]+:\/\/[^:/@]*:).*@/is;
+const IN_URL = /^([^:]{0,64}:\/\/[^:/@]*:).*@/s;
 
 /** A rule of `--user` that adds or removes a password. */
 const RULE = /(^|\s)([<>])\S+/g;

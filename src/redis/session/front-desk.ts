@@ -19,7 +19,7 @@ import { checkCommand } from '../commands/check.ts';
 import { inDatabase } from '../commands/database.ts';
 import { carriedIn, notInside, selectionOf } from '../commands/piazza/elsewhere.ts';
 import { type Around, type Errand, errandOf } from '../commands/errand.ts';
-import { wrongArity } from '../commands/errors.ts';
+import { textOf, wrongArity } from '../commands/errors.ts';
 import { piazzaHelp } from '../commands/help.ts';
 import { type CommandSpec, isKeyless, nameOf } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
@@ -83,10 +83,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   readonly #piazza: Record<NameAt<'session'>, (client: C, args: readonly Buffer[]) => void> = {
     help: (client, args) => client.connection.reply(this.#help(client, args)),
     in: (client, args) => this.#runElsewhere(client, args),
-    visitor: (client) => {
-      client.isVisitor = true;
-      client.connection.reply(OK);
-    },
+    visitor: (client, [, , address]) => visit(client, textOf(address)),
   };
 
   constructor(role: RoleCommands<C>, options: DeskOptions) {
@@ -424,6 +421,13 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const answer = sessionCommandOf(spec);
     return answer === undefined ? keylessReply(spec, args, this) : answer(args, connection, this);
   }
+}
+
+/** `PIAZZA VISITOR address`. Anybody may give up authority, but only a server can vouch for an address. */
+function visit(client: Client, address: string): void {
+  if (isFromServer(client) && /^[\w.:%-]{1,64}$/.test(address)) client.connection.name = `browser:${address}`;
+  client.isVisitor = true;
+  client.connection.reply(OK);
 }
 
 const isListed = ({ connection, isServer }: Client): boolean => !isServer && !connection.isClosing;

@@ -39,8 +39,8 @@ export function exchange(
   { at, secret, commands, database = 0 }: Exchange,
 ): Promise<readonly Buffer[] | string> {
   // So events show who has given an order.
-  const name = ['CLIENT', 'SETNAME', `browser:${request.socket.remoteAddress ?? ''}`];
-  const opening = [['PIAZZA', 'VISITOR'], name, ...(database === 0 ? [] : [['SELECT', `${database}`]])];
+  const greeting = ['PIAZZA', 'VISITOR', request.socket.remoteAddress ?? ''];
+  const opening = database === 0 ? [greeting] : [greeting, ['SELECT', `${database}`]];
   const options = { ...at, keepAliveMs: 0, tls: secret?.dialling, login: loginOf(request) };
   return new Promise((resolve) => {
     const replies: Buffer[] = [];
@@ -85,7 +85,7 @@ const TOO_OLD = Buffer.from(
 
 /** By the replies to the opening. A server of an earlier version goes on taking the visitor for a server. */
 function refusalIn(
-  [visitor, , selected]: readonly Buffer[],
+  [visitor, selected]: readonly Buffer[],
   commands: Exchange['commands'],
 ): Buffer | undefined {
   if (selected?.[0] === SIGN.error) return selected;

@@ -116,8 +116,8 @@ const rows = {
     wrapsFrom: 3,
   },
   visitor: {
-    syntax: '',
-    summary: "This connection never counts as a server's, although it may have shown the secret",
+    syntax: 'address',
+    summary: "The connection is for a browser there, and never counts as a server's",
     at: ['session'],
   },
   // Any user may ask: servers of an earlier version could not read a rule that names it.
