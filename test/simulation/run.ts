@@ -5,7 +5,7 @@
  *
  * `--shiviz FILE [--partition 13] [--from 3500 --to 6000]` draws a run as a space-time diagram (`space-time.ts`).
  * `--sick [--sickness slow-disk,clone]` makes one machine after the other sick, in place of the usual faults (`sick/course.ts`).
- * `--sequel power-failure` says what follows damage there.
+ * `--sequel power-failure` says what follows damage there, and `--turns 2` how many sicknesses a run has.
  * `--troubled 20000` makes the trouble last for so many milliseconds, for more seeds in the same time.
  * `--story` tells each run; `--shrink` looks for a shorter plan that fails too, and tells that one; `--twice`
  * runs each seed twice and compares. What a run never reached it has not tested: with forty seeds or more,
@@ -38,6 +38,7 @@ const { values } = parseArgs({
     partitions: { type: 'string' },
     replication: { type: 'string' },
     faults: { type: 'string' },
+    turns: { type: 'string', default: '4' },
     sick: { type: 'boolean', default: false },
     sickness: { type: 'string' },
     sequel: { type: 'string' },
@@ -86,7 +87,9 @@ interface Sum {
 }
 
 function run(seed: number, sum: Sum): void {
-  const plan = isSick ? sickPlanOf(seed, { ...choice, sicknesses, sequel }) : planOf(seed, choice);
+  const plan = isSick
+    ? sickPlanOf(seed, { ...choice, sicknesses, sequel, count: Number(values.turns) })
+    : planOf(seed, choice);
   const spaceTime = values.shiviz === undefined ? undefined : new SpaceTime(frame);
   const outcome = attempt(plan, spaceTime);
   if (spaceTime !== undefined) writeFileSync(values.shiviz ?? '', `${spaceTime.lines.join('\n')}\n`);
