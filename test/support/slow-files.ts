@@ -11,7 +11,7 @@ export const slowFiles = {
   unit: [
     ...below('contract', ['chain', 'raft', 'return', 'successor', 'two-phase']),
     ...below('judge', ['linearizability-law']),
-    ...below('simulation', ['moving', 'sick/onset']),
+    ...below('simulation', ['moving', 'sick/course', 'sick/onset']),
     ...below('redis/lua', ['budget', 'script']),
     ...below('client/cli/backup', ['large-collection']),
   ],

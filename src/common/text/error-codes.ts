@@ -7,4 +7,6 @@ const OF_REDIS =
 
 const KNOWN: ReadonlySet<string> = new Set([...OF_REDIS.split(' '), ...Object.keys(faults)]);
 
-export const publicCodeOf = (code: string): string => (KNOWN.has(code) ? code : 'OTHER');
+/** `code` may be followed by the cause of an unknown outcome. */
+export const publicCodeOf = (code: string): string =>
+  KNOWN.has(code.split(' ', 1)[0] ?? '') ? code : 'OTHER';

@@ -11,7 +11,7 @@
 import type { HealthReport } from '../../common/message/health.ts';
 import type { SlaveRecord } from '../../common/view.ts';
 import { sendTo, type State } from '../state.ts';
-import { type ClockSigns, signsOf } from './signs.ts';
+import { type ClockSigns, type Signs, signsOf } from './signs.ts';
 
 /** NTP keeps clocks far closer, and the first report of a slave on a busy machine may be a second late. */
 const AGREED_MS = 2_000;
@@ -70,16 +70,20 @@ function compare(state: State, reporter: SlaveRecord): void {
   if (leadMs === Infinity) return;
   for (const one of known) {
     const { record, signs } = one;
-    const isOverruled =
-      !isRight(one, leadMs) &&
-      (signs.isOverruled === true || one.toldLeadMs !== undefined || !owners.includes(one));
-    // What is told arrives late. If that became the next time to tell, it would fall behind ever further.
-    const isAdrift = record === reporter && Math.abs((one.toldLeadMs ?? Infinity) - leadMs) >= STEP_MS;
-    if (isOverruled === signs.isOverruled && !(isOverruled && isAdrift)) continue;
+    const isOverruled = !isRight(one, leadMs) && (wasOverruled(signs) || !owners.includes(one));
+    const isDue = isOverruled && record === reporter && isAdrift(one, leadMs);
+    if (isOverruled === signs.isOverruled && !isDue) continue;
     signs.isOverruled = isOverruled;
     sendTo(state, record.id, { kind: 'clock', wallMs: isOverruled ? now + leadMs : undefined });
   }
 }
+
+const wasOverruled = ({ isOverruled, clock }: Signs): boolean =>
+  isOverruled === true || clock?.toldLeadMs !== undefined;
+
+/** What is told arrives late. If that became the next time to tell, it would fall behind ever further. */
+const isAdrift = ({ toldLeadMs = Infinity }: ClockSigns, leadMs: number): boolean =>
+  Math.abs(toldLeadMs - leadMs) >= STEP_MS;
 
 const isOwner = ({ view }: State, { id, boot }: SlaveRecord): boolean =>
   view.configurations.some(

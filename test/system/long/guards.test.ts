@@ -54,8 +54,18 @@ describe('a piazza-server with mutual TLS and a password', function () {
     trust = { ca: readFileSync(authority.files.cert), servername: 'localhost' };
     own = { cert: readFileSync(theirs.cert), key: readFileSync(theirs.key) };
     [server] = piazzaServers(1, [
-      ...['--tls-cert', ours.cert, '--tls-key', ours.key, '--tls-protocols', 'TLSv1.3'],
-      ...['--tls-ca-cert-file', authority.files.cert, '--tls-auth-clients', 'yes', '--requirepass', PASSWORD],
+      '--tls-cert',
+      ours.cert,
+      '--tls-key',
+      ours.key,
+      '--tls-protocols',
+      'TLSv1.3',
+      '--tls-ca-cert-file',
+      authority.files.cert,
+      '--tls-auth-clients',
+      'yes',
+      '--requirepass',
+      PASSWORD,
     ]) as [PiazzaServer];
     await server.start();
     admin = connect();

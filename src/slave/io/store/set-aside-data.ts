@@ -7,6 +7,7 @@ import { deleteSetAside } from '../../../common/store/io/set-aside.ts';
 import { after, type Instant } from '../../../common/time.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { hasMember, type Member, type View } from '../../../common/view.ts';
+import type { State } from '../../state.ts';
 
 /** A new leader takes every slave for alive and sound at first. */
 const CERTAIN_MS = 30_000;
@@ -23,10 +24,10 @@ export class SetAsideData {
     this.#log = log;
   }
 
-  /** To be called with each heartbeat. `view`: undefined while it is not registered. */
-  look(view: View | undefined, self: Member, isLowOnSpace: boolean, now: Instant): void {
+  /** To be called with each heartbeat. */
+  look({ view, isRegistered, host: { self, isLowOnSpace, now } }: State): void {
     if (this.#kept === 0) return;
-    const kept = view === undefined ? Infinity : keptBy(view, self, isLowOnSpace);
+    const kept = view === undefined || !isRegistered ? Infinity : keptBy(view, self, isLowOnSpace);
     if (kept !== this.#wanted?.kept) this.#wanted = { kept, since: now };
     if (kept >= this.#kept || now < after(this.#wanted.since, kept === 0 ? CERTAIN_MS : 0)) return;
     this.#kept = kept;
