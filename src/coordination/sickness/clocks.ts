@@ -71,8 +71,8 @@ function compare(state: State, reporter: SlaveRecord): void {
   for (const one of known) {
     const { record, signs } = one;
     const isOverruled = !isRight(one, leadMs) && (wasOverruled(signs) || !owners.includes(one));
-    const isDue = isOverruled && record === reporter && isAdrift(one, leadMs);
-    if (isOverruled === signs.isOverruled && !isDue) continue;
+    const isNews = isOverruled !== signs.isOverruled;
+    if (!isNews && !(record === reporter && isAdrift(signs, leadMs))) continue;
     signs.isOverruled = isOverruled;
     sendTo(state, record.id, { kind: 'clock', wallMs: isOverruled ? now + leadMs : undefined });
   }
@@ -82,8 +82,8 @@ const wasOverruled = ({ isOverruled, clock }: Signs): boolean =>
   isOverruled === true || clock?.toldLeadMs !== undefined;
 
 /** What is told arrives late. If that became the next time to tell, it would fall behind ever further. */
-const isAdrift = ({ toldLeadMs = Infinity }: ClockSigns, leadMs: number): boolean =>
-  Math.abs(toldLeadMs - leadMs) >= STEP_MS;
+const isAdrift = ({ isOverruled, clock }: Signs, leadMs: number): boolean =>
+  isOverruled === true && Math.abs((clock?.toldLeadMs ?? Infinity) - leadMs) >= STEP_MS;
 
 const isOwner = ({ view }: State, { id, boot }: SlaveRecord): boolean =>
   view.configurations.some(
