@@ -34,6 +34,7 @@ import { sumCopying, sumNotCopied } from '../reporting/summary.ts';
 import { mostCopies, reserve, urgentFirst } from './copying-limits.ts';
 import { reopen, sendWishes } from './wishes.ts';
 import { avoidedIn } from '../sickness/avoidance.ts';
+import { suspicionOf } from '../sickness/suspicion.ts';
 import { severityIn } from '../sickness/severity.ts';
 import { unableToLearn } from './learners.ts';
 
@@ -111,7 +112,8 @@ function restingOf(state: State): ReadonlySet<Partition> {
 
 /**
  * Which slaves must give way to which, where two cannot reach each other. It is the one in worse health,
- * or else the one that is cut off from more slaves, or about which more complain, or else the one with the later name.
+ * or else the one that is cut off from more slaves, or is more suspect, or about which more complain, or else the one with
+ * the later name.
  */
 function yielding(state: State): ReadonlyMap<SlaveId, ReadonlySet<SlaveId>> {
   const heard = complaints(state.tally, state.now);
@@ -123,9 +125,11 @@ function yielding(state: State): ReadonlyMap<SlaveId, ReadonlySet<SlaveId>> {
     cutFrom.set(peer, (cutFrom.get(peer) ?? new Set()).add(by));
     accused.set(peer, (accused.get(peer) ?? 0) + 1);
   }
+  const sizeOf = (slave: SlaveId): number => cutFrom.get(slave)?.size ?? 0;
   const isWorse = (a: SlaveId, b: SlaveId): boolean =>
     (severityIn(state.view, a) - severityIn(state.view, b) ||
-      (cutFrom.get(a)?.size ?? 0) - (cutFrom.get(b)?.size ?? 0) ||
+      sizeOf(a) - sizeOf(b) ||
+      suspicionOf(state, a, b) - suspicionOf(state, b, a) ||
       (accused.get(a) ?? 0) - (accused.get(b) ?? 0) ||
       Number(a > b)) > 0;
   const yields = new Map<SlaveId, Set<SlaveId>>();

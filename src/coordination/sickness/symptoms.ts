@@ -24,7 +24,7 @@ export interface Observed {
 }
 
 /** Half of what TCP waits before it sends a packet again. */
-const LINK_DELAY_MS = 100;
+export const LINK_DELAY_MS = 100;
 
 /** TCP has sent a packet three times by then. */
 const OVERDUE_MS = 700;

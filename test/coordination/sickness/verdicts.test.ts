@@ -1,6 +1,8 @@
 /** The sick machine goes, the sound ones stay, and it comes back by itself (U2 to U4). */
 import { expect } from 'chai';
 
+import { slaveId } from '../../../src/common/ids.ts';
+import { suspicionOf } from '../../../src/coordination/sickness/suspicion.ts';
 import { statusOf } from '../../../src/coordination/reporting/status.ts';
 import { type Fault, SickScene, THREE } from '../../support/fakes/sick-scene.ts';
 import { NO_WRITES } from '../../../src/common/message/trace.ts';
@@ -48,6 +50,18 @@ describe('a sick slave', () => {
     for (const name of [owner, second]) scene.faults.set(name, { cutFrom: third });
     scene.pass(2_400);
     expect(scene.sick).to.not.match(new RegExp(`[${owner}${second}]:`));
+  });
+
+  it('yields over a silent link, before its verdict, if another of its links is slow', () => {
+    const scene = new SickScene();
+    scene.pass(6_000);
+    const report = { ...scene.reportOf('a'), links: [{ slave: slaveId('c'), delayMs: 300 }] };
+    scene.bench.says('a', report);
+    const suspicions = [
+      ['a', 'b'],
+      ['b', 'a'],
+    ].map(([one = '', other = '']) => suspicionOf(scene.bench.state, slaveId(one), slaveId(other)));
+    expect(suspicions).to.deep.equal([2, 0]);
   });
 
   it('is not waited for by the fence that removes it', () => {

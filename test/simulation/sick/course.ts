@@ -4,7 +4,7 @@
  *     all are well ─► a sickness begins ─► it ends ─► all are well ─► every key is read ─► the next
  *
  * Invariants, beside those of every run
- *   1. The other machines keep their membership. If all are equally slow, or one is cloned, all do.
+ *   1. The other machines keep their membership, unless one yields over a silent link. If all are equally slow, or one is cloned, all do.
  *   2. Their clients hear no error, wait for no write longer than 5 s, and have half their former rate after 15 s. Random
  *      losses have no such bound, nor have slow disks everywhere: there writes must go on within 15 s, and may time out.
  *   3. The sick one is a member again by itself, without flapping, and its damage is gone.
@@ -14,6 +14,7 @@ import type { SlaveId } from '../../../src/common/ids.ts';
 import { invariant } from '../../../src/common/invariant.ts';
 import { traits } from '../../../src/common/replication.ts';
 import type { View } from '../../../src/common/view.ts';
+import { complaints } from '../../../src/coordination/liveness/heartbeat-tally.ts';
 import { clockOf } from '../../../src/slave/replication/replica.ts';
 import { replicasOf } from '../../../src/slave/state.ts';
 import type { Cluster } from '../cluster.ts';
@@ -52,6 +53,8 @@ export class SickCourse {
   readonly #workload: Workload;
   #machines: readonly Machine[] = [];
   #writers: readonly Writer[] = [];
+  /** During the present sickness. */
+  #hadSilentLink = false;
 
   constructor(cluster: Cluster, workload: Workload) {
     this.#cluster = cluster;
@@ -91,6 +94,7 @@ export class SickCourse {
     const served = this.#writers.filter(({ gateway }) => !sick.processes.includes(gateway.process));
     const rates = served.map((writer) => writer.countIn(RATE_MS));
     const since = world.now;
+    this.#hadSilentLink = false;
     const onset = ONSETS[kind]({
       cluster,
       workload,
@@ -168,9 +172,14 @@ export class SickCourse {
 
   /** By what slaves were told: a leader that is cut off decides nothing. `sick`: the one that may go. */
   #checkMembers(what: string, sick: Machine | undefined): void {
+    const { tally, now } = this.#cluster.coordination.state;
+    // Until more is known, either end of a silent link may have to yield (U2).
+    this.#hadSilentLink ||= sick !== undefined && complaints(tally, now).size > 0;
     for (const { slave } of this.#machines) {
       const { view } = slave.state;
-      if (slave.isUp && view !== undefined && slave !== sick?.slave) checkMembers(what, view, sick?.slave.id);
+      if (!slave.isUp || view === undefined || slave === sick?.slave) continue;
+      checkAlive(what, view, sick?.slave.id);
+      checkMembers(what, view, sick?.slave.id, Number(this.#hadSilentLink));
     }
   }
 
@@ -237,16 +246,21 @@ function ailmentOf(
   return session.report.outOfSync ? `${id} is out of sync` : undefined;
 }
 
+function checkAlive(what: string, { slaves }: View, sick: SlaveId | undefined): void {
+  for (const { id, stage } of slaves.values())
+    invariant(stage !== 'dead' || id === sick, () => `${what}: ${id} is declared dead`);
+}
+
+/** `yielding`: so many sound members may be missing. */
 function checkMembers(
   what: string,
   { slaves, configurations, settings }: View,
   sick: SlaveId | undefined,
+  yielding: number,
 ): void {
-  for (const { id, stage } of slaves.values())
-    invariant(stage !== 'dead' || id === sick, () => `${what}: ${id} is declared dead`);
   // There a member may fall behind the owner's log, which is very short here. It leaves to be copied anew.
   if (traits[settings.replication].isMajorityEnough) return;
-  const soundMin = Math.min(settings.replicas, slaves.size) - (sick === undefined ? 0 : 1);
+  const soundMin = Math.min(settings.replicas, slaves.size) - (sick === undefined ? 0 : 1) - yielding;
   configurations.forEach(({ members }, partition) =>
     invariant(
       members.filter(({ slave }) => slave !== sick).length >= soundMin,

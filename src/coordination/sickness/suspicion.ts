@@ -1,0 +1,20 @@
+/** Which end of a silent link is the more likely cause, while neither is known to be sick (protocol U2). */
+import type { SlaveId } from '../../common/ids.ts';
+import { after } from '../../common/time.ts';
+import type { State } from '../state.ts';
+import { LINK_DELAY_MS } from './symptoms.ts';
+
+/** The links of a slave that has started are open by then. */
+const STARTING_MS = 5_000;
+
+/** The higher, the more likely. `other`: the slave at the other end. */
+export function suspicionOf({ sicknesses, sessions, now }: State, slave: SlaveId, other: SlaveId): number {
+  const hasSlowLink = [...sicknesses.signs].some(([from, { report }]) =>
+    report?.links.some(({ slave: to, delayMs }) => {
+      const ends = [from, to];
+      return delayMs > LINK_DELAY_MS && ends.includes(slave) && !ends.includes(other);
+    }),
+  );
+  const isStarting = now < after(sessions.get(slave)?.since ?? now, STARTING_MS);
+  return 2 * Number(hasSlowLink) + Number(isStarting);
+}
