@@ -40,12 +40,16 @@ export function whyNotReady(state: State, contacts: Contacts, asker: StoreId): s
   const voters = keepersAmong(everybodyIn(contacts).filter(({ isHeard }) => isHeard));
   return (
     whyUnavailable(state) ??
-    (beside === undefined ? undefined : whyAbsent(state, contacts, beside)) ??
+    (beside === undefined ? undefined : (whyAbsent(state, contacts, beside) ?? whyCutOff(state, beside))) ??
     (areMajority(contacts.lists, (keeper) => voters.has(keeper))
       ? undefined
       : 'unavailable: the leading coordination server has no quorum of the metadata log')
   );
 }
+
+/** Its clients' commands may not reach the owner. */
+const whyCutOff = ({ view }: State, slave: SlaveId): string | undefined =>
+  view.slaves.get(slave)?.sick === 'network' ? `slave ${sicknessText(slave, 'network')}` : undefined;
 
 /** Without an `asker`, this is about the cluster alone. */
 export function whyNotSafe(state: State, contacts: Contacts, asker?: StoreId): string | undefined {

@@ -17,6 +17,8 @@ export interface Observed {
   readonly isReporting: boolean;
   /** By how much its next report is late, although none of its heartbeats is missing. */
   readonly overdueMs: number;
+  /** How much it would cost to do without it. Undefined where a cut between two slaves makes neither sick. */
+  readonly weight: number | undefined;
   readonly lagMs: number;
   readonly isBeating: boolean;
   readonly isHung: boolean;
@@ -25,6 +27,9 @@ export interface Observed {
 
 /** Half of what TCP waits before it sends a packet again. */
 export const LINK_DELAY_MS = 100;
+
+/** So many times the limit: the probes of three seconds have no answer. */
+const CUT_LOAD = 15;
 
 /** TCP has sent a packet three times by then. */
 const OVERDUE_MS = 700;
@@ -61,7 +66,8 @@ export class Symptoms {
   }
 
   shows(one: Observed, symptom: Measured): boolean {
-    if (symptom === 'network') return this.#isCutOff(one) || this.#isCutFromLeader(one);
+    if (symptom === 'network')
+      return this.#isCutOff(one) || this.#isCutFromLeader(one) || this.#isBehindCut(one);
     if (symptom === 'disk-slow') return (this.#diskLoad(one) ?? 0) > 1;
     const others = this.#slaves.filter((other) => other !== one);
     const [has, isAlike] = symptom === 'udp' ? [isUnanswered(one), isUnanswered] : [one.isHung, isNearlyHung];
@@ -98,6 +104,15 @@ export class Symptoms {
     return slow.length > 0 && slow.every(({ ends }) => ends.includes(one));
   }
 
+  /** One link stands still for good, and no other is slow. One end must stay away, or they would push each other out in turn. */
+  #isBehindCut(one: Observed): boolean {
+    const [link, second] = this.#links.filter(isSlow);
+    if (link === undefined || second !== undefined || link.load < CUT_LOAD || this.#links.length < 3)
+      return false;
+    const other = link.ends.find((end) => end !== one);
+    return link.ends.includes(one) && other?.verdict !== 'network' && isLighter(one, other ?? one);
+  }
+
   #hasGoodLinks(one: Observed): boolean {
     if (one.verdict !== 'network' || this.#slaves.length === 1) return true;
     const own = this.#links.filter(({ ends }) => ends.includes(one));
@@ -115,6 +130,9 @@ export class Symptoms {
     return othersMs === undefined ? undefined : ownMs / (DISK_MS + DISK_FACTOR * othersMs + LAGS * one.lagMs);
   }
 }
+
+const isLighter = ({ weight, slave }: Observed, other: Observed): boolean =>
+  weight !== undefined && (weight === other.weight ? slave > other.slave : weight < (other.weight ?? 0));
 
 const isSlow = ({ load }: Link): boolean => load > 1;
 

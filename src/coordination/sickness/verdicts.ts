@@ -9,7 +9,7 @@
 import type { SlaveId } from '../../common/ids.ts';
 import { type HealthReport, isSlowing, severityOf, type Sickness } from '../../common/message/health.ts';
 import { sicknessText } from '../../common/text/sickness-text.ts';
-import type { SlaveRecord } from '../../common/view.ts';
+import type { SlaveRecord, View } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { slaveChange } from '../journal.ts';
 import { note, setRecord, settingsOf, type State } from '../state.ts';
@@ -85,11 +85,19 @@ function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observe
     report: now - signs.reportedAt < FRESH_WINDOWS * windowMs ? signs.report : undefined,
     isReporting: signs.report !== undefined,
     overdueMs: isBeating && now - signs.gapAt > GAPS_MS ? overdueMsOf(signs, now) : 0,
+    weight: weightOf(view, record.id),
     lagMs: lagMsOf(signs, heartbeatMs, now),
     isBeating,
     isHung: isBeating && signs.isHung,
     verdict: signs.verdict,
   };
+}
+
+/** Only in `piazza-server`. In a ring, each end of a cut gives up just the partitions that it shares with the other. */
+function weightOf({ settings, configurations }: View, slave: SlaveId): number | undefined {
+  if (settings.membersMin === undefined) return undefined;
+  const place = configurations[0]?.members.findIndex((member) => member.slave === slave) ?? -1;
+  return place === 0 ? 2 : Number(place > 0);
 }
 
 const overdueMsOf = ({ report, reportedAt }: Signs, now: Instant): number =>

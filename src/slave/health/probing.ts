@@ -58,10 +58,11 @@ export function noteView(state: State, view: View): void {
   state.health.isAnySick = records.some(({ sick, stage }) => sick !== undefined && stage !== 'dead');
   const own = view.slaves.get(state.host.self.slave);
   state.host.isSick = own?.sick !== undefined;
-  state.host.unwell = {
-    blocking: new Set(records.flatMap(({ id, sick }) => (isBlocking(sick) ? id : []))),
-    dead: new Set(records.flatMap(({ id, stage }) => (stage === 'dead' ? id : []))),
-  };
+  // Clients of a ring reach an owner by themselves, whatever the coordination server thinks of it.
+  const needsGateways = view.settings.membersMin !== undefined;
+  const unwell = records.filter(({ sick, stage }) => isBlocking(sick) || (needsGateways && stage === 'dead'));
+  state.host.unwell = new Set(unwell.map(({ id }) => id));
+  state.host.dead = new Set(records.flatMap(({ id, stage }) => (stage === 'dead' ? id : [])));
   if (!hasRoomElsewhere(state, view)) state.host.transferUntil = NEVER;
   if (own?.stage === 'suspect') reportHealth(state);
 }

@@ -47,15 +47,16 @@ export const giveAgain = (replica: Replica, to: SlaveId, host: Host): boolean =>
   !isToBeReplaced(replica, to, host) && give(replica, to, host);
 
 /**
- * Where members elect their owner, one with a sick network or a hanging disk may never hear, or do, what is wished. So a sound
- * majority lets its leases run out (U4).
+ * Where members elect their owner, one with a sick network or a hanging disk may never hear, or do, what is wished. To one that
+ * was declared dead, no gateway sends commands. So a sound majority lets its leases run out (U4).
  */
 function isToBeReplaced({ configuration: { members } }: Replica, slave: SlaveId, host: Host): boolean {
-  const { blocking, dead } = host.unwell;
-  if (!blocking.has(slave) || host.protocol.elections === undefined || members[0]?.slave !== slave)
-    return false;
-  const sound = members.filter((one) => !blocking.has(one.slave) && !dead.has(one.slave));
-  return sound.length >= majorityOf(members.length);
+  const { unwell, dead, protocol } = host;
+  if (!unwell.has(slave) || protocol.elections === undefined || members[0]?.slave !== slave) return false;
+  return (
+    members.filter((one) => !unwell.has(one.slave) && !dead.has(one.slave)).length >=
+    majorityOf(members.length)
+  );
 }
 
 /**

@@ -76,7 +76,8 @@ export interface Host {
   /** The coordination server says that this machine is sick. */
   isSick: boolean;
   /** By the view: the slaves for which writes would wait in vain. */
-  unwell: { readonly blocking: ReadonlySet<SlaveId>; readonly dead: ReadonlySet<SlaveId> };
+  unwell: ReadonlySet<SlaveId>;
+  dead: ReadonlySet<SlaveId>;
   /** An operator wants this slave to vote against all writes (two-phase). */
   isVetoing: boolean;
   now: Instant;

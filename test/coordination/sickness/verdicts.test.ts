@@ -64,6 +64,14 @@ describe('a sick slave', () => {
     expect(suspicions).to.deep.equal([2, 0]);
   });
 
+  it('is the follower at a link to the owner that stands still, and stays away', () => {
+    const scene = new SickScene();
+    const [owner, second, third] = scene.roles;
+    scene.faults.set(owner, { silentTo: second });
+    scene.pass(10_000);
+    expect([scene.sick, scene.bench.members]).to.deep.equal([`${second}:network`, owner + third]);
+  });
+
   it('is not waited for by the fence that removes it', () => {
     const scene = new SickScene();
     const [owner, second, third] = scene.roles;

@@ -29,7 +29,7 @@ export const sickness: readonly Bug[] = [
     leavesOut: 'A slave that does not hear the leader stays a member while its heartbeats arrive.',
     test: VERDICTS,
     edits: [
-      { file: 'src/coordination/sickness/symptoms.ts', find: ' || this.#isCutFromLeader(one)', replace: '' },
+      { file: 'src/coordination/sickness/symptoms.ts', find: 'this.#isCutFromLeader(one) || ', replace: '' },
     ],
   },
   {

@@ -21,6 +21,8 @@ export interface Fault {
   readonly isUnanswered?: boolean;
   /** It hears nothing from the machine of this slave, which leads. So its reports do not come. */
   readonly cutFrom?: string;
+  /** Only its link to this slave stands still. */
+  readonly silentTo?: string;
   /** Its heartbeats say this, or are lost. */
   readonly beat?: Partial<Heartbeat> | 'lost';
 }
@@ -74,7 +76,11 @@ export class SickScene {
   reportOf(name: string): HealthReport {
     const { diskMs = 2, aheadMs = 0, isUnanswered } = this.faults.get(name) ?? {};
     const delayOf = (one: string): number => this.faults.get(one)?.delayMs ?? 0;
-    const cutOf = (other: string): number => (this.faults.get(other)?.cutFrom === name ? 1_000 : 0);
+    const cutOf = (other: string): number => {
+      const { cutFrom, silentTo } = this.faults.get(other) ?? {};
+      if (silentTo === name) return 2_000;
+      return cutFrom === name ? 1_000 : 0;
+    };
     const links = [...this.names]
       .filter((other) => other !== name)
       .map((other) => ({
