@@ -144,7 +144,8 @@ export const slaveSettings = {
     group: 'Advanced',
     preset: 30_000,
     min: 100,
-    max: 2_592_000_000,
+    // Two weeks. A timer holds no more than 24 days.
+    max: 1_209_600_000,
     unit: 'ms',
     what: 'ms after which a slave checks all its data again; with much data, one slow pass follows the other',
     why: 'Damage must be found while other replicas are sound. The scrub takes about 2 % of one processor at most.',

@@ -1,6 +1,6 @@
 /** Slaves as processes, with real clients before them and a coordination server that does as it is told behind them. */
 import { spawn, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -22,6 +22,14 @@ const host = '127.0.0.1';
 /** Asks again until it is so, or the test's time is over. */
 async function eventually<Value>(ask: () => Promise<Value>, isSo: (value: Value) => boolean): Promise<void> {
   while (!isSo(await ask())) await new Promise((resolve) => setTimeout(resolve, 10));
+}
+
+function untilAllThreads(pid: number, status: RegExp): Promise<void> {
+  const tasks = `/proc/${pid}/task`;
+  return eventually(
+    () => Promise.resolve(readdirSync(tasks).map((id) => readFileSync(`${tasks}/${id}/status`, 'utf8'))),
+    (threads) => threads.every((thread) => status.test(thread)),
+  );
 }
 
 describe('a slave server', function () {
@@ -325,15 +333,19 @@ describe('a slave server', function () {
       const { store } = scene.coordination.registration('s1');
       const broken = join(scene.folder, 's1', 'log.0');
       const rule = ['-f', '-qq', '-o', '/dev/null', '-P', broken, '-e', 'inject=fdatasync:error=EIO'];
-      const strace = spawn('strace', [...rule, '-p', `${slave.process.pid}`], { stdio: 'ignore' });
+      // A write is followed by one probe of the disk, which is over two reports later. Then the slave stands still until
+      // the next write has come, so that no commit of its own is the first to fail.
+      const reports = scene.coordination.heard.filter(({ message }) => message.kind === 'health').length;
+      await scene.coordination.message('s1', 'health', reports + 2);
+      slave.kill('SIGSTOP');
+      const pid = slave.process.pid ?? 0;
+      await untilAllThreads(pid, /^State:\s+T/m);
+      const strace = spawn('strace', [...rule, '-p', `${pid}`], { stdio: 'ignore' });
       try {
-        let answer = '';
-        // It takes strace a moment to get hold of all threads.
-        for (let tries = 0; tries < 100 && !answer.startsWith('-'); tries += 1) {
-          answer = (await client.ask('SET a 2'))[0] ?? '-gone';
-          await new Promise((resolve) => setTimeout(resolve, 20));
-        }
-        expect(answer).to.match(/^-UNCERTAIN /);
+        await untilAllThreads(pid, /^TracerPid:\s+[1-9]/m);
+        const answers = client.ask('SET a 2');
+        slave.kill('SIGCONT');
+        expect((await answers)[0]).to.match(/^-UNCERTAIN /);
         await client.over();
         expect((await scene.coordination.message('s1', 'failed')).why).to.match(/EIO/);
         expect(await slave.ended).to.deep.equal({ status: 1, signal: undefined });
