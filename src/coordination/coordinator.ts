@@ -52,7 +52,7 @@ import { tellSums } from './reporting/summary.ts';
 import { OTHER_COPIES } from './journal.ts';
 import { retarget } from './reconfiguration/target.ts';
 import { lookForLaggards } from './membership/upgrade.ts';
-import { answerThose, noteRefusedLogin, onUsersHeard } from './membership/users.ts';
+import { answerThose, noteRefusedLogin, onDeclarations, onUsersHeard } from './membership/users.ts';
 import { giveUpVetoes, onVetoing } from './membership/veto.ts';
 import { onLinkClosed, onProbeRefused, onHeartbeat, heed, bury } from './liveness/failure-detection.ts';
 import { judgeSlaves, onHealth } from './sickness/verdicts.ts';
@@ -110,6 +110,7 @@ const isOfGateway = (
 
 function dispatch(state: State, input: Input): void {
   if (isOfGateway(input)) return onGateway(state, input);
+  if (isOfServers(input)) return onServers(state, input);
   switch (input.kind) {
     case 'message':
       return onMessage(state, input.link, input.message);
@@ -125,13 +126,28 @@ function dispatch(state: State, input: Input): void {
       return onDialled(state, input);
     case 'durable':
       return onDurable(state);
+    case 'tick':
+      return onTick(state);
+    default:
+      return unreachable(input);
+  }
+}
+
+type OfServers = Extract<Input, { kind: 'declarations' | 'earlier-servers' | 'absent-servers' }>;
+
+/** News of the other coordination servers. */
+const isOfServers = (input: Input): input is OfServers =>
+  input.kind === 'declarations' || input.kind === 'earlier-servers' || input.kind === 'absent-servers';
+
+function onServers(state: State, input: OfServers): void {
+  switch (input.kind) {
+    case 'declarations':
+      return onDeclarations(state, input.declarations);
     case 'earlier-servers':
       state.upgrade.servers = input.names;
       return;
     case 'absent-servers':
       return onAbsentServers(state, input);
-    case 'tick':
-      return onTick(state);
     default:
       return unreachable(input);
   }

@@ -125,13 +125,15 @@ function startText({ server, lastNumber }: Journal): string {
 }
 
 function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal): State['users'] {
-  const { version, lines, libraries, dump, maxmemory, move } = users;
+  const { version, lines, libraries, dump, maxmemory, move, declarers } = users;
   return {
     all: usersFrom(lines),
     libraries: librariesFrom(libraries),
     dump,
     maxmemory,
     move,
+    declarers,
+    declarations: { present: [], listed: 0 },
     version,
     durable: users,
     orders: new Map(),

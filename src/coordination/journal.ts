@@ -23,6 +23,7 @@ import type { ClusterSettings, Configuration, SlaveRecord } from '../common/view
 import type { Maxmemory } from '../common/maxmemory.ts';
 import type { Move } from '../common/move.ts';
 import type { Intention } from './reconfiguration/situation.ts';
+import type { Declarers } from './membership/declared-users.ts';
 
 export interface Journal {
   readonly clusterId: string;
@@ -62,6 +63,8 @@ export interface UsersRecord {
   readonly maxmemoryOptions?: Maxmemory | undefined;
   /** The move that is under way, or else the last one. */
   readonly move?: Move | undefined;
+  /** Left out if no server's configuration has named a user or a password. */
+  readonly declarers?: Declarers | undefined;
 }
 
 type Head = Pick<Journal, 'clusterId' | 'settings' | 'lastNumber' | 'failedStores' | 'start' | 'level'>;

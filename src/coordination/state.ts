@@ -42,6 +42,7 @@ import type { Intention } from './reconfiguration/situation.ts';
 import type { Ring } from './placement/ring.ts';
 import type { Sums } from './reporting/sums.ts';
 import type { Sicknesses } from './sickness/signs.ts';
+import type { Declarations, Declarers } from './membership/declared-users.ts';
 
 /** Identifies an accepted control link. Never reused. */
 export type LinkId = number;
@@ -77,6 +78,8 @@ export type Input = Timed &
     | { readonly kind: 'durable' }
     /** An operator's order. The answer carries the same `request`. `by`: who gave it, for the events. */
     | { readonly kind: 'order'; readonly request: number; readonly order: Order; readonly by?: string }
+    /** A coordination server has come or gone, or its configuration says something else about users. */
+    | { readonly kind: 'declarations'; readonly declarations: Declarations }
     /** Other coordination servers of earlier versions are here, or none any more. */
     | { readonly kind: 'earlier-servers'; readonly names: readonly string[] }
     /** The other coordination servers that cannot be reached now. */
@@ -288,6 +291,8 @@ export interface State {
     dump: Shared['dump'];
     maxmemory: Shared['maxmemory'];
     move: Shared['move'];
+    declarers: Declarers | undefined;
+    declarations: Declarations;
     /** How often they have changed. */
     version: number;
     /** What slaves may be told. */

@@ -22,6 +22,7 @@ import { streams } from './bugs/streams.ts';
 import { twoPhase } from './bugs/two-phase.ts';
 import { work } from './bugs/work.ts';
 import { writes } from './bugs/writes.ts';
+import { users } from './bugs/users.ts';
 import { zones } from './bugs/zones.ts';
 import { sickness } from './bugs/sickness.ts';
 
@@ -48,6 +49,7 @@ export const bugs: readonly Bug[] = [
   ...twoPhase,
   ...raft,
   ...journal,
+  ...users,
   ...zones,
   ...sickness,
 ];

@@ -12,6 +12,7 @@ import type { Observations } from './observations.ts';
 import { resourceFindings } from './resources.ts';
 import { zoneFindings } from './zones.ts';
 import { sicknessFindings } from './sickness.ts';
+import { usersFindings } from './users.ts';
 
 /** A coordination server that is younger may not have heard everybody yet. */
 const YOUNG_MS = 10_000;
@@ -26,6 +27,7 @@ export const diagnose = (seen: Observations): readonly Finding[] =>
     networkFindings,
     resourceFindings,
     maintenanceFindings,
+    usersFindings,
     errorFindings,
   ]
     .flatMap((findingsOf) => findingsOf(seen))

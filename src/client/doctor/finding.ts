@@ -21,6 +21,7 @@ export type Check =
   | 'memory'
   | 'backups'
   | 'move'
+  | 'users'
   | 'crossslot'
   | 'unknown-commands'
   | 'errors'

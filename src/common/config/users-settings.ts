@@ -18,7 +18,7 @@ export const usersSettings = {
     option: 'password-file',
     group: 'Network',
     what: 'file with the password of clients; if it has several lines, each is a valid password',
-    why: 'It is the password of the user `default`, reloaded when the file changes. The cluster remembers it: to remove it, run `ACL SETUSER default nopass`.',
+    why: 'It is the password of the user `default`, reloaded when the file changes. It stays when the option is removed.',
   },
   usersFile: {
     kind: 'text',

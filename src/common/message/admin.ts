@@ -168,6 +168,14 @@ export interface Safety {
   readonly why?: string;
 }
 
+/** How the users in force relate to the coordination servers' configurations. */
+export interface UsersStatus {
+  /** The servers whose configurations say the same about users, in groups. */
+  readonly groups: readonly (readonly string[])[];
+  /** Whether a change of run time is in force that the configurations would undo. */
+  readonly isOverridden: boolean;
+}
+
 /** The reply to `PIAZZA STATUS` and HTTP `/status`, and the output of `piazza-client status --json`. */
 export interface Status {
   readonly epoch: number;
@@ -202,6 +210,8 @@ export interface Status {
   readonly lastBackupAt?: number;
   /** Only while a move is under way. Clients may not write then. */
   readonly move?: Move;
+  /** Left out while the users are those that all configurations declare. */
+  readonly users?: UsersStatus;
 }
 
 /** Where a key is stored: the reply to `PIAZZA WHERE key`. */
@@ -412,6 +422,7 @@ const status = record<Status>({
   keys: optional(count),
   lastBackupAt: optional(count),
   move: optional(move),
+  users: optional(record<UsersStatus>({ groups: all(all(phrase)), isOverridden: flag })),
 });
 const where = record<Where>({
   key: phrase,

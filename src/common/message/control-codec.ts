@@ -55,7 +55,7 @@ import type {
   ToSlave,
   Wish,
 } from './control.ts';
-import type { FromServer, InfoPart, ServerPlace, ToServer } from './servers.ts';
+import type { DeclaredUsers, FromServer, InfoPart, ServerPlace, ToServer } from './servers.ts';
 import { type LinkDelay, SICKNESSES } from './health.ts';
 
 /** The longest text in a message. Reasons, hosts and ids of a kernel's boot are all shorter. */
@@ -210,6 +210,7 @@ const fromServer = union<FromServer>({
     ...serverPorts,
   },
   hears: { isLed: flag, users: count, report: optional(record<UsageReport>(usageReport)) },
+  declares: { users: optional(union<DeclaredUsers>({ replace: { lines }, set: { name, words: lines } })) },
   published: { words },
   errand: { number: count, by: phrase, words },
 });
@@ -351,6 +352,7 @@ const TYPES = {
   published: TO_SERVER,
   attend: TO_SERVER,
   hears: TO_SERVER,
+  declares: TO_SERVER,
   errand: TO_SERVER,
   attended: FROM_SERVER,
   leads: FROM_SERVER,

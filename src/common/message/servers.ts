@@ -49,8 +49,15 @@ export interface Attendance extends ServerPorts {
   readonly meshName?: string | undefined;
 }
 
+/** What a server's configuration says about users: the lines of all, or the words that give `default` its passwords. */
+export type DeclaredUsers =
+  | { readonly kind: 'replace'; readonly lines: readonly string[] }
+  | { readonly kind: 'set'; readonly name: string; readonly words: readonly string[] };
+
 export type FromServer =
   | Attendance
+  /** Follows `attend`, and each change (S4). `users` is left out if its configuration says nothing about them. */
+  | { readonly kind: 'declares'; readonly users?: DeclaredUsers | undefined }
   /** Whether it hears a leader, or leads (J9), and by which version of the users it goes (S1). */
   | {
       readonly kind: 'hears';

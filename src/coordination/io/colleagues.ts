@@ -21,7 +21,7 @@ import type { OwnDirectory } from '../../common/journal/io/own-directory.ts';
 import type { Keeper } from '../../common/journal/keeper.ts';
 import { areMajority } from '../../common/journal/votes.ts';
 import { attendanceClaim } from '../../common/message/claims.ts';
-import type { Attendance, FromServer, ServerPorts } from '../../common/message/servers.ts';
+import type { Attendance, DeclaredUsers, FromServer, ServerPorts } from '../../common/message/servers.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import { PROTOCOL } from '../../common/wire/protocol.ts';
 import { MEMBERS_MAX } from '../../common/wire/sound.ts';
@@ -33,6 +33,8 @@ import { Attendants, type AttendantsOptions, type OtherGateway } from './attenda
 import type { ControlLinks } from './control-links.ts';
 import { type ListedServer, OtherServers } from './other-servers.ts';
 import { Standby, type StandbyEvents } from './standby.ts';
+import type { HeardDeclarations } from './users/declarations.ts';
+import type { Declarations } from '../membership/declared-users.ts';
 
 export interface ColleaguesOptions {
   readonly own: OwnDirectory;
@@ -51,6 +53,9 @@ export interface ColleaguesOptions {
   readonly level: () => number;
   readonly ports: () => ServerPorts;
   readonly usage: () => Usage | undefined;
+  readonly declarations: HeardDeclarations;
+  /** They have changed. */
+  readonly declared: (all: Declarations) => void;
   /** One of them has asked our keeper. */
   readonly asked: () => void;
   /** One of them is gone. */
@@ -114,7 +119,7 @@ export class Colleagues {
       secret,
       log,
       events: {
-        attendance: () => this.#attendance(),
+        greeting: () => [this.#attendance(), { kind: 'declares', users: this.declared }],
         absences: options.absences,
         sign: () => this.#sign(),
         asked: (server, question, answer) => {
@@ -200,12 +205,18 @@ export class Colleagues {
   attended(link: LinkId, message: FromServer): void {
     const leadership = this.#options.leadership();
     if (message.kind === 'attend' && this.#isRefused(link, message)) return;
+    if (message.kind === 'declares') {
+      this.#options.declarations.heard(link, message.users);
+      return this.noteDeclarations();
+    }
     this.attendants.heard(link, message);
     if (message.kind === 'hears') leadership.heard(link, message.isLed, now());
     if (message.kind !== 'attend') return;
     const place = this.attendants.placeOf(link);
     // It is us.
     if (place === undefined) return;
+    const name = message.beside ?? formatAddress(place);
+    this.#options.declarations.attended(link, { store: place.store, name, start: message.start });
     const machine = this.#options.links().machineOf(link);
     leadership.attended(
       link,
@@ -215,6 +226,26 @@ export class Colleagues {
     if (message.beside !== undefined && this.#besides.size < MEMBERS_MAX)
       this.#besides.set(message.beside, place.store);
     this.#others.meet(place.store, place);
+  }
+
+  closed(link: LinkId): void {
+    this.attendants.closed(link);
+    this.#options.declarations.closed(link);
+    this.noteDeclarations();
+  }
+
+  get declared(): DeclaredUsers | undefined {
+    return this.#options.declarations.own;
+  }
+
+  declare(users: DeclaredUsers): void {
+    this.#options.declarations.declare(users);
+    this.#others.tellAll({ kind: 'declares', users });
+    this.noteDeclarations();
+  }
+
+  noteDeclarations(): void {
+    this.#options.declared(this.#options.declarations.all);
   }
 
   #isRefused(link: LinkId, attendance: Attendance): boolean {

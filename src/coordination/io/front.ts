@@ -44,7 +44,7 @@ import type { Leader } from './leader.ts';
 import { Messages } from './messages.ts';
 import type { Observer } from './observer.ts';
 import { Sentinels } from './sentinels.ts';
-import { UsersFiles } from './users-files.ts';
+import { UsersFiles } from './users/users-files.ts';
 
 /** The cluster as clients see it. */
 export interface Shown {
@@ -107,6 +107,7 @@ export class Front {
       log,
       order: (change, by) => this.#order({ kind: 'users', change }, by),
       users: () => accounts.users,
+      declarer: options.leader.declarer,
     });
   }
 
@@ -168,6 +169,11 @@ export class Front {
 
   changeUsers(request: UsersRequest, by: string): Promise<Refusal> {
     return this.#files.change(request, by);
+  }
+
+  usersChanged(): void {
+    this.gateway.usersChanged(false);
+    this.#files.adoptIfInForce();
   }
 
   learnMaxmemory(maxmemory: Maxmemory | undefined): void {

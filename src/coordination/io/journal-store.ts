@@ -32,7 +32,9 @@ import { BrokenStore } from '../../common/store/sealed.ts';
 import type { ClusterSettings } from '../../common/view.ts';
 import { isSameMaxmemory, type Maxmemory, NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { withMaxmemoryOptions } from '../membership/maxmemory.ts';
-import { usersAtStart } from './users-files.ts';
+import type { DeclaredUsers } from '../../common/message/servers.ts';
+import { linesOf, openUsers } from '../../redis/users/users.ts';
+import { usersBy } from '../membership/merged-users.ts';
 import {
   headChange,
   type Journal,
@@ -128,8 +130,7 @@ export function journalOfStart(
       : areOptionsNew
         ? withSettings(known, wanted, warn)
         : known;
-  const given = (isNew ? usersAtStart(config, known?.users) : undefined) ?? known?.users;
-  const users = isNew ? withMaxmemoryOptions(given, maxmemoryOf(config)) : given;
+  const users = isNew ? withMaxmemoryOptions(known?.users, maxmemoryOf(config)) : known.users;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
   const settings = withMembersMin(current.settings, { wanted: config.membersMin, isMet });
@@ -140,10 +141,12 @@ const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean
   known === undefined || (known.settings.membersMin !== undefined && !isForced);
 
 /** Different for all options that change the cluster. */
-export const markOfOptions = (config: CoordinationConfig): string =>
-  createHash('sha256')
-    .update(JSON.stringify([clusterSettingsOf(config), usersAtStart(config)?.lines, ...boundOf(config)]))
-    .digest('hex');
+export function markOfOptions(config: CoordinationConfig, declared: DeclaredUsers | undefined): string {
+  // The users are part of it, because directories have marks that were made with them.
+  const lines = declared && linesOf(usersBy(declared, openUsers, []));
+  const options = [clusterSettingsOf(config), lines, ...boundOf(config)];
+  return createHash('sha256').update(JSON.stringify(options)).digest('hex');
+}
 
 const maxmemoryOf = ({ maxmemoryBytes: bytes, maxmemoryPolicy: policy }: CoordinationConfig): Maxmemory => ({
   bytes,
@@ -155,7 +158,7 @@ const boundOf = (config: CoordinationConfig): readonly Maxmemory[] =>
   [maxmemoryOf(config)].filter((options) => !isSameMaxmemory(options, NO_MAXMEMORY));
 
 interface Around {
-  /** A takeover changes no setting and no user (J14). Only a server does that was started with other options than before. */
+  /** A takeover changes no setting (J14). Only a server does that was started with other options than before. */
   readonly areOptionsNew: boolean;
   /** An operator has forced the quorum (J13). */
   readonly isForced: boolean;

@@ -45,6 +45,8 @@ import type { Leading } from './standby.ts';
 import { StartJournals } from './start-journals.ts';
 import { addressOf, ownPlaceOf } from './own-address.ts';
 import { TroubleWarning } from './trouble-warning.ts';
+import type { Declarer } from './users/users-files.ts';
+import type { Users } from '../../redis/users/users.ts';
 
 /** A slave that gets no answer for 5 s tries elsewhere, and does not know why (`slave/io/control-link.ts`). */
 const ANSWER_MS = 4_000;
@@ -102,13 +104,12 @@ export class Leader {
     this.#lastContact = lastContactOf(config, directory.keeper, log);
     const { own, keeper } = directory;
     const { ownHosts, place, address } = ownPlaceOf(config);
-    this.#journals = new StartJournals(options);
-    const known = this.#journals.stored();
-    this.#journal = this.#journals.next(known);
+    this.#journals = new StartJournals(options, options.beside ?? address);
+    this.#journal = this.#journals.next();
     this.#keyOf = heartbeatKeys(this.#journal.heartbeatSecret);
     this.#leadership = new Leadership({
       own: keeper,
-      clusterId: known?.clusterId,
+      clusterId: clusterIn(directory.store),
       leader: `${own.store}.${own.start}`,
       most: config.keepers === 'all' ? KEEPERS_MAX : config.keepers,
       startedAt: now(),
@@ -141,6 +142,8 @@ export class Leader {
       errand,
       published,
       info,
+      declarations: this.#journals.declarations,
+      declared: (declarations) => this.#runner?.feed({ kind: 'declarations', declarations }),
       usage: options.usage,
       leadership: () => this.#leadership,
       clusterId: () => clusterIn(directory.store),
@@ -263,6 +266,15 @@ export class Leader {
     return this.#journal;
   }
 
+  get firstUsers(): Users {
+    return this.#journals.firstUsers(this.#journal);
+  }
+
+  /** Takes what this server's configuration says about users. */
+  get declarer(): Declarer {
+    return this.#colleagues;
+  }
+
   /** For heartbeats. */
   keyOf(start: Parameters<KeyOf>[0]): Buffer {
     return this.#keyOf(start);
@@ -366,7 +378,7 @@ export class Leader {
 
   closed(link: LinkId): void {
     this.#leadership.closed(link, now());
-    this.#colleagues.attendants.closed(link);
+    this.#colleagues.closed(link);
     this.roster.closed(link);
     this.#noteServers();
     this.#runner?.feed({ kind: 'link-closed', link });
@@ -453,7 +465,7 @@ export class Leader {
 
   #lead(source: Source): void {
     // While another server led, our own directory has changed.
-    if (source !== 'nobody') this.#journal = this.#journals.next();
+    this.#journal = this.#journals.withUsers(source === 'nobody' ? this.#journal : this.#journals.next());
     this.#leadership.commit(changesOfStart(this.#journal), () => this.#begin(source));
   }
 
@@ -479,6 +491,7 @@ export class Leader {
       users: users.durable,
     });
     begun();
+    this.#colleagues.noteDeclarations();
     this.#noteAbsent();
     this.#noteServers();
     for (const [link, message] of this.#leadership.registrations)

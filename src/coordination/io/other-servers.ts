@@ -24,13 +24,7 @@ import {
   isOfLaterKind,
 } from '../../common/message/control-codec.ts';
 import type { ToSlave } from '../../common/message/control.ts';
-import {
-  type Attendance,
-  type FromServer,
-  SIGN_EVERY_MS,
-  SILENCE_MS,
-  type ToServer,
-} from '../../common/message/servers.ts';
+import { type FromServer, SIGN_EVERY_MS, SILENCE_MS, type ToServer } from '../../common/message/servers.ts';
 import { after, FOREVER, type Instant, NEVER } from '../../common/time.ts';
 import { ALONE, type Company } from '../leading/leadership.ts';
 
@@ -44,8 +38,8 @@ const PUBLISHED_BYTES_MAX = 4 << 20;
 const SERVERS_MAX = 64;
 
 export interface ServerEvents {
-  /** How we attend at this moment. */
-  attendance(): Attendance;
+  /** How we attend at this moment: the first messages on a link. */
+  greeting(): readonly FromServer[];
   /** What shows the others that we are there. */
   sign(): FromServer;
   /** `server`: its address. */
@@ -195,7 +189,7 @@ export class OtherServers {
     if (this.#others.get(name) === other) {
       other.link = link;
       other.heardAt = now();
-      link.send(encodeControl(this.#options.events.attendance()));
+      for (const message of this.#options.events.greeting()) link.send(encodeControl(message));
     } else link.close();
     return {
       frames: (_, frames) => {

@@ -1,13 +1,13 @@
 /**
  * The journal with which this server begins to lead. Its options change the cluster only if it was started with other ones than
- * before: a server that takes over changes no setting and no user (J14).
+ * before: a server that takes over changes no setting (J14). The users follow the configurations of all servers (S4).
  */
 import { resolve } from 'node:path';
 
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import type { Log } from '../../common/io/log.ts';
 import { keepOptions } from '../../common/journal/io/own-directory.ts';
-import type { Journal } from '../journal.ts';
+import { clusterIn, type Journal } from '../journal.ts';
 import {
   type JournalDirectory,
   journalIn,
@@ -15,6 +15,11 @@ import {
   markOfOptions,
   type StartJournal,
 } from './journal-store.ts';
+import { linesOf, type Users, usersFrom } from '../../redis/users/users.ts';
+import { type Declared, provisional, settled } from '../membership/declared-users.ts';
+import { newsOfUsers } from '../membership/users-news.ts';
+import { HeardDeclarations } from './users/declarations.ts';
+import { declaredUsersOf } from './users/users-files.ts';
 
 interface Options {
   readonly config: CoordinationConfig;
@@ -22,7 +27,13 @@ interface Options {
   readonly log: Log;
 }
 
+const declaredIn = ({ users }: Journal): Declared => ({
+  all: usersFrom(users?.lines ?? []),
+  declarers: users?.declarers,
+});
+
 export class StartJournals {
+  readonly declarations: HeardDeclarations;
   readonly #options: Options;
   readonly #mark: string;
   /** Of the options that count. */
@@ -30,12 +41,19 @@ export class StartJournals {
   /** From an operator's `force-quorum` until this server leads. */
   #isForced = false;
 
-  constructor(options: Options) {
+  /** `name`: of this server, for people. */
+  constructor(options: Options, name: string) {
     this.#options = options;
-    this.#mark = markOfOptions(options.config);
-    this.#counted = options.directory.own.options;
+    const {
+      config,
+      directory: { own },
+    } = options;
+    const server = { store: own.store, name, start: `${own.start}` };
+    this.declarations = new HeardDeclarations(server, declaredUsersOf(config), config.coordination.length);
+    this.#mark = markOfOptions(config, this.declarations.own);
+    this.#counted = own.options;
     // Another server may lead, so a directory that is new has nothing to change.
-    const isStandingBy = options.config.coordination.length > 1 && this.stored() === undefined;
+    const isStandingBy = config.coordination.length > 1 && clusterIn(options.directory.store) === undefined;
     if (this.#counted === undefined && isStandingBy) this.#count();
   }
 
@@ -45,14 +63,30 @@ export class StartJournals {
     return journalIn(directory.store, resolve(config.dir));
   }
 
-  /** `stored`, as this start changes it. */
-  next(stored = this.stored()): StartJournal {
+  /** The stored journal, as this start changes it. */
+  next(): StartJournal {
     const { config, log } = this.#options;
-    return journalOfStart(stored, config, {
+    return journalOfStart(this.stored(), config, {
       areOptionsNew: this.#counted !== this.#mark,
       isForced: this.#isForced,
       warn: (text) => log.warn(text),
     });
+  }
+
+  /** The users by which this server goes until somebody leads. */
+  firstUsers(journal: Journal): Users {
+    return provisional(declaredIn(journal), this.declarations.all);
+  }
+
+  /** With the users that the servers which are here declare, so that nobody is served by others first. */
+  withUsers(journal: StartJournal): StartJournal {
+    const before = declaredIn(journal);
+    const next = settled(before, this.declarations.all);
+    if (next === undefined) return journal;
+    for (const { level, text } of newsOfUsers(before, next)) this.#options.log[level](text);
+    const version = (journal.users?.version ?? 0) + 1;
+    const users = { ...journal.users, version, lines: linesOf(next.all), declarers: next.declarers };
+    return { ...journal, users };
   }
 
   force(): void {

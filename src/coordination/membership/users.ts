@@ -22,8 +22,10 @@ import { hasMember } from '../../common/view.ts';
 import { traits } from '../../common/replication.ts';
 import { changedLibraries, type LibrariesChange, libraryNameIn } from '../../redis/scripting/libraries.ts';
 import { usersChange, type UsersRecord } from '../journal.ts';
-import { noteSeldom, sendTo, type State } from '../state.ts';
+import { note, noteSeldom, sendTo, type State } from '../state.ts';
 import { type Shared, type SharedOrder, unconfirmedText } from './order.ts';
+import { afterOverride, areSameUsers, type Declarations, settled } from './declared-users.ts';
+import { newsOfUsers } from './users-news.ts';
 
 const ANSWER_MS = 2_000;
 
@@ -37,16 +39,10 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
     state.effects.push({ kind: 'order-answer', request, refusal: changed });
     return;
   }
-  // The next order builds on this one, although neither is durable yet. They become durable in this order.
-  Object.assign(users, changed);
-  users.version += 1;
-  const record = recordOf(users.version, changed, users.durable);
-  state.changes.push(usersChange(record));
-  state.continuations.push(() => {
-    users.durable = record;
-    state.effects.push({ kind: 'users-changed', ...changed });
+  if (order.kind === 'users' && !areSameUsers(users.all, changed.all))
+    users.declarers = afterOverride({ all: changed.all, declarers: users.declarers }, users.declarations);
+  publish(state, changed, (record) => {
     const slaves = [...state.view.slaves.values()];
-    for (const { id, stage } of slaves) if (stage !== 'dead') sendTo(state, id, { kind: 'users', ...record });
     users.orders.set(request, {
       kind: order.kind,
       version: record.version,
@@ -61,6 +57,41 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
   });
 }
 
+/** `then` is called when the change is durable, and has been sent. */
+function publish(state: State, changed: Shared, then?: (record: UsersRecord) => void): void {
+  const { users } = state;
+  // The next change builds on this one, although neither is durable yet. They become durable in this order.
+  Object.assign(users, changed);
+  users.version += 1;
+  const record = recordOf(users);
+  state.changes.push(usersChange(record));
+  state.continuations.push(() => {
+    users.durable = record;
+    state.effects.push({ kind: 'users-changed', ...changed });
+    for (const { id, stage } of state.view.slaves.values())
+      if (stage !== 'dead') sendTo(state, id, { kind: 'users', ...record });
+    then?.(record);
+  });
+}
+
+export function onDeclarations(state: State, declarations: Declarations): void {
+  const { users } = state;
+  users.declarations = declarations;
+  const next = settled(users, declarations);
+  if (next === undefined) return;
+  for (const { level, text } of newsOfUsers(users, next)) note(state, 'ordered', text, { level });
+  users.declarers = next.declarers;
+  publish(state, { ...sharedOf(state), all: next.all });
+}
+
+const sharedOf = ({ users: { all, libraries, dump, maxmemory, move } }: State): Shared => ({
+  all,
+  libraries,
+  dump,
+  maxmemory,
+  move,
+});
+
 /**
  * Where members elect their owner, one that is only cut off from this server could be elected without knowing of the move. It would
  * take writes, and let keys expire (T1).
@@ -69,9 +100,9 @@ const isFirstStage = ({ move }: Shared): boolean => move?.stage === 'checking' |
 
 /** What all servers go by when the order is carried out, or why it is refused. Undefined: they do already. */
 function changedBy(state: State, order: SharedOrder): Shared | string | undefined {
-  const { users, view } = state;
-  const { all, libraries, dump, maxmemory, move } = users;
-  const shared = { all, libraries, dump, maxmemory, move };
+  const { view } = state;
+  const shared = sharedOf(state);
+  const { all, dump, maxmemory } = shared;
   if (order.kind === 'move') return withMove(state, shared, order.change);
   if (order.kind === 'maxmemory')
     return supports(view, 'eviction')
@@ -110,11 +141,16 @@ function withLibraries(
 }
 
 /** Earlier versions do not know the field, and would lose it: they must neither lead nor serve. */
-const recordOf = (
-  version: number,
-  { all, libraries, dump, maxmemory, move }: Shared,
-  { maxmemoryOptions }: UsersRecord,
-): UsersRecord => ({
+const recordOf = ({
+  version,
+  all,
+  libraries,
+  dump,
+  maxmemory,
+  move,
+  declarers,
+  durable: { maxmemoryOptions },
+}: State['users']): UsersRecord => ({
   version,
   lines: linesOf(all),
   ...(libraries.all.size > 0 && { libraries: libraries.texts }),
@@ -122,6 +158,7 @@ const recordOf = (
   ...(maxmemory && { maxmemory }),
   ...(move && { move }),
   ...(maxmemoryOptions && { maxmemoryOptions }),
+  ...(declarers && { declarers }),
 });
 
 export function librariesText(change: LibrariesChange): string {

@@ -16,6 +16,7 @@ import { slaveColumns } from '../../common/text/slave-columns.ts';
 import { upgradeText } from '../../common/text/upgrade-text.ts';
 import { readOnlyText } from '../../common/move.ts';
 import { meaningOf } from './status.ts';
+import { usersLines } from '../../common/text/users-text.ts';
 
 /** Lost partitions beyond this number are only counted. */
 const LOST_SHOWN_MAX = 16;
@@ -47,6 +48,7 @@ export function statusPage(status: Status): string {
     ...(journal === undefined ? [] : [keepingText(journal)]),
     ...(upgrading === undefined ? [] : [upgradeText(upgrading)]),
     ...(move === undefined ? [] : [readOnlyText(move)]),
+    ...usersLines(status.users),
     '',
     ...(slaves.length === 0 ? ['no slave has joined yet'] : tableOf(status)),
     ...(machines.length === 0 ? [] : ['', ...machines]),

@@ -34,6 +34,7 @@ import { isAwaited } from '../reconfiguration/fencing.ts';
 import { ringOf } from '../placement/ring.ts';
 import { laggardsOf } from '../membership/upgrade.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
+import { usersStatusOf } from '../membership/declared-users.ts';
 
 const MEANING: Readonly<Record<ClusterState, string>> = {
   healthy: 'every partition has all its replicas',
@@ -115,7 +116,8 @@ export function statusOf(state: State): Status {
   const { view, lost } = state;
   const { replication, replicas, partitions } = settingsOf(state);
   const held = heldOf(view);
-  const { move } = state.users.durable;
+  const { move, declarers } = state.users.durable;
+  const users = usersStatusOf(declarers);
   return {
     epoch: view.epoch,
     replication,
@@ -129,6 +131,7 @@ export function statusOf(state: State): Status {
     keys: keysOf(state, held),
     lastBackupAt: state.lastBackupAt,
     ...(isUnderWay(move) && { move }),
+    ...(users && { users }),
     ...(levelOf(view) < LEVEL && isFounded(view) && { upgrading: laggardsOf(state) }),
     ...(state.diverged.size > 0 && {
       diverged: [...state.diverged].map(([partition, slaves]) => ({ partition, slaves })),

@@ -8,7 +8,7 @@ import { resolve, type Sources } from '../../common/config/resolve.ts';
 import type { ServerConfig } from '../../common/config/schema.ts';
 import { serverSettings } from '../../common/config/server-settings.ts';
 import type { TlsRules } from '../../common/config/tls-settings.ts';
-import type { UsersChange } from '../../redis/users/change.ts';
+import type { DeclaredUsers } from '../../common/message/servers.ts';
 import type { Hash } from '../../redis/users/rules.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { pathNames, type RedisName, redisPresets, type RedisSettings } from './redis-settings.ts';
@@ -18,7 +18,7 @@ import { usersChangeOf } from './users.ts';
 /** What both parts of a machine get from the settings of Redis, beside their options. */
 export interface Additions {
   readonly tlsRules: TlsRules;
-  readonly usersChange: UsersChange | undefined;
+  readonly usersChange: DeclaredUsers | undefined;
   readonly logFile: string | undefined;
 }
 
@@ -132,7 +132,7 @@ function tlsComplaints(sorted: Sorted, redis: RedisSettings, config: ServerConfi
   ].flatMap((why) => (why === false ? [] : [complaintAbout(from, why)]));
 }
 
-function usersOf(sorted: Sorted, config: ServerConfig, hash: Hash): UsersChange | Complaint | undefined {
+function usersOf(sorted: Sorted, config: ServerConfig, hash: Hash): DeclaredUsers | Complaint | undefined {
   const lineOf = (name: RedisName): Directive | undefined => {
     const found = sorted.redis.get(name);
     return found?.value === '' ? undefined : found?.from;

@@ -1,16 +1,16 @@
 /** The users that `requirepass` and the `user` lines of a configuration make. As in Redis, `user default` wins over `requirepass`. */
-import type { UsersChange } from '../../redis/users/change.ts';
+import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { changedBy, type Hash, hasSpace, Mistake } from '../../redis/users/rules.ts';
 import { DEFAULT_USER, NO_RULES, OPEN_RULES, userWith } from '../../redis/users/user.ts';
 import type { User } from '../../redis/users/rights.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 
-/** `password`: undefined if there is no `requirepass`. Without either, the users stay as they are. Only hashes leave here. */
+/** `password`: undefined if there is no `requirepass`. Only hashes leave here. */
 export function usersChangeOf(
   password: string | undefined,
   lines: readonly Directive[],
   hash: Hash,
-): UsersChange | Complaint | undefined {
+): DeclaredUsers | Complaint | undefined {
   const passwords = password === undefined || password === '' ? [] : [hash(password)];
   if (lines.length === 0) {
     const words = [

@@ -7,16 +7,25 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import type { UsersChange } from '../../../src/redis/users/change.ts';
-import { usersFrom } from '../../../src/redis/users/users.ts';
+import { linesOf, usersFrom } from '../../../src/redis/users/users.ts';
 import { createLog } from '../../../src/common/io/log.ts';
 import { passwords } from '../../../src/redis/users/io/passwords.ts';
-import { UsersFiles, usersAtStart } from '../../../src/coordination/io/users-files.ts';
+import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
+import { declaredUsersOf, UsersFiles } from '../../../src/coordination/io/users/users-files.ts';
+import { usersBy } from '../../../src/coordination/membership/merged-users.ts';
 
 const DEFAULT = 'user default on nopass ~* &* +@all';
 const APP = 'user app on resetchannels -@all +get';
 const PRIVATE = { mode: 0o600 };
 /** The hash is that of the bytes. */
 const hashOf = (password: string): string => `#${passwords.hash(Buffer.from(password).toString('latin1'))}`;
+
+function linesBy(
+  paths: Parameters<typeof declaredUsersOf>[0],
+  known: readonly string[] = [],
+): readonly string[] {
+  return linesOf(usersBy(declaredUsersOf(paths), usersFrom(known), []));
+}
 
 describe('the files with passwords and users', () => {
   let dir: string;
@@ -32,8 +41,9 @@ describe('the files with passwords and users', () => {
   afterEach(() => rmSync(dir, { recursive: true }));
 
   const files = (
-    paths: Parameters<typeof usersAtStart>[0],
+    paths: Parameters<typeof declaredUsersOf>[0],
     onOrder: (change: UsersChange) => void,
+    declare: (users: DeclaredUsers) => void = () => undefined,
   ): UsersFiles =>
     new UsersFiles(paths, {
       log: createLog({ format: 'text', level: 'error' }),
@@ -42,6 +52,7 @@ describe('the files with passwords and users', () => {
         return Promise.resolve(undefined);
       },
       users: () => usersFrom([APP, DEFAULT]),
+      declarer: { declared: undefined, declare },
     });
 
   it('take no first password without a secret', async () => {
@@ -54,20 +65,15 @@ describe('the files with passwords and users', () => {
   });
 
   it('say at the start who there is: those of the users file alone, or the known ones with a new password', () => {
-    const known = { version: 3, lines: [APP, DEFAULT], libraries: ['#!lua …'] };
-    expect(usersAtStart({}, known)).to.equal(undefined);
+    const known = [APP, DEFAULT];
+    expect(declaredUsersOf({})).to.equal(undefined);
     writeFileSync(usersFile, 'user b on');
-    expect(usersAtStart({ usersFile }, known)).to.deep.equal({
-      ...known,
-      version: 4,
-      lines: ['user b on resetchannels -@all', DEFAULT],
-    });
+    expect(linesBy({ usersFile }, known)).to.deep.equal(['user b on resetchannels -@all', DEFAULT]);
     writeFileSync(passwordFile, ' one \r\n\nvoilà\n', PRIVATE);
-    expect(usersAtStart({ passwordFile }, known)).to.deep.equal({
-      ...known,
-      version: 4,
-      lines: [APP, `user default on ${hashOf('one')} ${hashOf('voilà')} ~* &* +@all`],
-    });
+    expect(linesBy({ passwordFile }, known)).to.deep.equal([
+      APP,
+      `user default on ${hashOf('one')} ${hashOf('voilà')} ~* &* +@all`,
+    ]);
   });
 
   it('say the same however they were saved', () => {
@@ -79,33 +85,33 @@ describe('the files with passwords and users', () => {
     const app = `user jörg on ${hashOf('voilà')} resetchannels -@all`;
     for (const bytes of saved('user jörg on >voilà\n\nuser default on nopass ~* &* +@all\n')) {
       writeFileSync(usersFile, bytes);
-      const lines = usersAtStart({ usersFile })?.lines.map((line) => Buffer.from(line, 'latin1').toString());
+      const lines = linesBy({ usersFile }).map((line) => Buffer.from(line, 'latin1').toString());
       expect(lines).to.deep.equal([DEFAULT, app]);
     }
     for (const bytes of saved('\n voilà \n')) {
       writeFileSync(passwordFile, bytes, PRIVATE);
-      expect(usersAtStart({ passwordFile })?.lines[0]).to.contain(hashOf('voilà'));
+      expect(linesBy({ passwordFile })[0]).to.contain(hashOf('voilà'));
     }
-    expect(usersAtStart({ password: 'voilà' })?.lines[0]).to.contain(hashOf('voilà'));
+    expect(linesBy({ password: 'voilà' })[0]).to.contain(hashOf('voilà'));
   });
 
   it('let in whoever passes on the bytes of the file, its mark included', () => {
     writeFileSync(passwordFile, '\ufeffone\n', PRIVATE);
-    const [line] = usersAtStart({ passwordFile })?.lines ?? [];
+    const [line] = linesBy({ passwordFile });
     expect(line).to.contain(`${hashOf('one')} ${hashOf('\ufeffone')}`);
   });
 
   it('keep the server from starting if they make no sense', () => {
     writeFileSync(usersFile, 'user b on\nuser b off');
-    expect(() => usersAtStart({ usersFile })).to.throw(`${usersFile}:2: Duplicate user 'b' found`);
+    expect(() => declaredUsersOf({ usersFile })).to.throw(`${usersFile}:2: Duplicate user 'b' found`);
     writeFileSync(passwordFile, '\n', PRIVATE);
-    expect(() => usersAtStart({ passwordFile })).to.throw('has no password in it');
-    expect(() => usersAtStart({ passwordFile: join(dir, 'none') })).to.throw(
+    expect(() => declaredUsersOf({ passwordFile })).to.throw('has no password in it');
+    expect(() => declaredUsersOf({ passwordFile: join(dir, 'none') })).to.throw(
       `there is no file ${join(dir, 'none')}: run`,
     );
-    expect(() => usersAtStart({ passwordFile: dir })).to.throw(`${dir} is a directory, not a file`);
+    expect(() => declaredUsersOf({ passwordFile: dir })).to.throw(`${dir} is a directory, not a file`);
     chmodSync(passwordFile, 0o644);
-    expect(() => usersAtStart({ passwordFile })).to.throw('every user of this machine can read');
+    expect(() => declaredUsersOf({ passwordFile })).to.throw('every user of this machine can read');
   });
 
   it('are quoted as they were written, with their names', async () => {
@@ -131,10 +137,24 @@ describe('the files with passwords and users', () => {
     );
   });
 
-  it('put a new password in force when it is written', async () => {
+  it('are declared without ACL LOAD only if they say what is in force', () => {
+    const declared: DeclaredUsers[] = [];
+    const held = files(
+      { usersFile },
+      () => undefined,
+      (users) => declared.push(users),
+    );
+    for (const text of ['nonsense', 'user b on', APP]) {
+      writeFileSync(usersFile, text);
+      held.adoptIfInForce();
+    }
+    expect(declared).to.deep.equal([{ kind: 'replace', lines: [APP, DEFAULT] }]);
+  });
+
+  it('declare a new password when it is written', async () => {
     writeFileSync(passwordFile, 'one', PRIVATE);
     const order = new Promise<UsersChange>((resolve) => {
-      files({ passwordFile }, resolve);
+      files({ passwordFile }, () => undefined, resolve);
     });
     // The watch begins behind our back, with a first look at the file, which is done before we have read it.
     await readFile(passwordFile);

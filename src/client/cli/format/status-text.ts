@@ -29,6 +29,7 @@ import { waitingText } from '../../../common/text/waiting-text.ts';
 import { readOnlyText } from '../../../common/move.ts';
 import type { Color, Paint } from './paint.ts';
 import { columns } from './table.ts';
+import { usersLines } from '../../../common/text/users-text.ts';
 
 /** Lost partitions beyond this number are only counted. */
 const LOST_SHOWN_MAX = 8;
@@ -71,6 +72,7 @@ export function statusText(status: Status, paint: Paint, progress?: string): str
     ...journalLines(status, paint),
     ...(upgrading === undefined ? [] : [paint(upgradeText(upgrading), 'yellow')]),
     ...(move === undefined ? [] : [paint(readOnlyText(move), 'yellow')]),
+    ...usersLines(status.users).map((line) => paint(line, 'yellow')),
     '',
   ];
   return `${lines.join('\n')}\n${slaveTable(status, paint)}${machineTable(status, paint)}`;

@@ -1,0 +1,55 @@
+/** What two definitions of a user both allow. Where that cannot be said exactly in rules, the result allows less. */
+import { allowedBy } from './command-rules.ts';
+import type { CommandRules, KeyPattern, Rules, User } from './rights.ts';
+import { powers } from './powers.ts';
+
+export type Rights = Omit<Rules, 'isOpen' | 'passwords'>;
+
+export const sharedRights = (a: User, b: User): Rights => ({
+  isOn: a.isOn && b.isOn,
+  keys: sharedKeys(a.keys, b.keys),
+  channels: [
+    ...new Set(a.channels.flatMap((one) => b.channels.flatMap((other) => narrower(one, other) ?? []))),
+  ],
+  commands: sharedCommands(a, b),
+});
+
+/** The glob whose matches the other one has, too. Known only for equal ones, and for a plain prefix with a star. */
+function narrower(a: string, b: string): string | undefined {
+  const covers = (wide: string, narrow: string): boolean =>
+    wide === narrow || (/^[^*?[\\]*\*$/.test(wide) && narrow.startsWith(wide.slice(0, -1)));
+  if (covers(b, a)) return a;
+  return covers(a, b) ? b : undefined;
+}
+
+/** Reading by one pattern and writing by another do not add up to both, so a glob keeps the rights of one pair. */
+function sharedKeys(a: readonly KeyPattern[], b: readonly KeyPattern[]): readonly KeyPattern[] {
+  const shared = new Map<string, KeyPattern>();
+  for (const one of a)
+    for (const other of b) {
+      const glob = narrower(one.glob, other.glob);
+      const [mayRead, mayWrite] = [one.mayRead && other.mayRead, one.mayWrite && other.mayWrite];
+      if (glob === undefined || !(mayRead || mayWrite)) continue;
+      if (!shared.has(glob) || (mayRead && mayWrite)) shared.set(glob, { glob, mayRead, mayWrite });
+    }
+  return [...shared.values()];
+}
+
+const commandIn = (name: string): string => name.replace(/\|.*/, '');
+
+/** `select|0` is allowed by `select`. */
+const allows = ({ allowed }: User, name: string): boolean =>
+  allowed.has(name) || (!powers.has(name) && allowed.has(commandIn(name)));
+
+function sharedCommands(a: User, b: User): CommandRules {
+  const lacking = [...a.allowed].filter((name) => !allows(b, name));
+  if (lacking.length === 0) return a.commands;
+  if ([...b.allowed].every((name) => allows(a, name))) return b.commands;
+  const fewer = [...a.commands, ...lacking.map((name) => `-${powers.has(name) ? name : commandIn(name)}`)];
+  // A command takes its subcommands with it.
+  const left = allowedBy(fewer);
+  const lost = [...new Set([...a.allowed, ...b.allowed])].filter(
+    (name) => name.includes('|') && !left.has(name) && allows(a, name) && allows(b, name),
+  );
+  return [...fewer, ...lost.map((name) => `+${name}`)];
+}
