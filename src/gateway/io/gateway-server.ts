@@ -102,7 +102,7 @@ class GatewayServer implements Gateway {
       ...options,
       partitions,
       isStandalone: options.isStandalone === true && partitions === 1,
-      clock: idleClock,
+      clock: options.clock ?? idleClock,
       random: Math.random,
       sendRdb: this.#rdbSender(),
       scripts: options.scripts ?? new Interpreter({ clock: now, log: () => undefined }),

@@ -23,6 +23,7 @@ import type { Settings } from '../../redis/session/config/settings.ts';
 import type { Instant } from '../../common/time.ts';
 import type { ClusterSettings, View } from '../../common/view.ts';
 import type { GatewayName } from '../greeting.ts';
+import type { Clock } from '../../common/runner.ts';
 
 export interface GatewayCallbacks {
   /**
@@ -91,6 +92,8 @@ export interface GatewayOptions {
   readonly isStandalone?: boolean;
   /** With it, commands go to the slave `near` without a connection while that owns them, and `changed` tells its changes. */
   readonly local?: LocalSlave | undefined;
+  /** For TIME and the like. Left out: that of the system. */
+  readonly clock?: Clock;
   /** Left out where SENTINEL is not answered. */
   readonly sentinel?: Sentinel | undefined;
   /** Whether FLUSHALL may delete everything. If not, it is refused. */

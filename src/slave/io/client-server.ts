@@ -109,7 +109,7 @@ export class ClientServer {
     };
     this.commands = new SlaveCommands(runner, {
       ...options,
-      clock: idleClock,
+      clock: runner.clientClock,
       random: Math.random,
       printOf,
       pubsub: this.#mesh.pubsub,
@@ -218,6 +218,7 @@ export class ClientServer {
     this.#settings = settings;
     const gateway = gatewayWithin(this.#server, {
       ...options,
+      clock: runner.clientClock,
       isStandalone,
       local: isStandalone ? this.commands.local : undefined,
       name: { id: self.store, start: boots },

@@ -31,7 +31,7 @@ export interface Exit extends End {
 }
 
 const PORTS = { port: 6_379, readPort: 16_381 };
-const HTTP_PORT = 6_459;
+export const HTTP_PORT = 6_459;
 
 /** A further address, at which nothing runs at first. */
 const SPARE = 'spare';
@@ -47,6 +47,8 @@ const LOOK_MS = 50;
 const STOP_MS = 15_000;
 
 export class Machines {
+  /** Between two looks at what it waits for. */
+  lookMs = LOOK_MS;
   readonly dir: string;
   readonly network: Network;
   readonly disks: ReadonlyMap<string, Disk>;
@@ -155,7 +157,7 @@ export class Machines {
 
   /** `whyNot` is asked until it has no reason; what it throws is one. Fails early if a server no longer starts. */
   async until(what: string, whyNot: () => Promise<string | undefined>, withinMs = SAFE_MS): Promise<void> {
-    for (const deadline = performance.now() + withinMs; ; await pause(LOOK_MS)) {
+    for (const deadline = performance.now() + withinMs; ; await pause(this.lookMs)) {
       const why = await whyNot().catch(messageOf);
       if (why === undefined) return this.tell(what);
       const last = this.exits.at(-1);

@@ -78,6 +78,12 @@ async function auditSweep(machines: Machines, { seat }: Server): Promise<void> {
   await machines.until('swept', whyNot, SWEPT_MS);
 }
 
+async function auditTime({ seat }: Server): Promise<void> {
+  const [time] = await insist(seat, [['TIME']]);
+  const offS = Number(String(time).split(',')[0]) - Date.now() / 1_000;
+  demand(Math.abs(offS) < 60, `TIME is off by ${Math.round(offS)} s`);
+}
+
 const clock = (name: string, seconds: number): Scenario => ({
   name,
   isForEveryShape: true,
@@ -104,6 +110,7 @@ const clock = (name: string, seconds: number): Scenario => ({
       if (master !== victim) await machines.kill([master]);
       wasMaster = (await machines.membersOf('lock'))[0] === victim;
       await auditTimes(victim, `${turn}`);
+      await auditTime(victim);
       machines.start();
     }
     await untilAllHoldData(machines, victim);

@@ -8,7 +8,7 @@ import { decodeEvents } from '../../../../src/common/message/admin.ts';
 import { Hogs } from '../../../support/processes/hogs.ts';
 import { pause } from '../../../support/processes/program.ts';
 import { backupThrough } from '../audit.ts';
-import { endText, type Machines } from '../machines.ts';
+import { endText, HTTP_PORT, type Machines } from '../machines.ts';
 import { secondsText } from '../options.ts';
 import { insist } from '../pipeline.ts';
 import { NO_ANSWER, Writers } from '../writers.ts';
@@ -72,6 +72,18 @@ const spares: Scenario = {
 
 const HOGS = 20;
 
+/** Loading three programs takes four seconds of a processor, of which they get a tenth. No rule of the cluster acts before that. */
+const LOAD_MS = 120_000;
+
+async function untilLoaded(machines: Machines): Promise<number> {
+  const whyNot = async (): Promise<undefined> => {
+    for (const { seat } of machines.servers)
+      await (await fetch(`http://${seat.host}:${HTTP_PORT}/healthz`)).text();
+  };
+  await machines.until('loaded', whyNot, LOAD_MS);
+  return performance.now();
+}
+
 const starved: Scenario = {
   name: 'start-on-a-starved-host',
   isAlone: true,
@@ -81,14 +93,18 @@ const starved: Scenario = {
   play: async (machines) => {
     const hogs = new Hogs('loops', HOGS);
     for (const pid of hogs.pids) setPriority(pid, 0);
+    // This process is in the servers' session, and would take most of their one share of the processors.
+    machines.lookMs = 2_000;
     const began = performance.now();
     machines.start();
-    await machines.untilSafe().finally(() => hogs.stop());
-    const tookMs = performance.now() - began;
+    const loadedAt = await untilLoaded(machines)
+      .then((at) => machines.untilSafe().then(() => at))
+      .finally(() => hogs.stop());
+    const [loadMs, formMs] = [loadedAt - began, performance.now() - loadedAt];
     const [events] = await insist(machines.othersThan()[0].seat, [['PIAZZA', 'EVENTS']]);
     const deaths = decodeEvents(String(events))?.filter(({ kind }) => kind === 'declared-dead') ?? [];
     demand(deaths.length === 0, `living slaves were declared dead ${deaths.length} times`);
-    return `safe after ${secondsText(tookMs)} beside ${HOGS} busy loops`;
+    return `beside ${HOGS} busy loops, loaded in ${secondsText(loadMs)} and safe ${secondsText(formMs)} later`;
   },
 };
 
