@@ -10,6 +10,7 @@
  *     format-6    commit 9cc481a: long keys, and long answers that are kept
  *     format-7    commit 20deb18: one `piazza-server`, beside a dump that it has loaded, of which a key was deleted since
  *     format-8    commit 60165cd: streams with groups, fields with expiry times, strings on pages, and a `maxmemory`
+ *     format-9    commit f94f7b6: `format-8-server` after more writes, with flush marks and declared users
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -207,6 +208,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-7.tar.gz': [checkDatabase],
   'format-8.tar.gz': [checkLevel5],
   'format-8-server.tar.gz': [checkLevel5, checkCollections, checkDatabase],
+  'format-9.tar.gz': [checkLevel5, checkCollections, checkDatabase],
 };
 
 /** Answers are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */
