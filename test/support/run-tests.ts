@@ -14,13 +14,10 @@ import { isSuite, runSuite, stopSuites, type SuiteName, suiteNames } from './sui
 type Rounds = readonly (readonly (readonly SuiteName[])[])[];
 
 const USUAL: Rounds = [
-  [
-    ['unit', 'simulation'],
-    ['parts', 'server'],
-  ],
+  [['unit'], ['parts', 'server']],
   // Tests of faults often wait, and seldom for a processor. So the tests of what does not fail run beside them.
   [['system'], ['clients']],
-  [['browser']],
+  [['browser'], ['simulation']],
   // These measure, or take all processors.
   [['alone']],
 ];

@@ -53,6 +53,7 @@ export const slowFiles = {
   ]),
   system: below('system', [
     'cluster-secret',
+    'configured-users',
     'coordination-away',
     'elastic',
     'full-disk',

@@ -10,9 +10,9 @@ import {
   piazzaServers,
   removeAll,
   untilHealthy,
-} from '../../support/processes/piazza-servers.ts';
-import { until } from '../../support/processes/program.ts';
-import { runTool } from '../../support/processes/tools.ts';
+} from '../support/processes/piazza-servers.ts';
+import { until } from '../support/processes/program.ts';
+import { runTool } from '../support/processes/tools.ts';
 
 const PRIVATE = { mode: 0o600 };
 
