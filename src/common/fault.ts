@@ -93,6 +93,7 @@ export const uncertainCauses = {
   'answer-lost': 'it was sent twice, and the first answer is not known any more',
   partial: 'only some of its keys may have been changed',
   'invalid-reply': 'a slave sent an invalid reply',
+  unconfirmed: 'not every server has confirmed this change of the cluster',
 } as const satisfies Record<string, string>;
 
 export type UncertainCause = keyof typeof uncertainCauses;
@@ -116,8 +117,8 @@ export interface Uncertainty {
 const LOST =
   'UNCERTAIN the outcome of this write is not known: it was sent twice, and the first answer is not known any more';
 
-export const uncertain = (cause: UncertainCause): Failure =>
-  new Failure(cause === 'answer-lost' ? LOST : `UNCERTAIN ${cause} ${unknown(uncertainCauses[cause])}`);
+export const uncertain = (cause: UncertainCause, why: string = uncertainCauses[cause]): Failure =>
+  new Failure(cause === 'answer-lost' ? LOST : `UNCERTAIN ${cause} ${unknown(why)}`);
 
 export const isUncertain = ({ text }: Failure): boolean => text.startsWith('UNCERTAIN ');
 

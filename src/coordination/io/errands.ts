@@ -13,9 +13,11 @@
 import { dumpLoad } from '../../common/dump-load.ts';
 import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
+import { orderErrorOf } from '../../common/message/order-errors.ts';
 import { flag, list, oneOf, REFUSED, text, union } from '../../common/wire/shape.ts';
 import { USERS_BYTES_MAX } from '../../common/message/control.ts';
 import { maxmemoryChange } from '../../common/maxmemory.ts';
+import { piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
 import type { UsersChange } from '../../redis/users/change.ts';
 import type { Refusal, SharedOrder } from '../membership/order.ts';
@@ -69,4 +71,13 @@ export function orderErrandIn([kind, json]: readonly Buffer[]): SharedOrder | un
 export function refusalIn(reply: Reply | undefined): Refusal {
   if (reply === undefined) return 'the leading coordination server does not support this: upgrade it first';
   return reply instanceof Failure ? reply.text.replace(/^ERR /, '') : undefined;
+}
+
+/** What a client hears when its `PIAZZA …` has been to the leader. An order may be carried out although the reply is an error. */
+export function forwardedReplyOf(args: readonly Buffer[], reply: Reply | undefined): Reply | undefined {
+  if (!(reply instanceof Failure) || !reply.text.startsWith('ERR ')) return reply;
+  const row = piazzaSubcommandOf(args[1] ?? '');
+  const isQuestion =
+    row === undefined || row.isIdempotent === true || (row.name === 'move' && args.length === 2);
+  return isQuestion ? reply : orderErrorOf(reply.text.slice('ERR '.length));
 }

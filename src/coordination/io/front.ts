@@ -38,7 +38,7 @@ import { linesOf } from '../../redis/users/users.ts';
 import type { Refusal, SharedOrder } from '../membership/order.ts';
 import { patienceMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
-import { crossSlotErrandOf, errandOf, orderErrandIn, refusalIn } from './errands.ts';
+import { crossSlotErrandOf, errandOf, forwardedReplyOf, orderErrandIn, refusalIn } from './errands.ts';
 import type { JournalDirectory } from './journal-store.ts';
 import type { Leader } from './leader.ts';
 import { Messages } from './messages.ts';
@@ -164,7 +164,8 @@ export class Front {
   admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
     const { leader, observer } = this.#options;
     const { elsewhere } = leader;
-    return elsewhere === undefined ? observer.admin(args, by) : leader.ask(elsewhere, args, by);
+    if (elsewhere === undefined) return observer.admin(args, by);
+    return leader.ask(elsewhere, args, by).then((reply) => forwardedReplyOf(args, reply));
   }
 
   changeUsers(request: UsersRequest, by: string): Promise<Refusal> {

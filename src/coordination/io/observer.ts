@@ -18,6 +18,7 @@ import {
   type Status,
 } from '../../common/message/admin.ts';
 import { Failure, OK, type Reply } from '../../common/reply.ts';
+import { LEADER_STOPS, orderErrorOf } from '../../common/message/order-errors.ts';
 import { packageVersion } from '../../common/io/version.ts';
 import type { View } from '../../common/view.ts';
 import { NO_MAXMEMORY } from '../../common/maxmemory.ts';
@@ -165,7 +166,9 @@ export class Observer {
     if (change instanceof Failure) return change;
     const refusal =
       (await this.#runner.order({ kind: 'move', change }, by)) ?? (await this.#leader.usersUnheard('move'));
-    return refusal === undefined ? this.#move : new Failure(`ERR ${refusal}`);
+    if (refusal !== undefined) return orderErrorOf(refusal);
+    // Without a leader, the question for the stage is answered that nothing was done.
+    return this.#leader.isLeading ? this.#move : orderErrorOf(LEADER_STOPS);
   }
 
   /** Not an order to the coordinator, which has not begun when this is needed. */
@@ -182,7 +185,7 @@ export class Observer {
     if (order instanceof Failure) return order;
     return this.#runner
       .order(order, by)
-      .then((refusal) => (refusal === undefined ? OK : new Failure(`ERR ${refusal}`)));
+      .then((refusal) => (refusal === undefined ? OK : orderErrorOf(refusal)));
   }
 
   info(): readonly InfoSection[] {

@@ -8,6 +8,7 @@ import { now } from '../../common/io/clock.ts';
 import type { ToSlave } from '../../common/message/control.ts';
 import type { FromServer, InfoPart, ServerPorts, ToServer } from '../../common/message/servers.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
+import { LEADER_GONE } from '../../common/message/order-errors.ts';
 import { LONG_AGO } from '../../common/time.ts';
 import { changeView, type View, viewOf } from '../../common/view.ts';
 import type { UsersRecord } from '../journal.ts';
@@ -17,7 +18,7 @@ import { decodeReply } from '../../redis/protocol/scanner.ts';
 /** Clients wait for their answers, so there are no more than these. */
 const ERRANDS_MAX = 1_000;
 
-const LOST = new Failure('ERR the leading coordination server is gone: try again soon');
+const LOST = new Failure(`ERR ${LEADER_GONE}: try again soon`);
 
 /** A server that leads, as far as we know. */
 export interface Leading extends ServerPorts {

@@ -46,7 +46,7 @@ const UNCONFIRMED = {
   move: 'the stage of the move',
 };
 
-/** The change is durable, but somebody has not confirmed it in time. */
+/** The change is durable, but somebody has not confirmed it in time. `common/message/order-errors.ts` knows these texts. */
 export const unconfirmedText = (
   kind: SharedOrder['kind'],
   who: 'slaves' | 'coordination servers',

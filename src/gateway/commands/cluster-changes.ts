@@ -1,5 +1,6 @@
 /** Changes of users and of libraries of functions, which the process around the gateway brings to every server. */
 import { Failure, OK, type Reply } from '../../common/reply.ts';
+import { orderErrorOf } from '../../common/message/order-errors.ts';
 import type { Libraries } from '../../redis/scripting/libraries.ts';
 import type { DeskConnection } from '../../redis/session/front-desk.ts';
 import { answerElsewhere, librariesOrderIn } from '../../redis/session/functions.ts';
@@ -40,5 +41,5 @@ export function askForLibraries(
 /** The client's later commands wait until the change is in force at every server. */
 function answering(connection: DeskConnection, reply: Reply): (refusal: string | undefined) => void {
   const ticket = holding(connection, connection.defer());
-  return (refusal) => ticket.answer(refusal === undefined ? reply : new Failure(`ERR ${refusal}`));
+  return (refusal) => ticket.answer(refusal === undefined ? reply : orderErrorOf(refusal));
 }

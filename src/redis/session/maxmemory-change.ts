@@ -1,6 +1,7 @@
 /** `CONFIG SET maxmemory` and `maxmemory-policy`: the leader journals the change, and brings it to every server. */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, OK } from '../../common/reply.ts';
+import { orderErrorOf } from '../../common/message/order-errors.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { clientNameOf } from './client/client-line.ts';
 import type { DeskConnection } from './role.ts';
@@ -25,7 +26,7 @@ export function passOnMaxmemoryChange(
   connection.holdBack();
   changeMaxmemory(wanted.change, clientNameOf(connection), (refusal) => {
     if (refusal === undefined) wanted.setOthers();
-    ticket.answer(refusal === undefined ? OK : new Failure(`ERR ${refusal}`));
+    ticket.answer(refusal === undefined ? OK : orderErrorOf(refusal));
     connection.letGo();
   });
   return true;

@@ -1,6 +1,7 @@
 /** Passes changes of the libraries of functions, and of `maxmemory`, on to the coordination server, and waits for its answers. */
 import { CONTROL_TEXT_MAX } from '../../common/message/control-codec.ts';
 import type { FromSlave, ToSlave } from '../../common/message/control.ts';
+import { LEADER_SILENT } from '../../common/message/order-errors.ts';
 import type { MaxmemoryChange } from '../../common/maxmemory.ts';
 import { LIBRARIES_BYTES_MAX, type LibrariesChange } from '../../redis/scripting/libraries.ts';
 
@@ -17,8 +18,7 @@ type Kind = 'functions' | 'maxmemory';
 
 const SHOWN_BY = { functions: 'FUNCTION LIST', maxmemory: 'CONFIG GET' } as const;
 
-const unanswered = (kind: Kind): string =>
-  `the coordination server has not answered: see with ${SHOWN_BY[kind]} whether it was done`;
+const unanswered = (kind: Kind): string => `${LEADER_SILENT}: see with ${SHOWN_BY[kind]} whether it was done`;
 
 /** Undefined: it is done. */
 type Refusal = string | undefined;

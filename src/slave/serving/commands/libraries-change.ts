@@ -1,5 +1,6 @@
 /** FUNCTION LOAD, DELETE, FLUSH and RESTORE at a slave: the coordination server does them (L9). */
 import { Failure } from '../../../common/reply.ts';
+import { orderErrorOf } from '../../../common/message/order-errors.ts';
 import type { LibrariesChange } from '../../../redis/scripting/libraries.ts';
 import { clientNameOf } from '../../../redis/session/client/client-line.ts';
 import type { DeskConnection } from '../../../redis/session/front-desk.ts';
@@ -23,7 +24,7 @@ export function passOnLibrariesChange(
   const ticket = connection.defer();
   connection.holdBack();
   change(order.change, clientNameOf(connection), (refusal) => {
-    ticket.answer(refusal === undefined ? order.reply : new Failure(`ERR ${refusal}`));
+    ticket.answer(refusal === undefined ? order.reply : orderErrorOf(refusal));
     connection.letGo();
   });
 }
