@@ -1,6 +1,6 @@
 /** Which commands the dashboard does not send on. What its user may do is decided by the server that gets them. */
 import { EMPTY } from '../../../common/util/empty.ts';
-import { piazzaSubcommandOf } from '../../../redis/commands/piazza/subcommands.ts';
+import { innermostAt } from '../../../redis/commands/piazza/subcommands.ts';
 import { commandOf, specIn } from '../../../redis/commands/registry.ts';
 
 const namesIn = (text: string): readonly string[] => text.split(' ');
@@ -53,16 +53,8 @@ const NAME_BYTES_MAX = 32;
 
 const lowerCase = (word: Buffer): string => word.toString('latin1', 0, NAME_BYTES_MAX).toLowerCase();
 
-/** The command inside `PIAZZA IN …` and the like. */
-function unwrapped(args: readonly Buffer[]): readonly Buffer[] {
-  let at = 0;
-  while (lowerCase(args[at] ?? EMPTY) === 'piazza')
-    at += piazzaSubcommandOf(args[at + 1] ?? EMPTY)?.wrapsFrom ?? args.length;
-  return args.slice(at);
-}
-
 export function wouldBlock(command: readonly Buffer[]): boolean {
-  const args = unwrapped(command);
+  const args = command.slice(innermostAt(command));
   const [name = EMPTY] = args;
   if (!lowerCase(name).startsWith('xread')) return commandOf(name)?.blocks !== undefined;
   const words = args.map(lowerCase);

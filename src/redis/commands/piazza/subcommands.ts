@@ -4,6 +4,8 @@
  *
  * To add one, write its row: the compiler then asks for a handler at each place in `at`. A handler checks its own arguments.
  */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { isWord } from '../parse/word.ts';
 
 /**
  * Who has a handler.
@@ -183,3 +185,14 @@ export const isForClients = ({ at }: PiazzaSubcommand): boolean => at.some((plac
 
 export const usageOf = ({ name, syntax }: PiazzaSubcommand): string =>
   `${name.toUpperCase()} ${syntax}`.trim();
+
+/** Where the command inside `PIAZZA IN …` and the like begins; 0 if nothing wraps it. */
+export function innermostAt(args: readonly Buffer[]): number {
+  let at = 0;
+  while (isWord(args[at] ?? EMPTY, 'piazza')) {
+    const from = piazzaSubcommandOf(args[at + 1] ?? EMPTY)?.wrapsFrom;
+    if (from === undefined) break;
+    at += from;
+  }
+  return at;
+}

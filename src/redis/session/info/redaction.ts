@@ -1,7 +1,7 @@
 /** Takes passwords out of a command before it is kept or shown, as Redis does. */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { piazzaSubcommandOf } from '../../commands/piazza/subcommands.ts';
+import { innermostAt } from '../../commands/piazza/subcommands.ts';
 
 const REDACTED = Buffer.from('(redacted)');
 
@@ -11,7 +11,7 @@ const SECRET_SETTING = /pass|auth|secret/i;
 const NAME_BYTES_MAX = 64;
 
 export function redacted(args: readonly Buffer[]): readonly Buffer[] {
-  const at = innermostOf(args);
+  const at = innermostAt(args);
   const [name = EMPTY, word = EMPTY] = args.slice(at, at + 2);
   if (isWord(name, 'auth') || isWord(name, 'hello')) return [...args.slice(0, at + 1), REDACTED];
   if (isWord(name, 'acl') && isWord(word, 'setuser'))
@@ -20,15 +20,4 @@ export function redacted(args: readonly Buffer[]): readonly Buffer[] {
   const isSecret = (place: number): boolean =>
     place > at + 2 && SECRET_SETTING.test(args[place - 1]?.toString('latin1', 0, NAME_BYTES_MAX) ?? '');
   return args.map((arg, place) => (isSecret(place) ? REDACTED : arg));
-}
-
-/** Where the command inside `PIAZZA IN …` and the like begins. */
-function innermostOf(args: readonly Buffer[]): number {
-  let at = 0;
-  while (isWord(args[at] ?? EMPTY, 'piazza')) {
-    const from = piazzaSubcommandOf(args[at + 1] ?? EMPTY)?.wrapsFrom;
-    if (from === undefined) break;
-    at += from;
-  }
-  return at;
 }
