@@ -89,6 +89,11 @@ describe('the pages of the dashboard', () => {
     expect(read.status, 'what it does not know cannot be a read').to.equal(403);
   });
 
+  it('get no command through at /commands that /console refuses as one that would hang', async () => {
+    for (const words of [['BLPOP', 'k', '0'], ['MONITOR'], ['AUTH', 'a']])
+      expect((await run(words)).status, words[0]).to.equal(400);
+  });
+
   describe('at /console', () => {
     const post = (path: string, body: unknown, headers = {}): Promise<Response> =>
       fetch(`${address}${path}`, {

@@ -1,18 +1,43 @@
-/** Which commands the dashboard does not send on. What its user may do is decided by the server that gets them. */
+/** Which commands the HTTP port does not send on. What its visitor may do is decided by the server that gets them. */
+import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
+import { checkCommand } from '../../../redis/commands/check.ts';
 import { innermostAt } from '../../../redis/commands/piazza/subcommands.ts';
 import { commandOf, specIn } from '../../../redis/commands/registry.ts';
 
+type Args = readonly Buffer[];
+
+export interface Rules {
+  /** Whether commands may change anything. */
+  readonly mayWrite: boolean;
+  /**
+   * Left out for the dashboard, whose user expects each command to stand alone. With it, the commands are a pipeline: one may
+   * prepare the connection for the next, or block for less than this time.
+   */
+  readonly pipelineMs?: number | undefined;
+}
+
 const namesIn = (text: string): readonly string[] => text.split(' ');
 
-/** Each request has a connection of its own, and takes one reply for each command. */
-const REFUSED: readonly (readonly [names: readonly string[], why: string])[] = [
+type Refused = readonly (readonly [names: readonly string[], why: string])[];
+
+const CHANGES_CONNECTION = 'changes the connection, and here each request has its own: use redis-cli';
+
+/**
+ * A request takes one reply for each command. And its connection comes from this machine, so a login on it would pass
+ * protected mode and the throttle for the visitor's address.
+ */
+const REFUSED: Refused = [
   [
     namesIn(
       'subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe monitor sync psync replconf',
     ),
     'is for connections that stay open to receive messages: use redis-cli',
   ],
+  [namesIn('auth reset client|reply'), CHANGES_CONNECTION],
+];
+
+const ONLY_IN_PIPELINES: Refused = [
   [
     namesIn('multi exec discard watch unwatch'),
     'needs a connection that stays open: use EVAL for an atomic change, or redis-cli',
@@ -20,12 +45,10 @@ const REFUSED: readonly (readonly [names: readonly string[], why: string])[] = [
   [['select'], 'changes the connection: choose the database in the list'],
   [
     [
-      ...namesIn('auth hello reset quit readonly readwrite asking'),
-      ...namesIn('reply tracking caching setname setinfo no-evict no-touch capa').map(
-        (word) => `client|${word}`,
-      ),
+      ...namesIn('hello quit readonly readwrite asking'),
+      ...namesIn('tracking caching setname setinfo no-evict no-touch capa').map((word) => `client|${word}`),
     ],
-    'changes the connection, and here each command has its own: use redis-cli',
+    CHANGES_CONNECTION,
   ],
 ];
 
@@ -35,17 +58,41 @@ const ASKING = [
   ...namesIn('status where events ring keyrange keyrange_read help').map((word) => `piazza|${word}`),
 ];
 
-/** Why the command is not sent, as an error of Redis; undefined if it is. */
-export function refusalOf(args: readonly Buffer[], mayWrite: boolean): string | undefined {
-  const [first = '', second = ''] = args.slice(0, 2).map(lowerCase);
-  const isAmong = (names: readonly string[]): boolean =>
-    names.includes(first) || names.includes(`${first}|${second}`);
-  const name = (['client', 'piazza'].includes(first) ? `${first} ${second}` : first).toUpperCase();
-  const [, why] = REFUSED.find(([names]) => isAmong(names)) ?? [];
-  if (why !== undefined) return `ERR ${name} ${why}`;
-  if (wouldBlock(args)) return `ERR ${name} would block: use its non-blocking form, or redis-cli`;
-  if (mayWrite || isAmong(ASKING) || isReadOnly(args)) return undefined;
-  return 'READONLY this page may not change anything: see --http-writes';
+export const READ_ONLY = 'READONLY this page may not change anything: see --http-writes';
+
+/** Why none of the commands is sent, as an error of Redis; undefined if all are. */
+export function refusalOf(commands: readonly Args[], rules: Rules): string | undefined {
+  let isQueued = false;
+  for (const args of commands) {
+    const refusal = misuseOf(args, rules) ?? (isQueued ? undefined : blockingOf(args, rules));
+    if (refusal !== undefined) return refusal;
+    if (!rules.mayWrite && !isAmong(ASKING, args) && !isReadOnly(args)) return READ_ONLY;
+    // Nothing blocks in a transaction.
+    if (isAmong(['multi', 'exec', 'discard'], args)) isQueued = isAmong(['multi'], args);
+  }
+  return undefined;
+}
+
+function misuseOf(args: Args, { pipelineMs }: Rules): string | undefined {
+  const refused = pipelineMs === undefined ? [...REFUSED, ...ONLY_IN_PIPELINES] : REFUSED;
+  const isLogin = isAmong(['hello'], args) && args.some((word) => lowerCase(word) === 'auth');
+  const why = isLogin ? CHANGES_CONNECTION : refused.find(([names]) => isAmong(names, args))?.[1];
+  return why && `ERR ${nameOf(args)} ${why}`;
+}
+
+function blockingOf(args: Args, { pipelineMs }: Rules): string | undefined {
+  const ms = blockMsOf(args.slice(innermostAt(args)));
+  if (ms === undefined || (pipelineMs !== undefined && ms < pipelineMs)) return undefined;
+  const advice = pipelineMs === undefined ? 'its non-blocking form' : `a timeout below ${pipelineMs} ms`;
+  return `ERR ${nameOf(args)} would block: use ${advice}, or redis-cli`;
+}
+
+/** Undefined if it does not block, or is answered with an error. */
+function blockMsOf(args: Args): number | undefined {
+  const rule = commandOf(args[0] ?? EMPTY)?.blocks;
+  const ms = rule === undefined || checkCommand(args) instanceof Failure ? undefined : rule.timeout(args);
+  if (typeof ms !== 'number') return undefined;
+  return ms === 0 ? Infinity : ms;
 }
 
 /** Longer than the name of any command. */
@@ -53,18 +100,16 @@ const NAME_BYTES_MAX = 32;
 
 const lowerCase = (word: Buffer): string => word.toString('latin1', 0, NAME_BYTES_MAX).toLowerCase();
 
-export function wouldBlock(command: readonly Buffer[]): boolean {
-  const args = command.slice(innermostAt(command));
-  const [name = EMPTY] = args;
-  if (!lowerCase(name).startsWith('xread')) return commandOf(name)?.blocks !== undefined;
-  const words = args.map(lowerCase);
-  // The names of a group and its consumer are no options.
-  for (let at = 1; at < words.length && words[at] !== 'streams'; at += words[at] === 'group' ? 3 : 1)
-    if (words[at] === 'block') return true;
-  return false;
+function isAmong(names: readonly string[], [first = EMPTY, second = EMPTY]: Args): boolean {
+  return names.includes(lowerCase(first)) || names.includes(`${lowerCase(first)}|${lowerCase(second)}`);
 }
 
-function isReadOnly(args: readonly Buffer[]): boolean {
+function nameOf(args: Args): string {
+  const words = args.slice(0, isAmong(['client', 'piazza'], args) ? 2 : 1);
+  return words.map(lowerCase).join(' ').toUpperCase();
+}
+
+function isReadOnly(args: Args): boolean {
   const command = commandOf(args[0] ?? EMPTY);
   return (
     command !== undefined && (command.kind === 'read' || specIn(command, args).flags.includes('readonly'))

@@ -7,8 +7,8 @@ import type { IncomingMessage } from 'node:http';
 
 import { type Address, formatAddress } from '../../../common/address.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
+import type { ClusterSecret } from '../../../common/io/cluster-secret.ts';
 import {
-  type Answer,
   type Command,
   COMMANDS_MAX,
   type ConsoleRequest,
@@ -19,17 +19,23 @@ import { decoderOf } from '../../../common/message/json.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
 import { integer, list, optional, record, REFUSED, type Shape, text } from '../../../common/wire/shape.ts';
 import { splitInline } from '../../../redis/protocol/inline.ts';
-import { BODY_BYTES_MAX, bodyOf, type CommandOptions } from './commands.ts';
-import { refusalOf } from './console-rules.ts';
+import { READ_ONLY, refusalOf, type Rules } from './console-rules.ts';
 import { cutReplies } from './cut-replies.ts';
 import { exchange, REPLY_BYTES_MAX, TOO_LONG } from './exchange.ts';
+import { BODY_BYTES_MAX, bodyOf } from './request-body.ts';
 import { JSON_TYPE, type Route, send, sendText } from './server.ts';
 
 const DIGESTS_MAX = 1_000;
 
 export interface Dialled extends Address, Pick<ConsoleServer, 'slave'> {}
 
-export interface ConsoleOptions extends CommandOptions {
+export interface ConsoleOptions {
+  /** The gateway. */
+  readonly at: () => Address;
+  /** With it, connections to the gateway are encrypted. */
+  readonly secret: ClusterSecret | undefined;
+  /** Whether commands may change anything. */
+  readonly mayWrite: () => boolean;
   /** All servers that clients connect to. */
   readonly servers: () => readonly Dialled[];
 }
@@ -50,35 +56,43 @@ export const consoleRoute =
     const asked = decodeRequest(body);
     if (asked === undefined)
       return sendText(response, 400, 'send { commands, database?, server?, cutAt?, whole? }');
-    const outcome = await run(asked, request, options);
-    const answers = typeof outcome === 'string' ? asked.commands.map(() => ({ error: outcome })) : outcome;
+    const { commands, database, server } = asked;
+    const outcome = await run({ commands, database, server }, request, options);
+    const answers =
+      'error' in outcome ? commands.map(() => ({ error: outcome.error })) : cutReplies(outcome, asked);
     send(response, 200, JSON_TYPE, JSON.stringify(answers));
   };
 
-/** A string is the error of every command. */
-async function run(
-  asked: ConsoleRequest,
+type Batch = Pick<ConsoleRequest, 'commands' | 'database' | 'server'> & Pick<Rules, 'pipelineMs'>;
+
+/** Why there are no replies, as an error of Redis and as a status of HTTP. */
+interface Unanswered {
+  readonly error: string;
+  readonly status: 400 | 403 | 502;
+}
+
+/** Resolves with a reply for each command, as bytes. */
+export async function run(
+  { commands: given, server, database, pipelineMs }: Batch,
   request: IncomingMessage,
   { at: gateway, servers, secret, mayWrite }: ConsoleOptions,
-): Promise<readonly Answer[] | string> {
-  const { server, database } = asked;
+): Promise<readonly Buffer[] | Unanswered> {
   const at = server === undefined ? gateway() : servers().find((one) => formatAddress(one) === server);
-  if (at === undefined) return 'ERR this is no running server of the cluster';
-  const commands: (readonly Buffer[])[] = [];
-  for (const command of asked.commands) {
-    const args = argsOf(command);
-    if (typeof args === 'string') return args;
-    const refusal = refusalOf(args, mayWrite());
-    if (refusal !== undefined) return refusal;
-    commands.push(args);
-  }
+  if (at === undefined) return { status: 400, error: 'ERR this is no running server of the cluster' };
+  const parsed = given.map(argsOf);
+  const commands = parsed.filter((args) => typeof args !== 'string');
+  const error =
+    parsed.find((args) => typeof args === 'string') ??
+    refusalOf(commands, { mayWrite: mayWrite(), pipelineMs });
+  if (error !== undefined) return { status: error === READ_ONLY ? 403 : 400, error };
   const replies = await exchange(request, { at, secret, commands, database });
-  if (replies === TOO_LONG)
-    return `LIMIT the command has run, but its reply exceeds ${bytesText(REPLY_BYTES_MAX)} and is not shown`;
-  if (typeof replies === 'string')
-    return `ERR ${server ?? 'the gateway'} did not answer (${replies}); a write may have been done or not`;
-  return cutReplies(replies, asked);
+  return typeof replies === 'string' ? { status: 502, error: errorAfter(replies, server) } : replies;
 }
+
+const errorAfter = (why: string, server = 'the gateway'): string =>
+  why === TOO_LONG
+    ? `LIMIT the command has run, but its reply exceeds ${bytesText(REPLY_BYTES_MAX)} and is not shown`
+    : `ERR ${server} did not answer (${why}); a write may have been done or not`;
 
 /** A string is an error. */
 function argsOf(command: Command | string): readonly Buffer[] | string {

@@ -14,7 +14,7 @@ import { SIGN } from '../../../redis/protocol/sign.ts';
 import { encodeCommand } from '../../../redis/protocol/writer.ts';
 import { loginOf } from './visitors.ts';
 
-const ANSWER_MS_MAX = 10_000;
+export const ANSWER_MS_MAX = 10_000;
 
 /** Enough for the largest element: a field and its value. */
 export const REPLY_BYTES_MAX = 40 * 1024 * 1024;

@@ -153,14 +153,15 @@ const notAllowed =
 export const TEXT = 'text/plain; charset=utf-8';
 export const JSON_TYPE = 'application/json; charset=utf-8';
 
+export const headersOf = (type: string): Readonly<Record<string, string>> => ({
+  'content-type': type,
+  'cache-control': 'no-store',
+  'x-content-type-options': 'nosniff',
+});
+
 /** Sends a whole answer, and nothing of it if the request was HEAD. */
 export function send(response: ServerResponse, status: number, type: string, body: string | Buffer): void {
-  response.writeHead(status, {
-    'content-type': type,
-    'content-length': Buffer.byteLength(body),
-    'cache-control': 'no-store',
-    'x-content-type-options': 'nosniff',
-  });
+  response.writeHead(status, { 'content-length': Buffer.byteLength(body), ...headersOf(type) });
   response.end(body);
 }
 

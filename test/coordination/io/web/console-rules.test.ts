@@ -2,12 +2,13 @@ import { expect } from 'chai';
 
 import { refusalOf } from '../../../../src/coordination/io/web/console-rules.ts';
 import { commands } from '../../../../src/redis/commands/registry.ts';
+import { argsOf } from '../../../redis/types/model.ts';
 
 const refusal = (line: string, mayWrite = true): string | undefined =>
-  refusalOf(
-    line.split(' ').map((word) => Buffer.from(word)),
-    mayWrite,
-  );
+  refusalOf([argsOf(line)], { mayWrite });
+
+const ofPipeline = (...lines: readonly string[]): string | undefined =>
+  refusalOf(lines.map(argsOf), { mayWrite: true, pipelineMs: 10_000 });
 
 describe('the commands of the dashboard', () => {
   it('do not block, subscribe or change their connection', () => {
@@ -41,5 +42,37 @@ describe('the commands of the dashboard', () => {
       'nosuch',
     ];
     for (const line of [...writes, ...others]) expect(refusal(line, false), line).to.be.a('string');
+  });
+});
+
+describe('the commands of a pipeline', () => {
+  it('block for less than the request may take', () => {
+    for (const line of [
+      'BLPOP k 0.1',
+      'piazza in 1 blpop k 9.9',
+      'xread block 5 streams a $',
+      'blpop k x',
+      'blpop',
+    ])
+      expect(ofPipeline(line), line).to.equal(undefined);
+    for (const line of ['BLPOP k 0', 'piazza in 1 blpop k 10', 'xread block 0 streams a $'])
+      expect(ofPipeline(line), line).to.match(/would block: use a timeout below 10000 ms/);
+  });
+
+  it('prepare the connection for each other', () => {
+    expect(ofPipeline('hello 3', 'select 1', 'watch a', 'multi', 'blpop a 0', 'exec')).to.equal(undefined);
+    expect(ofPipeline('multi', 'exec', 'blpop a 0')).to.match(/would block/);
+  });
+
+  it('do not log in, and have one reply each', () => {
+    for (const line of [
+      'auth a',
+      'hello 3 AUTH a b',
+      'reset',
+      'monitor',
+      'subscribe a b',
+      'client reply off',
+    ])
+      expect(ofPipeline('ping', line), line).to.match(/^ERR /);
   });
 });
