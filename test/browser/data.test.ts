@@ -94,6 +94,19 @@ describe('the data browser', function () {
         expect(await data.cells()).to.have.deep.members(Object.entries(all));
       });
 
+      it('shows when a field expires, and keeps that through an edit and a new name', async () => {
+        const time = Date.UTC(2100, 5, 15);
+        await redis.hset('hash', 'token', 'a');
+        await redis.call('HPEXPIREAT', 'hash', time, 'FIELDS', 1, 'token');
+        await data.open('list');
+        await data.open('hash');
+        await data.see(/^2100-06-1[45] /);
+        await data.change('token', { Value: 'edited' });
+        await data.change('edited', { Field: 'renamed' });
+        expect(await redis.call('HPEXPIRETIME', 'hash', 'FIELDS', 2, 'token', 'renamed')).to.eql([-2, time]);
+        await redis.hdel('hash', 'renamed');
+      });
+
       it('shows and changes a list', async () => {
         await data.open('list');
         await data.change('<img', { Element: `${HOSTILE}!` });

@@ -9,7 +9,7 @@ import { isCut, type Text } from '../answers.ts';
 
 export interface Check {
   readonly command: Command;
-  /** Its reply. Undefined: nil. */
+  /** Its reply, or the number in a list of one. Undefined: nil. */
   readonly is: Text | undefined;
   /** What the user is told otherwise. */
   readonly otherwise: string;
@@ -37,6 +37,7 @@ while ARGV[at] do
   local reply = redis.call(unpack(ARGV, at + 2, at + 1 + count))
   if expected ~= '' then
     local found = '-'
+    if type(reply) == 'table' then reply = string.format('%.0f', reply[1]) end
     if reply then found = expected:sub(1, 1) == '#' and '#' .. redis.sha1hex(reply) or '=' .. reply end
     if found ~= expected then return step end
   end

@@ -5,10 +5,15 @@ import type { Edit } from './edit.ts';
 
 export const PAGE_ROWS = 50;
 
+/** As HPEXPIRETIME says it. */
+export const NO_EXPIRY = -1;
+
 export interface Row {
   /** An index, a rank or the id of an entry. */
   readonly id?: string;
   readonly cells: readonly Text[];
+  /** In milliseconds since 1970, or `NO_EXPIRY`. Left out if that is not known, or its type has no such times. */
+  readonly expiresAt?: number | undefined;
 }
 
 export interface Page<Found = Row> {
@@ -46,6 +51,8 @@ export interface Kind {
   /** What can be typed to find elements. */
   readonly searchHint: string;
   reader(key: string, search: string, size: number): Reader;
+  /** Asks when the elements with these names expire. Left out if they cannot. */
+  expiries?(key: string, names: readonly string[]): Command;
   /** `place`: one of `places`. */
   add(key: string, cells: readonly string[], place: string | undefined): Edit;
   /** Where a new element can go, if there is a choice. */

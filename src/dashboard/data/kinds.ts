@@ -3,7 +3,7 @@ import type { Command } from '../../common/message/console.ts';
 import { inGroupsOf, isCut, listOf, scalarOf, startOf, type Text, textsOf, wordOf } from '../answers.ts';
 import { compareKeys, isPattern } from '../keys.ts';
 import { type Check, type Edit, markOf, unchanged } from './edit.ts';
-import type { Chosen, Kind, Reader, Row } from './kind.ts';
+import { type Chosen, type Kind, NO_EXPIRY, type Reader, type Row } from './kind.ts';
 import { stream } from './stream.ts';
 
 export const SCORE = 'Score';
@@ -14,6 +14,14 @@ export function cellOf(column: string | undefined, cell: Text): Text {
   return Number.isNaN(score) ? cell : `${score}`;
 }
 
+const expiries = (key: string, fields: readonly string[]): Command => [
+  'HPEXPIRETIME',
+  key,
+  'FIELDS',
+  `${fields.length}`,
+  ...fields,
+];
+
 const hash: Kind = {
   units: ['field', 'fields'],
   count: 'HLEN',
@@ -23,16 +31,23 @@ const hash: Kind = {
     isName(search)
       ? lookup(['HGET', key, search], (value) => [search, value])
       : scan(['HSCAN', key], search, 2),
+  expiries,
   add: (key, [field = '', value = '']) => ({
     checks: [absent(['HEXISTS', key, field], 'field')],
     writes: [['HSET', key, field, value]],
   }),
   change(key, chosen, cells) {
     const [field = '', value = ''] = cells;
-    const removal = this.remove(key, chosen);
-    if (field === nameOf(chosen.row))
-      return { checks: removal.checks, writes: [['HSET', key, field, value]] };
-    return renaming(this.add(key, cells, undefined), removal);
+    const [name, { expiresAt }] = [nameOf(chosen.row), chosen.row];
+    const [adding, removal] = [this.add(key, cells, undefined), this.remove(key, chosen)];
+    const isTimed = expiresAt !== undefined && expiresAt !== NO_EXPIRY;
+    // HSET would make the field live for ever.
+    const expiry = field === name ? ['KEEPTTL'] : ['PXAT', `${expiresAt}`];
+    const writes = isTimed ? [['HSETEX', key, ...expiry, 'FIELDS', '1', field, value]] : adding.writes;
+    if (isTimed && field === name) return { checks: removal.checks, writes };
+    const sameTime = expiresAt === undefined ? [] : [unchanged(expiries(key, [name]), `${expiresAt}`)];
+    const checks = [...removal.checks, ...sameTime];
+    return field === name ? { checks, writes } : renaming({ ...adding, writes }, { ...removal, checks });
   },
   remove: (key, { row }) => ({
     checks: [unchanged(['HGET', key, nameOf(row)], row.cells[1])],

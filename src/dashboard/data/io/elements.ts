@@ -1,10 +1,10 @@
 /** Reads pages of a collection, and carries out edits. */
 import type { Command } from '../../../common/message/console.ts';
 import { addAll } from '../../../common/util/add-to.ts';
-import { errorIn, isCut, leavesOf, scalarOf, type Text } from '../../answers.ts';
+import { errorIn, isCut, leavesOf, listOf, scalarOf, type Text } from '../../answers.ts';
 import { run, runOne } from '../../io/commands.ts';
 import { CHANGED, type Edit, markOf, scriptOf } from '../edit.ts';
-import { type Page, PAGE_ROWS, type Reader, type Row } from '../kind.ts';
+import { type Kind, NO_EXPIRY, type Page, PAGE_ROWS, type Reader, type Row } from '../kind.ts';
 import { askFitting, type Located, PER_SCAN } from './keyspace.ts';
 
 /** More than a line of a table shows. */
@@ -55,6 +55,24 @@ export async function wholeRow(database: number, row: ReadRow): Promise<Row> {
   return { ...row, cells: row.cells.map(wholeOf) };
 }
 
+/** The same rows with the times at which they expire, as far as their names are whole and the user may ask for that. */
+export async function withExpiries<One extends Row>(
+  { database, key }: Located,
+  kind: Kind,
+  rows: readonly One[],
+): Promise<readonly One[]> {
+  const names = rows.map(({ cells }) => cells[0]).filter((name) => typeof name === 'string');
+  if (kind.expiries === undefined || names.length === 0) return rows;
+  const [answer] = await run([kind.expiries(key, names)], { database });
+  const error = errorIn(answer);
+  if (error !== undefined && !error.startsWith('NOPERM ')) throw new Error(error);
+  const times = new Map<Text | undefined, unknown>(listOf(answer).map((time, at) => [names[at], time]));
+  return rows.map((row) => {
+    const time = times.get(row.cells[0]);
+    return typeof time === 'number' && time >= NO_EXPIRY ? { ...row, expiresAt: time } : row;
+  });
+}
+
 /** Rejects with what to tell the user if nothing was written. */
 export async function apply({ database, key }: Located, edit: Edit): Promise<void> {
   if (edit.checks.length === 0 && edit.writes.length === 1) return applyInSteps(database, edit);
@@ -71,6 +89,7 @@ const NO_SCRIPTS = /^NOPERM .*'eval'/;
 /** For a user who may not run scripts. A write of somebody else can then come between a check and our write. */
 async function applyInSteps(database: number, { checks, writes }: Edit): Promise<void> {
   for (const { command, is, otherwise } of checks)
-    if (markOf(scalarOf(await runOne(command, { database }))) !== markOf(is)) throw new Error(otherwise);
+    if (markOf(scalarOf(leavesOf(await runOne(command, { database }))[0])) !== markOf(is))
+      throw new Error(otherwise);
   for (const command of writes) await runOne(command, { database });
 }

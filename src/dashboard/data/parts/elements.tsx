@@ -8,7 +8,7 @@ import { bytesOf } from '../../keys.ts';
 import { Form, Refusal } from '../../parts/widgets.tsx';
 import { grouped } from '../../words.ts';
 import { markOf } from '../edit.ts';
-import { readPage, type ReadRow, wholeRow } from '../io/elements.ts';
+import { readPage, type ReadRow, wholeRow, withExpiries } from '../io/elements.ts';
 import type { Facts, Located } from '../io/keyspace.ts';
 import { type Chosen, type Kind, type Page, PAGE_ROWS, type Reader } from '../kind.ts';
 import { cellOf } from '../kinds.ts';
@@ -45,12 +45,14 @@ export function Elements({ located, kind, facts, onChanged }: ElementsProps) {
   } = useAsked(async (): Promise<Shown> => {
     const reader = kind.reader(key, bytesOf(place.search), facts.size);
     const from = place.trail.at(-1) ?? reader.first;
-    return { ...(await readPage(database, reader, from)), manner: reader.manner, from, place };
+    const { rows, next } = await readPage(database, reader, from);
+    return { rows: await withExpiries(located, kind, rows), next, manner: reader.manner, from, place };
   }, [place, facts]);
   const onOpen = (row: ReadRow, rows: readonly ReadRow[]): void =>
-    opening.start(async () =>
-      open({ chosen: { row: await wholeRow(database, row), rows, size: facts.size } }),
-    );
+    opening.start(async () => {
+      const [whole = row] = await withExpiries(located, kind, [await wholeRow(database, row)]);
+      open({ chosen: { row: whole, rows, size: facts.size } });
+    });
   return (
     <>
       <Form class="tools" onSubmit={() => go({ search: typed, trail: [] })}>
@@ -100,6 +102,7 @@ interface TableProps {
 
 function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
   const hasIds = rows[0]?.id !== undefined;
+  const hasTimes = rows.some((row) => expiryText(row) !== '');
   return (
     <table aria-label="Elements">
       <thead>
@@ -110,6 +113,7 @@ function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
               {name}
             </th>
           ))}
+          {hasTimes ? <th class="score">Expires</th> : undefined}
           <th class="action" />
         </tr>
       </thead>
@@ -126,6 +130,7 @@ function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
                 </td>
               ))
             )}
+            {hasTimes ? <td class="soft">{expiryText(row)}</td> : undefined}
             <td>
               <button class="soft">Open</button>
             </td>
@@ -135,6 +140,10 @@ function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
     </table>
   );
 }
+
+/** Swedish dates are those of ISO 8601. */
+const expiryText = ({ expiresAt = 0 }: ReadRow): string =>
+  expiresAt > 0 ? new Date(expiresAt).toLocaleString('sv') : '';
 
 const Cell = ({ text }: { readonly text: Text }) => (
   <>
