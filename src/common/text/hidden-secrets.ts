@@ -5,7 +5,9 @@ const HIDDEN = '***';
 const SECRET_OPTION = '(?:-a|--[a-z-]*(?:pass|password|auth))';
 const ALONE = new RegExp(`^${SECRET_OPTION}$`, 'i');
 const WITH_VALUE = new RegExp(`^(${SECRET_OPTION}[= ]).*$`, 'is');
-const IN_URL = /^([^:]{0,64}:\/\/[^:/@]*:).*@/s;
+
+/** From the login of the first URL to that of the last. A login without a colon is a password. */
+const IN_URL = /^((?:(?!:\/\/).){0,1024}:\/\/(?:[^:/@]*:)?).*@/s;
 
 /** A rule of `--user` that adds or removes a password. */
 const RULE = /(^|\s)([<>])\S+/g;

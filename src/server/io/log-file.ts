@@ -15,12 +15,15 @@ export interface LogSettings {
   readonly logFile: string | undefined;
 }
 
+/** Lines name users and clients, and scripts write what they like. A file that is there keeps its mode. */
+const append = (file: string, text: string): void => appendFileSync(file, text, { mode: 0o640 });
+
 export function logOf({ logFormat: format, logLevel: level, logFile }: LogSettings): Log {
   if (logFile === undefined) return createLog({ format, level });
   const write = (line: string): void => {
     try {
       // Nobody else adds the day, as the journal of systemd would.
-      appendFileSync(logFile, format === 'text' ? `${new Date().toISOString().slice(0, 10)} ${line}` : line);
+      append(logFile, format === 'text' ? `${new Date().toISOString().slice(0, 10)} ${line}` : line);
     } catch {
       writeToStandardError(line);
     }
@@ -42,7 +45,7 @@ export function logFileComplaint({ logFile }: LogSettings): string | undefined {
   if (logFile === undefined) return undefined;
   try {
     mkdirSync(dirname(logFile), { recursive: true });
-    appendFileSync(logFile, '');
+    append(logFile, '');
     return undefined;
   } catch (error) {
     return `cannot open the logfile (${messageOf(error)}): name another, or log to standard error with --logfile ""`;

@@ -17,4 +17,11 @@ const SHOWN: readonly (readonly [given: string, shown: string])[] = [
 describe('a command line in the process list', () => {
   for (const [given, shown] of SHOWN)
     it(`has no password: ${given}`, () => expect(withoutSecrets(given.split('|')).join('|')).to.equal(shown));
+
+  it('has no password of a URL without a user, or later in a list', () => {
+    expect(withoutSecrets(['redis://pw@a', '--connect=a:1,redis://:pw@b'])).to.deep.equal([
+      'redis://***@a',
+      '--connect=a:1,redis://:***@b',
+    ]);
+  });
 });
