@@ -10,6 +10,9 @@ const HOUR_MS = 3_600_000;
 /** So many deaths of one slave in an hour are no restart and no accident. */
 const FLAPPING_DEATHS = 3;
 
+/** With fewer, the loss of one leaves no majority. */
+const MACHINES_MIN = 3;
+
 /** The events that say whether a slave is in the cluster. */
 const MEMBERSHIP = ['registered', 'returned', 'refused', 'declared-dead', 'forgotten', 'drained'];
 
@@ -129,13 +132,23 @@ function replicas({ state, lost = [], healing, replicas: wanted, slaves }: Statu
   );
 }
 
-function safety({ safety: said, machines = [] }: Status): readonly Finding[] {
+function safety(status: Status): readonly Finding[] {
+  const { safety: said, machines = [] } = status;
   if (said === undefined || said.isSafe) return [];
   const text = `not safe to lose a machine: ${said.why ?? ''}`;
   // Whoever runs one machine has chosen that.
   const level = machines.length > 1 ? 'warning' : 'note';
-  const advice = 'to survive that, run three machines that all have the data: piazza-server --servers A,B,C';
-  return [{ level, check: 'replicas', text, advice }];
+  return [{ level, check: 'replicas', text, advice: safetyAdvice(status) }];
+}
+
+function safetyAdvice(status: Status): string {
+  const { machines = [], replicas: wanted } = status;
+  if (machines.length < MACHINES_MIN)
+    return 'to survive that, run three machines that all have the data: piazza-server --servers A,B,C';
+  const ailing = processReportsOf(status).filter(({ slave }) => (slave?.sick ?? slave?.damage) !== undefined);
+  if (ailing.length > 0) return `mend or replace ${listed(ailing.map(nameOf))}, and stop no other meanwhile`;
+  if (wanted === 1) return 'to survive that, keep each key on several machines: see --replicas';
+  return 'stop no machine until /safez answers ok. If that does not come, mend or add what is named here';
 }
 
 function flapping({ events, now, status }: Observations): readonly Finding[] {

@@ -6,6 +6,7 @@ import { availabilityFindings } from './availability.ts';
 import { errorFindings } from './client-errors.ts';
 import { damageFindings } from './damage.ts';
 import { type Finding, levels } from './finding.ts';
+import { guardFindings } from './guards.ts';
 import { maintenanceFindings } from './maintenance.ts';
 import { networkFindings } from './network.ts';
 import type { Observations } from './observations.ts';
@@ -25,6 +26,7 @@ export const diagnose = (seen: Observations): readonly Finding[] =>
     availabilityFindings,
     zoneFindings,
     networkFindings,
+    guardFindings,
     resourceFindings,
     maintenanceFindings,
     usersFindings,

@@ -13,6 +13,8 @@ export type Check =
   | 'ports'
   | 'udp'
   | 'network'
+  | 'password'
+  | 'certificates'
   | 'versions'
   | 'clocks'
   | 'disk'

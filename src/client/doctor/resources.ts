@@ -110,7 +110,7 @@ const clockFinding = (text: string): Finding => ({
 function unreported(living: readonly ProcessReport[]): readonly Finding[] {
   const names = living.filter(({ usage }) => usage === undefined).map(nameOf);
   if (names.length === 0) return [];
-  const text = `disk, clock and errors were not checked at ${listed(names)}`;
+  const text = `disk, clock, errors, password and certificate were not checked at ${listed(names)}`;
   const advice = 'servers of an earlier version do not report them, and others not in their first seconds';
   return [{ level: 'note', check: 'reports', text, advice }];
 }

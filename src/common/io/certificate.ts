@@ -59,6 +59,9 @@ export function followCertificate(
       });
 }
 
+/** In milliseconds since 1970. */
+export const expiryOf = ({ cert }: Certificate): number => Date.parse(new X509Certificate(cert).validTo);
+
 /** Returns until when it is valid, as OpenSSL writes it. */
 function read({ cert, key, ca }: CertificateFiles, use: (certificate: Certificate) => void): string {
   try {

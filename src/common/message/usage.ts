@@ -1,7 +1,7 @@
 /** What a process reports of itself every few seconds, for operators. No decision of the cluster depends on it. */
 import { type Histogram, histogram } from '../histogram.ts';
 import type { Space } from '../store/space.ts';
-import { integer, list, number, optional, record, text } from '../wire/shape.ts';
+import { flag, integer, list, number, optional, record, text } from '../wire/shape.ts';
 
 export const USAGE_EVERY_MS = 2_000;
 
@@ -18,6 +18,18 @@ export interface NamedCount {
   readonly count: number;
 }
 
+/** What keeps strangers from its ports for clients. */
+export interface Guards {
+  /** Whether one of them listens beyond loopback. */
+  readonly isExposed: boolean;
+  /** Whether a client needs a password, or a certificate of its own. */
+  readonly needsLogin: boolean;
+  /** `--protected-mode`. */
+  readonly isProtected: boolean;
+  /** When the certificate that it shows expires, in milliseconds since 1970. Left out if it has none. */
+  readonly certificateExpiresAt?: number | undefined;
+}
+
 /** Counts are since the start of the process. CONFIG RESETSTAT resets those of errors and unknown commands. */
 export interface Usage {
   /** Resident. */
@@ -32,6 +44,8 @@ export interface Usage {
   readonly errors: readonly NamedCount[];
   /** By name, in lower case. They count as `ERR`, too. */
   readonly unknownCommands: readonly NamedCount[];
+  /** Left out by servers of earlier versions. */
+  readonly guards?: Guards | undefined;
   /** The file system of its directory. Left out if it has none, or cannot read it. */
   readonly disk?: Space | undefined;
   /** What its keys take in the store, copies included. Left out without a disk. This and what follows is only a slave's. */
@@ -59,6 +73,13 @@ const count = integer(0, Number.MAX_SAFE_INTEGER);
 const bytes = number(0, Number.MAX_VALUE);
 const namedCounts = list(record<NamedCount>({ name: text(NAME_LENGTH_MAX), count }), NAMES_MAX);
 
+const guards = record<Guards>({
+  isExposed: flag,
+  needsLogin: flag,
+  isProtected: flag,
+  certificateExpiresAt: optional(number(-Number.MAX_VALUE, Number.MAX_VALUE)),
+});
+
 export const usage = record<Usage>({
   memoryBytes: bytes,
   memoryLimitBytes: bytes,
@@ -66,6 +87,7 @@ export const usage = record<Usage>({
   commands: count,
   errors: namedCounts,
   unknownCommands: namedCounts,
+  guards: optional(guards),
   disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes })),
   dataBytes: optional(bytes),
   usedBytes: optional(bytes),

@@ -7,6 +7,8 @@
  * Each part begins with a whole picture, so the oldest one can be dropped when it is too old or all are too large. The
  * messages are kept as JSON, as they are sent.
  */
+import type { Moment } from '../../common/message/picture.ts';
+
 const MINUTE_MS = 60_000;
 const KEPT_MS = 15 * MINUTE_MS;
 
@@ -14,9 +16,23 @@ const KEPT_MS = 15 * MINUTE_MS;
 export const RECORDING_BYTES_MAX = 4 * 1024 * 1024;
 const PART_BYTES_MAX = RECORDING_BYTES_MAX / 8;
 
+/** A message as JSON, for those who may read events and for the others. */
+export interface Message {
+  readonly whole: string;
+  readonly withoutEvents: string;
+}
+
+export type Edition = keyof Message;
+
+export function messageOf(moment: Moment): Message {
+  const whole = JSON.stringify(moment);
+  const hasEvents = moment.events !== undefined && moment.events.length > 0;
+  return { whole, withoutEvents: hasEvents ? JSON.stringify({ ...moment, events: [] }) : whole };
+}
+
 interface Part {
   readonly since: number;
-  readonly messages: string[];
+  readonly messages: Message[];
   bytes: number;
 }
 
@@ -31,24 +47,24 @@ export class Recording {
   }
 
   /** Begins the next part. */
-  begin(picture: string, at: number): void {
+  begin(picture: Message, at: number): void {
     this.#parts.push({ since: at, messages: [], bytes: 0 });
     this.add(picture);
     while (this.#isTooLong(at)) this.#bytes -= this.#parts.shift()?.bytes ?? 0;
   }
 
   /** Adds a change to the present part. */
-  add(message: string): void {
+  add(message: Message): void {
     const present = this.#parts.at(-1);
     if (present === undefined) return;
     present.messages.push(message);
-    present.bytes += message.length;
-    this.#bytes += message.length;
+    present.bytes += message.whole.length;
+    this.#bytes += message.whole.length;
   }
 
   /** All messages, oldest first, as a JSON list. */
-  text(): string {
-    return `[${this.#parts.flatMap(({ messages }) => messages).join(',\n')}]`;
+  text(edition: Edition): string {
+    return `[${this.#parts.flatMap(({ messages }) => messages.map((one) => one[edition])).join(',\n')}]`;
   }
 
   /** The present part is always kept. */

@@ -56,7 +56,7 @@ export class Accounts {
   readonly log = new AccessLog();
   readonly passwords: Passwords;
   readonly brake: LoginBrake;
-  readonly #isProtected: boolean;
+  readonly isProtected: boolean;
   readonly #onRefused: (who: string) => void;
   #users = openUsers;
   #isKnown = false;
@@ -72,7 +72,7 @@ export class Accounts {
   constructor({ passwords, isProtected, onRefused = () => undefined }: AccountsOptions) {
     this.passwords = passwords;
     this.brake = new LoginBrake(passwords.hash, passwords.random(32));
-    this.#isProtected = isProtected;
+    this.isProtected = isProtected;
     this.#onRefused = onRefused;
   }
 
@@ -125,7 +125,7 @@ export class Accounts {
 
   /** Protected mode: from another machine, only a password lets a client in. */
   #isKeptOut({ remoteAddress, localAddress }: Omit<Guest, 'user'>): boolean {
-    const isProtected = this.#isProtected && this.#isKnown && this.isOpen;
+    const isProtected = this.isProtected && this.#isKnown && this.isOpen;
     return isProtected && !isLocal(hostIn(remoteAddress), hostIn(localAddress));
   }
 

@@ -9,6 +9,7 @@ import type { Reply } from '../../common/reply.ts';
 import type { ClusterFacts, Coordination, OwnFigures } from '../../gateway/io/port.ts';
 import { decodeReply } from '../../redis/protocol/scanner.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
+import type { AccessLog } from '../../redis/users/access-log.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
 import type { Call, FromThread, ThreadData, ToThread } from './thread-messages.ts';
 
@@ -23,6 +24,7 @@ export class CoordinationThread implements Coordination {
   onFacts = (): void => undefined;
   /** Of the slave, once it runs. */
   figures = (): OwnFigures | undefined => undefined;
+  accessLog: AccessLog | undefined;
   readonly #worker: Worker;
   /** A client waits for each, so there are no more than clients may have open. */
   readonly #calls = new Map<number, (text: string | undefined) => void>();
@@ -87,13 +89,16 @@ export class CoordinationThread implements Coordination {
     return new Promise((resolve) => this.#calls.set(message.number, resolve));
   }
 
-  #hear(message: FromThread & { readonly kind: 'facts' | 'measure' | 'answer' }): void {
+  #hear(message: FromThread & { readonly kind: 'facts' | 'measure' | 'refused' | 'answer' }): void {
     switch (message.kind) {
       case 'facts':
         this.facts = message.facts;
         return this.onFacts();
       case 'measure':
         return void this.#call({ kind: 'measured', figures: this.figures() });
+      case 'refused':
+        this.accessLog?.note(message.entry);
+        return void this.#call({ kind: 'noted' });
       case 'answer':
         this.#calls.get(message.number)?.(message.text);
         this.#calls.delete(message.number);

@@ -16,6 +16,7 @@ import {
 import { inTime } from '../../coordination/io/in-time.ts';
 import type { OwnFigures } from '../../gateway/io/port.ts';
 import { encodeReply } from '../../redis/protocol/writer.ts';
+import type { Refused } from '../../redis/users/access-log.ts';
 import { logOf } from './log-file.ts';
 import type { Call, FromThread, ThreadData, ToThread } from './thread-messages.ts';
 
@@ -48,6 +49,16 @@ function figuresBeside(): Promise<OwnFigures | undefined> {
   return inTime(measuring, MEASURE_MS_MAX);
 }
 
+/** While a long command keeps the main thread busy, more refusals do not wait for its ACL LOG. They are left out. */
+const UNNOTED_MAX = 1_000;
+let unnoted = 0;
+
+function note(entry: Refused): void {
+  if (unnoted >= UNNOTED_MAX) return;
+  unnoted += 1;
+  tell({ kind: 'refused', entry });
+}
+
 async function answerOf(server: CoordinationServer, call: Call): Promise<string | undefined> {
   const { front } = server;
   switch (call.kind) {
@@ -67,6 +78,9 @@ async function answerOf(server: CoordinationServer, call: Call): Promise<string 
     case 'measured':
       measuring = undefined;
       onMeasured(call.figures);
+      return undefined;
+    case 'noted':
+      unnoted -= 1;
       return undefined;
     case 'stop':
       await server.stop(call.why);
@@ -95,7 +109,9 @@ function serve(server: CoordinationServer): void {
 limitMemoryTo(memoryLimitBytes);
 const log = logOf(config);
 try {
-  serve(await startCoordinationServer(config, { log, ending, beside, figuresBeside }));
+  serve(
+    await startCoordinationServer(config, { log, ending, beside, figuresBeside, accessLogBeside: { note } }),
+  );
 } catch (error) {
   if (error instanceof Bug) throw error;
   fail(messageOf(error));

@@ -66,6 +66,7 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
     return ending.restart(`${home}/id named ${machine.id}, but the data is that of ${error.slave}`);
   });
   coordination.figures = () => slave.figures;
+  coordination.accessLog = slave.clients.accounts.log;
   const stopping = new AbortController();
   const { signal } = stopping;
   const started = { config: parts.slave, slave, coordination, home, files, signal, log };

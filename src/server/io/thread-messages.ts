@@ -5,6 +5,7 @@ import type { SlaveId } from '../../common/ids.ts';
 import type { ServerPorts } from '../../common/message/servers.ts';
 import type { ClusterFacts, OwnFigures } from '../../gateway/io/port.ts';
 import type { LibrariesChange } from '../../redis/scripting/libraries.ts';
+import type { Refused } from '../../redis/users/access-log.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
 import type { Additions } from '../config/setup.ts';
 
@@ -23,6 +24,8 @@ export type Call =
   | { readonly kind: 'is-dispensable' }
   /** What `measure` has asked for. */
   | { readonly kind: 'measured'; readonly figures: OwnFigures | undefined }
+  /** A `refused` is in the log. */
+  | { readonly kind: 'noted' }
   | { readonly kind: 'stop'; readonly why: string };
 
 export interface ToThread {
@@ -41,6 +44,8 @@ export type FromThread =
   | { readonly kind: 'facts'; readonly facts: ClusterFacts }
   /** Somebody scrapes the metrics. */
   | { readonly kind: 'measure' }
+  /** The HTTP port has refused a visitor: for ACL LOG. */
+  | { readonly kind: 'refused'; readonly entry: Refused }
   /** A reply in RESP, or why a change was refused. */
   | { readonly kind: 'answer'; readonly number: number; readonly text: string | undefined }
   /** It cannot start, or cannot go on. The line says what to do. */

@@ -20,6 +20,7 @@ import { idleClock } from '../../common/io/clock.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import type { Log } from '../../common/io/log.ts';
+import { guardsOf } from '../../redis/session/io/guards.ts';
 import { ProcessInfo } from '../../redis/session/io/process-info.ts';
 import { UncertainLog } from '../../common/io/uncertain-log.ts';
 import { traits } from '../../common/replication.ts';
@@ -29,9 +30,11 @@ import {
   type RespServerOptions,
   serveResp,
 } from '../../redis/protocol/io/server.ts';
+import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
 import { Sentinel } from '../../redis/sentinel/sentinel.ts';
 import { slaveTopologyOf } from '../../redis/sentinel/topology.ts';
 import type { UncertainCount } from '../../common/message/uncertain-count.ts';
+import type { Guards } from '../../common/message/usage.ts';
 import { type ClientUsage, clientUsageOf } from '../../redis/session/info/client-usage.ts';
 import { type InfoSection, infoSections } from '../../redis/session/info/info.ts';
 import { type ClusterSettings, isFounded, type View } from '../../common/view.ts';
@@ -58,7 +61,7 @@ export interface ClientServerOptions extends Pick<
   /** How many coordination servers with clients of their own there should be. */
   readonly gateways: number;
   readonly sockets: RespServerOptions['sockets'];
-  readonly encryption: RespServerOptions['encryption'];
+  readonly encryption: ClientTls | undefined;
   readonly secret: ClusterSecret | undefined;
   readonly log: Log;
   readonly sentinelNames: readonly string[];
@@ -284,6 +287,10 @@ export class ClientServer {
   get usage(): ClientUsage {
     const { desk } = this.commands;
     return this.#gateway === undefined ? clientUsageOf(desk) : clientUsageOf(this.#gateway.desk, desk);
+  }
+
+  get guards(): Guards {
+    return guardsOf(this.server.isExposed, this.#options.accounts, this.#options.encryption);
   }
 
   /** Undefined if it has no gateway. */

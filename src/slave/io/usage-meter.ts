@@ -37,6 +37,7 @@ export class UsageMeter {
     const { share } = runner.state;
     const usage = {
       ...clients.usage,
+      guards: clients.guards,
       expiredKeys,
       evictedKeys,
       ...(share && { usedBytes: share.usedBytes }),

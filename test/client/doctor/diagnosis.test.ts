@@ -1,7 +1,8 @@
 import { expect } from 'chai';
 
 import { diagnose } from '../../../src/client/doctor/diagnosis.ts';
-import { fsyncs, GIB, HOUR_MS, NOW, observationsOf, type Scene } from './scenes.ts';
+import type { Guards } from '../../../src/common/message/usage.ts';
+import { fsyncs, GIB, GUARDS, HOUR_MS, NOW, observationsOf, type Scene } from './scenes.ts';
 
 const linesOf = (scene: Scene): readonly string[] =>
   diagnose(observationsOf(scene)).map(
@@ -15,6 +16,8 @@ const disk = (totalGib: number, freeGib: number) => ({
   freeBytes: freeGib * GIB,
 });
 const errors = (name: string, count: number) => ({ usage: { errors: [{ name, count }] } });
+const guarded = (guards: Partial<Guards>) => ({ usage: { guards: { ...GUARDS, ...guards } } });
+const expiringIn = (days: number) => guarded({ certificateExpiresAt: NOW + days * 24 * HOUR_MS });
 const death = { kind: 'declared-dead', slave: 'b', why: 'its process has exited' };
 const everyPort = (protocol: string, port: number) =>
   Object.fromEntries(['a', 'b', 'c'].map((host) => [`${protocol} ${host}:${port}`, 'silent' as const]));
@@ -39,6 +42,9 @@ const harmless: Readonly<Record<string, Scene>> = {
     reaches: { ...everyPort('tcp', 16_379), ...everyPort('udp', 16_379) },
   },
   'redirections and scripts that are sent again': { a: errors('MOVED', 5_000), b: errors('NOSCRIPT', 5_000) },
+  'no password on loopback': { a: guarded({ isExposed: false, needsLogin: false, isProtected: false }) },
+  'a password without protected mode': { a: guarded({ isProtected: false }) },
+  'a certificate with a month left': { a: expiringIn(31) },
   'one slow fsync': { a: { usage: fsyncs(1, 900) } },
   'a few errors': { a: errors('WRONGTYPE', 99) },
   'deaths long ago': { events: [1, 2, 3].map(() => ({ ...death, at: NOW - 2 * HOUR_MS })) },
@@ -105,7 +111,29 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'machines of which none may be lost': [
     { status: unsafe('no majority') },
-    /^warning replicas: not safe.*no majority/,
+    /^warning replicas: not safe.*no majority → stop no machine/,
+  ],
+  'three machines of which one is sick': [
+    { b: { slave: { sick: 'disk-slow' } }, status: unsafe('slave b is sick') },
+    /^error fsync: /,
+    /^warning replicas: not safe.* → mend or replace machine b:6379, and stop no other/,
+  ],
+  'no password beyond loopback': [
+    { a: guarded({ needsLogin: false }), b: guarded({ needsLogin: false, isProtected: false }) },
+    /^warning password: .*whoever reaches machine b:6379 can .* → .*--password-file/,
+  ],
+  'no password in protected mode, as a note': [
+    { a: guarded({ needsLogin: false }) },
+    /^note password: .*machine a:6379 → .*--password-file/,
+  ],
+  'certificates that have expired, or will soon': [
+    { a: expiringIn(30), c: expiringIn(-1) },
+    /^error certificates: the certificate of machine c:6379 has expired → replace/,
+    /^warning certificates: .*machine a:6379 expires within 30 days → replace/,
+  ],
+  'an earlier version, which does not report its guards': [
+    { b: { usage: { guards: undefined } } },
+    /^note reports: password and certificate were not checked at machine b:6379/,
   ],
   'one machine, as a note': [
     { status: { machines: [], ...unsafe('one machine') } },

@@ -13,7 +13,10 @@ export const GIB = 1_024 ** 3;
 export const HOUR_MS = 3_600_000;
 export const NOW = 1_000 * HOUR_MS;
 
+export const GUARDS = { isExposed: true, needsLogin: true, isProtected: true };
+
 const USAGE: Usage = {
+  guards: GUARDS,
   memoryBytes: GIB / 8,
   memoryLimitBytes: GIB,
   clients: 3,

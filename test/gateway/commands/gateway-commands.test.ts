@@ -225,6 +225,12 @@ describe('commands at the gateway', () => {
     expect(client.heard()).to.deep.equal(['-ERR there is no file']);
   });
 
+  it('that change users are uncertain if the change is not confirmed', () => {
+    client.say('ACL SETUSER app on');
+    changes[0]?.[1]('the coordination server is stopping');
+    expect(client.heard()[0]).to.match(/^-UNCERTAIN unconfirmed /);
+  });
+
   it('that delete users are answered with how many there were', () => {
     gateway.desk.accounts.replace(usersFrom(['user a on', 'user b on']));
     client.say('ACL DELUSER a a b c');

@@ -6,15 +6,19 @@ import { request, type RequestOptions } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { connect as connectTls } from 'node:tls';
 
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { decodeStatus } from '../../../src/common/message/admin.ts';
+import type { Usage } from '../../../src/common/message/usage.ts';
 import { Authority } from '../../support/certificates.ts';
 import { type PiazzaServer, piazzaServers, removeAll } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
 
 const PASSWORD = 'open-sesame';
+const DAY_MS = 86_400_000;
 
 describe('a piazza-server with mutual TLS and a password', function () {
   this.timeout(30_000);
@@ -50,7 +54,7 @@ describe('a piazza-server with mutual TLS and a password', function () {
   before(async () => {
     dir = mkdtempSync(join(tmpdir(), 'piazza-guards-'));
     const authority = new Authority(dir);
-    const [ours, theirs] = [authority.sign('server'), authority.sign('client')];
+    const [ours, theirs] = [authority.sign('server', 10), authority.sign('client')];
     trust = { ca: readFileSync(authority.files.cert), servername: 'localhost' };
     own = { cert: readFileSync(theirs.cert), key: readFileSync(theirs.key) };
     [server] = piazzaServers(1, [
@@ -99,6 +103,32 @@ describe('a piazza-server with mutual TLS and a password', function () {
     await admin.acl('SETUSER', 'guest', 'on', `>${PASSWORD}`, '+piazza|status', '+@connection');
     expect(await post({ ...own, auth: `guest:${PASSWORD}` }, 'GET k')).to.include('NOPERM');
     expect((await admin.acl('LOG', 1)).flat()).to.include.members(['guest', 'get']);
+  });
+
+  it('has the wrong passwords and the denials of its HTTP port in ACL LOG', async () => {
+    await admin.acl('SETUSER', 'blind', 'on', `>${PASSWORD}`);
+    const isLogged = async (...words: readonly string[]): Promise<boolean> => {
+      const entry = (await admin.acl('LOG', 1)).flat();
+      return words.every((word) => entry.includes(word));
+    };
+    expect(await ask({ ...own, path: '/status', auth: 'blind:wrong' })).to.match(/^401 /);
+    await until('the password is logged', () => isLogged('auth', 'blind'));
+    expect(await ask({ ...own, path: '/status', auth: `blind:${PASSWORD}` })).to.match(/^403 /);
+    await until('the denial is logged', () => isLogged('piazza|status', 'blind'));
+  });
+
+  it('reports its guards, and no unknown command of a client that has not logged in', async () => {
+    const stranger = connectTls({ host: server.host, port: server.port, ...trust, ...own });
+    stranger.write('stranger\r\n');
+    await once(stranger, 'data').finally(() => stranger.destroy());
+    await admin.call('member').catch(String);
+    const usage = async (): Promise<Usage | undefined> =>
+      decodeStatus(String(await admin.call('PIAZZA', 'STATUS')))?.slaves[0]?.usage;
+    await until('it has reported', async () => JSON.stringify(await usage())?.includes('member'));
+    const { guards, unknownCommands } = (await usage()) ?? {};
+    expect(unknownCommands).to.deep.equal([{ name: 'member', count: 1 }]);
+    expect(guards).to.include({ isExposed: false, needsLogin: true, isProtected: true });
+    expect(guards?.certificateExpiresAt).to.be.closeTo(Date.now() + 10 * DAY_MS, DAY_MS);
   });
 
   it('serves no blocked client whose rights have been taken', async () => {

@@ -4,14 +4,14 @@
  *     coordinator's state ──ten looks a second──► recording
  *                                             └─► every page that is open (server-sent events)
  */
-import type { ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 
 import type { Latencies } from '../../../common/latencies.ts';
-import type { Moment, Traffic } from '../../../common/message/picture.ts';
+import type { Traffic } from '../../../common/message/picture.ts';
 import { PictureChanges, pictureOf } from '../../reporting/picture.ts';
-import { Recording } from '../../reporting/recording.ts';
+import { type Edition, type Message, messageOf, Recording } from '../../reporting/recording.ts';
 import { perSecond } from '../../reporting/reported-sum.ts';
 import { WriteLatency } from '../../reporting/write-latency.ts';
 import type { State } from '../../state.ts';
@@ -36,13 +36,14 @@ export interface Watched {
   readonly latencies: (() => Latencies) | undefined;
   /** Who leads and keeps the journal, in words. */
   journal(): string;
+  mayReadEvents(request: IncomingMessage): boolean;
 }
 
 export class Live {
   readonly #watched: Watched;
   readonly #recording = new Recording();
   readonly #writes = new WriteLatency();
-  readonly #streams = new Set<ServerResponse>();
+  readonly #streams = new Map<ServerResponse, Edition>();
   #timer: NodeJS.Timeout | undefined;
   #changes = new PictureChanges();
   #state: State | undefined;
@@ -65,26 +66,31 @@ export class Live {
 
   /** Ends all streams. Pages connect again, and must still be allowed to. */
   dismiss(): void {
-    for (const response of this.#streams) response.end();
+    for (const response of this.#streams.keys()) response.end();
   }
 
-  readonly stream: Route = (_, response) => {
+  readonly stream: Route = (request, response) => {
     if (this.#streams.size >= STREAMS_MAX) return sendText(response, 503, 'too many pages are open');
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
     response.on('close', () => this.#streams.delete(response));
     // What has changed until now is in the picture.
     this.#look();
-    this.#streams.add(response);
+    const edition = this.#editionFor(request);
+    this.#streams.set(response, edition);
     // The recording of a quiet cluster may have none.
     this.#traffic = '';
-    response.write(eventOf(this.#picture(Date.now())));
+    response.write(eventOf(this.#picture(Date.now())[edition]));
   };
 
-  readonly recording: Route = async (_, response) => {
-    const body = await compress(this.#recording.text(), { level: 1 });
+  readonly recording: Route = async (request, response) => {
+    const body = await compress(this.#recording.text(this.#editionFor(request)), { level: 1 });
     response.setHeader('content-encoding', 'gzip');
     send(response, 200, JSON_TYPE, body);
   };
+
+  #editionFor(request: IncomingMessage): Edition {
+    return this.#watched.mayReadEvents(request) ? 'whole' : 'withoutEvents';
+  }
 
   #look(): void {
     const state = this.#watched.state();
@@ -96,22 +102,22 @@ export class Live {
     const change = this.#changes.look(state, at);
     if (this.#recording.needsPicture(at)) this.#recording.begin(this.#picture(at), at);
     if (change === undefined && traffic === undefined) return;
-    const message = jsonOf({
+    const message = messageOf({
       kind: 'change',
       at,
       ...change,
       ...(traffic === undefined ? {} : { traffic }),
     });
     this.#recording.add(message);
-    if (this.#streams.size > 0) this.#broadcast(eventOf(message));
+    this.#broadcast(message);
   }
 
-  #picture(at: number): string {
+  #picture(at: number): Message {
     const state = this.#watched.state();
     const picture = pictureOf(state, at);
     const { databases } = state.view.settings;
     const settings = { ...picture.settings, databases, peerPort: this.#watched.peerPort };
-    return jsonOf({ kind: 'picture', ...picture, settings });
+    return messageOf({ kind: 'picture', ...picture, settings });
   }
 
   /** Undefined while there is none, and was none before. */
@@ -131,15 +137,13 @@ export class Live {
     return traffic;
   }
 
-  #broadcast(event: string): void {
-    for (const response of this.#streams) {
+  #broadcast(message: Message): void {
+    for (const [response, edition] of this.#streams) {
       if (response.writableLength > BEHIND_BYTES_MAX) response.destroy();
-      else response.write(event);
+      else response.write(eventOf(message[edition]));
     }
   }
 }
-
-const jsonOf = (moment: Moment): string => JSON.stringify(moment);
 
 const eventOf = (message: string): string => `data: ${message}\n\n`;
 

@@ -9,6 +9,7 @@ import { bindPort, type Bound } from '../../../common/io/ports.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import type { Gateway, OwnFigures } from '../../../gateway/io/port.ts';
 import type { ClientTls } from '../../../redis/protocol/io/client-tls.ts';
+import type { AccessLog } from '../../../redis/users/access-log.ts';
 import type { Accounts } from '../../../redis/users/accounts.ts';
 import type { State } from '../../state.ts';
 import type { LinkCounters } from '../control-links.ts';
@@ -23,13 +24,15 @@ import { ProxiedPages } from './proxied-pages.ts';
 import { proxyTo } from './proxy.ts';
 import { type Route, routeAmong, serveHttp } from './server.ts';
 import { statusPages } from './status-pages.ts';
-import { refusalOf } from './visitors.ts';
+import { mayReadEvents, type Refused, refusalOf } from './visitors.ts';
 
 interface Sources {
   readonly observer: Observer;
   readonly listener: HeartbeatListener;
   readonly secret: ClusterSecret | undefined;
   readonly accounts: Accounts;
+  /** That of the port to which clients connect. */
+  readonly accessLog: Pick<AccessLog, 'note'>;
   readonly encryption: ClientTls | undefined;
   readonly happenings: Happenings;
   readonly own: () => Promise<OwnFigures | undefined>;
@@ -73,6 +76,7 @@ export async function bindPages(
     peerPort: listener.port,
     latencies: sources.beside === undefined ? () => gateway().latencies : undefined,
     journal: () => keepingText(observer.keeping),
+    mayReadEvents: (request) => mayReadEvents(accounts, request),
   });
   const status = statusPages({
     status: () => observer.status(),
@@ -102,12 +106,17 @@ export async function bindPages(
       isMutual: encryption?.isMutual,
       names: namesOf(config),
       orders,
-      refusalOf: (request) => refusalOf(accounts, request),
+      refusalOf: (request) => noted(refusalOf(accounts, request), sources),
       pages: all,
       proxy: () => proxyOf(sources),
     }),
   );
   return { bound, live, proxied };
+}
+
+function noted(refused: Refused | undefined, { accessLog }: Sources): Refused | undefined {
+  if (refused?.entry !== undefined) accessLog.note(refused.entry);
+  return refused;
 }
 
 /** Where visitors' commands go, so that a pause, MONITOR and ACL LOG see them as those of any client. */

@@ -2,12 +2,13 @@
  * Who may use the HTTP port: the users of the cluster, with the same passwords (Basic authentication).
  *
  *     no password is set     everybody on this machine; with --protected-mode no, everybody
- *     a password is set      users who may run PIAZZA STATUS
+ *     a password is set      users who may run PIAZZA STATUS; events only for those who may run PIAZZA EVENTS
  *
  * What the dashboard's commands may do is decided at the gateway, as for any client: they are run as the visitor.
  */
 import type { IncomingMessage } from 'node:http';
 
+import type { Refused as LogEntry } from '../../../redis/users/access-log.ts';
 import type { Accounts, Guest } from '../../../redis/users/accounts.ts';
 import { DEFAULT_USER } from '../../../redis/users/user.ts';
 import { hostIn, formatAddress } from '../../../common/address.ts';
@@ -16,21 +17,38 @@ import type { Login } from '../../../redis/protocol/io/client-connection.ts';
 export interface Refused {
   readonly status: 401 | 403 | 429;
   readonly why: string;
+  /** For ACL LOG, if a client's refusal of this kind would stand there. */
+  readonly entry?: LogEntry;
 }
 
 const NEEDED = 'piazza|status';
+
+const LOG_IN: Refused = { status: 401, why: 'log in as a user of the cluster' };
 
 /** Undefined if the request may be answered. */
 export function refusalOf(accounts: Accounts, request: IncomingMessage): Refused | undefined {
   const guest = guestOf(request);
   const refused = logIn(accounts, guest, loginOf(request));
   if (refused !== undefined) return refused;
-  if (guest.user === undefined) return { status: 401, why: 'log in as a user of the cluster' };
+  if (guest.user === undefined) return LOG_IN;
   if (guest.user.allowed.has(NEEDED)) return undefined;
-  return { status: 403, why: `${guest.user.name} may not run PIAZZA STATUS, and so may not see this page` };
+  const user = guest.user.name;
+  const entry = entryOf(guest, { reason: 'command', object: NEEDED, user });
+  return { status: 403, why: `${user} may not run PIAZZA STATUS, and so may not see this page`, entry };
 }
 
-/** A wrong password leaves the guest without a user. */
+/** Of a visitor who has been let in, here or by a standby: that passes on the login, but has checked the password itself. */
+export function mayReadEvents({ users }: Accounts, request: IncomingMessage): boolean {
+  return users.get(loginOf(request)?.user ?? DEFAULT_USER)?.allowed.has('piazza|events') === true;
+}
+
+const entryOf = (guest: Guest, what: Pick<LogEntry, 'reason' | 'object' | 'user'>): LogEntry => ({
+  context: 'toplevel',
+  client: `addr=${guest.remoteAddress} laddr=${guest.localAddress} name=browser:${hostIn(guest.remoteAddress)}`,
+  nowMs: Date.now(),
+  ...what,
+});
+
 function logIn(accounts: Accounts, guest: Guest, login: Login | undefined): Refused | undefined {
   const isProtected = (): Refused => ({ status: 403, why: accounts.whyNobody().text.replace(/^\w+ /, '') });
   if (login === undefined) {
@@ -44,7 +62,9 @@ function logIn(accounts: Accounts, guest: Guest, login: Login | undefined): Refu
       status: 429,
       why: `too many wrong passwords: try again in ${Math.ceil(waitMs / 1_000)} seconds`,
     };
-  return accounts.logIn(guest, login.user, login.password, now) === 'protected' ? isProtected() : undefined;
+  const outcome = accounts.logIn(guest, login.user, login.password, now);
+  if (outcome !== 'wrong') return outcome === 'protected' ? isProtected() : undefined;
+  return { ...LOG_IN, entry: entryOf(guest, { reason: 'auth', object: 'AUTH', user: login.user }) };
 }
 
 function guestOf({ socket }: IncomingMessage): Guest {

@@ -11,7 +11,7 @@ import { createServer, type SecureContextOptions, type Server, type TLSSocket } 
 import { endsOf } from '../../../common/address.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
 import { codeOf } from '../../../common/util/thrown.ts';
-import { type Certificate, followCertificate } from '../../../common/io/certificate.ts';
+import { type Certificate, expiryOf, followCertificate } from '../../../common/io/certificate.ts';
 import { type ClusterSecret, knowsSecret, SECRET_CIPHER } from '../../../common/io/cluster-secret.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
@@ -65,6 +65,8 @@ export class ClientTls implements Encryption {
   readonly isRequired: boolean;
   /** Whether no client gets in without a certificate of its own. */
   readonly isMutual: boolean;
+  /** When the certificate that is shown expires, in milliseconds since 1970. Undefined if there is none. */
+  expiresAt: number | undefined;
   /** It listens nowhere, but is given connections. */
   readonly #server: Server;
   /** Those that are agreeing on keys, by their two ends. */
@@ -119,6 +121,7 @@ export class ClientTls implements Encryption {
     this.#server.setSecureContext({ ...this.#context, ...certificate });
     for (const other of this.#others) other.setSecureContext({ ...this.#othersContext, ...certificate });
     this.#certificate = certificate;
+    this.expiresAt = expiryOf(certificate);
   }
 
   begin(connection: Socket, agreed: Agreed): void {

@@ -10,7 +10,7 @@
  *      With `maxclients` there are no more clients than that, not counting other servers (`surplus.ts`).
  *   2. `handler.closed` is called once for each `handler.opened`, also when the server closes.
  */
-import { type Address, hostIn, isLocal } from '../../../common/address.ts';
+import { type Address, hostIn, isLocal, isLoopback } from '../../../common/address.ts';
 import { Deque } from '../../../common/util/deque.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Log } from '../../../common/io/log.ts';
@@ -101,6 +101,8 @@ export interface RespServer {
   readonly sockets: Sockets['kind'];
   readonly connections: ReadonlyMap<number, RespConnection>;
   readonly connectionsMax: number;
+  /** Whether it listens at an address beyond loopback. */
+  readonly isExposed: boolean;
   /** How many clients were accepted since the start, and how many were turned away because there were too many. */
   readonly accepted: number;
   readonly rejected: number;
@@ -160,12 +162,16 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
   const first = await open({ host, port }, false);
   if (clients.max === clientsMaxOf(files) && clients.max < CLIENTS_MAX) log?.warn(fewerClients(files));
   const doors = [first];
+  const hosts = [host];
   return {
     port: first.port,
     sockets: sockets.kind,
     connections: clients.connections,
     get connectionsMax() {
       return clients.max;
+    },
+    get isExposed() {
+      return !hosts.every(isLoopback);
     },
     traffic: clients.traffic,
     get accepted() {
@@ -181,6 +187,7 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
     },
     listenAt: async (address, isTlsRequired = false) => {
       doors.push(await open(address, false, isTlsRequired ? encryption && required(encryption) : encryption));
+      hosts.push(address.host);
     },
     listenAtPath: async (place) => {
       doors.push(await openUnixDoor(sockets, { ...place, ...manner }, acceptor(noEncryption, false)));

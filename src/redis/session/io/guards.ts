@@ -1,0 +1,17 @@
+/** What a process reports of its guards, for `piazza-client doctor`. */
+import type { Guards } from '../../../common/message/usage.ts';
+import type { ClientTls } from '../../protocol/io/client-tls.ts';
+import type { Accounts } from '../../users/accounts.ts';
+
+type Tls = Pick<ClientTls, 'isMutual' | 'isRequired' | 'expiresAt'>;
+
+export function guardsOf(isExposed: boolean, accounts: Accounts, tls: Tls | undefined): Guards {
+  // Where TLS is required and there is no certificate, only servers get in.
+  const needsProof = tls !== undefined && (tls.isMutual || (tls.isRequired && tls.expiresAt === undefined));
+  return {
+    isExposed,
+    needsLogin: !accounts.isOpen || needsProof,
+    isProtected: accounts.isProtected,
+    certificateExpiresAt: tls?.expiresAt,
+  };
+}
