@@ -44,6 +44,10 @@ const ADDED_MAX = 2n ** 63n - 1n;
 
 const atMost = (added: bigint): bigint => (added > ADDED_MAX ? ADDED_MAX : added);
 
+/** A restored time may be the last exact one. If the partition's clock is corrected then, it moves beyond what a dump may have. */
+const exact = (time: number): number =>
+  Math.max(-Number.MAX_SAFE_INTEGER, Math.min(time, Number.MAX_SAFE_INTEGER));
+
 export interface WholeGroup extends Position {
   readonly name: Buffer;
   readonly consumers: Consumer[];
@@ -99,9 +103,15 @@ function addToGroups(groups: Map<string, WholeGroup>, [key, value]: StreamRow): 
   const [name = EMPTY, consumer = EMPTY] = namesIn(key, key[0] === ROW.consumer ? 2 : 1);
   const known = name.toString('latin1');
   if (key[0] === ROW.group) groups.set(known, { name, consumers: [], pending: [], ...decodePosition(value) });
-  else if (key[0] === ROW.consumer)
-    groups.get(known)?.consumers.push({ name: consumer, ...decodeActivity(value) });
-  else groups.get(known)?.pending.push({ id: idIn(key), ...decodeDelivery(value) });
+  else if (key[0] === ROW.consumer) {
+    const { seenAt, activeAt } = decodeActivity(value);
+    groups.get(known)?.consumers.push({ name: consumer, seenAt: exact(seenAt), activeAt: exact(activeAt) });
+  } else {
+    const { consumer: owner, deliveredAt, count } = decodeDelivery(value);
+    groups
+      .get(known)
+      ?.pending.push({ id: idIn(key), consumer: owner, deliveredAt: exact(deliveredAt), count });
+  }
 }
 
 /** The value of a row, with its times so much later. */
