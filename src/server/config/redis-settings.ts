@@ -50,6 +50,8 @@ const table = {
   'tls-protocols': [protocols, ''],
   'tls-ciphers': [text, ''],
   'tls-ciphersuites': [text, ''],
+  'tls-replication': [yesOrNo, 'no'],
+  'tls-cluster': [yesOrNo, 'no'],
   maxclients: [integer(1, 2 ** 32 - 1), ''],
   timeout: [integer(0, INT_MAX), '0'],
   'notify-keyspace-events': [events, 'AKE'],

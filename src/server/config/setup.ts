@@ -13,6 +13,7 @@ import type { Hash } from '../../redis/users/rules.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { pathNames, type RedisName, redisPresets, type RedisSettings } from './redis-settings.ts';
 import { sort, type Sorted } from './sorting.ts';
+import { tlsComplaints, tlsOf, tlsWarnings } from './tls.ts';
 import { usersChangeOf } from './users.ts';
 
 /** What both parts of a machine get from the settings of Redis, beside their options. */
@@ -61,18 +62,18 @@ export function setupOf(
   if (moved.kind === 'complaints') return moved;
 
   const users = usersOf(sorted, given.config, around.hash);
-  const complaints = [...sorted.complaints, ...tlsComplaints(sorted, redis, given.config)];
+  const ofTls = { sorted, redis, config: given.config, env: around.env };
+  const complaints = [...sorted.complaints, ...tlsComplaints(ofTls)];
   if (typeof users === 'string') return { complaints: [...complaints, users] };
   if (complaints.length > 0) return { complaints };
   const config = {
     ...moved.config,
-    ...tlsOf(redis, isPlainOff),
-    tlsClientCa: clientCaOf(sorted, redis, given.config),
+    ...tlsOf(ofTls, isPlainOff),
     usersFile: redis.aclfile || given.config.usersFile,
     usersChange: users,
     logFile: redis.logfile || undefined,
   };
-  const warnings = [...given.warnings, ...warningsOf(redis)];
+  const warnings = [...given.warnings, ...warningsOf(redis), ...tlsWarnings(ofTls)];
   return { config, redis, workDir, isPlainOff, passedOver: sorted.passedOver, warnings };
 }
 
@@ -81,55 +82,6 @@ function redisSettingsOf(sorted: Sorted, absolute: (path: string) => string): Re
   for (const [name, { value }] of sorted.redis)
     settings[name] = value !== '' && pathNames.includes(name) ? absolute(value) : value;
   return settings;
-}
-
-function tlsOf(
-  redis: RedisSettings,
-  isPlainOff: boolean,
-): Partial<ServerConfig> & { readonly tlsRules: TlsRules } {
-  const tlsRules = {
-    passphrase: redis['tls-key-file-pass'] || undefined,
-    protocols: redis['tls-protocols'] || undefined,
-    ciphers: redis['tls-ciphers'] || undefined,
-    ciphersuites: redis['tls-ciphersuites'] || undefined,
-  };
-  if (redis['tls-port'] === '0') return { tlsRules: { ...tlsRules, isForServersOnly: isPlainOff } };
-  return {
-    tlsCert: redis['tls-cert-file'],
-    tlsKey: redis['tls-key-file'],
-    tlsOnly: isPlainOff ? 'yes' : 'no',
-    tlsRules,
-  };
-}
-
-/** The line that asks for clients' certificates beside `--tls-cert`, where that is not the default. */
-function demandOf(sorted: Sorted, { tlsCert }: ServerConfig): Directive | undefined {
-  const line = sorted.redis.get('tls-auth-clients');
-  return tlsCert !== undefined && line?.value === 'yes' ? line.from : undefined;
-}
-
-/** With `optional`, Redis lets in whoever has no certificate. */
-function clientCaOf(sorted: Sorted, redis: RedisSettings, config: ServerConfig): string | undefined {
-  const isDemanded =
-    redis['tls-port'] === '0' ? demandOf(sorted, config) !== undefined : redis['tls-auth-clients'] === 'yes';
-  return (isDemanded && redis['tls-ca-cert-file']) || config.tlsClientCa;
-}
-
-function tlsComplaints(sorted: Sorted, redis: RedisSettings, config: ServerConfig): readonly Complaint[] {
-  const { port } = config;
-  const demand = demandOf(sorted, config);
-  if (demand !== undefined && clientCaOf(sorted, redis, config) === undefined)
-    return [complaintAbout(demand, 'needs tls-ca-cert-file')];
-  const from = sorted.redis.get('tls-port')?.from;
-  if (from === undefined || redis['tls-port'] === '0') return [];
-  const lacks = (name: RedisName): boolean => redis[name] === '';
-  return [
-    redis['tls-port'] === `${port}` && 'must differ from port, which may be 0',
-    (lacks('tls-cert-file') || lacks('tls-key-file')) && 'needs tls-cert-file and tls-key-file',
-    lacks('tls-ca-cert-file') &&
-      redis['tls-auth-clients'] === 'yes' &&
-      'needs tls-ca-cert-file, or tls-auth-clients no',
-  ].flatMap((why) => (why === false ? [] : [complaintAbout(from, why)]));
 }
 
 function usersOf(sorted: Sorted, config: ServerConfig, hash: Hash): DeclaredUsers | Complaint | undefined {

@@ -77,6 +77,12 @@ describe('the setup of piazza-server', () => {
       expect(setup('maxmemory-policy ALLKEYS-LFU').config.maxmemoryPolicy).to.equal('allkeys-lfu');
     });
 
+    it('passes over limits that are no stricter than its own', () => {
+      expect(
+        complaints('client-query-buffer-limit 1gb\nproto-max-bulk-len 512MB\nsocket-mark-id 0'),
+      ).to.equal('');
+    });
+
     for (const [line, expected] of [
       ['replicaof a 1', /replicaof: not supported: .*--servers/],
       ['SLAVEOF a 1', /slaveof: not supported/],
@@ -93,6 +99,10 @@ describe('the setup of piazza-server', () => {
       ['unixsocketperm 778', /octal/],
       ['dbfilename a/b', /just a filename/],
       ['tls-port 1', /needs tls-cert-file and tls-key-file/],
+      ['tls-auth-clients yes', /protects nothing without TLS/],
+      ['client-query-buffer-limit 1mb', /a command may always have 272mb/],
+      ['proto-max-bulk-len 1mb', /a value may always have 16mb/],
+      ['socket-mark-id 1', /socket-mark-id: not supported/],
       ['tls-protocols TLSv1.1', /must name TLSv1.2 or TLSv1.3/],
     ] as const)
       it(`refuses ${line} with its line`, () => {
@@ -189,10 +199,27 @@ describe('the setup of piazza-server', () => {
       expect(setup('tls-protocols TLSv1.3', own).config.tlsRules.protocols).to.equal('TLSv1.3');
     });
 
+    it('takes an authority for a demand, as Redis does, unless tls-auth-clients says otherwise', () => {
+      const own = ['--tls-cert', '/c', '--tls-key', '/k'];
+      expect(setup('tls-ca-cert-file /a', own).config.tlsClientCa).to.equal('/a');
+      expect(setup('tls-ca-cert-file /a\ntls-auth-clients no', own).config.tlsClientCa).to.equal(undefined);
+    });
+
+    it('refuses a port in plain text beside tls-only', () => {
+      expect(complaints(`${TLS}tls-port 6380\ntls-only yes`)).to.match(/^redis\.conf:4: .*add port 0/);
+      expect(complaints(`${TLS}tls-port 6380\nport 0`, ['--tls-only', 'yes'])).to.equal('');
+    });
+
+    it('refuses to replicate in plain text against tls-replication', () => {
+      expect(complaints('servers a b\ntls-replication yes')).to.match(/^redis\.conf:2: .*--secret-file/);
+      expect(complaints('servers a b\ntls-cluster yes\nsecret-file /s')).to.equal('');
+    });
+
     it('leaves port to plain text beside a tls-port, and certificates unused without one', () => {
       const { config } = setup(`${TLS}tls-port 6380\ntls-auth-clients optional`);
       expect(config).to.include({ port: 6379, tlsOnly: 'no', tlsCert: '/c', tlsClientCa: undefined });
       expect(setup(TLS).config.tlsCert).to.equal(undefined);
+      expect(setup(TLS).warnings.join()).to.include('no effect without tls-port');
     });
   });
 

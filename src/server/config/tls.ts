@@ -1,0 +1,99 @@
+/**
+ * What the `tls-…` directives of Redis make of Piazza's own options for TLS.
+ *
+ * Invariant: a line that demands encryption or a certificate is followed, or is a complaint.
+ */
+import type { ServerConfig } from '../../common/config/schema.ts';
+import type { TlsRules } from '../../common/config/tls-settings.ts';
+import { type Complaint, complaintAbout, type Directive } from './directives.ts';
+import type { RedisName, RedisSettings } from './redis-settings.ts';
+import type { Sorted } from './sorting.ts';
+
+export interface Given {
+  readonly sorted: Sorted;
+  readonly redis: RedisSettings;
+  readonly config: ServerConfig;
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+export function tlsOf(
+  given: Given,
+  isPlainOff: boolean,
+): Partial<ServerConfig> & { readonly tlsRules: TlsRules } {
+  const { redis } = given;
+  const tlsClientCa = clientCaOf(given);
+  const tlsRules = {
+    passphrase: redis['tls-key-file-pass'] || undefined,
+    protocols: redis['tls-protocols'] || undefined,
+    ciphers: redis['tls-ciphers'] || undefined,
+    ciphersuites: redis['tls-ciphersuites'] || undefined,
+  };
+  if (redis['tls-port'] === '0')
+    return { tlsClientCa, tlsRules: { ...tlsRules, isForServersOnly: isPlainOff } };
+  return {
+    tlsCert: redis['tls-cert-file'],
+    tlsKey: redis['tls-key-file'],
+    tlsOnly: isPlainOff ? 'yes' : 'no',
+    tlsClientCa,
+    tlsRules,
+  };
+}
+
+/** As in Redis, certificates are demanded unless `tls-auth-clients` says otherwise: `optional` lets in whoever has none. */
+function clientCaOf({ redis, config }: Given): string | undefined {
+  const isDemanded = hasTls(redis, config) && redis['tls-auth-clients'] === 'yes';
+  return (isDemanded && redis['tls-ca-cert-file']) || config.tlsClientCa;
+}
+
+const hasTls = (redis: RedisSettings, { tlsCert }: ServerConfig): boolean =>
+  redis['tls-port'] !== '0' || tlsCert !== undefined;
+
+export const tlsComplaints = (given: Given): readonly Complaint[] => [
+  ...(given.redis['tls-port'] === '0' ? demandComplaints(given) : portComplaints(given)),
+  ...linkComplaints(given),
+];
+
+function demandComplaints(given: Given): readonly Complaint[] {
+  const demand = demandOf(given, 'tls-auth-clients');
+  if (demand === undefined) return [];
+  if (!hasTls(given.redis, given.config))
+    return [complaintAbout(demand, 'protects nothing without TLS: add tls-port, or remove the line')];
+  return clientCaOf(given) === undefined ? [complaintAbout(demand, 'needs tls-ca-cert-file')] : [];
+}
+
+function portComplaints({ sorted, redis, config, env }: Given): readonly Complaint[] {
+  const from = sorted.redis.get('tls-port')?.from;
+  const lacks = (name: RedisName): boolean => redis[name] === '';
+  const tlsOnly = sorted.flags['tls-only'] ?? env['PIAZZA_TLS_ONLY'] ?? sorted.lines.get('tls-only');
+  return [
+    redis['tls-port'] === `${config.port}` && 'must differ from port, which may be 0',
+    (lacks('tls-cert-file') || lacks('tls-key-file')) && 'needs tls-cert-file and tls-key-file',
+    lacks('tls-ca-cert-file') &&
+      redis['tls-auth-clients'] === 'yes' &&
+      'needs tls-ca-cert-file, or tls-auth-clients no',
+    tlsOnly !== undefined &&
+      config.tlsOnly === 'yes' &&
+      config.port !== 0 &&
+      'leaves port to plain text, which tls-only forbids: add port 0',
+  ].flatMap((why) => (why === false || from === undefined ? [] : [complaintAbout(from, why)]));
+}
+
+/** Here the secret encrypts what servers say to each other. */
+function linkComplaints(given: Given): readonly Complaint[] {
+  const { servers, secretFile } = given.config;
+  if (servers.length === 0 || secretFile !== undefined) return [];
+  return [demandOf(given, 'tls-replication'), demandOf(given, 'tls-cluster')].flatMap((demand) =>
+    demand === undefined ? [] : [complaintAbout(demand, 'needs the same --secret-file at all machines')],
+  );
+}
+
+/** The line of this name, if it says yes. */
+function demandOf({ sorted }: Given, name: RedisName): Directive | undefined {
+  const line = sorted.redis.get(name);
+  return line?.value === 'yes' ? line.from : undefined;
+}
+
+export const tlsWarnings = ({ redis, config }: Given): readonly string[] =>
+  redis['tls-cert-file'] === '' || hasTls(redis, config)
+    ? []
+    : ['tls-cert-file has no effect without tls-port, as in Redis: clients use plain text'];
