@@ -21,7 +21,8 @@ import { formatAddress } from '../address.ts';
 import { roomFor } from '../util/short-copy.ts';
 import { codeOf } from '../util/thrown.ts';
 import type { Input } from '../wire/in-place.ts';
-import type { ClusterSecret } from './cluster-secret.ts';
+import { type ClusterSecret, HANDSHAKE_MS_MAX } from './cluster-secret.ts';
+import { throttleHandshakes } from './throttle/handshakes.ts';
 import { FrameCutter, frameHeader, gathered } from './link-frames.ts';
 import { listen } from './listen.ts';
 import { NetSocket } from './sockets/net-sockets.ts';
@@ -234,8 +235,7 @@ export interface ListenOptions extends LinkLimits, Security {
 export async function listenLinks(options: ListenOptions): Promise<LinkListener> {
   const links = new Set<Link>();
   const { secret } = options;
-  const server: Server =
-    secret === undefined ? createServer(TCP) : createSecureServer({ ...TCP, ...secret.listening });
+  const server = secret === undefined ? createServer(TCP) : serverWith(secret);
   const room = new WaitingRoom(server, ACCEPTED_LINKS_MAX);
   server.on(secret === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
     room.leave(socket);
@@ -262,6 +262,12 @@ export async function listenLinks(options: ListenOptions): Promise<LinkListener>
   const port = await listen(server, { host: options.host, port: options.port });
   server.on('error', (error) => options.trouble?.(error.message));
   return { port, close: () => closeAll(server, links) };
+}
+
+function serverWith(secret: ClusterSecret): Server {
+  const server = createSecureServer({ ...TCP, ...secret.listening });
+  throttleHandshakes(server, HANDSHAKE_MS_MAX);
+  return server;
 }
 
 async function closeAll(server: Server, links: ReadonlySet<Link>): Promise<void> {

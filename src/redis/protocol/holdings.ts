@@ -65,7 +65,13 @@ export class Holdings<One extends Holder> {
     this.#gathered += bytes;
     const most = this.#limits.processGatheredBytesMax;
     if (this.#gathered <= most) return;
-    const [heaviest] = this.#byWeight(({ inputBytes }) => inputBytes);
+    // This can happen at each read, so nothing is sorted.
+    let heaviest: One | undefined;
+    let weightMax = -1;
+    for (const holder of this.#holders) {
+      const weight = weightOf(holder, holder.inputBytes);
+      if (weight > weightMax) [heaviest, weightMax] = [holder, weight];
+    }
     if (heaviest !== undefined)
       this.#cut(
         heaviest,
@@ -82,7 +88,7 @@ export class Holdings<One extends Holder> {
     let unread = 0;
     for (const { unreadBytes } of this.#holders) unread += unreadBytes;
     if (unread <= most) return;
-    for (const holder of this.#byWeight(({ unreadBytes }) => unreadBytes)) {
+    for (const holder of this.#byUnread()) {
       const { unreadBytes } = holder;
       this.#cut(
         holder,
@@ -93,16 +99,20 @@ export class Holdings<One extends Holder> {
     }
   }
 
-  /** Those who hold most come first, and strangers before users. */
-  #byWeight(bytesOf: (holder: One) => number): readonly One[] {
-    const weigh = (holder: One): number => {
-      const bytes = bytesOf(holder);
-      if (holder.open.isForMany) return bytes / MANY;
-      return holder.user === undefined && bytes > STRANGER_BYTES ? bytes * 2 ** 30 : bytes;
-    };
-    const weighed = Array.from(this.#holders, (holder) => ({ holder, weight: weigh(holder) }));
+  /** The heaviest come first. */
+  #byUnread(): readonly One[] {
+    const weighed = Array.from(this.#holders, (holder) => ({
+      holder,
+      weight: weightOf(holder, holder.unreadBytes),
+    }));
     return weighed.sort((one, other) => other.weight - one.weight).map(({ holder }) => holder);
   }
+}
+
+/** Strangers weigh more than any user. */
+function weightOf(holder: Holder, bytes: number): number {
+  if (holder.open.isForMany) return bytes / MANY;
+  return holder.user === undefined && bytes > STRANGER_BYTES ? bytes * 2 ** 30 : bytes;
 }
 
 const mebibytes = (bytes: number): string => `${(bytes / MiB).toFixed(1)} MiB`;

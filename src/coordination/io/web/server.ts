@@ -6,8 +6,10 @@
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer, type Server as SecureServer } from 'node:https';
+import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 
+import { throttleHandshakes } from '../../../common/io/throttle/handshakes.ts';
 import { listen } from '../../../common/io/listen.ts';
 import type { Bound } from '../../../common/io/ports.ts';
 import { WaitingRoom } from '../../../common/io/waiting-room.ts';
@@ -60,6 +62,7 @@ export async function serveHttp(options: HttpOptions): Promise<Bound> {
   const server = serverWith(options);
   const room = new WaitingRoom(server, CONNECTIONS_MAX);
   const turns = new Turns();
+  server.on(options.certify ? 'secureConnection' : 'connection', (socket: Socket) => turns.pace(socket));
   server.on('request', (request: IncomingMessage, response: ServerResponse) => {
     response.on('error', () => undefined);
     turns.take(request.socket, response, () => {
@@ -76,7 +79,13 @@ export async function serveHttp(options: HttpOptions): Promise<Bound> {
 
 function serverWith({ certify, isMutual = false }: HttpOptions): Server {
   if (certify === undefined) return createServer(LIMITS);
-  const secure = createSecureServer({ ...LIMITS, requestCert: isMutual, rejectUnauthorized: false });
+  const secure = createSecureServer({
+    ...LIMITS,
+    handshakeTimeout: REQUEST_MS_MAX,
+    requestCert: isMutual,
+    rejectUnauthorized: false,
+  });
+  throttleHandshakes(secure, REQUEST_MS_MAX);
   certify(secure);
   return secure;
 }

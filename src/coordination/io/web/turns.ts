@@ -1,16 +1,34 @@
 /**
- * One HTTP request at a time on each connection. Node hands over all that are pipelined at once, and this thread also decides
- * failovers.
+ * One HTTP request at a time on each connection, and connections take turns. Node parses all that has arrived at once, and hands
+ * over all requests in it, but this thread also decides failovers.
  */
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
+import { Pace, Throttle } from '../../../common/io/throttle/throttle.ts';
+
 /** No browser pipelines at all. */
 const PIPELINED_MAX = 32;
 
+/** Room for a usual request, and for a few dozen of the shortest. */
+const PARSED_BYTES_MAX = 1_024;
+
 export class Turns {
+  readonly #throttle = new Throttle();
   /** The first of each is being answered. */
   readonly #queues = new WeakMap<Socket, (() => void)[]>();
+
+  /** Comes between a new connection and Node's parser, which must be its only reader so far. */
+  pace(socket: Socket): void {
+    const parsers = socket.listeners('data');
+    const pace = new Pace(this.#throttle, () => socket.resume());
+    socket.removeAllListeners('data').on('data', (chunk: Buffer) => {
+      if (!pace.admits()) return socket.pause().unshift(chunk);
+      for (const parse of parsers) parse.call(socket, chunk.subarray(0, PARSED_BYTES_MAX));
+      if (chunk.length > PARSED_BYTES_MAX && !socket.destroyed)
+        socket.unshift(chunk.subarray(PARSED_BYTES_MAX));
+    });
+  }
 
   /** Calls `answer` when the earlier responses on this connection have ended, unless the connection has. */
   take(socket: Socket, response: ServerResponse, answer: () => void): void {
@@ -20,7 +38,8 @@ export class Turns {
     queue.push(answer);
     response.once('close', () => {
       queue.shift();
-      if (!socket.destroyed) queue[0]?.();
+      const [next] = queue;
+      if (next !== undefined) this.#throttle.later(() => socket.destroyed || next());
     });
     if (queue.length === 1) answer();
   }

@@ -1,12 +1,15 @@
 /**
  * How many commands a connection (`connection.ts`) may hand over now. That depends on how many are unanswered, and on how much of
  * its replies the client has not read. After a stall, half of the room must be free again.
+ *
+ * A stranger, who has not logged in, is throttled: it gets one command at a time, in turn with the others, and must read its replies.
  */
 import type { AnswerQueue } from '../answer-queue.ts';
+import { Pace, type Throttle } from '../../../common/io/throttle/throttle.ts';
 import { Intake } from '../../../common/wire/intake.ts';
 import type { WireRequest } from '../request.ts';
 import type { Inbox } from '../inbox.ts';
-import type { ConnectionLimits, Open } from './shared.ts';
+import type { ConnectionLimits, Open, Work } from './shared.ts';
 
 /**
  * The most output that late answers to a batch should produce. Their size is not known beforehand, so it is estimated from
@@ -23,6 +26,7 @@ const LONG_MS = 1_000;
 interface Around {
   readonly limits: ConnectionLimits;
   readonly holdings: { readonly isRoomy: boolean };
+  readonly throttle: Throttle;
 }
 
 export class Backpressure {
@@ -33,6 +37,7 @@ export class Backpressure {
   readonly #intake: Intake;
   /** How much was sent unasked and may not have been read yet. */
   #pushed = 0;
+  #pace: Pace | undefined;
 
   constructor(answers: AnswerQueue<WireRequest>, inbox: Inbox, open: Open, around: Around) {
     this.#answers = answers;
@@ -47,16 +52,32 @@ export class Backpressure {
     this.#intake.onAnswered(tookMs, this.#answers.length);
   }
 
+  /** Whether it is this connection's turn. If not, `resume` is called when it is. */
+  hasTurn(isStranger: boolean, resume: Work): boolean {
+    if (!this.#isThrottled(isStranger)) return true;
+    this.#pace ??= new Pace(this.#around.throttle, resume);
+    return this.#pace.admits();
+  }
+
+  /** Whether it leaves more replies unread than one who is throttled may. Any less never stalls it. */
+  isHoarding(isStranger: boolean, outputBytes: number): boolean {
+    return this.#isThrottled(isStranger) && outputBytes >= this.#around.limits.outputPauseBytes / 2;
+  }
+
+  #isThrottled(isStranger: boolean): boolean {
+    return isStranger || this.#around.limits.isPublic === true;
+  }
+
   /** The most that the next batch may have. What a stranger sends after AUTH is not read before that has been answered. */
   batchMax(isStranger: boolean): { readonly commands: number; readonly bytes: number } {
-    const commands = isStranger ? 1 : this.#commandsMax() - this.#answers.length;
+    const commands = this.#isThrottled(isStranger) ? 1 : this.#commandsMax() - this.#answers.length;
     return { commands, bytes: this.#open.bytesMax - this.#answers.requestBytes };
   }
 
   /** Whether servers have answered enough for another command. */
   hasServers(isStalled: boolean): boolean {
     const { length, requestBytes } = this.#answers;
-    if (this.#open.isOverBudget(length)) return false;
+    if (this.#open.isOverBudget(length) || this.#pace?.isWaiting === true) return false;
     if (length === 0) return true;
     const share = isStalled ? 0.5 : 1;
     return length < this.#commandsMax() * share && requestBytes < this.#open.bytesMax * share;

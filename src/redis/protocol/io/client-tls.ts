@@ -13,6 +13,7 @@ import type { TlsRules } from '../../../common/config/tls-settings.ts';
 import { codeOf } from '../../../common/util/thrown.ts';
 import { type Certificate, expiryOf, followCertificate } from '../../../common/io/certificate.ts';
 import { type ClusterSecret, knowsSecret, SECRET_CIPHER } from '../../../common/io/cluster-secret.ts';
+import { throttleHandshakes } from '../../../common/io/throttle/handshakes.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import type { Agreed, Encryption } from './tls-or-plain.ts';
@@ -91,6 +92,7 @@ export class ClientTls implements Encryption {
       requestCert: mustProve,
       rejectUnauthorized: mustProve,
     });
+    throttleHandshakes(this.#server, HANDSHAKE_MS_MAX);
     const complaints = new SeldomLine(log);
     const hint = cert === undefined ? '; this server has no --tls-cert' : '';
     this.#server

@@ -396,7 +396,7 @@ export class RespConnection implements Holder {
 
   /** Hands over what has arrived, as long as there is room. */
   #pump(): void {
-    while (this.#hasRoom()) {
+    while (this.#hasRoom() && this.#backpressure.hasTurn(this.user === undefined, this.#work)) {
       this.#handOver();
       if (this.#inbox.isRead && !this.#isHeldBack) return this.#goOn();
     }
@@ -484,6 +484,8 @@ export class RespConnection implements Holder {
   }
 
   #stall(): void {
+    if (this.#backpressure.isHoarding(this.user === undefined, this.outputBytes))
+      return this.#around.cut(this, 'it does not read its replies');
     this.#stalled = true;
     if (this.#blocked !== undefined || (this.#hasServers() && !this.open.isForMany))
       return this.#socket.resume();

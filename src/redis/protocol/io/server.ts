@@ -18,6 +18,7 @@ import { memoryLimitBytes } from '../../../common/io/resources.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import type { ClientSocket, Door, PlainSocket, Sockets } from '../../../common/io/sockets/socket.ts';
 import { openUnixDoor, type UnixPlace } from '../../../common/io/sockets/unix-door.ts';
+import { Throttle } from '../../../common/io/throttle/throttle.ts';
 import { clientsMaxOf, FILES_ENOUGH, filesMax } from './open-files.ts';
 import { socketsOf } from '../../../common/io/sockets/sockets.ts';
 import { Surplus, tooManyClients } from './surplus.ts';
@@ -246,6 +247,7 @@ class Clients {
       handler,
       pool: new SegmentPool(),
       turn,
+      throttle: new Throttle(),
       budget: new Budget(limits, turn),
       latencies,
       traffic: this.traffic,

@@ -23,6 +23,8 @@ export interface ConnectionLimits {
   /** A command that takes this long is reported as slow. */
   readonly slowMs: number;
   readonly request: RequestLimits;
+  /** Anybody may be a user here, so users are throttled like those who have not logged in. */
+  readonly isPublic?: boolean;
 }
 
 /** A new connection. `isForReads`: it has come to the port for reads. */

@@ -1,4 +1,5 @@
 /** What a connection (`connection.ts`) gets from its server. */
+import type { Throttle } from '../../../common/io/throttle/throttle.ts';
 import type { Latencies } from '../../../common/latencies.ts';
 import type { Holder, Holdings } from '../holdings.ts';
 import type { SegmentPool } from '../writer.ts';
@@ -10,6 +11,8 @@ export interface Surroundings<Connection extends Holder> {
   readonly handler: Handler<Connection>;
   readonly pool: SegmentPool;
   readonly turn: Turn;
+  /** For the commands of those who have not logged in. */
+  readonly throttle: Throttle;
   readonly budget: Budget;
   /** Notes how long commands took that were not answered at once. */
   readonly latencies: Latencies | undefined;

@@ -27,6 +27,7 @@ const LIMITS: Partial<RespLimits> = {
   processGatheredBytesMax: 32 * MiB,
   processUnreadBytesMax: 32 * MiB,
   pushedBytesMax: MiB,
+  isPublic: true,
 };
 
 export interface SentinelPortOptions

@@ -1,0 +1,90 @@
+/**
+ * Limits the time that one port spends in a turn of the event loop on those who have not logged in. The same thread runs
+ * elections, heartbeats and the commands of users, and these come between any two time slices.
+ *
+ *     work ─► time left, and nobody waits? ─► now
+ *                    └─► waits in order ─► a later turn
+ *
+ * A connection is not read while it waits. So connections take turns, and the limit on their number bounds the queue.
+ */
+import { Deque } from '../../util/deque.ts';
+
+/** Far below any heartbeat interval, also for several ports together. */
+const SLICE_MS = 2;
+
+export class Throttle {
+  readonly #now: () => number;
+  readonly #waiting = new Deque<() => void>();
+  /** Undefined: no slice has begun in this turn. */
+  #sliceEnd: number | undefined;
+  #isDue = false;
+
+  constructor(now = (): number => performance.now()) {
+    this.#now = now;
+  }
+
+  /** Whether a piece of work may be done at once. The first one of a turn begins the slice. */
+  admits(): boolean {
+    return this.#waiting.length === 0 && this.#hasTime();
+  }
+
+  later(work: () => void): void {
+    this.#waiting.push(work);
+    this.#awaitTurn();
+  }
+
+  #hasTime(): boolean {
+    this.#awaitTurn();
+    if (this.#sliceEnd !== undefined) return this.#now() < this.#sliceEnd;
+    this.#sliceEnd = this.#now() + SLICE_MS;
+    return true;
+  }
+
+  #awaitTurn(): void {
+    if (this.#isDue) return;
+    this.#isDue = true;
+    setImmediate(() => {
+      this.#isDue = false;
+      this.#sliceEnd = undefined;
+      this.#runNext();
+    });
+  }
+
+  #runNext(): void {
+    if (this.#waiting.length === 0 || !this.#hasTime()) return;
+    this.#waiting.shift()?.();
+    // Streams and TLS do their part in the next tick, and its time must count.
+    process.nextTick(() => this.#runNext());
+  }
+}
+
+/** One connection's place at a throttle. */
+export class Pace {
+  readonly #throttle: Throttle;
+  readonly #resume: () => void;
+  #stage: 'free' | 'waiting' | 'due' = 'free';
+
+  /** `resume` is called when its turn has come after a wait. */
+  constructor(throttle: Throttle, resume: () => void) {
+    this.#throttle = throttle;
+    this.#resume = resume;
+  }
+
+  get isWaiting(): boolean {
+    return this.#stage === 'waiting';
+  }
+
+  /** Whether it may do one piece of work now. If not, it waits. */
+  admits(): boolean {
+    if (this.#stage === 'waiting') return false;
+    const isAdmitted = this.#stage === 'due' || this.#throttle.admits();
+    this.#stage = isAdmitted ? 'free' : 'waiting';
+    if (!isAdmitted) this.#throttle.later(() => this.#onTurn());
+    return isAdmitted;
+  }
+
+  #onTurn(): void {
+    this.#stage = 'due';
+    this.#resume();
+  }
+}
