@@ -110,6 +110,12 @@ export class Machines {
     return new Typed(spawn(command, words, { stdio: ['ignore', 'pipe', 'pipe'] }));
   }
 
+  /** The same for a program of Node that exchanges messages with this one. */
+  fork(machine: string, line: string): ChildProcess {
+    const [command = '', ...words] = this.#words(machine, line);
+    return spawn(command, words, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+  }
+
   run(machine: string, line: string): Promise<ToolEnd> {
     const [command = '', ...words] = this.#words(machine, line);
     return runTool(command, words);

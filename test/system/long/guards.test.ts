@@ -1,4 +1,4 @@
-/** A `piazza-server` that demands certificates and a password: its HTTP port is no way around them. */
+/** The guards of a `piazza-server` behind its doors. Who gets in at all is in `doors.test.ts`. */
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
@@ -80,13 +80,6 @@ describe('a piazza-server with mutual TLS and a password', function () {
     admin?.disconnect();
     await removeAll([server]);
     rmSync(dir, { recursive: true });
-  });
-
-  it('shows only probes and metrics without a certificate', async () => {
-    expect(await post({}, 'GET k')).to.match(/^403 .*client certificate/);
-    expect(await ask({ path: '/status' })).to.match(/^403 /);
-    expect(await ask({ path: '/healthz' })).to.equal('200 ok\n');
-    expect(await post(own, 'GET k')).to.match(/^200 .*private/);
   });
 
   it('speaks only the protocols that are allowed', async () => {
