@@ -210,7 +210,10 @@ const fromServer = union<FromServer>({
     ...serverPorts,
   },
   hears: { isLed: flag, users: count, report: optional(record<UsageReport>(usageReport)) },
-  declares: { users: optional(union<DeclaredUsers>({ replace: { lines }, set: { name, words: lines } })) },
+  declares: {
+    isAdopted: optional(flag),
+    users: optional(union<DeclaredUsers>({ replace: { lines }, set: { name, words: lines } })),
+  },
   published: { words },
   errand: { number: count, by: phrase, words },
 });

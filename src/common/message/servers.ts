@@ -57,7 +57,12 @@ export type DeclaredUsers =
 export type FromServer =
   | Attendance
   /** Follows `attend`, and each change (S4). `users` is left out if its configuration says nothing about them. */
-  | { readonly kind: 'declares'; readonly users?: DeclaredUsers | undefined }
+  | {
+      readonly kind: 'declares';
+      readonly users?: DeclaredUsers | undefined;
+      /** Its file was found to say what was in force. */
+      readonly isAdopted?: boolean | undefined;
+    }
   /** Whether it hears a leader, or leads (J9), and by which version of the users it goes (S1). */
   | {
       readonly kind: 'hears';

@@ -33,7 +33,7 @@ import { Attendants, type AttendantsOptions, type OtherGateway } from './attenda
 import type { ControlLinks } from './control-links.ts';
 import { type ListedServer, OtherServers } from './other-servers.ts';
 import { Standby, type StandbyEvents } from './standby.ts';
-import type { HeardDeclarations } from './users/declarations.ts';
+import type { HeardDeclarations, Told } from './users/declarations.ts';
 import type { Declarations } from '../membership/declared-users.ts';
 
 export interface ColleaguesOptions {
@@ -119,7 +119,7 @@ export class Colleagues {
       secret,
       log,
       events: {
-        greeting: () => [this.#attendance(), { kind: 'declares', users: this.declared }],
+        greeting: () => [this.#attendance(), { kind: 'declares', ...options.declarations.own }],
         absences: options.absences,
         sign: () => this.#sign(),
         asked: (server, question, answer) => {
@@ -206,8 +206,8 @@ export class Colleagues {
     const leadership = this.#options.leadership();
     if (message.kind === 'attend' && this.#isRefused(link, message)) return;
     if (message.kind === 'declares') {
-      this.#options.declarations.heard(link, message.users);
-      return this.noteDeclarations();
+      this.#options.declarations.heard(link, message);
+      return this.#noteDeclarations();
     }
     this.attendants.heard(link, message);
     if (message.kind === 'hears') leadership.heard(link, message.isLed, now());
@@ -231,20 +231,20 @@ export class Colleagues {
   closed(link: LinkId): void {
     this.attendants.closed(link);
     this.#options.declarations.closed(link);
-    this.noteDeclarations();
+    this.#noteDeclarations();
   }
 
   get declared(): DeclaredUsers | undefined {
-    return this.#options.declarations.own;
+    return this.#options.declarations.own.users;
   }
 
-  declare(users: DeclaredUsers): void {
-    this.#options.declarations.declare(users);
-    this.#others.tellAll({ kind: 'declares', users });
-    this.noteDeclarations();
+  declare(told: Told): void {
+    this.#options.declarations.declare(told);
+    this.#others.tellAll({ kind: 'declares', ...told });
+    this.#noteDeclarations();
   }
 
-  noteDeclarations(): void {
+  #noteDeclarations(): void {
     this.#options.declared(this.#options.declarations.all);
   }
 

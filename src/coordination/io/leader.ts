@@ -481,7 +481,8 @@ export class Leader {
     if (isOther) log.warn(`${dir} had no metadata log, or not all of it: it was recovered from other voters`);
     this.#keyOf = heartbeatKeys(heartbeatSecret);
     const server = this.#leadership.name;
-    runner.begin({ ...this.#journal, silent: this.#silentSlave, ...(server && { server }) }, isOther);
+    const journal = { ...this.#journal, silent: this.#silentSlave, ...(server && { server }) };
+    runner.begin(journal, isOther, { kind: 'declarations', declarations: this.#journals.declarations.all });
     const { view, lost, users } = runner.state;
     this.#leadership.follow(view);
     this.#colleagues.attendants.lead({
@@ -491,7 +492,6 @@ export class Leader {
       users: users.durable,
     });
     begun();
-    this.#colleagues.noteDeclarations();
     this.#noteAbsent();
     this.#noteServers();
     for (const [link, message] of this.#leadership.registrations)

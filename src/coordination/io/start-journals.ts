@@ -16,7 +16,7 @@ import {
   type StartJournal,
 } from './journal-store.ts';
 import { linesOf, type Users, usersFrom } from '../../redis/users/users.ts';
-import { type Declared, provisional, settled } from '../membership/declared-users.ts';
+import { type Declared, settled } from '../membership/declared-users.ts';
 import { newsOfUsers } from '../membership/users-news.ts';
 import { HeardDeclarations } from './users/declarations.ts';
 import { declaredUsersOf } from './users/users-files.ts';
@@ -50,7 +50,7 @@ export class StartJournals {
     } = options;
     const server = { store: own.store, name, start: `${own.start}` };
     this.declarations = new HeardDeclarations(server, declaredUsersOf(config), config.coordination.length);
-    this.#mark = markOfOptions(config, this.declarations.own);
+    this.#mark = markOfOptions(config, this.declarations.own.users);
     this.#counted = own.options;
     // Another server may lead, so a directory that is new has nothing to change.
     const isStandingBy = config.coordination.length > 1 && clusterIn(options.directory.store) === undefined;
@@ -75,7 +75,8 @@ export class StartJournals {
 
   /** The users by which this server goes until somebody leads. */
   firstUsers(journal: Journal): Users {
-    return provisional(declaredIn(journal), this.declarations.all);
+    const before = declaredIn(journal);
+    return (settled(before, this.declarations.all) ?? before).all;
   }
 
   /** With the users that the servers which are here declare, so that nobody is served by others first. */

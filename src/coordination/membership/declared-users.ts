@@ -2,12 +2,12 @@
  * When the users that the servers' configurations declare come into force (S4, S5).
  *
  *     a server has started, or its configuration has changed
- *       ├─ no change of run time lives, or all have changed alike ─► the configurations, merged
+ *       ├─ no change of run time lives, or all are new and alike ──► the configurations, merged
  *       ├─ one lives, and this configuration has changed ──────────► the users in force, restricted by it
  *       └─ one lives ──────────────────────────────────────────────► nothing, but a password ends `nopass`
  *
- * A change of run time lives while a server runs that was there when it was made. Nothing else makes the users change, so a
- * failover never does. A server that is away still counts: while its configuration differs, nobody gets more rights.
+ * A change of run time lives until every server has started anew. Nothing else makes the users change, so a failover never does.
+ * A server that is away still counts: while its configuration differs, nobody gets more rights.
  */
 import type { StoreId } from '../../common/ids.ts';
 import type { UsersStatus } from '../../common/message/admin.ts';
@@ -29,12 +29,16 @@ interface Declarer {
 export interface Declaration extends Declarer {
   /** Undefined: its configuration says nothing about users. */
   readonly declared: DeclaredUsers | undefined;
+  /** Its file was found to say what was in force. That is no wish to change anything. */
+  readonly isAdopted?: boolean | undefined;
 }
 
 /** Of the servers that can be reached, and the number of those in the list. */
 export interface Declarations {
   readonly present: readonly Declaration[];
   readonly listed: number;
+  /** Whether a server of an earlier version is here, which declares nothing. */
+  readonly hasEarlier?: boolean;
 }
 
 interface KnownDeclarer extends Declarer {
@@ -48,6 +52,8 @@ export interface Declarers {
   readonly servers: readonly KnownDeclarer[];
   /** The users that have come from lines of a configuration. */
   readonly named: readonly string[];
+  /** The digests at the time of the last change of run time. */
+  readonly overridden?: readonly string[] | undefined;
 }
 
 export interface Declared {
@@ -58,6 +64,7 @@ export interface Declared {
 interface Situation {
   readonly inForce: Users;
   readonly named: readonly string[];
+  readonly overridden: readonly string[];
   readonly present: readonly (Declaration & {
     readonly isChanged: boolean;
     readonly isOverridden: boolean;
@@ -66,49 +73,54 @@ interface Situation {
 }
 
 function situationOf({ all, declarers }: Declared, { present, listed }: Declarations): Situation {
-  const { servers = [], named = [] } = declarers ?? {};
+  const { servers = [], named = [], overridden = [] } = declarers ?? {};
   const absent = servers.filter(({ store }) => !present.some((one) => one.store === store));
   return {
     inForce: all,
     named,
+    overridden,
     present: present.map((one) => {
       const known = servers.find(({ store }) => store === one.store);
       // A new machine with the configuration of the others is no change.
-      const isChanged = (known === undefined ? servers : [known]).every(
-        ({ digest }) => digest !== one.digest,
-      );
-      return { ...one, isChanged, isOverridden: known?.start === one.start && known.isOverridden };
+      const isOther = (known === undefined ? servers : [known]).every(({ digest }) => digest !== one.digest);
+      const isOverridden = known?.start === one.start && known.isOverridden;
+      return { ...one, isChanged: isOther && one.isAdopted !== true, isOverridden };
     }),
     absent: absent.slice(0, Math.max(0, listed - present.length)),
   };
 }
 
-const isNews = ({ servers = [] }: Partial<Declarers>, one: Declaration): boolean =>
-  !servers.some(
-    ({ store, start, digest }) => store === one.store && start === one.start && digest === one.digest,
-  );
-
 /** Undefined if no server has started, and no configuration has changed. */
 export function settled(before: Declared, declarations: Declarations): Declared | undefined {
-  if (!declarations.present.some((one) => isNews(before.declarers ?? {}, one))) return undefined;
+  const { servers = [], overridden } = before.declarers ?? {};
+  const knownStart = ({ store, start }: Declarer): KnownDeclarer | undefined =>
+    servers.find((known) => known.store === store && known.start === start);
+  const news = declarations.present.filter(
+    (one) => knownStart(one) === undefined || knownStart(one)?.digest !== one.digest,
+  );
+  if (news.length === 0) return undefined;
   // A cluster without any such configuration keeps no record.
-  if (before.declarers === undefined && declaring(declarations.present).length === 0) return undefined;
+  if (servers.length === 0 && declaring(news).length === 0) return undefined;
   const situation = situationOf(before, declarations);
-  const isHeld = situation.present.some(({ isOverridden }) => isOverridden);
-  const all = isHeld ? beyondOverride(situation) : byConfigurations(situation);
+  if (before.declarers === undefined && declarations.hasEarlier === true) return besideEarlier(situation);
+  const isWish = news.some((one) => one.isAdopted !== true || knownStart(one) === undefined);
+  const all = isWish ? usersAfter(situation) : before.all;
   const named = namedAfter(situation, all);
-  const isStillHeld = isHeld && differs({ ...situation, inForce: all, named });
-  const present = situation.present.map((one) => knownOf(one, one.isOverridden && isStillHeld));
-  const absent = situation.absent.map((one) => knownOf(one, one.isOverridden && isStillHeld));
-  return { all, declarers: { servers: [...present, ...absent], named } };
+  const isStillHeld = isHeld(situation) && differs({ ...situation, inForce: all, named });
+  const known = [...situation.present, ...situation.absent].map((one) =>
+    knownOf(one, one.isOverridden && isStillHeld),
+  );
+  return { all, declarers: { servers: known, named, ...(isStillHeld && { overridden }) } };
 }
 
-/** The users until the leader is heard. The other servers are taken to run, since nothing else is known. */
-export function provisional(before: Declared, declarations: Declarations): Users {
-  const situation = situationOf(before, declarations);
-  const isHeld = situation.absent.some(({ isOverridden }) => isOverridden);
-  return isHeld ? beyondOverride(situation) : byConfigurations(situation);
+/** A leader of an earlier version keeps no record, so any difference may be a change of run time. */
+function besideEarlier(situation: Situation): Declared | undefined {
+  const all = closed(situation.inForce, byConfigurations(situation));
+  return all === situation.inForce ? undefined : { all, declarers: undefined };
 }
+
+const isHeld = ({ present, absent }: Situation): boolean =>
+  [...present, ...absent].some(({ isOverridden }) => isOverridden);
 
 /** The record after a client has changed the users to `all`. */
 export function afterOverride(
@@ -118,7 +130,12 @@ export function afterOverride(
   if (declarers === undefined) return undefined;
   const named = declarers.named.filter((name) => all.has(name));
   const isOverridden = differs({ ...situationOf({ all, declarers }, declarations), named });
-  return { named, servers: declarers.servers.map((one) => knownOf(one, isOverridden)) };
+  const servers = declarers.servers.map((one) => knownOf(one, isOverridden));
+  return {
+    named,
+    servers,
+    ...(isOverridden && { overridden: servers.flatMap(({ digest }) => digest ?? []) }),
+  };
 }
 
 const knownOf = ({ store, name, start, digest }: Declarer, isOverridden: boolean): KnownDeclarer => ({
@@ -132,11 +149,14 @@ const knownOf = ({ store, name, start, digest }: Declarer, isOverridden: boolean
 const declaring = <One extends Declarer>(all: readonly One[]): readonly One[] =>
   all.filter(({ digest }) => digest !== undefined);
 
-const wantedIn = ({ present, inForce, named }: Situation): readonly Wanted[] =>
-  declaring(present).map(({ declared, isChanged }) => ({
+/** One for each digest. */
+function wantedIn({ present, inForce, named }: Situation): readonly Wanted[] {
+  const distinct = new Map(declaring(present).map(({ digest, declared }) => [digest, declared]));
+  return [...distinct].map(([digest, declared]) => ({
     users: usersBy(declared, inForce, named),
-    isChanged,
+    isChanged: present.some((one) => one.digest === digest && one.isChanged),
   }));
+}
 
 const isAbsentOther = ({ present, absent }: Situation): boolean =>
   declaring(absent).some(({ digest }) => !present.some((one) => one.digest === digest));
@@ -148,11 +168,13 @@ function byConfigurations(situation: Situation): Users {
   return isAbsentOther(situation) ? inForce : usersBy(undefined, inForce, named);
 }
 
-function beyondOverride(situation: Situation): Users {
-  const { present, inForce } = situation;
-  if (!present.some(({ isChanged }) => isChanged)) return closed(inForce, byConfigurations(situation));
-  const areAlike = new Set(declaring(present).map(({ digest }) => digest)).size <= 1;
-  return areAlike ? byConfigurations(situation) : restricted(wantedIn(situation), inForce);
+function usersAfter(situation: Situation): Users {
+  if (!isHeld(situation)) return byConfigurations(situation);
+  const { present, inForce, overridden } = situation;
+  const wanted = wantedIn(situation);
+  if (!wanted.some(({ isChanged }) => isChanged)) return closed(inForce, byConfigurations(situation));
+  const areAllNew = wanted.length === 1 && !present.some(({ digest = '' }) => overridden.includes(digest));
+  return areAllNew ? byConfigurations(situation) : restricted(wanted, inForce);
 }
 
 /** The user `default` gets its login back, if the configurations demand one. */
@@ -169,11 +191,11 @@ export const areSameUsers = (a: Users, b: Users): boolean => linesOf(a).join('\n
 const differs = (situation: Situation): boolean =>
   !areSameUsers(situation.inForce, byConfigurations({ ...situation, absent: [] }));
 
-/** While some servers have lines and others only a password, the names stay as they were. */
+/** While some servers have lines and others only a password, only `default` is added: the lines may have narrowed it. */
 function namedAfter(situation: Situation, all: Users): readonly string[] {
   const kinds = new Set(situation.present.flatMap(({ declared }) => declared?.kind ?? []));
   const left = situation.named.filter((name) => all.has(name));
-  if (kinds.size !== 1) return left;
+  if (kinds.size !== 1) return kinds.size === 0 ? left : [...withoutDefault(left), DEFAULT_USER];
   if (kinds.has('set'))
     return isAbsentOther(situation) || all.get(DEFAULT_USER)?.mayDoAll !== true ? left : withoutDefault(left);
   const declared = wantedIn(situation).flatMap(({ users }) => [...users.keys()]);

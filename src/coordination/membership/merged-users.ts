@@ -20,6 +20,9 @@ export interface Wanted {
 
 type Login = Pick<Rules, 'isOpen' | 'passwords'>;
 
+/** Parsing a thousand users takes half a second. */
+const parsed = new WeakMap<DeclaredUsers, Users>();
+
 /** `named`: the users that came from a configuration. They go with their lines, and all others stay. */
 export function usersBy(
   declared: DeclaredUsers | undefined,
@@ -29,7 +32,12 @@ export function usersBy(
   const gone = new Set(named);
   const left = new Map([...openUsers, ...[...inForce].filter(([name]) => !gone.has(name))]);
   if (declared === undefined) return withoutLines(inForce, left);
-  const users = changedUsers(declared.kind === 'set' ? left : inForce, declared);
+  if (declared.kind === 'replace') {
+    const users = parsed.get(declared) ?? usersFrom(declared.lines, inForce);
+    parsed.set(declared, users);
+    return users;
+  }
+  const users = changedUsers(left, declared);
   return users instanceof Mistake ? inForce : users;
 }
 
@@ -45,7 +53,9 @@ export function merged(all: readonly Wanted[], inForce: Users, isBounded: boolea
   const sources = [...all.map(({ users }) => users), ...(isBounded ? [inForce] : [])];
   return shared(sources, (name) => {
     const login = loginBy(all, inForce, name);
-    return login.isOpen && isBounded ? (inForce.get(name) ?? login) : login;
+    if (!isBounded) return login;
+    if (login.isOpen) return inForce.get(name) ?? login;
+    return { isOpen: false, passwords: currentAmong(login.passwords, all, inForce.get(name)) };
   });
 }
 
@@ -82,16 +92,27 @@ function sharedUser(first: User, others: readonly User[], { isOpen, passwords }:
   return isSame ? user : userWith(user.name, { ...user, isOpen, passwords });
 }
 
-/** A password that was replaced does not return with a machine that has missed the change. */
 function loginBy(all: readonly Wanted[], inForce: Users, name: string): Login {
   const lists = passwordsOf(all, name);
   const common = commonIn(lists);
   if (common.length > 0 || lists.some((list) => list.length === 0))
     return { isOpen: false, passwords: common };
-  const changed = all.filter(({ isChanged }) => isChanged);
-  const current = new Set([...(inForce.get(name)?.passwords ?? []), ...passwordsOf(changed, name).flat()]);
-  const valid = allIn(lists).filter((hash) => current.has(hash));
-  return { isOpen: lists.length === 0, passwords: valid.length > 0 ? valid : allIn(lists) };
+  return { isOpen: lists.length === 0, passwords: currentAmong(allIn(lists), all, inForce.get(name)) };
+}
+
+/** Those that are in force or newly declared, if there are any. A revoked password does not return with an unchanged machine. */
+function currentAmong(
+  hashes: readonly string[],
+  all: readonly Wanted[],
+  old: User | undefined,
+): readonly string[] {
+  if (old === undefined) return hashes;
+  const declared = passwordsOf(
+    all.filter(({ isChanged }) => isChanged),
+    old.name,
+  ).flat();
+  const current = hashes.filter((hash) => old.passwords.includes(hash) || declared.includes(hash));
+  return current.length > 0 ? current : hashes;
 }
 
 /** Without those that say `nopass`. */

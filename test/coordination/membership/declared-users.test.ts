@@ -10,7 +10,6 @@ import {
   type Declaration,
   type Declarations,
   type Declared,
-  provisional,
   settled,
   usersStatusOf,
 } from '../../../src/coordination/membership/declared-users.ts';
@@ -75,6 +74,14 @@ class Machines {
 
   restart(at: number, ...file: [] | [File]): this {
     this.kill(at).boot(at, file.length === 0 ? this.files.get(at) : file[0]);
+    return this.elect();
+  }
+
+  /** Its file changes while it runs. */
+  edit(at: number, declared: File, isAdopted = false): this {
+    const before = this.running.get(at) ?? expect.fail('it does not run');
+    this.files.set(at, declared);
+    this.running.set(at, { ...before, declared, digest: declared && digestOf(declared), isAdopted });
     return this.elect();
   }
 
@@ -156,8 +163,6 @@ describe('the users of the configurations', () => {
   it('leave a change of run time until every machine has restarted, unless it opens the cluster', () => {
     const machines = three(password('>a')).setUser('default resetpass >b');
     expect(usersStatusOf(machines.state.declarers)?.isOverridden).to.equal(true);
-    const alone = { present: machines.declarations.present.slice(0, 1), listed: 3 };
-    expect(provisional(machines.state, alone)).to.equal(machines.state.all);
     expect(stepsOf(machines)).to.deep.equal(['default:b', 'default:b', 'default:a']);
     expect(usersStatusOf(machines.state.declarers)).to.equal(undefined);
     expect(machines.setUser('default nopass').restart(1).logins).to.equal('default:a');
@@ -167,6 +172,45 @@ describe('the users of the configurations', () => {
     const machines = three(lines(ADMIN)).setUser(APP).setUser('default resetpass >b');
     const file = lines('default on >b ~* &* +@all', APP);
     expect(stepsOf(machines, file)).to.deep.equal(Array(3).fill('app:c default:b'));
+  });
+
+  it('give the user default its rights back when one machine has tried a users file', () => {
+    const machines = three(password('>a')).restart(0, lines('default off', APP)).restart(0, password('>a'));
+    expect(machines.state.all.get('default')).to.include({ isOn: true, mayDoAll: true });
+  });
+
+  it('keep a change of run time while one machine is edited, has no lines or is away', () => {
+    const changed = (): Machines => three(password('>a')).setUser('default resetpass >b');
+    const logins = [
+      changed().restart(2, undefined),
+      changed().edit(2, password('>a >c')).edit(2, password('>a')),
+      changed().restart(0).kill(2).restart(1),
+    ].map((machines) => machines.logins);
+    expect(logins).to.deep.equal(Array(3).fill('default:b'));
+  });
+
+  it('do not bring back a password that an absent machine has revoked', () => {
+    const machines = three(password('>a >b')).edit(0, password('>b'));
+    expect([machines.logins, machines.kill(0).restart(1).logins]).to.deep.equal(['default:b', 'default:b']);
+  });
+
+  it('delete no user that was added while a file was saved', () => {
+    const machine = new Machines(lines(ADMIN))
+      .setUser(APP)
+      .setUser('own on >d')
+      .edit(0, lines(ADMIN, APP), true);
+    expect(machine.logins).to.equal('app:c default:a own:d');
+    machine.edit(0, lines(ADMIN, APP, 'own on >d'), true);
+    expect(usersStatusOf(machine.state.declarers)).to.equal(undefined);
+  });
+
+  it('only close the cluster while a server of an earlier version runs', () => {
+    const declarations = { ...three(password('>a')).declarations, hasEarlier: true };
+    const all = usersFrom([`user default on ${hashed('>b')}`]);
+    expect(settled({ all, declarers: undefined }, declarations)).to.equal(undefined);
+    expect(
+      isOpen(settled({ all: openUsers, declarers: undefined }, declarations)?.all ?? openUsers),
+    ).to.equal(false);
   });
 
   describe('through restarts and failovers in any order', () => {

@@ -52,7 +52,7 @@ describe('the files with passwords and users', () => {
         return Promise.resolve(undefined);
       },
       users: () => usersFrom([APP, DEFAULT]),
-      declarer: { declared: undefined, declare },
+      declarer: { declared: undefined, declare: ({ users }) => users && declare(users) },
     });
 
   it('take no first password without a secret', async () => {

@@ -1,16 +1,19 @@
 /** What this server's configuration says about users, and those of the servers that attend it (S4). */
 import { createHash } from 'node:crypto';
 
-import type { DeclaredUsers } from '../../../common/message/servers.ts';
+import type { DeclaredUsers, FromServer } from '../../../common/message/servers.ts';
 import type { Declaration, Declarations } from '../../membership/declared-users.ts';
 import type { LinkId } from '../../state.ts';
 
 type Server = Pick<Declaration, 'store' | 'name' | 'start'>;
 
-const declarationOf = (server: Server, declared: DeclaredUsers | undefined): Declaration => ({
+export type Told = Omit<FromServer & { readonly kind: 'declares' }, 'kind'>;
+
+const declarationOf = (server: Server, { users, isAdopted }: Told): Declaration => ({
   ...server,
-  declared,
-  digest: declared && digestOf(declared),
+  declared: users,
+  digest: users && digestOf(users),
+  isAdopted,
 });
 
 /** The order of lines and passwords makes no difference. */
@@ -27,31 +30,32 @@ export class HeardDeclarations {
   readonly #heard = new Map<LinkId, Declaration>();
 
   constructor(own: Server, declared: DeclaredUsers | undefined, listed: number) {
-    this.#own = declarationOf(own, declared);
+    this.#own = declarationOf(own, { users: declared });
     this.#listed = listed;
   }
 
-  get own(): DeclaredUsers | undefined {
-    return this.#own.declared;
+  get own(): Told {
+    return { users: this.#own.declared, isAdopted: this.#own.isAdopted };
   }
 
   /** A server that was restarted may still have its old link. The newer one counts. */
   get all(): Declarations {
     const others = new Map([...this.#heard.values()].map((one) => [one.store, one]));
-    return { present: [this.#own, ...others.values()], listed: this.#listed };
+    const hasEarlier = this.#attending.size > this.#heard.size;
+    return { present: [this.#own, ...others.values()], listed: this.#listed, hasEarlier };
   }
 
-  declare(declared: DeclaredUsers): void {
-    this.#own = declarationOf(this.#own, declared);
+  declare(told: Told): void {
+    this.#own = declarationOf(this.#own, told);
   }
 
   attended(link: LinkId, server: Server): void {
     this.#attending.set(link, server);
   }
 
-  heard(link: LinkId, declared: DeclaredUsers | undefined): void {
+  heard(link: LinkId, told: Told): void {
     const server = this.#attending.get(link);
-    if (server !== undefined) this.#heard.set(link, declarationOf(server, declared));
+    if (server !== undefined) this.#heard.set(link, declarationOf(server, told));
   }
 
   closed(link: LinkId): void {

@@ -19,7 +19,7 @@ import { secretLinesOf } from '../../../common/io/secret-lines.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import type { DeclaredUsers } from '../../../common/message/servers.ts';
 import type { Refusal } from '../../membership/order.ts';
-import { digestOf } from './declarations.ts';
+import { digestOf, type Told } from './declarations.ts';
 import { areSameUsers } from '../../membership/declared-users.ts';
 import { usersBy } from '../../membership/merged-users.ts';
 
@@ -35,7 +35,7 @@ const noSecret =
 
 export interface Declarer {
   readonly declared: DeclaredUsers | undefined;
-  declare(users: DeclaredUsers): void;
+  declare(told: Told): void;
 }
 
 interface Around {
@@ -130,7 +130,8 @@ export class UsersFiles {
     const { declarer, users } = this.#around;
     const found = this.#usersFileNow();
     if (found === undefined || digestOf(found) === (declarer.declared && digestOf(declarer.declared))) return;
-    if (digestOf(found) === digestOf({ kind: 'replace', lines: linesOf(users()) })) declarer.declare(found);
+    if (digestOf(found) === digestOf({ kind: 'replace', lines: linesOf(users()) }))
+      declarer.declare({ users: found, isAdopted: true });
   }
 
   /** Undefined while it cannot be used. ACL LOAD and the next start say why. */
@@ -168,7 +169,7 @@ export class UsersFiles {
     try {
       this.#checkText(file);
       const declared = passwordOf(file);
-      declarer.declare(declared);
+      declarer.declare({ users: declared });
       const refusal = await order(NO_CHANGE, 'the password file');
       if (refusal !== undefined) log.warn(`${file} has changed: ${refusal}`);
       else if (isInForce(declared, users()))
