@@ -73,6 +73,16 @@ describe('a link with a secret', () => {
     expect(heard).to.have.members([OLD, NEW]);
   });
 
+  it('is told at once that the other server has no secret', async () => {
+    const handler = { frames: () => undefined, closed: () => undefined };
+    const place = { host: '127.0.0.1', port: 0 };
+    const plain = await listenLinks({ ...place, accepted: () => handler });
+    const target = { ...place, port: plain.port, timeoutMs: 20_000, secret: secretOf('ours', NEW) };
+    const error = await dialLink({ ...target, handler: () => handler }).catch(String);
+    await plain.close();
+    expect(error).to.contain('it hung up before the connection was encrypted');
+  });
+
   it('does not open for others, and both sides say why', async () => {
     const error: unknown = await dial(secretOf('wrong', 'w'.repeat(44))).catch((reason: unknown) => reason);
     expect(String(error)).to.contain('give both servers the same --secret-file');

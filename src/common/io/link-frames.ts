@@ -19,6 +19,9 @@ export const FRAME_MAX = 1024 * 1024 * 1024;
 
 const HEADER_BYTES = 4;
 
+/** The first bytes of a server that has a secret. As a length they mean 352 MiB, which no link begins with. */
+const TLS_START = 0x1603;
+
 /** Parts smaller than this are copied into one buffer. Passing each to the system would cost more than the copy. */
 const SMALL_PART_BYTES = 4096;
 
@@ -36,6 +39,7 @@ export class FrameCutter {
   #body: Buffer | undefined;
   #bodyFill = 0;
   #offence: string | undefined;
+  #isFirst = true;
 
   /** Takes the next chunk of the stream, and returns the frames that it completes. They may be slices of `chunk`. */
   push(chunk: Buffer): Cut {
@@ -53,11 +57,9 @@ export class FrameCutter {
     if (this.#headerFill < HEADER_BYTES) return bodyAt;
     this.#headerFill = 0;
     const length = this.#header.readUInt32BE(0);
-    if (length === 0 || length > FRAME_MAX) {
-      this.#offence =
-        length === 0 ? 'a frame without a type' : `a frame of ${length} bytes; the limit is ${FRAME_MAX}`;
-      return bodyAt;
-    }
+    this.#offence = offenceOf(length, this.#isFirst);
+    this.#isFirst = false;
+    if (this.#offence !== undefined) return bodyAt;
     if (chunk.length - bodyAt >= length) {
       frames.push(chunk.subarray(bodyAt, bodyAt + length));
       return bodyAt + length;
@@ -89,6 +91,12 @@ export class FrameCutter {
     }
     return at + take;
   }
+}
+
+function offenceOf(length: number, isFirst: boolean): string | undefined {
+  if (length === 0) return 'a frame without a type';
+  if (isFirst && length >>> 16 === TLS_START) return 'a TLS handshake, but this server has no --secret-file';
+  return length > FRAME_MAX ? `a frame of ${length} bytes; the limit is ${FRAME_MAX}` : undefined;
 }
 
 /** The header of a frame with this many bytes, including the type byte. */
