@@ -55,6 +55,7 @@ export const slowFiles = {
     'cluster-secret',
     'configured-users',
     'coordination-away',
+    'doors',
     'elastic',
     'full-disk',
     'graces',

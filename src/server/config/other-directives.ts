@@ -2,28 +2,15 @@
  * The directives of Redis 7.0 to 8.8 and Valkey 9.1 that Piazza does not follow. Most make no difference here, and are passed over.
  * Those that would make the server something else than its file says are refused.
  *
- * Invariant: no value of a directive in `passedOver` keeps a client from anything that it may do here. There is no `DEBUG` and no
- * `MODULE LOAD`, no protected setting can be changed, scripts have no insecure functions, and every payload is checked.
+ * Invariant: no value of a directive in `passedOver` decides who may connect, or which keys and commands it may use. There is no
+ * `DEBUG` and no `MODULE LOAD`, no protected setting can be changed, and every payload is checked.
  */
-import { VALUE_BYTES_MAX } from '../../redis/commands/limits.ts';
-import { requestLimits } from '../../redis/protocol/request.ts';
-import { size } from '../../redis/session/config/setting-values.ts';
 
 interface Refusal {
-  /** The value that asks for nothing, and is passed over. A number: any size from this one on. */
-  readonly harmless?: string | number;
+  /** The value that asks for nothing, and is passed over. */
+  readonly harmless?: string;
   readonly instead: string;
 }
-
-export function isHarmless({ harmless }: Refusal, value: string): boolean {
-  if (typeof harmless !== 'number') return harmless === value.toLowerCase();
-  return 'value' in size(harmless)(Buffer.from(value));
-}
-
-const limit = (bytes: number, what: string): Refusal => ({
-  harmless: bytes,
-  instead: `${what} may always have ${Math.ceil(bytes / 2 ** 20)}mb here: remove the line if that is acceptable`,
-});
 
 const replica: Refusal = {
   harmless: 'no one',
@@ -49,9 +36,6 @@ export const refused: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
     { harmless: 'resetchannels', instead: 'add allchannels to the rules of each user instead' },
   ],
   ['client-default-resp', { harmless: '2', instead: 'let clients send HELLO 3 instead' }],
-  ['client-query-buffer-limit', limit(requestLimits.commandBytesMax, 'a command')],
-  ['proto-max-bulk-len', limit(VALUE_BYTES_MAX, 'a value')],
-  ['socket-mark-id', { harmless: '0', instead: 'let the firewall go by ports or by the user instead' }],
   ['import-mode', { harmless: 'no', instead: 'bring data over with piazza-client restore instead' }],
   ['rdma-port', { harmless: '0', instead: 'Piazza has no RDMA: use port or unixsocket' }],
   [
@@ -72,9 +56,9 @@ export const passedOver: ReadonlySet<string> = new Set(
   aof-rewrite-cpulist aof-rewrite-incremental-fsync aof-timestamp-enabled aof-use-rdb-preamble aof_rewrite_cpulist
   appendfsync appendonly array-slice-size array-sparse-kmax array-sparse-kmin auto-aof-rewrite-min-size
   auto-aof-rewrite-percentage bgsave-cpulist bgsave_cpulist bind-source-addr bio-cpulist bio_cpulist
-  busy-reply-threshold client-output-buffer-limit cluster-allow-pubsubshard-when-down cluster-allow-reads-when-down
-  cluster-allow-replica-migration cluster-announce-bus-port cluster-announce-client-ipv4 cluster-announce-client-ipv6
-  cluster-announce-client-port cluster-announce-client-tls-port cluster-announce-hostname
+  busy-reply-threshold client-output-buffer-limit client-query-buffer-limit cluster-allow-pubsubshard-when-down
+  cluster-allow-reads-when-down cluster-allow-replica-migration cluster-announce-bus-port cluster-announce-client-ipv4
+  cluster-announce-client-ipv6 cluster-announce-client-port cluster-announce-client-tls-port cluster-announce-hostname
   cluster-announce-human-nodename cluster-announce-ip cluster-announce-port cluster-announce-tls-port
   cluster-blacklist-ttl cluster-compatibility-sample-ratio cluster-config-file cluster-config-save-behavior
   cluster-databases cluster-link-sendbuf-limit cluster-manual-failover-timeout cluster-message-gossip-perc
@@ -99,9 +83,9 @@ export const passedOver: ReadonlySet<string> = new Set(
   maxmemory-samples min-io-threads-avoid-copy-reply min-replicas-max-lag min-slaves-max-lag
   min-string-size-avoid-copy-reply min-string-size-avoid-copy-reply-threaded mptcp no-appendfsync-on-rewrite
   oom-score-adj oom-score-adj-values prefetch-batch-max-size primaryauth primaryuser proc-title-template
-  propagation-error-behavior rdb-del-sync-files rdb-key-save-delay rdb-save-incremental-fsync rdb-version-check
-  rdbchecksum rdbcompression rdma-bind rdma-completion-vector rdma-rx-size repl-backlog-size repl-backlog-ttl
-  repl-disable-tcp-nodelay repl-diskless-load repl-diskless-sync repl-diskless-sync-delay
+  propagation-error-behavior proto-max-bulk-len rdb-del-sync-files rdb-key-save-delay rdb-save-incremental-fsync
+  rdb-version-check rdbchecksum rdbcompression rdma-bind rdma-completion-vector rdma-rx-size repl-backlog-size
+  repl-backlog-ttl repl-disable-tcp-nodelay repl-diskless-load repl-diskless-sync repl-diskless-sync-delay
   repl-diskless-sync-max-replicas repl-mptcp repl-ping-replica-period repl-ping-slave-period repl-rdb-channel
   repl-timeout replica-announce-ip replica-announce-port replica-announced replica-full-sync-buffer-limit
   replica-ignore-disk-write-errors replica-ignore-maxmemory replica-lazy-flush replica-priority replica-read-only
@@ -109,12 +93,13 @@ export const passedOver: ReadonlySet<string> = new Set(
   set-max-intset-entries set-max-listpack-entries set-max-listpack-value set-proc-title shutdown-on-sigint
   shutdown-on-sigterm shutdown-timeout slave-announce-ip slave-announce-port slave-ignore-maxmemory slave-lazy-flush
   slave-priority slave-read-only slave-serve-stale-data slot-migration-max-failover-repl-bytes slowlog-entry-max-argc
-  slowlog-entry-max-string-len slowlog-log-slower-than slowlog-max-len stop-writes-on-bgsave-error stream-idmp-duration
-  stream-idmp-maxsize stream-node-max-bytes stream-node-max-entries syslog-enabled syslog-facility syslog-ident
-  tcp-backlog tcp-keepalive tls-auto-reload-interval tls-client-cert-file tls-client-key-file tls-client-key-file-pass
-  tls-dh-params-file tls-prefer-server-ciphers tls-session-cache-size tls-session-cache-timeout tls-session-caching
-  tracking-table-max-keys use-exit-on-panic vset-force-single-threaded-execution watchdog-period
-  zset-max-listpack-entries zset-max-listpack-value zset-max-ziplist-entries zset-max-ziplist-value
+  slowlog-entry-max-string-len slowlog-log-slower-than slowlog-max-len socket-mark-id stop-writes-on-bgsave-error
+  stream-idmp-duration stream-idmp-maxsize stream-node-max-bytes stream-node-max-entries syslog-enabled
+  syslog-facility syslog-ident tcp-backlog tcp-keepalive tls-auto-reload-interval tls-client-cert-file
+  tls-client-key-file tls-client-key-file-pass tls-dh-params-file tls-prefer-server-ciphers
+  tls-session-cache-size tls-session-cache-timeout tls-session-caching tracking-table-max-keys
+  use-exit-on-panic vset-force-single-threaded-execution watchdog-period zset-max-listpack-entries
+  zset-max-listpack-value zset-max-ziplist-entries zset-max-ziplist-value
 `
     .trim()
     .split(/\s+/),

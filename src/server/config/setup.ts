@@ -20,6 +20,7 @@ import { usersChangeOf } from './users.ts';
 export interface Additions {
   readonly tlsRules: TlsRules;
   readonly usersChange: DeclaredUsers | undefined;
+  readonly hasRequirepass?: boolean;
   readonly logFile: string | undefined;
 }
 
@@ -71,6 +72,7 @@ export function setupOf(
     ...tlsOf(ofTls, isPlainOff),
     usersFile: redis.aclfile || given.config.usersFile,
     usersChange: users,
+    hasRequirepass: redis.requirepass !== '',
     logFile: redis.logfile || undefined,
   };
   const warnings = [...given.warnings, ...warningsOf(redis), ...tlsWarnings(ofTls)];

@@ -16,7 +16,7 @@ import { namesOf, type Setting } from '../../common/config/setting.ts';
 import { zoneSetting } from '../../common/config/zone-setting.ts';
 import { isName } from '../../common/ids.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
-import { isHarmless, passedOver, refused } from './other-directives.ts';
+import { passedOver, refused } from './other-directives.ts';
 import { isRedisName, readerOf, type RedisName, redisNames } from './redis-settings.ts';
 
 export interface Sorted {
@@ -149,7 +149,7 @@ function takeOther(sorted: Sorted, directive: Directive): Complaint | undefined 
   const { name, args } = directive;
   const refusal = refused.get(name);
   if (refusal === undefined && !passedOver.has(name)) return unknown(directive);
-  if (refusal !== undefined && !isHarmless(refusal, valueOf(directive)))
+  if (refusal !== undefined && refusal.harmless !== valueOf(directive).toLowerCase())
     return complaintAbout(directive, `not supported: ${refusal.instead}`);
   if (args.length === 0 && name !== 'save') return wrongCount(directive);
   sorted.passedOver.set(name, valueOf(directive));

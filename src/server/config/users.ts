@@ -25,6 +25,8 @@ export function usersChangeOf(
     const user = userOf(line, hash);
     if (typeof user === 'string') return complaintAbout(line, user);
     if (users.has(user.name)) return complaintAbout(line, 'this user is defined twice');
+    if (passwords.length > 0 && letsEverybodyIn(user))
+      return complaintAbout(line, 'nopass lets everybody in despite requirepass: remove one of the two');
     users.set(user.name, user);
   }
   if (!users.has(DEFAULT_USER))
@@ -34,6 +36,8 @@ export function usersChangeOf(
     );
   return { kind: 'replace', lines: [...users.values()].map(({ line }) => line) };
 }
+
+const letsEverybodyIn = ({ name, isOn, isOpen }: User): boolean => name === DEFAULT_USER && isOn && isOpen;
 
 /** A wrong rule may be a password without its `>`, so only its number is said. */
 function userOf({ args }: Directive, hash: Hash): User | string {

@@ -78,9 +78,7 @@ describe('the setup of piazza-server', () => {
     });
 
     it('passes over limits that are no stricter than its own', () => {
-      expect(
-        complaints('client-query-buffer-limit 1gb\nproto-max-bulk-len 512MB\nsocket-mark-id 0'),
-      ).to.equal('');
+      expect(complaints('client-query-buffer-limit 1mb\nproto-max-bulk-len 1mb')).to.equal('');
     });
 
     for (const [line, expected] of [
@@ -100,9 +98,6 @@ describe('the setup of piazza-server', () => {
       ['dbfilename a/b', /just a filename/],
       ['tls-port 1', /needs tls-cert-file and tls-key-file/],
       ['tls-auth-clients yes', /protects nothing without TLS/],
-      ['client-query-buffer-limit 1mb', /a command may always have 272mb/],
-      ['proto-max-bulk-len 1mb', /a value may always have 16mb/],
-      ['socket-mark-id 1', /socket-mark-id: not supported/],
       ['tls-protocols TLSv1.1', /must name TLSv1.2 or TLSv1.3/],
     ] as const)
       it(`refuses ${line} with its line`, () => {
@@ -247,6 +242,10 @@ describe('the setup of piazza-server', () => {
       expect(linesOf('user default off\nrequirepass p')).to.deep.equal([
         'user default off resetchannels -@all',
       ]);
+    });
+
+    it('refuses a requirepass that a user line would make void', () => {
+      expect(complaints('requirepass p\nuser default on nopass ~* +@all')).to.match(/user: .*requirepass/);
     });
 
     it('ignores requirepass beside an aclfile, and says so', () => {

@@ -104,6 +104,8 @@ describe('the files with passwords and users', () => {
   it('keep the server from starting if they make no sense', () => {
     writeFileSync(usersFile, 'user b on\nuser b off');
     expect(() => declaredUsersOf({ usersFile })).to.throw(`${usersFile}:2: Duplicate user 'b' found`);
+    writeFileSync(usersFile, 'user b on');
+    expect(() => declaredUsersOf({ usersFile, hasRequirepass: true })).to.throw('despite requirepass');
     writeFileSync(passwordFile, '\n', PRIVATE);
     expect(() => declaredUsersOf({ passwordFile })).to.throw('has no password in it');
     expect(() => declaredUsersOf({ passwordFile: join(dir, 'none') })).to.throw(

@@ -51,16 +51,14 @@ interface Files extends Partial<
 > {
   /** What `requirepass` and `user` say, at `piazza-server`. */
   readonly usersChange?: DeclaredUsers | undefined;
+  /** Beside a users file it has no effect, as in Redis. */
+  readonly hasRequirepass?: boolean;
 }
 
 /** What the configuration says about users now. Throws an Error for a person. */
-export function declaredUsersOf({
-  password,
-  passwordFile,
-  usersFile,
-  usersChange,
-}: Files): DeclaredUsers | undefined {
-  if (usersFile !== undefined) return changeOf(usersFile);
+export function declaredUsersOf(files: Files): DeclaredUsers | undefined {
+  const { password, passwordFile, usersFile, usersChange } = files;
+  if (usersFile !== undefined) return changeOf(usersFile, files);
   if (passwordFile !== undefined) return passwordOf(passwordFile);
   return password === undefined ? usersChange : passwordsAre([bytesOf(password)]);
 }
@@ -68,10 +66,14 @@ export function declaredUsersOf({
 /** As characters of one byte each: as clients send it. */
 const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
 
-function changeOf(usersFile: string): DeclaredUsers {
+function changeOf(usersFile: string, { hasRequirepass = false }: Files): DeclaredUsers {
   const users = usersIn(linesIn(readFileSync(usersFile)).join('\n'), bytesOf(usersFile), passwords.hash);
   // It quotes bytes of the file, and whoever shows an error encodes its text.
   if (users instanceof Mistake) throw new Error(Buffer.from(users.text, 'latin1').toString('utf8'));
+  if (hasRequirepass && isOpen(users))
+    throw new Error(
+      `${usersFile} lets everybody in despite requirepass: give the user default its password there, or remove that line`,
+    );
   return { kind: 'replace', lines: linesOf(users) };
 }
 
@@ -116,7 +118,7 @@ export class UsersFiles {
     const { usersFile } = this.#files;
     if (usersFile === undefined) return noFile;
     try {
-      if (request.kind === 'load') return await this.#around.order(changeOf(usersFile), by);
+      if (request.kind === 'load') return await this.#around.order(changeOf(usersFile, this.#files), by);
       save(usersFile, this.#around.users());
       this.adoptIfInForce();
       return undefined;
@@ -141,7 +143,8 @@ export class UsersFiles {
     try {
       const bytes = readFileSync(usersFile);
       // Parsing a thousand users takes half a second.
-      if (this.#parsed?.bytes.equals(bytes) !== true) this.#parsed = { bytes, users: changeOf(usersFile) };
+      if (this.#parsed?.bytes.equals(bytes) !== true)
+        this.#parsed = { bytes, users: changeOf(usersFile, this.#files) };
       return this.#parsed.users;
     } catch (error) {
       this.#around.log.debug(`the users file cannot be used now: ${messageOf(error)}`);

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
 
-import { ClusterSecret } from '../../../src/common/io/cluster-secret.ts';
-import { createLog } from '../../../src/common/io/log.ts';
-import { Authority, type CertificateFiles } from '../../support/certificates.ts';
-import type { Caller } from '../../support/doors/knocks.ts';
+import { ClusterSecret } from '../../src/common/io/cluster-secret.ts';
+import { createLog } from '../../src/common/io/log.ts';
+import { Authority, type CertificateFiles } from '../support/certificates.ts';
+import type { Caller } from '../support/doors/knocks.ts';
 import type { Access, Identity, ShapeName } from './doors-table.ts';
 
 export const ADDRESSES = {

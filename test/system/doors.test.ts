@@ -5,9 +5,9 @@ import type { ConnectionOptions } from 'node:tls';
 
 import { expect } from 'chai';
 
-import { decodeStatus } from '../../../src/common/message/admin.ts';
-import { dashboardFiles } from '../../../src/coordination/io/web/dashboard-files.ts';
-import { piazzaSubcommands } from '../../../src/redis/commands/piazza/subcommands.ts';
+import { decodeStatus } from '../../src/common/message/admin.ts';
+import { dashboardFiles } from '../../src/coordination/io/web/dashboard-files.ts';
+import { piazzaSubcommands } from '../../src/redis/commands/piazza/subcommands.ts';
 import {
   answersOnlyProbe,
   type Caller,
@@ -18,11 +18,11 @@ import {
   repliesTo,
   responseTo,
   VALUE,
-} from '../../support/doors/knocks.ts';
-import { listeningAt, Network } from '../../support/doors/network.ts';
-import { Machines, noMachinesReason, type Typed } from '../../support/processes/machines.ts';
-import { until } from '../../support/processes/program.ts';
-import { valkey9 } from '../../support/processes/real-redis.ts';
+} from '../support/doors/knocks.ts';
+import { listeningAt, Network } from '../support/doors/network.ts';
+import { Machines, noMachinesReason, type Typed } from '../support/processes/machines.ts';
+import { until } from '../support/processes/program.ts';
+import { valkey9 } from '../support/processes/real-redis.ts';
 import {
   ADDRESSES,
   Credentials,
