@@ -133,7 +133,6 @@ function usersOf({ users = { version: 0, lines: linesOf(openUsers) } }: Journal)
     maxmemory,
     move,
     declarers,
-    declarations: { present: [], listed: 0 },
     version,
     durable: users,
     orders: new Map(),

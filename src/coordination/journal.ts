@@ -23,7 +23,8 @@ import type { ClusterSettings, Configuration, SlaveRecord } from '../common/view
 import type { Maxmemory } from '../common/maxmemory.ts';
 import type { Move } from '../common/move.ts';
 import type { Intention } from './reconfiguration/situation.ts';
-import type { Declarers } from './membership/declared-users.ts';
+import type { Declarers } from './membership/declarers.ts';
+import type { ToSlave } from '../common/message/control.ts';
 
 export interface Journal {
   readonly clusterId: string;
@@ -66,6 +67,12 @@ export interface UsersRecord {
   /** Left out if no server's configuration has named a user or a password. */
   readonly declarers?: Declarers | undefined;
 }
+
+/** Only a leader needs what the servers have declared. */
+export const usersMessageOf = ({ declarers: _, ...record }: UsersRecord): ToSlave => ({
+  kind: 'users',
+  ...record,
+});
 
 type Head = Pick<Journal, 'clusterId' | 'settings' | 'lastNumber' | 'failedStores' | 'start' | 'level'>;
 

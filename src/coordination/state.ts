@@ -42,7 +42,7 @@ import type { Intention } from './reconfiguration/situation.ts';
 import type { Ring } from './placement/ring.ts';
 import type { Sums } from './reporting/sums.ts';
 import type { Sicknesses } from './sickness/signs.ts';
-import type { Declarations, Declarers } from './membership/declared-users.ts';
+import type { Declarations, Declarers } from './membership/declarers.ts';
 
 /** Identifies an accepted control link. Never reused. */
 export type LinkId = number;
@@ -292,7 +292,6 @@ export interface State {
     maxmemory: Shared['maxmemory'];
     move: Shared['move'];
     declarers: Declarers | undefined;
-    declarations: Declarations;
     /** How often they have changed. */
     version: number;
     /** What slaves may be told. */

@@ -107,7 +107,12 @@ describe('the users of the configuration', function () {
     expect(await ask(first, 'AUTH new', 'CONFIG SET requirepass newer')).to.equal('OK OK');
     const leads = async (server: PiazzaServer): Promise<boolean> =>
       /^piazza_healthy /m.test((await server.get('/metrics')).text);
-    const leader = servers[(await Promise.all(servers.map(leads))).indexOf(true)] ?? expect.fail('no leader');
+    let leader = first;
+    await until('one leads', async () => {
+      const at = (await Promise.all(servers.map(leads))).indexOf(true);
+      leader = servers[at] ?? leader;
+      return at >= 0;
+    });
     await leader.kill();
     const others = servers.filter((server) => server !== leader);
     await until('another one leads', async () => (await Promise.all(others.map(leads))).includes(true));

@@ -21,7 +21,7 @@ import {
 import { changeBetween, type View, wireOf } from '../../common/view.ts';
 import type { InfoSection } from '../../redis/session/info/info.ts';
 import { encodeReply } from '../../redis/protocol/writer.ts';
-import type { UsersRecord } from '../journal.ts';
+import { usersMessageOf, type UsersRecord } from '../journal.ts';
 import { type SharedOrder, unconfirmedText } from '../membership/order.ts';
 import type { LinkId } from '../state.ts';
 
@@ -144,7 +144,7 @@ export class Attendants {
 
   #welcome(links: readonly LinkId[], { term, view, lost, users }: Court): void {
     const { clusterId } = view;
-    this.#tell(links, { kind: 'users', ...users });
+    this.#tell(links, usersMessageOf(users));
     this.#tell(links, { kind: 'leads', term, clusterId, view: wireOf(view), ...this.#options.ports() });
     this.#tell(links, { kind: 'lost', partitions: [...lost] });
   }
@@ -163,7 +163,7 @@ export class Attendants {
   setUsers(users: UsersRecord): void {
     if (this.#court === undefined) return;
     this.#court = { ...this.#court, users };
-    this.tellAll({ kind: 'users', ...users });
+    this.tellAll(usersMessageOf(users));
   }
 
   tellAll(message: ToSlave): void {

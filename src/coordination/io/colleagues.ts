@@ -34,7 +34,7 @@ import type { ControlLinks } from './control-links.ts';
 import { type ListedServer, OtherServers } from './other-servers.ts';
 import { Standby, type StandbyEvents } from './standby.ts';
 import type { HeardDeclarations, Told } from './users/declarations.ts';
-import type { Declarations } from '../membership/declared-users.ts';
+import type { Declarations } from '../membership/declarers.ts';
 
 export interface ColleaguesOptions {
   readonly own: OwnDirectory;

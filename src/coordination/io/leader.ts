@@ -481,8 +481,7 @@ export class Leader {
     if (isOther) log.warn(`${dir} had no metadata log, or not all of it: it was recovered from other voters`);
     this.#keyOf = heartbeatKeys(heartbeatSecret);
     const server = this.#leadership.name;
-    const journal = { ...this.#journal, silent: this.#silentSlave, ...(server && { server }) };
-    runner.begin(journal, isOther, { kind: 'declarations', declarations: this.#journals.declarations.all });
+    runner.begin({ ...this.#journal, silent: this.#silentSlave, ...(server && { server }) }, isOther);
     const { view, lost, users } = runner.state;
     this.#leadership.follow(view);
     this.#colleagues.attendants.lead({
@@ -492,6 +491,7 @@ export class Leader {
       users: users.durable,
     });
     begun();
+    runner.feed({ kind: 'declarations', declarations: this.#journals.declarations.all });
     this.#noteAbsent();
     this.#noteServers();
     for (const [link, message] of this.#leadership.registrations)

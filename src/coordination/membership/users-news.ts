@@ -1,7 +1,8 @@
 /** What the log says when the servers' configurations have been applied. It names users, and never a password. */
 import { differingText } from '../../common/text/users-text.ts';
 import { isOpen, type Users } from '../../redis/users/users.ts';
-import { type Declared, usersStatusOf } from './declared-users.ts';
+import type { Declared } from './declared-users.ts';
+import { usersStatusOf } from './declarers.ts';
 
 export interface UsersNews {
   readonly level: 'info' | 'warn';
@@ -34,8 +35,7 @@ function changesText(before: Users, after: Users): string | undefined {
   return parts.length === 0 ? undefined : `the configuration: ${parts.join('; ')}`;
 }
 
-const isDeclared = ({ declarers }: Declared): boolean =>
-  declarers?.servers.some(({ digest }) => digest !== undefined) === true;
+const isDeclared = ({ declarers }: Declared): boolean => (declarers?.configurations.length ?? 0) > 0;
 
 function leftoverText(before: Declared, after: Declared): string | undefined {
   if (!isDeclared(before) || isDeclared(after) || (isOpen(after.all) && after.all.size === 1))

@@ -21,10 +21,11 @@ import { moveAfter, type MoveChange } from '../../common/move.ts';
 import { hasMember } from '../../common/view.ts';
 import { traits } from '../../common/replication.ts';
 import { changedLibraries, type LibrariesChange, libraryNameIn } from '../../redis/scripting/libraries.ts';
-import { usersChange, type UsersRecord } from '../journal.ts';
+import { usersChange, usersMessageOf, type UsersRecord } from '../journal.ts';
 import { note, noteSeldom, sendTo, type State } from '../state.ts';
 import { type Shared, type SharedOrder, unconfirmedText } from './order.ts';
-import { afterOverride, areSameUsers, type Declarations, settled } from './declared-users.ts';
+import { afterOverride, areSameUsers, settled } from './declared-users.ts';
+import type { Declarations } from './declarers.ts';
 import { newsOfUsers } from './users-news.ts';
 
 const ANSWER_MS = 2_000;
@@ -40,7 +41,7 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
     return;
   }
   if (order.kind === 'users' && !areSameUsers(users.all, changed.all))
-    users.declarers = afterOverride({ all: changed.all, declarers: users.declarers }, users.declarations);
+    users.declarers = afterOverride({ all: changed.all, declarers: users.declarers });
   publish(state, changed, (record) => {
     const slaves = [...state.view.slaves.values()];
     users.orders.set(request, {
@@ -69,14 +70,13 @@ function publish(state: State, changed: Shared, then?: (record: UsersRecord) => 
     users.durable = record;
     state.effects.push({ kind: 'users-changed', ...changed });
     for (const { id, stage } of state.view.slaves.values())
-      if (stage !== 'dead') sendTo(state, id, { kind: 'users', ...record });
+      if (stage !== 'dead') sendTo(state, id, usersMessageOf(record));
     then?.(record);
   });
 }
 
 export function onDeclarations(state: State, declarations: Declarations): void {
   const { users } = state;
-  users.declarations = declarations;
   const next = settled(users, declarations);
   if (next === undefined) return;
   for (const { level, text } of newsOfUsers(users, next)) note(state, 'ordered', text, { level });
@@ -193,7 +193,7 @@ export const noteRefusedLogin = (state: State, where: string, who: string): void
 
 /** Tells a slave that registers, before it is told anything else. */
 export const tellUsers = (state: State, slave: SlaveId): void =>
-  sendTo(state, slave, { kind: 'users', ...state.users.durable });
+  sendTo(state, slave, usersMessageOf(state.users.durable));
 
 /** The slave goes by the users of this version. */
 export function onUsersHeard(state: State, slave: SlaveId, version: number): void {

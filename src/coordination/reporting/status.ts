@@ -34,7 +34,7 @@ import { isAwaited } from '../reconfiguration/fencing.ts';
 import { ringOf } from '../placement/ring.ts';
 import { laggardsOf } from '../membership/upgrade.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
-import { usersStatusOf } from '../membership/declared-users.ts';
+import { usersStatusOf } from '../membership/declarers.ts';
 
 const MEANING: Readonly<Record<ClusterState, string>> = {
   healthy: 'every partition has all its replicas',

@@ -51,7 +51,16 @@ const hasTls = (redis: RedisSettings, { tlsCert }: ServerConfig): boolean =>
 export const tlsComplaints = (given: Given): readonly Complaint[] => [
   ...(given.redis['tls-port'] === '0' ? demandComplaints(given) : portComplaints(given)),
   ...linkComplaints(given),
+  ...authorityComplaints(given),
 ];
+
+function authorityComplaints(given: Given): readonly Complaint[] {
+  const [own, from] = [given.config.tlsClientCa, given.sorted.redis.get('tls-ca-cert-file')?.from];
+  const isReplaced = own !== undefined && from !== undefined && clientCaOf(given) !== own;
+  return isReplaced
+    ? [complaintAbout(from, 'names another file than --tls-client-ca: remove one of the two')]
+    : [];
+}
 
 function demandComplaints(given: Given): readonly Complaint[] {
   const demand = demandOf(given, 'tls-auth-clients');

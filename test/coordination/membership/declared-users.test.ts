@@ -7,12 +7,14 @@ import type { DeclaredUsers } from '../../../src/common/message/servers.ts';
 import { digestOf } from '../../../src/coordination/io/users/declarations.ts';
 import {
   afterOverride,
-  type Declaration,
-  type Declarations,
   type Declared,
   settled,
-  usersStatusOf,
 } from '../../../src/coordination/membership/declared-users.ts';
+import {
+  type Declaration,
+  type Declarations,
+  usersStatusOf,
+} from '../../../src/coordination/membership/declarers.ts';
 import { newsOfUsers } from '../../../src/coordination/membership/users-news.ts';
 import { changedUsers } from '../../../src/redis/users/change.ts';
 import { isOpen, linesOf, openUsers, type Users, usersFrom } from '../../../src/redis/users/users.ts';
@@ -88,7 +90,7 @@ class Machines {
   setUser(line: string): this {
     const [name = '', ...words] = hashed(line).split(' ');
     const all = changedUsers(this.state.all, { kind: 'set', name, words }) as Users;
-    this.state = { all, declarers: afterOverride({ ...this.state, all }, this.declarations) };
+    this.state = { all, declarers: afterOverride({ ...this.state, all }) };
     return this;
   }
 
@@ -211,6 +213,30 @@ describe('the users of the configurations', () => {
     expect(
       isOpen(settled({ all: openUsers, declarers: undefined }, declarations)?.all ?? openUsers),
     ).to.equal(false);
+  });
+
+  it('keep a change of run time while only some machines have saved it', () => {
+    const file = lines('default on >b ~* &* +@all');
+    const saved = three(lines(ADMIN)).setUser('default resetpass >b').edit(0, file, true);
+    expect(saved.kill(0).restart(1).restart(0).logins).to.equal('default:b');
+    const withApp = lines(ADMIN, APP);
+    const added = three(lines(ADMIN)).kill(2).setUser(APP).edit(0, withApp, true).edit(1, withApp, true);
+    expect(added.restart(2).logins).to.equal('app:c default:a');
+    const alone = new Machines(password('>a'), undefined, undefined).kill(0).setUser('default resetpass >b');
+    expect(alone.restart(0).logins).to.equal('default:b');
+  });
+
+  it('keep both passwords of a rolling change while the changed machine is down, or has heard nobody yet', () => {
+    const machines = three(password('>a')).restart(0, password('>b'));
+    expect(machines.kill(0).restart(1).logins).to.equal('default:ab');
+    expect(three(password('>a')).kill(1).kill(2).restart(0, password('>b')).logins).to.equal('default:ab');
+  });
+
+  it('withdraw a password with its line, although a change of run time lives', () => {
+    const typo = three(password('>a')).setUser('default resetpass >b').edit(0, password('>c'));
+    expect([typo.logins, typo.edit(0, password('>a')).logins]).to.deep.equal(['default:bc', 'default:b']);
+    const machines = three(lines(ADMIN, APP)).setUser('default -debug');
+    expect(machines.restart(0, lines(ADMIN, 'app on')).logins).to.equal('app: default:a');
   });
 
   describe('through restarts and failovers in any order', () => {

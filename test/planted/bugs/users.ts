@@ -1,7 +1,7 @@
 /** The users of configurations without one of their rules. */
 import type { Bug } from '../bug.ts';
 
-const file = 'src/coordination/membership/declared-users.ts';
+const file = 'src/coordination/membership/declarers.ts';
 const test = 'test/coordination/membership/declared-users.test.ts';
 
 export const users: readonly Bug[] = [
@@ -17,6 +17,6 @@ export const users: readonly Bug[] = [
     rule: 'S5',
     leavesOut: 'The restart of one machine brings back a password that was changed at run time.',
     test,
-    edits: [{ file, find: 'known?.start === one.start && known.isOverridden', replace: 'false' }],
+    edits: [{ file, find: 'knownStartOf(before, one)?.isOverridden === true', replace: 'false' }],
   },
 ];

@@ -99,6 +99,23 @@ describe('work before a login', function () {
     await expectPaced(3);
   });
 
+  it('ends at a CONNECT that has waited with more behind it', async () => {
+    const page: Route = (_, response) => {
+      work.do();
+      sendText(response, 200, 'ok');
+    };
+    const server = await serveHttp({ host, port: 0, names: [], pages: new Map([['/healthz', page]]) });
+    close = () => server.close();
+    await connectAll(server.port);
+    const { socket } = await RawClient.connect(server.port);
+    const closed = new Promise((resolve) => socket.on('error', () => undefined).once('close', resolve));
+    const request = 'GET /healthz HTTP/1.1\r\nhost: a\r\n\r\n';
+    sendAll(request);
+    socket.setNoDelay().write('CONNECT a:1 HTTP/1.1\r\nhost: a\r\n\r\n' + request.repeat(100));
+    await closed;
+    await expectPaced(1);
+  });
+
   it('is paced for TLS handshakes, also if the hello comes in parts', async () => {
     const server = createServer({ SNICallback: () => work.do() });
     throttleHandshakes(server, PATIENCE_MS);

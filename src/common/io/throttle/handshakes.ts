@@ -12,8 +12,8 @@ const HEADER_BYTES = 5;
 const RECORD_BYTES_MAX = 16 * 1024;
 
 /**
- * To be called before anybody else listens for the server's connections. One without a hello after `helloMsMax` is reported as
- * Node reports a late handshake, and closed.
+ * To be called before anybody else listens for the server's connections. One that has not had its turn after `helloMsMax` is reported
+ * as Node reports a late handshake, and closed.
  */
 export function throttleHandshakes(server: Server, helloMsMax: number): void {
   const throttle = new Throttle();
@@ -26,8 +26,8 @@ export function throttleHandshakes(server: Server, helloMsMax: number): void {
     // A close follows each error.
     socket.on('error', () => undefined).once('close', () => clearTimeout(timer));
     afterFirstRecord(socket, () => {
-      clearTimeout(timer);
       throttle.later(() => {
+        clearTimeout(timer);
         if (!socket.destroyed) for (const listener of ofNode) listener.call(server, socket);
       });
     });

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 
 import type { DeclaredUsers, FromServer } from '../../../common/message/servers.ts';
-import type { Declaration, Declarations } from '../../membership/declared-users.ts';
+import type { Declaration, Declarations } from '../../membership/declarers.ts';
 import type { LinkId } from '../../state.ts';
 
 type Server = Pick<Declaration, 'store' | 'name' | 'start'>;

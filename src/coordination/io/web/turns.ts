@@ -23,10 +23,11 @@ export class Turns {
     const parsers = socket.listeners('data');
     const pace = new Pace(this.#throttle, () => socket.resume());
     socket.removeAllListeners('data').on('data', (chunk: Buffer) => {
+      // Node has freed the parser, but cannot remove this listener.
+      if (socket.destroyed) return;
       if (!pace.admits()) return socket.pause().unshift(chunk);
       for (const parse of parsers) parse.call(socket, chunk.subarray(0, PARSED_BYTES_MAX));
-      if (chunk.length > PARSED_BYTES_MAX && !socket.destroyed)
-        socket.unshift(chunk.subarray(PARSED_BYTES_MAX));
+      if (chunk.length > PARSED_BYTES_MAX) socket.unshift(chunk.subarray(PARSED_BYTES_MAX));
     });
   }
 
