@@ -89,8 +89,14 @@ describe('the users of the configuration', function () {
     await Promise.all(servers.map((server) => server.start()));
     await untilHealthy(servers);
     expect(await askAll('PING', 'AUTH old')).to.deep.equal(Array(3).fill('NOAUTH OK'));
-    const sides = /"users":\{"groups":\[\["[^",]+"\],\["[^",]+","[^",]+"\]\]/;
-    await until('the status names both sides', async () => sides.test(await statusWith('old')));
+    const nameOf = ({ host, port }: PiazzaServer): string => `${host}-${port}`;
+    const sides = [[first], [second, third]].map((side) => JSON.stringify(side.map(nameOf).sort()));
+    await until('the status names both sides', async () => {
+      const status = await statusWith('old');
+      return sides.every(
+        (side) => status.includes(`[${side},`) || status.includes(`,${side}],"isOverridden"`),
+      );
+    });
     expect(servers.flatMap(({ program }) => program.errors).join()).to.contain(
       'configurations differ in users',
     );

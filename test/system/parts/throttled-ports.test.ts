@@ -110,8 +110,12 @@ describe('work before a login', function () {
     const { socket } = await RawClient.connect(server.port);
     const closed = new Promise((resolve) => socket.on('error', () => undefined).once('close', resolve));
     const request = 'GET /healthz HTTP/1.1\r\nhost: a\r\n\r\n';
+    socket.write(request.replace('healthz', 'other'));
+    await once(socket, 'data');
     sendAll(request);
-    socket.setNoDelay().write('CONNECT a:1 HTTP/1.1\r\nhost: a\r\n\r\n' + request.repeat(100));
+    socket.setNoDelay().write('CONNECT a:1 HTTP/1.1\r\nhost: a\r\n\r\n');
+    for (let turn = 0; turn < 3; turn += 1) await new Promise(setImmediate);
+    socket.write(request);
     await closed;
     await expectPaced(1);
   });
