@@ -10,7 +10,7 @@
  *     format-6    commit 9cc481a: long keys, and long answers that are kept
  *     format-7    commit 20deb18: one `piazza-server`, beside a dump that it has loaded, of which a key was deleted since
  *     format-8    commit 60165cd: streams with groups, fields with expiry times, strings on pages, and a `maxmemory`
- *     format-9    commit f94f7b6: `format-8-server` after more writes, with flush marks and declared users
+ *     format-9    commit 2569b76: `format-8-server` after more writes, with flush marks and declared users
  *
  * Commit dcd115b2 has format 8, too:
  *
