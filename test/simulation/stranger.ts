@@ -102,9 +102,9 @@ export class Stranger {
     const itself = { slave, store, boot, host: 'nowhere', epoch: number, adopted };
     const registration = { ...claimed.registration(), ...itself };
     // A server with an empty directory has to believe whoever claims a journal. Only the secret protects it.
-    const isWary = coordination.keeper.mark.lists.length > 0;
+    const mayHavePassword = coordination.keeper.mark.lists.length > 0;
     return this.#signed(
-      isWary ? this.withKeeper(registration) : { ...registration, keeper: undefined },
+      mayHavePassword ? this.withKeeper(registration) : { ...registration, keeper: undefined },
       store,
     );
   }

@@ -127,4 +127,25 @@ describe('the users of the configuration', function () {
     expect(await askAll('AUTH new', 'AUTH newer')).to.deep.equal(Array(3).fill('WRONGPASS OK'));
     expect(await statusWith('newer')).to.contain('"isOverridden":true');
   });
+
+  it('are those of all files after ACL LOAD at one machine', async () => {
+    const ADMIN = 'user default on >pw ~* &* +@all\n';
+    const many = Array.from({ length: 200 }, (_, at) => `user u${at} on >p ~${at}:* +@read -@dangerous`);
+    servers = piazzaServers(3, [
+      '--secret-file',
+      fileWith('secret', 'a secret of more than thirty-two characters'),
+    ]);
+    for (const server of servers) server.args = [...server.args, '--aclfile', fileWith(server.host, ADMIN)];
+    const [first, second] = servers as [PiazzaServer, PiazzaServer];
+    await Promise.all(servers.map((server) => server.start()));
+    for (const server of servers)
+      await until('it is safe', async () => (await server.get('/safez')).status === 200);
+
+    fileWith(second.host, 'user other on >p +@all');
+    expect(await ask(second, 'AUTH pw', 'ACL LOAD')).to.equal('OK OK');
+    expect(await ask(first, 'PING', 'AUTH other p')).to.equal('NOAUTH WRONGPASS');
+    for (const { host } of servers) fileWith(host, ADMIN + many.join('\n'));
+    expect(await ask(second, 'AUTH pw', 'ACL LOAD')).to.equal('OK OK');
+    expect(await ask(first, 'AUTH u199 p')).to.equal('OK');
+  });
 });

@@ -35,6 +35,7 @@ import { type ListedServer, OtherServers } from './other-servers.ts';
 import { Standby, type StandbyEvents } from './standby.ts';
 import type { HeardDeclarations, Told } from './users/declarations.ts';
 import type { Declarations } from '../membership/declarers.ts';
+import { REREAD } from './errands.ts';
 
 export interface ColleaguesOptions {
   readonly own: OwnDirectory;
@@ -242,6 +243,13 @@ export class Colleagues {
     this.#options.declarations.declare(told);
     this.#others.tellAll({ kind: 'declares', ...told });
     this.#noteDeclarations();
+  }
+
+  /** A link that falls silent is closed, which answers its question. */
+  async askToReread(): Promise<void> {
+    await Promise.all(
+      this.#others.reached.map((server) => this.standby.ask({ server }, [REREAD], 'ACL LOAD')),
+    );
   }
 
   #noteDeclarations(): void {

@@ -7,6 +7,7 @@
  *     DUMP change        the same for the stage of a dump
  *     MAXMEMORY change   the same for `maxmemory` and its policy
  *     PROBE kind store   whether that server's machine is `ready`, or `safe` (`probes.ts`)
+ *     REREAD [NOTHING]   for any server: read the users file, and answer when the leader knows it
  *     PAGE …             a page of its HTTP port (`web/proxied-pages.ts`)
  *     CROSSSLOT command client   for the events
  */
@@ -48,6 +49,8 @@ export const errandOf = ({ kind, change }: SharedOrder): readonly Buffer[] => [
   Buffer.from(kind.toUpperCase()),
   Buffer.from(JSON.stringify(change)),
 ];
+
+export const REREAD = Buffer.from('REREAD');
 
 export const CROSS_SLOT = 'CROSSSLOT';
 

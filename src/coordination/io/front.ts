@@ -38,7 +38,14 @@ import { linesOf } from '../../redis/users/users.ts';
 import type { Refusal, SharedOrder } from '../membership/order.ts';
 import { patienceMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
-import { crossSlotErrandOf, errandOf, forwardedReplyOf, orderErrandIn, refusalIn } from './errands.ts';
+import {
+  crossSlotErrandOf,
+  errandOf,
+  forwardedReplyOf,
+  orderErrandIn,
+  refusalIn,
+  REREAD,
+} from './errands.ts';
 import type { JournalDirectory } from './journal-store.ts';
 import type { Leader } from './leader.ts';
 import { Messages } from './messages.ts';
@@ -151,8 +158,10 @@ export class Front {
     return this.#options.accounts.dump;
   }
 
-  get users(): readonly string[] {
-    return linesOf(this.#options.accounts.users);
+  /** Undefined while they are not known. */
+  get users(): readonly string[] | undefined {
+    const { accounts } = this.#options;
+    return accounts.isKnown ? linesOf(accounts.users) : undefined;
   }
 
   get #slackMs(): number {
@@ -173,7 +182,7 @@ export class Front {
   }
 
   usersChanged(): void {
-    this.gateway.usersChanged(false);
+    this.gateway.usersChanged();
     this.#files.adoptIfInForce();
   }
 
@@ -206,11 +215,21 @@ export class Front {
   /** Does what a client of another server wants from the leader. */
   async run(words: readonly Buffer[], by: string): Promise<Reply | undefined> {
     const { leader, observer } = this.#options;
+    if (words[0]?.equals(REREAD) === true) return words.length > 1 ? OK : this.#reread();
     if (!leader.isLeading) return new Failure('ERR this coordination server does not lead any more');
     const order = orderErrandIn(words);
     if (order === undefined) return observer.admin(words, by);
     const refusal = await this.#order(order, by);
     return refusal === undefined ? OK : new Failure(`ERR ${refusal}`);
+  }
+
+  /** The question to the leader follows the declaration on the same link. */
+  async #reread(): Promise<Reply> {
+    const { leader } = this.#options;
+    const { elsewhere } = leader;
+    this.#files.reread();
+    if (elsewhere !== undefined) await leader.ask(elsewhere, [REREAD, Buffer.from('NOTHING')], 'ACL LOAD');
+    return OK;
   }
 
   async #order(order: SharedOrder, by: string): Promise<Refusal> {

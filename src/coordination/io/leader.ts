@@ -266,7 +266,7 @@ export class Leader {
     return this.#journal;
   }
 
-  get firstUsers(): Users {
+  get firstUsers(): Users | undefined {
     return this.#journals.firstUsers(this.#journal);
   }
 

@@ -109,6 +109,11 @@ export class OtherServers {
     return [...this.#others.values()].flatMap(({ link, store }) => (link && store) ?? []);
   }
 
+  /** The addresses of the same. */
+  get reached(): readonly string[] {
+    return [...this.#others].flatMap(([name, { link, store }]) => (link && store && name) ?? []);
+  }
+
   get listed(): readonly ListedServer[] {
     return [...this.#others.values()].filter(({ isMet }) => !isMet);
   }

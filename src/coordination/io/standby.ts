@@ -119,7 +119,11 @@ export class Standby {
   }
 
   /** Lets the leader do what a client wants. Undefined: there is no such command. */
-  async ask({ server }: Leading, words: readonly Buffer[], by: string): Promise<Reply | undefined> {
+  async ask(
+    { server }: Pick<Leading, 'server'>,
+    words: readonly Buffer[],
+    by: string,
+  ): Promise<Reply | undefined> {
     if (this.#errands.size >= ERRANDS_MAX)
       return new Failure('ERR too many requests are waiting for the leader: try again');
     const number = (this.#lastErrand += 1);

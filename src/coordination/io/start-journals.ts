@@ -15,7 +15,7 @@ import {
   markOfOptions,
   type StartJournal,
 } from './journal-store.ts';
-import { linesOf, type Users, usersFrom } from '../../redis/users/users.ts';
+import { isOpen, linesOf, type Users, usersFrom } from '../../redis/users/users.ts';
 import { type Declared, settled } from '../membership/declared-users.ts';
 import { newsOfUsers } from '../membership/users-news.ts';
 import { HeardDeclarations } from './users/declarations.ts';
@@ -73,10 +73,13 @@ export class StartJournals {
     });
   }
 
-  /** The users by which this server goes until somebody leads. */
-  firstUsers(journal: Journal): Users {
+  /** The users by which this server goes until somebody leads. Undefined: it has no password, but the others may. */
+  firstUsers(journal: Journal): Users | undefined {
+    const { config, directory } = this.#options;
     const before = declaredIn(journal);
-    return (settled(before, this.declarations.all) ?? before).all;
+    const { all } = settled(before, this.declarations.all) ?? before;
+    const isNewcomer = config.coordination.length > 1 && clusterIn(directory.store) === undefined;
+    return isNewcomer && config.secretFile !== undefined && isOpen(all) ? undefined : all;
   }
 
   /** With the users that the servers which are here declare, so that nobody is served by others first. */

@@ -53,6 +53,12 @@ export function afterOverride({ all, declarers }: Declared): Declarers | undefin
   return withOverride(next, differs(all, next));
 }
 
+/** After ACL LOAD, for which every server has declared its file anew. It ends all changes of run time. */
+export function loaded(inForce: Users, declarers: Declarers): Declared {
+  const all = byConfigurations(inForce, declarers);
+  return { all, declarers: withOverride({ ...declarers, named: namedAfter(all, declarers) }, false) };
+}
+
 export const areSameUsers = (a: Users, b: Users): boolean => linesOf(a).join('\n') === linesOf(b).join('\n');
 
 function isNews(before: Declarers, one: Declaration): boolean {

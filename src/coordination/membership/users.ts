@@ -24,7 +24,7 @@ import { changedLibraries, type LibrariesChange, libraryNameIn } from '../../red
 import { usersChange, usersMessageOf, type UsersRecord } from '../journal.ts';
 import { note, noteSeldom, sendTo, type State } from '../state.ts';
 import { type Shared, type SharedOrder, unconfirmedText } from './order.ts';
-import { afterOverride, areSameUsers, settled } from './declared-users.ts';
+import { afterOverride, areSameUsers, loaded, settled } from './declared-users.ts';
 import type { Declarations } from './declarers.ts';
 import { newsOfUsers } from './users-news.ts';
 
@@ -40,9 +40,8 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
     state.effects.push({ kind: 'order-answer', request, refusal: changed });
     return;
   }
-  if (order.kind === 'users' && !areSameUsers(users.all, changed.all))
-    users.declarers = afterOverride({ all: changed.all, declarers: users.declarers });
-  publish(state, changed, (record) => {
+  const shared = order.kind === 'users' ? withDeclarers(state, changed, order.change) : changed;
+  publish(state, shared, (record) => {
     const slaves = [...state.view.slaves.values()];
     users.orders.set(request, {
       kind: order.kind,
@@ -56,6 +55,18 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
     });
     answerThose(state);
   });
+}
+
+/** Notes a client's change in the record of the configurations. ACL LOAD puts those of all servers in force, not one file. */
+function withDeclarers({ users }: State, changed: Shared, { kind }: UsersChange): Shared {
+  if (kind === 'replace' && users.declarers !== undefined) {
+    const { all, declarers } = loaded(users.all, users.declarers);
+    users.declarers = declarers;
+    return { ...changed, all };
+  }
+  if (!areSameUsers(users.all, changed.all))
+    users.declarers = afterOverride({ all: changed.all, declarers: users.declarers });
+  return changed;
 }
 
 /** `then` is called when the change is durable, and has been sent. */

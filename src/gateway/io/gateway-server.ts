@@ -234,8 +234,8 @@ class GatewayServer implements Gateway {
     this.#commands.desk.audience.changed(changes, this.#isReadingCopies);
   }
 
-  usersChanged(isFirst: boolean): void {
-    this.#commands.desk.usersChanged(isFirst);
+  usersChanged(): void {
+    this.#commands.desk.usersChanged();
   }
 
   updateView(view: View, unavailable: ReadonlySet<Partition>): void {

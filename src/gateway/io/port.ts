@@ -66,8 +66,8 @@ export interface ClusterFacts {
 export interface Coordination extends Required<
   Pick<GatewayCallbacks, 'admin' | 'changeUsers' | 'changeLibraries'>
 > {
-  /** The users as it knew them when it started. */
-  readonly users: readonly string[];
+  /** The users as it knew them when it started. Undefined if it could not know them. */
+  readonly users: readonly string[] | undefined;
   readonly facts: ClusterFacts;
   /** Called when they have changed. */
   onFacts: () => void;
@@ -153,8 +153,8 @@ export interface Gateway {
   deliver(message: Message): void;
   /** Keys have changed at the `local` slave. */
   changed(changes: readonly KeyChange[]): void;
-  /** The `accounts` have changed. `isFirst`: they were not known before. */
-  usersChanged(isFirst: boolean): void;
+  /** The `accounts` have changed. */
+  usersChanged(): void;
   updateView(view: View, unavailable: ReadonlySet<Partition>): void;
   /** Answers all open commands, within little more than a second, and closes all of its own connections. */
   close(): Promise<void>;

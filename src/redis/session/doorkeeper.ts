@@ -53,14 +53,8 @@ export class Doorkeeper {
   }
 
   /** Who a client is when the users have changed. Undefined if it has to log in, or to do so again. */
-  userNow(connection: Session, isFirst: boolean): User | undefined {
-    const accounts = this.#accounts;
-    const { user } = connection;
-    if (user === SERVER) return user;
-    if (user !== undefined && !isFirst) return accounts.users.get(user.name);
-    const first = accounts.firstUserOf(connection);
-    const isSame = accounts.users.size === 1 && first?.line === user?.line;
-    return isFirst && !isSame ? undefined : first;
+  userNow(connection: Session): User | undefined {
+    return this.#accounts.userNow(connection);
   }
 
   forget(connection: Session): void {

@@ -262,16 +262,16 @@ export class FrontDesk<C extends Client> implements Surroundings {
 
   /**
    * The users have changed. Clients keep theirs, and those are closed whose user is gone, or who receive what it may no
-   * longer have. `isFirst`: until now everybody was let in as anybody, so whoever may have had to log in does it again.
+   * longer have.
    */
-  usersChanged(isFirst: boolean): void {
-    for (const client of this.#clients.values()) if (!client.isServer) this.#review(client, isFirst);
+  usersChanged(): void {
+    for (const client of this.#clients.values()) if (!client.isServer) this.#review(client);
   }
 
-  #review(client: C, isFirst: boolean): void {
+  #review(client: C): void {
     const { connection, transaction } = client;
     const before = connection.user;
-    const user = this.#doorkeeper.userNow(connection, isFirst);
+    const user = this.#doorkeeper.userNow(connection);
     if (before !== undefined && (user === undefined || !this.audience.isFit(connection, user))) {
       this.audience.forget(connection);
       return connection.closeAfterReplies();

@@ -5,7 +5,7 @@
  *               └► nobody: may only log in
  *
  * The users come from the coordination server. Clients that are connected when they change keep their user, with its new
- * rules.
+ * rules. But whoever came before the cluster's users were heard is let in again by them, or not at all.
  */
 import { hostIn, isLocal } from '../../common/address.ts';
 import type { CommandSpec } from '../commands/registry.ts';
@@ -19,7 +19,7 @@ import { LoginBrake } from './login-brake.ts';
 import type { Hash } from './rules.ts';
 import type { User } from './rights.ts';
 import { DEFAULT_USER, SERVER } from './user.ts';
-import { isOpen, openUsers, type Users } from './users.ts';
+import { isOpen, openUsers, type Users, usersFrom } from './users.ts';
 
 /** A client's connection, as far as its user is concerned. */
 export interface Guest {
@@ -39,6 +39,8 @@ export interface AccountsOptions {
   readonly passwords: Passwords;
   /** While no password is set, only clients on this machine are let in. */
   readonly isProtected: boolean;
+  /** Whether the cluster may have a password: then little is allowed until its users are known. */
+  readonly mayHavePassword?: boolean;
   /** Called when a log-in was refused, with who tried, for people. */
   readonly onRefused?: (who: string) => void;
 }
@@ -52,14 +54,29 @@ const protectedMode = new Failure(
     'To let others in, start the coordination server with --password-file, or every server with --protected-mode no',
 );
 
+const notJoined = new Failure('CLUSTERDOWN this server has not joined its cluster yet');
+
+/** What libraries and probes send when they connect. */
+const BEFORE_JOINING =
+  'user default on nopass -@all +@connection -@admin -@dangerous +info +role +cluster -cluster|getkeysinslot +piazza|status';
+
+interface Login {
+  readonly name: string;
+  readonly hash: string;
+}
+
 export class Accounts {
   readonly log = new AccessLog();
   readonly passwords: Passwords;
   readonly brake: LoginBrake;
   readonly isProtected: boolean;
   readonly #onRefused: (who: string) => void;
-  #users = openUsers;
+  #users: Users;
   #isKnown = false;
+  /** How often the cluster has told them. */
+  #heard = 0;
+  /** Of those who have logged in before that. */
+  readonly #earlyLogins = new WeakMap<Guest, Login>();
   /** What the cluster has said last. */
   dump: DumpLoad | undefined;
   /** Only while it is under way. Clients may not write then. */
@@ -69,7 +86,13 @@ export class Accounts {
   /** The hash of the password of this process' own client. */
   #ownPassword: string | undefined;
 
-  constructor({ passwords, isProtected, onRefused = () => undefined }: AccountsOptions) {
+  constructor({
+    passwords,
+    isProtected,
+    mayHavePassword = false,
+    onRefused = () => undefined,
+  }: AccountsOptions) {
+    this.#users = mayHavePassword ? usersFrom([BEFORE_JOINING]) : openUsers;
     this.passwords = passwords;
     this.brake = new LoginBrake(passwords.hash, passwords.random(32));
     this.isProtected = isProtected;
@@ -80,15 +103,29 @@ export class Accounts {
     return this.#users;
   }
 
-  /**
-   * Returns whether these are the first. A slave lets in everybody, with any password, until it has heard of the users; it
-   * has no data until then.
-   */
-  replace(users: Users): boolean {
-    const isFirst = !this.#isKnown;
+  /** The users by this machine's own files, until the cluster's are heard. Without any, every password is taken for now. */
+  assume(users: Users): void {
     this.#users = users;
     this.#isKnown = true;
-    return isFirst;
+  }
+
+  replace(users: Users): void {
+    this.assume(users);
+    this.#heard += 1;
+  }
+
+  /** Who a client is after `replace`. Undefined if it must log in. */
+  userNow(guest: Guest): User | undefined {
+    if (guest.user === SERVER) return SERVER;
+    if (guest.user !== undefined && this.#heard > 1) return this.#users.get(guest.user.name);
+    const login = this.#heard > 1 ? undefined : this.#earlyLogins.get(guest);
+    if (login === undefined) return this.firstUserOf(guest);
+    const user = this.#userBy(login);
+    return user?.isOpen === true && this.#isKeptOut(guest) ? undefined : user;
+  }
+
+  get isKnown(): boolean {
+    return this.#isKnown;
   }
 
   /** Takes what the cluster says with its users. */
@@ -131,20 +168,25 @@ export class Accounts {
 
   /** `protected`: the user takes any password, which is not enough from where the client is. */
   logIn(guest: Guest, name: string, password: string, nowMs: number): 'accepted' | 'wrong' | 'protected' {
-    if (!this.#isKnown) return 'accepted';
     const hash = this.passwords.hash(password);
-    const isOwn =
-      name === SERVER.name && this.#ownPassword !== undefined && isAmong([this.#ownPassword], hash);
-    const user = isOwn ? SERVER : this.#users.get(name);
-    if (user?.isOn === true && (user.isOpen || isAmong(user.passwords, hash))) {
-      if (user.isOpen && !isOwn && this.#isKeptOut(guest)) return 'protected';
-      guest.user = user;
+    const user = this.#userBy({ name, hash });
+    if (user?.isOpen === true && user !== SERVER && this.#isKeptOut(guest)) return 'protected';
+    if (user !== undefined || !this.#isKnown) {
+      if (this.#heard === 0) this.#earlyLogins.set(guest, { name, hash });
+      guest.user = user ?? guest.user;
       return 'accepted';
     }
     const host = hostIn(guest.remoteAddress);
-    this.brake.noteFailure(host, { name, hash, rules: user }, nowMs);
+    this.brake.noteFailure(host, { name, hash, rules: this.#users.get(name) }, nowMs);
     this.#onRefused(`${quoted(Buffer.from(name.slice(0, NAME_SHOWN_MAX), 'latin1'))} from ${host}`);
     return 'wrong';
+  }
+
+  #userBy({ name, hash }: Login): User | undefined {
+    if (name === SERVER.name && this.#ownPassword !== undefined && isAmong([this.#ownPassword], hash))
+      return SERVER;
+    const user = this.#users.get(name);
+    return user?.isOn === true && (user.isOpen || isAmong(user.passwords, hash)) ? user : undefined;
   }
 
   /** The error for a client that must log in first. */
@@ -160,6 +202,7 @@ export class Accounts {
 
   /** Notes a refusal, and returns the error for it. */
   refuse({ reason, object }: Denial, refused: Omit<Refused, 'reason' | 'object'>): Failure {
+    if (!this.#isKnown) return notJoined;
     this.log.note({ ...refused, reason, object });
     const what =
       reason === 'command' ? `run the '${object}' command` : `access one of the ${reason}s used as arguments`;

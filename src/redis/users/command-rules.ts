@@ -10,8 +10,21 @@ import { powers, powersIn, powersNamed, CATEGORIES } from './powers.ts';
 export const ALL: CommandRules = ['+@all'];
 export const NONE: CommandRules = ['-@all'];
 
+/** Thousands of users have the same few rules, and a leader that evaluates them for each misses its heartbeats. */
+const known = new Map<string, ReadonlySet<string>>();
+const KNOWN_MAX = 512;
+const KNOWN_LENGTH_MAX = 4_096;
+
 /** What these rules allow. Rules about commands that this server does not know have no effect. */
 export function allowedBy(rules: CommandRules): ReadonlySet<string> {
+  const text = rules.join(' ');
+  const allowed = known.get(text) ?? evaluated(rules);
+  if (known.size >= KNOWN_MAX) known.clear();
+  if (text.length <= KNOWN_LENGTH_MAX) known.set(text, allowed);
+  return allowed;
+}
+
+function evaluated(rules: CommandRules): ReadonlySet<string> {
   const allowed = new Set<string>();
   for (const rule of rules) {
     const names = meantBy(rule.slice(1));

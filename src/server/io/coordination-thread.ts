@@ -17,7 +17,7 @@ type Started = FromThread & { readonly kind: 'started' };
 
 export class CoordinationThread implements Coordination {
   readonly ports: ServerPorts;
-  readonly users: readonly string[];
+  readonly users: readonly string[] | undefined;
   /** As its own copy of the journal had it at the start. */
   readonly dump: DumpLoad | undefined;
   facts: ClusterFacts;

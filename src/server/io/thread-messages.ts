@@ -38,7 +38,7 @@ export type FromThread =
       readonly kind: 'started';
       readonly ports: ServerPorts;
       readonly facts: ClusterFacts;
-      readonly users: readonly string[];
+      readonly users: readonly string[] | undefined;
       readonly dump: DumpLoad | undefined;
     }
   | { readonly kind: 'facts'; readonly facts: ClusterFacts }

@@ -160,7 +160,7 @@ export class ClientServer {
     this.#server = await serveResp({ host, port, handler: this.#reception, sockets, encryption, log });
     const { coordination } = this.#options;
     if (coordination === undefined) return;
-    this.setUsers(coordination.users);
+    if (coordination.users !== undefined) this.#options.accounts.assume(usersFrom(coordination.users));
     const { settings } = coordination.facts;
     this.#gateway = this.#openGateway(settings);
     this.#reception.holdBack();
@@ -207,9 +207,9 @@ export class ClientServer {
 
   setUsers(lines: readonly string[]): void {
     const { accounts } = this.#options;
-    const isFirst = accounts.replace(usersFrom(lines, accounts.users));
-    this.commands.desk.usersChanged(isFirst);
-    this.#gateway?.usersChanged(isFirst);
+    accounts.replace(usersFrom(lines, accounts.users));
+    this.commands.desk.usersChanged();
+    this.#gateway?.usersChanged();
   }
 
   #openGateway(settings: ClusterSettings): Gateway {

@@ -61,6 +61,7 @@ export function clientServerOf(
     accounts: new Accounts({
       passwords,
       isProtected: config.protectedMode === 'yes',
+      mayHavePassword: secret !== undefined,
       onRefused: (who) => refusals.warn(who),
     }),
   });

@@ -173,11 +173,22 @@ describe('a client that came before the users were known', () => {
     expect(isGone(client)).to.equal(false);
   });
 
-  it('has to come again if it may have to be somebody else', () => {
-    for (const lines of [[LOCKED], ['user app on nopass +@all']]) {
-      const { desk, client } = waiting();
-      desk.replace(usersFrom(lines));
-      expect(isGone(client), lines.join()).to.equal(true);
-    }
+  it('has to come again if its password is not right', () => {
+    const { desk, client } = waiting();
+    desk.replace(usersFrom([`user default on #${passwords.hash('other')} +@all`]));
+    expect(isGone(client)).to.equal(true);
+  });
+
+  it('becomes the user that it has logged in as, and is kept from commands until then', () => {
+    const desk = new GuardedDesk(
+      openUsers,
+      new Accounts({ passwords, isProtected: false, mayHavePassword: true }),
+    );
+    const client = desk.connect();
+    expect(client.say('AUTH app secret', 'PING', 'CLIENT PAUSE 1000').join()).to.match(
+      /^\+OK,\+PONG,-CLUSTERDOWN /,
+    );
+    desk.replace(usersFrom([LOCKED, `user app on #${passwords.hash('secret')} +@all`]));
+    expect(client.say('ACL WHOAMI').join()).to.contain('app');
   });
 });

@@ -70,7 +70,44 @@ describe('accounts', () => {
     const guest = { ...guestFrom(FAR), user: accounts.firstUserOf(guestFrom(FAR)) };
     expect(accounts.logIn(guest, 'app', 'anything', 0)).to.equal('accepted');
     expect(guest.user?.name).to.equal('default');
-    expect([accounts.replace(openUsers), accounts.replace(openUsers)]).to.deep.equal([true, false]);
+    accounts.replace(openUsers);
     expect(accounts.logIn(guest, 'app', 'anything', 0)).to.equal('wrong');
+  });
+
+  it("let early clients in again by the cluster's users", () => {
+    const withPassword = (password: string) =>
+      usersFrom([`user default on #${passwords.hash(password)} +@all`]);
+    const namesAfter = (assumed: typeof openUsers): readonly (string | undefined)[] => {
+      const accounts = new Accounts({ passwords, isProtected: false });
+      accounts.assume(assumed);
+      const guests = [undefined, 'old', 'new'].map((password) => {
+        const guest = { ...guestFrom(FAR), user: accounts.firstUserOf(guestFrom(FAR)) };
+        if (password !== undefined) accounts.logIn(guest, 'default', password, 0);
+        return guest;
+      });
+      accounts.replace(withPassword('new'));
+      return guests.map((guest) => accounts.userNow(guest)?.name);
+    };
+    expect(namesAfter(openUsers)).to.deep.equal([undefined, undefined, 'default']);
+    expect(namesAfter(withPassword('old'))).to.deep.equal([undefined, undefined, undefined]);
+  });
+
+  it('allow only what a library sends first, while a password is possible and not known', () => {
+    const { allowed } =
+      new Accounts({ passwords, isProtected: true, mayHavePassword: true }).firstUserOf(guestFrom(FAR)) ??
+      expect.fail('nobody');
+    const names = [
+      'ping',
+      'hello',
+      'info',
+      'client|setname',
+      'get',
+      'eval',
+      'monitor',
+      'client|pause',
+      'acl|list',
+      'config|get',
+    ];
+    expect(names.filter((name) => allowed.has(name))).to.deep.equal(names.slice(0, 4));
   });
 });

@@ -44,7 +44,8 @@ export class GuardedDesk {
   }
 
   replace(users: Users): void {
-    this.desk.usersChanged(this.accounts.replace(users));
+    this.accounts.replace(users);
+    this.desk.usersChanged();
   }
 
   #change(args: readonly Buffer[]): Reply {

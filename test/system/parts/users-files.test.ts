@@ -52,7 +52,11 @@ describe('the files with passwords and users', () => {
         return Promise.resolve(undefined);
       },
       users: () => usersFrom([APP, DEFAULT]),
-      declarer: { declared: undefined, declare: ({ users }) => users && declare(users) },
+      declarer: {
+        declared: undefined,
+        declare: ({ users }) => users && declare(users),
+        askToReread: () => Promise.resolve(),
+      },
     });
 
   it('take no first password without a secret', async () => {

@@ -2,7 +2,7 @@
  * The password file and the users file.
  *
  *     at the start, or a new password in the file ─► declared to the leader (`membership/declared-users.ts`)
- *     ACL LOAD ─► an order, like ACL SETUSER
+ *     ACL LOAD ─► every server reads and declares its file ─► an order, which puts them in force
  *     the users file says what is in force ─► declared, so that it is not taken for one that differs
  */
 import { existsSync, readFileSync, renameSync, watchFile, writeFileSync } from 'node:fs';
@@ -36,6 +36,8 @@ const noSecret =
 export interface Declarer {
   readonly declared: DeclaredUsers | undefined;
   declare(told: Told): void;
+  /** Resolves when the others have read their files, and the leader knows them. */
+  askToReread(): Promise<void>;
 }
 
 interface Around {
@@ -118,7 +120,7 @@ export class UsersFiles {
     const { usersFile } = this.#files;
     if (usersFile === undefined) return noFile;
     try {
-      if (request.kind === 'load') return await this.#around.order(changeOf(usersFile, this.#files), by);
+      if (request.kind === 'load') return await this.#load(changeOf(usersFile, this.#files), by);
       save(usersFile, this.#around.users());
       this.adoptIfInForce();
       return undefined;
@@ -127,7 +129,20 @@ export class UsersFiles {
     }
   }
 
-  /** After ACL LOAD or ACL SAVE at one server, the others may have the same file without having read it. */
+  async #load(users: DeclaredUsers, by: string): Promise<Refusal> {
+    const { declarer, order } = this.#around;
+    declarer.declare({ users, isAdopted: true });
+    await declarer.askToReread();
+    return order(users, by);
+  }
+
+  /** For ACL LOAD at another server. A file that cannot be used counts as it was. */
+  reread(): void {
+    const users = this.#usersFileNow();
+    if (users !== undefined) this.#around.declarer.declare({ users, isAdopted: true });
+  }
+
+  /** After ACL SAVE at one server, the others may get the same file without reading it. */
   adoptIfInForce(): void {
     const { declarer, users } = this.#around;
     const found = this.#usersFileNow();
@@ -142,7 +157,6 @@ export class UsersFiles {
     if (usersFile === undefined) return undefined;
     try {
       const bytes = readFileSync(usersFile);
-      // Parsing a thousand users takes half a second.
       if (this.#parsed?.bytes.equals(bytes) !== true)
         this.#parsed = { bytes, users: changeOf(usersFile, this.#files) };
       return this.#parsed.users;

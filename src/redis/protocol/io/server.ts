@@ -291,6 +291,7 @@ class Clients {
     }
     this.accepted += 1;
     this.#take(host, 1);
+    if (this.#isFull) this.#expelStranger();
     const surplus = this.#isFull ? this.#newSurplus() : undefined;
     const around = surplus === undefined ? this.#around : { ...this.#around, handler: surplus };
     const connection = new RespConnection(
@@ -351,7 +352,7 @@ class Clients {
   /** Closes the client that has been here longest without logging in. Returns false if there is none. */
   #expelStranger(): boolean {
     for (const connection of this.connections.values()) {
-      if (connection.user !== undefined) continue;
+      if (connection.user !== undefined || connection.isFromServer || this.#surplus.has(connection)) continue;
       connection.destroy();
       this.#remove(connection);
       return true;
