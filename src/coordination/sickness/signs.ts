@@ -44,6 +44,7 @@ export interface Signs {
   isOverruled: boolean | undefined;
   /** For how long each symptom has shown, less the time for which it has not. */
   readonly symptomsMs: Map<Measured, number>;
+  slowLinkMs: number;
   verdict: Measured | undefined;
   /** Since when a sick slave shows no symptom. */
   wellSince: Instant | undefined;
@@ -79,6 +80,7 @@ const UNMEASURED = {
   clock: undefined,
   isOverruled: undefined,
   wellSince: undefined,
+  slowLinkMs: 0,
 } as const;
 
 /** They begin with the verdict in the journal. */

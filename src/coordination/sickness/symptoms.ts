@@ -19,6 +19,8 @@ export interface Observed {
   readonly overdueMs: number;
   /** How much it would cost to do without it. Undefined where a cut between two slaves makes neither sick. */
   readonly weight: number | undefined;
+  /** For how long `isAtSlowLink` has held, less half of the time for which it has not. */
+  readonly slowLinkMs: number;
   readonly lagMs: number;
   readonly isBeating: boolean;
   readonly isHung: boolean;
@@ -30,6 +32,9 @@ export const LINK_DELAY_MS = 100;
 
 /** So many times the limit: the probes of three seconds have no answer. */
 const CUT_LOAD = 15;
+
+/** Longer than a hiccup, or than it takes to see that a machine's other links are slow, too. */
+export const SLOW_LINK_MS = 2_000;
 
 /** TCP has sent a packet three times by then. */
 const OVERDUE_MS = 700;
@@ -104,13 +109,25 @@ export class Symptoms {
     return slow.length > 0 && slow.every(({ ends }) => ends.includes(one));
   }
 
-  /** One link stands still for good, and no other is slow. One end must stay away, or they would push each other out in turn. */
+  /** One link stands still for good, or has been slow for long. */
   #isBehindCut(one: Observed): boolean {
+    const load = this.#lonelyLoadAt(one);
+    return load >= CUT_LOAD || (load > 0 && one.slowLinkMs >= SLOW_LINK_MS);
+  }
+
+  /** Not for a sound slave that is no member: a link over which a replica is copied is slow for a good reason. */
+  isAtSlowLink(one: Observed): boolean {
+    return ((one.weight ?? 0) > 0 || one.verdict === 'network') && this.#lonelyLoadAt(one) > 0;
+  }
+
+  /** Of the only slow link, at the end that must stay away, or both would push each other out in turn. Otherwise 0. */
+  #lonelyLoadAt(one: Observed): number {
     const [link, second] = this.#links.filter(isSlow);
-    if (link === undefined || second !== undefined || link.load < CUT_LOAD || this.#links.length < 3)
-      return false;
+    if (link === undefined || second !== undefined || this.#links.length < 3) return 0;
     const other = link.ends.find((end) => end !== one);
-    return link.ends.includes(one) && other?.verdict !== 'network' && isLighter(one, other ?? one);
+    return link.ends.includes(one) && other?.verdict !== 'network' && isLighter(one, other ?? one)
+      ? link.load
+      : 0;
   }
 
   #hasGoodLinks(one: Observed): boolean {

@@ -15,7 +15,7 @@ import { slaveChange } from '../journal.ts';
 import { note, setRecord, settingsOf, type State } from '../state.ts';
 import { hearClock, isClockWrong } from './clocks.ts';
 import { lagMsOf, type Measured, MEASURED, noteBeat, noteLag, type Signs, signsOf } from './signs.ts';
-import { type Observed, Symptoms } from './symptoms.ts';
+import { type Observed, SLOW_LINK_MS, Symptoms } from './symptoms.ts';
 import type { Instant } from '../../common/time.ts';
 
 const JUDGED_EVERY_MS = 100;
@@ -69,6 +69,8 @@ export function judgeSlaves(state: State): void {
   const symptoms = new Symptoms(seen.map(({ observed }) => observed));
   for (const { record, observed } of seen) {
     const signs = signsOf(sicknesses, record);
+    const slowMs = signs.slowLinkMs + (symptoms.isAtSlowLink(observed) ? passedMs : -passedMs / 2);
+    signs.slowLinkMs = Math.max(0, Math.min(slowMs, 2 * SLOW_LINK_MS));
     const lasting = lastingOf(signs, (symptom) => symptoms.shows(observed, symptom), passedMs);
     if (lasting !== undefined) convict(state, signs, lasting);
     else if (signs.verdict !== undefined) recover(state, signs, symptoms.isWell(observed));
@@ -86,6 +88,7 @@ function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observe
     isReporting: signs.report !== undefined,
     overdueMs: isBeating && now - signs.gapAt > GAPS_MS ? overdueMsOf(signs, now) : 0,
     weight: weightOf(view, record.id),
+    slowLinkMs: signs.slowLinkMs,
     lagMs: lagMsOf(signs, heartbeatMs, now),
     isBeating,
     isHung: isBeating && signs.isHung,

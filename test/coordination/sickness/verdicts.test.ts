@@ -72,6 +72,18 @@ describe('a sick slave', () => {
     expect([scene.sick, scene.bench.members]).to.deep.equal([`${second}:network`, owner + third]);
   });
 
+  it('is the follower at a link to the owner that loses packets for long, but no spare', () => {
+    const scene = new SickScene('abcd');
+    const [owner, second, , spare] = scene.roles;
+    scene.faults.set(owner, { lossyTo: spare });
+    scene.pass(6_000);
+    scene.faults.set(owner, { lossyTo: second });
+    scene.pass(1_600);
+    expect(scene.sick).to.equal('');
+    scene.pass(10_000);
+    expect([scene.sick, scene.bench.members.includes(second)]).to.deep.equal([`${second}:network`, false]);
+  });
+
   it('is not waited for by the fence that removes it', () => {
     const scene = new SickScene();
     const [owner, second, third] = scene.roles;

@@ -5,6 +5,7 @@
  *
  * Invariants, beside those of every run
  *   1. The other machines keep their membership, unless one yields over a silent link. If all are equally slow, or one is cloned, all do.
+ *      A leader that begins to lose packets may miss one slave for a whole window, which it cannot tell from a death.
  *   2. Their clients hear no error, wait for no write longer than 5 s, and have half their former rate after 15 s. Random
  *      losses have no such bound, nor have slow disks everywhere: there writes must go on within 15 s, and may time out.
  *   3. The sick one is a member again by itself, without flapping, and its damage is gone.
@@ -55,6 +56,7 @@ export class SickCourse {
   #writers: readonly Writer[] = [];
   /** During the present sickness. */
   #hadSilentLink = false;
+  #unlucky: SlaveId | undefined;
 
   constructor(cluster: Cluster, workload: Workload) {
     this.#cluster = cluster;
@@ -95,6 +97,8 @@ export class SickCourse {
     const rates = served.map((writer) => writer.countIn(RATE_MS));
     const since = world.now;
     this.#hadSilentLink = false;
+    this.#unlucky = undefined;
+    const isLossyLeader = kind === 'lossy-network' && sick.is('leader');
     const onset = ONSETS[kind]({
       cluster,
       workload,
@@ -104,7 +108,7 @@ export class SickCourse {
       sequel,
       note: (one) => this.#note(one),
     });
-    const watched = { what, since, sick, served, isMember: true, returns: 0, ...onset };
+    const watched = { what, since, sick, served, isLossyLeader, isMember: true, returns: 0, ...onset };
     const check = (): void => this.#check(watched);
     yield* this.#watch(Math.min(ms, RATE_AFTER_MS), check);
     if (ms >= RATE_AFTER_MS && onset.expected === 'service') this.#compareRates(what, served, rates);
@@ -155,6 +159,7 @@ export class SickCourse {
     const { what, since, sick, served, expected, pauseMsMax = PAUSE_MS_MAX } = watched;
     this.#checkClocks(what);
     if (expected === 'safety') return;
+    this.#noteUnlucky(watched);
     this.#checkMembers(what, expected === 'calm' ? undefined : sick);
     this.#checkReturns(watched);
     const { now } = this.#cluster.world;
@@ -170,6 +175,15 @@ export class SickCourse {
     }
   }
 
+  #noteUnlucky({ isLossyLeader, since, sick }: Watched): void {
+    const { coordination, world } = this.#cluster;
+    const { slaves, settings } = coordination.state.view;
+    if (!isLossyLeader || world.now - since > 2 * settings.windowMs) return;
+    this.#unlucky ??= [...slaves.values()].find(
+      ({ id, stage }) => stage === 'dead' && id !== sick.slave.id,
+    )?.id;
+  }
+
   /** By what slaves were told: a leader that is cut off decides nothing. `sick`: the one that may go. */
   #checkMembers(what: string, sick: Machine | undefined): void {
     const { tally, now } = this.#cluster.coordination.state;
@@ -178,8 +192,8 @@ export class SickCourse {
     for (const { slave } of this.#machines) {
       const { view } = slave.state;
       if (!slave.isUp || view === undefined || slave === sick?.slave) continue;
-      checkAlive(what, view, sick?.slave.id);
-      checkMembers(what, view, sick?.slave.id, Number(this.#hadSilentLink));
+      checkAlive(what, view, [sick?.slave.id, this.#unlucky]);
+      checkMembers(what, view, sick?.slave.id, Number(this.#hadSilentLink || this.#unlucky !== undefined));
     }
   }
 
@@ -187,9 +201,11 @@ export class SickCourse {
     const { what, sick, isMember: wasMember, restarts = 0 } = watched;
     const { isLeading, state } = this.#cluster.coordination;
     if (!isLeading) return;
-    watched.isMember = state.view.configurations.some(({ members }) =>
-      members.some(({ slave }) => slave === sick.slave.id),
-    );
+    const { configurations, settings, slaves } = state.view;
+    // With a majority a sick slave stays, and leaves only to be copied anew. There its verdict must not come and go.
+    watched.isMember = traits[settings.replication].isMajorityEnough
+      ? slaves.get(sick.slave.id)?.sick === undefined
+      : configurations.some(({ members }) => members.some(({ slave }) => slave === sick.slave.id));
     if (watched.isMember && !wasMember) watched.returns += 1;
     invariant(
       watched.returns <= RETURNS_MAX + restarts,
@@ -227,6 +243,7 @@ interface Watched extends Onset {
   readonly what: string;
   readonly since: number;
   readonly sick: Machine;
+  readonly isLossyLeader: boolean;
   /** Those at the other machines. */
   readonly served: readonly Writer[];
   /** Of any partition, and how often it has become one again. */
@@ -246,9 +263,9 @@ function ailmentOf(
   return session.report.outOfSync ? `${id} is out of sync` : undefined;
 }
 
-function checkAlive(what: string, { slaves }: View, sick: SlaveId | undefined): void {
+function checkAlive(what: string, { slaves }: View, excused: readonly (SlaveId | undefined)[]): void {
   for (const { id, stage } of slaves.values())
-    invariant(stage !== 'dead' || id === sick, () => `${what}: ${id} is declared dead`);
+    invariant(stage !== 'dead' || excused.includes(id), () => `${what}: ${id} is declared dead`);
 }
 
 /** `yielding`: so many sound members may be missing. */

@@ -23,6 +23,8 @@ export interface Fault {
   readonly cutFrom?: string;
   /** Only its link to this slave stands still. */
   readonly silentTo?: string;
+  /** Only its link to this slave loses packets. */
+  readonly lossyTo?: string;
   /** Its heartbeats say this, or are lost. */
   readonly beat?: Partial<Heartbeat> | 'lost';
 }
@@ -77,8 +79,9 @@ export class SickScene {
     const { diskMs = 2, aheadMs = 0, isUnanswered } = this.faults.get(name) ?? {};
     const delayOf = (one: string): number => this.faults.get(one)?.delayMs ?? 0;
     const cutOf = (other: string): number => {
-      const { cutFrom, silentTo } = this.faults.get(other) ?? {};
+      const { cutFrom, silentTo, lossyTo } = this.faults.get(other) ?? {};
       if (silentTo === name) return 2_000;
+      if (lossyTo === name) return 150;
       return cutFrom === name ? 1_000 : 0;
     };
     const links = [...this.names]
