@@ -35,7 +35,8 @@ import { type ListedServer, OtherServers } from './other-servers.ts';
 import { Standby, type StandbyEvents } from './standby.ts';
 import type { HeardDeclarations, Told } from './users/declarations.ts';
 import type { Declarations } from '../membership/declarers.ts';
-import { REREAD } from './errands.ts';
+import { rereadErrandOf } from './errands.ts';
+import type { Reply } from '../../common/reply.ts';
 
 export interface ColleaguesOptions {
   readonly own: OwnDirectory;
@@ -246,10 +247,10 @@ export class Colleagues {
   }
 
   /** A link that falls silent is closed, which answers its question. */
-  async askToReread(): Promise<void> {
-    await Promise.all(
-      this.#others.reached.map((server) => this.standby.ask({ server }, [REREAD], 'ACL LOAD')),
-    );
+  async askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>> {
+    const ask = async (server: string) =>
+      [server, await this.standby.ask({ server }, rereadErrandOf(step), 'ACL LOAD')] as const;
+    return new Map(await Promise.all(this.#others.reached.map(ask)));
   }
 
   #noteDeclarations(): void {

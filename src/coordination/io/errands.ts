@@ -7,7 +7,7 @@
  *     DUMP change        the same for the stage of a dump
  *     MAXMEMORY change   the same for `maxmemory` and its policy
  *     PROBE kind store   whether that server's machine is `ready`, or `safe` (`probes.ts`)
- *     REREAD [NOTHING]   for any server: read the users file, and answer when the leader knows it
+ *     REREAD step        for any server: `DIGEST` of its users file, or `DECLARE` it and answer when the leader knows it
  *     PAGE …             a page of its HTTP port (`web/proxied-pages.ts`)
  *     CROSSSLOT command client   for the events
  */
@@ -50,7 +50,11 @@ export const errandOf = ({ kind, change }: SharedOrder): readonly Buffer[] => [
   Buffer.from(JSON.stringify(change)),
 ];
 
-export const REREAD = Buffer.from('REREAD');
+export const REREAD = 'REREAD';
+
+/** `NOTHING` only follows a declaration on its link. */
+export const rereadErrandOf = (step: 'DIGEST' | 'DECLARE' | 'NOTHING'): readonly Buffer[] =>
+  [REREAD, step].map((word) => Buffer.from(word));
 
 export const CROSS_SLOT = 'CROSSSLOT';
 

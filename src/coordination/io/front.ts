@@ -45,6 +45,7 @@ import {
   orderErrandIn,
   refusalIn,
   REREAD,
+  rereadErrandOf,
 } from './errands.ts';
 import type { JournalDirectory } from './journal-store.ts';
 import type { Leader } from './leader.ts';
@@ -215,7 +216,7 @@ export class Front {
   /** Does what a client of another server wants from the leader. */
   async run(words: readonly Buffer[], by: string): Promise<Reply | undefined> {
     const { leader, observer } = this.#options;
-    if (words[0]?.equals(REREAD) === true) return words.length > 1 ? OK : this.#reread();
+    if (words[0]?.toString() === REREAD) return this.#reread(words[1]?.toString());
     if (!leader.isLeading) return new Failure('ERR this coordination server does not lead any more');
     const order = orderErrandIn(words);
     if (order === undefined) return observer.admin(words, by);
@@ -223,12 +224,13 @@ export class Front {
     return refusal === undefined ? OK : new Failure(`ERR ${refusal}`);
   }
 
-  /** The question to the leader follows the declaration on the same link. */
-  async #reread(): Promise<Reply> {
+  async #reread(step: string | undefined): Promise<Reply> {
+    if (step === 'DIGEST') return Buffer.from(this.#files.digest);
+    if (step !== 'DECLARE') return OK;
     const { leader } = this.#options;
     const { elsewhere } = leader;
     this.#files.reread();
-    if (elsewhere !== undefined) await leader.ask(elsewhere, [REREAD, Buffer.from('NOTHING')], 'ACL LOAD');
+    if (elsewhere !== undefined) await leader.ask(elsewhere, rereadErrandOf('NOTHING'), 'ACL LOAD');
     return OK;
   }
 

@@ -19,7 +19,7 @@ export interface Observed {
   readonly overdueMs: number;
   /** How much it would cost to do without it. Undefined where a cut between two slaves makes neither sick. */
   readonly weight: number | undefined;
-  /** For how long `isAtSlowLink` has held, less half of the time for which it has not. */
+  /** For how long `isAtSlowLink` has held, less a share of the time for which it has not. */
   readonly slowLinkMs: number;
   readonly lagMs: number;
   readonly isBeating: boolean;

@@ -33,6 +33,9 @@ const WELL_MS = 3_000;
 const DOUBLED_MAX = 4;
 const RELAPSE_MS = 60_000;
 
+/** Lost packets show only in some of the probes, so a link's slow time is forgotten slowly. */
+const SLOW_LINK_DECAY = 1 / 8;
+
 /** An older report, or heartbeat, says nothing about now. */
 const FRESH_WINDOWS = 2;
 
@@ -69,8 +72,9 @@ export function judgeSlaves(state: State): void {
   const symptoms = new Symptoms(seen.map(({ observed }) => observed));
   for (const { record, observed } of seen) {
     const signs = signsOf(sicknesses, record);
-    const slowMs = signs.slowLinkMs + (symptoms.isAtSlowLink(observed) ? passedMs : -passedMs / 2);
-    signs.slowLinkMs = Math.max(0, Math.min(slowMs, 2 * SLOW_LINK_MS));
+    const slowMs =
+      signs.slowLinkMs + (symptoms.isAtSlowLink(observed) ? passedMs : -passedMs * SLOW_LINK_DECAY);
+    signs.slowLinkMs = Math.max(0, Math.min(slowMs, SLOW_LINK_MS + JUDGED_EVERY_MS));
     const lasting = lastingOf(signs, (symptom) => symptoms.shows(observed, symptom), passedMs);
     if (lasting !== undefined) convict(state, signs, lasting);
     else if (signs.verdict !== undefined) recover(state, signs, symptoms.isWell(observed));

@@ -56,9 +56,10 @@ const protectedMode = new Failure(
 
 const notJoined = new Failure('CLUSTERDOWN this server has not joined its cluster yet');
 
-/** What libraries and probes send when they connect. */
+/** What libraries and probes send when they connect. No message comes before the users are known. */
 const BEFORE_JOINING =
-  'user default on nopass -@all +@connection -@admin -@dangerous +info +role +cluster -cluster|getkeysinslot +piazza|status';
+  'user default on nopass -@all +@connection -@admin -@dangerous +info +role +cluster -cluster|getkeysinslot +piazza|status' +
+  ' &* +subscribe +psubscribe +ssubscribe +unsubscribe +punsubscribe +sunsubscribe';
 
 interface Login {
   readonly name: string;

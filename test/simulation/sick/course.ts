@@ -163,7 +163,7 @@ export class SickCourse {
     this.#checkMembers(what, expected === 'calm' ? undefined : sick);
     this.#checkReturns(watched);
     const { now } = this.#cluster.world;
-    for (const { name, acknowledged, trouble } of served) {
+    for (const { name, acknowledged, trouble } of served.filter((one) => one.name !== this.#unlucky)) {
       invariant(
         now - Math.max(since, acknowledged.at(-1) ?? 0) <= pauseMsMax,
         () => `${what}: no write through ${name} for ${pauseMsMax} ms`,

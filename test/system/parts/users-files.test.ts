@@ -55,7 +55,7 @@ describe('the files with passwords and users', () => {
       declarer: {
         declared: undefined,
         declare: ({ users }) => users && declare(users),
-        askToReread: () => Promise.resolve(),
+        askToReread: () => Promise.resolve(new Map()),
       },
     });
 

@@ -2,7 +2,7 @@
  * The password file and the users file.
  *
  *     at the start, or a new password in the file ─► declared to the leader (`membership/declared-users.ts`)
- *     ACL LOAD ─► every server reads and declares its file ─► an order, which puts them in force
+ *     ACL LOAD ─► all servers have the same file, and declare it ─► an order, which puts them in force
  *     the users file says what is in force ─► declared, so that it is not taken for one that differs
  */
 import { existsSync, readFileSync, renameSync, watchFile, writeFileSync } from 'node:fs';
@@ -22,6 +22,7 @@ import type { Refusal } from '../../membership/order.ts';
 import { digestOf, type Told } from './declarations.ts';
 import { areSameUsers } from '../../membership/declared-users.ts';
 import { usersBy } from '../../membership/merged-users.ts';
+import type { Reply } from '../../../common/reply.ts';
 
 const LOOK_EVERY_MS = 1_000;
 const MODE = 0o600;
@@ -33,11 +34,14 @@ const noFile =
 const noSecret =
   'a password protects nothing as long as anybody can pass for a server of the cluster: give all servers the same --secret-file first';
 
+const differing = (servers: readonly string[]): string =>
+  `the users file is another, or invalid, at ${servers.join(', ')}: give all servers the same one. Nothing was changed`;
+
 export interface Declarer {
   readonly declared: DeclaredUsers | undefined;
   declare(told: Told): void;
-  /** Resolves when the others have read their files, and the leader knows them. */
-  askToReread(): Promise<void>;
+  /** Asks the other servers (`errands.ts`). The replies are by their addresses. */
+  askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>>;
 }
 
 interface Around {
@@ -131,9 +135,22 @@ export class UsersFiles {
 
   async #load(users: DeclaredUsers, by: string): Promise<Refusal> {
     const { declarer, order } = this.#around;
+    const alike = ['', digestOf(users)];
+    const others = [...(await declarer.askToReread('DIGEST'))].filter(
+      ([, digest]) => digest instanceof Buffer && !alike.includes(digest.toString()),
+    );
+    if (others.length > 0) return differing(others.map(([server]) => server));
     declarer.declare({ users, isAdopted: true });
-    await declarer.askToReread();
+    await declarer.askToReread('DECLARE');
     return order(users, by);
+  }
+
+  /** Of what the configuration says now. Empty if it says nothing about users. */
+  get digest(): string {
+    const hasFile = this.#files.usersFile !== undefined;
+    const users = hasFile ? this.#usersFileNow() : this.#around.declarer.declared;
+    if (users !== undefined) return digestOf(users);
+    return hasFile ? 'invalid' : '';
   }
 
   /** For ACL LOAD at another server. A file that cannot be used counts as it was. */

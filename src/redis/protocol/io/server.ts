@@ -36,6 +36,7 @@ import { encodeReply, SegmentPool } from '../writer.ts';
 import { RespConnection, type RespHandler } from './connection.ts';
 import { Budget, type ConnectionLimits, type Traffic, Turn } from './shared.ts';
 import type { Surroundings } from './surroundings.ts';
+import { HANDSHAKE_MS_MAX } from '../../../common/io/cluster-secret.ts';
 
 export type { Ticket } from '../answer-queue.ts';
 export type { Request } from '../request.ts';
@@ -220,6 +221,7 @@ class Clients {
   /** Undefined: only the connections are limited, whoever is behind them. */
   #clientsMax: number | undefined;
   readonly #surplus = new Map<RespConnection, Surplus>();
+  readonly #openedAt = new WeakMap<RespConnection, number>();
   #idleLook: NodeJS.Timeout | undefined;
   /** Whether servers have to prove that they are. */
   readonly #hasSecret: boolean;
@@ -291,7 +293,7 @@ class Clients {
     }
     this.accepted += 1;
     this.#take(host, 1);
-    if (this.#isFull) this.#expelStranger();
+    if (this.#isFull) this.#expelStranger((one) => this.#isLingering(one));
     const surplus = this.#isFull ? this.#newSurplus() : undefined;
     const around = surplus === undefined ? this.#around : { ...this.#around, handler: surplus };
     const connection = new RespConnection(
@@ -300,6 +302,7 @@ class Clients {
       around,
     );
     this.connections.set(connection.id, connection);
+    this.#openedAt.set(connection, performance.now());
     if (surplus !== undefined) this.#surplus.set(connection, surplus);
     connection.start();
     around.handler.opened(connection);
@@ -311,6 +314,14 @@ class Clients {
     if (this.connections.size < max) return false;
     const isClient = (one: RespConnection): boolean => one.user !== SERVER && !this.#surplus.has(one);
     return [...this.connections.values()].filter(isClient).length >= max;
+  }
+
+  /** A younger one may be a server, or a client that is about to log in. */
+  #isLingering(connection: RespConnection): boolean {
+    return (
+      !this.#surplus.has(connection) &&
+      performance.now() - (this.#openedAt.get(connection) ?? 0) > HANDSHAKE_MS_MAX
+    );
   }
 
   #newSurplus(): Surplus {
@@ -350,9 +361,9 @@ class Clients {
   }
 
   /** Closes the client that has been here longest without logging in. Returns false if there is none. */
-  #expelStranger(): boolean {
+  #expelStranger(mayGo: (connection: RespConnection) => boolean = () => true): boolean {
     for (const connection of this.connections.values()) {
-      if (connection.user !== undefined || connection.isFromServer || this.#surplus.has(connection)) continue;
+      if (connection.user !== undefined || !mayGo(connection)) continue;
       connection.destroy();
       this.#remove(connection);
       return true;
