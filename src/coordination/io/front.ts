@@ -34,7 +34,7 @@ import { type LibrariesChange, repeatable } from '../../redis/scripting/librarie
 import { Settings } from '../../redis/session/config/settings.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
 import type { UsersRequest } from '../../redis/users/change.ts';
-import { linesOf } from '../../redis/users/users.ts';
+import { linesOf, usersFrom } from '../../redis/users/users.ts';
 import type { Refusal, SharedOrder } from '../membership/order.ts';
 import { patienceMsOf } from '../state.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
@@ -53,6 +53,7 @@ import { Messages } from './messages.ts';
 import type { Observer } from './observer.ts';
 import { Sentinels } from './sentinels.ts';
 import { UsersFiles } from './users/users-files.ts';
+import type { UsersRecord } from '../journal.ts';
 
 /** The cluster as clients see it. */
 export interface Shown {
@@ -111,6 +112,10 @@ export class Front {
       settings: this.#configuration,
       log: log.child('gateway'),
     });
+    this.messages.pubsub.users.onLearned = (lines) => {
+      accounts.replace(usersFrom(lines, accounts.users));
+      this.#gateway?.usersChanged();
+    };
     this.#files = new UsersFiles(config, {
       log,
       order: (change, by) => this.#order({ kind: 'users', change }, by),
@@ -182,7 +187,8 @@ export class Front {
     return this.#files.change(request, by);
   }
 
-  usersChanged(): void {
+  usersChanged({ version, lines }: UsersRecord): void {
+    this.messages.pubsub.users.told(version, lines);
     this.gateway.usersChanged();
     this.#files.adoptIfInForce();
   }

@@ -18,6 +18,7 @@ import type { Settings } from '../session/config/settings.ts';
 import { type Item, itemOf, numberIn } from './frames.ts';
 import { type Gap, Mesh, type MeshEvents } from './mesh.ts';
 import { Receipt } from './receipt.ts';
+import { SharedUsers } from './shared-users.ts';
 
 /** How much of the newest scripts a server gets that connects later. */
 const SCRIPT_BYTES_MAX = 8 << 20;
@@ -58,6 +59,7 @@ export interface PubSubOptions extends Pick<Clock, 'after'> {
 
 export class PubSub {
   readonly name: string | undefined;
+  readonly users: SharedUsers;
   readonly mesh: Mesh;
   readonly desks = new Set<Subscribers>();
   relaying: Relaying | undefined;
@@ -83,6 +85,10 @@ export class PubSub {
       met: () => this.#lookIfStarted(),
       dropped: (peer, why) => log?.info(`no longer sending messages to ${peer}: ${why}`),
     });
+    this.users = new SharedUsers(
+      (item) => this.mesh.share(item),
+      (ms, then) => options.after(ms, then),
+    );
     book.onLoaded = (text) => this.mesh.share(itemOf('script', '', text));
     book.onFlushed = () => this.mesh.share(itemOf('flush'));
     options.settings.onEventsSet = () => this.#onEventsSet();
@@ -161,7 +167,8 @@ export class PubSub {
 
   #allShared(): readonly Item[] {
     const scripts = this.#options.book.newest(SCRIPT_BYTES_MAX).map((text) => itemOf('script', '', text));
-    return this.#eventsVersion === 0 ? scripts : [...scripts, this.#eventsItem()];
+    const events = this.#eventsVersion === 0 ? [] : [this.#eventsItem()];
+    return [...scripts, ...events, ...this.users.items];
   }
 
   #onShared({ kind, name, value }: Item): void {
@@ -169,6 +176,7 @@ export class PubSub {
     if (kind === 'script') book.learn(value);
     else if (kind === 'flush') book.clear();
     else if (kind === 'events') this.#onEvents(numberIn(name) ?? 0, value);
+    else this.users.heard({ kind, name, value });
   }
 
   #onEvents(version: number, value: Buffer): void {

@@ -126,6 +126,7 @@ export class ClientServer {
     });
     options.configuration.changeMaxmemory = (change, by, then) =>
       void options.changeMaxmemory(change, by).then(then);
+    this.#mesh.pubsub.users.onLearned = (lines) => this.setUsers(lines);
     this.commands.data.onUncertain = (what) => this.#noteUncertain(what);
     this.sentinel = options.coordination === undefined ? this.#newSentinel() : undefined;
   }
@@ -200,7 +201,8 @@ export class ClientServer {
   }
 
   /** What the cluster shares besides its users. */
-  learn({ dump, maxmemory, move }: ToSlave & { readonly kind: 'users' }): void {
+  learn({ version, lines, dump, maxmemory, move }: ToSlave & { readonly kind: 'users' }): void {
+    this.#mesh.pubsub.users.told(version, lines);
     this.#options.accounts.learn({ dump, move });
     this.#options.configuration.learnMaxmemory(maxmemory);
   }

@@ -1,0 +1,58 @@
+/**
+ * A server that is cut off from the leader, but reaches others, goes on serving. So it gets the users from those (S2).
+ *
+ *     users-version ─► still behind after a moment? ─► users-wanted ─► users
+ */
+import type { Clock } from '../../common/runner.ts';
+import { type Item, itemOf, numberIn } from './frames.ts';
+
+/** Usually the leader's own message comes within this time. */
+const PATIENCE_MS = 500;
+
+export class SharedUsers {
+  onLearned: (lines: readonly string[]) => void = () => undefined;
+  readonly #share: (item: Item) => void;
+  readonly #after: Clock['after'];
+  #version = 0;
+  #text = '';
+  /** The highest version of a peer, while it is waited for. */
+  #awaited: number | undefined;
+
+  constructor(share: (item: Item) => void, after: Clock['after']) {
+    this.#share = share;
+    this.#after = after;
+  }
+
+  /** For a peer that is met. */
+  get items(): readonly Item[] {
+    return this.#version === 0 ? [] : [itemOf('users-version', `${this.#version}`)];
+  }
+
+  /** From the leader. */
+  told(version: number, lines: readonly string[]): void {
+    const before = this.#text;
+    [this.#version, this.#text] = [version, lines.join('\n')];
+    if (before !== '' && before !== this.#text) for (const item of this.items) this.#share(item);
+  }
+
+  heard({ kind, name, value }: Item): void {
+    const version = numberIn(name) ?? 0;
+    if (kind === 'users-version' && version > this.#version) this.#await(version);
+    else if (kind === 'users-wanted' && version < this.#version)
+      this.#share(itemOf('users', `${this.#version}`, this.#text));
+    else if (kind === 'users' && version > this.#version) {
+      [this.#version, this.#text] = [version, value.toString('latin1')];
+      this.onLearned(this.#text.split('\n'));
+    }
+  }
+
+  #await(version: number): void {
+    if (this.#awaited === undefined) this.#after(PATIENCE_MS, () => this.#ask());
+    this.#awaited = Math.max(version, this.#awaited ?? 0);
+  }
+
+  #ask(): void {
+    if ((this.#awaited ?? 0) > this.#version) this.#share(itemOf('users-wanted', `${this.#version}`));
+    this.#awaited = undefined;
+  }
+}
