@@ -44,6 +44,7 @@ import {
   secretChange,
   startedAt,
   usersChange,
+  type UsersRecord,
 } from '../journal.ts';
 import { withMembersMin } from '../membership/members-min.ts';
 
@@ -130,12 +131,19 @@ export function journalOfStart(
       : areOptionsNew
         ? withSettings(known, wanted, warn)
         : known;
-  const users = isNew ? withMaxmemoryOptions(known?.users, maxmemoryOf(config)) : known.users;
+  const kept = isNew ? withMaxmemoryOptions(known?.users, maxmemoryOf(config)) : known.users;
+  const users = isForced ? beyondAllVersions(kept) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
   const settings = withMembersMin(current.settings, { wanted: config.membersMin, isMet });
   return { ...startedAt(current, wallNow()), settings, heartbeatSecret, ...(users && { users }) };
 }
+
+/** Servers pass on the users of the highest version (S2), and some may know one that a forced quorum has lost. */
+const beyondAllVersions = (users: UsersRecord = { version: 0, lines: linesOf(openUsers) }): UsersRecord => ({
+  ...users,
+  version: Math.max(users.version + 1, Math.floor(wallNow())),
+});
 
 const keepsMembersMin = (known: Journal | undefined, isForced: boolean): boolean =>
   known === undefined || (known.settings.membersMin !== undefined && !isForced);

@@ -70,6 +70,8 @@ interface Around {
   readonly pubsub: PubSub;
   /** The setting `notify-keyspace-events` of this process. */
   readonly wantedEvents: () => string;
+  /** Whether nobody may get messages yet. Subscribers that would miss one are cut off. */
+  readonly isWithheld?: () => boolean;
   readonly after: Clock['after'];
 }
 
@@ -189,7 +191,9 @@ export class Audience implements Subscribers {
 
   /** Sends a message to the clients of this front desk, and returns to how many. */
   deliver(message: Message): number {
-    return this.#channels.deliver(message);
+    if (this.#around.isWithheld?.() !== true) return this.#channels.deliver(message);
+    this.cutOff({ kind: message.isShard ? 'shard' : 'channel', name: message.channel.toString('latin1') });
+    return 0;
   }
 
   /**

@@ -15,6 +15,7 @@ export class SharedUsers {
   readonly #after: Clock['after'];
   #version = 0;
   #text = '';
+  #isAnnouncing = false;
   /** The highest version of a peer, while it is waited for. */
   #awaited: number | undefined;
 
@@ -32,18 +33,33 @@ export class SharedUsers {
   told(version: number, lines: readonly string[]): void {
     const before = this.#text;
     [this.#version, this.#text] = [version, lines.join('\n')];
-    if (before !== '' && before !== this.#text) for (const item of this.items) this.#share(item);
+    if (before !== '' && before !== this.#text) this.#announce();
   }
 
   heard({ kind, name, value }: Item): void {
     const version = numberIn(name) ?? 0;
     if (kind === 'users-version' && version > this.#version) this.#await(version);
+    else if (kind === 'users-version' && version < this.#version) this.#announceLater();
     else if (kind === 'users-wanted' && version < this.#version)
       this.#share(itemOf('users', `${this.#version}`, this.#text));
     else if (kind === 'users' && version > this.#version) {
       [this.#version, this.#text] = [version, value.toString('latin1')];
       this.onLearned(this.#text.split('\n'));
     }
+  }
+
+  #announce(): void {
+    for (const item of this.items) this.#share(item);
+  }
+
+  /** Once for all that are behind. */
+  #announceLater(): void {
+    if (this.#isAnnouncing) return;
+    this.#isAnnouncing = true;
+    this.#after(PATIENCE_MS, () => {
+      this.#isAnnouncing = false;
+      this.#announce();
+    });
   }
 
   #await(version: number): void {

@@ -104,6 +104,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
       nowMs: () => clock.wall(),
       pubsub: this.pubsub,
       wantedEvents: () => configuration.wantedEvents,
+      isWithheld: () => accounts.areLoginsUnchecked,
       after: (ms, then) => clock.after(ms, then),
     });
     this.#queueing = new Queueing(role, options, {

@@ -56,7 +56,7 @@ const protectedMode = new Failure(
 
 const notJoined = new Failure('CLUSTERDOWN this server has not joined its cluster yet');
 
-/** What libraries and probes send when they connect. No message comes before the users are known. */
+/** What libraries and probes send when they connect. Subscribers get no message before the users are known. */
 const BEFORE_JOINING =
   'user default on nopass -@all +@connection -@admin -@dangerous +info +role +cluster -cluster|getkeysinslot +piazza|status' +
   ' &* +subscribe +psubscribe +ssubscribe +unsubscribe +punsubscribe +sunsubscribe';
@@ -123,6 +123,11 @@ export class Accounts {
     if (login === undefined) return this.firstUserOf(guest);
     const user = this.#userBy(login);
     return user?.isOpen === true && this.#isKeptOut(guest) ? undefined : user;
+  }
+
+  /** Whether clients are let in who may need a password. */
+  get areLoginsUnchecked(): boolean {
+    return !this.#isKnown && this.#users !== openUsers;
   }
 
   get isKnown(): boolean {

@@ -30,6 +30,15 @@ describe('the users in the mesh', () => {
     expect(learned).to.deep.equal(['default', 'other']);
   });
 
+  it('reach one again that a replaced leader has told older ones', () => {
+    const { far, learned, pass } = pair();
+    pass();
+    far.told(1, ['default', 'app']);
+    pass();
+    pass();
+    expect(learned.slice(2)).to.deep.equal(['default', 'other']);
+  });
+
   it('are not sent to one that does', () => {
     const { far, sent, pass } = pair();
     far.told(2, ['default', 'other']);

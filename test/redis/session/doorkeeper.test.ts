@@ -179,6 +179,17 @@ describe('a client that came before the users were known', () => {
     expect(isGone(client)).to.equal(true);
   });
 
+  it('may subscribe, but is cut off instead of getting a message', () => {
+    const desk = new GuardedDesk(
+      openUsers,
+      new Accounts({ passwords, isProtected: false, mayHavePassword: true }),
+    );
+    const client = desk.connect();
+    expect(client.say('PSUBSCRIBE *').join()).to.contain('psubscribe');
+    const message = { isShard: false, channel: Buffer.from('news'), payload: Buffer.from('secret') };
+    expect([desk.desk.audience.deliver(message), isGone(client)]).to.deep.equal([0, true]);
+  });
+
   it('becomes the user that it has logged in as, and is kept from commands until then', () => {
     const desk = new GuardedDesk(
       openUsers,

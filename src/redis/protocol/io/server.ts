@@ -363,7 +363,8 @@ class Clients {
   /** Closes the client that has been here longest without logging in. Returns false if there is none. */
   #expelStranger(mayGo: (connection: RespConnection) => boolean = () => true): boolean {
     for (const connection of this.connections.values()) {
-      if (connection.user !== undefined || !mayGo(connection)) continue;
+      const isServer = this.#hasSecret && connection.isFromServer;
+      if (connection.user !== undefined || isServer || !mayGo(connection)) continue;
       connection.destroy();
       this.#remove(connection);
       return true;
