@@ -57,7 +57,7 @@ export function orderUsers(state: State, request: number, order: SharedOrder): v
   });
 }
 
-/** Notes a client's change in the record of the configurations. ACL LOAD puts those of all servers in force, not one file. */
+/** Notes a client's change in the record of the configurations. ACL LOAD ends all earlier ones. */
 function withDeclarers({ users }: State, changed: Shared, { kind }: UsersChange): Shared {
   if (kind === 'replace' && users.declarers !== undefined) {
     const { all, declarers } = loaded(users.all, users.declarers);
@@ -113,7 +113,7 @@ const isFirstStage = ({ move }: Shared): boolean => move?.stage === 'checking' |
 function changedBy(state: State, order: SharedOrder): Shared | string | undefined {
   const { view } = state;
   const shared = sharedOf(state);
-  const { all, dump, maxmemory } = shared;
+  const { dump, maxmemory } = shared;
   if (order.kind === 'move') return withMove(state, shared, order.change);
   if (order.kind === 'maxmemory')
     return supports(view, 'eviction')
@@ -123,11 +123,19 @@ function changedBy(state: State, order: SharedOrder): Shared | string | undefine
     return mayFollow(dump, order.change)
       ? { ...shared, dump: order.change }
       : 'the cluster has decided on its dump';
-  if (order.kind === 'users') {
-    const changed = changedUsers(all, order.change);
-    return changed instanceof Mistake ? changed.text : { ...shared, all: changed };
-  }
+  if (order.kind === 'users') return withUsers(state, shared, order.change);
   return withLibraries(state, shared, order.change);
+}
+
+/** A part of a users file might let nobody in. So ACL LOAD needs the same file everywhere, also at a server that is away. */
+function withUsers({ users: { declarers } }: State, shared: Shared, change: UsersChange): Shared | string {
+  if (change.kind === 'replace' && declarers !== undefined && declarers.configurations.length > 1) {
+    const [first] = declarers.servers.filter(({ digest }) => digest !== undefined);
+    const others = declarers.servers.filter(({ digest }) => digest !== undefined && digest !== first?.digest);
+    return `${others.map(({ name }) => name).join(', ')} cannot read this users file now: bring all servers back, or use ACL SETUSER. Nothing was changed`;
+  }
+  const changed = changedUsers(shared.all, change);
+  return changed instanceof Mistake ? changed.text : { ...shared, all: changed };
 }
 
 /** A step that is repeated is journaled and confirmed again: the first time may have ended without confirmation. */

@@ -14,6 +14,7 @@ import type { UsersChange } from '../../../src/redis/users/change.ts';
 import type { CoordinatorBench } from '../../support/fakes/coordinator-bench.ts';
 import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 import { cast } from '../../support/fakes/coordinator-scenes.ts';
+import { storeId } from '../../../src/common/ids.ts';
 
 const change: UsersChange = { kind: 'set', name: 'app', words: ['on'] };
 const LINE = 'user app on resetchannels -@all';
@@ -132,6 +133,23 @@ describe('a change of the users', () => {
     expect(answers(bench)).to.deep.equal(["1 The 'default' user cannot be removed"]);
     bench.persist();
     expect(bench.of('users-changed')).to.deep.equal([]);
+  });
+
+  it('by ACL LOAD is refused while a server that is away has another file', () => {
+    const { bench } = cast('ab');
+    const declaring = (name: string, digest: string) => ({
+      store: storeId(name.repeat(32)),
+      name,
+      start: '1',
+      digest,
+      declared: { kind: 'replace', lines: [`user ${digest} on`] } as const,
+      isAdopted: true,
+    });
+    for (const present of [[declaring('1', 'old'), declaring('2', 'old')], [declaring('1', 'new')]])
+      bench.feed({ kind: 'declarations', declarations: { present, listed: 2 } });
+    order(bench, { kind: 'replace', lines: ['user new on'] });
+    expect(answers(bench).join()).to.match(/^1 2 cannot read this users file now/);
+    expect([...bench.state.users.all.keys()]).to.have.members(['default', 'old']);
   });
 
   it('outlives the coordination server', () => {
