@@ -1,5 +1,5 @@
 /** One machine of three dies, the others go on and are then lost, and the first is all that is left. */
-import { existsSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
@@ -27,7 +27,9 @@ describe('a forced quorum at a machine that was restarted', function () {
         'force-quorum',
         ...args,
       ]);
-    await until('a contact', () => existsSync(join(survivor.dir, 'piazza-server/coordination/last-contact')));
+    const contact = join(survivor.dir, 'piazza-server/coordination/last-contact');
+    // The file is made before it is written.
+    await until('a contact', () => (statSync(contact, { throwIfNoEntry: false })?.size ?? 0) > 0);
     await survivor.kill();
     const stoppedAt = Date.now();
     const client = new Redis({ host: first.host, port: first.port });
@@ -37,7 +39,7 @@ describe('a forced quorum at a machine that was restarted', function () {
 
     const dry = await force();
     expect(dry.status).to.equal(2);
-    expect(dry.err).to.match(/writes acknowledged after [\d :.-]+ may be missing/);
+    expect(dry.err, dry.err).to.match(/writes acknowledged after [\d :.-]+ may be missing/);
     const { out, err } = await force('--yes-the-others-are-gone', '--json');
     const { writesMayBeMissingSince } = JSON.parse(out) as { writesMayBeMissingSince: number };
     expect(writesMayBeMissingSince, err).to.be.within(begunAt, stoppedAt);
