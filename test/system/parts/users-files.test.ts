@@ -143,6 +143,14 @@ describe('the files with passwords and users', () => {
     );
   });
 
+  it('are not declared by an ACL LOAD that a server misses', async () => {
+    const coordination = ['a', 'b'].map((host) => ({ host, port: 1 }));
+    const fail = (): never => expect.fail('something was changed');
+    writeFileSync(usersFile, APP);
+    const refusal = await files({ usersFile, coordination }, fail, fail).change({ kind: 'load' }, 'somebody');
+    expect(refusal).to.match(/^not all servers can read/);
+  });
+
   it('are declared without ACL LOAD only if they say what is in force', () => {
     const declared: DeclaredUsers[] = [];
     const held = files(

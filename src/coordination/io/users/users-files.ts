@@ -34,6 +34,9 @@ const noFile =
 const noSecret =
   'a password protects nothing as long as anybody can pass for a server of the cluster: give all servers the same --secret-file first';
 
+const unreachable =
+  'not all servers can read the new users file now: bring them back, or use ACL SETUSER. Nothing was changed';
+
 const differing = (servers: readonly string[]): string =>
   `the users file is another, or invalid, at ${servers.join(', ')}: give all servers the same one. Nothing was changed`;
 
@@ -53,7 +56,7 @@ interface Around {
 }
 
 interface Files extends Partial<
-  Pick<CoordinationConfig, 'password' | 'passwordFile' | 'usersFile' | 'secretFile'>
+  Pick<CoordinationConfig, 'password' | 'passwordFile' | 'usersFile' | 'secretFile' | 'coordination'>
 > {
   /** What `requirepass` and `user` say, at `piazza-server`. */
   readonly usersChange?: DeclaredUsers | undefined;
@@ -136,10 +139,14 @@ export class UsersFiles {
   async #load(users: DeclaredUsers, by: string): Promise<Refusal> {
     const { declarer, order } = this.#around;
     const alike = ['', digestOf(users)];
-    const others = [...(await declarer.askToReread('DIGEST'))].filter(
+    const digests = await declarer.askToReread('DIGEST');
+    const others = [...digests].filter(
       ([, digest]) => digest instanceof Buffer && !alike.includes(digest.toString()),
     );
     if (others.length > 0) return differing(others.map(([server]) => server));
+    // What is declared counts at the next start, so this is refused before.
+    const isNew = digestOf(users) !== (declarer.declared && digestOf(declarer.declared));
+    if (isNew && digests.size + 1 < (this.#files.coordination?.length ?? 0)) return unreachable;
     declarer.declare({ users, isAdopted: true });
     await declarer.askToReread('DECLARE');
     return order(users, by);
