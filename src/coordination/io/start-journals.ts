@@ -20,6 +20,7 @@ import { type Declared, settled } from '../membership/declared-users.ts';
 import { newsOfUsers } from '../membership/users-news.ts';
 import { HeardDeclarations } from './users/declarations.ts';
 import { declaredUsersOf } from './users/users-files.ts';
+import { withoutAbsent } from '../membership/declarers.ts';
 
 interface Options {
   readonly config: CoordinationConfig;
@@ -83,7 +84,8 @@ export class StartJournals {
   }
 
   /** With the users that the servers which are here declare, so that nobody is served by others first. */
-  withUsers(journal: StartJournal): StartJournal {
+  withUsers(found: StartJournal): StartJournal {
+    const journal = this.#isForced ? this.#withoutGone(found) : found;
     const before = declaredIn(journal);
     const next = settled(before, this.declarations.all);
     if (next === undefined) return journal;
@@ -91,6 +93,15 @@ export class StartJournals {
     const version = (journal.users?.version ?? 0) + 1;
     const users = { ...journal.users, version, lines: linesOf(next.all), declarers: next.declarers };
     return { ...journal, users };
+  }
+
+  #withoutGone(journal: StartJournal): StartJournal {
+    const { users } = journal;
+    if (users?.declarers === undefined) return journal;
+    return {
+      ...journal,
+      users: { ...users, declarers: withoutAbsent(users.declarers, this.declarations.all) },
+    };
   }
 
   force(): void {

@@ -80,6 +80,15 @@ export function withPresent(before: Declarers, { present, listed }: Declarations
   return { ...before, servers, configurations };
 }
 
+/** After a forced quorum, those that are away are gone for good. */
+export function withoutAbsent(before: Declarers, { present }: Declarations): Declarers {
+  const servers = before.servers.filter(({ store }) => present.some((one) => one.store === store));
+  const configurations = before.configurations.filter(({ digest }) =>
+    servers.some((one) => one.digest === digest),
+  );
+  return { ...before, servers, configurations };
+}
+
 /** Undefined if there is nothing to say. */
 export function usersStatusOf({ servers }: Declarers = NO_DECLARERS): UsersStatus | undefined {
   const groups = new Map<string | undefined, readonly string[]>();

@@ -14,6 +14,7 @@ import {
   type Declaration,
   type Declarations,
   usersStatusOf,
+  withoutAbsent,
 } from '../../../src/coordination/membership/declarers.ts';
 import { newsOfUsers } from '../../../src/coordination/membership/users-news.ts';
 import { changedUsers } from '../../../src/redis/users/change.ts';
@@ -194,6 +195,13 @@ describe('the users of the configurations', () => {
   it('do not bring back a password that an absent machine has revoked', () => {
     const machines = three(password('>a >b')).edit(0, password('>b'));
     expect([machines.logins, machines.kill(0).restart(1).logins]).to.deep.equal(['default:b', 'default:b']);
+  });
+
+  it('do not count machines that a forced quorum has given up', () => {
+    const machines = three(password('>a')).kill(1).kill(2);
+    const { all, declarers } = machines.state;
+    machines.state = { all, declarers: declarers && withoutAbsent(declarers, machines.declarations) };
+    expect(machines.edit(0, password('>b')).logins).to.equal('default:b');
   });
 
   it('delete no user that was added while a file was saved', () => {

@@ -35,7 +35,7 @@ const noSecret =
   'a password protects nothing as long as anybody can pass for a server of the cluster: give all servers the same --secret-file first';
 
 const unreachable =
-  'not all servers can read the new users file now: bring them back, or use ACL SETUSER. Nothing was changed';
+  'not all servers can read the new users file now: bring them back, take them out of the list, or use ACL SETUSER. Nothing was changed';
 
 const differing = (servers: readonly string[]): string =>
   `the users file is another, or invalid, at ${servers.join(', ')}: give all servers the same one. Nothing was changed`;
