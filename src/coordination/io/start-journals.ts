@@ -20,7 +20,7 @@ import { type Declared, settled } from '../membership/declared-users.ts';
 import { newsOfUsers } from '../membership/users-news.ts';
 import { HeardDeclarations } from './users/declarations.ts';
 import { declaredUsersOf } from './users/users-files.ts';
-import { withoutAbsent } from '../membership/declarers.ts';
+import { withAbsentGone } from '../membership/declarers.ts';
 
 interface Options {
   readonly config: CoordinationConfig;
@@ -85,7 +85,7 @@ export class StartJournals {
 
   /** With the users that the servers which are here declare, so that nobody is served by others first. */
   withUsers(found: StartJournal): StartJournal {
-    const journal = this.#isForced ? this.#withoutGone(found) : found;
+    const journal = this.#isForced ? this.#withGone(found) : found;
     const before = declaredIn(journal);
     const next = settled(before, this.declarations.all);
     if (next === undefined) return journal;
@@ -95,12 +95,12 @@ export class StartJournals {
     return { ...journal, users };
   }
 
-  #withoutGone(journal: StartJournal): StartJournal {
+  #withGone(journal: StartJournal): StartJournal {
     const { users } = journal;
     if (users?.declarers === undefined) return journal;
     return {
       ...journal,
-      users: { ...users, declarers: withoutAbsent(users.declarers, this.declarations.all) },
+      users: { ...users, declarers: withAbsentGone(users.declarers, this.declarations.all) },
     };
   }
 

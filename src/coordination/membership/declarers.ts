@@ -30,6 +30,8 @@ export interface Declarations {
 export interface KnownDeclarer extends Declarer {
   /** Whether this start has seen a change of run time that a configuration would undo. */
   readonly isOverridden: boolean;
+  /** A forced quorum has given it up. It counts until another server's configuration changes, so the rescue changes no user. */
+  readonly isGone?: boolean;
 }
 
 export interface Configured {
@@ -68,7 +70,12 @@ export function withPresent(before: Declarers, { present, listed }: Declarations
     const isOverridden = knownStartOf(before, one)?.isOverridden === true;
     return { store, name, start, isOverridden, ...(digest !== undefined && { digest }) };
   });
-  const absent = before.servers.filter(({ store }) => !present.some((one) => one.store === store));
+  const isEdited = present.some(({ store, digest }) =>
+    before.servers.some((one) => one.store === store && digest !== undefined && one.digest !== digest),
+  );
+  const absent = before.servers.filter(
+    ({ store, isGone = false }) => !(isGone && isEdited) && !present.some((one) => one.store === store),
+  );
   const servers = [...here, ...absent.slice(0, Math.max(0, listed - present.length))];
   const told = present.flatMap(({ digest, declared }) =>
     digest === undefined || declared === undefined ? [] : [{ digest, declared }],
@@ -81,12 +88,9 @@ export function withPresent(before: Declarers, { present, listed }: Declarations
 }
 
 /** After a forced quorum, those that are away are gone for good. */
-export function withoutAbsent(before: Declarers, { present }: Declarations): Declarers {
-  const servers = before.servers.filter(({ store }) => present.some((one) => one.store === store));
-  const configurations = before.configurations.filter(({ digest }) =>
-    servers.some((one) => one.digest === digest),
-  );
-  return { ...before, servers, configurations };
+export function withAbsentGone(before: Declarers, { present }: Declarations): Declarers {
+  const isHere = ({ store }: Declarer): boolean => present.some((one) => one.store === store);
+  return { ...before, servers: before.servers.map((one) => (isHere(one) ? one : { ...one, isGone: true })) };
 }
 
 /** Undefined if there is nothing to say. */

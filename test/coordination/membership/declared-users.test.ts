@@ -14,7 +14,7 @@ import {
   type Declaration,
   type Declarations,
   usersStatusOf,
-  withoutAbsent,
+  withAbsentGone,
 } from '../../../src/coordination/membership/declarers.ts';
 import { newsOfUsers } from '../../../src/coordination/membership/users-news.ts';
 import { changedUsers } from '../../../src/redis/users/change.ts';
@@ -197,10 +197,11 @@ describe('the users of the configurations', () => {
     expect([machines.logins, machines.kill(0).restart(1).logins]).to.deep.equal(['default:b', 'default:b']);
   });
 
-  it('do not count machines that a forced quorum has given up', () => {
-    const machines = three(password('>a')).kill(1).kill(2);
+  it('count machines that a forced quorum has given up only until a file is changed', () => {
+    const machines = new Machines(password('nopass'), password('>a'), password('>a')).kill(1).kill(2);
     const { all, declarers } = machines.state;
-    machines.state = { all, declarers: declarers && withoutAbsent(declarers, machines.declarations) };
+    machines.state = { all, declarers: declarers && withAbsentGone(declarers, machines.declarations) };
+    expect(machines.restart(0).logins).to.equal('default:a');
     expect(machines.edit(0, password('>b')).logins).to.equal('default:b');
   });
 
