@@ -32,7 +32,7 @@ import type { LinkId } from '../state.ts';
 import { Attendants, type AttendantsOptions, type OtherGateway } from './attendants.ts';
 import type { ControlLinks } from './control-links.ts';
 import { type ListedServer, OtherServers } from './other-servers.ts';
-import { Standby, type StandbyEvents } from './standby.ts';
+import { LOST, Standby, type StandbyEvents } from './standby.ts';
 import type { HeardDeclarations, Told } from './users/declarations.ts';
 import type { Declarations } from '../membership/declarers.ts';
 import { rereadErrandOf } from './errands.ts';
@@ -246,11 +246,12 @@ export class Colleagues {
     this.#noteDeclarations();
   }
 
-  /** A link that falls silent is closed, which answers its question. */
+  /** A link that falls silent is closed. Its server is left out, like one that is down. */
   async askToReread(step: 'DIGEST' | 'DECLARE'): Promise<ReadonlyMap<string, Reply | undefined>> {
     const ask = async (server: string) =>
       [server, await this.standby.ask({ server }, rereadErrandOf(step), 'ACL LOAD')] as const;
-    return new Map(await Promise.all(this.#others.reached.map(ask)));
+    const replies = await Promise.all(this.#others.reached.map(ask));
+    return new Map(replies.filter(([, reply]) => reply !== LOST));
   }
 
   #noteDeclarations(): void {

@@ -18,7 +18,7 @@ import { decodeReply } from '../../redis/protocol/scanner.ts';
 /** Clients wait for their answers, so there are no more than these. */
 const ERRANDS_MAX = 1_000;
 
-const LOST = new Failure(`ERR ${LEADER_GONE}: try again soon`);
+export const LOST = new Failure(`ERR ${LEADER_GONE}: try again soon`);
 
 /** A server that leads, as far as we know. */
 export interface Leading extends ServerPorts {
