@@ -28,6 +28,9 @@ interface Options {
   readonly log: Log;
 }
 
+const NOBODY =
+  "no user can log in: only what all servers' configurations allow is in force. Put the previous one back, and restart";
+
 const declaredIn = ({ users }: Journal): Declared => ({
   all: usersFrom(users?.lines ?? []),
   declarers: users?.declarers,
@@ -79,6 +82,7 @@ export class StartJournals {
     const { config, directory } = this.#options;
     const before = declaredIn(journal);
     const { all } = settled(before, this.declarations.all) ?? before;
+    if (![...all.values()].some(({ isOn }) => isOn)) this.#options.log.warn(NOBODY);
     const isNewcomer = config.coordination.length > 1 && clusterIn(directory.store) === undefined;
     return isNewcomer && config.secretFile !== undefined && isOpen(all) ? undefined : all;
   }

@@ -70,7 +70,7 @@ const isHeld = ({ servers }: Declarers): boolean => servers.some(({ isOverridden
 
 const withOverride = (declarers: Declarers, isOverridden: boolean): Declarers => ({
   ...declarers,
-  servers: declarers.servers.map((one) => ({ ...one, isOverridden })),
+  servers: declarers.servers.map((one) => ({ ...one, isOverridden: isOverridden && one.isGone !== true })),
   overridden: isOverridden ? declarers.configurations.map(({ digest }) => digest) : [],
 });
 

@@ -71,7 +71,7 @@ export function withPresent(before: Declarers, { present, listed }: Declarations
     return { store, name, start, isOverridden, ...(digest !== undefined && { digest }) };
   });
   const isEdited = present.some(({ store, digest }) =>
-    before.servers.some((one) => one.store === store && digest !== undefined && one.digest !== digest),
+    before.servers.some((one) => one.store === store && one.digest !== digest),
   );
   const absent = before.servers.filter(
     ({ store, isGone = false }) => !(isGone && isEdited) && !present.some((one) => one.store === store),

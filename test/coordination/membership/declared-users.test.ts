@@ -202,6 +202,7 @@ describe('the users of the configurations', () => {
     const { all, declarers } = machines.state;
     machines.state = { all, declarers: declarers && withAbsentGone(declarers, machines.declarations) };
     expect(machines.restart(0).logins).to.equal('default:a');
+    expect(machines.setUser('default resetpass').restart(0).logins).to.equal('default:a');
     expect(machines.edit(0, password('>b')).logins).to.equal('default:b');
   });
 
