@@ -7,6 +7,9 @@ import type { Server } from 'node:tls';
 
 import { Throttle } from './throttle.ts';
 
+/** In a turn. On a starved machine each takes longer than a slice, and one in a turn is fewer than the servers need. */
+const HANDSHAKES_MIN = 4;
+
 const HANDSHAKE = 0x16;
 const HEADER_BYTES = 5;
 const RECORD_BYTES_MAX = 16 * 1024;
@@ -16,7 +19,7 @@ const RECORD_BYTES_MAX = 16 * 1024;
  * as Node reports a late handshake, and closed.
  */
 export function throttleHandshakes(server: Server, helloMsMax: number): void {
-  const throttle = new Throttle();
+  const throttle = new Throttle(undefined, HANDSHAKES_MIN);
   const ofNode = server.listeners('connection');
   server.removeAllListeners('connection').on('connection', (socket: Socket) => {
     const timer = setTimeout(() => {
@@ -28,11 +31,16 @@ export function throttleHandshakes(server: Server, helloMsMax: number): void {
     afterFirstRecord(socket, () => {
       throttle.later(() => {
         clearTimeout(timer);
+        // A handshake with a client that has given up only keeps the others waiting, until they give up, too.
+        if (hasEnded(socket)) socket.destroy();
         if (!socket.destroyed) for (const listener of ofNode) listener.call(server, socket);
       });
     });
   });
 }
+
+/** Only a stream that has ended gives less than it is asked for. */
+const hasEnded = (socket: Socket): boolean => socket.read(socket.readableLength + 1) instanceof Buffer;
 
 const lateError = (): Error =>
   Object.assign(new Error('TLS handshake timeout'), { code: 'ERR_TLS_HANDSHAKE_TIMEOUT' });

@@ -19,7 +19,12 @@ export class Throttle {
   #sliceEnd: number | undefined;
   #isDue = false;
 
-  constructor(now = (): number => performance.now()) {
+  readonly #piecesMin: number;
+  #pieces = 0;
+
+  /** `piecesMin`: so many that have waited are done in a turn, however long they take. */
+  constructor(now = (): number => performance.now(), piecesMin = 0) {
+    this.#piecesMin = piecesMin;
     this.#now = now;
   }
 
@@ -46,12 +51,14 @@ export class Throttle {
     setImmediate(() => {
       this.#isDue = false;
       this.#sliceEnd = undefined;
+      this.#pieces = 0;
       this.#runNext();
     });
   }
 
   #runNext(): void {
-    if (this.#waiting.length === 0 || !this.#hasTime()) return;
+    if (this.#waiting.length === 0 || (!this.#hasTime() && this.#pieces >= this.#piecesMin)) return;
+    this.#pieces += 1;
     this.#waiting.shift()?.();
     // Streams and TLS do their part in the next tick, and its time must count.
     process.nextTick(() => this.#runNext());
