@@ -14,6 +14,7 @@ const standIns: Plugin = {
   setup(build) {
     build.onResolve({ filter: /^node:zlib$/ }, () => ({ path: here('crc32.ts') }));
     build.onResolve({ filter: /\/sha1\.ts$/ }, () => ({ path: here('sha1.ts') }));
+    build.onResolve({ filter: /\/xxh3\.ts$/ }, () => ({ path: here('xxh3.ts') }));
     // What the machines import of the rest is never called there.
     build.onResolve({ filter: /^node:/ }, ({ path }) => ({ path, external: true, sideEffects: false }));
   },

@@ -13,6 +13,7 @@ x-machine: &machine
     PIAZZA_SERVERS: piazza-1,piazza-2,piazza-3
     PIAZZA_SECRET_FILE: /run/piazza/secret
     PIAZZA_PASSWORD: ${PIAZZA_PASSWORD:?set a password for clients}
+  user: '1000:1000'
   read_only: true
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
@@ -28,6 +29,7 @@ services:
     build:
       context: ..
       dockerfile: deploy/Dockerfile
+    user: '1000:1000'
     entrypoint: [sh, -c, 'umask 077; test -s secret || head -c 32 /dev/urandom | base64 > secret']
     healthcheck:
       disable: true

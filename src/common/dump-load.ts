@@ -1,37 +1,100 @@
 /**
- * How far a new cluster has come with the dump that one of its machines has found in its directory. It is in the journal, and all
- * servers hear of it with the users.
+ * How far a new cluster has come with the files of a Redis that its machines have found. It is in the journal, and all servers hear
+ * of it with the users.
  *
- *     none ─► claimed ─► loading ─► over
- *                └────────────────────▲
+ *     none ─► claimed ─► loading ─► over          at `claimed`, each machine offers what it has
+ *       └────────┴────────────────────▲
  *
  * Invariants (protocol S3)
- *   1. Only one machine ever claims it, and only that one takes it further. So no second dump is loaded, not even after FLUSHALL.
+ *   1. Only the machine with the newest offer takes it further. So no second dump is loaded, not even after FLUSHALL.
  *   2. From `claimed` until `over`, clients of every machine get LOADING. So half a dump is never served.
  *   3. Keys are written only at `loading`, which begins when the cluster had none although clients were kept out.
  */
-import { oneOf, record, text } from './wire/shape.ts';
+import { integer, list, oneOf, optional, record, text } from './wire/shape.ts';
 
 const LOAD_STAGES = ['claimed', 'loading', 'over'] as const;
 
+export interface Age {
+  /** As the dump says itself, or else `changedAt`. Both in ms since 1970. */
+  readonly savedAt: number;
+  readonly changedAt: number;
+  /** The same for copies of the same files. */
+  readonly print: number;
+  /** Only of a master with replicas, or of a replica: how far it had come. */
+  readonly history?: { readonly id: string; readonly offset: number } | undefined;
+}
+
+export interface Offer {
+  readonly by: string;
+  /** Left out if it has no files. */
+  readonly age?: Age | undefined;
+}
+
 export interface DumpLoad {
-  /** The slave of that machine. */
+  /** The slave of the machine that loads, or that has claimed it first. */
   readonly by: string;
   readonly stage: (typeof LOAD_STAGES)[number];
+  /** Left out by earlier versions, whose first claim wins, and when nothing was loaded. An order has its machine's own. */
+  readonly offers?: readonly Offer[] | undefined;
 }
 
 const NAME_MAX = 256;
+const OFFERS_MAX = 256;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+const age = record<Age>({
+  savedAt: count,
+  changedAt: count,
+  print: count,
+  history: optional(record({ id: text(NAME_MAX), offset: count })),
+});
 
 /** As it comes from another server. */
-export const dumpLoad = record<DumpLoad>({ by: text(NAME_MAX), stage: oneOf(...LOAD_STAGES) });
+export const dumpLoad = record<DumpLoad>({
+  by: text(NAME_MAX),
+  stage: oneOf(...LOAD_STAGES),
+  offers: optional(list(record<Offer>({ by: text(NAME_MAX), age: optional(age) }), OFFERS_MAX)),
+});
 
 export const isLoading = (load: DumpLoad | undefined): boolean => load !== undefined && load.stage !== 'over';
 
 export const isLoadingAt = (load: DumpLoad | undefined, slave: string): boolean =>
   isLoading(load) && load?.by === slave;
 
-/** A step may be repeated, since its answer may get lost. */
-export const mayFollow = (load: DumpLoad | undefined, next: DumpLoad): boolean =>
-  load === undefined
-    ? next.stage === 'claimed'
-    : load.by === next.by && LOAD_STAGES.indexOf(next.stage) >= LOAD_STAGES.indexOf(load.stage);
+/**
+ * Whether `a` has all that `b` has. A replica may save later than its master, so offsets count before times. Those of different
+ * histories need not be related: then both must agree.
+ */
+export function isAsNew(a: Age, b: Age): boolean {
+  if (a.print === b.print) return true;
+  const ahead = a.history === undefined || b.history === undefined ? 0 : a.history.offset - b.history.offset;
+  if (ahead < 0) return false;
+  if (ahead > 0 && a.history?.id === b.history?.id) return true;
+  return (a.savedAt - b.savedAt || ahead || a.changedAt - b.changedAt) >= 0;
+}
+
+/** The machine that is to go on. Undefined if no offer is as new as all others. */
+export function newestOf({ by, offers = [] }: DumpLoad): string | undefined {
+  const ages = offers.flatMap((offer) => offer.age ?? []);
+  if (ages.length === 0) return by;
+  return offers.find(({ age: own }) => own !== undefined && ages.every((other) => isAsNew(own, other)))?.by;
+}
+
+/** What holds after this order; undefined if it is refused. A step may be repeated, since its answer may get lost. */
+export function loadAfter(load: DumpLoad | undefined, next: DumpLoad): DumpLoad | undefined {
+  const { by, stage } = next;
+  if (load === undefined) return stage === 'loading' ? undefined : next;
+  if (load.stage !== 'claimed' || load.offers === undefined)
+    return load.by === by && LOAD_STAGES.indexOf(stage) >= LOAD_STAGES.indexOf(load.stage)
+      ? { ...load, stage }
+      : undefined;
+  if (stage === 'claimed') return withOffer(load, next);
+  if (newestOf(load) !== by) return undefined;
+  return stage === 'loading' ? { ...load, by, stage } : { by, stage };
+}
+
+function withOffer(load: DumpLoad, { by, offers: own }: DumpLoad): DumpLoad | undefined {
+  const offers = [...(load.offers ?? []).filter((offer) => offer.by !== by), ...(own ?? [])];
+  return own === undefined || offers.length > OFFERS_MAX ? undefined : { ...load, offers };
+}

@@ -64,7 +64,7 @@ export const faults = {
     definite: true,
     advice: 'give up',
     text: refused(
-      'too large: the limits are 64 KiB for a key, 16 MiB for a value, 2097152 arguments and 256 MiB for a command',
+      'too large: the limits are 64 KiB for a key, 128 MiB for a value, 2097152 arguments and 256 MiB for a command',
     ),
   },
 } as const satisfies Record<string, FaultSpec>;

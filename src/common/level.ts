@@ -10,7 +10,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** What this version can. */
-export const LEVEL = 5;
+export const LEVEL = 6;
 
 /** The level that brings each feature. At level 0 one directory keeps the journal. */
 const FEATURE_LEVELS = {
@@ -54,6 +54,21 @@ const FEATURE_LEVELS = {
   eviction: 5,
   /** Data is moved in from a running Redis, or out, while clients may only read. */
   moves: 5,
+
+  /** Databases from 256 on. */
+  'many-databases': 6,
+  /** ACL SETUSER adds selectors. Earlier servers skip them, and so allow less. */
+  selectors: 6,
+  /** SWAPDB, and the record that says where each database is stored. */
+  'swapped-databases': 6,
+  /** Values of more than 16 MiB, and writes that bring a whole long string or collection. */
+  'large-values': 6,
+  /** The policies `allkeys-lrm` and `volatile-lrm`. */
+  'lrm-policies': 6,
+  /** Gateways tell slaves of `CLIENT NO-TOUCH`. */
+  'no-touch': 6,
+  /** Streams remember what their producers have added. */
+  'idempotent-producers': 6,
 } as const;
 
 export type Feature = keyof typeof FEATURE_LEVELS;

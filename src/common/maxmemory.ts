@@ -7,19 +7,36 @@ export const POLICIES = [
   'volatile-lfu',
   'volatile-random',
   'volatile-ttl',
+  'volatile-lrm',
   'allkeys-lru',
   'allkeys-lfu',
   'allkeys-random',
+  'allkeys-lrm',
   'noeviction',
 ] as const;
 
 export type Policy = (typeof POLICIES)[number];
+
+/** The least frequently used key goes first. */
+export const isLfu = (policy: Policy): boolean => policy === 'allkeys-lfu' || policy === 'volatile-lfu';
+
+/** The least recently modified key goes first. */
+export const isLrm = (policy: Policy): boolean => policy === 'allkeys-lrm' || policy === 'volatile-lrm';
 
 export interface Maxmemory {
   /** 0: no bound. */
   readonly bytes: number;
   readonly policy: Policy;
 }
+
+/** `lfu-log-factor` and `lfu-decay-time`. */
+export interface Lfu {
+  readonly logFactor: number;
+  /** 0: counters never fall. */
+  readonly decayMinutes: number;
+}
+
+export const LFU_PRESET: Lfu = { logFactor: 10, decayMinutes: 1 };
 
 /** What `CONFIG SET` names. */
 export interface MaxmemoryChange {

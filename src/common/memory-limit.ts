@@ -17,10 +17,16 @@ export const OR_LESS = '(less on a server with under 2 GiB of memory)';
 
 // eslint-disable-next-line no-restricted-syntax -- It is set once, before the first step.
 let divisor = 1;
+// eslint-disable-next-line no-restricted-syntax -- The same.
+let isAmple = true;
 
 export function limitMemoryTo(bytes: number): void {
   divisor = Math.min(DIVISOR_MAX, 2 ** Math.max(0, Math.ceil(Math.log2(ENOUGH_BYTES / bytes))));
+  isAmple = bytes >= 2 * ENOUGH_BYTES;
 }
 
 /** A limit for this process. A power of two stays one. */
 export const scaledToMemory = (bytes: number): number => bytes / divisor;
+
+/** The same for a limit that is made for 4 GiB. */
+export const scaledToAmpleMemory = (bytes: number): number => (isAmple ? bytes : bytes / 2 / divisor);

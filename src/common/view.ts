@@ -90,6 +90,8 @@ export interface ClusterSettings {
   readonly requestTimeoutMs: number;
   /** How many databases clients can use. Left out by coordination servers from before there were several. */
   readonly databases?: number | undefined;
+  /** The same if it is above 256, which earlier versions do not accept in `databases`. */
+  readonly manyDatabases?: number | undefined;
   /** The processor time that a script or a transaction may use. Left out by earlier coordination servers. */
   readonly scriptTimeLimitMs?: number | undefined;
 }

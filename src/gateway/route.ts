@@ -8,6 +8,7 @@
  * A slave of the version before accepts only keys of one slot in a command, so a command is split by slot, not by partition.
  * Owners and lanes are not known here.
  */
+import { isSwapdb } from '../redis/types/generic/swap.ts';
 import { carrying } from '../redis/commands/piazza/elsewhere.ts';
 import { crossSlot } from '../redis/commands/errors.ts';
 import { keysOf } from '../redis/commands/check.ts';
@@ -15,7 +16,7 @@ import { partitionIn } from '../redis/commands/parse/place-words.ts';
 import type { CommandSpec } from '../redis/commands/registry.ts';
 import { refusalWithoutKeys } from '../redis/commands/run.ts';
 import { fault } from '../common/fault.ts';
-import { type Key, key, type Partition, partition, type SlaveId } from '../common/ids.ts';
+import { type Key, key, type Partition, partition, type SlaveId, slot as slotAt } from '../common/ids.ts';
 import { Failure } from '../common/reply.ts';
 import type { NamedText } from '../redis/scripting/script-book.ts';
 import { transactWords } from '../redis/session/transactions/transact-words.ts';
@@ -81,11 +82,11 @@ export const atOwner = (routed: Routed): Routed =>
   routed.kind === 'single' ? { isForOwner: true, ...routed } : routed;
 
 /** The same for keys of this database. */
-export function routedIn(database: number, routed: Routed): Routed {
-  if (database === 0) return routed;
+export function routedIn(database: number, routed: Routed, isNoTouch = false): Routed {
+  if (database === 0 && !isNoTouch) return routed;
   if (routed.kind === 'census') return { ...routed, database, bytes: carrying(database, routed.bytes) };
-  if (routed.kind !== 'split') return { ...routed, bytes: carrying(database, routed.bytes) };
-  const parts = routed.parts.map((part) => ({ ...part, bytes: carrying(database, part.bytes) }));
+  if (routed.kind !== 'split') return { ...routed, bytes: carrying(database, routed.bytes, isNoTouch) };
+  const parts = routed.parts.map((part) => ({ ...part, bytes: carrying(database, part.bytes, isNoTouch) }));
   return { ...routed, parts };
 }
 
@@ -124,7 +125,7 @@ export function route(
     spec.splits === undefined
       ? (wanted.keys ?? keysOf(spec, wanted.args)).map((name) => slotOf(name))
       : slotsOfWords(wanted.args);
-  const slot = slots[0];
+  const slot = partitions === 1 && isSwapdb(spec) ? slotAt(0) : slots[0];
   if (slot === undefined) return refusalWithoutKeys(spec, wanted.args);
   if (slots.every((other) => other === slot))
     return single(request, spec, wanted, partitionOf(slot, partitions));

@@ -8,6 +8,7 @@ import { type Key, keysIn } from '../common/ids.ts';
 import { Failure, type Reply } from '../common/reply.ts';
 import type { Stamp } from '../common/time.ts';
 import { keysOf } from '../redis/commands/check.ts';
+import type { CommandNames } from '../redis/commands/command-names.ts';
 import { Draft, nowhere } from '../redis/keyspace/draft.ts';
 import type { Part } from '../redis/commands/part.ts';
 import type { Interpreter } from '../redis/scripting/interpreter.ts';
@@ -22,6 +23,7 @@ import {
 } from '../redis/scripting/script-words.ts';
 import type { Message } from '../redis/pubsub/channels.ts';
 import type { User } from '../redis/users/rights.ts';
+import { OWN_CLIENT, SERVER } from '../redis/users/user.ts';
 
 const [EVALSHA, EVALSHA_RO] = [Buffer.from('EVALSHA'), Buffer.from('EVALSHA_RO')];
 
@@ -68,17 +70,28 @@ export interface Caller {
   readonly database: number;
   readonly user: User | undefined;
   readonly wall: Stamp;
+  /** How many there are. */
+  readonly databases?: number | undefined;
 }
 
 /** The keys that say where a script runs, or the answer to one that needs none, with what it publishes. */
 export function placeOf(
   { spec, args }: Part,
   scripts: Interpreter,
-  { database, user, wall }: Caller,
+  { database, user, wall, databases }: Caller,
 ): { readonly keys: readonly Key[] } | { readonly reply: Reply; readonly messages: readonly Message[] } {
   const named = keysOf(spec, args);
   if (named.length > 0) return { keys: keysIn(database, named) };
-  const draft = new Draft(nowhere(wall), database, user);
+  const draft = new Draft(nowhere(wall, databases), database, user);
   const begun = scripts.begin(args, draft);
   return begun.kind === 'keys' ? begun : { reply: begun.reply, messages: draft.messages };
+}
+
+/**
+ * The words in front of a user's script. Slaves do what gateways say, whoever it is for. So they are told whose scripts may not do
+ * everything, and whose know the real names of commands.
+ */
+export function inNameOf(user: User | undefined, names: CommandNames): readonly (Buffer | string)[] {
+  if (user === SERVER && !names.areReal) return ['PIAZZA', 'AS', OWN_CLIENT.name];
+  return user === undefined || user.mayDoAll ? [] : ['PIAZZA', 'AS', Buffer.from(user.name, 'latin1')];
 }

@@ -2,10 +2,12 @@
 /** The executable `piazza-server`: reads the settings, and runs a coordination server and a slave in one process. */
 import { endWith } from '../common/config/io/command-line.ts';
 import { hideSecretArguments, runProgram } from '../common/io/process.ts';
+import { messageOf } from '../common/util/thrown.ts';
 import { readServerCommandLine } from './config/io/command-line.ts';
 import { DAEMON_ENV, daemonize, takeDaemonMark } from './io/daemon.ts';
 import { logFileComplaint, logOf } from './io/log-file.ts';
 import { startMachine } from './io/machine.ts';
+import { announceFailure } from './io/readiness.ts';
 import { isDaemonWanted } from './io/service.ts';
 
 const name = 'piazza-server';
@@ -29,5 +31,14 @@ runProgram({
   log,
   stopMs: config.drainTimeoutMs,
   inheritance: { input, env: isDaemon ? DAEMON_ENV : undefined },
-  start: (ending) => startMachine(setup, { log, ending }),
+  start: (ending) => {
+    const fail = (why: string): never => {
+      announceFailure(setup, why);
+      return ending.fail(why);
+    };
+    return startMachine(setup, { log, ending: { ...ending, fail } }).catch((error: unknown) => {
+      announceFailure(setup, messageOf(error));
+      throw error;
+    });
+  },
 });

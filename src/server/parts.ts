@@ -42,8 +42,11 @@ export const serversOf = ({ servers, port }: ServerConfig): readonly Address[] =
   servers.map((server) => (server.port === 0 ? { ...server, port } : server));
 
 /** `bind` is one host here: that for all ports of the machine. */
+export const hostOf = ({ bind }: ServerConfig, entry: Machine['entry']): string =>
+  bind ?? entry?.host ?? '127.0.0.1';
+
 export function partsOf(config: ServerConfig & Additions, { id, home, entry, secretFile }: Machine): Parts {
-  const host = config.bind ?? entry?.host ?? '127.0.0.1';
+  const host = hostOf(config, entry);
   const coordination = serversOf(config).map((one) => ({ ...one, port: one.port + DISTANCES.coordination }));
   const above = (distance: number): number =>
     config.port === 0 || config.port + distance > PORT_MAX ? 0 : config.port + distance;
@@ -74,8 +77,11 @@ export function partsOf(config: ServerConfig & Additions, { id, home, entry, sec
 }
 
 const NO_SECRET =
-  'requirepass and user protect nothing as long as anybody can pass for a server of the cluster: ' +
+  'requirepass, user and rename-command protect nothing as long as anybody can pass for a server of the cluster: ' +
   'give all machines the same --secret-file as well ("openssl rand -base64 32" makes a secret)';
+
+const hasGuards = ({ usersChange, renames = [] }: Additions): boolean =>
+  usersChange !== undefined || renames.length > 0;
 
 /** Of a name, nothing is known here. */
 const isFarAddress = (host: string): boolean => /^[\d.]+$|:/.test(host) && !isLoopback(host);
@@ -95,7 +101,7 @@ export function findingsOf(config: ServerConfig, { coordination, slave }: Parts)
   return {
     complaints: [
       ...tooHigh.map(({ host }) => `the port of ${host} in --servers must be from 1 to ${highest}`),
-      ...(coordination.usersChange !== undefined && coordination.secretFile === undefined ? [NO_SECRET] : []),
+      ...(hasGuards(coordination) && coordination.secretFile === undefined ? [NO_SECRET] : []),
       ...(isLoopback(slave.host) && isFarAddress(slave.advertise) && config.servers.length > 1
         ? [unreachable(slave)]
         : []),
@@ -109,10 +115,15 @@ export function findingsOf(config: ServerConfig, { coordination, slave }: Parts)
 const membersMinOf = ({ servers, replicas, minCopies }: ServerConfig): number | undefined =>
   servers.length >= COPIES && replicas !== 1 && minCopies !== 1 ? 2 : undefined;
 
-function replicasOf({ replicas, replication, servers }: ServerConfig): CoordinationConfig['replicas'] {
+function replicasOf({
+  replicas,
+  replication,
+  servers,
+  minCopies,
+}: ServerConfig): CoordinationConfig['replicas'] {
   if (replicas > 0) return replicas;
   if (replication === 'two-phase') return 'all';
-  return replication === 'raft' ? COPIES : Math.max(1, Math.min(COPIES, servers.length));
+  return replication === 'raft' ? COPIES : Math.max(1, minCopies, Math.min(COPIES, servers.length));
 }
 
 function defaultsOf<Name extends 'coordination-server' | 'slave-server'>(

@@ -15,7 +15,7 @@ export interface Wishes {
   readonly sizeMax?: number | undefined;
 }
 
-/** Of a collection. Several of them together stay below the 16 MiB that COPY and DUMP take. */
+/** Of a collection. Several of them together stay below 16 MiB, so that COPY and DUMP are quick. */
 const BYTES_MAX = 4 << 20;
 
 /** Of the few that are larger than a reply that comes in one piece. They are read, but not copied or combined. */

@@ -13,7 +13,7 @@ trap 'buildah rm "$base" >/dev/null' EXIT
 root=$(buildah mount "$base")
 mkdir -p "$root"/{usr/{bin,lib,lib64,local},etc,root} && mkdir -m 1777 "$root/tmp"
 for folder in bin lib lib64; do ln -s "usr/$folder" "$root/$folder"; done
-tools=(/usr/bin/{sh,env,ln,chmod,chown,mkdir,mv,rm,ls,tail,head,xargs,date,sleep,base64})
+tools=(/usr/bin/{sh,env,ln,chmod,chown,mkdir,mv,rm,ls,tail,head,xargs,date,sleep,base64,id,stat,find,true,setpriv,readlink,dirname,redis-cli})
 libraries=$(ldd "${tools[@]}" "$prefix/bin/node" | grep -o '\s/\(usr/\)\?lib\S*' | sort -u)
 # shellcheck disable=SC2086 # The names have no blanks.
 cp -L --parents "${tools[@]}" $libraries /usr/lib/*/librt.so.1 /etc/ssl/certs/ca-certificates.crt "$root"

@@ -21,7 +21,7 @@ export function trouble(servers: readonly Server[]): readonly Said[] {
 }
 
 function saidIn(server: string, line: string): readonly Said[] {
-  if (line === '' || line.startsWith('=== ') || line.startsWith('ready ')) return [];
+  if (line === '' || line.startsWith('=== ') || /^ready |^\d+:M /.test(line)) return [];
   try {
     const { level, name, msg } = JSON.parse(line) as Readonly<Record<string, unknown>>; // A line of ours, or it throws.
     if (level === 'info' || level === 'debug') return [];

@@ -2,6 +2,7 @@
 import type { Bug } from './bug.ts';
 import { chain } from './bugs/chain.ts';
 import { busy } from './bugs/busy.ts';
+import { clients } from './bugs/clients.ts';
 import { damage } from './bugs/damage.ts';
 import { direct } from './bugs/direct.ts';
 import { eviction } from './bugs/eviction.ts';
@@ -36,6 +37,7 @@ export const bugs: readonly Bug[] = [
   ...fields,
   ...eviction,
   ...moves,
+  ...clients,
   ...busy,
   ...fences,
   ...leases,

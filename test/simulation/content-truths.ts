@@ -118,7 +118,7 @@ const textOf = (stored: StoredValue | undefined): string => stored?.value.toStri
 function keysOf({ directory }: SlaveProcess, { partition, table }: Replica): ReadonlySet<Key> {
   const { from, to } = dataSpan(partition);
   const stored = table.hasLeftovers ? [] : directory.tables.range(from, to, EVERYTHING);
-  return new Set([...stored.map(keyOfRecord), ...table.overlay.keys()]);
+  return new Set([...stored.map(keyOfRecord), ...[...table.memtables.values()].map(({ key }) => key)]);
 }
 
 function storedIn({ tables }: SlaveProcess['directory'], partition: Partition): Map<Key, StoredValue> {

@@ -46,6 +46,7 @@ export function damagedTables(store: TableStore, watch: DamageWatch): TableStore
     range: (from, to, limit) => reader.range(from, to, limit),
     checkedRange: (from, to, limit) => reader.range(from, to, limit),
     salvageRange: (from, to, limit) => reader.salvageRange(from, to, limit),
+    has: (key) => reader.get(key) !== undefined,
     commit: (changes, done) => store.commit(changes, done),
     snapshot() {
       const snapshot = store.snapshot();

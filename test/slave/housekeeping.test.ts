@@ -51,7 +51,7 @@ describe('filling tables', () => {
     expect(a.replica.table.filled.seq).to.equal(1);
     later(a, FILL_MS);
     expect(a.replica.table.filled.seq).to.equal(2);
-    expect(a.replica.table.overlay.size).to.equal(0);
+    expect(a.replica.table.memtables.size).to.equal(0);
   });
 
   it('does not wait when much lies in memory', () => {
@@ -60,7 +60,7 @@ describe('filling tables', () => {
     a.ask(`SET ${K1} ${'x'.repeat(16 << 20)}`, `SET ${K2} ${'x'.repeat(16 << 20)}`);
     a.persist();
     later(a, 0);
-    expect(a.replica.table.overlay.size).to.equal(0);
+    expect(a.replica.table.memtables.size).to.equal(0);
   });
 
   it('does not wait when a table has many keys, and takes a slice of them in each tick', () => {
@@ -69,9 +69,9 @@ describe('filling tables', () => {
     a.run(`MSET ${Array.from({ length: 13_000 }, (_, count) => `{${K1}}${count} x`).join(' ')}`);
     let ticks = 0;
     for (; a.tables.pending === 0 && ticks < 100; ticks += 1) a.tick();
-    expect(ticks).to.equal(7);
+    expect(ticks).to.equal(8);
     a.persist();
-    expect(a.replica.table.overlay.size).to.equal(0);
+    expect(a.replica.table.memtables.size).to.equal(0);
   });
 
   it('does not begin a second fill while one is under way', () => {
@@ -147,7 +147,7 @@ describe('the search for expired keys', () => {
     exchange([a, b]);
     later(a, 100);
     later(a, 100);
-    expect([a.replica.table.fills, a.replica.log.end.seq]).to.deep.equal([0, 2]);
+    expect([a.replica.table.filled.seq, a.replica.log.end.seq]).to.deep.equal([0, 2]);
   });
 
   it('is the business of the authority alone', () => {

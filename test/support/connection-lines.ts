@@ -141,7 +141,6 @@ CONFIG SET hash-max-listpack-value 1.5mb
 CONFIG SET list-max-listpack-size -2147483649
 CONFIG SET maxmemory 10%
 CONFIG SET maxmemory mb
-CONFIG SET maxmemory-policy foo
 CONFIG SET appendonly maybe
 CONFIG SET appendfsync foo
 CONFIG SET save x

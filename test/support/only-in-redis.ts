@@ -1,2 +1,9 @@
 /** The commands of Piazza that Redis 8.8 has, and Valkey lacks. */
-export const ONLY_IN_REDIS: ReadonlySet<string> = new Set(['delex', 'xackdel', 'xdelex']);
+export const ONLY_IN_REDIS: ReadonlySet<string> = new Set([
+  'delex',
+  'digest',
+  'xackdel',
+  'xcfgset',
+  'xdelex',
+  'xidmprecord',
+]);

@@ -3,7 +3,8 @@
  * `N passed, N failed`.
  *
  *     node --import tsx test/support/run-tests.ts                  those of `npm test`, in the rounds below
- *     node --import tsx test/support/run-tests.ts --long           all others, likewise
+ *     node --import tsx test/support/run-tests.ts --long           the slow ones, likewise
+ *     node --import tsx test/support/run-tests.ts release          those that CI leaves out
  *     node --import tsx test/support/run-tests.ts --quick          types, most unit tests, some seconds of simulation
  *     node --import tsx test/support/run-tests.ts parts clients    these, one after the other
  */
@@ -14,10 +15,12 @@ import { isSuite, runSuite, stopSuites, type SuiteName, suiteNames } from './sui
 type Rounds = readonly (readonly (readonly SuiteName[])[])[];
 
 const USUAL: Rounds = [
-  [['unit'], ['parts', 'server']],
+  [
+    ['unit', 'simulation', 'browser'],
+    ['parts', 'server'],
+  ],
   // Tests of faults often wait, and seldom for a processor. So the tests of what does not fail run beside them.
   [['system'], ['clients']],
-  [['browser'], ['simulation']],
   // These measure, or take all processors.
   [['alone']],
 ];
@@ -30,7 +33,6 @@ const LONG: Rounds = [
     ['slow-system', 'slow-unit', 'slow-browser'],
     ['slow-parts', 'slow-clients', 'long'],
   ],
-  [['slow-alone']],
 ];
 
 function roundsOf(words: readonly string[]): Rounds {

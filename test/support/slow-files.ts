@@ -75,6 +75,27 @@ export const slowFiles = {
   alone: below('system/alone', ['busy-machine']),
 } as const;
 
+/**
+ * The slow tests that only `npm test -- release` runs, by a part of their titles. With them CI would take more than thirty minutes.
+ * Most repeat with another protocol, size or client what a test in CI does.
+ */
+export const releaseTitles: readonly string[] = [
+  'a package that is installed .*: git',
+  'tells the same story of a seed as Node',
+  'jobs of 1 MiB',
+  'is whole afterwards, with two-phase',
+  'a cluster with three copies, under load, with chain',
+  'a cluster with three copies that is joined',
+  'takes no write from before, with (chain|two-phase)',
+  'hands over before a slave ends by a signal',
+  'also when a slave is killed: php-redis',
+  '(chain|two-phase) keeps the replication contract .* with 3 copies',
+  'of a cluster come back as they were with collections that are too large',
+  'large collections beside a real Redis .* of 131073',
+  'a command has a million arguments',
+  'a default cluster beside 24 busy programs',
+];
+
 /** The unit tests that `npm run quick` leaves out as well, to answer within a minute. */
 export const notQuick: readonly string[] = [
   'test/{contract,fuzz,judge,simulation}/**',

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 
 import { LineCutter } from '../../src/coordination/children/io/output.ts';
 import { closingLine, type Counts, countsIn, noCounts, sumOf, withSkipsAsFailures } from './counts.ts';
-import { notQuick, slowFiles } from './slow-files.ts';
+import { notQuick, releaseTitles, slowFiles } from './slow-files.ts';
 
 interface Suite {
   readonly command: readonly string[];
@@ -44,9 +44,13 @@ type Kind = keyof typeof slowFiles;
 const quick = (kind: Kind, config: string, ...spec: readonly string[]): Pick<Suite, 'command'> =>
   mocha(config, ...slowFiles[kind].flatMap((file) => ['--ignore', file]), ...spec);
 
+const LONG_FILES = 'test/system/long/*.test.ts';
+
+const FOR_RELEASES = ['--grep', releaseTitles.join('|')];
+
 /** With the configuration of the system tests, which names no files of its own. */
-const slow = (kind: Kind, ...options: readonly string[]): Pick<Suite, 'command'> =>
-  mocha('system', ...options, ...slowFiles[kind]);
+const slow = (...words: readonly string[]): Pick<Suite, 'command'> =>
+  mocha('system', ...FOR_RELEASES, '--invert', ...words);
 
 const suites = {
   unit: { ...quick('unit', 'unit'), boundMs: 420_000, comfortMs: 150_000 },
@@ -77,13 +81,17 @@ const suites = {
     comfortMs: 50_000,
   },
   'quick-simulation': { command: freshSeeds(5), boundMs: 360_000, comfortMs: 20_000 },
-  'slow-unit': { ...slow('unit', '--timeout', '10000'), boundMs: 600_000, comfortMs: 120_000 },
-  'slow-parts': { ...slow('parts'), boundMs: 720_000, comfortMs: 240_000 },
-  'slow-clients': { ...slow('clients'), boundMs: 600_000, comfortMs: 180_000 },
-  'slow-system': { ...slow('system'), boundMs: 1_200_000, comfortMs: 600_000 },
-  'slow-browser': { ...slow('browser'), boundMs: 240_000, comfortMs: 60_000 },
-  'slow-alone': { ...slow('alone'), boundMs: 200_000, comfortMs: 60_000 },
-  long: { ...mocha('system', 'test/system/long/*.test.ts'), boundMs: 720_000, comfortMs: 300_000 },
+  'slow-unit': { ...slow('--timeout', '10000', ...slowFiles.unit), boundMs: 600_000, comfortMs: 120_000 },
+  'slow-parts': { ...slow(...slowFiles.parts), boundMs: 720_000, comfortMs: 240_000 },
+  'slow-clients': { ...slow(...slowFiles.clients), boundMs: 600_000, comfortMs: 180_000 },
+  'slow-system': { ...slow(...slowFiles.system), boundMs: 1_200_000, comfortMs: 600_000 },
+  'slow-browser': { ...slow(...slowFiles.browser), boundMs: 240_000, comfortMs: 60_000 },
+  long: { ...slow(LONG_FILES), boundMs: 720_000, comfortMs: 300_000 },
+  release: {
+    ...mocha('system', ...FOR_RELEASES, LONG_FILES, ...Object.values(slowFiles).flat()),
+    boundMs: 1_200_000,
+    comfortMs: 600_000,
+  },
 } as const satisfies Readonly<Record<string, Suite>>;
 
 export type SuiteName = keyof typeof suites;

@@ -161,6 +161,7 @@ export const ROUTES: ReadonlyMap<string, GuardName> = new Map([
 export const SUBCOMMANDS: ReadonlyMap<string, readonly [gateway: string, slave?: string]> = new Map([
   ...each<[string]>('status events', ['NOAUTH NOPERM in in']),
   ...each<[string]>('where ring keyrange keyrange_read scan', ['NOAUTH NOPERM NOPERM in']),
+  ...each<[string]>('keyspace', ['NOAUTH in NOPERM in']),
   ...each<[string]>('drain forget veto forfeit rescue upgrade', ['NOAUTH NOPERM NOPERM in']),
   ...each<[string, string]>('snapshot move apply', [
     'NOAUTH NOPERM NOPERM in',

@@ -100,11 +100,11 @@ describe('a cluster of several versions', function () {
     for (const id of cluster.ids) await restartSlave(cluster, id);
     expect(await cluster.status()).to.deep.include({ level: LEVEL - 1, upgrading: [] });
     const client = await PiazzaClient.connect({ addresses: [`${HOST}:${cluster.ports.port}`] });
-    const add = ['XADD', 'events', '1-1', 'field', 'value'];
+    const add = ['XADD', 'events', 'IDMP', 'producer', '1', '*', 'field', 'value'];
     expect(await client.command(add).catch(String)).to.include('upgrade');
     expect(await client.command(['EXISTS', 'events'])).to.equal(0);
     await client.finishUpgrade();
-    expect(String(await client.command(add))).to.equal('1-1');
+    expect(String(await client.command(add))).to.equal(String(await client.command(add)));
     await client.close();
     expect(await cluster.status())
       .to.include({ level: LEVEL })

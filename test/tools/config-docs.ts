@@ -38,11 +38,12 @@ after the cluster was created.
 const REDIS_CONF = `### redis.conf
 
 \`piazza-server [FILE] [-] [--directive value …]\` reads what \`redis-server\` reads; its own options may stand in the
-file, too. \`--help\` lists the directives that it follows. The log lists those without effect, such as \`save\` and
+file, too. \`--help\` lists the directives that it follows. The log lists those without effect, such as
 \`hz\`. Others, such as \`replicaof\` or a restriction that cannot be kept, are refused with their line. Unlike in Redis:
 
 - A password stays when its line is removed; \`requirepass ""\` ends it.
 - With \`daemonize yes\`, the command returns when the server is ready.
+- \`cluster-enabled yes\` means \`--partitions 256\`; nodes are joined by \`--servers\`.
 - \`port 0\` without \`unixsocket\` or \`tls-port\` lets the system choose.
 `;
 

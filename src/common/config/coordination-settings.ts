@@ -200,7 +200,7 @@ export const coordinationSettings = {
     max: 60_000,
     unit: 'ms',
     what: 'ms of CPU time that a script or a transaction may use before it is rolled back',
-    why: 'Other clients of its slave wait meanwhile, as in Redis.',
+    why: 'Its slave does nothing else meanwhile, so writes that it replicates wait, too.',
   },
   ...maxmemorySettings,
   ...journalSettings,

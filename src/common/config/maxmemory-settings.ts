@@ -21,7 +21,7 @@ export const maxmemorySettings = {
     group: 'Storage',
     choices: POLICIES,
     preset: NO_MAXMEMORY.policy,
-    what: 'which keys are evicted at --maxmemory; lfu acts as lru',
+    what: 'which keys are evicted at --maxmemory',
     why: 'As in Redis: queues must not lose keys.',
   },
 } as const satisfies Settings;

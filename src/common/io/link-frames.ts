@@ -13,6 +13,7 @@
  *   2. The frames do not depend on how the bytes were split into chunks.
  */
 import { invariant } from '../invariant.ts';
+import { beforeAllocating } from '../util/large-buffers.ts';
 
 /** The largest frame, including its type byte. It has room for the largest entry: what a write does, and its answer. */
 export const FRAME_MAX = 1024 * 1024 * 1024;
@@ -66,6 +67,7 @@ export class FrameCutter {
     }
     // The buffer is not filled with zeros. So memory is only used as bytes arrive, and not 1 GiB for a mere claim to
     // send as much. All of it is overwritten before the frame is handed over.
+    beforeAllocating(length);
     this.#body = Buffer.allocUnsafeSlow(length);
     this.#bodyFill = 0;
     return bodyAt;

@@ -31,6 +31,7 @@ import { letOthersFinish, raisePriority } from './priority.ts';
 import { memoryLimitBytes } from './resources.ts';
 import { type Inheritance, restartInPlace } from './restart.ts';
 import { withoutSecrets } from '../text/hidden-secrets.ts';
+import { watchLateness } from '../clocks/io/thread-lateness.ts';
 
 /**
  * How long a graceful stop may take: longer than children get (5 s), and less than the 10 s after which containers are
@@ -125,8 +126,9 @@ class Life {
     });
     this.#watchParent();
     raisePriority();
-    tuneCollector();
+    watchLateness();
     limitMemoryTo(memoryLimitBytes);
+    tuneCollector();
 
     const ending: Ending = {
       end: (why, status = 0) => this.#stop(why, status, this.#patienceMs),

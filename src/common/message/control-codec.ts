@@ -12,7 +12,7 @@ import { dumpLoad } from '../dump-load.ts';
 import { maxmemory } from '../maxmemory.ts';
 import { USERS_BYTES_MAX } from './control.ts';
 import { PORT_MAX } from '../address.ts';
-import { DATABASES_MAX, type Epoch, isName, type Partition, SLOTS, slaveId, storeId } from '../ids.ts';
+import { type Epoch, isName, type Partition, SLOTS, slaveId, storeId } from '../ids.ts';
 import { REPLICATIONS } from '../replication.ts';
 import type { Mark, Position } from '../journal/votes.ts';
 import { instant } from '../time.ts';
@@ -38,7 +38,7 @@ import { isSound, MEMBERS_MAX } from '../wire/sound.ts';
 import type { Boot, ClusterSettings, Configuration, Member, SlaveRecord, WireView } from '../view.ts';
 import { move } from '../move.ts';
 import { writeTimes } from './trace.ts';
-import { databaseCounts } from './database-count.ts';
+import { databaseCounts, databaseSettings } from './database-count.ts';
 import { uncertainCounts } from './uncertain-count.ts';
 import { type UsageReport, usageReport } from './usage.ts';
 import type {
@@ -148,7 +148,7 @@ const settings = record<ClusterSettings>({
   windowMs: ms,
   promiseMs: ms,
   requestTimeoutMs: ms,
-  databases: optional(integer(1, DATABASES_MAX)),
+  ...databaseSettings,
   scriptTimeLimitMs: optional(ms),
 });
 
@@ -209,7 +209,12 @@ const fromServer = union<FromServer>({
     meshName: optional(phrase),
     ...serverPorts,
   },
-  hears: { isLed: flag, users: count, report: optional(record<UsageReport>(usageReport)) },
+  hears: {
+    isLed: flag,
+    users: count,
+    slackMs: optional(ms),
+    report: optional(record<UsageReport>(usageReport)),
+  },
   declares: {
     isAdopted: optional(flag),
     users: optional(union<DeclaredUsers>({ replace: { lines }, set: { name, words: lines } })),

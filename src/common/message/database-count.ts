@@ -1,6 +1,11 @@
-/** How many keys a slave owns in one database other than 0. */
-import { DATABASES_MAX } from '../ids.ts';
-import { integer, list, record } from '../wire/shape.ts';
+/** How many databases there are, and how many keys a slave owns in one database other than 0. */
+import { DATABASES_MAX, EARLIER_DATABASES_MAX } from '../ids.ts';
+import { integer, list, optional, record } from '../wire/shape.ts';
+
+export const databaseSettings = {
+  databases: optional(integer(1, EARLIER_DATABASES_MAX)),
+  manyDatabases: optional(integer(1, DATABASES_MAX)),
+};
 
 export interface DatabaseCount {
   readonly database: number;

@@ -68,6 +68,8 @@ export type FromServer =
       readonly kind: 'hears';
       readonly isLed: boolean;
       readonly users: number;
+      /** By how much a starved leader lengthens its timeouts (U9). 0 from a standby, which must not delay a failover. */
+      readonly slackMs?: number | undefined;
       /** Left out where a slave beside it reports for the process. */
       readonly report?: UsageReport | undefined;
     }

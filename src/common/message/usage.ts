@@ -52,8 +52,14 @@ export interface Usage {
   readonly dataBytes?: number | undefined;
   /** What its own partitions count against `maxmemory`. Left out if there is no bound. */
   readonly usedBytes?: number | undefined;
+  /** Changed by committed entries, as owner or follower. */
+  readonly appliedRecords?: number | undefined;
   readonly evictedKeys?: number | undefined;
   readonly expiredKeys?: number | undefined;
+  readonly expiredFields?: number | undefined;
+  /** Keys that reads have found, and those that they have not. */
+  readonly hits?: number | undefined;
+  readonly misses?: number | undefined;
   /** The mean time of a write to the log, with its fsync, in the last minute. Left out if there was none. */
   readonly fsyncMs?: number | undefined;
   readonly fsyncDurations?: Histogram | undefined;
@@ -91,8 +97,12 @@ export const usage = record<Usage>({
   disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes })),
   dataBytes: optional(bytes),
   usedBytes: optional(bytes),
+  appliedRecords: optional(count),
   evictedKeys: optional(count),
   expiredKeys: optional(count),
+  expiredFields: optional(count),
+  hits: optional(count),
+  misses: optional(count),
   fsyncMs: optional(number(0, Number.MAX_VALUE)),
   fsyncDurations: optional(histogram),
   writeDurations: optional(histogram),

@@ -1,7 +1,13 @@
 /** What all stores have in common: which changes and bounds they accept, and how much a read of a range returns. */
 import { invariant } from '../invariant.ts';
 import { noteProgress } from '../progress.ts';
-import { STORE_KEY_BYTES_MAX, type Change, type RangeLimit, type StoredRecord } from './ordered-store.ts';
+import {
+  type Change,
+  type RangeLimit,
+  STORE_KEY_BYTES_MAX,
+  type StoredRecord,
+  type TableChange,
+} from './ordered-store.ts';
 
 /** The first records of an iteration in key order, up to the limit. */
 export function takeStored(all: Iterable<StoredRecord>, limit: RangeLimit): readonly StoredRecord[] {
@@ -35,8 +41,9 @@ function take<Item>(
 }
 
 /** The caller must check the length of clients' keys. A key that is too long here is a bug. */
-export function checkChange(change: Change): void {
+export function checkChange(change: TableChange): void {
   noteProgress();
+  invariant(change.kind !== 'job', 'a job is a commit by itself, for a store that runs jobs');
   if (change.kind === 'delete-range') {
     checkBounds(change.from, change.to);
     return;
@@ -46,6 +53,11 @@ export function checkChange(change: Change): void {
     length >= 1 && length <= STORE_KEY_BYTES_MAX,
     () => `a key has 1 to ${STORE_KEY_BYTES_MAX} bytes, not ${length}`,
   );
+}
+
+export function checkedChanges(changes: readonly TableChange[]): readonly Change[] {
+  changes.forEach(checkChange);
+  return changes as readonly Change[]; // None is a job.
 }
 
 /** A bound need not be a valid key: it may be empty. */

@@ -61,11 +61,15 @@ export class KeyIndex {
 
   /** Whether a read has given what is noted here. `value` is undefined if it has found nothing. */
   agrees(key: Buffer, value: Buffer | undefined): boolean {
+    return this.agreesAt(key, value && headOf(value), 0, key.length);
+  }
+
+  /** The same for the key between these positions, and the head of its value. */
+  agreesAt(bytes: Buffer, head: number | undefined, from: number, to: number): boolean {
     if (this.#shards === undefined) return true;
-    const { slots } = this.#shardOf(key, 0, key.length);
+    const { slots } = this.#shardOf(bytes, from, to);
     const at = this.#placeIn(slots);
-    if (slots[at + 2] === 0) return value === undefined;
-    return value !== undefined && slots[at + 3] === headOf(value);
+    return slots[at + 2] === 0 ? head === undefined : slots[at + 3] === head;
   }
 
   /** The key is between these positions. */
@@ -81,9 +85,9 @@ export class KeyIndex {
     if (shard.count > (LOAD_MAX * slots.length) / WORDS) this.#grow(shard);
   }
 
-  delete(key: Buffer): void {
+  delete(bytes: Buffer, from = 0, to = bytes.length): void {
     if (this.#shards === undefined) return;
-    const shard = this.#shardOf(key, 0, key.length);
+    const shard = this.#shardOf(bytes, from, to);
     const { slots } = shard;
     const mask = slots.length - 1;
     let gap = this.#placeIn(slots);

@@ -14,7 +14,7 @@
  */
 import { Deque } from '../util/deque.ts';
 import { invariant, unreachable } from '../invariant.ts';
-import { checkBounds, checkChange, takeRecords } from './checks.ts';
+import { checkBounds, checkedChanges, takeRecords } from './checks.ts';
 import { MemorySnapshot } from './memory-snapshot.ts';
 import type {
   Change,
@@ -22,6 +22,7 @@ import type {
   SalvagedRange,
   StoredRecord,
   StoreSnapshot,
+  TableChange,
   TableStore,
 } from './ordered-store.ts';
 import { SortedMap } from './sorted-map.ts';
@@ -71,6 +72,10 @@ class Store implements MemoryStore {
     return this.#records.get(key.toString('latin1'));
   }
 
+  has(key: Buffer): boolean {
+    return this.get(key) !== undefined;
+  }
+
   range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
     this.#checkAlive();
     checkBounds(from, to);
@@ -92,10 +97,9 @@ class Store implements MemoryStore {
     return snapshot;
   }
 
-  commit(changes: readonly Change[], done: () => void): void {
+  commit(changes: readonly TableChange[], done: () => void): void {
     this.#checkAlive();
-    changes.forEach(checkChange);
-    this.#pending.push({ changes: changes.map(copyOf), done });
+    this.#pending.push({ changes: checkedChanges(changes).map(copyOf), done });
   }
 
   completeNext(): void {

@@ -6,6 +6,9 @@ const SECRET_OPTION = '(?:-a|--[a-z-]*(?:pass|password|auth))';
 const ALONE = new RegExp(`^${SECRET_OPTION}$`, 'i');
 const WITH_VALUE = new RegExp(`^(${SECRET_OPTION}[= ]).*$`, 'is');
 
+/** The new name of a command is a secret, too. */
+const RENAMING = /^--rename-command$/i;
+
 /** From the login of the first URL to that of the last. A login without a colon is a password. */
 const IN_URL = /^((?:(?!:\/\/).){0,1024}:\/\/(?:[^:/@]*:)?).*@/s;
 
@@ -14,7 +17,7 @@ const RULE = /(^|\s)([<>])\S+/g;
 
 export const withoutSecrets = (words: readonly string[]): readonly string[] =>
   words.map((word, place) =>
-    ALONE.test(words[place - 1] ?? '')
+    ALONE.test(words[place - 1] ?? '') || (word !== '' && RENAMING.test(words[place - 2] ?? ''))
       ? HIDDEN
       : word
           .replace(WITH_VALUE, `$1${HIDDEN}`)

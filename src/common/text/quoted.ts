@@ -1,4 +1,6 @@
 /** Bytes as readable text, escaped as in redis-cli and MONITOR. */
+import { noteProgress } from '../progress.ts';
+
 const ESCAPES: ReadonlyMap<number, string> = new Map([
   [0x22, '\\"'],
   [0x5c, '\\\\'],
@@ -9,13 +11,35 @@ const ESCAPES: ReadonlyMap<number, string> = new Map([
   [0x08, '\\b'],
 ]);
 
+const isPlain = (byte: number): boolean => byte >= 0x20 && byte < 0x7f;
+
+const FORMS = Array.from(
+  { length: 256 },
+  (_, byte) =>
+    ESCAPES.get(byte) ??
+    (isPlain(byte) ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`),
+);
+
+/** Each form as up to four bytes, the first one lowest. */
+const PACKED = Uint32Array.from(FORMS, (form) => Buffer.from(form.padEnd(4)).readUInt32LE());
+const LENGTHS = Uint8Array.from(FORMS, ({ length }) => length);
+
+const SLICE_BYTES = 1 << 16;
+
 /** The text is in quotes, and `splitInline` turns it back into the same bytes. */
 export function quoted(bytes: Buffer): string {
-  const letters = Array.from(bytes, (byte) => {
-    const escape = ESCAPES.get(byte);
-    if (escape !== undefined) return escape;
-    const plain = byte >= 0x20 && byte < 0x7f;
-    return plain ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`;
-  });
-  return `"${letters.join('')}"`;
+  const room = Buffer.alloc(4 * Math.min(bytes.length, SLICE_BYTES));
+  let text = '"';
+  for (let from = 0; from < bytes.length; from += SLICE_BYTES) {
+    noteProgress();
+    const to = Math.min(bytes.length, from + SLICE_BYTES);
+    let end = 0;
+    for (let at = from; at < to; at += 1) {
+      const byte = bytes[at] ?? 0;
+      room.writeUInt32LE(PACKED[byte] ?? 0, end);
+      end += LENGTHS[byte] ?? 0;
+    }
+    text += room.toString('latin1', 0, end);
+  }
+  return `${text}"`;
 }

@@ -1,4 +1,5 @@
 /** Work on hundreds of MiB goes in slices, between which progress is noted. One call for all of it would look like a hang. */
+import { allocate } from './large-buffers.ts';
 import { noteProgress } from '../progress.ts';
 
 /** To copy, sum or write so much takes some milliseconds. */
@@ -22,7 +23,7 @@ export function putSlices(target: Buffer, from: number, bytes: Buffer): number {
 export function joined(pieces: readonly Buffer[]): Buffer {
   const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
   if (length <= SLICE_BYTES) return Buffer.concat(pieces, length);
-  const bytes = Buffer.alloc(length);
+  const bytes = allocate(length);
   let at = 0;
   for (const piece of pieces) at = putSlices(bytes, at, piece);
   return bytes;

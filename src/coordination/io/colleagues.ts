@@ -37,6 +37,7 @@ import type { HeardDeclarations, Told } from './users/declarations.ts';
 import type { Declarations } from '../membership/declarers.ts';
 import { rereadErrandOf } from './errands.ts';
 import type { Reply } from '../../common/reply.ts';
+import { noteSlackElsewhere, ownSlackMs } from '../../common/clocks/io/thread-lateness.ts';
 
 export interface ColleaguesOptions {
   readonly own: OwnDirectory;
@@ -169,6 +170,14 @@ export class Colleagues {
     return this.attendants.gateways.map((one) => ({ ...one, host: this.#others.hostOf(one.store) }));
   }
 
+  /** The slave in the process of a leader that was replaced although its link is open (J11). */
+  get silentSlave(): SlaveId | undefined {
+    const { standby, listed } = this;
+    const former = listed.find(({ address }) => formatAddress(address) === standby.leader?.server);
+    const callers = this.#options.leadership().callers.all.map(([, caller]) => caller);
+    return former && callers.find(({ keeper }) => keeper?.store === former.store)?.beside;
+  }
+
   /** All ports are open. */
   begin(): void {
     this.#others.begin();
@@ -194,6 +203,7 @@ export class Colleagues {
       kind: 'hears',
       isLed: this.#isLed,
       users: this.#users,
+      slackMs: this.#options.leadership().leading.isLeading ? ownSlackMs() : 0,
       report: usage && { usage, wallMs: wallNow() },
     };
   }
@@ -212,7 +222,10 @@ export class Colleagues {
       return this.#noteDeclarations();
     }
     this.attendants.heard(link, message);
-    if (message.kind === 'hears') leadership.heard(link, message.isLed, now());
+    if (message.kind === 'hears') {
+      noteSlackElsewhere(message.slackMs ?? 0);
+      leadership.heard(link, message.isLed, now());
+    }
     if (message.kind !== 'attend') return;
     const place = this.attendants.placeOf(link);
     // It is us.

@@ -37,6 +37,7 @@ import { after, type Instant } from '../../common/time.ts';
 import type { Identity } from '../liveness/heartbeat-tally.ts';
 import type { LinkId } from '../state.ts';
 import type { KeyOf } from './heartbeat-keys.ts';
+import { afterSlack, slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
 /**
  * A slave registers as soon as it is connected. A connection that has not done so by then is stuck, or not from a
@@ -68,8 +69,8 @@ export interface LinkCounters {
 interface Known {
   readonly id: LinkId;
   readonly link: Link;
-  /** Runs while the link is unregistered. */
-  deadline: NodeJS.Timeout | undefined;
+  /** Is set while the link is unregistered. */
+  cancelDeadline: (() => void) | undefined;
   /** What it has last registered as, whether it was accepted or not. */
   start: Identity | undefined;
   /** When a server that attends has last said something. */
@@ -128,7 +129,7 @@ export class ControlLinks {
     const known: Known = {
       id: this.#lastId,
       link,
-      deadline: undefined,
+      cancelDeadline: undefined,
       start: undefined,
       attendedAt: undefined,
     };
@@ -171,7 +172,7 @@ export class ControlLinks {
   /** Whether a slave has registered on it, and was accepted. */
   isRegistered(id: LinkId): boolean {
     const known = this.#known.get(id);
-    return known?.start !== undefined && known.deadline === undefined;
+    return known?.start !== undefined && known.cancelDeadline === undefined;
   }
 
   /** The address from which it was dialled; undefined if the link is gone. */
@@ -194,7 +195,8 @@ export class ControlLinks {
   /** Closes the links of servers that are gone: their machines may not have done that. */
   dropSilent(): void {
     for (const { link, attendedAt } of this.#known.values())
-      if (attendedAt !== undefined && now() > after(attendedAt, SILENCE_MS)) link.destroy('it is silent');
+      if (attendedAt !== undefined && now() > after(attendedAt, SILENCE_MS + slackMs()))
+        link.destroy('it is silent');
   }
 
   closeAll(): void {
@@ -275,17 +277,17 @@ export class ControlLinks {
   #awaitRegistration(known: Known): void {
     this.#forgetDeadline(known);
     this.#unregistered += 1;
-    known.deadline = setTimeout(() => {
+    known.cancelDeadline = afterSlack(REGISTER_MS_MAX, () => {
       this.#turnedAway += 1;
       this.#log.debug(`control link ${known.id} from ${known.link.remote} has not registered`);
       known.link.close();
-    }, REGISTER_MS_MAX);
+    });
   }
 
   #forgetDeadline(known: Known): void {
-    if (known.deadline === undefined) return;
-    clearTimeout(known.deadline);
-    known.deadline = undefined;
+    if (known.cancelDeadline === undefined) return;
+    known.cancelDeadline();
+    known.cancelDeadline = undefined;
     this.#unregistered -= 1;
   }
 }

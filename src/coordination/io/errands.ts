@@ -9,13 +9,14 @@
  *     PROBE kind store   whether that server's machine is `ready`, or `safe` (`probes.ts`)
  *     REREAD step        for any server: `DIGEST` of its users file, or `DECLARE` it and answer when the leader knows it
  *     PAGE …             a page of its HTTP port (`web/proxied-pages.ts`)
+ *     TRANSFER           `SENTINEL FAILOVER`
  *     CROSSSLOT command client   for the events
  */
 import { dumpLoad } from '../../common/dump-load.ts';
 import type { CrossSlot } from '../../common/message/cross-slot.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
 import { orderErrorOf } from '../../common/message/order-errors.ts';
-import { flag, list, oneOf, REFUSED, text, union } from '../../common/wire/shape.ts';
+import { flag, list, oneOf, optional, REFUSED, text, union } from '../../common/wire/shape.ts';
 import { USERS_BYTES_MAX } from '../../common/message/control.ts';
 import { maxmemoryChange } from '../../common/maxmemory.ts';
 import { piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
@@ -26,7 +27,7 @@ import type { Refusal, SharedOrder } from '../membership/order.ts';
 const word = text(USERS_BYTES_MAX);
 const words = list(word, USERS_BYTES_MAX);
 const usersChange = union<UsersChange>({
-  set: { name: word, words },
+  set: { name: word, words, hasAllChannels: optional(flag) },
   delete: { names: words },
   replace: { lines: words },
 });
@@ -55,6 +56,8 @@ export const REREAD = 'REREAD';
 /** `NOTHING` only follows a declaration on its link. */
 export const rereadErrandOf = (step: 'DIGEST' | 'DECLARE' | 'NOTHING'): readonly Buffer[] =>
   [REREAD, step].map((word) => Buffer.from(word));
+
+export const TRANSFER = 'TRANSFER';
 
 export const CROSS_SLOT = 'CROSSSLOT';
 

@@ -103,7 +103,12 @@ export class Front {
     this.#configuration.changeMaxmemory = (change, by, then) =>
       void this.#order({ kind: 'maxmemory', change }, by).then(then);
     this.learnMaxmemory(runner.state.users.maxmemory);
-    this.sentinels = new Sentinels({ ...options, view: () => this.#shown.view, gateway: () => this.gateway });
+    this.sentinels = new Sentinels({
+      ...options,
+      view: () => this.#shown.view,
+      gateway: () => this.gateway,
+      admin: (args, by) => this.admin(args, by),
+    });
     this.messages = new Messages({
       leader: options.leader,
       servers: config.coordination.length,

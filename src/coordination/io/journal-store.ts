@@ -8,6 +8,7 @@
  *
  * The journal always waits for the disk, whatever the slaves' `--durability`. The format of the records is in `journal.ts`.
  */
+import { EARLIER_DATABASES_MAX } from '../../common/ids.ts';
 import { createHash, randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 
@@ -30,8 +31,9 @@ import { type Change, type OrderedStore, StoreFailure } from '../../common/store
 import { type Replication, REPLICATIONS } from '../../common/replication.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import type { ClusterSettings } from '../../common/view.ts';
+import { LEVEL } from '../../common/level.ts';
 import { isSameMaxmemory, type Maxmemory, NO_MAXMEMORY } from '../../common/maxmemory.ts';
-import { withMaxmemoryOptions } from '../membership/maxmemory.ts';
+import { optionsAt, withMaxmemoryOptions } from '../membership/maxmemory.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
 import { linesOf, openUsers } from '../../redis/users/users.ts';
 import { usersBy } from '../membership/merged-users.ts';
@@ -131,7 +133,8 @@ export function journalOfStart(
       : areOptionsNew
         ? withSettings(known, wanted, warn)
         : known;
-  const kept = isNew ? withMaxmemoryOptions(known?.users, maxmemoryOf(config)) : known.users;
+  const options = (): Maxmemory => optionsAt(known?.level ?? LEVEL, maxmemoryOf(config), warn);
+  const kept = isNew ? withMaxmemoryOptions(known?.users, options()) : known.users;
   const users = isForced ? beyondAllVersions(kept) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
@@ -265,7 +268,8 @@ const clusterSettingsOf = (config: CoordinationConfig): ClusterSettings => ({
   windowMs: config.windowMs,
   promiseMs: config.promiseMs,
   requestTimeoutMs: config.requestTimeoutMs,
-  databases: config.databases,
+  databases: Math.min(config.databases, EARLIER_DATABASES_MAX),
+  ...(config.databases > EARLIER_DATABASES_MAX && { manyDatabases: config.databases }),
   scriptTimeLimitMs: config.scriptTimeLimitMs,
 });
 

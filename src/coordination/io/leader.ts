@@ -8,7 +8,7 @@
  */
 import { resolve } from 'node:path';
 
-import { type Address, formatAddress, plainHost, isLoopback } from '../../common/address.ts';
+import { type Address, plainHost, isLoopback } from '../../common/address.ts';
 import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
 import type { CoordinationConfig } from '../../common/config/schema.ts';
 import { now, wallNow } from '../../common/io/clock.ts';
@@ -47,6 +47,7 @@ import { addressOf, ownPlaceOf } from './own-address.ts';
 import { TroubleWarning } from './trouble-warning.ts';
 import type { Declarer } from './users/users-files.ts';
 import type { Users } from '../../redis/users/users.ts';
+import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
 /** A slave that gets no answer for 5 s tries elsewhere, and does not know why (`slave/io/control-link.ts`). */
 const ANSWER_MS = 4_000;
@@ -118,6 +119,7 @@ export class Leader {
       beside: options.beside,
       zone: config.zone,
       chance: Math.random(),
+      slackMs,
       hasLostJournal: directory.hasLostJournal,
       isWanted: () => this.#runner?.hasOrders === true,
       ask: (link, question) => links().ask(link, question),
@@ -481,7 +483,10 @@ export class Leader {
     if (isOther) log.warn(`${dir} had no metadata log, or not all of it: it was recovered from other voters`);
     this.#keyOf = heartbeatKeys(heartbeatSecret);
     const server = this.#leadership.name;
-    runner.begin({ ...this.#journal, silent: this.#silentSlave, ...(server && { server }) }, isOther);
+    runner.begin(
+      { ...this.#journal, silent: this.#colleagues.silentSlave, ...(server && { server }) },
+      isOther,
+    );
     const { view, lost, users } = runner.state;
     this.#leadership.follow(view);
     this.#colleagues.attendants.lead({
@@ -496,13 +501,5 @@ export class Leader {
     this.#noteServers();
     for (const [link, message] of this.#leadership.registrations)
       runner.feed({ kind: 'message', link, message });
-  }
-
-  /** The slave in the process of a leader that was replaced although its link is open (J11). */
-  get #silentSlave(): SlaveId | undefined {
-    const { standby, listed } = this.#colleagues;
-    const former = listed.find(({ address }) => formatAddress(address) === standby.leader?.server);
-    const callers = this.#leadership.callers.all.map(([, caller]) => caller);
-    return former && callers.find(({ keeper }) => keeper?.store === former.store)?.beside;
   }
 }

@@ -6,7 +6,12 @@
  */
 import { textOf, wrongArity } from '../../redis/commands/errors.ts';
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
-import { evictionSections, type InfoSection, keyspaceSection } from '../../redis/session/info/info.ts';
+import {
+  evictionSections,
+  type InfoSection,
+  type KeyCount,
+  keyspaceSection,
+} from '../../redis/session/info/info.ts';
 import { keyRangesOf } from '../../redis/commands/cluster/key-ranges.ts';
 import { DatabaseCounts, type Keyspace } from '../../common/database-counts.ts';
 import { slaveId } from '../../common/ids.ts';
@@ -32,7 +37,7 @@ import { whyNotSafe, whyNotZoneSafe } from '../reporting/probes.ts';
 import { statusPage } from '../reporting/status-page.ts';
 import { ringPictureOf, statusOf, waitingOf, whereOf } from '../reporting/status.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
-import { CROSS_SLOT } from './errands.ts';
+import { CROSS_SLOT, TRANSFER } from './errands.ts';
 import type { Leader } from './leader.ts';
 import { PROBE, type Probe, Probes } from './probes.ts';
 
@@ -113,6 +118,7 @@ export class Observer {
   admin(args: readonly Buffer[], by: string): Reply | Promise<Reply | undefined> | undefined {
     const first = textOf(args[0]);
     if (first === PROBE) return this.#probes.answer(args.slice(1).map((word) => textOf(word)));
+    if (first === TRANSFER) return this.#order({ kind: 'transfer' }, by);
     if (first !== CROSS_SLOT) {
       const row = piazzaSubcommandOf(textOf(args[1]));
       return isHandledAt(row, 'leader') ? this.#piazza(row.name, args, by) : undefined;
@@ -195,7 +201,7 @@ export class Observer {
     const { maxmemory = NO_MAXMEMORY } = this.#runner.state.users.durable;
     const contacts = this.#leader.roster.contacts(this.#runner.state).slaves;
     const alive = slaves.filter((slave) => slave.state !== 'dead');
-    const sumOf = (figure: 'usedBytes' | 'evictedKeys'): number =>
+    const sumOf = (figure: 'usedBytes' | KeyCount | 'appliedRecords'): number =>
       alive.reduce((sum, { id }) => sum + (contacts.get(slaveId(id))?.usage?.[figure] ?? 0), 0);
     return [
       [
@@ -208,15 +214,12 @@ export class Observer {
           ['piazza_partitions_healing', healing.partitions],
           ['piazza_partitions_waiting', waiting?.partitions ?? 0],
           ['piazza_partitions_lost', lost?.length ?? 0],
+          ['piazza_records_applied', sumOf('appliedRecords')],
         ],
       ],
       // The sum of what the slaves last reported. DBSIZE counts exactly.
       keyspaceSection(keyspaceOf(slaves)),
-      ...evictionSections(
-        maxmemory,
-        maxmemory.bytes > 0 ? sumOf('usedBytes') : undefined,
-        sumOf('evictedKeys'),
-      ),
+      ...evictionSections(maxmemory, maxmemory.bytes > 0 ? sumOf('usedBytes') : undefined, sumOf),
     ];
   }
 }

@@ -10,7 +10,7 @@
  */
 import { type Address, formatAddress } from '../../common/address.ts';
 import { now } from '../../common/io/clock.ts';
-import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
+import { type ClusterSecret, HANDSHAKE_MS_MAX } from '../../common/io/cluster-secret.ts';
 import { dialLink, type Link, type LinkHandler } from '../../common/io/link.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Redial } from '../../common/io/redial.ts';
@@ -27,6 +27,7 @@ import type { ToSlave } from '../../common/message/control.ts';
 import { type FromServer, SIGN_EVERY_MS, SILENCE_MS, type ToServer } from '../../common/message/servers.ts';
 import { after, FOREVER, type Instant, NEVER } from '../../common/time.ts';
 import { ALONE, type Company } from '../leading/leadership.ts';
+import { slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
 const REDIAL = { firstMs: 100, maxMs: 500 };
 const DIAL_MS_MAX = 2_000;
@@ -177,9 +178,8 @@ export class OtherServers {
   #dial(name: string, other: Other): void {
     const handler = (link: Link): LinkHandler => this.#onOpened(link, name, other);
     const { secret } = this.#options;
-    dialLink({ ...other.address, timeoutMs: DIAL_MS_MAX, secret, handler }).catch(() =>
-      this.#dialLater(name, other),
-    );
+    const timeouts = { timeoutMs: DIAL_MS_MAX, handshakeMs: HANDSHAKE_MS_MAX };
+    dialLink({ ...other.address, ...timeouts, secret, handler }).catch(() => this.#dialLater(name, other));
   }
 
   /** Who was only met attends us again if it comes back. */
@@ -275,10 +275,11 @@ export class OtherServers {
   giveSigns(): void {
     if (now() < after(this.#signedAt, SIGN_EVERY_MS)) return;
     this.#signedAt = now();
+    const silenceMs = SILENCE_MS + slackMs();
     for (const [name, other] of this.#others) {
       const { link, heardAt, isMet, store } = other;
-      if (!isMet && store === undefined && now() > after(this.#begunAt, SILENCE_MS)) this.#miss(name, other);
-      if (now() > after(heardAt, SILENCE_MS)) link?.destroy('it is silent');
+      if (!isMet && store === undefined && now() > after(this.#begunAt, silenceMs)) this.#miss(name, other);
+      if (now() > after(heardAt, silenceMs)) link?.destroy('it is silent');
       else link?.send(encodeControl(this.#options.events.sign()));
     }
   }

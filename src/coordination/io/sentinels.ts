@@ -7,28 +7,36 @@ import type { CoordinationConfig } from '../../common/config/schema.ts';
 import { idleClock } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import { bindPort } from '../../common/io/ports.ts';
+import { orderErrorOf } from '../../common/message/order-errors.ts';
+import { Failure, OK, type Reply } from '../../common/reply.ts';
 import type { View } from '../../common/view.ts';
-import type { Gateway } from '../../gateway/io/port.ts';
+import type { Gateway, GatewayCallbacks } from '../../gateway/io/port.ts';
 import type { ClientTls } from '../../redis/protocol/io/client-tls.ts';
 import { type SentinelPort, serveSentinel } from '../../redis/sentinel/io/sentinel-port.ts';
 import { Sentinel } from '../../redis/sentinel/sentinel.ts';
 import type { Topology } from '../../redis/sentinel/topology.ts';
+import { IN_PROGRESS, NO_FOLLOWER } from '../membership/transfer.ts';
 import {
   gatewaySentinelTopologyOf,
   type Knowledge,
   sentinelTopologyOf,
   type Situation,
 } from '../sentinel-topology.ts';
+import { refusalIn, TRANSFER } from './errands.ts';
 import type { Leader } from './leader.ts';
+import type { Accounts } from '../../redis/users/accounts.ts';
+import { isTrusted } from '../../redis/sentinel/trust.ts';
 
 interface SentinelsOptions {
   readonly config: CoordinationConfig;
   readonly log: Log;
   readonly encryption: ClientTls | undefined;
+  readonly accounts: Accounts;
   readonly leader: Leader;
   readonly isBeside: boolean;
   readonly view: () => View;
   readonly gateway: () => Gateway;
+  readonly admin: GatewayCallbacks['admin'];
 }
 
 export class Sentinels {
@@ -59,7 +67,7 @@ export class Sentinels {
 
   /** Called when the gateway listens. */
   async open(): Promise<void> {
-    const { config, log, encryption } = this.#options;
+    const { config, log, encryption, isBeside } = this.#options;
     const { host, sockets, sentinelPort, sentinelName: names, sentinelPassword: password } = config;
     this.#isOpen = true;
     if (sentinelPort === undefined) return;
@@ -73,6 +81,8 @@ export class Sentinels {
         password,
         log: log.child('sentinel'),
         topology: () => this.#topologyAt('sentinelPort'),
+        mayFailOver: (client) => password !== undefined || isTrusted(client, this.#options.accounts),
+        failover: isBeside ? (by, then) => void this.#failover(by).then(then) : undefined,
       }),
     );
   }
@@ -86,6 +96,12 @@ export class Sentinels {
   refresh(): void {
     this.atGateway?.refresh();
     this.#port?.refresh();
+  }
+
+  async #failover(by: string): Promise<Reply> {
+    const refusal = refusalIn(await this.#options.admin([Buffer.from(TRANSFER)], by));
+    if (refusal === undefined) return OK;
+    return refusal === IN_PROGRESS || refusal === NO_FOLLOWER ? new Failure(refusal) : orderErrorOf(refusal);
   }
 
   #topologyAt(kind: 'port' | 'sentinelPort'): Topology | undefined {

@@ -38,9 +38,11 @@ export class Hearing {
   /** The server that was heard last. If it has the first turn, nobody waits for that. */
   #gone: string | undefined;
   readonly #chance: number;
+  readonly #slackMs: () => number;
 
-  /** `chance`: below 1. Two servers may have the same place. */
-  constructor(startedAt: Instant, chance: number) {
+  /** `chance`: below 1. Two servers may have the same place. `slackMs`: by how much each wait is longer at present (U9). */
+  constructor(startedAt: Instant, chance: number, slackMs = (): number => 0) {
+    this.#slackMs = slackMs;
     this.#freeSince = startedAt;
     this.#chance = chance;
   }
@@ -73,13 +75,13 @@ export class Hearing {
   /** Whom we hear, or have supported. */
   whom(now: Instant): string | undefined {
     // From now on, not from when it fell silent: whoever stood still has not read yet what came meanwhile.
-    if (this.#heard !== undefined && now >= this.#heard.until) this.lost(this.#heard.server, now);
+    if (this.#heard !== undefined && now >= this.quietUntil) this.lost(this.#heard.server, now);
     return this.#heard?.server;
   }
 
   /** Until when there is nothing to do if nothing happens. */
   get quietUntil(): Instant {
-    return this.#heard?.until ?? NEVER;
+    return this.#heard === undefined ? NEVER : after(this.#heard.until, this.#slackMs());
   }
 
   /** Who leads. */
@@ -91,9 +93,10 @@ export class Hearing {
   /** When this server may stand, if it hears nobody until then. `last`: its own candidacy that has not succeeded. */
   standsAt(now: Instant, { place, first }: Places, last?: LastCandidacy): Instant {
     if (this.whom(now) !== undefined) return FOREVER;
+    const turnMs = TURN_MS + (last === undefined ? 0 : this.#slackMs());
     if (last !== undefined && last.until > this.#freeSince)
-      return after(last.until, (place + ((this.#chance * last.term * SCATTER) % 1)) * TURN_MS);
+      return after(last.until, (place + ((this.#chance * last.term * SCATTER) % 1)) * turnMs);
     const turn = place > 0 && first !== undefined && first === this.#gone ? place - 1 : place;
-    return after(this.#freeSince, LEAST_MS + (turn + this.#chance) * TURN_MS);
+    return after(this.#freeSince, LEAST_MS + (turn + this.#chance) * turnMs);
   }
 }

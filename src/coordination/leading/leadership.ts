@@ -109,10 +109,12 @@ export interface LeadershipOptions {
   readonly address: string;
   /** Below 1, for servers that would otherwise stand at the same time. */
   readonly chance: number;
+  /** How much longer than usual answers may take, because this machine is starved (U9). */
+  readonly slackMs?: () => number;
   /** Whether somebody needs a cluster although there are no slaves yet. */
   readonly isWanted: () => boolean;
   readonly ask: (link: LinkId, question: Question) => void;
-  readonly hands: Omit<Hands, 'isLed'> & {
+  readonly hands: Omit<Hands, 'isLed' | 'slackMs'> & {
     /** Tells all other servers whether this one hears a leader, or leads. */
     hears(isLed: boolean): void;
   };
@@ -143,11 +145,12 @@ export class Leadership {
     const { own, leader, hands } = options;
     this.#foundsAt = after(options.startedAt, FOUNDING_MS);
     this.#heard = { term: 0, at: options.startedAt };
-    this.#hearing = new Hearing(options.startedAt, options.chance);
+    this.#hearing = new Hearing(options.startedAt, options.chance, options.slackMs);
     this.#resigning = new Resigning(options.beside);
     this.#leading = new Leading(own, leader, {
       ...hands,
       isLed: (keeper) => this.#callers.isLed(keeper),
+      slackMs: options.slackMs,
     });
   }
 
@@ -256,7 +259,11 @@ export class Leadership {
   isHeard(now: Instant): boolean {
     const { isLeading, term } = this.#leading;
     const { term: known, at } = this.#heard;
-    return isLeading && (!this.#hasOthers || term !== known || now < after(at, this.#windowMs));
+    return isLeading && (!this.#hasOthers || term !== known || now < this.#answersDue(at, 1));
+  }
+
+  #answersDue(askedAt: Instant, windows: number): Instant {
+    return after(askedAt, windows * (this.#windowMs + (this.#options.slackMs?.() ?? 0)));
   }
 
   /** Shows all others that it leads, and makes sure that a majority hears that. */
@@ -274,7 +281,7 @@ export class Leadership {
     for (const [link, { keeper }] of this.#callers.servers)
       if (keeper !== undefined && !keepers.has(keeper.store))
         this.#options.ask(link, { kind: 'sure', term, number: 0 });
-    if (now > after(this.#heard.at, UNHEARD_WINDOWS * this.#windowMs)) this.#leading.stepDown();
+    if (now > this.#answersDue(this.#heard.at, UNHEARD_WINDOWS)) this.#leading.stepDown();
   }
 
   /**

@@ -29,6 +29,8 @@ export interface Hands {
   deposed(): void;
   /** Whether this keeper hears another leader, and so would not support us (J9). */
   isLed?(keeper: StoreId): boolean;
+  /** How much longer than usual answers may take (U9). */
+  readonly slackMs?: (() => number) | undefined;
 }
 
 interface Contact {
@@ -149,7 +151,7 @@ export class Leading {
     const asked = new Set(marks.keys());
     const candidacy: Candidacy = {
       term,
-      until: after(now, PATIENCE_MS),
+      until: after(now, PATIENCE_MS + (this.#hands.slackMs?.() ?? 0)),
       asked,
       marks: new Map(),
       isRescue,

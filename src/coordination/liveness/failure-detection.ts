@@ -14,7 +14,7 @@ import {
   tallied,
 } from './heartbeat-tally.ts';
 import { hearBusy, quarantineSuspect } from './busy-slaves.ts';
-import { noteLate } from './lateness.ts';
+import { noteLate } from '../../common/clocks/lateness.ts';
 import { noteDeath, noteStop } from '../membership/grace.ts';
 import { areAllAccountedFor } from '../membership/missing.ts';
 import { hearBeat } from '../membership/newcomers.ts';

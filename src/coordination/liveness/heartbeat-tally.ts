@@ -32,7 +32,7 @@ import { extended } from '../../common/busy.ts';
 import type { SlaveId, StoreId } from '../../common/ids.ts';
 import { invariant, unreachable } from '../../common/invariant.ts';
 import { after, type Instant, later, LONG_AGO } from '../../common/time.ts';
-import { type Lateness, slackOf } from './lateness.ts';
+import { type Lateness, slackOf } from '../../common/clocks/lateness.ts';
 import { type Beat, counts, hasSlept, isNew, type Patience, suspicionAt } from './failure-detector.ts';
 
 export type Config = Patience;

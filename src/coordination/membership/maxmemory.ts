@@ -4,7 +4,9 @@
  * A server restarts whenever its machine does, which must not undo what an operator has set. But an option with another value
  * than before is a new wish. So the journal has the options, too.
  */
+import { levelHas } from '../../common/level.ts';
 import {
+  isLrm,
   isSameMaxmemory,
   type Maxmemory,
   type MaxmemoryChange,
@@ -30,6 +32,16 @@ export function withMaxmemoryOptions(
       policy: options.policy === before.policy ? maxmemory.policy : options.policy,
     },
   };
+}
+
+/** The options, with the nearest policy that all servers of a cluster at this level can read. */
+export function optionsAt(level: number, options: Maxmemory, warn: (text: string) => void): Maxmemory {
+  if (!isLrm(options.policy) || levelHas(level, 'lrm-policies')) return options;
+  const policy = options.policy === 'allkeys-lrm' ? 'allkeys-lru' : 'volatile-lru';
+  warn(
+    `the policy is ${policy}: when the upgrade is finished, run CONFIG SET maxmemory-policy ${options.policy}`,
+  );
+  return { ...options, policy };
 }
 
 export function maxmemoryText({ bytes, policy }: MaxmemoryChange): string {

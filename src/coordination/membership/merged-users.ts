@@ -21,7 +21,7 @@ export interface Wanted {
   readonly retired: ReadonlySet<string>;
 }
 
-/** Parsing a thousand users takes half a second. */
+/** Parsing thousands of users would stall the leader. */
 const parsed = new WeakMap<DeclaredUsers, Users>();
 
 /** `named`: the users that came from a configuration. They go with their lines, and all others stay. */

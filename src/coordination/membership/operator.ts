@@ -6,9 +6,11 @@
  *     veto      see `veto.ts`
  *     forfeit   lost ─► a new, empty configuration ─► durable ─► announced
  *     upgrade   see `upgrade.ts`
+ *     transfer  see `transfer.ts`
  *
  * The answer to an order says only whether it is accepted. The work then goes on by itself, and the status shows it.
  */
+import { type DumpLoad, loadAfter } from '../../common/dump-load.ts';
 import type { Partition, SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';
 import { copiesMinOf, type SlaveRecord } from '../../common/view.ts';
@@ -30,6 +32,7 @@ import {
   changeStage,
 } from '../state.ts';
 import { maxmemoryText } from './maxmemory.ts';
+import { orderTransfer } from './transfer.ts';
 import { finishUpgrade } from './upgrade.ts';
 import { librariesText, noteRefusedLogin, orderUsers, usersText } from './users.ts';
 import { noteBackup } from '../reporting/backups.ts';
@@ -47,7 +50,9 @@ export function onGateway(
 }
 
 function onOrder(state: State, { request, order, by }: Input & { kind: 'order' }): void {
-  if (by !== undefined) note(state, 'ordered', `${by}: ${textOf(order)}`);
+  // Machines try steps that the cluster may be past, which is nobody's order.
+  const isVoid = order.kind === 'dump' && loadAfter(state.users.dump, order.change) === undefined;
+  if (by !== undefined && !isVoid) note(state, 'ordered', `${by}: ${textOf(order)}`);
   if ('change' in order) return orderUsers(state, request, order);
   if (order.kind === 'upgrade') return finishUpgrade(state, request);
   const refusal = order.kind === 'veto' ? orderVeto(state, request, order) : carryOut(state, order);
@@ -72,8 +77,13 @@ function changeText(order: SharedOrder): string {
     case 'move':
       return `${order.change.step.toUpperCase()} of the move ${order.change.id}`;
     case 'dump':
-      return `set the stage of the dump to "${order.change.stage}"`;
+      return dumpText(order.change);
   }
+}
+
+function dumpText({ stage, offers }: DumpLoad): string {
+  if (offers === undefined) return `set the stage of the dump to "${stage}"`;
+  return offers[0]?.age === undefined ? 'has no files of a Redis' : 'offers the files of a Redis';
 }
 
 function textOf(order: Order): string {
@@ -83,6 +93,8 @@ function textOf(order: Order): string {
       return `forfeit ${partitionsText(order.partitions.length)}`;
     case 'upgrade':
       return 'finish the upgrade';
+    case 'transfer':
+      return 'move the master';
     case 'backup-done':
       return 'a backup has finished';
     case 'veto':
@@ -101,6 +113,8 @@ function carryOut(state: State, order: Exclude<Order, SharedOrder | { kind: 'vet
       return drain(state, order.slave);
     case 'forget':
       return forget(state, order.slave);
+    case 'transfer':
+      return orderTransfer(state);
     case 'backup-done':
       return noteBackup(state);
     case 'forfeit':

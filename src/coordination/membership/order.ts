@@ -19,6 +19,8 @@ export type Order =
   | { readonly kind: 'forfeit'; readonly partitions: readonly Partition[] }
   /** All servers are upgraded, and nobody wants to go back. */
   | { readonly kind: 'upgrade' }
+  /** The only partition gets another owner. */
+  | { readonly kind: 'transfer' }
   /** A complete backup has just finished. */
   | { readonly kind: 'backup-done' }
   | SharedOrder;
@@ -71,6 +73,14 @@ export interface Veto {
   readonly slave: SlaveId;
   readonly isOn: boolean;
   readonly until: Instant;
+}
+
+/** An order to give the only partition another owner. */
+export interface Transfer {
+  readonly from: SlaveId;
+  readonly to: SlaveId;
+  readonly at: Instant;
+  isOver: boolean;
 }
 
 /** Why an order is refused, in words that help the operator; undefined if it is accepted. */

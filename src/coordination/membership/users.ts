@@ -11,12 +11,12 @@
 import { changedUsers, type UsersChange } from '../../redis/users/change.ts';
 import { Mistake } from '../../redis/users/rules.ts';
 import { linesOf } from '../../redis/users/users.ts';
-import { mayFollow } from '../../common/dump-load.ts';
+import { type DumpLoad, loadAfter } from '../../common/dump-load.ts';
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
 import { levelHas, levelOf, supports } from '../../common/level.ts';
 import { Failure } from '../../common/reply.ts';
-import { changedMaxmemory, NO_MAXMEMORY } from '../../common/maxmemory.ts';
+import { changedMaxmemory, isLrm, NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { moveAfter, type MoveChange } from '../../common/move.ts';
 import { hasMember } from '../../common/view.ts';
 import { traits } from '../../common/replication.ts';
@@ -113,27 +113,41 @@ const isFirstStage = ({ move }: Shared): boolean => move?.stage === 'checking' |
 function changedBy(state: State, order: SharedOrder): Shared | string | undefined {
   const { view } = state;
   const shared = sharedOf(state);
-  const { dump, maxmemory } = shared;
+  const { maxmemory } = shared;
   if (order.kind === 'move') return withMove(state, shared, order.change);
-  if (order.kind === 'maxmemory')
-    return supports(view, 'eviction')
-      ? { ...shared, maxmemory: changedMaxmemory(maxmemory ?? NO_MAXMEMORY, order.change) }
-      : tooEarly('maxmemory needs');
-  if (order.kind === 'dump')
-    return mayFollow(dump, order.change)
-      ? { ...shared, dump: order.change }
-      : 'the cluster has decided on its dump';
+  if (order.kind === 'maxmemory') {
+    const changed = changedMaxmemory(maxmemory ?? NO_MAXMEMORY, order.change);
+    if (!supports(view, 'eviction')) return tooEarly('maxmemory needs');
+    if (isLrm(changed.policy) && !supports(view, 'lrm-policies')) return tooEarly(`${changed.policy} needs`);
+    return { ...shared, maxmemory: changed };
+  }
+  if (order.kind === 'dump') return withDump(shared, order.change);
   if (order.kind === 'users') return withUsers(state, shared, order.change);
   return withLibraries(state, shared, order.change);
 }
 
+function withDump(shared: Shared, change: DumpLoad): Shared | string {
+  const dump = loadAfter(shared.dump, change);
+  return dump === undefined ? 'the cluster has decided on its dump' : { ...shared, dump };
+}
+
 /** A part of a users file might let nobody in. So ACL LOAD needs the same file everywhere, also at a server that is away. */
-function withUsers({ users: { declarers } }: State, shared: Shared, change: UsersChange): Shared | string {
+function withUsers(
+  { users: { declarers }, view }: State,
+  shared: Shared,
+  change: UsersChange,
+): Shared | string {
   if (change.kind === 'replace' && declarers !== undefined && declarers.configurations.length > 1) {
     const [first] = declarers.servers.filter(({ digest }) => digest !== undefined);
     const others = declarers.servers.filter(({ digest }) => digest !== undefined && digest !== first?.digest);
     return `${others.map(({ name }) => name).join(', ')} cannot read this users file now: bring all servers back, or use ACL SETUSER. Nothing was changed`;
   }
+  if (
+    change.kind === 'set' &&
+    change.words.some((word) => word.startsWith('(')) &&
+    !supports(view, 'selectors')
+  )
+    return tooEarly('selectors need');
   const changed = changedUsers(shared.all, change);
   return changed instanceof Mistake ? changed.text : { ...shared, all: changed };
 }

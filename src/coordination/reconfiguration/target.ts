@@ -12,6 +12,7 @@ import { isFounded } from '../../common/view.ts';
 import { bent, endGraces, isAwaitedBack, nextEnd } from '../membership/grace.ts';
 import { isOnTrial } from '../membership/newcomers.ts';
 import { withoutStopping } from '../membership/stepping-down.ts';
+import { withTransfer } from '../membership/transfer.ts';
 import { type Placement, placementOf } from '../placement/placement.ts';
 import { reseated } from '../placement/ring.ts';
 import { singlePlacementOf } from '../placement/single-partition.ts';
@@ -33,7 +34,7 @@ export function retarget(state: State): void {
   const slaves = seatedSlaves(state);
   aimAt(state, slaves);
   const wanted = isSingle
-    ? placeSingle(state, slaves)
+    ? withTransfer(state, placeSingle(state, slaves))
     : bent(grace, state.placement, view.configurations, now);
   state.target = withoutStopping(state, soundFirst(view, wanted));
   state.graceEnd = nextEnd(grace, now);

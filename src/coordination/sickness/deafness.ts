@@ -2,10 +2,11 @@
  * When a missed window is no death, mostly because most slaves miss it together (protocol U5).
  *
  *     most are heard by TCP, but not by UDP      this server's network is at fault: it resigns
+ *     most are not heard at all                  it may receive nothing, and then steps down (J10)
  *     most have not found this server yet        it has just begun to lead, on machines that are starved
  *     most disks hang                            they share a storage, and none is better off than another
  *
- * The first two are waited for only for a while, since no other server may be there to take over.
+ * The first three are waited for only for a while, since no other server may be there to take over.
  */
 import type { SlaveId } from '../../common/ids.ts';
 import { after } from '../../common/time.ts';
@@ -55,14 +56,25 @@ export function isSpared(state: State, slave: SlaveId): boolean {
   if (isHung(record)) return areMost(state, isHung) || holdsUpNobody(state, record);
   if (!state.sessions.has(slave)) return areMostMissing(state);
   if (areMost(state, ({ id }) => isHeardByTcpOnly(state, id))) return resign(state) < RESIGNING_MS;
-  const silentMs = state.now - signsOf(state.sicknesses, record).beatAt;
   const unluckyMs = UNLUCKY_WINDOWS * settingsOf(state).windowMs;
-  // One whose main loop is stuck goes on sending heartbeats.
-  const isSilent = silentMs >= settingsOf(state).windowMs / 2;
+  if (isSilentWithMost(state, record)) return silentMsOf(state, record) < Math.max(RESIGNING_MS, unluckyMs);
   return (
-    silentMs < unluckyMs && (isHeardByTcpOnly(state, slave) || (isSilent && areBeatsLost(state, unluckyMs)))
+    silentMsOf(state, record) < unluckyMs &&
+    (isHeardByTcpOnly(state, slave) || (isSilent(state, record) && areBeatsLost(state, unluckyMs)))
   );
 }
+
+const silentMsOf = (state: State, record: SlaveRecord): number =>
+  state.now - signsOf(state.sicknesses, record).beatAt;
+
+/** One whose main loop is stuck goes on sending heartbeats. */
+const isSilent = (state: State, record: SlaveRecord): boolean =>
+  silentMsOf(state, record) >= settingsOf(state).windowMs / 2;
+
+const isSilentWithMost = (state: State, record: SlaveRecord): boolean =>
+  settingsOf(state).membersMin !== undefined &&
+  isSilent(state, record) &&
+  areMost(state, (one) => isSilent(state, one));
 
 /** A death leaves no gap between two heartbeats. */
 const areBeatsLost = (state: State, withinMs: number): boolean =>

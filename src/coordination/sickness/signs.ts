@@ -35,6 +35,7 @@ export interface Signs {
   /** The number of that heartbeat, and when one was last found to be missing before the next. */
   sequence: number | undefined;
   gapAt: Instant;
+  gapBeforeAt: Instant;
   /** The last count of its main loop, and since when heartbeats name it, or say that it is busy. */
   loop: { readonly counter: number; readonly since: Instant };
   /** The longest recent delay of its main loop. */
@@ -45,6 +46,7 @@ export interface Signs {
   /** For how long each symptom has shown, less the time for which it has not. */
   readonly symptomsMs: Map<Measured, number>;
   slowLinkMs: number;
+  linksMs: ReadonlyMap<SlaveId, number>;
   verdict: Measured | undefined;
   /** Since when a sick slave shows no symptom. */
   wellSince: Instant | undefined;
@@ -75,12 +77,14 @@ const UNMEASURED = {
   isHung: false,
   sequence: undefined,
   gapAt: LONG_AGO,
+  gapBeforeAt: LONG_AGO,
   loop: { counter: -1, since: LONG_AGO },
   lag: { ms: 0, at: LONG_AGO },
   clock: undefined,
   isOverruled: undefined,
   wellSince: undefined,
   slowLinkMs: 0,
+  linksMs: new Map<SlaveId, number>(),
 } as const;
 
 /** They begin with the verdict in the journal. */
@@ -118,7 +122,7 @@ export function noteBeat(signs: Signs, beat: Heartbeat, heartbeatMs: number, now
   const isStill = stillMs > STILL_BEATS * heartbeatMs;
   const ms = Math.max(beat.loopLagMs, isStill ? stillMs : 0, beat.isBusy === true ? LAG_HALF_LIFE_MS : 0);
   noteLag(signs, ms, now);
-  if (beat.sequence > (signs.sequence ?? Infinity) + 1) signs.gapAt = now;
+  if (beat.sequence > (signs.sequence ?? Infinity) + 1) [signs.gapBeforeAt, signs.gapAt] = [signs.gapAt, now];
   signs.sequence = beat.sequence;
   signs.beatAt = now;
   signs.isHung = beat.commitHung;

@@ -21,8 +21,12 @@ export interface Observed {
   readonly weight: number | undefined;
   /** For how long `isAtSlowLink` has held, less a share of the time for which it has not. */
   readonly slowLinkMs: number;
+  /** The same for each of its links, whatever the others were like, by the slave at the other end. */
+  readonly linksMs: ReadonlyMap<SlaveId, number>;
   readonly lagMs: number;
   readonly isBeating: boolean;
+  /** How often its heartbeats were lost lately, up to twice. */
+  readonly gaps: number;
   readonly isHung: boolean;
   readonly verdict: Measured | undefined;
 }
@@ -35,6 +39,9 @@ const CUT_LOAD = 15;
 
 /** Longer than a hiccup, or than it takes to see that a machine's other links are slow, too. */
 export const SLOW_LINK_MS = 2_000;
+
+/** Longer than one lost packet costs. */
+const LOSSY_LINK_MS = 300;
 
 /** TCP has sent a packet three times by then. */
 const OVERDUE_MS = 700;
@@ -72,7 +79,9 @@ export class Symptoms {
 
   shows(one: Observed, symptom: Measured): boolean {
     if (symptom === 'network')
-      return this.#isCutOff(one) || this.#isCutFromLeader(one) || this.#isBehindCut(one);
+      return (
+        this.#isCutOff(one) || this.#isLossy(one) || this.#isCutFromLeader(one) || this.#isBehindCut(one)
+      );
     if (symptom === 'disk-slow') return (this.#diskLoad(one) ?? 0) > 1;
     const others = this.#slaves.filter((other) => other !== one);
     const [has, isAlike] = symptom === 'udp' ? [isUnanswered(one), isUnanswered] : [one.isHung, isNearlyHung];
@@ -98,6 +107,23 @@ export class Symptoms {
     return slow >= 2 && 2 * slow > own.length && 2 * slowOthers < Math.max(1, links.length - own.length);
   }
 
+  /** Its links to members are slow in turn, together for as long as a single one would have to be, and no others are. */
+  #isLossy(one: Observed): boolean {
+    const lossyOf = ({ linksMs }: Observed): readonly number[] =>
+      [...linksMs].flatMap(([slave, ms]) => (slave !== one.slave && ms >= LOSSY_LINK_MS ? ms : []));
+    const own = lossyOf(one);
+    if (own.length < 2) return false;
+    const isAlone = this.#slaves.every((other) => other === one || lossyOf(other).length === 0);
+    return isAlone && own.reduce((sum, ms) => sum + ms) >= SLOW_LINK_MS && this.slowPeersOf(one).length > 0;
+  }
+
+  slowPeersOf(one: Observed): readonly SlaveId[] {
+    const own = this.#links.filter(
+      (link) => isSlow(link) && link.ends.includes(one) && link.ends.every(isWatched),
+    );
+    return own.flatMap(({ ends }) => ends.flatMap((end) => (end === one ? [] : end.slave)));
+  }
+
   /**
    * Its control link stands still, and one of its links with it, while nothing else does. Either end may be at fault, but this one
    * hears no orders.
@@ -115,9 +141,8 @@ export class Symptoms {
     return load >= CUT_LOAD || (load > 0 && one.slowLinkMs >= SLOW_LINK_MS);
   }
 
-  /** Not for a sound slave that is no member: a link over which a replica is copied is slow for a good reason. */
   isAtSlowLink(one: Observed): boolean {
-    return ((one.weight ?? 0) > 0 || one.verdict === 'network') && this.#lonelyLoadAt(one) > 0;
+    return isWatched(one) && this.#lonelyLoadAt(one) > 0;
   }
 
   /** Of the only slow link, at the end that must stay away, or both would push each other out in turn. Otherwise 0. */
@@ -125,14 +150,30 @@ export class Symptoms {
     const [link, second] = this.#links.filter(isSlow);
     if (link === undefined || second !== undefined || this.#links.length < 3) return 0;
     const other = link.ends.find((end) => end !== one);
-    return link.ends.includes(one) && other?.verdict !== 'network' && isLighter(one, other ?? one)
-      ? link.load
-      : 0;
+    if (other === undefined || !link.ends.includes(one) || other.verdict === 'network') return 0;
+    return this.#yields(one, other) ? link.load : 0;
+  }
+
+  #yields(one: Observed, other: Observed): boolean {
+    if (one.weight === undefined || this.#isLossy(other)) return false;
+    const odd = [one, other].every(isWatched)
+      ? [one, other].find((end) => this.#isOddInGaps(end))
+      : undefined;
+    return odd === undefined ? isLighter(one, other) : odd === one;
+  }
+
+  /** Only its heartbeats get lost, or all but its own, which is what the leader's machine hears when it loses packets. */
+  #isOddInGaps(one: Observed): boolean {
+    const isUnlike = ({ gaps }: Observed): boolean =>
+      one.gaps === 0 ? gaps > 0 : one.gaps > 1 && gaps === 0;
+    return this.#slaves.every((other) => other === one || isUnlike(other));
   }
 
   #hasGoodLinks(one: Observed): boolean {
     if (one.verdict !== 'network' || this.#slaves.length === 1) return true;
-    const own = this.#links.filter(({ ends }) => ends.includes(one));
+    const all = this.#links.filter(({ ends }) => ends.includes(one));
+    const toSound = all.filter(({ ends }) => ends.some(({ verdict }) => verdict !== 'network'));
+    const own = toSound.length > 0 ? toSound : all;
     const others = this.#links.filter(({ ends }) => !ends.includes(one));
     const usual = others.length === 0 ? 0 : Math.min(...others.map(({ load }) => load));
     return 2 * own.filter(({ load }) => load <= WELL_SHARE + usual).length > own.length;
@@ -148,8 +189,11 @@ export class Symptoms {
   }
 }
 
+/** Not a sound slave that is no member: a link over which a replica is copied is slow for a good reason. */
+const isWatched = ({ weight = 0, verdict }: Observed): boolean => weight > 0 || verdict === 'network';
+
 const isLighter = ({ weight, slave }: Observed, other: Observed): boolean =>
-  weight !== undefined && (weight === other.weight ? slave > other.slave : weight < (other.weight ?? 0));
+  weight === other.weight ? slave > other.slave : (weight ?? 0) < (other.weight ?? 0);
 
 const isSlow = ({ load }: Link): boolean => load > 1;
 

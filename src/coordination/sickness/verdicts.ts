@@ -14,7 +14,16 @@ import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { slaveChange } from '../journal.ts';
 import { note, setRecord, settingsOf, type State } from '../state.ts';
 import { hearClock, isClockWrong } from './clocks.ts';
-import { lagMsOf, type Measured, MEASURED, noteBeat, noteLag, type Signs, signsOf } from './signs.ts';
+import {
+  lagMsOf,
+  MEASURED,
+  type Measured,
+  noteBeat,
+  noteLag,
+  type Sicknesses,
+  type Signs,
+  signsOf,
+} from './signs.ts';
 import { type Observed, SLOW_LINK_MS, Symptoms } from './symptoms.ts';
 import type { Instant } from '../../common/time.ts';
 
@@ -72,9 +81,8 @@ export function judgeSlaves(state: State): void {
   const symptoms = new Symptoms(seen.map(({ observed }) => observed));
   for (const { record, observed } of seen) {
     const signs = signsOf(sicknesses, record);
-    const slowMs =
-      signs.slowLinkMs + (symptoms.isAtSlowLink(observed) ? passedMs : -passedMs * SLOW_LINK_DECAY);
-    signs.slowLinkMs = Math.max(0, Math.min(slowMs, SLOW_LINK_MS + JUDGED_EVERY_MS));
+    signs.slowLinkMs = slowMsAfter(signs.slowLinkMs, symptoms.isAtSlowLink(observed), passedMs);
+    signs.linksMs = linksMsAfter(sicknesses, observed, symptoms.slowPeersOf(observed), passedMs);
     const lasting = lastingOf(signs, (symptom) => symptoms.shows(observed, symptom), passedMs);
     if (lasting !== undefined) convict(state, signs, lasting);
     else if (signs.verdict !== undefined) recover(state, signs, symptoms.isWell(observed));
@@ -82,19 +90,41 @@ export function judgeSlaves(state: State): void {
   }
 }
 
+const slowMsAfter = (ms: number, isSlow: boolean, passedMs: number): number =>
+  Math.max(
+    0,
+    Math.min(ms + (isSlow ? passedMs : -passedMs * SLOW_LINK_DECAY), SLOW_LINK_MS + JUDGED_EVERY_MS),
+  );
+
+/** A link with a culprit says nothing about its other end, now or later. */
+function linksMsAfter(
+  { signs }: Sicknesses,
+  one: Observed,
+  slow: readonly SlaveId[],
+  passedMs: number,
+): Signs['linksMs'] {
+  const next = [...new Set([...one.linksMs.keys(), ...slow])]
+    .filter((peer) => one.verdict !== 'network' && signs.get(peer)?.verdict !== 'network')
+    .map((peer) => [peer, slowMsAfter(one.linksMs.get(peer) ?? 0, slow.includes(peer), passedMs)] as const);
+  return new Map(next.filter(([, ms]) => ms > 0));
+}
+
 function observe({ sicknesses, now, view }: State, record: SlaveRecord): Observed {
   const { heartbeatMs, windowMs } = view.settings;
   const signs = signsOf(sicknesses, record);
   const isBeating = now - signs.beatAt < FRESH_WINDOWS * windowMs;
+  const gaps = [signs.gapAt, signs.gapBeforeAt].filter((at) => now - at <= GAPS_MS).length;
   return {
     slave: record.id,
     report: now - signs.reportedAt < FRESH_WINDOWS * windowMs ? signs.report : undefined,
     isReporting: signs.report !== undefined,
-    overdueMs: isBeating && now - signs.gapAt > GAPS_MS ? overdueMsOf(signs, now) : 0,
+    overdueMs: isBeating && gaps === 0 ? overdueMsOf(signs, now) : 0,
     weight: weightOf(view, record.id),
     slowLinkMs: signs.slowLinkMs,
+    linksMs: signs.linksMs,
     lagMs: lagMsOf(signs, heartbeatMs, now),
     isBeating,
+    gaps,
     isHung: isBeating && signs.isHung,
     verdict: signs.verdict,
   };

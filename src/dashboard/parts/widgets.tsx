@@ -62,8 +62,13 @@ interface DatabaseChoiceProps {
   readonly onChoose: (database: number) => void;
 }
 
+/** Of the databases beyond so many, only those with keys are offered. */
+const EMPTY_DATABASES_MAX = 256;
+
 export function DatabaseChoice({ count, status, database, onChoose }: DatabaseChoiceProps) {
   const keys = keysByDatabase(status?.slaves ?? []);
+  const first = Array.from({ length: Math.min(count, EMPTY_DATABASES_MAX) }, (_, number) => number);
+  const offered = [...new Set([...first, ...keys.keys(), database])].filter((number) => number < count);
   return (
     <select
       class="database"
@@ -71,12 +76,14 @@ export function DatabaseChoice({ count, status, database, onChoose }: DatabaseCh
       value={database}
       onChange={({ currentTarget }) => onChoose(Number(currentTarget.value))}
     >
-      {Array.from({ length: count }, (_, number) => (
-        <option key={number} value={number}>
-          db {number}
-          {(keys.get(number) ?? 0) > 0 ? ` · ${grouped(keys.get(number) ?? 0)}` : ''}
-        </option>
-      ))}
+      {offered
+        .sort((a, b) => a - b)
+        .map((number) => (
+          <option key={number} value={number}>
+            db {number}
+            {(keys.get(number) ?? 0) > 0 ? ` · ${grouped(keys.get(number) ?? 0)}` : ''}
+          </option>
+        ))}
     </select>
   );
 }

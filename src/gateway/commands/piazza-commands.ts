@@ -1,4 +1,5 @@
 /** The handlers of `PIAZZA …` at the gateway (`redis/commands/piazza/subcommands.ts`). The leader gets all others. */
+import { databasesWithKeys, type Errand } from '../../redis/commands/errand.ts';
 import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../../redis/commands/piazza/subcommands.ts';
 import { type Batch, batchIn, clearingIn } from '../../redis/commands/piazza/batch.ts';
 import { syntaxError, textOf, wrongArity } from '../../redis/commands/errors.ts';
@@ -24,6 +25,7 @@ interface Router extends Pick<GatewayHost, 'admin'> {
   nextRequest(): number;
   forward(connection: Connection, routed: Routed | Failure, done?: readonly Queued[], around?: Around): void;
   onScript(connection: Connection, head: readonly Buffer[], command: Queued, passing: PassingOn): void;
+  runErrand(connection: Connection, errand: Errand): void;
   shaped(connection: Connection, words: readonly Buffer[]): Buffer;
   changeLibraries(connection: Connection, args: readonly Buffer[]): void;
 }
@@ -60,6 +62,10 @@ export class PiazzaCommands {
         this.#toOwner(connection, args, clearingIn(args.slice(2), this.#options.partitions));
       else if (isWord(step, 'function')) this.#changeLibraries(connection, args.slice(2));
       else this.#router.admin(connection, word, args);
+    },
+    keyspace: (connection, args) => {
+      if (args.length !== 2) connection.reply(wrongArity('piazza|keyspace'));
+      else this.#router.runErrand(connection, databasesWithKeys(this.#options.partitions));
     },
     scan: (connection, args) => {
       if (args.length !== 4) return connection.reply(wrongArity('piazza|scan'));

@@ -20,6 +20,8 @@ import type { Sentinel } from '../../redis/sentinel/sentinel.ts';
 import type { Message } from '../../redis/pubsub/channels.ts';
 import type { LocalSlave } from '../../redis/session/local-slave.ts';
 import type { Settings } from '../../redis/session/config/settings.ts';
+import type { Saving } from '../../redis/session/saving.ts';
+import type { ClientPause } from '../../redis/session/client/client-pause.ts';
 import type { Instant } from '../../common/time.ts';
 import type { ClusterSettings, View } from '../../common/view.ts';
 import type { GatewayName } from '../greeting.ts';
@@ -90,6 +92,8 @@ export interface GatewayOptions {
   readonly near?: SlaveId;
   /** Whether it stands for one Redis, if the cluster has one partition. */
   readonly isStandalone?: boolean;
+  /** Whether other machines have clients of that Redis, too. */
+  readonly isOneOfSeveral?: boolean;
   /** With it, commands go to the slave `near` without a connection while that owns them, and `changed` tells its changes. */
   readonly local?: LocalSlave | undefined;
   /** For TIME and the like. Left out: that of the system. */
@@ -102,6 +106,8 @@ export interface GatewayOptions {
   readonly version: string;
   /** For SHUTDOWN. Left out where clients cannot stop the process. */
   readonly shutDown?: ((why: string) => void) | undefined;
+  /** For SAVE. Left out where no dumps are written. */
+  readonly saving?: Saving | undefined;
   /** For CONFIG. */
   readonly configuration: Settings;
   /** Shared with other front desks of the process. */
@@ -146,7 +152,7 @@ export interface Gateway {
   /** Serves connections. */
   readonly handler: RespHandler;
   readonly counters: GatewayCounters;
-  readonly desk: CountingDesk;
+  readonly desk: CountingDesk & { readonly pause: ClientPause };
   /** How long forwarded commands took. Whoever shows them clears them. */
   readonly latencies: Latencies;
   /** Delivers a message to its clients. */

@@ -8,10 +8,8 @@
  *   1. The mark follows only if the process has ended well. Otherwise the connection is cut, and the client reports an error.
  *   2. One backup is made at a time. Its output is not read while the client has UNREAD_BYTES_MAX to take.
  */
-import { type ChildProcess, fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 
 import type { Address } from '../../common/address.ts';
 import { Failure } from '../../common/reply.ts';
@@ -20,7 +18,8 @@ import { messageOf } from '../../common/util/thrown.ts';
 import { echoing } from '../../redis/commands/errors.ts';
 import type { DeskConnection } from '../../redis/session/role.ts';
 import type { Accounts } from '../../redis/users/accounts.ts';
-import { type OwnLogin, ownLoginAt } from '../../redis/users/io/passwords.ts';
+import { ownLoginAt } from '../../redis/users/io/passwords.ts';
+import { dumpOf } from './backup-child.ts';
 
 const UNREAD_BYTES_MAX = 1 << 20;
 const LOOK_MS = 5;
@@ -28,17 +27,7 @@ const LOOK_MS = 5;
 /** A snapshot that nobody reads for so long has ended anyway. */
 const STALL_MS_MAX = 60_000;
 
-/** Of what the process says, so much of the end is kept. */
-const SAID_CHARACTERS_MAX = 500;
-
 const busy = new Failure('ERR another backup is being sent: try again when it is done');
-
-/** The only message to the backup process. */
-export interface BackupOrder {
-  readonly address: Address;
-  readonly login: OwnLogin;
-  readonly secretFile: string | undefined;
-}
 
 interface Around {
   readonly accounts: Accounts;
@@ -96,38 +85,4 @@ async function untilTaken(connection: DeskConnection): Promise<void> {
     await pause(LOOK_MS);
   }
   if (connection.isClosing) throw new Error('the connection has ended');
-}
-
-/** The bytes of a backup. Rejects at their end if it is not whole. */
-async function* dumpOf(order: BackupOrder): AsyncIterable<Buffer> {
-  const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
-  const program = fileURLToPath(new URL(`../../server/io/backup-process.${extension}`, import.meta.url));
-  const child = fork(program, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
-  const failure = failureOf(child);
-  try {
-    child.send(order);
-    // Without an encoding, a stream brings Buffers.
-    for await (const chunk of child.stdout ?? []) yield chunk as Buffer;
-    const why = await failure;
-    if (why !== undefined) throw new Error(why);
-  } finally {
-    // If the reader has given up, the process closes its snapshots, and ends.
-    child.kill();
-    await failure;
-  }
-}
-
-/** Resolves when it has ended: with why, unless that was well. */
-function failureOf(child: ChildProcess): Promise<string | undefined> {
-  let said = '';
-  child.stderr?.on(
-    'data',
-    (chunk: Buffer) => (said = `${said}${chunk.toString()}`.slice(-SAID_CHARACTERS_MAX)),
-  );
-  return new Promise((resolve) => {
-    child.on('error', (error) => resolve(messageOf(error)));
-    child.on('close', (status, signal) =>
-      resolve(status === 0 ? undefined : said.trim() || `its process has ended with ${status ?? signal}`),
-    );
-  });
 }

@@ -43,6 +43,8 @@ export interface BlockedRequest {
   readonly group: Group;
   /** 0: for ever. */
   readonly timeoutMs: number;
+  /** Its keys count as changed this often while it is blocked. */
+  readonly retryMs?: number | undefined;
   /** Whether a key may be ready after these keyspace events. */
   readonly isWokenBy: (events: readonly string[]) => boolean;
   /** Asks the owner once. `ready`: the key for which a blocked client was woken. */
@@ -260,6 +262,19 @@ export class BlockedClients {
     waiter.isBlocked = true;
     for (const queue of waiter.queues) queue.blocked += 1;
     for (const queue of waiter.queues) this.#serve(queue);
+    this.#retryLater(waiter);
+  }
+
+  /** Only the first of a queue wakes it, since the others would find the same. */
+  #retryLater(waiter: Waiter): void {
+    const { retryMs } = waiter.request;
+    if (retryMs === undefined) return;
+    this.#clock.after(retryMs, () => {
+      if (!this.#isHere(waiter)) return;
+      for (const queue of waiter.queues)
+        if (queue.waiters.values().next().value === waiter) this.#wake(queue);
+      this.#retryLater(waiter);
+    });
   }
 
   #wake(queue: Queue): void {

@@ -95,6 +95,7 @@ class BlockingCommand implements BlockedRequest {
   readonly keys: readonly Key[];
   readonly group: string | object;
   readonly timeoutMs: number;
+  readonly retryMs: number | undefined;
   readonly isWokenBy: BlockedRequest['isWokenBy'];
   readonly #spec: CommandSpec;
   readonly #rule: BlockingRule;
@@ -116,6 +117,7 @@ class BlockingCommand implements BlockedRequest {
     // Alone in its queue, a client is woken by every change, and is behind nobody.
     this.group = rule.wakes === 'all' ? this : (rule.queue?.(args) ?? spec.group);
     this.timeoutMs = timeoutMs;
+    this.retryMs = rule.retryMs?.(args);
     this.isWokenBy = rule.isWokenBy ?? always;
     this.#spec = spec;
     this.#rule = rule;

@@ -26,6 +26,8 @@ export interface BlockingRule {
   readonly queue?: (args: Args) => string;
   /** Whether a key may be ready after these keyspace events. By default, after any. The same for all commands of a queue. */
   readonly isWokenBy?: (events: readonly string[]) => boolean;
+  /** If time alone can make a key ready: how often the owner is asked again. */
+  readonly retryMs?: (args: Args) => number | undefined;
   /** Replaces arguments whose meaning would change while the client is blocked, as `$` in XREAD. It runs before the first attempt. */
   readonly resolve?: (args: Args, query: Query, then: (resolved: Args | Failure) => void) => void;
   /** The command that is sent when this key may be ready. By default, the same again. */

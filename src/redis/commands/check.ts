@@ -14,6 +14,7 @@ import { areTogether, slotOf } from '../../common/slot.ts';
 import { crossSlot, tooLarge, unknownCommand, unknownSubcommand, wrongArity } from './errors.ts';
 import { isNoKey, type KeySearch } from './facts.ts';
 import { integerOf } from './parse/integer.ts';
+import { hasLargeValue, tooLargeYet } from './large-values.ts';
 import { KEY_BYTES_MAX, PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { commandOf, type CommandSpec, specIn, subcommandOf } from './registry.ts';
 import { destinationIn } from '../types/generic/sort-options.ts';
@@ -22,6 +23,8 @@ import { isWord } from './parse/word.ts';
 
 export interface Checked {
   readonly spec: CommandSpec;
+  /** It needs the feature `large-values`. */
+  readonly isLarge?: true;
 }
 
 /** The command that `args` name (at least one argument, the name first), or the error that Redis gives. */
@@ -29,8 +32,17 @@ export function checkCommand(args: readonly Buffer[]): Checked | Failure {
   const name = args[0];
   const spec = name === undefined ? undefined : commandOf(name);
   if (spec === undefined) return unknownCommand(args);
-  const failure = checkSubcommand(spec, args) ?? checkArity(spec, args) ?? checkSizes(spec, args);
-  return failure ?? { spec };
+  return checkSubcommand(spec, args) ?? checkArity(spec, args) ?? checkSizes(spec, args);
+}
+
+/** The same at a server, which may not take large values yet. */
+export function checkCommandAt(
+  server: { takesLargeValues?(): boolean },
+  args: readonly Buffer[],
+): Checked | Failure {
+  const checked = checkCommand(args);
+  const isLarge = 'isLarge' in checked;
+  return isLarge && server.takesLargeValues?.() === false ? tooLargeYet : checked;
 }
 
 /** Whether this is a valid number of arguments, the name included. */
@@ -47,15 +59,16 @@ function checkSubcommand(spec: CommandSpec, args: readonly Buffer[]): Failure | 
   return subcommand === undefined ? unknownSubcommand(args) : checkArity(subcommand, args);
 }
 
-function checkSizes(spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
+function checkSizes(spec: CommandSpec, args: readonly Buffer[]): Checked | Failure {
   const bytesMax = spec.name === 'restore' ? PAYLOAD_BYTES_MAX : VALUE_BYTES_MAX;
   let longest = 0;
   for (const { length } of args) {
     noteProgress();
     if (length > longest) longest = length;
   }
-  if (longest <= KEY_BYTES_MAX) return undefined;
-  return longest > bytesMax || wordsOfKeys(spec, args).some(isLongKey) ? tooLarge : undefined;
+  if (longest <= KEY_BYTES_MAX) return { spec };
+  if (longest > bytesMax || wordsOfKeys(spec, args).some(isLongKey)) return tooLarge;
+  return hasLargeValue(args) ? { spec, isLarge: true } : { spec };
 }
 
 const isLongKey = (word: Buffer): boolean => word.length > KEY_BYTES_MAX;

@@ -18,8 +18,11 @@ const notYet = new Failure(
 );
 
 /** How many databases clients can use. */
-export const databasesOf = (view: View): number =>
-  supports(view, 'databases') ? (view.settings.databases ?? DATABASES_PRESET) : NOT_YET;
+export function databasesOf(view: View): number {
+  const { databases = DATABASES_PRESET, manyDatabases } = view.settings;
+  if (manyDatabases !== undefined && supports(view, 'many-databases')) return manyDatabases;
+  return supports(view, 'databases') ? databases : NOT_YET;
+}
 
 /** The database that an argument names. `count`: how many there are; undefined if that is not known. */
 export function databaseFrom(argument: Buffer, count: number | undefined): number | Failure {

@@ -178,27 +178,42 @@ export const flushedBy = (
 /**
  * Deletes all keys of a database that exist when it begins, and perhaps some that are written while it runs. `database`
  * undefined: those of all databases. `isSlotBySlot`: there may be slaves that name no expired keys, and delete in one slot at a time.
+ * If SWAPDB comes in between, it cannot say which keys are gone.
  */
 export function* flush(partitions: number, database: number | undefined, isSlotBySlot = false): Errand {
   let hasDeleted = false;
   // A refusal says that nothing was done. This is no longer true once keys have been deleted.
   const end = (failure: Failure): Failure => (hasDeleted ? uncertain('partial') : failure);
-  const left =
-    database === undefined ? yield* populated(partitions) : [{ database, places: startsOf(partitions) }];
+  const swaps = yield* swapsNow(partitions, isSlotBySlot);
+  if (swaps instanceof Failure) return swaps;
+  const left = yield* populated(partitions, database);
   if (left instanceof Failure) return left;
   for (const { places, ...where } of left) {
     while (places.length > 0) {
       const around = { partitions, hasExpired: !isSlotBySlot, ...where };
       const round = yield* look(places.splice(0, TOGETHER), { count: PAGE_KEYS, match: '*', ...around });
       if (round instanceof Failure) return end(round);
+      if (round.swaps !== swaps) return uncertain('partial');
       const replies = yield deletionsOf(round.keys, around, isSlotBySlot ? SLOTS : partitions);
-      hasDeleted ||= replies.some((reply) => !(reply instanceof Failure) || isUncertain(reply));
+      hasDeleted ||= replies.some(mayHaveDeleted);
       const failed = replies.find((reply) => reply instanceof Failure);
       if (failed !== undefined) return end(failed);
       addAll(places, round.left);
     }
   }
-  return OK;
+  return (yield* swapsNow(partitions, isSlotBySlot)) === swaps ? OK : uncertain('partial');
+}
+
+const mayHaveDeleted = (reply: Reply): boolean => !(reply instanceof Failure) || isUncertain(reply);
+
+/** Only the databases of a single partition can be swapped. */
+function* swapsNow(
+  partitions: number,
+  isSlotBySlot: boolean,
+): Generator<readonly Question[], Page['swaps'] | Failure, readonly Reply[]> {
+  if (partitions > 1 || isSlotBySlot) return undefined;
+  const round = yield* look(startsOf(1), { partitions, database: 0, count: 1, match: '', hasExpired: true });
+  return round instanceof Failure ? round : round.swaps;
 }
 
 interface Populated {
@@ -206,10 +221,18 @@ interface Populated {
   readonly places: Place[];
 }
 
-/** The databases that have keys, and the beginnings of the partitions where they are. */
+/** `PIAZZA KEYSPACE`: so clients need not ask for each of thousands of databases. */
+export function* databasesWithKeys(partitions: number): Errand {
+  const found = yield* populated(partitions);
+  return found instanceof Failure ? found : found.map(({ database }) => database).sort((a, b) => a - b);
+}
+
+/** The databases that have keys, and the beginnings of the partitions where they are. For `only` one, nobody is asked. */
 function* populated(
   partitions: number,
+  only?: number,
 ): Generator<readonly Question[], readonly Populated[] | Failure, readonly Reply[]> {
+  if (only !== undefined) return [{ database: only, places: startsOf(partitions) }];
   const found = new Map<number, Place[]>();
   for (const starts = startsOf(partitions); starts.length > 0;) {
     const places = starts.splice(0, TOGETHER);
@@ -269,6 +292,7 @@ interface Round {
   readonly seen: number;
   /** Where to go on in the partitions that are not finished. */
   readonly left: readonly Place[];
+  readonly swaps: Page['swaps'];
 }
 
 /** Asks each of these partitions for one page. */
@@ -288,6 +312,7 @@ function* look(
   const keys: Buffer[] = [];
   const left: Place[] = [];
   let seen = 0;
+  let swaps: number | undefined;
   for (const reply of yield questions) {
     if (reply instanceof Failure) return reply;
     const page = pageOf(reply);
@@ -297,9 +322,10 @@ function* look(
       page.keys.filter((name) => isVisible(key(name))),
     );
     seen += page.seen;
+    ({ swaps } = page);
     if (page.next !== undefined) left.push({ slot: slotOf(page.next), after: page.next });
   }
-  return { keys, seen, left };
+  return { keys, seen, left, swaps };
 }
 
 /** A page: the key after which the next one begins, the number of keys that were looked at, and those that match. */
@@ -308,11 +334,14 @@ interface Page {
   readonly next: Key | undefined;
   readonly seen: number;
   readonly keys: readonly Buffer[];
+  /** The checksum of the map of databases. Only for a flush, and if any are swapped. */
+  readonly swaps: number | undefined;
 }
 
 function pageOf(reply: Reply): Page | undefined {
-  const [next, seen, keys] = Array.isArray(reply) ? (reply as readonly Reply[]) : [];
+  const [next, seen, keys, sum] = Array.isArray(reply) ? (reply as readonly Reply[]) : [];
   if (typeof seen !== 'number' || !Array.isArray(keys) || !keys.every((name) => Buffer.isBuffer(name)))
     return undefined;
-  return { next: Buffer.isBuffer(next) ? key(next) : undefined, seen, keys };
+  const swaps = typeof sum === 'number' ? sum : undefined;
+  return { next: Buffer.isBuffer(next) ? key(next) : undefined, seen, keys, swaps };
 }

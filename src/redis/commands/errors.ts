@@ -58,7 +58,12 @@ const SHOWN_BYTES_MAX = 128;
 export function unknownCommand(args: readonly Buffer[]): Failure {
   const name = textOf(args[0]).slice(0, SHOWN_BYTES_MAX);
   const advice = adviceFor(name);
-  if (advice !== undefined) return echoing(`ERR unknown command '${name}': ${advice}`);
+  return advice === undefined ? neverHeardOf(args) : echoing(`ERR unknown command '${name}': ${advice}`);
+}
+
+/** The same without advice. */
+export function neverHeardOf(args: readonly Buffer[]): Failure {
+  const name = textOf(args[0]).slice(0, SHOWN_BYTES_MAX);
   let shown = '';
   for (let index = 1; index < args.length && shown.length < SHOWN_BYTES_MAX; index += 1) {
     shown += `'${textOf(args[index]).slice(0, SHOWN_BYTES_MAX - shown.length)}' `;

@@ -1,5 +1,6 @@
 /** The largest key, the largest value, and the largest number of clients. */
 import { type Key, nameStartOf } from '../../common/ids.ts';
+import { scaledToAmpleMemory } from '../../common/memory-limit.ts';
 
 /** The longest key in bytes. */
 export const KEY_BYTES_MAX = 64 * 1024;
@@ -11,10 +12,25 @@ export const isLongKey = (key: Key): boolean =>
   key.length > SHORT_KEY_BYTES_MAX && key.length - nameStartOf(key) > SHORT_KEY_BYTES_MAX;
 
 /** The longest value in bytes. Every copy holds a value in memory while it writes it. */
-export const VALUE_BYTES_MAX = 16 * 1024 * 1024;
+export const VALUE_BYTES_MAX = 128 * 1024 * 1024;
 
-/** The longest string, as in Redis. Beyond `VALUE_BYTES_MAX` it is on pages, and is read and written in parts. */
+/** The same below level 6 of the cluster. */
+export const EARLIER_VALUE_BYTES_MAX = 16 * 1024 * 1024;
+
+/** What can be divided travels in parts of at most this size, which servers of every version and size take. */
+export const PART_BYTES_MAX = EARLIER_VALUE_BYTES_MAX;
+
+/** What is stored as one element may have several texts, such as an entry of a stream. One of them may be a longest value. */
+export const withSpare = (valueBytes: number): number => valueBytes + (valueBytes >> 7);
+
+/** The longest string, as in Redis. Beyond `VALUE_BYTES_MAX` it is on pages. */
 export const STRING_BYTES_MAX = 512 * 1024 * 1024;
+
+/** The most of a string or a collection that one command of this server reads, combines or restores as a whole. */
+export const wholeBytesMax = (): number => scaledToAmpleMemory(STRING_BYTES_MAX);
+
+/** What that may take in the log, with its pages. A frame has room for it beside the longest answer that is kept. */
+export const wholeWrittenBytesMax = (): number => 1.25 * wholeBytesMax();
 
 /** A larger collection is kept on pages (`data/pages`). Up to this size it is cheaper to write all of it. */
 export const RECORD_BYTES_MAX = 4_096;
@@ -31,8 +47,11 @@ export const WRITTEN_BYTES_MAX = 257 << 20;
 /** The same below level 4 of the cluster: 64 MiB, and room for keys. Servers of that time take no frame above 96 MiB. */
 export const EARLIER_WRITTEN_BYTES_MAX = 72 << 20;
 
-/** The longest argument: the longest value, as RESTORE takes it. There, lengths and a checksum take more room. */
-export const PAYLOAD_BYTES_MAX = VALUE_BYTES_MAX + (VALUE_BYTES_MAX >> 6) + 64;
+/** How long a value of so many bytes may be as RESTORE takes it. There, lengths and a checksum take more room. */
+export const payloadBytesOf = (bytes: number): number => bytes + (bytes >> 6) + 64;
+
+/** The longest argument: whatever DUMP gives. */
+export const PAYLOAD_BYTES_MAX = payloadBytesOf(STRING_BYTES_MAX);
 
 /** The largest number of connections of one server, as in Redis. Where fewer files may be open, it is lower. */
 export const CLIENTS_MAX = 10_000;

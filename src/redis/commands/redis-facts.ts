@@ -120,6 +120,7 @@ decrby 3 string 1.0.0 write denyoom fast @write @string @fast 1=RW,access,update
 del -2 generic 1.0.0 write @keyspace @write @slow 1:-1=RM,delete ~request_policy:multi_shard ~response_policy:agg_sum
 delex -2 string 8.4.0 write fast @write @string @fast 1=RW,delete,variable_flags
 delifeq 3 string 9.0.0 write fast @write @string @fast 1=RM,delete
+digest 2 string 8.4.0 readonly fast @read @string @fast 1=RO,access
 discard 1 transactions 2.0.0 noscript loading stale fast allow_busy @fast @transaction
 dump 2 generic 2.6.0 readonly @keyspace @read @slow 1=RO,access ~nondeterministic_output
 echo 2 connection 1.0.0 loading stale fast @fast @connection
@@ -351,6 +352,7 @@ xack -4 stream 5.0.0 write fast @write @stream @fast 1=RW,update
 xackdel -6 stream 8.2.0 write fast @write @stream @fast 1=RW,update,delete
 xadd -5 stream 5.0.0 write denyoom fast @write @stream @fast 1=RW,update ~nondeterministic_output
 xautoclaim -6 stream 6.2.0 write fast @write @stream @fast 1=RW,delete ~nondeterministic_output
+xcfgset -2 stream 8.6.0 write fast @write @stream @fast 1=RW,update
 xclaim -6 stream 5.0.0 write fast @write @stream @fast 1=RW,update ~nondeterministic_output
 xdel -3 stream 5.0.0 write fast @write @stream @fast 1=RW,delete
 xdelex -5 stream 8.2.0 write fast @write @stream @fast 1=RW,delete
@@ -361,6 +363,7 @@ xgroup|delconsumer 5 stream 5.0.0 write @write @stream @slow 2=RW,delete
 xgroup|destroy 4 stream 5.0.0 write @write @stream @slow 2=RW,delete
 xgroup|help 2 stream 5.0.0 loading stale @stream @slow
 xgroup|setid -5 stream 5.0.0 write @write @stream @slow 2=RW,update
+xidmprecord 5 stream 8.6.2 write denyoom fast @write @stream @fast 1=RW,update
 xinfo -2 stream 5.0.0 @slow
 xinfo|consumers 4 stream 5.0.0 readonly @read @stream @slow 2=RO,access ~nondeterministic_output
 xinfo|groups 3 stream 5.0.0 readonly @read @stream @slow 2=RO,access

@@ -8,11 +8,7 @@
 /** The names, with `|` before a subcommand, and the advice for them. */
 const GROUPS: readonly (readonly [names: string, advice: string])[] = [
   [
-    'save bgsave bgrewriteaof',
-    'no file is written, since acknowledged writes are on disk already: for a backup use redis-cli --rdb FILE or piazza-client backup FILE',
-  ],
-  [
-    'replicaof slaveof psync migrate restore-asking client|import-source',
+    'psync migrate restore-asking client|import-source',
     'Piazza does not replicate with Redis: copy data with piazza-client backup and restore, or move-in and move-out',
   ],
   [
@@ -27,15 +23,11 @@ const GROUPS: readonly (readonly [names: string, advice: string])[] = [
     'use piazza-client status instead',
   ],
   ['clusterscan', 'use SCAN, which covers all keys at the gateway and at piazza-server'],
-  ['swapdb', 'the keys of a database are at many servers, which cannot swap them at one moment'],
   ['module|load module|loadex module|unload', 'there are no modules: use scripts or functions instead'],
   ['debug pfdebug pfselftest memory|malloc-stats', 'it is about the internals of Redis: use INFO instead'],
-  ['script|debug', 'there is no debugger: use redis.log instead'],
-  ['latency|graph hotkeys', 'use SLOWLOG, INFO commandstats or the dashboard instead'],
-  ['digest', 'digests are not supported: compare the value with IFEQ or IFNE'],
+  ['hotkeys', 'use SLOWLOG, INFO commandstats or the dashboard instead'],
   ['increx', 'use INCRBY and EXPIRE in a transaction or a script instead'],
   ['xnack', 'use XCLAIM with IDLE instead'],
-  ['xcfgset xidmprecord', 'idempotent producers are not supported: give XADD an ID instead'],
   [
     `arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget armset arnext arop arring arscan
      arseek arset`,
@@ -53,11 +45,13 @@ const advices: ReadonlyMap<string, string> = new Map(
 
 /** The modules that come with Redis 8. */
 const OF_MODULE = /^(?:json|bf|cf|cms|topk|tdigest|ts|ft)\./;
+export const isOfModule = (name: string): boolean => OF_MODULE.test(name);
+
 const NO_MODULE =
   'JSON, search, time series and probabilistic types other than HyperLogLog are not supported';
 
-/** `name`: as `swapdb` or `cluster|meet`, in any case. Undefined if Redis has no such command either. */
+/** `name`: as `psync` or `cluster|meet`, in any case. Undefined if Redis has no such command either. */
 export function adviceFor(name: string): string | undefined {
   const lower = name.toLowerCase();
-  return advices.get(lower) ?? (OF_MODULE.test(lower) ? NO_MODULE : undefined);
+  return advices.get(lower) ?? (isOfModule(lower) ? NO_MODULE : undefined);
 }

@@ -1,4 +1,5 @@
 /** A command that only reads: a function of its arguments and the data. One that writes gets a draft (`draft.ts`). */
+import type { DatabaseMap } from './database-map.ts';
 import type { Key } from '../../common/ids.ts';
 import type { Reply } from '../../common/reply.ts';
 import { EMPTY } from '../../common/util/empty.ts';
@@ -7,6 +8,7 @@ import type { Stamp } from '../../common/time.ts';
 import type { AnswerPart } from '../types/answer-part.ts';
 import type { Elements, Kind } from './elements.ts';
 import type { AllKeys, Entry } from './entry.ts';
+import type { Lookups } from './lookups.ts';
 import type { Pages } from './pages/open-pages.ts';
 import type { Time } from './time.ts';
 
@@ -29,10 +31,10 @@ export interface Data extends Time {
   /** Whatever is there, to look at it or to move it. */
   entry(name: Key): Entry | undefined;
   /**
-   * The same with all elements of a collection, in one record.
+   * Such an entry with all elements of a collection, in one record.
    * @throws Refusal if no answer could hold them.
    */
-  whole(name: Key): Entry | undefined;
+  whole(entry: Entry): Entry;
   /**
    * Whatever is at a key that the command does not name, but comes upon.
    * @throws Refusal if the key is in another partition, or if such keys have taken too long.
@@ -44,8 +46,15 @@ export interface Data extends Time {
   noteLapse(time: number): void;
   /** Which part of a long answer is wanted. Undefined: all of it. */
   readonly answerPart?: AnswerPart | undefined;
+  readonly databaseMap: DatabaseMap;
+  /** Undefined where nobody asks which keys are used. */
+  readonly lookups?: Lookups | undefined;
+  /** The stored key that a command means by this name. */
+  keyOf(name: Key): Key;
   /** Those to which an entry leads. */
   readonly pages: Pages;
+  /** Redis' `proto-max-bulk-len`: no string grows beyond it. */
+  readonly stringBytesMax: number;
   /** Whether a script has called the command. */
   readonly isInScript: boolean;
   /** Runs a script that `args` call. */

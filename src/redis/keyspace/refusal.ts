@@ -6,7 +6,8 @@
  */
 import { fault } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
-import { onlyStrings, wrongType } from '../commands/errors.ts';
+import { onlyStrings, tooLarge, wrongType } from '../commands/errors.ts';
+import { tooLargeYet } from '../commands/large-values.ts';
 
 export class Refusal extends Error {
   override readonly name = 'Refusal';
@@ -29,6 +30,14 @@ export const tooEarly = (type: string): Refusal =>
   );
 export const ONLY_SHORT_KEYS = new Refusal(
   fault('LIMIT', 'a key has at most 1 KiB until all servers of the cluster run the new version'),
+);
+export const TOO_LARGE = new Refusal(tooLarge);
+export const TOO_LARGE_YET = new Refusal(tooLargeYet);
+export const TOO_LITTLE_MEMORY = new Refusal(
+  fault(
+    'LIMIT',
+    'this server has too little memory to handle so large a value as a whole: it needs eight times its size',
+  ),
 );
 export const ELSEWHERE = new Refusal(
   new Failure(

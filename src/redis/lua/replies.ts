@@ -84,7 +84,7 @@ function valueOfList(run: Run, replies: readonly Reply[]): Table {
 function valueOfPairs(run: Run, { entries, isNested }: Pairs): Table {
   const named = entries.map(([name, reply]) => {
     run.budget.spend(1);
-    return [Buffer.isBuffer(name) ? name : Buffer.from(name), reply] as const;
+    return [Buffer.isBuffer(name) ? name : Buffer.from(`${name}`), reply] as const;
   });
   if (run.protocol === 2) return valueOfList(run, isNested ? named : flat<Reply>(named));
   const map = newTable(run);

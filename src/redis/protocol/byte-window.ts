@@ -14,6 +14,7 @@
  *   1. 0 ≤ start ≤ end ≤ data.length.
  *   2. Bytes before `end` never change, so slices of them stay valid.
  */
+import { allocate } from '../../common/util/large-buffers.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { putBytes } from '../../common/util/short-copy.ts';
 
@@ -31,6 +32,13 @@ const GROWTH_MAX = 16;
 const HUGE_BYTES = 4 * 1024 * 1024;
 const HUGE_GROWTH = 12;
 
+/** Room behind a huge item, for its last short parts and for what the same read brings. Without it all would be copied again. */
+const SPARE_BYTES = 256 * 1_024;
+
+/** What to expect of an item that has `total` bytes with a part of `length`, and goes on; 0 unless that part is most of it. */
+export const expectedWith = (length: number, total: number): number =>
+  length >= HUGE_BYTES && length > total / 2 ? total : 0;
+
 export class ByteWindow {
   data: Buffer = EMPTY;
   start = 0;
@@ -43,8 +51,8 @@ export class ByteWindow {
   /**
    * Adds the next chunk.
    *
-   * @param expected - the number of bytes from `start` on that complete the current item. No more space than that is
-   *   allocated in advance. 0 if it is not known.
+   * @param expected - the number of bytes from `start` on that complete the current item. Hardly more space than
+   *   that is allocated in advance. 0 if it is not known.
    */
   push(chunk: Buffer, expected: number): void {
     if (this.start === this.end) {
@@ -74,15 +82,19 @@ export class ByteWindow {
   }
 
   #move(more: number, expected: number): void {
-    const need = this.length + more;
-    const usual = need >= HUGE_BYTES && this.start === 0 ? HUGE_GROWTH : 2;
-    const growth = expected > 0 && need >= MUCH_BYTES ? GROWTH_MAX : usual;
-    const wanted = Math.max(growth * need, GATHER_BYTES_MIN);
-    const room = expected === 0 ? wanted : Math.max(need, Math.min(wanted, expected));
-    const data = Buffer.alloc(room);
+    const data = allocate(this.#roomFor(this.length + more, expected > this.length ? expected : 0));
     putBytes(data, 0, this.data.subarray(this.start, this.end));
     this.end -= this.start;
     this.start = 0;
     this.data = data;
+  }
+
+  #roomFor(need: number, expected: number): number {
+    if (expected >= HUGE_BYTES && need >= GROWTH_MAX * MUCH_BYTES)
+      return Math.max(need, expected + SPARE_BYTES);
+    const usual = need >= HUGE_BYTES && this.start === 0 ? HUGE_GROWTH : 2;
+    const growth = expected > 0 && need >= MUCH_BYTES ? GROWTH_MAX : usual;
+    const wanted = Math.max(growth * need, GATHER_BYTES_MIN);
+    return expected === 0 ? wanted : Math.max(need, Math.min(wanted, expected));
   }
 }

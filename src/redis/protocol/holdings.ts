@@ -6,6 +6,9 @@
  *
  * Commands are counted as they come. Answers are looked at whenever a good deal has been added to them, since most are
  * read at once, and counting would cost more than answering.
+ *
+ * The link with the most answers is left out. One batch may bring it the large values of many clients, however fast it reads, and
+ * they are in memory before anybody can count them. It is given no further batch until it has read them.
  */
 export interface Holder {
   /** Undefined: the client has not logged in. */
@@ -85,10 +88,12 @@ export class Holdings<One extends Holder> {
     const most = this.#limits.processUnreadBytesMax;
     if (this.#added < most / LOOKS) return;
     this.#added = 0;
+    const spared = this.#fullestLink();
     let unread = 0;
-    for (const { unreadBytes } of this.#holders) unread += unreadBytes;
+    for (const holder of this.#holders) if (holder !== spared) unread += holder.unreadBytes;
     if (unread <= most) return;
     for (const holder of this.#byUnread()) {
+      if (holder === spared) continue;
       const { unreadBytes } = holder;
       this.#cut(
         holder,
@@ -97,6 +102,13 @@ export class Holdings<One extends Holder> {
       unread -= unreadBytes;
       if (unread <= most) return;
     }
+  }
+
+  #fullestLink(): One | undefined {
+    let fullest: One | undefined;
+    for (const holder of this.#holders)
+      if (holder.open.isForMany && holder.unreadBytes > (fullest?.unreadBytes ?? 0)) fullest = holder;
+    return fullest;
   }
 
   /** The heaviest come first. */

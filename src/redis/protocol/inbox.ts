@@ -5,14 +5,21 @@
  */
 import { faults } from '../../common/fault.ts';
 import { Failure } from '../../common/reply.ts';
+import { bytesText } from '../../common/text/amounts.ts';
 import { lengthened } from '../../common/util/short-list.ts';
 import { type Parsed, type RequestLimits, RequestParser, type WireRequest } from './request.ts';
 
 /** It is answered with an error, and may be the last that can be understood. */
 export type Offence = Exclude<Parsed, { kind: 'request' }>;
 
-export const failureOf = ({ kind, why }: Offence): Failure =>
-  new Failure(kind === 'oversized' ? `LIMIT ${why} is ${faults.LIMIT.text}` : `ERR ${why}`);
+export function failureOf(offence: Offence): Failure {
+  if (offence.kind === 'broken') return new Failure(`ERR ${offence.why}`);
+  const { why, bytesMaxHere } = offence;
+  if (bytesMaxHere === undefined) return new Failure(`LIMIT ${why} is ${faults.LIMIT.text}`);
+  return new Failure(
+    `LIMIT ${why} is too large for the memory of this server, which takes at most ${bytesText(bytesMaxHere)}; nothing was done`,
+  );
+}
 
 /** The most that is wanted at a time. There is always at least one command, if it has arrived. */
 export interface Helping {
@@ -36,6 +43,21 @@ export class Inbox {
   /** How much is here. */
   get bytes(): number {
     return this.#parser.buffered + this.#heldBackBytes;
+  }
+
+  /** The same with what an unfinished command has announced. */
+  get expectedBytes(): number {
+    return Math.max(this.#parser.buffered, this.#parser.announced) + this.#heldBackBytes;
+  }
+
+  /** How long the unfinished command is at least. */
+  get announced(): number {
+    return this.#parser.announced;
+  }
+
+  /** For the commands that are not taken yet. */
+  limitTo(limits: RequestLimits): void {
+    this.#parser.limits = limits;
   }
 
   /** Whether nothing is here, not even a part of a command. */

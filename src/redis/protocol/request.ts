@@ -14,8 +14,9 @@
  *   3. It never holds more than the longest command and what one read brought in addition.
  */
 import { noteProgress } from '../../common/progress.ts';
-import { PAYLOAD_BYTES_MAX } from '../commands/limits.ts';
-import { ByteWindow } from './byte-window.ts';
+import { PAYLOAD_BYTES_MAX, VALUE_BYTES_MAX } from '../commands/limits.ts';
+import { isWord } from '../commands/parse/word.ts';
+import { ByteWindow, expectedWith } from './byte-window.ts';
 import { INLINE_BYTES_MAX, splitInline } from './inline.ts';
 import { encodeCommand } from './writer.ts';
 
@@ -24,12 +25,18 @@ export interface Request {
   readonly args: readonly Buffer[];
   /** The command as a RESP array, even if it was an inline command. */
   readonly raw: Buffer;
+  /** For statistics and the slow log, where `rename-command` gives its name another meaning. Set by the dispatcher. */
+  realArgs?: readonly Buffer[];
 }
 
 export const requestOf = (args: readonly Buffer[]): Request => ({ args, raw: encodeCommand(args) });
 
 export interface RequestLimits {
   readonly argumentBytesMax: number;
+  /** The same for a command that is a RESTORE, or may carry one. Left out: no more than for others. */
+  readonly payloadBytesMax?: number;
+  /** Redis' `proto-max-bulk-len`: a longer argument breaks the stream. Left out: 512 MiB. */
+  readonly bulkBytesMax?: number;
   readonly argumentsMax: number;
   /** The limit for the whole command as a RESP array. */
   readonly commandBytesMax: number;
@@ -37,7 +44,8 @@ export interface RequestLimits {
 
 /** The limits that the contract promises. Larger commands get a `LIMIT` error. Few commands take the longest arguments. */
 export const requestLimits: RequestLimits = {
-  argumentBytesMax: PAYLOAD_BYTES_MAX,
+  argumentBytesMax: VALUE_BYTES_MAX,
+  payloadBytesMax: PAYLOAD_BYTES_MAX,
   // A million pairs, as `MSET` and `ZADD` have them.
   argumentsMax: 2 ** 21,
   // 256 MiB, with some room for framing.
@@ -48,19 +56,24 @@ export type Parsed =
   | { readonly kind: 'request'; readonly request: WireRequest }
   /**
    * A command is too large. This is said at once, since its client may never send the rest; the rest is skipped, and the
-   * stream goes on. `why` is the detail for the `LIMIT` error.
+   * stream goes on. `why` is the detail for the `LIMIT` error. `bytesMaxHere`: an argument is too long only for this server.
    */
-  | { readonly kind: 'oversized'; readonly why: string }
+  | { readonly kind: 'oversized'; readonly why: string; readonly bytesMaxHere?: number }
   /** The rest of the stream cannot be read. `why` is the sentence that Redis sends, without its error code. */
   | { readonly kind: 'broken'; readonly why: string };
+
+type Excess = Omit<Extract<Parsed, { kind: 'oversized' }>, 'kind'>;
 
 /** A client that has not logged in needs no longer commands. The limits are those of Redis. */
 const STRANGER_ARGUMENTS_MAX = 10;
 const STRANGER_ARGUMENT_BYTES_MAX = 16 * 1024;
 
 /** Above these numbers, Redis treats the number itself as an error. */
-const BULK_BYTES_SANE = 512 * 1024 * 1024;
+export const BULK_BYTES_SANE = 512 * 1024 * 1024;
 const ARGUMENTS_SANE = 2_147_483_647;
+
+/** No `proto-max-bulk-len` is lower. */
+export const BULK_BYTES_LEAST = 1024 * 1024;
 
 /** More digits than any valid length has, and few enough for a number to hold them exactly. */
 const DIGITS_MAX = 15;
@@ -86,6 +99,7 @@ export class WireRequest implements Request {
   readonly size: number;
   /** When the command was handed over. Set by the caller, and only compared by it. */
   takenAt = 0;
+  declare realArgs?: readonly Buffer[];
   /** The buffer that contains the command as a RESP array; undefined for an inline command. */
   readonly #source: Buffer | undefined;
   readonly #start: number;
@@ -107,7 +121,7 @@ export class WireRequest implements Request {
 export class RequestParser {
   /** Whether the client still has to log in. */
   isForStranger = false;
-  readonly #limits: RequestLimits;
+  limits: RequestLimits;
   readonly #window = new ByteWindow();
   /** How much of the current command has been read, from the start of the window. */
   #offset = 0;
@@ -116,8 +130,11 @@ export class RequestParser {
   /** The positions of the current command's arguments: offset and length in turns, `#noted` numbers in all. */
   #notes: number[] = [];
   #noted = 0;
-  /** The length of the current command, if it is known. */
+  /** The length of the current command, if it is known, or nearly. */
   #expected = 0;
+  #announced = 0;
+  /** The length of a payload in the current command, which counts for no other limit. */
+  #payloadBytes = 0;
   /** Whether the current command is being skipped, and how many bytes of its current argument remain to be skipped. */
   #isSkipping = false;
   #discard = 0;
@@ -126,12 +143,17 @@ export class RequestParser {
   #broken = false;
 
   constructor(limits: RequestLimits = requestLimits) {
-    this.#limits = limits;
+    this.limits = limits;
   }
 
   /** Bytes that have arrived and are not part of a returned command. */
   get buffered(): number {
     return this.#window.length;
+  }
+
+  /** How long the unfinished command is at least, by the lengths that have come. */
+  get announced(): number {
+    return this.#announced;
   }
 
   /** Whether the next byte begins a command. */
@@ -175,7 +197,7 @@ export class RequestParser {
       return this.#break('unauthenticated multibulk length');
     this.#missing = count;
     this.#offset = this.#after - start;
-    return count > this.#limits.argumentsMax ? this.#giveUp(`a command of ${count} arguments`) : 'on';
+    return count > this.limits.argumentsMax ? this.#giveUp({ why: `a command of ${count} arguments` }) : 'on';
   }
 
   #gather(): Parsed | 'more' | 'on' {
@@ -187,12 +209,9 @@ export class RequestParser {
       if (this.isForStranger && length > STRANGER_ARGUMENT_BYTES_MAX)
         return this.#break('unauthenticated bulk length');
       const next = this.#after + length + 2;
-      const why = this.#tooLarge(length, next - start);
-      if (why !== undefined) return this.#giveUp(why);
-      if (next > end) {
-        if (this.#missing === 1) this.#expected = next - start;
-        return 'more';
-      }
+      const excess = this.#excessOf(length, next - start);
+      if (excess !== undefined) return this.#giveUp(excess);
+      if (next > end) return this.#await(length, next - start);
       if (data[next - 2] !== CR || data[next - 1] !== LF)
         return this.#break("expected '\\r\\n' after a bulk");
       this.#notes[this.#noted] = this.#after - start;
@@ -204,10 +223,34 @@ export class RequestParser {
     return this.#finish();
   }
 
-  #tooLarge(length: number, total: number): string | undefined {
-    if (length > this.#limits.argumentBytesMax) return `an argument of ${length} bytes`;
-    if (total > this.#limits.commandBytesMax) return `a command of ${total} bytes or more`;
+  /** For the body of an argument, with which the command has `total` bytes. */
+  #await(length: number, total: number): 'more' {
+    this.#announced = total;
+    this.#expected = this.#missing === 1 ? total : expectedWith(length, total);
+    return 'more';
+  }
+
+  #excessOf(length: number, total: number): Excess | undefined {
+    const { argumentBytesMax, payloadBytesMax = argumentBytesMax, commandBytesMax } = this.limits;
+    if (length > argumentBytesMax) {
+      const isPayload = this.#mayHavePayload;
+      const [here, anywhere] = isPayload
+        ? [payloadBytesMax, PAYLOAD_BYTES_MAX]
+        : [argumentBytesMax, VALUE_BYTES_MAX];
+      const why = `an argument of ${length} bytes`;
+      if (length > here) return length > anywhere ? { why } : { why, bytesMaxHere: here };
+      this.#payloadBytes = Math.max(this.#payloadBytes, length);
+    }
+    if (total - this.#payloadBytes > commandBytesMax) return { why: `a command of ${total} bytes or more` };
     return undefined;
+  }
+
+  get #mayHavePayload(): boolean {
+    if (this.#noted === 0) return false;
+    const { data, start } = this.#window;
+    const [offset = 0, length = 0] = this.#notes;
+    const name = data.subarray(start + offset, start + offset + length);
+    return isWord(name, 'restore') || isWord(name, 'piazza');
   }
 
   #finish(): Parsed {
@@ -229,15 +272,15 @@ export class RequestParser {
     if (this.#noted > NOTES_KEPT_MAX) this.#notes = [];
     this.#noted = 0;
     this.#offset = 0;
-    this.#expected = 0;
+    this.#expected = this.#announced = this.#payloadBytes = 0;
   }
 
   /** Skips the current command: from now on, it is only read to find its end. */
-  #giveUp(why: string): Parsed {
+  #giveUp(excess: Excess): Parsed {
     this.#isSkipping = true;
     this.#window.start += this.#offset;
     this.#reset();
-    return { kind: 'oversized', why };
+    return { kind: 'oversized', ...excess };
   }
 
   #skip(): Parsed | 'more' | 'on' {
@@ -266,7 +309,18 @@ export class RequestParser {
     if (at >= end) return INCOMPLETE;
     if (data[at] !== DOLLAR) return MALFORMED;
     const length = this.#number(at + 1);
-    return length === NEGATIVE || length > BULK_BYTES_SANE ? MALFORMED : length;
+    return length === NEGATIVE || (length > BULK_BYTES_LEAST && !this.#isSane(length)) ? MALFORMED : length;
+  }
+
+  /** The payload of the longest string is a little longer than Redis' usual limit. */
+  #isSane(length: number): boolean {
+    const { bulkBytesMax = BULK_BYTES_SANE } = this.limits;
+    if (length <= bulkBytesMax) return true;
+    return (
+      bulkBytesMax >= BULK_BYTES_SANE &&
+      length <= PAYLOAD_BYTES_MAX &&
+      (this.#isSkipping || this.#mayHavePayload)
+    );
   }
 
   #brokenBulk(at: number): Parsed {

@@ -13,7 +13,7 @@
  *      scanner.
  *   3. No reply is nested more deeply than DEPTH_MAX or longer than REPLY_BYTES_MAX.
  */
-import { ByteWindow } from './byte-window.ts';
+import { ByteWindow, expectedWith } from './byte-window.ts';
 import { DEPTH_MAX, isLine, lengthAt, LINE_BYTES_MAX, SIGN } from './sign.ts';
 
 export { decodeReply } from './decoder.ts';
@@ -72,7 +72,11 @@ export class ReplyScanner {
   push(chunk: Buffer): void {
     if (this.#broken) return;
     // The end of a bulk string completes the reply only if it is not part of an aggregate.
-    this.#window.push(chunk, this.#open.length === 0 ? this.#expected : 0);
+    const expected = this.#expected;
+    this.#window.push(
+      chunk,
+      this.#open.length === 0 ? expected : expectedWith(expected - this.#offset, expected),
+    );
   }
 
   /** The next reply. Undefined if more bytes are needed, or if the stream is broken. */

@@ -8,18 +8,19 @@
  * Each front desk has one. Subscriptions and messages concern all servers, so they go through `pubsub/pubsub.ts`. Changes need
  * only be reported while `wantsChanges` is true.
  */
+import { isSwap } from '../keyspace/database-map.ts';
 import { mayHear } from '../users/permission.ts';
 import type { User } from '../users/rights.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { databaseOf, keyBytes, nameOf } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
-import { type Failure, isList, OK, Push, type Reply, Simple } from '../../common/reply.ts';
+import { type Failure, isList, OK, Push, type Reply } from '../../common/reply.ts';
 import { encodeReply } from '../protocol/writer.ts';
 import { Channels, isAboutKeys, keyeventOf, keyspaceOf, type Listening, type Message } from './channels.ts';
 import { echoing } from '../commands/errors.ts';
 import { isWanted } from './event-classes.ts';
 import type { InfoSection } from '../session/info/info.ts';
-import { monitorLine } from '../session/info/monitor-line.ts';
+import { Monitors } from '../session/client/monitors.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import type { Gap } from './mesh.ts';
@@ -64,12 +65,15 @@ const SAID_BY_LISTENERS: ReadonlySet<string> = new Set([
 /** The largest number of subscriptions of one connection. */
 const SUBSCRIPTIONS_MAX = 65_536;
 
+/** Until `notify-keyspace-events` is set, all events are sent, but only to subscriptions that ask for them by this beginning. */
+const UNSET = { wanted: 'AKE', beginning: '__key' };
+
 interface Around {
   /** Milliseconds since 1970. */
   readonly nowMs: () => number;
   readonly pubsub: PubSub;
-  /** The setting `notify-keyspace-events` of this process. */
-  readonly wantedEvents: () => string;
+  /** The setting `notify-keyspace-events` of this process. Undefined: it is not set. */
+  readonly wantedEvents: () => string | undefined;
   /** Whether nobody may get messages yet. Subscribers that would miss one are cut off. */
   readonly isWithheld?: () => boolean;
   readonly after: Clock['after'];
@@ -84,12 +88,13 @@ export class Audience implements Subscribers {
   );
   readonly publishers: Publishers;
   readonly blocked: BlockedClients;
-  readonly #monitors = new Set<Session>();
+  readonly monitors: Monitors;
   readonly #around: Around;
 
   constructor(around: Around) {
     this.#around = around;
     this.blocked = new BlockedClients(around);
+    this.monitors = new Monitors(around.pubsub);
     this.publishers = new Publishers(around.pubsub);
     around.pubsub.desks.add(this);
   }
@@ -106,14 +111,14 @@ export class Audience implements Subscribers {
 
   /** Whether any client of this process wants to know of reads: it monitors them, or tracks what it has read. */
   get noticesReads(): boolean {
-    return this.#monitors.size > 0 || this.tracking.isFollowed;
+    return this.monitors.areAny || this.tracking.isFollowed;
   }
 
   /** Called for every command before it runs. Returns an error if this client may not send the command now. */
   notice(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined {
     // A client that resets itself is not shown its own RESET any more.
     if (spec.name === 'reset') this.forget(client);
-    if (this.#monitors.size > 0) this.#show(client, spec, args);
+    if (this.monitors.areAny) this.monitors.show({ spec, args, client, nowMs: this.#around.nowMs() });
     if (client.subscriptions > 0 && client.protocol === 2 && !SAID_BY_LISTENERS.has(spec.name))
       return echoing(
         `ERR Can't execute '${spec.name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
@@ -190,8 +195,8 @@ export class Audience implements Subscribers {
   }
 
   /** Sends a message to the clients of this front desk, and returns to how many. */
-  deliver(message: Message): number {
-    if (this.#around.isWithheld?.() !== true) return this.#channels.deliver(message);
+  deliver(message: Message, literalMin = 0): number {
+    if (this.#around.isWithheld?.() !== true) return this.#channels.deliver(message, literalMin);
     this.cutOff({ kind: message.isShard ? 'shard' : 'channel', name: message.channel.toString('latin1') });
     return 0;
   }
@@ -200,7 +205,9 @@ export class Audience implements Subscribers {
    * Reports changes of keys. `areCopiesRead`: clients of this process may read at copies. Otherwise what a copy reports does not
    * concern those who have read the key here: the owner has told of it already, and they may have read it again.
    */
-  changed(changes: readonly KeyChange[], areCopiesRead = true): void {
+  changed(all: readonly KeyChange[], areCopiesRead = true): void {
+    const changes = all.some(isSwap) ? all.filter((change) => !isSwap(change)) : all;
+    if (changes !== all) this.missed();
     this.blocked.changed(changes);
     if (this.tracking.isFollowed) {
       const fromCopies = areCopiesRead ? [] : changes.filter(({ events }) => events.length === 0);
@@ -211,16 +218,26 @@ export class Audience implements Subscribers {
         false,
       );
     }
-    if (this.#channels.keyEvents === 0) return;
-    const wanted = this.#around.wantedEvents();
+    if (this.#channels.keyEvents > 0) this.#notify(changes);
+  }
+
+  #notify(changes: readonly KeyChange[]): void {
+    const set = this.#around.wantedEvents();
+    const [wanted, literalMin] = set === undefined ? [UNSET.wanted, UNSET.beginning.length] : [set, 0];
     for (const { key, events } of changes) {
       const name = keyBytes(key);
       const [toKeyspace, toKeyevent] = [keyspaceOf(databaseOf(key)), keyeventOf(databaseOf(key))];
       for (const event of events.filter((each) => isWanted(wanted, each)).map((word) => Buffer.from(word))) {
         if (wanted.includes('K'))
-          this.deliver({ isShard: false, channel: Buffer.concat([toKeyspace, name]), payload: event });
+          this.deliver(
+            { isShard: false, channel: Buffer.concat([toKeyspace, name]), payload: event },
+            literalMin,
+          );
         if (wanted.includes('E'))
-          this.deliver({ isShard: false, channel: Buffer.concat([toKeyevent, event]), payload: name });
+          this.deliver(
+            { isShard: false, channel: Buffer.concat([toKeyevent, event]), payload: name },
+            literalMin,
+          );
       }
     }
   }
@@ -236,7 +253,7 @@ export class Audience implements Subscribers {
     if (user.mayDoAll) return true;
     const hears = (kind: Listening): boolean =>
       [...this.#channels.namesOf(client, kind)].every((name) => mayHear(user, name, kind === 'pattern'));
-    const seesAll = this.#monitors.has(client) || this.tracking.isToldOfAll(client);
+    const seesAll = this.monitors.has(client) || this.tracking.isToldOfAll(client);
     return !seesAll && hears('channel') && hears('pattern') && hears('shard');
   }
 
@@ -245,7 +262,6 @@ export class Audience implements Subscribers {
     const countOf = (kind: Listening): number => this.#channels.sizeOf(kind);
     const { keys, items, prefixes } = this.tracking.totals;
     return [
-      ['Clients', [['tracking_clients', this.tracking.followers]]],
       [
         'Stats',
         [
@@ -266,7 +282,7 @@ export class Audience implements Subscribers {
       channels: countOf('channel'),
       patterns: countOf('pattern'),
       shardChannels: countOf('shard'),
-      isMonitor: this.#monitors.has(client),
+      isMonitor: this.monitors.has(client),
       isWaiting: this.blocked.isWaiting(client),
       tracking: this.tracking.marksOf(client),
       redirect: this.tracking.redirectionOf(client),
@@ -282,7 +298,7 @@ export class Audience implements Subscribers {
   forget(client: Spectator): void {
     this.tracking.forget(client);
     if (client.subscriptions > 0) this.#channels.forget(client);
-    this.#monitors.delete(client);
+    this.monitors.delete(client);
   }
 
   #join(client: Spectator, kind: Listening, [word = EMPTY, ...names]: readonly Buffer[]): void {
@@ -327,15 +343,9 @@ export class Audience implements Subscribers {
   /** Runs PUBSUB or MONITOR. */
   answer(client: Spectator, name: string, args: readonly Buffer[]): Reply {
     if (name === 'pubsub') return pubsubReply(args, this.#around.pubsub);
-    this.#monitors.add(client);
+    this.monitors.add(client);
+    if (this.monitors.isShared) this.confirm(client);
     return OK;
-  }
-
-  #show(client: Spectator, spec: CommandSpec, args: readonly Buffer[]): void {
-    const line = monitorLine({ spec, args, client, nowMs: this.#around.nowMs() });
-    if (line === undefined) return;
-    const bytes = encodeReply(new Simple(line), 2);
-    for (const monitor of this.#monitors) monitor.push(bytes);
   }
 }
 

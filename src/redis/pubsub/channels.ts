@@ -17,6 +17,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { Push } from '../../common/reply.ts';
 import { encodeReply } from '../protocol/writer.ts';
 import { matchesExactly } from '../commands/glob.ts';
+import { PatternMap } from './pattern-map.ts';
 
 export type Listening = 'channel' | 'pattern' | 'shard';
 
@@ -91,10 +92,10 @@ function matchesBeginning(pattern: string, start: string): boolean {
 }
 
 export class Channels<L extends Listener = Listener> {
-  readonly #listeners: Record<Listening, Map<string, Set<L>>> = {
-    channel: new Map(),
-    pattern: new Map(),
-    shard: new Map(),
+  readonly #listeners = {
+    channel: new Map<string, Set<L>>(),
+    pattern: new PatternMap<Set<L>>(),
+    shard: new Map<string, Set<L>>(),
   };
   readonly #names = new Map<Listener, Names & { readonly listener: L }>();
   readonly #count: Counting;
@@ -163,8 +164,8 @@ export class Channels<L extends Listener = Listener> {
 
   /** Those who get the messages of this channel. */
   listenersOf(kind: 'channel' | 'shard', name: string): readonly L[] {
-    const patterns = kind === 'shard' ? [] : [...this.#listeners.pattern];
-    const byPattern = patterns.flatMap(([pattern, all]) => (matchesExactly(pattern, name) ? [...all] : []));
+    const patterns = kind === 'shard' ? [] : this.#listeners.pattern.matching(name);
+    const byPattern = patterns.flatMap(([, all]) => [...all]);
     return [...new Set([...(this.#listeners[kind].get(name) ?? []), ...byPattern])];
   }
 
@@ -173,15 +174,16 @@ export class Channels<L extends Listener = Listener> {
     return [...this.#names.values()].flatMap(({ listener, last }) => (last > number ? [listener] : []));
   }
 
-  /** Returns how many times the message was sent. Clients that are subscribed by name and by pattern get it twice. */
-  deliver({ isShard, channel, payload }: Message): number {
+  /**
+   * Returns how many times the message was sent. Clients that are subscribed by name and by pattern get it twice. A pattern counts
+   * only if it begins with `literalMin` characters of the channel.
+   */
+  deliver({ isShard, channel, payload }: Message, literalMin = 0): number {
     const name = channel.toString('latin1');
     if (isShard) return send(this.#listeners.shard.get(name), ['smessage', channel, payload]);
     let count = send(this.#listeners.channel.get(name), ['message', channel, payload]);
-    for (const [pattern, listeners] of this.#listeners.pattern) {
-      if (matchesExactly(pattern, name))
-        count += send(listeners, ['pmessage', Buffer.from(pattern, 'latin1'), channel, payload]);
-    }
+    for (const [pattern, listeners] of this.#listeners.pattern.matching(name, literalMin))
+      count += send(listeners, ['pmessage', Buffer.from(pattern, 'latin1'), channel, payload]);
     return count;
   }
 }

@@ -47,6 +47,8 @@ const BEHIND_BYTES_MAX = 384 << 20;
 /** So many peers are remembered. Beyond that the oldest that were dropped are taken to have ended. */
 const PEERS_MAX = 1_024;
 
+const NO_LIST: ReadonlyMap<string, number> = new Map();
+
 export interface Link {
   /** Hands the frame to the system at once, if that takes it. */
   send(frame: Frame): void;
@@ -70,8 +72,8 @@ export interface MeshEvents extends Pick<Clock, 'after'> {
   /** A message of a peer. */
   deliver(message: Message): void;
   cutOff(gap: Gap): void;
-  /** An item that a peer has passed to `share`. */
-  shared(item: Item): void;
+  /** An item that a peer has passed to `share` or `tell`. */
+  shared(item: Item, peer: string): void;
   /** What a peer must know that may have missed such items. */
   allShared(): readonly Item[];
   /** `peers` or `isComplete` may have changed. */
@@ -101,6 +103,8 @@ interface Peer {
   /** The last of the items that tell it so. */
   toldUpTo: number;
   silentMs: number;
+  /** Nothing listens at its address. */
+  isRefused: boolean;
   /** The messages that it has announced and not settled, by the numbers of these items. */
   readonly pending: Map<number, Gap>;
 }
@@ -114,7 +118,7 @@ export class Mesh {
   /** Those that are not dropped. */
   readonly #present = new Set<Peer>();
   /** The servers that should be there, and how long each may be silent. */
-  #listed: ReadonlyMap<string, number> = new Map();
+  #listed: ReadonlyMap<string, number> = NO_LIST;
   #number = 0;
   #isFlushDue = false;
   #isTickDue = false;
@@ -133,6 +137,26 @@ export class Mesh {
   /** The names of those that are not dropped. */
   get peers(): readonly string[] {
     return [...this.#present].map(({ name }) => name);
+  }
+
+  /** Whether it was told which servers should be there. */
+  get hasList(): boolean {
+    return this.#listed !== NO_LIST;
+  }
+
+  /** Those that are not dropped, and those that are dropped and may live nevertheless. */
+  get living(): readonly string[] {
+    const listed = [...this.#listed.keys()].filter((name) => this.#peers.get(name)?.isRefused !== true);
+    return [...new Set([...this.peers, ...listed])];
+  }
+
+  hasTableOf(name: string): boolean {
+    return this.#peers.get(name)?.isComplete === true;
+  }
+
+  /** The bytes that this peer has not acknowledged. */
+  backlogOf(name: string): number {
+    return this.#peers.get(name)?.stream?.bytes ?? 0;
   }
 
   /** Whether the subscriptions of all peers are known. */
@@ -169,7 +193,10 @@ export class Mesh {
   /** Nothing listens at its address. */
   refused(name: string): void {
     const peer = this.#peers.get(name);
-    if (peer?.links.length === 0) this.#drop(peer, 'it refuses connections');
+    if (peer?.links.length !== 0 || peer.isRefused) return;
+    peer.isRefused = true;
+    if (peer.stream === undefined) this.#events.met();
+    else this.#drop(peer, 'it refuses connections');
   }
 
   heard(name: string, link: Link, { ack, items }: Frame): void {
@@ -200,6 +227,12 @@ export class Mesh {
   share(item: Item): void {
     const numbered = this.#numbered(item);
     for (const peer of this.#present) this.#add(peer, numbered);
+  }
+
+  /** Tells one peer, unless it is dropped. */
+  tell(name: string, item: Item): void {
+    const peer = this.#peers.get(name);
+    if (peer?.stream !== undefined) this.#add(peer, this.#numbered(item));
   }
 
   /** Sends a message to the peers that have subscribers for it. The receipt counts these. */
@@ -269,6 +302,7 @@ export class Mesh {
       missedAfter: 0,
       toldUpTo: 0,
       silentMs: 0,
+      isRefused: false,
       pending: new Map(),
     };
     this.#peers.set(name, peer);
@@ -282,6 +316,7 @@ export class Mesh {
 
   #greet(peer: Peer, word: '' | 'again'): void {
     peer.stream = new Stream();
+    peer.isRefused = false;
     peer.silentMs = 0;
     this.#present.add(peer);
     for (const item of this.#recent.missedAfter(peer.missedAfter ?? 0)) this.#add(peer, this.#numbered(item));
@@ -339,9 +374,9 @@ export class Mesh {
     }
   }
 
-  #applyOther({ table }: Peer, item: Item): void {
+  #applyOther({ name, table }: Peer, item: Item): void {
     const kind = KINDS.find((one) => one === item.kind);
-    if (kind === undefined) this.#events.shared(item);
+    if (kind === undefined) this.#events.shared(item, name);
     else table?.set(kind, item.name.toString('latin1'), numberIn(item.value) ?? 0);
   }
 

@@ -1,6 +1,6 @@
 /**
- * What the dispatchers of one process share with all other servers: subscribers, messages, scripts, and the setting
- * `notify-keyspace-events`.
+ * What the dispatchers of one process share with all other servers: subscribers, messages, scripts, and the settings
+ * that have an effect (`shared-settings.ts`).
  *
  *     a client or a script ── publish ─┬─► the subscribers of each front desk here
  *                                      └─► `mesh.ts` ─► those of other servers
@@ -12,16 +12,23 @@ import type { Clock } from '../../common/runner.ts';
 import { matchesExactly } from '../commands/glob.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
-import type { ScriptBook } from '../scripting/script-book.ts';
+import type { BookText, ScriptBook } from '../scripting/script-book.ts';
 import type { Listening, Message } from './channels.ts';
 import type { Settings } from '../session/config/settings.ts';
-import { type Item, itemOf, numberIn } from './frames.ts';
+import { type Item, itemOf } from './frames.ts';
+import { Machines } from './machines.ts';
 import { type Gap, Mesh, type MeshEvents } from './mesh.ts';
 import { Receipt } from './receipt.ts';
+import { SharedSettings } from './shared-settings.ts';
 import { SharedUsers } from './shared-users.ts';
 
 /** How much of the newest scripts a server gets that connects later. */
 const SCRIPT_BYTES_MAX = 8 << 20;
+
+/** The name of the item for a text of `SCRIPT LOAD`. */
+const LOADED = 'loaded';
+
+const scriptItem = ({ text, isLoaded }: BookText): Item => itemOf('script', isLoaded ? LOADED : '', text);
 
 /** Whether this command may change what all servers share. Its answer waits until they have heard. */
 export const isShared = ({ name }: CommandSpec, [, word = EMPTY]: readonly Buffer[]): boolean =>
@@ -61,14 +68,14 @@ export class PubSub {
   readonly name: string | undefined;
   readonly users: SharedUsers;
   readonly mesh: Mesh;
+  readonly machines: Machines;
   readonly desks = new Set<Subscribers>();
   relaying: Relaying | undefined;
   readonly #options: PubSubOptions;
   /** Defined while this process starts, with what waits for that. */
   #starting: (() => void)[] | undefined;
   #isListKnown = (): boolean => true;
-  /** Rises with each CONFIG SET of the events, at whichever server. Of two with one version, the greater text counts. */
-  #eventsVersion = 0;
+  readonly #settings: SharedSettings;
 
   constructor(options: PubSubOptions) {
     const { soon, book, log, isBusy = () => false } = options;
@@ -80,18 +87,22 @@ export class PubSub {
       after: (ms, then) => options.after(ms, then),
       deliver: (message) => void this.deliver(message),
       cutOff: (gap) => this.#cutOff(gap),
-      shared: (item) => this.#onShared(item),
+      shared: (item, peer) => this.#onShared(item, peer),
       allShared: () => this.#allShared(),
-      met: () => this.#lookIfStarted(),
+      met: () => {
+        this.machines.review();
+        this.#lookIfStarted();
+      },
       dropped: (peer, why) => log?.info(`no longer sending messages to ${peer}: ${why}`),
     });
+    this.machines = new Machines(this.mesh, (ms, then) => options.after(ms, then));
     this.users = new SharedUsers(
       (item) => this.mesh.share(item),
       (ms, then) => options.after(ms, then),
     );
-    book.onLoaded = (text) => this.mesh.share(itemOf('script', '', text));
+    book.onLoaded = (known) => this.mesh.share(scriptItem(known));
     book.onFlushed = () => this.mesh.share(itemOf('flush'));
-    options.settings.onEventsSet = () => this.#onEventsSet();
+    this.#settings = new SharedSettings(options.settings, (item) => this.mesh.share(item));
   }
 
   /** Whether it has still to meet the other servers. Until then it does not know their subscribers and scripts. */
@@ -156,35 +167,18 @@ export class PubSub {
     return [...names].filter((name) => matchesExactly(pattern, name));
   }
 
-  #onEventsSet(): void {
-    this.#eventsVersion += 1;
-    this.mesh.share(this.#eventsItem());
-  }
-
-  #eventsItem(): Item {
-    return itemOf('events', `${this.#eventsVersion}`, this.#options.settings.wantedEvents);
-  }
-
   #allShared(): readonly Item[] {
-    const scripts = this.#options.book.newest(SCRIPT_BYTES_MAX).map((text) => itemOf('script', '', text));
-    const events = this.#eventsVersion === 0 ? [] : [this.#eventsItem()];
-    return [...scripts, ...events, ...this.users.items];
+    const scripts = this.#options.book.newest(SCRIPT_BYTES_MAX).map(scriptItem);
+    return [...this.machines.items, ...scripts, ...this.#settings.items, ...this.users.items];
   }
 
-  #onShared({ kind, name, value }: Item): void {
+  #onShared({ kind, name, value }: Item, peer: string): void {
     const { book } = this.#options;
-    if (kind === 'script') book.learn(value);
+    if (kind === 'script') book.learn(value, name.toString('latin1') === LOADED);
     else if (kind === 'flush') book.clear();
-    else if (kind === 'events') this.#onEvents(numberIn(name) ?? 0, value);
-    else this.users.heard({ kind, name, value });
-  }
-
-  #onEvents(version: number, value: Buffer): void {
-    const { settings } = this.#options;
-    const isGreater = value.toString('latin1') > settings.wantedEvents;
-    if (version < this.#eventsVersion || (version === this.#eventsVersion && !isGreater)) return;
-    this.#eventsVersion = version;
-    settings.learnEvents(value.toString('latin1'));
+    else if (kind === 'events' || kind === 'setting') this.#settings.heard({ kind, name, value });
+    else if (kind.startsWith('users')) this.users.heard({ kind, name, value });
+    else this.machines.heard({ kind, name, value }, peer);
   }
 
   #cutOff(gap: Gap): void {

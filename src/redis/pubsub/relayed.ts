@@ -58,6 +58,6 @@ export function changesFrom(words: readonly Reply[]): readonly KeyChange[] | und
 /** No event is a number. */
 function changeFrom(name: Key, text: string): KeyChange {
   const [first = '', ...more] = text.split(' ');
-  if (/^\d{1,3}$/.test(first)) return { key: keyIn(Number(first), name), events: more };
+  if (/^\d{1,5}$/.test(first)) return { key: keyIn(Number(first), name), events: more };
   return { key: name, events: first === '' ? [] : [first, ...more] };
 }

@@ -1,17 +1,17 @@
 /** How many subscribers each channel and pattern has at one server. Names have one character for each byte. */
-import { matchesExactly } from '../commands/glob.ts';
 import type { Listening } from './channels.ts';
+import { PatternMap } from './pattern-map.ts';
 
 export class Subscriptions {
-  readonly #counts: Record<Listening, Map<string, number>> = {
-    channel: new Map(),
-    pattern: new Map(),
-    shard: new Map(),
+  readonly #counts = {
+    channel: new Map<string, number>(),
+    pattern: new PatternMap<number>(),
+    shard: new Map<string, number>(),
   };
 
   /** Only names that have a subscriber. */
   of(kind: Listening): ReadonlyMap<string, number> {
-    return this.#counts[kind];
+    return kind === 'pattern' ? this.#counts.pattern.all : this.#counts[kind];
   }
 
   countOf(kind: Listening, name: string): number {
@@ -27,8 +27,7 @@ export class Subscriptions {
   receiversOf(isShard: boolean, channel: string): number {
     if (isShard) return this.countOf('shard', channel);
     let count = this.countOf('channel', channel);
-    for (const [pattern, subscribers] of this.#counts.pattern)
-      if (matchesExactly(pattern, channel)) count += subscribers;
+    for (const [, subscribers] of this.#counts.pattern.matching(channel)) count += subscribers;
     return count;
   }
 }

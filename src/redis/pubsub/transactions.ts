@@ -4,6 +4,7 @@
  */
 import { EMPTY } from '../../common/util/empty.ts';
 import { invariant } from '../../common/invariant.ts';
+import type { CommandNames } from '../commands/command-names.ts';
 import { type CommandSpec, commandOf } from '../commands/registry.ts';
 import { isScript } from '../scripting/script-words.ts';
 import type { Message } from './channels.ts';
@@ -27,16 +28,19 @@ export const messageIn = (
 });
 
 /** The same step, whose messages will be published in the order of its commands. */
-export function withMessagesInOrder(step: Step): Step {
+export function withMessagesInOrder(step: Step, names: CommandNames): Step {
   if (step.kind !== 'execute' || step.all === undefined) return step;
   const lastScript = step.all.findLastIndex(({ spec }) => isScript(spec));
   if (lastScript === -1) return step;
-  const all = step.all.map((one, index) => (index < lastScript && isPublish(one.spec) ? atOwner(one) : one));
+  const all = step.all.map((one, index) =>
+    index < lastScript && isPublish(one.spec) ? atOwner(one, names) : one,
+  );
   return { ...step, all, commands: all.filter(isOnKeys) };
 }
 
-function atOwner({ args, database = 0 }: Queued): Queued {
+/** The script knows the command by the name that its client does (S6). */
+function atOwner({ spec: { name }, args, database = 0 }: Queued, names: CommandNames): Queued {
   const spec = commandOf(EVAL);
   invariant(spec !== undefined, 'EVAL is a command');
-  return { spec, args: [...AT_OWNER, ...args], database };
+  return { spec, args: [...AT_OWNER, Buffer.from(names.nameOf(name), 'latin1'), ...args.slice(1)], database };
 }

@@ -1,5 +1,5 @@
 /**
- * Expands strings that Redis has compressed with LZF. A compressed string is a row of steps, each with a head of one byte:
+ * Expands strings that Redis has compressed with LZF, and compresses long runs of one byte. A compressed string is a row of steps, each with a head of one byte:
  *
  *     000nnnnn                    n + 1 bytes follow as they are
  *     nnnooooo oooooooo           repeat n + 2 bytes from o + 1 bytes before
@@ -7,18 +7,30 @@
  *
  * What is repeated may reach into what it makes: from one byte before, it is that byte many times.
  */
+import { allocate } from '../../common/util/large-buffers.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { roomFor } from '../../common/util/short-copy.ts';
+import { SLICE_BYTES } from '../../common/util/slices.ts';
 
 const PLAIN_MAX = 0x1f;
 const LONG = 7;
+
+/** What the long step repeats. */
+const [RUN_MIN, RUN_MAX] = [9, 264];
 
 /** For so few bytes, a loop is faster than a call. */
 const LOOP_BYTES_MAX = 32;
 
 /** Undefined if these bytes do not expand to exactly this length. */
 export function expanded(packed: Buffer, length: number): Buffer | undefined {
-  const room = roomFor(length);
+  return expandedInto(isZeroed(length) ? allocate(length) : roomFor(length), packed);
+}
+
+/** The room for a long string begins as zeros, which take no memory as long as they are not written. */
+const isZeroed = (length: number): boolean => length > SLICE_BYTES;
+
+function expandedInto(room: Buffer, packed: Buffer): Buffer | undefined {
+  const { length } = room;
   let from = 0;
   let to = 0;
   while (from < packed.length) {
@@ -48,5 +60,46 @@ const byteAt = (bytes: Buffer, index: number): number => bytes[index] ?? 0;
 
 function repeat(room: Buffer, start: number, to: number, count: number): void {
   if (count > LOOP_BYTES_MAX && start + count <= to) room.copyWithin(to, start, start + count);
-  else for (let index = 0; index < count; index += 1) room[to + index] = byteAt(room, start + index);
+  else if (count <= LOOP_BYTES_MAX || start < to - 1)
+    for (let index = 0; index < count; index += 1) room[to + index] = byteAt(room, start + index);
+  else if (room[start] !== 0 || !isZeroed(room.length)) room.fill(byteAt(room, start), to, to + count);
+}
+
+/** Compresses a string whose runs the caller knows. */
+export class RunPacker {
+  readonly #room: Buffer;
+  #at = 0;
+
+  /** `length`: of the string, which comes in parts of a kilobyte or more on average. The system provides only the memory that is used. */
+  constructor(length: number) {
+    this.#room = allocate(length + (length >> 4) + RUN_MAX);
+  }
+
+  get packed(): Buffer {
+    return this.#room.subarray(0, this.#at);
+  }
+
+  addPlain(bytes: Buffer): void {
+    const room = this.#room;
+    let at = this.#at;
+    for (let from = 0; from < bytes.length; from += 1) {
+      if (from % (PLAIN_MAX + 1) === 0) room[at++] = Math.min(PLAIN_MAX, bytes.length - from - 1);
+      room[at++] = byteAt(bytes, from);
+    }
+    this.#at = at;
+  }
+
+  addRun(byte: number, count: number): void {
+    const room = this.#room;
+    let left = count;
+    if (left > RUN_MIN) {
+      this.addPlain(Buffer.of(byte));
+      for (left -= 1; left >= RUN_MIN; left -= Math.min(left, RUN_MAX), this.#at += 3) {
+        // The third byte is zero already: it repeats from one byte before.
+        room[this.#at] = LONG << 5;
+        room[this.#at + 1] = Math.min(left, RUN_MAX) - RUN_MIN;
+      }
+    }
+    this.addPlain(Buffer.alloc(left, byte));
+  }
 }

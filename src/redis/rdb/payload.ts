@@ -4,13 +4,18 @@
  *     [metadata of modules] │ u8 type │ value │ u16 version of the format │ CRC-64 of all that comes before
  */
 import { roomFor } from '../../common/util/short-copy.ts';
+import { joined } from '../../common/util/slices.ts';
 import { Arrivals, type Reading } from './arrivals.ts';
 import { Crc64 } from './crc64.ts';
 import { DumpError } from './dump-error.ts';
-import { type Format, formatOf, isLater } from './opening.ts';
+import { type Format, formatOf, isLater, VERSIONS } from './opening.ts';
+import { lengthOf } from './plain.ts';
+import { PACKED } from './strings.ts';
 import { formatFor, putValue, typeNumberOf, type Value, valueBytesMax } from './value-writer.ts';
 import { KEY_METADATA, skipKeyMetadata } from './values/module.ts';
 import { type DumpValue, isType, type Limits, readValue } from './values/types.ts';
+
+const STRING = 0;
 
 const VERSION_BYTES = 2;
 const CHECKSUM_BYTES = 8;
@@ -18,10 +23,19 @@ const FOOTER_BYTES = VERSION_BYTES + CHECKSUM_BYTES;
 
 export function payloadOf(value: Value): Buffer {
   const bytes = roomFor(1 + valueBytesMax(value) + FOOTER_BYTES);
-  const end = bytes.writeUInt16LE(
-    formatFor(value),
-    putValue(bytes, bytes.writeUInt8(typeNumberOf(value)), value),
-  );
+  return sealed(bytes, putValue(bytes, bytes.writeUInt8(typeNumberOf(value)), value), formatFor(value));
+}
+
+/** Of a string of this length, which is compressed with LZF. */
+export function payloadOfPacked(packed: Buffer, length: number): Buffer {
+  const head = [Buffer.of(STRING, PACKED), lengthOf(packed.length), lengthOf(length)];
+  const bytes = joined([...head, packed, Buffer.alloc(FOOTER_BYTES)]);
+  return sealed(bytes, bytes.length - FOOTER_BYTES, VERSIONS.ours);
+}
+
+/** Writes the footer behind the value, which ends at `at`. */
+function sealed(bytes: Buffer, at: number, version: number): Buffer {
+  const end = bytes.writeUInt16LE(version, at);
   new Crc64().update(bytes.subarray(0, end)).bytes.copy(bytes, end);
   return bytes.subarray(0, end + CHECKSUM_BYTES);
 }
@@ -40,7 +54,7 @@ export const contentOf = (payload: Buffer): Buffer => payload.subarray(0, -FOOTE
 export const formatOfPayload = (payload: Buffer): Format =>
   formatOf(payload.readUInt16LE(payload.length - FOOTER_BYTES));
 
-/** Who takes the parts of a large value, all but the last. */
+/** Further limits, and who takes the parts of a large value, all but the last. */
 type InParts = Omit<Limits, 'family' | 'bytesMax'>;
 
 /** Of a payload that is intact; undefined if no Redis has such a value. `bytesMax`: of a string, or of a record. */

@@ -37,8 +37,10 @@ export interface DumpRecord extends Omit<DumpValue, 'type'> {
 }
 
 export interface ReaderLimits {
-  /** Of a key, a string or a text. */
+  /** Of a key, a string or a part. */
   readonly bytesMax: number;
+  /** Of a text in a collection; by default the same. */
+  readonly textBytesMax?: number;
   /** A collection with more texts comes in parts, and so does one with more bytes than a string may have. */
   readonly textsMax?: number;
   /** A string that is longer than `bytesMax`, but not than this, comes in parts, too. */
@@ -48,6 +50,8 @@ export interface ReaderLimits {
    * checksum shows whether they are damaged.
    */
   readonly skims?: boolean;
+  /** It begins an append-only file: commands may follow it, and what is pushed behind its `length` is left alone. */
+  readonly isPreamble?: boolean;
 }
 
 /** Release candidates of Redis 4 wrote values of modules in a form that no release can read. */
@@ -87,6 +91,10 @@ const BASE_FIELD = 'aof-base';
 /** In a dump for a replica: the database that is selected where the replication stream begins. */
 const STREAM_DATABASE_FIELD = 'repl-stream-db';
 
+/** They tell how new it is. */
+const ABOUT_FIELDS = ['ctime', 'repl-id', 'repl-offset', 'piazza-time'];
+const ABOUT_BYTES_MAX = 64;
+
 const FIELD_NAME_BYTES_MAX = Math.max(USERS_FIELD.length, STREAM_DATABASE_FIELD.length);
 
 const IS_BASE =
@@ -95,6 +103,8 @@ const IS_IMPORTING =
   'was saved while slots were on their way to that node, and has only a part of their keys (save it again when they are there)';
 
 export class DumpReader {
+  /** Those of `ABOUT_FIELDS` that were read. */
+  readonly about = new Map<string, string>();
   readonly #limits: ReaderLimits;
   /** Both are known when the opening is read. */
   #format: Format = { family: 'redis', version: VERSIONS.ours };
@@ -136,6 +146,16 @@ export class DumpReader {
       if (value === undefined) return;
       yield value;
     }
+  }
+
+  /** How many bytes were read. */
+  get place(): number {
+    return this.#bytes.place;
+  }
+
+  /** Undefined until it is read to its end. */
+  get length(): number | undefined {
+    return this.#isWhole ? this.#bytes.place : undefined;
   }
 
   /** What a backup of Piazza has before its first key. */
@@ -219,10 +239,10 @@ export class DumpReader {
   }
 
   *#skimmed(number: number): Reading<DumpRecord | undefined> {
-    const { bytesMax, stringBytesMax = bytesMax } = this.#limits;
+    const { bytesMax, stringBytesMax = bytesMax, textBytesMax = bytesMax } = this.#limits;
     this.#bytes.longestSkipped = 0;
     const found = yield* readValue(number, this.#bytes, { family: this.#format.family, bytesMax: 0 });
-    const fits = this.#bytes.longestSkipped <= (found?.type === 'string' ? stringBytesMax : bytesMax);
+    const fits = this.#bytes.longestSkipped <= (found?.type === 'string' ? stringBytesMax : textBytesMax);
     const value = fits ? EMPTY : undefined;
     const record = found && this.#recordOf({ type: found.type, value, isCollection: found.isCollection });
     this.#expiresAtMs = undefined;
@@ -324,7 +344,9 @@ export class DumpReader {
     // A copy, because the chunk may be written over.
     if (name === USERS_FIELD) this.#users = Buffer.from(value);
     if (name === STREAM_DATABASE_FIELD) this.#streamDatabase = Math.max(0, Number(value.toString()) || 0);
-    if (name === BASE_FIELD && value.toString() === '1') this.#gap = IS_BASE;
+    if (ABOUT_FIELDS.includes(name)) this.about.set(name, value.toString('latin1', 0, ABOUT_BYTES_MAX));
+    if (name === BASE_FIELD && value.toString() === '1' && this.#limits.isPreamble !== true)
+      this.#gap = IS_BASE;
   }
 
   *#limited(what: string): Reading<Buffer> {
@@ -340,7 +362,7 @@ export class DumpReader {
     this.#hasChecksum = !isZero(written);
     if (this.#hasChecksum && !written.equals(checksum)) throw damaged('is damaged: its checksum is wrong');
     this.#isWhole = true;
-    while (this.#bytes.isEmpty) yield;
+    while (this.#bytes.isEmpty || this.#limits.isPreamble === true) yield;
     throw damaged('goes on after its end, as an append-only file does: only the dump itself can be read');
   }
 }

@@ -22,7 +22,7 @@ const INTEGERS: ReadonlyMap<number, number> = new Map([
   [0xc1, 2],
   [0xc2, 4],
 ]);
-const PACKED = 0xc3;
+export const PACKED = 0xc3;
 
 /** Beyond 2^53 it is not exact. No dump is that long, and other numbers are only skipped, or read exactly. */
 export function* readLength(bytes: Arrivals): Reading<number> {

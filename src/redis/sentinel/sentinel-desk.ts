@@ -14,6 +14,7 @@ import type { Request } from '../protocol/request.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
 import { Audience } from '../pubsub/audience.ts';
 import { ownClient } from '../session/client/client-commands.ts';
+import { clientNameOf } from '../session/client/client-line.ts';
 import { listCommands } from '../session/command-listing.ts';
 import { Doorkeeper } from '../session/doorkeeper.ts';
 import type { DeskConnection as Connection } from '../session/front-desk.ts';
@@ -63,12 +64,20 @@ const tooMany = new Failure(`LIMIT a Sentinel takes at most ${SUBSCRIPTIONS_MAX}
 /** What becomes of a question about the master. */
 type Verdict = 'answer' | 'wait' | 'hang-up';
 
+const failoverNeedsPassword = new Failure(
+  "NOPERM the data is protected, and this Sentinel is not: send SENTINEL FAILOVER from the Sentinel's own machine, or set --sentinel-password",
+);
+
 export interface SentinelDeskOptions extends Omit<SentinelOptions, 'publish'> {
   /** Of this port alone. */
   readonly accounts: Accounts;
   /** What INFO says of the process. `commands`: how many were taken here. */
   readonly info: (commands: number) => readonly InfoSection[];
   readonly warn: (text: string) => void;
+  /** Whether a client that has been let in may move the master. Left out: yes. */
+  readonly mayFailOver?: ((client: Connection) => boolean) | undefined;
+  /** Moves the master. `then` gets the reply. Left out where the master is a gateway. */
+  readonly failover?: ((by: string, then: (reply: Reply) => void) => void) | undefined;
 }
 
 export class SentinelDesk {
@@ -168,7 +177,7 @@ export class SentinelDesk {
     if (refusal !== undefined) return connection.reply(refusal);
     if (this.#doorkeeper.brakes({ connection }, spec, args)) return;
     connection.lastCommand = nameOf(spec, args);
-    if (this.#isHeld(connection, spec)) return;
+    if (this.#isHeld(connection, spec) || this.#failsOver(connection, args)) return;
     if (spec.kind !== 'pubsub') return connection.reply(this.#replyTo(connection, spec, args));
     this.#audience.take(connection, spec, args);
     connection.keptBytes = this.#audience.weightOf(connection);
@@ -192,6 +201,24 @@ export class SentinelDesk {
     connection.holdBack();
     if (verdict === 'wait') this.#waiting.add(connection);
     else this.#hangUp(connection);
+    return true;
+  }
+
+  /** Whether the command is a `SENTINEL FAILOVER` that is carried out. */
+  #failsOver(connection: Connection, [, , name]: readonly Buffer[]): boolean {
+    const { failover, mayFailOver } = this.#options;
+    if (connection.lastCommand !== 'sentinel|failover' || failover === undefined) return false;
+    if (!this.#sentinel.takesName(textOf(name))) return false;
+    if (mayFailOver?.(connection) === false) {
+      connection.reply(failoverNeedsPassword);
+      return true;
+    }
+    const ticket = connection.defer();
+    connection.holdBack();
+    failover(clientNameOf(connection), (reply) => {
+      ticket.answer(reply);
+      connection.letGo();
+    });
     return true;
   }
 

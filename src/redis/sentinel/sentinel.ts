@@ -91,12 +91,11 @@ export class Sentinel {
     const dialled = dialledAddressOf(client);
     if (subcommand === 'help') return sentinelHelp;
     if (subcommand === 'myid') return bulk(nodeIdOfGateway(dialled.host, dialled.port));
-    if (subcommand === 'failover') return noFailover;
     const topology = this.topologyFor(client);
     // redis-py asks the next Sentinel after an empty list, but not after an error.
     if (name === undefined) return topology ? this.names.map((one) => describeMaster(one, topology)) : [];
-    if (!NAME.test(name)) return noSuchMaster;
-    this.#remember(name);
+    if (!this.takesName(name)) return noSuchMaster;
+    if (subcommand === 'failover') return noFailover;
     if (topology === undefined) return subcommand === 'ckquorum' ? noQuorum : unknown;
     return answerAbout(name, subcommand, topology);
   }
@@ -113,11 +112,14 @@ export class Sentinel {
     };
   }
 
-  #remember(name: string): void {
+  /** Whether the master may have this name. If so, events carry it from now on. */
+  takesName(name: string): boolean {
+    if (!NAME.test(name)) return false;
     this.#asked.delete(name);
     this.#asked.add(name);
     const [oldest] = this.#asked;
     if (this.#asked.size > ASKED_MAX && oldest !== undefined) this.#asked.delete(oldest);
+    return true;
   }
 }
 
@@ -149,6 +151,8 @@ export const sentinelHelp: Reply = [
   'SENTINEL <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
   'CKQUORUM <master-name>',
   '    Check that this Sentinel hears the leader of the cluster.',
+  'FAILOVER <master-name>',
+  '    Make another machine of piazza-server the master.',
   'GET-MASTER-ADDR-BY-NAME <master-name>',
   '    Return the ip and port number of the master. Any name is right.',
   'MASTER <master-name>',

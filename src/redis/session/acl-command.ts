@@ -5,8 +5,8 @@
 import type { Accounts } from '../users/accounts.ts';
 import { type Denial, denialOf, denialOfAbsent } from '../users/permission.ts';
 import { CATEGORIES, powersIn } from '../users/powers.ts';
-import type { User } from '../users/rights.ts';
-import { patternText } from '../users/user.ts';
+import type { Selector, User } from '../users/rights.ts';
+import { patternText, shownLine } from '../users/user.ts';
 import { linesOf } from '../users/users.ts';
 import { checkCommand } from '../commands/check.ts';
 import { echoing, notAnInteger, textOf } from '../commands/errors.ts';
@@ -24,7 +24,7 @@ const nameIn = (bytes: Buffer = EMPTY): string => bytes.toString('latin1');
 
 const subcommands: Readonly<Record<string, SessionCommand>> = {
   whoami: (_, { user }) => user && bytesOf(user.name),
-  list: (_, __, { accounts }) => linesOf(accounts.users).map(bytesOf),
+  list: (_, __, { accounts }) => linesOf(accounts.users).map(shownLine).map(bytesOf),
   users: (_, __, { accounts }) => [...accounts.users.keys()].sort().map(bytesOf),
   getuser: ([, , name], _, { accounts }) => {
     const user = accounts.users.get(nameIn(name));
@@ -33,7 +33,7 @@ const subcommands: Readonly<Record<string, SessionCommand>> = {
   cat: ([, , name]) => categories(name),
   genpass: ([, , bits], _, { accounts }) => newPassword(bits, accounts),
   log: (args, _, { accounts, nowMs }) => accounts.log.answer(args, nowMs),
-  dryrun: (args, _, { accounts }) => dryRun(accounts.users.get(nameIn(args[2])), args),
+  dryrun: (args, _, { accounts }) => dryRun(accounts, args),
   help: () => help,
 };
 
@@ -53,11 +53,15 @@ const described = (user: User): Reply =>
   new Pairs([
     ['flags', [user.isOn ? 'on' : 'off', ...(user.isOpen ? ['nopass'] : [])].map(bytesOf)],
     ['passwords', user.passwords.map(bytesOf)],
-    ['commands', bytesOf(user.commands.join(' '))],
-    ['keys', bytesOf(user.keys.map(patternText).join(' '))],
-    ['channels', bytesOf(user.channels.map((glob) => `&${glob}`).join(' '))],
-    ['selectors', []],
+    ...fieldsOf(user),
+    ['selectors', user.selectors.map((selector) => new Pairs(fieldsOf(selector)))],
   ]);
+
+const fieldsOf = ({ commands, keys, channels }: Selector): readonly (readonly [string, Reply])[] => [
+  ['commands', bytesOf(commands.join(' '))],
+  ['keys', bytesOf(keys.map(patternText).join(' '))],
+  ['channels', bytesOf(channels.map((glob) => `&${glob}`).join(' '))],
+];
 
 function categories(name: Buffer | undefined): Reply {
   if (name === undefined) return CATEGORIES.map(bytesOf);
@@ -78,16 +82,18 @@ const badBits = new Failure(
 );
 
 /** `ACL DRYRUN user command [argument …]` */
-function dryRun(user: User | undefined, [, , name, ...words]: readonly Buffer[]): Reply {
+function dryRun({ users, names }: Accounts, [, , name, ...given]: readonly Buffer[]): Reply {
+  const user = users.get(nameIn(name));
   if (user === undefined) return echoing(`ERR User '${textOf(name)}' not found`);
+  const notFound = echoing(`ERR Command '${textOf(given[0])}' not found`);
+  const words = names.realOf(given);
+  if (words === undefined) return notFound;
   const checked = checkCommand(words);
   const isKnown = !(checked instanceof Failure);
   const denial = isKnown ? denialOf(user, checked.spec, words) : denialOfAbsent(user, words);
   if (denial !== undefined) return bytesOf(`This user has no permissions to ${whatOf(denial)}`);
   if (isKnown) return OK;
-  return checked.text.startsWith('ERR unknown')
-    ? echoing(`ERR Command '${textOf(words[0])}' not found`)
-    : checked;
+  return checked.text.startsWith('ERR unknown') ? notFound : checked;
 }
 
 const whatOf = ({ reason, object }: Denial): string =>

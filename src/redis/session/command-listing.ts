@@ -7,6 +7,7 @@
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, Members, Pairs, type Reply, Simple } from '../../common/reply.ts';
 import { foundBy, hasArity } from '../commands/check.ts';
+import { type CommandNames, REAL_NAMES } from '../commands/command-names.ts';
 import { syntaxError } from '../commands/errors.ts';
 import { type Facts, isNoKey, type KeySearch } from '../commands/facts.ts';
 import { matchesGlob } from '../commands/glob.ts';
@@ -20,28 +21,39 @@ const badArity = new Failure('ERR Invalid number of arguments specified for comm
 
 type Specs = readonly CommandSpec[];
 
-export const command: SessionCommand = (args) => listCommands(args, commands);
+export const command: SessionCommand = (args, _, { accounts }) =>
+  listCommands(args, commands, accounts.names);
 
-/** `known`: the commands of this port. */
-export function listCommands(args: readonly Buffer[], known: Specs): Reply {
+/** `ofPort`: the commands of this port. As in Redis, a renamed one is found by its new name, and listed with its real one. */
+export function listCommands(args: readonly Buffer[], ofPort: Specs, names = REAL_NAMES): Reply {
+  const known = ofPort.filter(({ name }) => !names.isDisabled(name));
+  const named = (): readonly Buffer[] => args.slice(2).map((name) => realNameOf(name, names));
+  const command = (): readonly Buffer[] => names.realOf(args.slice(2)) ?? [];
   const [, subcommand] = args;
   if (subcommand === undefined) return known.map(description);
   switch (subcommand.toString('latin1').toLowerCase()) {
     case 'count':
       return known.length;
     case 'info':
-      return info(args.slice(2), known);
+      return info(named(), known);
     case 'docs':
-      return docs(args.slice(2), known);
+      return docs(named(), known);
     case 'list':
       return list(args.slice(2), known);
     case 'getkeys':
-      return getKeys(args.slice(2), (name) => name);
+      return getKeys(command(), (name) => name);
     case 'getkeysandflags':
-      return getKeys(args.slice(2), (name, flags) => [name, new Members(simples(flags))]);
+      return getKeys(command(), (name, flags) => [name, new Members(simples(flags))]);
     default:
       return help;
   }
+}
+
+/** Also of a subcommand. Empty if the command has lost this name. */
+function realNameOf(name: Buffer, names: CommandNames): Buffer {
+  const end = name.includes('|') ? name.indexOf('|') : name.length;
+  const real = names.realNameOf(name.subarray(0, end));
+  return real === undefined ? EMPTY : Buffer.concat([real, name.subarray(end)]);
 }
 
 function info(names: readonly Buffer[], known: Specs): Reply {

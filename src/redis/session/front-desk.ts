@@ -15,7 +15,7 @@ import { isHandledAt, type NameAt, piazzaSubcommandOf } from '../commands/piazza
 import type { Accounts } from '../users/accounts.ts';
 import { maySee } from '../users/rights.ts';
 import { SERVER } from '../users/user.ts';
-import { checkCommand } from '../commands/check.ts';
+import { checkCommandAt } from '../commands/check.ts';
 import { inDatabase } from '../commands/database.ts';
 import { carriedIn, notInside, selectionOf } from '../commands/piazza/elsewhere.ts';
 import { type Around, type Errand, errandOf } from '../commands/errand.ts';
@@ -26,7 +26,7 @@ import { isWord } from '../commands/parse/word.ts';
 import { ScanBook } from '../commands/scan-book.ts';
 import { DATABASES_MAX } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
-import { Failure, OK, type Reply } from '../../common/reply.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
 import type { Request } from '../protocol/request.ts';
 import { AcceptedLink, isMeshGreeting, notThatServer } from '../pubsub/accepted-link.ts';
 import { pubsubAlone } from '../pubsub/alone.ts';
@@ -38,22 +38,27 @@ import { Audience } from '../pubsub/audience.ts';
 import { block } from '../blocking/blocking-command.ts';
 import type { Message } from '../pubsub/channels.ts';
 import { ClientPause } from './client/client-pause.ts';
+import { OtherClients } from './client/other-clients.ts';
+import { type ClientCounts, NO_CLIENTS, together } from './client/own-clients.ts';
 import { isUsersChange } from './acl-command.ts';
 import { CommandFigures } from './info/command-figures.ts';
+import { deskSections } from './info/desk-sections.ts';
 import { passwordChangeIn } from './config/config-command.ts';
 import { passOnMaxmemoryChange } from './maxmemory-change.ts';
 import { Doorkeeper } from './doorkeeper.ts';
 import { isLibrariesChange } from './functions.ts';
 import { replyInScript } from './in-scripts.ts';
 import type { InfoSection } from './info/info.ts';
+import { realRequestOf } from './renamed-commands.ts';
 import { RestingClients } from './resting-clients.ts';
 import { type Client, type DeskOptions, isFromServer, type RoleCommands } from './role.ts';
 import { keylessReply } from './server-commands.ts';
 import type { Session, Standing, Surroundings } from './session.ts';
 import { sessionCommandOf } from './session-commands.ts';
 import type { Settings } from './config/settings.ts';
-import { shutdown } from './shutdown.ts';
-import { sync } from './sync.ts';
+import { asksForDump, asQueued, awaitsAnswers, type Saving } from './saving.ts';
+import { isListed, isPlain, refuse, takeOverBy, visit } from './client/desk-clients.ts';
+import { LatencyMonitor } from './info/latency-monitor.ts';
 import { SlowLog } from './info/slow-log.ts';
 import type { Standalone } from './standalone.ts';
 import { Queueing } from './transactions/queueing.ts';
@@ -65,6 +70,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   readonly version: string;
   readonly settings: Settings;
   readonly slowLog = new SlowLog();
+  readonly latencyMonitor = new LatencyMonitor();
   readonly figures = new CommandFigures();
   readonly pause: ClientPause;
   readonly pubsub: PubSub;
@@ -78,6 +84,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
   readonly #clients = new Map<number, C>();
   readonly #resting: RestingClients;
   readonly #queueing: Queueing<C>;
+  readonly #others: OtherClients | undefined;
   #commands = 0;
 
   readonly #piazza: Record<NameAt<'session'>, (client: C, args: readonly Buffer[]) => void> = {
@@ -90,6 +97,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const { version, configuration, clock, random, accounts, scripts } = options;
     this.version = version;
     this.settings = configuration;
+    configuration.follow(({ percentiles }) => (this.figures.percentiles = percentiles));
     this.accounts = accounts;
     this.scripts = scripts.book;
     this.#role = role;
@@ -99,6 +107,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     this.pause = new ClientPause(clock, scripts);
     this.#resting = new RestingClients(scripts.rest, clock);
     this.pubsub = options.pubsub ?? pubsubAlone(clock);
+    scripts.names = accounts.names;
     scripts.server = (spec, args) => replyInScript(spec, args, this);
     this.audience = new Audience({
       nowMs: () => clock.wall(),
@@ -107,9 +116,11 @@ export class FrontDesk<C extends Client> implements Surroundings {
       isWithheld: () => accounts.areLoginsUnchecked,
       after: (ms, then) => clock.after(ms, then),
     });
+    this.#others = options.isOneOfSeveral === true ? new OtherClients(this) : undefined;
     this.#queueing = new Queueing(role, options, {
+      others: this.#others,
       audience: this.audience,
-      replyTo: (client, command) => this.#replyTo(client, command),
+      replyTo: (client, command) => asQueued(command.spec.name, this.#replyTo(client, command)),
     });
   }
 
@@ -142,18 +153,31 @@ export class FrontDesk<C extends Client> implements Surroundings {
     return this.#role.standalone?.();
   }
 
+  /** Of this process. */
+  get counts(): ClientCounts {
+    const blocked = this.blocked.size + this.pause.waiting.size;
+    return { connected: [...this.sessions()].length, blocked, tracking: this.tracking.followers };
+  }
+
   info(): readonly InfoSection[] {
-    const connected = ['connected_clients', [...this.sessions()].length] as const;
-    const blocked = ['blocked_clients', this.blocked.size + this.pause.waiting.size] as const;
-    const clients: InfoSection = ['Clients', [connected, blocked, ...this.blocked.keyCounts]];
-    const loading: InfoSection = ['Persistence', [['loading', Number(this.accounts.isLoading)]]];
-    return this.#options.info(this.#commands, [
+    const counts = together(this.counts, this.#others?.counts ?? NO_CLIENTS);
+    const connected = ['connected_clients', counts.connected] as const;
+    const blocked = ['blocked_clients', counts.blocked] as const;
+    const tracking = ['tracking_clients', counts.tracking] as const;
+    const clients: InfoSection = ['Clients', [connected, blocked, ...this.blocked.keyCounts, tracking]];
+    const sections = this.#options.info(this.#commands, [
       ['Server', [['availability_zone', this.settings.zone]]],
       clients,
-      loading,
+      ['Persistence', [['loading', Number(this.accounts.isLoading)], ...(this.saving?.info ?? [])]],
       ...this.audience.info(),
       ...this.figures.info(),
+      ...deskSections(this, [...this.sessions()]),
     ]);
+    return this.figures.counts.shown(sections);
+  }
+
+  get saving(): Saving | undefined {
+    return this.#options.saving;
   }
 
   get sentinel(): Sentinel | undefined {
@@ -223,10 +247,13 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const client = this.#clients.get(id);
     invariant(client !== undefined, 'commands come on open connections');
     if (client.link !== undefined) return client.link.take(requests);
+    const { names } = this.accounts;
     for (const request of requests) {
-      if (this.#resting.holds(client.connection)) break;
+      if (this.#resting.holds(client.connection, request)) break;
       this.#commands += 1;
-      this.#receive(client, request);
+      const real = names.areReal ? request : realRequestOf(client, request, names);
+      if (real instanceof Failure) refuse(client, real);
+      else this.#receive(client, real);
       if (!client.connection.isOpen) break;
     }
     this.#role.batchTaken(client);
@@ -236,13 +263,13 @@ export class FrontDesk<C extends Client> implements Surroundings {
    * The client, if its reads need not stop here: it may do everything, nobody monitors, tracks or pauses them, none is to be
    * queued, and all are in database 0.
    */
-  passing({ id, subscriptions, database, user }: C['connection']): C | undefined {
+  passing(connection: C['connection']): C | undefined {
+    const { id, user } = connection;
     if (
-      subscriptions > 0 ||
-      database > 0 ||
-      user?.mayDoAll !== true ||
+      !isPlain(connection) ||
       this.pause.isOn ||
       this.accounts.isLoading ||
+      (!this.accounts.names.arePlainOnesReal && user !== SERVER) ||
       this.audience.noticesReads
     )
       return undefined;
@@ -257,8 +284,11 @@ export class FrontDesk<C extends Client> implements Surroundings {
   }
 
   slow(client: C['connection'], args: readonly Buffer[], tookMs: number): void {
-    if (this.#clients.get(client.id)?.link === undefined)
-      this.slowLog.note({ args, tookMs, client, nowMs: this.nowMs });
+    if (this.#clients.get(client.id)?.link !== undefined) return;
+    const { slowLog, spikeMs } = this.settings.tuning;
+    if (tookMs >= slowLog.slowMs)
+      this.slowLog.note({ args, tookMs, client, nowMs: this.nowMs }, slowLog.entriesMax);
+    if (tookMs >= spikeMs) this.latencyMonitor.note(args, tookMs, this.nowMs);
   }
 
   /**
@@ -290,6 +320,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     this.audience.forget(connection);
     this.blocked.forget(connection);
     this.pause.forget(connection);
+    this.#others?.own.redirects.closed(connection);
     this.#resting.forget(connection);
     this.#doorkeeper.forget(connection);
     this.#clients.delete(connection.id);
@@ -297,18 +328,25 @@ export class FrontDesk<C extends Client> implements Surroundings {
   }
 
   #receive(client: C, request: Request): void {
-    const { connection, transaction } = client;
     const { args } = request;
-    const checked = checkCommand(args);
+    const checked = checkCommandAt(this.#role, args);
     if (checked instanceof Failure) return this.#onUnknown(client, args, checked);
     const { spec } = checked;
     if (!client.isServer && this.#stops(client, spec, args)) return;
-    if (this.#role.mustWait?.(client, spec, args) === true) return;
-    connection.lastCommand = nameOf(spec, args);
-    const refusal =
-      this.audience.notice(connection, spec, args) ?? this.#role.refusalOf?.(client, spec, args);
+    const other = this.#role.restated?.(client, spec, request);
+    if (this.#role.mustWait?.(client, other?.spec ?? spec, args) === true) return;
+    client.connection.lastCommand = nameOf(spec, args);
+    const refusal = this.audience.notice(client.connection, spec, args);
+    if (refusal !== undefined) refuse(client, refusal);
+    else if (other === undefined) this.#run(client, spec, request);
+    else this.#run(client, other.spec, other.request);
+  }
+
+  #run(client: C, spec: CommandSpec, request: Request): void {
+    const { args } = request;
+    const refusal = this.#role.refusalOf?.(client, spec, args);
     if (refusal !== undefined) return refuse(client, refusal);
-    if (!transaction.concerns(spec) || !this.#queueing.queue(client, { spec, args }))
+    if (!client.transaction.concerns(spec) || !this.#queueing.queue(client, { spec, args }))
       this.#answer(client, spec, request);
   }
 
@@ -318,7 +356,9 @@ export class FrontDesk<C extends Client> implements Surroundings {
     if (denial !== undefined) refuse(client, denial);
     if (denial !== undefined || this.#doorkeeper.brakes(client, spec, args)) return true;
     const { connection, transaction } = client;
-    return this.pause.holds(connection, spec, args, transaction.queued) || this.audience.holds(client, spec);
+    if (asksForDump(spec.name) && awaitsAnswers(connection, this.#options.clock)) return true;
+    if (this.pause.holds(connection, spec, args, transaction.queued)) return true;
+    return this.audience.holds(client, spec) || this.#others?.holds(client, { spec, args }) === true;
   }
 
   /** PIAZZA is not in the registry, because Redis has no such command. */
@@ -333,8 +373,9 @@ export class FrontDesk<C extends Client> implements Surroundings {
     if (isHandledAt(row, 'session')) return this.#piazza[row.name](client, args);
     if (isMeshGreeting(args)) return this.#greet(client, args);
     const denial = client.isServer ? undefined : this.#doorkeeper.refusalOfOurs(client, word, args);
-    if (denial === undefined) this.#role.onPiazza(client, word, args);
-    else connection.reply(denial);
+    if (denial !== undefined) connection.reply(denial);
+    else if (client.isServer || !this.pause.holdsCarried(connection, args))
+      this.#role.onPiazza(client, word, args);
   }
 
   #help({ connection }: C, args: readonly Buffer[]): Reply {
@@ -361,7 +402,10 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const { spec, args: select } = selectionOf(carried);
     const denial = isServer ? undefined : this.#doorkeeper.refusalOf(client, spec, select);
     if (denial !== undefined) return connection.reply(denial);
+    const { isNoTouch } = connection;
+    connection.isNoTouch ||= carried.isNoTouch;
     inDatabase(connection, carried.database, () => this.#receive(client, carried));
+    connection.isNoTouch = isNoTouch;
   }
 
   #answer(client: C, spec: CommandSpec, request: Request): void {
@@ -401,15 +445,16 @@ export class FrontDesk<C extends Client> implements Surroundings {
 
   /** A command that needs no key. The role sees to what all servers must hear of. */
   #settle(client: C, { spec, args }: Queued): void {
-    if (spec.name === 'shutdown') return shutdown(client.connection, args, this.#options);
-    if (spec.name === 'sync') return sync(client.connection, this.#options.sendRdb);
+    if (takeOverBy(client.connection, { spec, args }, this.#options)) return;
     if (isUsersChange(spec, args)) return this.#role.onUsersChange(client, args);
     const passwordChange = this.settings.takesPassword ? passwordChangeIn(spec, args) : undefined;
     if (passwordChange !== undefined) return this.#role.onUsersChange(client, passwordChange);
     if (this.#role.onLibrariesChange !== undefined && isLibrariesChange(spec, args))
       return this.#role.onLibrariesChange(client, args);
     if (passOnMaxmemoryChange(client.connection, { spec, args }, this.settings)) return;
-    const reply = this.#replyTo(client, { spec, args });
+    const here = (): Reply => this.#replyTo(client, { spec, args });
+    if (this.#others?.takes(client.connection, { spec, args }, here) === true) return;
+    const reply = here();
     if (isShared(spec, args)) this.audience.confirm(client.connection);
     client.connection.reply(reply);
   }
@@ -422,19 +467,4 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const answer = sessionCommandOf(spec);
     return answer === undefined ? keylessReply(spec, args, this) : answer(args, connection, this);
   }
-}
-
-/** `PIAZZA VISITOR address`. Anybody may give up authority, but only a server can vouch for an address. */
-function visit(client: Client, address: string): void {
-  if (isFromServer(client) && /^[\w.:%-]{1,64}$/.test(address)) client.connection.name = `browser:${address}`;
-  client.isVisitor = true;
-  client.connection.reply(OK);
-}
-
-const isListed = ({ connection, isServer }: Client): boolean => !isServer && !connection.isClosing;
-
-/** Refuses a command. If the client is in a transaction, its EXEC will fail. */
-function refuse({ connection, transaction }: Client, failure: Failure): void {
-  transaction.spoil();
-  connection.reply(failure);
 }

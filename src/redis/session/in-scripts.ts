@@ -22,7 +22,7 @@ export function replyInScript(
     case 'info':
       return info(args, { isForReads: false }, around);
     case 'command':
-      return listCommands(args, commands);
+      return listCommands(args, commands, around.accounts.names);
     case 'slowlog':
       return around.slowLog.answer(args);
     default:

@@ -16,11 +16,15 @@ export interface Answering {
   readonly database: number;
   /** As whom. Undefined: it may do everything. */
   readonly user?: User | undefined;
+  /** `CLIENT NO-TOUCH` */
+  readonly isNoTouch?: boolean;
   /** In which version of RESP its present command is answered. */
   readonly protocol: Protocol;
   readonly open?: { isForMany: boolean };
   /** The number of the current command on this connection. */
   readonly nextAnswer: number;
+  /** Instead of a large reply to a read. True: the command is held back, and comes again. */
+  awaitsRoom?(bytes: number): boolean;
   reply(reply: Reply): void;
   defer(): Ticket;
 }

@@ -1,37 +1,84 @@
 /**
  * Backpressure: clients that wait while their server yields (rests) after slow commands (`scripting/rest.ts`). Reads, and
  * scripts that name no key, run as soon as they are received, so no command is received meanwhile.
+ *
+ *     a rest ─► clients wait ──────────────────────► a timer, so the sockets have been read ─► all go on
+ *                 └─ scripts beyond a portion ─► the backlog, in order ─► a portion goes on with them
+ *
+ * So a client with other commands waits for one portion of scripts, however many thousands of clients have sent some.
  */
+import { EMPTY } from '../../common/util/empty.ts';
 import type { Clock } from '../../common/runner.ts';
+import { commandOf } from '../commands/registry.ts';
+import type { Request } from '../protocol/request.ts';
 import { type Rest, takeInTurn } from '../scripting/rest.ts';
+import { isScript } from '../scripting/script-words.ts';
 import type { Patient } from './client/client-pause.ts';
+
+/** So many clients go on after a rest. The number doubles while they cause no other, so that quick scripts are soon through. */
+export const PORTION = 32;
 
 export class RestingClients {
   readonly #rest: Rest;
   readonly #clock: Pick<Clock, 'after'>;
   readonly #waiting = new Set<Patient>();
+  readonly #backlog = new Set<Patient>();
+  /** Those that were let go last. They do not queue behind the backlog again. */
+  #due = new Set<Patient>();
+  #portion = PORTION;
+  #isTimerSet = false;
 
   constructor(rest: Rest, clock: Pick<Clock, 'after'>) {
     this.#rest = rest;
     this.#clock = clock;
   }
 
-  /** Whether its next command has to wait. If so, the client is held back. */
-  holds(client: Patient): boolean {
-    const { leftMs } = this.#rest;
-    if (leftMs === 0) return false;
-    if (this.#waiting.size === 0) this.#clock.after(Math.ceil(leftMs), () => this.#letGo());
-    this.#waiting.add(client);
+  /** Whether this command has to wait. If so, the client is held back. */
+  holds(client: Patient, request: Request): boolean {
+    const isResting = this.#waiting.size > 0 || this.#rest.leftMs > 0;
+    const isCrowded = this.#backlog.size > 0 || this.#waiting.size >= PORTION;
+    if (isCrowded && !this.#due.has(client) && callsScript(request)) this.#backlog.add(client);
+    else if (isResting) this.#waiting.add(client);
+    else return false;
     client.holdBack();
+    this.#letGoLater();
     return true;
   }
 
   /** For a client that has closed its connection. */
   forget(client: Patient): void {
     this.#waiting.delete(client);
+    this.#backlog.delete(client);
+    this.#due.delete(client);
+  }
+
+  #letGoLater(): void {
+    if (this.#isTimerSet) return;
+    this.#isTimerSet = true;
+    this.#clock.after(Math.ceil(this.#rest.leftMs), () => {
+      this.#isTimerSet = false;
+      this.#letGo();
+    });
   }
 
   #letGo(): void {
-    for (const client of takeInTurn(this.#waiting)) client.letGo();
+    const hasRested = this.#waiting.size > 0 || this.#rest.leftMs > 0;
+    this.#portion = hasRested ? PORTION : Math.min(2 * this.#portion, this.#backlog.size);
+    this.#due = new Set(takeInTurn(this.#waiting));
+    // One at least, or those who wait again and again would keep the backlog from moving.
+    const end = Math.max(this.#portion, this.#due.size + 1);
+    for (const client of this.#backlog) {
+      if (this.#due.size >= end) break;
+      this.#backlog.delete(client);
+      this.#due.add(client);
+    }
+    for (const client of this.#due) client.letGo();
+    if (this.#backlog.size > 0) this.#letGoLater();
+    else this.#portion = PORTION;
   }
+}
+
+function callsScript({ args }: Request): boolean {
+  const spec = commandOf(args[0] ?? EMPTY);
+  return spec !== undefined && isScript(spec);
 }

@@ -23,6 +23,8 @@ export interface DeskConnection extends Spectator, BlockingClient, LinkConnectio
   readonly isOpen: boolean;
   /** So many bytes are kept here for the client until further notice. Clients for which too much is kept are cut off. */
   keptBytes: number;
+  /** As in `Answering`. */
+  awaitsRoom?(bytes: number): boolean;
   /** Where its commands are counted when they are answered. */
   figures?: CommandFigures | undefined;
   /** Called for a command that is refused before it gets here, because it is too large. */
@@ -50,6 +52,12 @@ export const isFromServer = ({ connection, isVisitor }: Pick<Client, 'connection
  */
 export type Finish = (theirs: Reply) => Reply;
 
+/** A command that runs in the place of the one that the client has sent. */
+export interface Restated {
+  readonly spec: CommandSpec;
+  readonly request: Request;
+}
+
 /**
  * What the slave and the gateway do differently. Methods that return nothing must reply, defer or hold back themselves.
  */
@@ -63,10 +71,14 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   batchTaken(client: C): void;
   closed(client: C): void;
 
+  /** Undefined if the command runs as it is. */
+  restated?(client: C, spec: CommandSpec, request: Request): Restated | undefined;
   /** Holds the client back and returns true if something else must happen before this command. */
   mustWait?(client: C, spec: CommandSpec, args: readonly Buffer[]): boolean;
   /** An error if this client may not send this command here. */
   refusalOf?(client: C, spec: CommandSpec, args: readonly Buffer[]): Failure | undefined;
+  /** Whether all servers take values of more than 16 MiB. Left out: yes. */
+  takesLargeValues?(): boolean;
   /** An error if commands on this slot cannot be queued for a transaction here. */
   refusalToQueue?(slot: Slot): Failure | undefined;
 
@@ -84,7 +96,7 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   onLibrariesChange?(client: C, args: readonly Buffer[]): void;
 }
 
-export interface DeskOptions extends Pick<Stoppable, 'shutDown'> {
+export interface DeskOptions extends Pick<Stoppable, 'shutDown' | 'saving'> {
   /** The version of Piazza. */
   readonly version: string;
   /** Shared by all front desks of the process. */
@@ -96,6 +108,8 @@ export interface DeskOptions extends Pick<Stoppable, 'shutDown'> {
   readonly scripts: Interpreter;
   /** Shared by all front desks of the process. Left out: there are no other servers. */
   readonly pubsub?: PubSub | undefined;
+  /** Whether other machines have clients of the same Redis (`client/other-clients.ts`). */
+  readonly isOneOfSeveral?: boolean | undefined;
   /** Left out where SENTINEL is not answered. */
   readonly sentinel?: Sentinel | undefined;
   /** Answers the SYNC of `redis-cli --rdb`. Left out where no backup can be made. */

@@ -10,11 +10,20 @@ export const script: SessionCommand = ([, word = EMPTY, ...more], _, { scripts }
   if (isWord(word, 'exists')) return more.map((sha) => Number(scripts.has(textOf(sha).toLowerCase())));
   if (isWord(word, 'show')) return shown(scripts.textNamed(textOf(more[0]).toLowerCase())?.text);
   if (isWord(word, 'kill')) return notBusy;
+  if (isWord(word, 'debug')) return debug(more[0] ?? EMPTY);
   if (!isWord(word, 'flush')) return scriptHelp;
   if (!isFlushMode(more)) return badScriptFlush;
   scripts.flush();
   return OK;
 };
+
+const noDebugger = new Failure('ERR there is no debugger: use redis.log instead');
+const badDebugMode = new Failure('ERR Use SCRIPT DEBUG YES/SYNC/NO');
+
+function debug(mode: Buffer): Reply {
+  if (isWord(mode, 'no')) return OK;
+  return isWord(mode, 'yes') || isWord(mode, 'sync') ? noDebugger : badDebugMode;
+}
 
 const noScript = new Failure('NOSCRIPT No matching script.');
 
@@ -39,6 +48,8 @@ export const helpOf = (name: string, lines: readonly string[]): Reply =>
   ].map((line) => new Simple(line));
 
 const scriptHelp = helpOf('SCRIPT', [
+  'DEBUG NO',
+  '    Do nothing: there is no debugger.',
   'EXISTS <sha1> [<sha1> ...]',
   '    Return 1 for each script in the script cache, and 0 for the others.',
   'FLUSH [ASYNC|SYNC]',

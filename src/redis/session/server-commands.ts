@@ -1,10 +1,11 @@
-/** The small commands about a server: TIME, ROLE, LATENCY, MODULE, LASTSAVE, LOLWUT, COMMANDLOG, and most of MEMORY. */
+/** The small commands about a server: TIME, ROLE, LATENCY, MODULE, LOLWUT, COMMANDLOG, and most of MEMORY. */
 import { EMPTY } from '../../common/util/empty.ts';
 import { Double, Failure, OK, Pairs, type Reply } from '../../common/reply.ts';
 import { helpOf as helpOfKeyed } from '../commands/help.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { type CommandSpec, nameOf } from '../commands/registry.ts';
 import { REDIS_VERSION } from '../../common/redis-version.ts';
+import { histogramsReply } from './info/latency-monitor.ts';
 import { helpOf } from './scripting.ts';
 import type { SessionCommand, Surroundings } from './session.ts';
 import { roleOf } from './standalone.ts';
@@ -17,33 +18,29 @@ export const time: SessionCommand = (_, __, { nowMs }) =>
 export const role: SessionCommand = (_, { isForReads }, { standalone }) =>
   standalone === undefined ? [Buffer.from('master'), 0, []] : roleOf(standalone, isForReads);
 
-/** Nothing is monitored, as in Redis by default. */
-export const latency: SessionCommand = ([, word = EMPTY]) => {
-  if (isWord(word, 'reset')) return 0;
-  if (isWord(word, 'doctor'))
-    return Buffer.from('Latency is not monitored: see SLOWLOG and INFO commandstats.\n');
-  if (isWord(word, 'histogram')) return new Pairs([]);
-  return isWord(word, 'help') ? latencyHelp : [];
+export const latency: SessionCommand = (args, _, { latencyMonitor, figures, settings }) => {
+  const [, word = EMPTY, ...more] = args;
+  if (isWord(word, 'histogram')) return histogramsReply(figures.histograms, more);
+  return isWord(word, 'help') ? latencyHelp : latencyMonitor.answer(args, settings.tuning.spikeMs < Infinity);
 };
 
 const latencyHelp = helpOf('LATENCY', [
   'DOCTOR',
-  '    Nothing is monitored: no report.',
+  '    Sum up the latency spikes.',
+  'GRAPH <event>',
+  '    Draw the samples of an event.',
   'HISTOGRAM [<command> ...]',
-  '    Nothing is monitored: no histograms.',
+  '    Return how long the calls of these commands took (default: of all).',
   'HISTORY <event>',
-  '    Nothing is monitored: no samples.',
+  '    Return the time and the latency of each sample of an event.',
   'LATEST',
-  '    Nothing is monitored: no events.',
+  '    Return the latest sample of each event.',
   'RESET [<event> ...]',
-  '    Reset nothing.',
+  '    Forget the samples of these events (default: of all).',
 ]);
 
 export const modules: SessionCommand = ([, word = EMPTY]) =>
   isWord(word, 'help') ? helpOf('MODULE', ['LIST', '    There are no modules.']) : [];
-
-/** No dump file is ever written. If this moved on, a script that waits for it would copy a stale one. */
-export const lastsave: SessionCommand = () => 0;
 
 export const lolwut: SessionCommand = (_, __, { version }) =>
   Buffer.from(`Piazza ver. ${version}, Redis ver. ${REDIS_VERSION}\n`);

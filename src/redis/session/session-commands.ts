@@ -4,6 +4,7 @@
  * They need no data, so they are answered at once, in order with the connection's other commands. Commands on all keys
  * are not here, because the gateway and the slaves run them differently.
  */
+import { replicaof } from './replica-of.ts';
 import { DEFAULT_USER } from '../users/user.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import { Failure, OK, Pairs, type Reply, Simple } from '../../common/reply.ts';
@@ -21,8 +22,9 @@ import { commands, type CommandSpec } from '../commands/registry.ts';
 import { isWord } from '../commands/parse/word.ts';
 import { sentinelHelp } from '../sentinel/sentinel.ts';
 import { functions } from './functions.ts';
+import { bgrewriteaof, bgsave, lastsave } from './saving.ts';
 import { script } from './scripting.ts';
-import { commandlog, lastsave, latency, lolwut, modules, role, time } from './server-commands.ts';
+import { commandlog, latency, lolwut, modules, role, time } from './server-commands.ts';
 import type { Entrance, Session, SessionCommand, Surroundings } from './session.ts';
 import { standaloneInfo } from './standalone.ts';
 import { replconf } from './sync.ts';
@@ -70,6 +72,7 @@ const reset: SessionCommand = (_, session, { accounts }) => {
   session.name = '';
   session.readOnly = session.isForReads;
   session.muted = 0;
+  session.isNoEvict = session.isNoTouch = false;
   session.user = accounts.firstUserOf(session);
   return RESET;
 };
@@ -226,7 +229,11 @@ export const sessionCommands: ReadonlyMap<string, SessionCommand> = new Map(
     sentinel,
     commandlog,
     lastsave,
+    bgsave,
+    bgrewriteaof,
     lolwut,
+    replicaof,
+    slaveof: replicaof,
     replconf,
     module: modules,
     function: functions,

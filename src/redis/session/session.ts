@@ -14,7 +14,9 @@ import type { ClientPause } from './client/client-pause.ts';
 import type { CommandFigures } from './info/command-figures.ts';
 import type { InfoSection } from './info/info.ts';
 import type { Settings } from './config/settings.ts';
+import type { LatencyMonitor } from './info/latency-monitor.ts';
 import type { SlowLog } from './info/slow-log.ts';
+import type { Saving } from './saving.ts';
 import type { Standalone } from './standalone.ts';
 import type { Tracking } from './tracking/tracking.ts';
 import type { BlockedClients } from '../blocking/blocked-clients.ts';
@@ -45,6 +47,11 @@ export interface Session extends Listener, Guest {
   readonly isForReads: boolean;
   /** The client accepts reads from copies (READONLY). */
   readOnly: boolean;
+  /** `CLIENT NO-EVICT` and `CLIENT NO-TOUCH` */
+  isNoEvict: boolean;
+  isNoTouch: boolean;
+  /** It has sent `CLIENT CAPA redirect`. Only filters look at this. */
+  takesRedirects?: boolean;
   /** The number of channels and patterns to which the client has subscribed. */
   subscriptions: number;
   /** How many of the next replies are not to be sent (CLIENT REPLY). */
@@ -95,9 +102,12 @@ export interface Surroundings {
   standingOf(session: Session): Standing;
   /** Undefined if this port is none. */
   readonly sentinel: Sentinel | undefined;
+  /** Left out where no dumps are written. */
+  readonly saving?: Saving | undefined;
   readonly settings: Settings;
   readonly figures: CommandFigures;
   readonly slowLog: SlowLog;
+  readonly latencyMonitor: LatencyMonitor;
   readonly pause: ClientPause;
   readonly tracking: Tracking;
   readonly blocked: BlockedClients;

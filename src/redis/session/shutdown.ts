@@ -1,6 +1,6 @@
 /**
- * SHUTDOWN, which stops `piazza-server` as SIGTERM does. SAVE, NOSAVE, NOW and FORCE make no difference: what is acknowledged is
- * on disk.
+ * SHUTDOWN, which stops `piazza-server` as SIGTERM does. But it waits for the last dump however long that takes, and without FORCE
+ * the server goes on if it fails. NOW makes no difference.
  *
  * Invariant: the server begins to stop only when the client's earlier commands are answered, and none of its later ones is run.
  */
@@ -8,6 +8,7 @@ import { Failure, type Reply } from '../../common/reply.ts';
 import type { Clock } from '../../common/runner.ts';
 import { syntaxError, textOf } from '../commands/errors.ts';
 import type { Patient } from './client/client-pause.ts';
+import { awaitsAnswers, type Saving } from './saving.ts';
 import type { Session } from './session.ts';
 
 export interface StoppingClient extends Patient, Pick<Session, 'user' | 'remoteAddress'> {
@@ -20,30 +21,45 @@ export interface Stoppable {
   readonly clock: Clock;
   /** Stops the process. `why` is for the log. Left out where clients cannot do that. */
   readonly shutDown?: ((why: string) => void) | undefined;
+  /** Left out where no dumps are written. */
+  readonly saving?: Saving | undefined;
 }
-
-/** How often a client's earlier commands are looked at. They are answered within `--request-timeout`. */
-const LOOK_MS = 10;
 
 const WORDS: ReadonlySet<string> = new Set(['save', 'nosave', 'now', 'force']);
 
 const notHere = new Failure(
   "ERR unknown command 'shutdown': only piazza-server takes it, so send SIGTERM instead",
 );
+const unsaved = new Failure('ERR Errors trying to SHUTDOWN. Check logs.');
 const nothingToAbort = new Failure('ERR No shutdown in progress.');
+
+/** The clients whose SHUTDOWN is handed over again, to be told that the dump has failed. */
+const failed = new WeakSet<StoppingClient>();
 
 /** As in Redis, success has no answer: the connection ends with the server. */
 export function shutdown(
   client: StoppingClient,
   args: readonly Buffer[],
-  { clock, shutDown }: Stoppable,
+  { clock, shutDown, saving }: Stoppable,
 ): void {
   if (shutDown === undefined) return client.reply(notHere);
-  const refusal = refusalOf(new Set(args.slice(1).map((word) => textOf(word).toLowerCase())));
+  const words = new Set(args.slice(1).map((word) => textOf(word).toLowerCase()));
+  const refusal = refusalOf(words) ?? (failed.delete(client) ? unsaved : undefined);
   if (refusal !== undefined) return client.reply(refusal);
+  if (awaitsAnswers(client, clock)) return;
   client.holdBack();
-  if (client.pending > 0) clock.after(LOOK_MS, () => client.letGo());
-  else shutDown(`SHUTDOWN by ${client.user?.name ?? 'nobody'} at ${client.remoteAddress}`);
+  const stop = (isSaved: boolean): void => {
+    if (isSaved || words.has('force'))
+      return shutDown(`SHUTDOWN by ${client.user?.name ?? 'nobody'} at ${client.remoteAddress}`);
+    failed.add(client);
+    client.letGo();
+  };
+  if (saving === undefined) stop(true);
+  else
+    saving.beforeShutdown(
+      (['save', 'nosave'] as const).find((word) => words.has(word)),
+      stop,
+    );
 }
 
 function refusalOf(words: ReadonlySet<string>): Failure | undefined {

@@ -5,7 +5,7 @@
  */
 import type { Address } from '../../common/address.ts';
 import { Failure, type Reply } from '../../common/reply.ts';
-import type { InfoField, InfoSection } from './info/info.ts';
+import { type InfoField, type InfoSection, NO_BACKLOG } from './info/info.ts';
 
 export interface Standalone {
   /** The port for clients at the owner's machine. Undefined if that is not known. */
@@ -48,6 +48,7 @@ function replicationOf({ master, replicas }: Standalone, isForReads: boolean): r
     ['connected_slaves', listed.length],
     ...listed,
     ['master_repl_offset', 0],
+    ...NO_BACKLOG,
   ];
 }
 

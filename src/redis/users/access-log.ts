@@ -35,9 +35,12 @@ const OBJECT_BYTES_MAX = 1_024;
 export class AccessLog {
   #entries: readonly Entry[] = [];
   #nextId = 0;
+  /** Since the start, by reason. */
+  readonly counts = new Map<Refused['reason'], number>();
 
   note(refused: Refused): void {
     const fresh = { ...refused, object: refused.object.slice(0, OBJECT_BYTES_MAX) };
+    this.counts.set(refused.reason, (this.counts.get(refused.reason) ?? 0) + 1);
     const old = this.#entries.slice(0, COMPARED).find((entry) => isSame(entry, fresh));
     const { count, id, firstMs } = old ?? { count: 0, id: this.#nextId, firstMs: fresh.nowMs };
     if (old === undefined) this.#nextId += 1;

@@ -8,6 +8,7 @@
  * rules. But whoever came before the cluster's users were heard is let in again by them, or not at all.
  */
 import { hostIn, isLocal } from '../../common/address.ts';
+import { CommandNames, type Renames } from '../commands/command-names.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import { type DumpLoad, isLoading } from '../../common/dump-load.ts';
 import { quoted } from '../../common/text/quoted.ts';
@@ -35,7 +36,14 @@ export interface Passwords {
   readonly random: (digits: number) => string;
 }
 
-export interface AccountsOptions {
+/** What only `piazza-server` can be told. */
+export interface Directed {
+  readonly renames?: Renames | undefined;
+  /** `acl-pubsub-default allchannels` */
+  readonly hasAllChannels?: boolean | undefined;
+}
+
+export interface AccountsOptions extends Directed {
   readonly passwords: Passwords;
   /** While no password is set, only clients on this machine are let in. */
   readonly isProtected: boolean;
@@ -71,6 +79,8 @@ export class Accounts {
   readonly passwords: Passwords;
   readonly brake: LoginBrake;
   readonly isProtected: boolean;
+  readonly names: CommandNames;
+  readonly hasAllChannels: boolean;
   readonly #onRefused: (who: string) => void;
   #users: Users;
   #isKnown = false;
@@ -80,6 +90,8 @@ export class Accounts {
   readonly #earlyLogins = new WeakMap<Guest, Login>();
   /** What the cluster has said last. */
   dump: DumpLoad | undefined;
+  /** Called when it has said that again. */
+  onDump = (): void => undefined;
   /** Only while it is under way. Clients may not write then. */
   move: Move | undefined;
   /** This machine has found a dump, and the cluster has not decided on it yet. */
@@ -92,12 +104,16 @@ export class Accounts {
     isProtected,
     mayHavePassword = false,
     onRefused = () => undefined,
+    renames,
+    hasAllChannels = false,
   }: AccountsOptions) {
     this.#users = mayHavePassword ? usersFrom([BEFORE_JOINING]) : openUsers;
     this.passwords = passwords;
     this.brake = new LoginBrake(passwords.hash, passwords.random(32));
     this.isProtected = isProtected;
     this.#onRefused = onRefused;
+    this.names = new CommandNames(renames);
+    this.hasAllChannels = hasAllChannels;
   }
 
   get users(): Users {
@@ -138,6 +154,7 @@ export class Accounts {
   learn({ dump, move }: { readonly dump?: DumpLoad | undefined; readonly move?: Move | undefined }): void {
     this.dump = dump;
     this.move = isUnderWay(move) ? move : undefined;
+    this.onDump();
   }
 
   /** Whether clients get LOADING. */

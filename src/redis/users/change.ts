@@ -7,7 +7,7 @@
 import { echoing, textOf } from '../commands/errors.ts';
 import { Failure } from '../../common/reply.ts';
 import { Mistake } from './rules.ts';
-import { type Users, usersFrom, withoutUsers, withUser } from './users.ts';
+import { HASHED, type Users, usersFrom, withoutUsers, withUser } from './users.ts';
 import type { Accounts } from './accounts.ts';
 
 export type UsersChange =
@@ -16,7 +16,13 @@ export type UsersChange =
   | { readonly kind: 'replace'; readonly lines: readonly string[] };
 
 type SingleChange =
-  | { readonly kind: 'set'; readonly name: string; readonly words: readonly string[] }
+  | {
+      readonly kind: 'set';
+      readonly name: string;
+      readonly words: readonly string[];
+      /** `acl-pubsub-default` at the server that was asked. */
+      readonly hasAllChannels?: boolean | undefined;
+    }
   | { readonly kind: 'delete'; readonly names: readonly string[] };
 
 /** What a client can ask for. `load` and `save` are about the users file. */
@@ -27,13 +33,16 @@ export function usersRequestIn(args: readonly Buffer[], accounts: Accounts): Use
   const [, , ...words] = args.map((word) => word.toString('latin1'));
   const kind = textOf(args[1]).toLowerCase();
   if (kind === 'load' || kind === 'save') return { kind };
-  const { users, passwords } = accounts;
+  const { users, passwords, hasAllChannels } = accounts;
   const [name = '', ...rules] = words;
   const changed =
-    kind === 'deluser' ? withoutUsers(users, words) : withUser(users, name, rules, passwords.hash);
+    kind === 'deluser'
+      ? withoutUsers(users, words)
+      : withUser(users, name, rules, { hash: passwords.hash, hasAllChannels });
   if (changed instanceof Mistake) return echoing(`ERR ${changed.text}`);
   if (kind === 'deluser') return { kind: 'delete', names: words };
-  return { kind: 'set', name, words: rules.map((rule) => withoutPassword(rule, passwords.hash)) };
+  const hashed = rules.map((rule) => withoutPassword(rule, passwords.hash));
+  return { kind: 'set', name, words: hashed, ...(hasAllChannels && { hasAllChannels }) };
 }
 
 const withoutPassword = (rule: string, hash: (password: string) => string): string => {
@@ -47,7 +56,7 @@ export const notHere = new Failure('ERR users can only be changed at the coordin
 export function changedUsers(users: Users, change: UsersChange): Users | Mistake {
   switch (change.kind) {
     case 'set':
-      return withUser(users, change.name, change.words, (hash) => hash);
+      return withUser(users, change.name, change.words, { ...HASHED, hasAllChannels: change.hasAllChannels });
     case 'delete':
       return withoutUsers(users, change.names);
     case 'replace':

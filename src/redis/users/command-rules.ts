@@ -4,6 +4,7 @@
  * The rules are kept as they were given, since what they allow depends on the commands that a server knows: a user with
  * `+@all` may run commands that only a later version has. A rule that repeats or overrules an earlier one replaces it.
  */
+import { isOfModule } from '../commands/refused.ts';
 import type { CommandRules } from './rights.ts';
 import { powers, powersIn, powersNamed, CATEGORIES } from './powers.ts';
 
@@ -82,7 +83,7 @@ function isIdle(rules: CommandRules, rule: string): boolean {
 function troubleWith(rule: string): Trouble | undefined {
   const target = rule.slice(1);
   if (target.startsWith('@')) return isCategory(target.slice(1)) ? undefined : 'unknown';
-  if (powers.has(target)) return undefined;
+  if (powers.has(target) || isOfModule(target)) return undefined;
   const [command = '', argument, ...more] = target.split('|');
   if (!powers.has(command) || rule.startsWith('-')) return 'unknown';
   if (more.length > 0) return powers.has(`${command}|${argument}`) ? 'too-deep' : 'unknown';
@@ -90,4 +91,7 @@ function troubleWith(rule: string): Trouble | undefined {
   return isFirstArgument(target) ? undefined : 'unknown';
 }
 
-const isCategory = (name: string): boolean => (CATEGORIES as readonly string[]).includes(name);
+/** Rules from Redis 8 may name these, too. */
+const OF_REDIS_8 = 'array bloom cms cuckoo json search tdigest timeseries topk'.split(' ');
+
+const isCategory = (name: string): boolean => [...CATEGORIES, ...OF_REDIS_8].includes(name);

@@ -10,7 +10,7 @@ import { isWord } from '../commands/parse/word.ts';
 import { key } from '../../common/ids.ts';
 import { Failure } from '../../common/reply.ts';
 import { isAbsent } from './powers.ts';
-import { mayUse, type Use, type User } from './rights.ts';
+import { type Grant, mayRun, mayUse, type Use, type User } from './rights.ts';
 import { hasEveryChannel, hasEveryKey } from './user.ts';
 
 export interface Denial {
@@ -31,10 +31,30 @@ const ON_ALL_KEYS: ReadonlySet<string> = new Set([
 /** `args` begins with the command's name and has passed `checkCommand`. */
 export function denialOf(user: User, spec: CommandSpec, args: readonly Buffer[]): Denial | undefined {
   if (user.mayDoAll) return undefined;
+  let nearest: Denial | undefined;
+  for (const grant of user.grants) {
+    const denial = denialBy(grant, spec, args);
+    if (denial === undefined) return undefined;
+    if (nearest === undefined || isNearer(denial, nearest, args)) nearest = denial;
+  }
+  return nearest;
+}
+
+function denialBy(grant: Grant, spec: CommandSpec, args: readonly Buffer[]): Denial | undefined {
   const name = nameOf(spec, args);
-  if (!spec.flags.includes('no_auth') && !isAllowed(user, name, args))
+  if (!spec.flags.includes('no_auth') && !isAllowed(grant, name, args))
     return { reason: 'command', object: name };
-  return denialOfKeys(user, spec, args, name) ?? denialOfChannels(user, spec, args);
+  return denialOfKeys(grant, spec, args, name) ?? denialOfChannels(grant, spec, args);
+}
+
+/** As in Redis, the selector that has got furthest gives the reason. */
+function isNearer(denial: Denial, other: Denial, args: readonly Buffer[]): boolean {
+  if (denial.reason === 'command' || other.reason === 'command') return denial.reason !== 'command';
+  const placeOf = ({ object }: Denial): number => {
+    const wanted = Buffer.from(object, 'latin1');
+    return args.findIndex((arg) => arg.equals(wanted));
+  };
+  return placeOf(denial) > placeOf(other);
 }
 
 /** The same for a command that Redis has and Piazza does not. */
@@ -42,42 +62,43 @@ export function denialOfAbsent(user: User, args: readonly Buffer[]): Denial | un
   if (user.mayDoAll) return undefined;
   const [name = '', word = ''] = args.slice(0, 2).map((arg) => arg.toString('latin1').toLowerCase());
   const found = [`${name}|${word}`, name].find(isAbsent);
-  return found === undefined || isAllowed(user, found, args)
+  return found === undefined || user.grants.some((grant) => isAllowed(grant, found, args))
     ? undefined
     : { reason: 'command', object: found };
 }
 
 /** The same for what Piazza adds, such as `piazza|drain`. */
 export function denialOfOurs(user: User, name: string): Denial | undefined {
-  if (!user.allowed.has(name)) return { reason: 'command', object: name };
-  return ON_ALL_KEYS.has(name) && !hasEveryKey(user) ? { reason: 'key', object: '*' } : undefined;
+  if (!mayRun(user, name)) return { reason: 'command', object: name };
+  const isEnough = (grant: Grant): boolean => grant.allowed.has(name) && hasEveryKey(grant);
+  return ON_ALL_KEYS.has(name) && !user.grants.some(isEnough) ? { reason: 'key', object: '*' } : undefined;
 }
 
 /** `select|0` allows SELECT with this first argument. */
-const isAllowed = ({ allowed }: User, name: string, [, first]: readonly Buffer[]): boolean =>
+const isAllowed = ({ allowed }: Grant, name: string, [, first]: readonly Buffer[]): boolean =>
   allowed.has(name) ||
   (first !== undefined && allowed.has(`${name}|${first.toString('latin1').toLowerCase()}`));
 
 function denialOfKeys(
-  user: User,
+  grant: Grant,
   spec: CommandSpec,
   args: readonly Buffer[],
   name: string,
 ): Denial | undefined {
-  if (hasEveryKey(user)) return undefined;
-  if (name === 'sync') return mayReadAll(user) ? undefined : { reason: 'key', object: '*' };
+  if (hasEveryKey(grant)) return undefined;
+  if (name === 'sync') return mayReadAll(grant) ? undefined : { reason: 'key', object: '*' };
   if (ON_ALL_KEYS.has(name) || followsAllKeys(name, args)) return { reason: 'key', object: '*' };
   for (const search of specIn(spec, args).keys) {
     const use = useOf(search, name, args);
     const denied = foundBy(search, args)
       .map(key)
-      .find((wanted) => !mayUse(user.keys, wanted, use));
+      .find((wanted) => !mayUse(grant.keys, wanted, use));
     if (denied !== undefined) return { reason: 'key', object: denied };
   }
   return undefined;
 }
 
-const mayReadAll = ({ keys }: User): boolean => keys.some(({ glob, mayRead }) => glob === '*' && mayRead);
+const mayReadAll = ({ keys }: Grant): boolean => keys.some(({ glob, mayRead }) => glob === '*' && mayRead);
 
 /** `CLIENT TRACKING ON BCAST` reports all keys that change, whoever has read them. */
 const followsAllKeys = (name: string, args: readonly Buffer[]): boolean =>
@@ -110,19 +131,23 @@ function comparesOrReturns(name: string, args: readonly Buffer[]): boolean | und
 /** Patterns of SORT read keys that it does not name. So they are, as in Redis, only for users who may read every key. */
 export function refusalOfPatterns(
   user: User,
-  { keys }: CommandSpec,
+  spec: CommandSpec,
   args: readonly Buffer[],
 ): Failure | undefined {
-  const hasPatterns = keys.some(({ from }) => from === 0);
-  if (!hasPatterns || mayReadAll(user)) return undefined;
+  const hasPatterns = spec.keys.some(({ from }) => from === 0);
+  if (
+    !hasPatterns ||
+    user.grants.some((grant) => mayReadAll(grant) && denialBy(grant, spec, args) === undefined)
+  )
+    return undefined;
   const options = sortOptionsOf(args);
   if (options instanceof Failure || (options.by === undefined && options.gets.length === 0)) return undefined;
   const option = options.by === undefined ? 'GET' : 'BY';
   return new Failure(`ERR ${option} option of SORT denied due to insufficient ACL permissions.`);
 }
 
-function denialOfChannels(user: User, { name }: CommandSpec, args: readonly Buffer[]): Denial | undefined {
-  if (hasEveryChannel(user)) return undefined;
+function denialOfChannels(grant: Grant, { name }: CommandSpec, args: readonly Buffer[]): Denial | undefined {
+  if (hasEveryChannel(grant)) return undefined;
   const named = /^s?publish$/.test(name)
     ? args.slice(1, 2)
     : /^[ps]?subscribe$/.test(name)
@@ -130,11 +155,14 @@ function denialOfChannels(user: User, { name }: CommandSpec, args: readonly Buff
       : [];
   const denied = named
     .map((channel) => channel.toString('latin1'))
-    .find((channel) => !mayHear(user, channel, name === 'psubscribe'));
+    .find((channel) => !hasChannel(grant, channel, name === 'psubscribe'));
   return denied === undefined ? undefined : { reason: 'channel', object: denied };
 }
 
 /** A pattern must be one of the user's own, to the letter. */
-export const mayHear = (user: User, channel: string, isPattern: boolean): boolean =>
-  hasEveryChannel(user) ||
-  user.channels.some((glob) => (isPattern ? glob === channel : matchesExactly(glob, channel)));
+const hasChannel = (grant: Grant, channel: string, isPattern: boolean): boolean =>
+  hasEveryChannel(grant) ||
+  grant.channels.some((glob) => (isPattern ? glob === channel : matchesExactly(glob, channel)));
+
+export const mayHear = ({ grants }: User, channel: string, isPattern: boolean): boolean =>
+  grants.some((grant) => hasChannel(grant, channel, isPattern));

@@ -10,30 +10,51 @@ export interface KeyPattern {
   readonly mayWrite: boolean;
 }
 
-/** What the rules say. */
-export interface Rules {
-  /** Whether anybody can log in as this user. Those who have already are not affected. */
-  readonly isOn: boolean;
-  /** Every password is right. Clients begin as the user `default` if it is on and has this. */
-  readonly isOpen: boolean;
-  /** SHA-256, in hex. */
-  readonly passwords: readonly string[];
+/** Rights that count together: one selector must allow a command with all its keys and channels. */
+export interface Selector {
   readonly keys: readonly KeyPattern[];
   /** Globs. */
   readonly channels: readonly string[];
   readonly commands: CommandRules;
 }
 
-export interface User extends Rules {
-  readonly name: string;
-  /** The names of the commands and subcommands that this user may run. */
+/** A selector, ready to check commands. */
+export interface Grant extends Selector {
+  /** The names of the commands and subcommands that it allows. */
   readonly allowed: ReadonlySet<string>;
+}
+
+/** What the rules say. Those outside of parentheses are the root selector. */
+export interface Rules extends Selector {
+  /** Whether anybody can log in as this user. Those who have already are not affected. */
+  readonly isOn: boolean;
+  /** Every password is right. Clients begin as the user `default` if it is on and has this. */
+  readonly isOpen: boolean;
+  /** SHA-256, in hex. */
+  readonly passwords: readonly string[];
+  /** Those in parentheses. */
+  readonly selectors: readonly Selector[];
+}
+
+/** What a script needs of `commands/command-names.ts`. */
+export interface Names {
+  realOf(args: readonly Buffer[]): readonly Buffer[] | undefined;
+}
+
+export interface User extends Rules, Grant {
+  readonly name: string;
+  /** Of the root selector, and then of the others. */
+  readonly grants: readonly Grant[];
   /** There is nothing to check. */
   readonly mayDoAll: boolean;
-  /** As in `ACL LIST`. */
+  /** As servers tell each other (`user.ts`). */
   readonly line: string;
   /** A server that was started with `--allow-flush yes` adds this for a script or a transaction. The rules count as well. */
   readonly mayFlush?: true;
+  /** A slave adds this for a script that has come through a gateway: the names of commands there. */
+  readonly names?: Names;
+  /** In its scripts a real name means its command, whatever `rename-command` says. */
+  readonly knowsRealNames?: true;
 }
 
 export interface Use {
@@ -49,4 +70,8 @@ export const mayUse = (patterns: readonly KeyPattern[], key: string, { reads, wr
 
 /** Whether SCAN and KEYS may show this key. Characters are bytes. */
 export const maySee = (user: User, key: string): boolean =>
-  user.mayDoAll || mayUse(user.keys, key, { reads: true, writes: false });
+  user.mayDoAll || user.grants.some(({ keys }) => mayUse(keys, key, { reads: true, writes: false }));
+
+/** Whether any selector allows this command, which has no keys. */
+export const mayRun = ({ grants }: User, name: string): boolean =>
+  grants.some(({ allowed }) => allowed.has(name));

@@ -1,12 +1,39 @@
 /** What two definitions of a user both allow. Where that cannot be said exactly in rules, the result allows less. */
 import { allowedBy } from './command-rules.ts';
-import type { CommandRules, KeyPattern, Rules, User } from './rights.ts';
+import type { CommandRules, Grant, KeyPattern, Rules, Selector, User } from './rights.ts';
 import { powers } from './powers.ts';
+import { selectorText } from './user.ts';
 
 export type Rights = Omit<Rules, 'isOpen' | 'passwords'>;
 
 export const sharedRights = (a: User, b: User): Rights => ({
   isOn: a.isOn && b.isOn,
+  ...sharedSelector(a, b),
+  selectors: sharedSelectors(a, b),
+});
+
+/** Of the selectors that only one definition has, so many are compared with the other's. The rest allow nothing. */
+const COMPARED_MAX = 8;
+
+/** Those that both have, and what each of the others shares with each that differs. The root selectors make the new root. */
+function sharedSelectors(a: User, b: User): readonly Selector[] {
+  if (a.selectors.length + b.selectors.length === 0) return [];
+  const [ofA, ofB] = [byText(a.grants), byText(b.grants)];
+  const own = (mine: typeof ofA, theirs: typeof ofA): readonly Grant[] =>
+    [...mine].flatMap(([text, grant]) => (theirs.has(text) ? [] : [grant])).slice(0, COMPARED_MAX);
+  const onlyOfB = own(ofB, ofA);
+  const parts = own(ofA, ofB)
+    .flatMap((one) => onlyOfB.map((other) => sharedSelector(one, other)))
+    .filter(({ commands }) => allowedBy(commands).size > 0);
+  const shared = byText([...[...ofA].flatMap(([text, grant]) => (ofB.has(text) ? [grant] : [])), ...parts]);
+  shared.delete(selectorText(sharedSelector(a, b)));
+  return [...shared.values()];
+}
+
+const byText = <S extends Selector>(selectors: readonly S[]): Map<string, S> =>
+  new Map(selectors.map((selector) => [selectorText(selector), selector]));
+
+const sharedSelector = (a: Grant, b: Grant): Selector => ({
   keys: sharedKeys(a.keys, b.keys),
   channels: [
     ...new Set(a.channels.flatMap((one) => b.channels.flatMap((other) => narrower(one, other) ?? []))),
@@ -38,10 +65,10 @@ function sharedKeys(a: readonly KeyPattern[], b: readonly KeyPattern[]): readonl
 const commandIn = (name: string): string => name.replace(/\|.*/, '');
 
 /** `select|0` is allowed by `select`. */
-const allows = ({ allowed }: User, name: string): boolean =>
+const allows = ({ allowed }: Grant, name: string): boolean =>
   allowed.has(name) || (!powers.has(name) && allowed.has(commandIn(name)));
 
-function sharedCommands(a: User, b: User): CommandRules {
+function sharedCommands(a: Grant, b: Grant): CommandRules {
   const lacking = [...a.allowed].filter((name) => !allows(b, name));
   if (lacking.length === 0) return a.commands;
   if ([...b.allowed].every((name) => allows(a, name))) return b.commands;

@@ -4,10 +4,11 @@
  *     user app on #5e88… ~app:* %R~shared:* &app:* -@all +@read +@write
  *
  * Users are values. They are written to the journal and sent to slaves as such lines, which never contain a password,
- * only its SHA-256.
+ * only its SHA-256. Within a selector they have tabs for blanks. So a server that knows no selectors skips each as one unknown
+ * word, and does not add its rules to those of the root selector.
  */
 import { ALL, allowedBy, NONE } from './command-rules.ts';
-import type { KeyPattern, Rules, User } from './rights.ts';
+import type { Grant, KeyPattern, Rules, Selector, User } from './rights.ts';
 
 export const EVERY_KEY: readonly KeyPattern[] = [{ glob: '*', mayRead: true, mayWrite: true }];
 export const EVERY_CHANNEL: readonly string[] = ['*'];
@@ -22,6 +23,7 @@ export const NO_RULES: Rules = {
   keys: [],
   channels: [],
   commands: NONE,
+  selectors: [],
 };
 
 /** The user `default` of a cluster without passwords. */
@@ -32,6 +34,7 @@ export const OPEN_RULES: Rules = {
   keys: EVERY_KEY,
   channels: EVERY_CHANNEL,
   commands: ALL,
+  selectors: [],
 };
 
 export function userWith(name: string, rules: Rules): User {
@@ -40,13 +43,22 @@ export function userWith(name: string, rules: Rules): User {
     rules.commands[0] === ALL[0] &&
     hasEveryKey(rules) &&
     hasEveryChannel(rules);
-  return { ...rules, name, allowed: allowedBy(rules.commands), mayDoAll, line: lineOf(name, rules) };
+  const root = grantOf(rules);
+  const grants = [root, ...rules.selectors.map(grantOf)];
+  return { ...rules, name, allowed: root.allowed, grants, mayDoAll, line: lineOf(name, rules) };
 }
 
-export const hasEveryKey = ({ keys }: Rules): boolean =>
+const grantOf = ({ keys, channels, commands }: Selector): Grant => ({
+  keys,
+  channels,
+  commands,
+  allowed: allowedBy(commands),
+});
+
+export const hasEveryKey = ({ keys }: Pick<Selector, 'keys'>): boolean =>
   keys.some(({ glob, mayRead, mayWrite }) => glob === '*' && mayRead && mayWrite);
 
-export const hasEveryChannel = ({ channels }: Rules): boolean => channels.includes('*');
+export const hasEveryChannel = ({ channels }: Selector): boolean => channels.includes('*');
 
 const lineOf = (name: string, rules: Rules): string =>
   [
@@ -55,14 +67,27 @@ const lineOf = (name: string, rules: Rules): string =>
     rules.isOn ? 'on' : 'off',
     ...(rules.isOpen ? ['nopass'] : []),
     ...rules.passwords.map((hash) => `#${hash}`),
-    ...rules.keys.map(patternText),
-    ...(hasEveryChannel(rules) ? [] : ['resetchannels']),
-    ...rules.channels.map((glob) => `&${glob}`),
-    ...rules.commands,
+    ...wordsOf(rules),
+    ...rules.selectors.map(selectorText),
   ].join(' ');
+
+const wordsOf = (selector: Selector): readonly string[] => [
+  ...selector.keys.map(patternText),
+  ...(hasEveryChannel(selector) ? [] : ['resetchannels']),
+  ...selector.channels.map((glob) => `&${glob}`),
+  ...selector.commands,
+];
+
+export const selectorText = (selector: Selector): string => `(${wordsOf(selector).join('\t')})`;
+
+/** A line as `ACL LIST` and a users file have it. */
+export const shownLine = (line: string): string => line.replaceAll('\t', ' ');
 
 export const patternText = ({ glob, mayRead, mayWrite }: KeyPattern): string =>
   mayRead && mayWrite ? `~${glob}` : `%${mayRead ? 'R' : 'W'}~${glob}`;
 
 /** What servers of the cluster may do. They have shown in another way who they are. */
 export const SERVER: User = userWith('(server)', OPEN_RULES);
+
+/** As whom the scripts of a server's own client run, such as those that load a dump. No other user's name has a tab. */
+export const OWN_CLIENT: User = { ...SERVER, name: 'own\tclient', knowsRealNames: true };

@@ -6,8 +6,19 @@
  */
 import { USERS_BYTES_MAX } from '../../common/message/control.ts';
 import { trimmed } from '../../common/util/trimmed.ts';
-import { changedBy, type Hash, hasSpace, Mistake } from './rules.ts';
-import type { Rules, User } from './rights.ts';
+import {
+  changedBy,
+  changedByAll,
+  firstRulesOf,
+  hasSpace,
+  Mistake,
+  type Reading,
+  selectorChangedBy,
+  unmatched,
+  wordsInSelector,
+  WrongWord,
+} from './rules.ts';
+import type { Selector, User } from './rights.ts';
 import { DEFAULT_USER, NO_RULES, OPEN_RULES, userWith } from './user.ts';
 
 /** By name. The user `default` is always there. */
@@ -16,6 +27,9 @@ export type Users = ReadonlyMap<string, User>;
 /** A cluster without passwords. */
 export const openUsers: Users = new Map([[DEFAULT_USER, userWith(DEFAULT_USER, OPEN_RULES)]]);
 
+/** For words that have only hashes of passwords. */
+export const HASHED: Reading = { hash: (hash) => hash };
+
 const badName = new Mistake("Usernames can't contain spaces or null characters");
 
 /** In the order of their names, as Redis lists them. */
@@ -23,16 +37,21 @@ export const linesOf = (users: Users): readonly string[] =>
   [...users.values()].sort((a, b) => (a.name < b.name ? -1 : 1)).map(({ line }) => line);
 
 /** Adds a user, or changes one. Passwords are characters of one byte each. */
-export function withUser(users: Users, name: string, words: readonly string[], hash: Hash): Users | Mistake {
+export function withUser(
+  users: Users,
+  name: string,
+  words: readonly string[],
+  reading: Reading,
+): Users | Mistake {
   if (hasSpace(name)) return badName;
-  let rules: Rules = users.get(name) ?? NO_RULES;
-  for (const word of words) {
-    const changed = changedBy(rules, word, hash);
-    if (changed instanceof Mistake)
-      return new Mistake(`Error in ACL SETUSER modifier '${word}': ${changed.text}`);
-    rules = changed;
-  }
-  return limited(new Map(users).set(name, userWith(name, rules)));
+  const rules = changedByAll(users.get(name) ?? firstRulesOf(reading), words, reading);
+  if (!(rules instanceof WrongWord)) return limited(new Map(users).set(name, userWith(name, rules)));
+  const { word, mistake } = rules;
+  return new Mistake(
+    mistake === unmatched
+      ? `${mistake.text} starting at '${word}'.`
+      : `Error in ACL SETUSER modifier '${word}': ${mistake.text}`,
+  );
 }
 
 export function withoutUsers(users: Users, names: readonly string[]): Users | Mistake {
@@ -41,13 +60,13 @@ export function withoutUsers(users: Users, names: readonly string[]): Users | Mi
 }
 
 /** Reads a users file. If anything in it is wrong, all mistakes are named, each with its line. */
-export function usersIn(text: string, file: string, hash: Hash): Users | Mistake {
+export function usersIn(text: string, file: string, reading: Reading): Users | Mistake {
   const found = new Map<string, User>();
   const mistakes: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {
     const words = trimmed(line).split(' ').map(trimmed);
     if (words.length === 1 && words[0] === '') continue;
-    const user = userIn(words, hash);
+    const user = userIn(words, reading);
     const where = `${file}:${index + 1}`;
     if (user instanceof Mistake) mistakes.push(`${where}: ${user.text}`);
     else if (found.has(user.name)) mistakes.push(`${where}: Duplicate user '${user.name}' found`);
@@ -63,28 +82,23 @@ function limited(users: Users): Users | Mistake {
   return bytes <= USERS_BYTES_MAX ? users : new Mistake('All users together have too many rules');
 }
 
-function userIn([start, name, ...words]: readonly string[], hash: Hash): User | Mistake {
+function userIn([start, name, ...words]: readonly string[], reading: Reading): User | Mistake {
   if (start !== 'user' || name === undefined)
     return new Mistake('a line should start with "user" and the name of the user');
   if (hasSpace(name)) return badName;
-  let rules = NO_RULES;
-  for (const word of words) {
-    const changed = changedBy(rules, word, hash);
-    if (changed instanceof Mistake) return new Mistake(`${changed.text} (${shown(word)})`);
-    rules = changed;
-  }
+  const rules = changedByAll(firstRulesOf(reading), words, reading);
+  if (rules instanceof WrongWord) return new Mistake(`${rules.mistake.text} (${shown(rules.word)})`);
   return userWith(name, rules);
 }
 
 /** A password must not get into a log. */
-const shown = (word: string): string => (/^[><]/.test(word) ? `${word.charAt(0)}…` : word);
+const shown = (word: string): string => word.replace(/^((?:\(.*?)??[><]).*/s, '$1…');
 
 /**
  * Reads lines that another server has written. It may be of a later version, so a rule about a command that is not known
  * here is kept, and has no effect.
  *
- * Among a thousand users usually one has changed. The others are taken from `known`: to read them all would stop a server for
- * half a second.
+ * Among a thousand users usually one has changed. The others are taken from `known`: to read them all would stall the server.
  */
 export function usersFrom(lines: readonly string[], known: Users = openUsers): Users {
   const users = new Map(openUsers);
@@ -100,11 +114,22 @@ function heardOf(line: string): User {
   const [, name = '', ...words] = line.split(' ');
   let rules = NO_RULES;
   for (const word of words) {
-    const changed = changedBy(rules, word, (password) => password);
-    if (!(changed instanceof Mistake)) rules = changed;
-    else if (/^[+-]/.test(word)) rules = { ...rules, commands: [...rules.commands, word] };
+    if (word.startsWith('(')) rules = { ...rules, selectors: [...rules.selectors, heardSelectorOf(word)] };
+    else rules = orKept(changedBy(rules, word, HASHED), rules, word);
   }
   return userWith(name, rules);
+}
+
+function heardSelectorOf(text: string): Selector {
+  let selector: Selector = { keys: [], channels: [], commands: NO_RULES.commands };
+  for (const word of wordsInSelector(text))
+    selector = orKept(selectorChangedBy(selector, word), selector, word);
+  return selector;
+}
+
+function orKept<S extends Selector>(changed: S | Mistake, before: S, word: string): S {
+  if (!(changed instanceof Mistake)) return changed;
+  return /^[+-]/.test(word) ? { ...before, commands: [...before.commands, word] } : before;
 }
 
 /** Whether clients need no password: they begin as the user `default`. */

@@ -21,20 +21,9 @@ const replica: Refusal = {
 export const refused: ReadonlyMap<string, Refusal> = new Map<string, Refusal>([
   ['replicaof', replica],
   ['slaveof', replica],
-  [
-    'cluster-enabled',
-    { harmless: 'no', instead: 'to spread keys over machines, use --servers and --partitions 256' },
-  ],
+  ['gopher-enabled', { harmless: 'no', instead: 'Piazza does not speak Gopher' }],
   ['loadmodule', { instead: 'Piazza has no modules: remove the line if no client uses their commands' }],
-  [
-    'rename-command',
-    { instead: 'take the command away instead, as with "user default on >PASSWORD ~* &* +@all -flushall"' },
-  ],
   ['sentinel', { instead: 'every piazza-server is a Sentinel already, at its port + 20000' }],
-  [
-    'acl-pubsub-default',
-    { harmless: 'resetchannels', instead: 'add allchannels to the rules of each user instead' },
-  ],
   ['client-default-resp', { harmless: '2', instead: 'let clients send HELLO 3 instead' }],
   ['import-mode', { harmless: 'no', instead: 'bring data over with piazza-client restore instead' }],
   ['rdma-port', { harmless: '0', instead: 'Piazza has no RDMA: use port or unixsocket' }],
@@ -52,48 +41,48 @@ export const passedOver: ReadonlySet<string> = new Set(
   `
   acllog-max-len active-defrag-cycle-max active-defrag-cycle-min active-defrag-cycle-us active-defrag-ignore-bytes
   active-defrag-max-scan-fields active-defrag-threshold-lower active-defrag-threshold-upper active-expire-effort
-  activedefrag activerehashing always-show-logo aof-disable-auto-gc aof-load-corrupt-tail-max-size aof-load-truncated
+  activedefrag activerehashing always-show-logo aof-disable-auto-gc aof-load-corrupt-tail-max-size
   aof-rewrite-cpulist aof-rewrite-incremental-fsync aof-timestamp-enabled aof-use-rdb-preamble aof_rewrite_cpulist
-  appendfsync appendonly array-slice-size array-sparse-kmax array-sparse-kmin auto-aof-rewrite-min-size
+  appendfsync array-slice-size array-sparse-kmax array-sparse-kmin auto-aof-rewrite-min-size
   auto-aof-rewrite-percentage bgsave-cpulist bgsave_cpulist bind-source-addr bio-cpulist bio_cpulist
-  busy-reply-threshold client-output-buffer-limit client-query-buffer-limit cluster-allow-pubsubshard-when-down
+  busy-reply-threshold client-query-buffer-limit cluster-allow-pubsubshard-when-down
   cluster-allow-reads-when-down cluster-allow-replica-migration cluster-announce-bus-port cluster-announce-client-ipv4
   cluster-announce-client-ipv6 cluster-announce-client-port cluster-announce-client-tls-port cluster-announce-hostname
   cluster-announce-human-nodename cluster-announce-ip cluster-announce-port cluster-announce-tls-port
-  cluster-blacklist-ttl cluster-compatibility-sample-ratio cluster-config-file cluster-config-save-behavior
+  cluster-blacklist-ttl cluster-compatibility-sample-ratio cluster-config-save-behavior
   cluster-databases cluster-link-sendbuf-limit cluster-manual-failover-timeout cluster-message-gossip-perc
   cluster-migration-barrier cluster-node-timeout cluster-ping-interval cluster-port cluster-preferred-endpoint-type
   cluster-replica-no-failover cluster-replica-validity-factor cluster-require-full-coverage cluster-slave-no-failover
   cluster-slave-validity-factor cluster-slot-migration-handoff-max-lag-bytes cluster-slot-migration-log-max-len
   cluster-slot-migration-max-archived-tasks cluster-slot-migration-sync-buffer-drain-timeout
-  cluster-slot-migration-write-pause-timeout cluster-slot-stats-enabled commandlog-execution-slower-than
+  cluster-slot-migration-write-pause-timeout cluster-slot-stats-enabled
   commandlog-large-reply-max-len commandlog-large-request-max-len commandlog-reply-larger-than
-  commandlog-request-larger-than commandlog-slow-execution-max-len crash-log-enabled crash-memcheck-enabled
+  commandlog-request-larger-than crash-log-enabled crash-memcheck-enabled
   debug-context disable-thp dual-channel-replication-enabled dynamic-hz enable-debug-assert enable-debug-command
   enable-module-command enable-protected-configs events-per-io-thread extended-redis-compatibility
   hash-max-listpack-entries hash-max-listpack-value hash-max-ziplist-entries hash-max-ziplist-value hash-seed
   hide-user-data-from-log hll-sparse-max-bytes hz ignore-warnings io-threads io-threads-always-active
-  io-threads-do-reads jemalloc-bg-thread key-load-delay key-memory-histograms latency-monitor-threshold
-  latency-tracking latency-tracking-info-percentiles lazyexpire-nested-arbitrary-keys lazyfree-lazy-eviction
-  lazyfree-lazy-expire lazyfree-lazy-server-del lazyfree-lazy-user-del lazyfree-lazy-user-flush lfu-decay-time
-  lfu-log-factor list-compress-depth list-max-listpack-size list-max-ziplist-entries list-max-ziplist-size
+  io-threads-do-reads jemalloc-bg-thread key-load-delay key-memory-histograms
+  lazyexpire-nested-arbitrary-keys lazyfree-lazy-eviction
+  lazyfree-lazy-expire lazyfree-lazy-server-del lazyfree-lazy-user-del lazyfree-lazy-user-flush
+  list-compress-depth list-max-listpack-size list-max-ziplist-entries list-max-ziplist-size
   list-max-ziplist-value loading-process-events-interval-bytes locale-collate log-timestamp-format lookahead
   lua-enable-deprecated-api lua-enable-insecure-api lua-replicate-commands lua-time-limit masterauth masteruser
-  max-new-connections-per-cycle max-new-tls-connections-per-cycle maxmemory-clients maxmemory-eviction-tenacity
+  max-new-connections-per-cycle max-new-tls-connections-per-cycle maxmemory-eviction-tenacity
   maxmemory-samples min-io-threads-avoid-copy-reply min-replicas-max-lag min-slaves-max-lag
   min-string-size-avoid-copy-reply min-string-size-avoid-copy-reply-threaded mptcp no-appendfsync-on-rewrite
   oom-score-adj oom-score-adj-values prefetch-batch-max-size primaryauth primaryuser proc-title-template
-  propagation-error-behavior proto-max-bulk-len rdb-del-sync-files rdb-key-save-delay rdb-save-incremental-fsync
+  propagation-error-behavior rdb-del-sync-files rdb-key-save-delay rdb-save-incremental-fsync
   rdb-version-check rdbchecksum rdbcompression rdma-bind rdma-completion-vector rdma-rx-size repl-backlog-size
   repl-backlog-ttl repl-disable-tcp-nodelay repl-diskless-load repl-diskless-sync repl-diskless-sync-delay
   repl-diskless-sync-max-replicas repl-mptcp repl-ping-replica-period repl-ping-slave-period repl-rdb-channel
   repl-timeout replica-announce-ip replica-announce-port replica-announced replica-full-sync-buffer-limit
   replica-ignore-disk-write-errors replica-ignore-maxmemory replica-lazy-flush replica-priority replica-read-only
-  replica-serve-stale-data req-res-logfile sanitize-dump-payload save server-cpulist server_cpulist
+  replica-serve-stale-data req-res-logfile sanitize-dump-payload server-cpulist server_cpulist
   set-max-intset-entries set-max-listpack-entries set-max-listpack-value set-proc-title shutdown-on-sigint
   shutdown-on-sigterm shutdown-timeout slave-announce-ip slave-announce-port slave-ignore-maxmemory slave-lazy-flush
   slave-priority slave-read-only slave-serve-stale-data slot-migration-max-failover-repl-bytes slowlog-entry-max-argc
-  slowlog-entry-max-string-len slowlog-log-slower-than slowlog-max-len socket-mark-id stop-writes-on-bgsave-error
+  slowlog-entry-max-string-len socket-mark-id stop-writes-on-bgsave-error
   stream-idmp-duration stream-idmp-maxsize stream-node-max-bytes stream-node-max-entries syslog-enabled
   syslog-facility syslog-ident tcp-backlog tcp-keepalive tls-auto-reload-interval tls-client-cert-file
   tls-client-key-file tls-client-key-file-pass tls-dh-params-file tls-prefer-server-ciphers

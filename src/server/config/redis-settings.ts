@@ -3,14 +3,17 @@
  * Values are kept as CONFIG GET shows them. The last directive of a name counts.
  */
 import { PORT_MAX } from '../../common/address.ts';
+import { STRING_BYTES_MAX } from '../../redis/commands/limits.ts';
 import {
-  events,
   INT_MAX,
   integer,
   oneOf,
   type Reader,
+  savePoints,
+  size,
   yesOrNo,
 } from '../../redis/session/config/setting-values.ts';
+import { DEFAULT_POINTS } from '../saving/schedule.ts';
 import { isText } from './directives.ts';
 
 const text: Reader = (bytes) =>
@@ -18,6 +21,8 @@ const text: Reader = (bytes) =>
 
 const fileName: Reader = (bytes) =>
   bytes.length === 0 || bytes.includes('/') ? { why: "can't be a path, just a filename" } : text(bytes);
+
+const fileNameOrNone: Reader = (bytes) => (bytes.length === 0 ? { value: '' } : fileName(bytes));
 
 /** With a character for each byte, as clients send it. */
 const password: Reader = (bytes) => ({ value: bytes.toString('latin1') });
@@ -41,6 +46,7 @@ const table = {
   unixsocketgroup: [text, ''],
   requirepass: [password, ''],
   aclfile: [text, ''],
+  'acl-pubsub-default': [oneOf('allchannels', 'resetchannels'), 'resetchannels'],
   'tls-port': [integer(0, PORT_MAX), '0'],
   'tls-cert-file': [text, ''],
   'tls-key-file': [text, ''],
@@ -52,15 +58,20 @@ const table = {
   'tls-ciphersuites': [text, ''],
   'tls-replication': [yesOrNo, 'no'],
   'tls-cluster': [yesOrNo, 'no'],
+  'cluster-enabled': [yesOrNo, 'no'],
+  'cluster-config-file': [text, 'nodes.conf'],
   maxclients: [integer(1, 2 ** 32 - 1), ''],
+  'proto-max-bulk-len': [size(1 << 20), `${STRING_BYTES_MAX}`],
   timeout: [integer(0, INT_MAX), '0'],
-  'notify-keyspace-events': [events, 'AKE'],
   logfile: [text, ''],
   loglevel: [oneOf('debug', 'verbose', 'notice', 'warning', 'nothing'), 'notice'],
   pidfile: [text, ''],
   daemonize: [yesOrNo, 'no'],
   supervised: [oneOf('no', 'auto', 'systemd', 'upstart'), 'no'],
-  dbfilename: [fileName, 'dump.rdb'],
+  save: [savePoints, DEFAULT_POINTS],
+  dbfilename: [fileNameOrNone, 'dump.rdb'],
+  appendonly: [yesOrNo, ''],
+  'aof-load-truncated': [yesOrNo, 'yes'],
   appendfilename: [fileName, 'appendonly.aof'],
   appenddirname: [fileName, 'appendonlydir'],
 } as const satisfies Readonly<Record<string, readonly [read: Reader, preset: string]>>;

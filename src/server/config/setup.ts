@@ -9,9 +9,12 @@ import type { ServerConfig } from '../../common/config/schema.ts';
 import { serverSettings } from '../../common/config/server-settings.ts';
 import type { TlsRules } from '../../common/config/tls-settings.ts';
 import type { DeclaredUsers } from '../../common/message/servers.ts';
-import type { Hash } from '../../redis/users/rules.ts';
+import type { Renames } from '../../redis/commands/command-names.ts';
+import type { Hash, Reading } from '../../redis/users/rules.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
+import { withEquivalents } from './equivalents.ts';
 import { pathNames, type RedisName, redisPresets, type RedisSettings } from './redis-settings.ts';
+import { renamesOf } from './renames.ts';
 import { sort, type Sorted } from './sorting.ts';
 import { tlsComplaints, tlsOf, tlsWarnings } from './tls.ts';
 import { usersChangeOf } from './users.ts';
@@ -21,6 +24,8 @@ export interface Additions {
   readonly tlsRules: TlsRules;
   readonly usersChange: DeclaredUsers | undefined;
   readonly hasRequirepass?: boolean;
+  readonly renames?: Renames;
+  readonly hasAllChannels?: boolean;
   readonly logFile: string | undefined;
 }
 
@@ -33,8 +38,10 @@ export interface Setup {
   readonly workDir: string;
   /** Whether `port` is 0 in the sense of Redis: clients cannot use TCP without TLS. */
   readonly isPlainOff: boolean;
+  readonly hasSaveLine: boolean;
   /** With their values, some of which are passwords. */
   readonly passedOver: ReadonlyMap<string, string>;
+  readonly tuned: Readonly<Sorted['tuned']>;
   readonly warnings: readonly string[];
 }
 
@@ -48,7 +55,7 @@ export function setupOf(
   directives: readonly (Directive | Complaint)[],
   around: Surroundings,
 ): Setup | { readonly complaints: readonly Complaint[] } {
-  const sorted = sort(directives);
+  const sorted = sort(withEquivalents(directives));
   const resolveWith = (more: Sources['commandLine']) =>
     resolve('piazza-server', { ...around, commandLine: { ...sorted.flags, ...more }, lines: sorted.lines });
   const given = resolveWith({});
@@ -62,21 +69,27 @@ export function setupOf(
   const moved = isPlainOff ? resolveWith({ port: redis['tls-port'] }) : given;
   if (moved.kind === 'complaints') return moved;
 
-  const users = usersOf(sorted, given.config, around.hash);
+  const hasAllChannels = redis['acl-pubsub-default'] === 'allchannels';
+  const users = usersOf(sorted, given.config, { hash: around.hash, hasAllChannels });
   const ofTls = { sorted, redis, config: given.config, env: around.env };
   const complaints = [...sorted.complaints, ...tlsComplaints(ofTls)];
   if (typeof users === 'string') return { complaints: [...complaints, users] };
+  const renames = renamesOf(sorted.renames);
+  if (typeof renames === 'string') return { complaints: [...complaints, renames] };
   if (complaints.length > 0) return { complaints };
   const config = {
     ...moved.config,
     ...tlsOf(ofTls, isPlainOff),
     usersFile: redis.aclfile || given.config.usersFile,
     usersChange: users,
+    renames,
+    hasAllChannels,
     hasRequirepass: redis.requirepass !== '',
     logFile: redis.logfile || undefined,
   };
-  const warnings = [...given.warnings, ...warningsOf(redis), ...tlsWarnings(ofTls)];
-  return { config, redis, workDir, isPlainOff, passedOver: sorted.passedOver, warnings };
+  const warnings = [...given.warnings, ...warningsOf(redis, config), ...tlsWarnings(ofTls)];
+  const [{ passedOver, tuned }, hasSaveLine] = [sorted, sorted.redis.has('save')];
+  return { config, redis, workDir, isPlainOff, hasSaveLine, passedOver, tuned, warnings };
 }
 
 function redisSettingsOf(sorted: Sorted, absolute: (path: string) => string): RedisSettings {
@@ -86,7 +99,11 @@ function redisSettingsOf(sorted: Sorted, absolute: (path: string) => string): Re
   return settings;
 }
 
-function usersOf(sorted: Sorted, config: ServerConfig, hash: Hash): DeclaredUsers | Complaint | undefined {
+function usersOf(
+  sorted: Sorted,
+  config: ServerConfig,
+  reading: Reading,
+): DeclaredUsers | Complaint | undefined {
   const lineOf = (name: RedisName): Directive | undefined => {
     const found = sorted.redis.get(name);
     return found?.value === '' ? undefined : found?.from;
@@ -103,13 +120,29 @@ function usersOf(sorted: Sorted, config: ServerConfig, hash: Hash): DeclaredUser
     return complaintAbout(from, 'cannot be combined with --password, --password-file or --users-file');
   return aclfile || hasOwn
     ? undefined
-    : usersChangeOf(sorted.redis.get('requirepass')?.value, sorted.users, hash);
+    : usersChangeOf(sorted.redis.get('requirepass')?.value, sorted.users, reading);
 }
 
-const warningsOf = ({ aclfile, requirepass }: RedisSettings): readonly string[] => [
+const WHOLE_CLUSTER =
+  'cluster-enabled: this machine is a whole cluster with all slots. For several nodes, start all with the same --servers';
+
+const warningsOf = (
+  { aclfile, requirepass, ...redis }: RedisSettings,
+  { servers, minCopies }: ServerConfig,
+): readonly string[] => [
+  ...(redis['cluster-enabled'] === 'yes' && servers.length === 0 ? [WHOLE_CLUSTER] : []),
+  ...(minCopies > Math.max(1, servers.length)
+    ? [
+        `writes get NOREPLICAS until --servers names ${minCopies} machines, or min-replicas-to-write is lowered`,
+      ]
+    : []),
   ...(aclfile === '' || requirepass === ''
     ? []
     : [
         `requirepass is ignored beside an aclfile, as in Redis: give the user default its password in ${aclfile}`,
       ]),
 ];
+
+/** Without a `save` line, Redis' defaults keep a dump fresh, but make no first one: the store has all data, and may be large. */
+export const withSavePoints = (setup: Setup, hasFiles: boolean): Setup =>
+  setup.hasSaveLine || hasFiles ? setup : { ...setup, redis: { ...setup.redis, save: '' } };

@@ -3,7 +3,7 @@
  *
  *     an option of Piazza     port, bind, dir, servers …           `common/config/resolve.ts` checks its value
  *     a setting of Redis      unixsocket, requirepass, user …      `redis-settings.ts`
- *     passed over             save, hz, io-threads …               `other-directives.ts`
+ *     passed over             hz, io-threads …                     `other-directives.ts`
  *     a complaint             replicaof, an unknown name, a wrong value
  *
  * Invariant: no complaint has the value of a password, or a word that could be one.
@@ -17,6 +17,9 @@ import { zoneSetting } from '../../common/config/zone-setting.ts';
 import { isName } from '../../common/ids.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 import { passedOver, refused } from './other-directives.ts';
+import type { Reader } from '../../redis/session/config/setting-values.ts';
+import { tunedReaderOf } from '../../redis/session/config/settings.ts';
+import { EVENTS, tuned } from '../../redis/session/config/tuning.ts';
 import { isRedisName, readerOf, type RedisName, redisNames } from './redis-settings.ts';
 
 export interface Sorted {
@@ -25,6 +28,9 @@ export interface Sorted {
   readonly lines: Map<string, Found>;
   readonly redis: Map<RedisName, { readonly value: string; readonly from: Directive }>;
   readonly users: Directive[];
+  /** In the order in which they came, since a value may add to an earlier one. */
+  readonly tuned: (readonly [name: string, value: string])[];
+  readonly renames: Directive[];
   /** With the last value of each. */
   readonly passedOver: Map<string, string>;
   readonly complaints: Complaint[];
@@ -50,10 +56,12 @@ const COPIES_NAMES = ['min-replicas-to-write', 'min-slaves-to-write'];
 const known = [
   ...options.keys(),
   ...redisNames,
+  ...tuned.map(([name]) => name),
   ...refused.keys(),
   ...passedOver,
   ...COPIES_NAMES,
   'user',
+  'rename-command',
   'include',
 ];
 
@@ -63,6 +71,8 @@ export function sort(directives: readonly (Directive | Complaint)[]): Sorted {
     lines: new Map(),
     redis: new Map(),
     users: [],
+    tuned: [],
+    renames: [],
     passedOver: new Map(),
     complaints: [],
   };
@@ -78,9 +88,13 @@ function take(sorted: Sorted, directive: Directive): Complaint | undefined {
   if (isUnusableZone(directive)) return passOverZone(sorted, directive);
   const setting = options.get(name);
   if (setting !== undefined) return takeOption(sorted, directive, setting);
+  if (name === 'save') return takeSetting(sorted, withEarlierPoints(sorted, directive), name);
   if (isRedisName(name)) return takeSetting(sorted, directive, name);
+  const read = tunedReaderOf(name);
+  if (read !== undefined) return takeTuned(sorted, directive, read);
   if (COPIES_NAMES.includes(name)) return takeCopies(sorted, directive);
   if (name === 'user') sorted.users.push(directive);
+  else if (name === 'rename-command') sorted.renames.push(directive);
   else if (name === CONFIG_OPTION && line === undefined) sorted.flags[name] = valueOf(directive);
   else return takeOther(sorted, directive);
   return undefined;
@@ -136,12 +150,35 @@ function takeSetting(sorted: Sorted, directive: Directive, name: RedisName): Com
   return undefined;
 }
 
+function takeTuned(sorted: Sorted, directive: Directive, read: Reader): Complaint | undefined {
+  if (directive.args.length === 0 || hasComment(directive)) return wrongCount(directive);
+  const value = valueOf(directive);
+  const found = read(Buffer.from(directive.name === EVENTS ? withoutClassesOfRedis8(sorted, value) : value));
+  if ('why' in found) return complaintAbout(directive, found.why);
+  sorted.tuned.push([directive.name, found.value]);
+  return undefined;
+}
+
+/** No such events are sent here, and the log says so. */
+const withoutClassesOfRedis8 = (sorted: Sorted, classes: string): string =>
+  classes.replaceAll(/[ocaSTIV]/g, (letter) => {
+    sorted.passedOver.set(`${EVENTS}:${letter}`, '');
+    return '';
+  });
+
+/** `save` lines add up, and an empty one takes back those before it. */
+function withEarlierPoints(sorted: Sorted, directive: Directive): Directive {
+  const points = valueOf(directive);
+  const all = points === '' ? '' : `${sorted.redis.get('save')?.value ?? ''} ${points}`;
+  return { ...directive, args: [Buffer.from(all.trim().replaceAll(/ +/g, ' '))] };
+}
+
 /** Redis counts the replicas, and Piazza the owner, too. Redis' default, 0, stays the default here. */
 function takeCopies(sorted: Sorted, directive: Directive): Complaint | undefined {
   const replicas = valueOf(directive);
-  if (!/^(\d|1[0-5])$/.test(replicas))
-    return complaintAbout(directive, 'must be a whole number from 0 to 15');
-  setOption(sorted, directive, 'min-copies', replicas === '0' ? replicas : `${Number(replicas) + 1}`);
+  if (!/^\d{1,9}$/.test(replicas)) return complaintAbout(directive, 'must be a whole number');
+  const copies = Number(replicas) === 0 ? 0 : Math.min(Number(replicas) + 1, serverSettings.minCopies.max);
+  setOption(sorted, directive, 'min-copies', `${copies}`);
   return undefined;
 }
 
@@ -151,7 +188,7 @@ function takeOther(sorted: Sorted, directive: Directive): Complaint | undefined 
   if (refusal === undefined && !passedOver.has(name)) return unknown(directive);
   if (refusal !== undefined && refusal.harmless !== valueOf(directive).toLowerCase())
     return complaintAbout(directive, `not supported: ${refusal.instead}`);
-  if (args.length === 0 && name !== 'save') return wrongCount(directive);
+  if (args.length === 0) return wrongCount(directive);
   sorted.passedOver.set(name, valueOf(directive));
   return undefined;
 }

@@ -1,7 +1,7 @@
 /** The users that `requirepass` and the `user` lines of a configuration make. As in Redis, `user default` wins over `requirepass`. */
 import type { DeclaredUsers } from '../../common/message/servers.ts';
-import { changedBy, type Hash, hasSpace, Mistake } from '../../redis/users/rules.ts';
-import { DEFAULT_USER, NO_RULES, OPEN_RULES, userWith } from '../../redis/users/user.ts';
+import { changedByAll, firstRulesOf, hasSpace, type Reading, WrongWord } from '../../redis/users/rules.ts';
+import { DEFAULT_USER, OPEN_RULES, userWith } from '../../redis/users/user.ts';
 import type { User } from '../../redis/users/rights.ts';
 import { type Complaint, complaintAbout, type Directive } from './directives.ts';
 
@@ -9,9 +9,9 @@ import { type Complaint, complaintAbout, type Directive } from './directives.ts'
 export function usersChangeOf(
   password: string | undefined,
   lines: readonly Directive[],
-  hash: Hash,
+  reading: Reading,
 ): DeclaredUsers | Complaint | undefined {
-  const passwords = password === undefined || password === '' ? [] : [hash(password)];
+  const passwords = password === undefined || password === '' ? [] : [reading.hash(password)];
   if (lines.length === 0) {
     const words = [
       'on',
@@ -22,7 +22,7 @@ export function usersChangeOf(
   }
   const users = new Map<string, User>();
   for (const line of lines) {
-    const user = userOf(line, hash);
+    const user = userOf(line, reading);
     if (typeof user === 'string') return complaintAbout(line, user);
     if (users.has(user.name)) return complaintAbout(line, 'this user is defined twice');
     if (passwords.length > 0 && letsEverybodyIn(user))
@@ -40,14 +40,11 @@ export function usersChangeOf(
 const letsEverybodyIn = ({ name, isOn, isOpen }: User): boolean => name === DEFAULT_USER && isOn && isOpen;
 
 /** A wrong rule may be a password without its `>`, so only its number is said. */
-function userOf({ args }: Directive, hash: Hash): User | string {
+function userOf({ args }: Directive, reading: Reading): User | string {
   const [name, ...words] = args.map((word) => word.toString('latin1'));
   if (name === undefined || name === '' || hasSpace(name)) return 'needs a name without blanks';
-  let rules = NO_RULES;
-  for (const [index, word] of words.entries()) {
-    const changed = changedBy(rules, word, hash);
-    if (changed instanceof Mistake) return `rule ${index + 1}: ${changed.text}`;
-    rules = changed;
-  }
-  return userWith(name, rules);
+  const rules = changedByAll(firstRulesOf(reading), words, reading);
+  return rules instanceof WrongWord
+    ? `rule ${rules.place + 1}: ${rules.mistake.text}`
+    : userWith(name, rules);
 }

@@ -1,10 +1,11 @@
 /**
- * The process that makes a backup for `redis-cli --rdb`, and writes it to standard output. A gateway starts it
- * (`gateway/io/rdb-transfers.ts`); it ends with that.
+ * The process that makes a backup: for `redis-cli --rdb` on standard output, and for SAVE in a file. A server starts it
+ * (`gateway/io/backup-child.ts`); it ends with that.
  */
 import { secretIn } from '../../common/io/cluster-secret.ts';
 import { createLog } from '../../common/io/log.ts';
-import type { BackupOrder } from '../../gateway/io/rdb-transfers.ts';
+import { messageOf } from '../../common/util/thrown.ts';
+import type { BackupOrder } from '../../gateway/io/backup-child.ts';
 import { OwnClient } from './own-client.ts';
 
 /** How long it may take to close the snapshots when nobody wants the backup any more. */
@@ -20,11 +21,18 @@ function stop(): void {
 process.on('SIGTERM', stop).on('disconnect', stop);
 process.stdout.on('error', stop);
 
-process.once('message', ({ address, login, secretFile }: BackupOrder) => {
+process.once('message', ({ address, login, secretFile, file }: BackupOrder) => {
   const { signal } = stopping;
   const log = createLog({ format: 'text', level: 'warn' });
   const client = new OwnClient({ address, login, tls: secretIn(secretFile, log)?.dialling, signal, log });
-  void client.backup().then(({ isDone, said }) => {
+  const made =
+    file === undefined
+      ? client.backup()
+      : client.save(file).then(
+          () => ({ isDone: true, said: '' }),
+          (error: unknown) => ({ isDone: false, said: messageOf(error) }),
+        );
+  void made.then(({ isDone, said }) => {
     process.stderr.write(said, () => process.exit(isDone && !signal.aborted ? 0 : 1));
   });
 });

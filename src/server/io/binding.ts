@@ -1,11 +1,13 @@
 /** The addresses that `bind` names, as far as this machine has them. */
 import { lookup } from 'node:dns/promises';
 import { createServer } from 'node:net';
+import { promisify } from 'node:util';
 
 import { ANY_IPV6_HOST, isAnyHost, isLoopback } from '../../common/address.ts';
 import { listen } from '../../common/io/listen.ts';
 import { codeOf } from '../../common/util/thrown.ts';
 import type { Setup } from '../config/setup.ts';
+import { bindPort } from '../../common/io/ports.ts';
 
 /** As in Redis, an address of IPv6 takes no connections by IPv4. */
 const HOSTS: Readonly<Record<string, string>> = { '*': '0.0.0.0', '::': ANY_IPV6_HOST };
@@ -71,3 +73,10 @@ export const addressesOf = (host: string): Promise<readonly string[]> =>
     (found) => found.map(({ address }) => address),
     () => [],
   );
+
+/** Rejects with a message for the user if another program listens there. */
+export async function refuseTakenPort(host: string, port: number): Promise<void> {
+  const server = createServer((socket) => socket.destroy());
+  await bindPort({ host, port, option: '--port' }, () => listen(server, { host, port }));
+  await promisify(server.close.bind(server))();
+}

@@ -19,6 +19,7 @@ import { encodeReply } from '../../redis/protocol/writer.ts';
 import type { Refused } from '../../redis/users/access-log.ts';
 import { logOf } from './log-file.ts';
 import type { Call, FromThread, ThreadData, ToThread } from './thread-messages.ts';
+import { watchLateness } from '../../common/clocks/io/thread-lateness.ts';
 
 /** How old the facts that the main thread has may be. Nothing depends on them but INFO and how long a client waits for an error. */
 const FACTS_EVERY_MS = 250;
@@ -107,6 +108,7 @@ function serve(server: CoordinationServer): void {
 }
 
 limitMemoryTo(memoryLimitBytes);
+watchLateness();
 const log = logOf(config);
 try {
   serve(

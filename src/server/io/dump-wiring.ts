@@ -1,46 +1,74 @@
-/** Connects the loading of a dump (`dump-loading.ts`) to the parts of a machine that have just started. */
+/** Connects the loading and the saving of dumps to the parts of a machine that have just started. */
 import { dialHost } from '../../common/address.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { secretIn } from '../../common/io/cluster-secret.ts';
+import type { BackupOrder } from '../../gateway/io/backup-child.ts';
 import { ownLoginAt } from '../../redis/users/io/passwords.ts';
 import type { RunningSlave } from '../../slave/io/running-slave.ts';
+import type { Saves } from '../saving/io/saves.ts';
 import type { CoordinationThread } from './coordination-thread.ts';
-import { loadDump, type Loading } from './dump-loading.ts';
+import { loadDump, type Loading } from '../loading/io/dump-loading.ts';
 import { OwnClient } from './own-client.ts';
 
-interface Started extends Pick<Loading, 'home' | 'files' | 'signal' | 'log'> {
+interface Started extends Pick<Loading, 'home' | 'files' | 'machines' | 'signal' | 'log'> {
   readonly config: SlaveConfig;
   readonly slave: RunningSlave;
   readonly coordination: CoordinationThread;
+  readonly saves: Saves;
 }
 
 /** To be called before the first command of a client is read. */
-export function keepClientsOut({ slave, coordination, files }: Started): void {
+export function keepClientsOut(started: Started): void {
+  const { slave, coordination, files, saves } = started;
   const { accounts } = slave.clients;
   accounts.dump ??= coordination.dump;
   accounts.isDumpPending = files.arePending;
+  saves.attach({
+    clients: slave.clients,
+    order: () => orderOf(started),
+    client: (signal) => clientOf(started, signal),
+    onDump: () => endLoading(started),
+  });
 }
 
 /** Resolves when the cluster answers, and this machine has nothing to load. Rejects with a message for the user. */
-export async function untilLoaded({ config, slave, coordination, ...rest }: Started): Promise<void> {
-  const { signal, log } = rest;
-  const { accounts } = slave.clients;
+export async function untilLoaded(started: Started): Promise<void> {
+  const { config, slave, coordination, saves, ...rest } = started;
+  const { accounts, forDumps } = slave.clients;
   await slave.served;
-  const address = { host: dialHost(config.host), port: slave.port };
-  await loadDump({
+  let changes = forDumps.changes();
+  const isLoaded = await loadDump({
     ...rest,
     id: config.id,
     mayFlush: config.allowFlush === 'yes',
     known: () => accounts.dump,
+    watch: (then) => void (accounts.onDump = then),
     order: (load) => coordination.changeDump(load),
-    client: () =>
-      new OwnClient({
-        address,
-        tls: secretIn(config.secretFile, log)?.dialling,
-        login: ownLoginAt(accounts),
-        signal,
-        log,
-      }),
+    onFilled: () => void (changes = forDumps.changes()),
+    client: () => clientOf(started, rest.signal),
   });
+  await saves.begin({ isNew: rest.files.isNew, wasPending: rest.files.arePending, isLoaded, changes });
   accounts.isDumpPending = false;
+}
+
+/**
+ * A machine whose folder is lost would take its own dump for one of Redis, and load it if the cluster were empty just then (S3). If
+ * the order is refused, the next dump repeats it.
+ */
+async function endLoading({ config, slave, coordination, machines, log }: Started): Promise<void> {
+  if (machines === 1 || slave.clients.accounts.dump !== undefined) return;
+  const refusal = await coordination.changeDump({ by: config.id, stage: 'over' });
+  if (refusal !== undefined) log.debug(`the cluster has not noted that it takes no dump: ${refusal}`);
+}
+
+const orderOf = ({ config, slave }: Started): BackupOrder => ({
+  address: { host: dialHost(config.host), port: slave.port },
+  login: ownLoginAt(slave.clients.accounts),
+  secretFile: config.secretFile,
+});
+
+function clientOf(started: Started, signal: AbortSignal): OwnClient {
+  const { log } = started;
+  const { address, login, secretFile } = orderOf(started);
+  return new OwnClient({ address, login, tls: secretIn(secretFile, log)?.dialling, signal, log });
 }

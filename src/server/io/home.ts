@@ -3,6 +3,8 @@
  *
  *     id              the name of its slave, which stays when the machine gets another name or address
  *     secret          only without `--servers` and `--secret-file`: keeps strangers from the ports between its parts
+ *     saved           which dumps are its own (`../saving/io/saved-files.ts`)
+ *     loaded          a checksum of the append-only files that it began with (`../loading/io/later-files.ts`)
  *     coordination/   slave/
  */
 import { createHash, randomBytes } from 'node:crypto';
@@ -19,9 +21,11 @@ import { type Machine, serversOf } from '../parts.ts';
 const HOST_CHARACTERS_MAX = 40;
 const HASH_DIGITS = 8;
 
+export const homeOf = ({ dir }: ServerConfig): string => resolve(dir, 'piazza-server');
+
 /** Makes what is missing. Throws with a message for the user if it cannot. */
 export function settle(config: ServerConfig, entry: Address | undefined): Machine {
-  const home = resolve(config.dir, 'piazza-server');
+  const home = homeOf(config);
   try {
     mkdirSync(home, { recursive: true, mode: 0o700 });
     const own = entry ?? { host: hostname(), port: config.port };

@@ -5,8 +5,11 @@
  *                                             ├─ another one does ──────────► its slave
  *                                             └─ PIAZZA …, users, functions ─► the coordination thread
  */
+import { existsSync } from 'node:fs';
+
 import { dialHost } from '../../common/address.ts';
 import { isLoadingAt } from '../../common/dump-load.ts';
+import type { Findings } from '../../common/config/relations.ts';
 import { slaveId } from '../../common/ids.ts';
 import { Bug } from '../../common/invariant.ts';
 import type { Log } from '../../common/io/log.ts';
@@ -15,16 +18,20 @@ import { packageVersion } from '../../common/io/version.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { startSlave } from '../../slave/io/slave-start.ts';
 import { OtherSlave } from '../../slave/io/store-identity.ts';
-import type { Setup } from '../config/setup.ts';
-import { DISTANCES, findingsOf, partsOf } from '../parts.ts';
-import { hostsOf } from './binding.ts';
+import { type Setup, withSavePoints } from '../config/setup.ts';
+import { DISTANCES, findingsOf, hostOf, partsOf } from '../parts.ts';
+import { findRedisFiles, redisFilesOf } from '../loading/io/redis-files.ts';
+import { Saves } from '../saving/io/saves.ts';
+import { hostsOf, refuseTakenPort } from './binding.ts';
+import { refuseNodeOfSeveral } from './cluster-node.ts';
 import { CoordinationThread } from './coordination-thread.ts';
 import { openEntrances } from './entrances.ts';
 import { keepClientsOut, untilLoaded } from './dump-wiring.ts';
-import { correctId, settle } from './home.ts';
+import { correctId, homeOf, settle } from './home.ts';
 import { refuseSecondCluster } from './lone-machine.ts';
 import { ownEntryOf } from './own-entry.ts';
-import { redisFilesOf } from './redis-files.ts';
+import { writeProbeFile } from './probe-file.ts';
+import { announceReadiness } from './readiness.ts';
 import { Service } from './service.ts';
 import { applySettings } from './shown-settings.ts';
 import { stopMachine } from './stopping.ts';
@@ -36,18 +43,24 @@ interface Around {
 
 /** Rejects with a message for the user if it cannot start. */
 export async function startMachine(setup: Setup, { log, ending }: Around): Promise<Running> {
+  refuseNodeOfSeveral(setup);
   const service = new Service(setup.redis, log);
   const [bind, ...otherHosts] = await hostsOf(setup);
   const config = { ...setup.config, bind };
-  const machine = settle(config, await ownEntryOf(config));
+  const home = homeOf(config);
+  const entry = await ownEntryOf(config);
+  // A Redis that has the port may be writing its dump. To open the store now would make that look older.
+  if (existsSync(home)) await refuseTakenPort(hostOf(config, entry), config.port);
+  const found = await findRedisFiles(setup, home);
+  const machine = settle(config, entry);
   const parts = partsOf(config, machine);
-  const { complaints, warnings } = findingsOf(config, parts);
-  if (complaints.length > 0) throw new Error(complaints.join('; '));
-  for (const warning of warnings) log.warn(warning);
+  heed(findingsOf(config, parts), log);
   await refuseSecondCluster(config, { entry: machine.entry, journalDir: parts.coordination.dir });
 
-  const { home } = machine;
-  const files = redisFilesOf(setup, home);
+  const files = redisFilesOf(found, home);
+  const inForce = withSavePoints(setup, found.path !== undefined);
+  const [{ redis }, machines] = [inForce, Math.max(1, config.servers.length)];
+  const saves = new Saves({ places: { ...redis, home, dir: files.dir }, redis, machines, log });
   const beside = slaveId(machine.id);
   const coordination = await CoordinationThread.start({ config: parts.coordination, beside }, ending);
   const { peerPort, httpPort, sentinelPort = 0 } = coordination.ports;
@@ -58,6 +71,7 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
     log,
     ending,
     coordination,
+    saving: saves.saver,
     home: machine.entry && { ...machine.entry, port: machine.entry.port + DISTANCES.coordination },
     isOnlyMachine: config.servers.length <= 1,
   }).catch((error: unknown) => {
@@ -69,12 +83,13 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
   coordination.accessLog = slave.clients.accounts.log;
   const stopping = new AbortController();
   const { signal } = stopping;
-  const started = { config: parts.slave, slave, coordination, home, files, signal, log };
+  const started = { config: parts.slave, slave, coordination, home, files, saves, machines, signal, log };
   keepClientsOut(started);
   const { host } = parts.slave;
-  applySettings(setup, { ...slave.clients, host, log });
+  applySettings(inForce, { ...slave.clients, host, log, dir: files.dir, live: saves.live });
   await openEntrances(slave.clients.server, [host, ...otherHosts], setup);
   service.started();
+  writeProbeFile(parts.coordination.host, httpPort, config.tlsCert !== undefined, log);
   const loaded = untilLoaded(started).catch((error: unknown) => {
     if (signal.aborted) return;
     if (error instanceof Bug) throw error;
@@ -88,12 +103,19 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
     say(`ready port=${slave.port} sentinel-port=${sentinelPort} http-port=${httpPort}`);
     service.ready();
   });
+  void loaded.then(() => signal.aborted || announceReadiness(setup, log));
   return {
     stop: (why) => {
       slave.announceStop();
       stopping.abort();
       service.stopping();
-      return stopMachine({ coordination, slave, boundMs: config.drainTimeoutMs, log }, why);
+      saves.saver.stop();
+      return stopMachine({ coordination, slave, boundMs: config.drainTimeoutMs, log, saves }, why);
     },
   };
+}
+
+function heed({ complaints, warnings }: Findings, log: Log): void {
+  if (complaints.length > 0) throw new Error(complaints.join('; '));
+  for (const warning of warnings) log.warn(warning);
 }

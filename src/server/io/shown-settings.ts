@@ -1,10 +1,8 @@
 /** Puts into force the settings that concern the connections of clients, and tells CONFIG of all, under the names of Redis. */
-import { resolve } from 'node:path';
-
 import type { Log } from '../../common/io/log.ts';
 import { clientsMaxOf, filesMax } from '../../redis/protocol/io/open-files.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
-import type { Settings } from '../../redis/session/config/settings.ts';
+import type { Live, Settings } from '../../redis/session/config/settings.ts';
 import { idle } from '../../redis/session/config/settings-table.ts';
 import { redisNames, secretNames } from '../config/redis-settings.ts';
 import type { Setup } from '../config/setup.ts';
@@ -12,12 +10,19 @@ import type { Setup } from '../config/setup.ts';
 interface Around {
   readonly server: RespServer;
   readonly settings: Settings;
+  readonly limitStrings: (bytesMax: number) => void;
   readonly log: Log;
   /** The address that it listens on if there is no `bind`. */
   readonly host: string;
+  /** Where the dump is written, and the settings that say when. */
+  readonly dir: string;
+  readonly live: Readonly<Record<string, Live>>;
 }
 
-export function applySettings(setup: Setup, { server, settings, log, host }: Around): void {
+export function applySettings(
+  setup: Setup,
+  { server, settings, limitStrings, log, host, dir, live }: Around,
+): void {
   const { config, redis, isPlainOff, passedOver } = setup;
   const { maxclients, timeout } = redis;
   const allowed = maxclients === '' ? server.connectionsMax : server.limitClients(Number(maxclients));
@@ -26,6 +31,12 @@ export function applySettings(setup: Setup, { server, settings, log, host }: Aro
       `maxclients is ${allowed} instead of ${maxclients}, because this process may not open more files: raise ulimit -n, or LimitNOFILE=`,
     );
   server.closeIdleAfter(Number(timeout) * 1_000);
+  settings.startWith(setup.tuned);
+  const limitBulks = (bytes: string): void => {
+    server.limitBulks(Number(bytes));
+    limitStrings(Number(bytes));
+  };
+  limitBulks(redis['proto-max-bulk-len']);
   // What has no effect is shown as it was given, as after CONFIG SET.
   const idleValues = idle.flatMap(([name, , read]) => {
     const found = passedOver.has(name) ? read(Buffer.from(passedOver.get(name) ?? '')) : undefined;
@@ -39,11 +50,15 @@ export function applySettings(setup: Setup, { server, settings, log, host }: Aro
       ['maxclients', `${allowed}`],
       ['port', `${isPlainOff ? 0 : server.port}`],
       ['host', config.bind ?? host],
-      ['dir', resolve(config.dir)],
+      ['dir', dir],
+      // Every write is on disk, also if no line asks for that.
+      ['appendonly', redis.appendonly || 'yes'],
       ['protected-mode', config.protectedMode],
       ['min-replicas-to-write', `${Math.max(0, config.minCopies - 1)}`],
     ],
     live: {
+      ...live,
+      'proto-max-bulk-len': { apply: limitBulks },
       timeout: { apply: (seconds) => server.closeIdleAfter(Number(seconds) * 1_000) },
       maxclients: { apply: (max) => void server.limitClients(Number(max)), refusalOf: tooManyFiles },
     },

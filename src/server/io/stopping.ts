@@ -12,6 +12,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { now } from '../../common/io/clock.ts';
 import type { Log } from '../../common/io/log.ts';
 import type { RunningSlave } from '../../slave/io/running-slave.ts';
+import type { Saves } from '../saving/io/saves.ts';
 import type { CoordinationThread } from './coordination-thread.ts';
 
 const LOOK_MS = 10;
@@ -22,11 +23,13 @@ export interface Stopped {
   /** The longest wait for the slave to step down; 0: it does not try. */
   readonly boundMs: number;
   readonly log: Pick<Log, 'warn'>;
+  readonly saves?: Pick<Saves, 'end'>;
 }
 
 export async function stopMachine(machine: Stopped, why: string): Promise<void> {
   const { coordination, slave } = machine;
   await stepDown(machine);
+  await machine.saves?.end(slave.hasSteppedDown);
   await slave.dismissClients();
   const { hasSteppedDown } = slave;
   if (hasSteppedDown) await slave.close();

@@ -22,6 +22,7 @@ import { isAuthority, isOpen, type Replica } from '../replication/replica.ts';
 import { isPaused } from '../serving/backup/pause.ts';
 import { Turn } from '../serving/turn.ts';
 import type { State } from '../state.ts';
+import { usesOf } from './owners-uses.ts';
 import { Share } from './share.ts';
 import { Tally } from './tally.ts';
 import type { Budget, Victim } from './victims.ts';
@@ -41,14 +42,13 @@ export function currentShare(state: State): Share | undefined {
     !supports(view, 'eviction') ||
     host.damage !== undefined
   ) {
-    state.share = host.recency = undefined;
+    state.share = undefined;
     return undefined;
   }
   const share = state.share?.maxmemory.policy === maxmemory.policy ? state.share : new Share(maxmemory, host);
   share.maxmemory = maxmemory;
   unlessBroken(host, undefined, () => share.refresh(view, state.replicas));
   state.share = share;
-  host.recency = share.victims.recency;
   return share;
 }
 
@@ -68,6 +68,13 @@ export class Eviction {
 
   /** Makes room for a write to this partition. `later`: it is to be parked, and is released at the next tick. */
   makeRoom(replica: Replica): 'room' | 'later' | 'full' {
+    this.#share.endWrite();
+    const room = this.#roomFor(replica);
+    this.#share.beginWrite();
+    return room;
+  }
+
+  #roomFor(replica: Replica): 'room' | 'later' | 'full' {
     const share = this.#share;
     if (share.excessBytes === 0) return 'room';
     const toleratedBytes = share.maxmemory.policy === 'noeviction' ? 0 : share.backlogBytes;
@@ -120,7 +127,7 @@ export class Eviction {
     const growing = this.#turn.growing(tally.replica);
     const draft = new Draft(growing.ground);
     // If it has expired, it goes as that.
-    draft.delete(key);
+    draft.delete(draft.databaseMap.nameFor(key));
     const changes = draft.effects.map(evicted);
     this.#turn.add(growing, draft, [], changes);
     this.#turn.endIfLarge(growing);
@@ -139,8 +146,11 @@ export function evictionFor(state: State, turn: Turn): Eviction | undefined {
 export function evictSome(state: State): void {
   for (const replica of state.evicting) state.host.released.add(replica);
   state.evicting.clear();
+  // Keys grow idle from now on, also if no client comes.
+  for (const replica of state.replicas) if (replica !== undefined) usesOf(state, replica, state.host.now);
   const share = currentShare(state);
   if (share === undefined || isPaused(state)) return;
+  share.endWrite();
   const turn = new Turn(state);
   unlessBroken(state.host, undefined, () => new Eviction(state, share, turn).freeDownTo(0));
   turn.propose();

@@ -3,9 +3,9 @@
  *
  * The table may change between two samples. Then a key may come twice or wait for the next walk, and some are gone already.
  */
-import { isHidden, type Key, PAGES } from '../../common/ids.ts';
+import { isHidden, type Key } from '../../common/ids.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
-import { databaseSpan, dataSpan, expirySpans, instantOfExpiry, keyOfExpiry } from '../log/store-layout.ts';
+import { expirySpans, instantOfExpiry, keyOfExpiry, type Span, visibleSpans } from '../log/store-layout.ts';
 import { expiryOf, keyOfRecord } from '../storage/record.ts';
 import { storedRange, type Table } from '../storage/tables.ts';
 
@@ -30,14 +30,21 @@ const BYTES_A_RECORD = 4_096;
 
 /** In the order of the store, which is by a hash: so each sample has old and new keys. */
 export function* allKeysOf(store: OrderedStore, table: Table): Walk {
-  const end = databaseSpan(table.partition, PAGES).from;
-  for (let { from } = dataSpan(table.partition); from !== end;) {
+  for (const span of visibleSpans(table.partition)) yield* keysWithin(store, table, span);
+}
+
+function* keysWithin(
+  store: OrderedStore,
+  table: Table,
+  { from: start, to: end }: Span,
+): Generator<Sample, void> {
+  for (let from = start; from !== end;) {
     const records = storedRange(store, table, { from, to: end }, LIMIT);
     const last = records.at(-1)?.key;
     let to = last === undefined ? end : keyAbove(last);
     const keys: Sampled[] = [];
     let cost = 1;
-    for (const [place, { key, isDeleted, expiresAt }] of table.overlay.within({ from, to })) {
+    for (const [place, { key, isDeleted, expiresAt }] of table.memtables.within({ from, to })) {
       if (!isDeleted) keys.push({ key, expiresAt });
       if ((cost += 1) <= LIMIT.records) continue;
       to = keyAbove(Buffer.from(place, 'latin1'));
@@ -46,7 +53,7 @@ export function* allKeysOf(store: OrderedStore, table: Table): Walk {
     for (const record of records) {
       cost += 1 + Math.floor(record.value.length / BYTES_A_RECORD);
       const key = keyOfRecord(record);
-      if (record.key.compare(to) < 0 && !table.overlay.has(key))
+      if (record.key.compare(to) < 0 && !table.memtables.has(key))
         keys.push({ key, expiresAt: expiryOf(record.value) });
     }
     from = to;
@@ -66,8 +73,11 @@ export function* expiringKeysOf(store: OrderedStore, table: Table): Walk {
         key: keyOfExpiry(record),
         expiresAt: instantOfExpiry(record.key),
       }));
-      yield { keys: keys.filter(({ key }) => !isHidden(key) && !table.overlay.has(key)), cost: keys.length };
+      yield {
+        keys: keys.filter(({ key }) => !isHidden(key) && !table.memtables.has(key)),
+        cost: keys.length,
+      };
     }
-  const held = [...table.overlay.values()].filter(({ key, expiresAt }) => expiresAt > 0 && !isHidden(key));
+  const held = [...table.memtables.values()].filter(({ key, expiresAt }) => expiresAt > 0 && !isHidden(key));
   yield { keys: held, cost: 1 + held.length };
 }

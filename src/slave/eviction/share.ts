@@ -15,6 +15,9 @@ import type { StoredValue } from '../storage/record.ts';
 import { Tally } from './tally.ts';
 import { Victims } from './victims.ts';
 
+/** To evict more in small keys takes longer than a step. */
+const LARGE_WRITE_BYTES = 256 << 10;
+
 export class Share {
   readonly victims: Victims;
   /** Of the partitions that it owns, in order. */
@@ -23,16 +26,18 @@ export class Share {
   bytes = 0;
   usedBytes = 0;
   /**
-   * What was too much when the share changed, and is not evicted yet. That is done by and by: a write waits only until there
-   * is room for itself.
+   * What was too much when the share changed, or came with one large write, and is not evicted yet. That is done by and by: a
+   * write waits only until there is room for itself.
    */
   backlogBytes = 0;
   readonly #host: Host;
+  /** What was used before the last write, until that has ended. */
+  #usedBefore = Infinity;
 
   /** The policy is for life. */
   constructor(maxmemory: Maxmemory, host: Host) {
     this.maxmemory = maxmemory;
-    this.victims = new Victims(maxmemory.policy, host.tables, host.random);
+    this.victims = new Victims(maxmemory.policy, host);
     this.#host = host;
   }
 
@@ -45,6 +50,17 @@ export class Share {
     for (const tally of this.tallies.values())
       if (tally.abandoned.size > 0 || this.victims.countIn(tally) > 0) return true;
     return false;
+  }
+
+  beginWrite(): void {
+    this.#usedBefore = this.usedBytes;
+  }
+
+  /** Large writes do not add up in the backlog, so it stays below the largest. */
+  endWrite(): void {
+    const added = Math.min(this.usedBytes - this.#usedBefore, this.excessBytes);
+    if (added >= LARGE_WRITE_BYTES) this.backlogBytes = Math.max(this.backlogBytes, added);
+    this.#usedBefore = Infinity;
   }
 
   /** Follows changes of the bound, and of who owns what. */
@@ -60,9 +76,6 @@ export class Share {
     const isCounted = ({ partition }: Replica): boolean => this.tallies.get(partition)?.isCurrent === true;
     const isSame = bytes === this.bytes && owned.length === this.tallies.size && owned.every(isCounted);
     if (!isSame) this.#count(owned, bytes);
-    let keys = 0;
-    for (const tally of this.tallies.values()) keys += tally.keys;
-    this.victims.recency?.reserve(keys);
   }
 
   #count(owned: readonly Replica[], bytes: number): void {
@@ -89,9 +102,5 @@ export class Share {
       noteBroken(this.#host, table, error);
     }
     this.usedBytes += tally.bytes - before;
-    const { recency } = this.victims;
-    if (stored === undefined || recency === undefined) return;
-    recency.touch(key);
-    recency.noteWritten(Math.max(1, tally.bytes - before), this.bytes);
   }
 }

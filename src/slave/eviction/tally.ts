@@ -1,7 +1,7 @@
 /**
  * How much data a partition has, with the writes that are not committed yet.
  *
- *     counted once: the store's sum + the overlay + uncommitted writes ─► then each write of the owner adds its difference
+ *     counted once: the store's sum + the memtables + uncommitted writes ─► then each write of the owner adds its difference
  *
  * So it never waits for a checkpoint. That costs a look-up for each written key, and is done only under `maxmemory`.
  *
@@ -10,11 +10,12 @@
 import { ABANDONED, databaseOf, isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import type { OrderedStore } from '../../common/store/ordered-store.ts';
+import { weightOf } from '../../redis/keyspace/weight.ts';
 import { databaseSpan } from '../log/store-layout.ts';
 import { isOpen, type Replica } from '../replication/replica.ts';
 import type { Role } from '../replication/role.ts';
-import { dataBytesOf, keyOfRecord, type StoredValue } from '../storage/record.ts';
-import { lookAt, lookup, storedRange } from '../storage/tables.ts';
+import { keyOfRecord, type StoredValue } from '../storage/record.ts';
+import { lookup, storedRange, sumsOf, valueBefore } from '../storage/tables.ts';
 
 /** Of more abandoned pages than this, the sweep alone knows. */
 const ABANDONED_MAX = 65_536;
@@ -34,23 +35,24 @@ export class Tally {
 
   constructor(store: OrderedStore, replica: Replica) {
     const { table, role, prepared } = replica;
-    const { hidden } = table.elsewhere;
+    const { count, expiring, bytes, elsewhere } = sumsOf(table);
+    const { hidden } = elsewhere;
     this.replica = replica;
     this.#store = store;
     this.#role = role;
     this.#isOpen = isOpen(replica);
-    this.bytes = table.bytes;
-    this.keys = table.count - hidden.keys;
-    this.expiring = table.expiring - hidden.expiring;
+    this.bytes = bytes;
+    this.keys = count - hidden.keys;
+    this.expiring = expiring - hidden.expiring;
     const notes = databaseSpan(table.partition, ABANDONED);
     for (const record of storedRange(store, table, notes, { records: ABANDONED_MAX, bytes: Infinity }))
       this.abandoned.add(keyOfRecord(record));
-    for (const held of table.overlay.values()) {
-      noteProgress();
-      lookAt(store, table, held);
-      if (held.storedBytes > 0) this.#count(held.key, -1, held.storedBytes, held.wasExpiring);
-      this.#replace(held.key, undefined, held.stored);
-    }
+    for (const memtable of table.memtables.unmerged)
+      for (let row = 0; row < memtable.size; row += 1) {
+        const key = memtable.keyAt(row);
+        this.#replace(key, valueBefore(store, table, memtable, key), memtable.storedAt(row));
+      }
+    for (const { key, isDeleted } of table.memtables.hidden()) this.#noteAbandoned(key, !isDeleted);
     for (const [key, { stored }] of prepared) this.#replace(key, lookup(store, table, key), stored);
   }
 
@@ -73,11 +75,14 @@ export class Tally {
 
   #replace(key: Key, before: StoredValue | undefined, after: StoredValue | undefined): void {
     noteProgress();
-    if (before !== undefined)
-      this.#count(key, -1, dataBytesOf(key, before.value.length), before.expiresAt > 0);
-    if (after !== undefined) this.#count(key, 1, dataBytesOf(key, after.value.length), after.expiresAt > 0);
+    if (before !== undefined) this.#count(key, -1, weightOf(key, before), before.expiresAt > 0);
+    if (after !== undefined) this.#count(key, 1, weightOf(key, after), after.expiresAt > 0);
+    this.#noteAbandoned(key, after !== undefined);
+  }
+
+  #noteAbandoned(key: Key, isThere: boolean): void {
     if (databaseOf(key) !== ABANDONED) return;
-    if (after === undefined) this.abandoned.delete(key);
+    if (!isThere) this.abandoned.delete(key);
     else if (this.abandoned.size < ABANDONED_MAX) this.abandoned.add(key);
   }
 

@@ -3,17 +3,14 @@
  *
  *     a walk over the partitions in turn ─► samples ─► a pool of the worst candidates ─► one victim for eight sampled keys
  *
- * Frequencies are not counted, so `…-lfu` chooses as `…-lru` does.
- *
  * Invariant: a victim is a key that clients see and that the policy allows, as of the uncommitted writes.
  */
 import type { Key } from '../../common/ids.ts';
 import type { Policy } from '../../common/maxmemory.ts';
 import { noteProgress } from '../../common/progress.ts';
-import type { OrderedStore } from '../../common/store/ordered-store.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
-import { below, type Prng } from '../../common/util/prng.ts';
-import { Recency } from './recency.ts';
+import { below } from '../../common/util/prng.ts';
+import type { Host } from '../replication/replica.ts';
 import { allKeysOf, expiringKeysOf, type Sampled, type Walk } from './samples.ts';
 import type { Tally } from './tally.ts';
 
@@ -37,12 +34,9 @@ export interface Budget {
 }
 
 export class Victims {
-  /** Undefined if the policy does not ask. */
-  readonly recency: Recency | undefined;
   readonly #policy: Policy;
   readonly #isVolatile: boolean;
-  readonly #store: OrderedStore;
-  readonly #random: Prng;
+  readonly #host: Host;
   /** The next one is last. */
   readonly #pool: Victim[] = [];
   readonly #pooled = new KeyMap<Victim>();
@@ -51,12 +45,10 @@ export class Victims {
   #walk: { readonly tally: Tally; readonly samples: Walk } | undefined;
   #walkedLast = -1;
 
-  constructor(policy: Policy, store: OrderedStore, random: Prng) {
-    this.recency = /-l[rf]u$/.test(policy) ? new Recency() : undefined;
+  constructor(policy: Policy, host: Host) {
     this.#policy = policy;
     this.#isVolatile = policy.startsWith('volatile-');
-    this.#store = store;
-    this.#random = random;
+    this.#host = host;
   }
 
   /** How many of its keys may be evicted. */
@@ -87,12 +79,13 @@ export class Victims {
   #isStillFit({ tally, key, rank }: Victim): boolean {
     const expiresAt = tally.find(key)?.expiresAt;
     if (expiresAt === undefined || (this.#isVolatile && expiresAt === 0)) return false;
-    return this.#policy.endsWith('-random') || this.#rankOf({ key, expiresAt }) <= rank;
+    return this.#policy.endsWith('-random') || this.#rankOf(tally, { key, expiresAt }) <= rank;
   }
 
-  #rankOf({ key, expiresAt }: Sampled): number {
-    if (this.recency !== undefined) return this.recency.usedAt(key);
-    return this.#policy === 'volatile-ttl' ? expiresAt : below(this.#random, 1 << 30);
+  #rankOf({ replica: { role } }: Tally, { key, expiresAt }: Sampled): number {
+    if (this.#policy === 'volatile-ttl') return expiresAt;
+    if (this.#policy.endsWith('-random')) return below(this.#host.random, 1 << 30);
+    return (role.kind === 'owner' ? role.uses?.rankOf(key, this.#host.now) : undefined) ?? 0;
   }
 
   /** Goes on with the walk, once around at most. */
@@ -121,7 +114,7 @@ export class Victims {
     if (tally === undefined) return;
     const { partition, table } = tally.replica;
     const walk = this.countIn(tally) * RARE < tally.keys ? expiringKeysOf : allKeysOf;
-    this.#walk = { tally, samples: walk(this.#store, table) };
+    this.#walk = { tally, samples: walk(this.#host.tables, table) };
     this.#walkedLast = partition;
   }
 
@@ -135,7 +128,7 @@ export class Victims {
     for (const sampled of allowed) {
       const { key } = sampled;
       if (this.#pooled.has(key)) continue;
-      const victim = { tally, key, rank: this.#rankOf(sampled) };
+      const victim = { tally, key, rank: this.#rankOf(tally, sampled) };
       this.#pooled.set(key, victim);
       this.#pool.push(victim);
     }

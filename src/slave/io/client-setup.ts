@@ -1,6 +1,6 @@
 /** Sets up a slave's server for clients from the slave's settings. */
 import { Settings } from '../../redis/session/config/settings.ts';
-import { Accounts } from '../../redis/users/accounts.ts';
+import { Accounts, type Directed } from '../../redis/users/accounts.ts';
 import type { SlaveConfig } from '../../common/config/schema.ts';
 import { SeldomLine } from '../../common/io/seldom-line.ts';
 import { clientsMax } from '../../redis/protocol/io/open-files.ts';
@@ -34,7 +34,7 @@ interface Wiring extends Pick<
 }
 
 export function clientServerOf(
-  { config, version, log, ending, coordination }: SlaveOptions,
+  { config, version, log, ending, coordination, home, saving }: SlaveOptions & { readonly config: Directed },
   { taken, state, secret }: Found,
   { tell, ...rest }: Wiring,
 ): ClientServer {
@@ -45,6 +45,8 @@ export function clientServerOf(
     ...rest,
     host: config.host,
     coordination,
+    machine:
+      home && config.coordination.findIndex(({ host, port }) => host === home.host && port === home.port),
     boots: taken.identity.boots,
     gateways: coordination === undefined ? config.coordination.length : 0,
     version,
@@ -56,12 +58,15 @@ export function clientServerOf(
     log: log.child('clients'),
     crossSlot: (news) => tell({ kind: 'cross-slot', ...news }),
     shutDown: coordination && ((why) => ending.end(why)),
+    saving,
     sentinelNames: config.sentinelName,
     scripts: state.config.scripts,
     accounts: new Accounts({
       passwords,
       isProtected: config.protectedMode === 'yes',
       mayHavePassword: secret !== undefined,
+      renames: config.renames,
+      hasAllChannels: config.hasAllChannels,
       onRefused: (who) => refusals.warn(who),
     }),
   });

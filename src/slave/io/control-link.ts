@@ -13,7 +13,7 @@
  */
 import { type Address, formatAddress, parseAddress } from '../../common/address.ts';
 import { now } from '../../common/io/clock.ts';
-import type { ClusterSecret } from '../../common/io/cluster-secret.ts';
+import { type ClusterSecret, HANDSHAKE_MS_MAX } from '../../common/io/cluster-secret.ts';
 import { dialLink, type Link, type LinkHandler } from '../../common/io/link.ts';
 import type { Log } from '../../common/io/log.ts';
 import { Redial } from '../../common/io/redial.ts';
@@ -23,6 +23,7 @@ import { decodeToSlave, encodeControl, isOfLaterKind } from '../../common/messag
 import type { FromSlave, Registration, ToSlave } from '../../common/message/control.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { after, type Instant, NEVER } from '../../common/time.ts';
+import { afterSlack, slackMs } from '../../common/clocks/io/thread-lateness.ts';
 
 /** A server with a secret hangs up on whoever does not speak TLS. */
 const ANY_SECRET = ' without an answer; if it has a --secret-file, this slave needs the same one';
@@ -54,6 +55,12 @@ const REGISTRATION_MS_MAX = 5_000;
 
 /** For a leader that has just been lost. Its network may be the cause, and the next leader does not wait for long (U6). */
 const FORMER_LEADER_MS = 500;
+
+/** For so long it is not asked at all, unless another server names it, if the server in the same process can tell who leads. */
+const SKIPPED_MS = 3_000;
+
+const isSame = (a: Address | undefined, b: Address | undefined): boolean =>
+  a?.host === b?.host && a?.port === b?.port;
 
 export interface ControlOptions {
   readonly servers: readonly Address[];
@@ -92,7 +99,7 @@ export class ControlLink {
   #first: Address | undefined;
   /** Asks another server whether it leads, while the present one is silent. */
   #trial: 'none' | 'dialling' | Link = 'none';
-  #patience: NodeJS.Timeout | undefined;
+  #cancelTimeout: (() => void) | undefined;
 
   constructor({ servers, home, secret, events, log }: ControlOptions) {
     this.#home = home;
@@ -126,8 +133,10 @@ export class ControlLink {
     this.#isRegistered = false;
     if (this.#link === undefined) return;
     this.#link.send(encodeControl(this.#events.registration()));
-    clearTimeout(this.#patience);
-    this.#patience = setTimeout(() => this.#link?.destroy('no answer to the registration'), this.#patienceMs);
+    this.#cancelTimeout?.();
+    this.#cancelTimeout = afterSlack(this.#patienceMs, () =>
+      this.#link?.destroy('no answer to the registration'),
+    );
   }
 
   get #patienceMs(): number {
@@ -160,7 +169,7 @@ export class ControlLink {
   lookElsewhere(answeredAt: Instant, windowMs: number): void {
     const isAnswering = answeredAt > this.#registeredAt;
     if (this.#servers.length < 2 || !this.#isRegistered || !isAnswering) return;
-    if (this.#trial === 'none' && now() > after(answeredAt, windowMs)) this.#askAnother();
+    if (this.#trial === 'none' && now() > after(answeredAt, windowMs + slackMs())) this.#askAnother();
   }
 
   #askAnother(): void {
@@ -177,7 +186,9 @@ export class ControlLink {
     this.#dials += 1;
     const hasTime = this.#dials > this.#shortDials;
     const timeoutMs = hasTime ? DIAL_MS_MAX : DIAL_MS_SHORT;
-    return dialLink({ ...server, timeoutMs, secret: this.#secret, handler });
+    // A frozen server accepts connections, too. But a starved one would only be made to begin again.
+    const handshakeMs = hasTime || slackMs() > 0 ? HANDSHAKE_MS_MAX : undefined;
+    return dialLink({ ...server, timeoutMs, handshakeMs, secret: this.#secret, handler });
   }
 
   get #shortDials(): number {
@@ -188,7 +199,7 @@ export class ControlLink {
     if (this.#isClosed || !this.#isRegistered) link.close();
     else link.send(encodeControl(this.#events.registration()));
     this.#trial = link;
-    const patience = setTimeout(() => link.destroy('no answer'), REGISTRATION_MS_MAX);
+    const cancelTimeout = afterSlack(REGISTRATION_MS_MAX, () => link.destroy('no answer'));
     return {
       frames: (_, frames) => {
         for (const frame of frames) {
@@ -199,14 +210,14 @@ export class ControlLink {
           }
           // It takes the slave.
           if (message !== undefined) {
-            clearTimeout(patience);
+            cancelTimeout();
             this.#moveTo(link, server);
           }
           this.#onFrame(link, frame);
         }
       },
       closed: (_, why) => {
-        clearTimeout(patience);
+        cancelTimeout();
         if (this.#trial === link) this.#trial = 'none';
         if (this.#link === link) this.#onClosed(why);
       },
@@ -214,8 +225,7 @@ export class ControlLink {
   }
 
   #otherThanPresent(address: Address | undefined): Address | undefined {
-    const isPresent = address?.host === this.#server?.host && address?.port === this.#server?.port;
-    return isPresent ? undefined : address;
+    return isSame(address, this.#server) ? undefined : address;
   }
 
   #moveTo(link: Link, server: Address): void {
@@ -238,7 +248,7 @@ export class ControlLink {
     this.#isClosed = true;
     this.#isRegistered = false;
     this.#redial.stop();
-    clearTimeout(this.#patience);
+    this.#cancelTimeout?.();
     this.#link?.close();
   }
 
@@ -247,8 +257,15 @@ export class ControlLink {
     const leader = this.#leader ?? this.#first;
     this.#leader = this.#first = undefined;
     if (leader !== undefined) return leader;
+    const servers = this.#servers.filter((server) => !this.#isSkipped(server));
     this.#turn += 1;
-    return this.#servers[(this.#turn - 1) % this.#servers.length];
+    return servers[(this.#turn - 1) % servers.length] ?? this.#home;
+  }
+
+  #isSkipped(server: Address): boolean {
+    const lost = this.#lost;
+    if (lost === undefined || this.#home === undefined || isSame(server, this.#home)) return false;
+    return isSame(server, lost.server) && now() < after(lost.at, SKIPPED_MS);
   }
 
   #dial(): void {
@@ -291,7 +308,7 @@ export class ControlLink {
     if (this.#server === undefined) return;
     if (message.kind === 'registered') this.#onRegistered(this.#server);
     if (message.kind === 'refused') {
-      clearTimeout(this.#patience);
+      this.#cancelTimeout?.();
       this.#leader = parseAddress(message.leader ?? '');
       if (this.#leader !== undefined) return link.destroy(message.why);
     }
@@ -311,7 +328,7 @@ export class ControlLink {
     this.#redial.reset();
     this.#dials = 0;
     this.#lost = undefined;
-    clearTimeout(this.#patience);
+    this.#cancelTimeout?.();
     this.#log.info(`registered with the coordination server at ${formatAddress(server)}`);
     this.#isWaitTold = false;
     this.#refusal = undefined;
@@ -322,7 +339,7 @@ export class ControlLink {
     if (this.#isRegistered) this.#lost = { server: this.#server, at: now() };
     this.#link = undefined;
     this.#isRegistered = false;
-    clearTimeout(this.#patience);
+    this.#cancelTimeout?.();
     if (this.#isClosed) return;
     this.#events.closed();
     this.#first = home;

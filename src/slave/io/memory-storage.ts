@@ -23,6 +23,7 @@ function quick(): TableStore {
   };
   return {
     get: (key) => store.get(key),
+    has: (key) => store.has(key),
     range: (from, to, limit) => store.range(from, to, limit),
     checkedRange: (from, to, limit) => store.checkedRange(from, to, limit),
     salvageRange: (from, to, limit) => store.salvageRange(from, to, limit),

@@ -5,6 +5,7 @@ import type { Ending, Running } from '../../common/io/process.ts';
 import type { Coordination, OwnFigures } from '../../gateway/io/port.ts';
 import type { RespServer } from '../../redis/protocol/io/server.ts';
 import type { FrontDesk } from '../../redis/session/front-desk.ts';
+import type { Saving } from '../../redis/session/saving.ts';
 import type { Address } from '../../common/address.ts';
 
 export interface SlaveOptions {
@@ -15,10 +16,21 @@ export interface SlaveOptions {
   readonly ending: Ending;
   /** The coordination server in the same process, in `piazza-server`. */
   readonly coordination?: Coordination;
+  /** Answers SAVE and the like, in `piazza-server`. */
+  readonly saving?: Saving;
   /** Whether it is known that the cluster has no other slave. */
   readonly isOnlyMachine?: boolean;
   /** Its entry in the list of coordination servers, if there is a list. */
   readonly home?: Address | undefined;
+}
+
+/** What the saving of dumps needs of a slave. */
+export interface ForDumps {
+  readonly storeId: string;
+  /** A count that grows with every change of the cluster's data (`change-count.ts`). */
+  changes(): number;
+  /** Holds back the writes of clients. Returns how to let them go on. */
+  pauseWrites(): () => void;
 }
 
 export interface RunningSlave extends Running {
@@ -27,7 +39,12 @@ export interface RunningSlave extends Running {
   /** Resolves when it knows who owns the partitions. */
   readonly served: Promise<void>;
   /** For what only `piazza-server` offers them. */
-  readonly clients: Pick<FrontDesk<never>, 'settings' | 'accounts'> & { readonly server: RespServer };
+  readonly clients: Pick<FrontDesk<never>, 'settings' | 'accounts'> & {
+    readonly server: RespServer;
+    readonly forDumps: ForDumps;
+    /** Redis' `proto-max-bulk-len`, for strings that grow here. */
+    readonly limitStrings: (bytesMax: number) => void;
+  };
   readonly figures: OwnFigures | undefined;
   /** Tells the leader at once that no probe may count on this slave any more. */
   announceStop(): void;

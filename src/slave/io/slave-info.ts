@@ -29,13 +29,6 @@ export class SlaveInfo {
     const { view, isRegistered, host, config } = this.#state;
     return [
       [
-        'Stats',
-        [
-          ['expired_keys', host.expiredKeys],
-          ['expired_fields', host.expiredFields],
-        ],
-      ],
-      [
         'Piazza',
         [
           ['slave_id', config.self.slave],
@@ -52,17 +45,20 @@ export class SlaveInfo {
     ];
   }
 
-  /** Its own share of `maxmemory`. */
+  /** Its own share of `maxmemory`, and what it has counted of keys. */
   get eviction(): readonly InfoSection[] {
     const { maxmemory, share, host } = this.#state;
     // Of one that owns nothing, 0 would say that there is no bound.
     const bytes = share === undefined || share.bytes === 0 ? maxmemory.bytes : share.bytes;
-    return evictionSections({ ...maxmemory, bytes }, share?.usedBytes, host.evictedKeys);
+    return evictionSections({ ...maxmemory, bytes }, share?.usedBytes, (count) => host[count]);
   }
 
   #countKeys(): Keyspace {
     const at = now();
-    const unstored = this.#state.replicas.reduce((sum, one) => sum + (one?.table.overlay.size ?? 0), 0);
+    const unstored = this.#state.replicas.reduce(
+      (sum, one) => sum + (one?.table.memtables.uncounted ?? 0),
+      0,
+    );
     if (unstored <= UNSTORED_KEYS_MAX || at - this.#keyspace.at >= COUNTED_EVERY_MS)
       this.#keyspace = { counts: ownedKeys(this.#state), at };
     return this.#keyspace.counts;

@@ -23,10 +23,12 @@ import { FAILED_FILE } from '../../common/store/io/set-aside.ts';
 import { checkFormat } from '../../common/store/format.ts';
 import { type OrderedStore, StoreFailure } from '../../common/store/ordered-store.ts';
 import { BrokenStore, seal, unseal } from '../../common/store/sealed.ts';
-import { IDENTITY_KEY, isDataKey, LOG_LETTER } from '../log/store-layout.ts';
-import { isIntact } from '../storage/record.ts';
+import { IDENTITY_KEY, LOG_LETTER } from '../log/store-layout.ts';
+import { isIntactRecord } from '../storage/record.ts';
 import { openMemoryStorage } from './memory-storage.ts';
 import type { SlaveOptions } from './running-slave.ts';
+import { seedMemtables } from '../storage/memtable.ts';
+import { randomBytes } from 'node:crypto';
 
 export interface Identity {
   /** The level of its cluster. Undefined in stores from before there were formats. */
@@ -70,12 +72,14 @@ export function openStore(
   { dir, storage, durability, scrubIntervalMs }: SlaveConfig,
   options: StoreEvents & Pick<DiskStoreOptions, 'isSalvaging'>,
 ): DurableStore {
+  seedMemtables(randomBytes(4).readInt32LE());
   if (storage === 'memory') return openMemoryStorage();
   return openDiskStore({
     dir,
     durability,
     logLetter: LOG_LETTER,
-    isIntact: ({ key, value }) => !isDataKey(key) || isIntact(key, value),
+    isIntact: isIntactRecord,
+    jobProgram: new URL('./store/checkpoint-worker.js', import.meta.url),
     checkEveryMs: scrubIntervalMs,
     ...options,
   });

@@ -33,13 +33,18 @@ export class UsageMeter {
 
   get #usage(): Usage {
     const { dir, store, runner, clients } = this.#sources;
-    const { expiredKeys, evictedKeys, heldBytes, samples } = runner.state.host;
+    const { expiredKeys, expiredFields, hits, misses, evictedKeys, appliedRecords, heldBytes, samples } =
+      runner.state.host;
     const { share } = runner.state;
     const usage = {
       ...clients.usage,
       guards: clients.guards,
       expiredKeys,
+      expiredFields,
+      hits,
+      misses,
       evictedKeys,
+      appliedRecords,
       ...(share && { usedBytes: share.usedBytes }),
       writeDurations: samples.durations,
     };

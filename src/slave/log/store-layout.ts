@@ -11,16 +11,19 @@
  *     d │ u16 partition │ u16 slot │ key  a record
  *     x │ u16 partition │ f64 at │ key    an index of what expires
  *
- *     and for other databases than 0, so that each is one range
+ *     and for other databases than 0, by their codes (`database-codes.ts`), so that each is one range
  *     d │ u16 partition │ u16 0x4000 + database │ u16 slot │ key
  *     y │ u16 partition │ f64 at │ u16 database │ key
  *
  * A key of more than 1,024 bytes stands there as its first 993 bytes and the SHA-256 of all. That is one byte more than any other key
  * has. The rest of its name is in the record (`storage/record.ts`), and is the value in the index.
  */
+import { codeOf, databaseOfCode } from './database-codes.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import {
   databaseOf,
+  DATABASES_MAX,
+  EARLIER_DATABASES_MAX,
   type Key,
   keyElsewhere,
   nameOf,
@@ -103,7 +106,7 @@ export function dataKey(index: Partition, name: Key): Buffer {
 
 export function expiryKey(index: Partition, at: number, name: Key): Buffer {
   const database = databaseOf(name);
-  if (database > 0) return keyBehind(expiryPlace(LETTER.expiryElsewhere, index, at), database, name);
+  if (database > 0) return keyBehind(expiryPlace(LETTER.expiryElsewhere, index, at), codeOf(database), name);
   const text = storedNameOf(name);
   const bytes = roomFor(EXPIRY_PREFIX_BYTES + text.length);
   bytes[0] = LETTER.expiry;
@@ -138,17 +141,18 @@ export const keyOfExpiry = ({ key: bytes, value: rest }: StoredRecord): Key =>
   bytes[0] === LETTER.expiry
     ? nameIn(bytes, EXPIRY_PREFIX_BYTES, rest)
     : keyElsewhere(
-        bytes.readUInt16BE(EXPIRY_PREFIX_BYTES),
+        databaseOfCode(bytes.readUInt16BE(EXPIRY_PREFIX_BYTES)),
         nameIn(bytes, EXPIRY_PREFIX_BYTES + DATABASE_BYTES, rest),
       );
 
 export const isDataKey = (bytes: Buffer): boolean => bytes[0] === LETTER.data;
 
 /** In which database a record is. */
-export const databaseOfData = (bytes: Buffer): number => Math.max(0, bytes.readUInt16BE(3) - SLOTS);
+export const databaseOfData = (bytes: Buffer): number =>
+  databaseOfCode(Math.max(0, bytes.readUInt16BE(3) - SLOTS));
 
 const nameStartIn = (bytes: Buffer): number =>
-  DATA_PREFIX_BYTES + (databaseOfData(bytes) === 0 ? 0 : DATABASE_BYTES);
+  DATA_PREFIX_BYTES + (bytes.readUInt16BE(3) <= SLOTS ? 0 : DATABASE_BYTES);
 
 /** Whether `dataKey` has written this for a long key. */
 export const isOfLongKey = (bytes: Buffer): boolean =>
@@ -164,6 +168,16 @@ export function keyOfData(bytes: Buffer, rest: Buffer): Key {
 function nameIn(bytes: Buffer, from: number, rest: Buffer): Key {
   const whole = rest.length === 0 ? bytes : Buffer.concat([bytes.subarray(0, -SHA256_BYTES), rest]);
   return whole.toString('latin1', from) as Key; // Any bytes can be a key.
+}
+
+/** Whether this may be the partition's sum, or the record or index entry of such a key. It takes damaged keys, too. */
+export function mayBelongTo(bytes: Buffer, index: Partition, isMeant: (key: Key) => boolean): boolean {
+  if (bytes.length < 3 || bytes.readUInt16BE(1) !== index) return false;
+  // The name of a long key is not whole here.
+  if (bytes[0] === LETTER.sum || bytes.length > LONG_NAME_BYTES) return true;
+  if (isDataKey(bytes)) return bytes.length >= DATA_PREFIX_BYTES && isMeant(keyOfData(bytes, EMPTY));
+  const prefixBytes = EXPIRY_PREFIX_BYTES + (bytes[0] === LETTER.expiry ? 0 : DATABASE_BYTES);
+  return bytes.length >= prefixBytes && isMeant(keyOfExpiry({ key: bytes, value: EMPTY }));
 }
 
 export function logKey(index: number): Buffer {
@@ -192,14 +206,20 @@ const partitionSpan = (letter: number, index: Partition): Span => ({
 export const dataSpan = (index: Partition): Span => partitionSpan(LETTER.data, index);
 
 export const databaseSpan = (index: Partition, database: number): Span => ({
-  from: database === 0 ? partitionKey(LETTER.data, index) : placeIn(index, SLOTS + database),
-  to: placeIn(index, SLOTS + database + 1),
+  from: database === 0 ? partitionKey(LETTER.data, index) : placeIn(index, SLOTS + codeOf(database)),
+  to: placeIn(index, SLOTS + codeOf(database) + 1),
 });
+
+/** The databases of clients. Hidden records lie between the two spans, and behind them. */
+export const visibleSpans = (index: Partition): readonly Span[] => [
+  { from: databaseSpan(index, 0).from, to: databaseSpan(index, EARLIER_DATABASES_MAX - 1).to },
+  { from: databaseSpan(index, EARLIER_DATABASES_MAX).from, to: databaseSpan(index, DATABASES_MAX - 1).to },
+];
 
 /** The keys of a slot in one database. */
 export function slotSpan(index: Partition, slot: Slot, database: number): Span {
   const at = (number: number): Buffer =>
-    database === 0 ? placeIn(index, number) : placeIn(index, SLOTS + database, number);
+    database === 0 ? placeIn(index, number) : placeIn(index, SLOTS + codeOf(database), number);
   return { from: at(slot), to: at(slot + 1) };
 }
 

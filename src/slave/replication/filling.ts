@@ -14,14 +14,14 @@ import {
   isMember,
   type Replica,
 } from './replica.ts';
-import { Fill } from '../storage/fill.ts';
+import { Checkpoint } from '../storage/checkpoint.ts';
 import { digestOfTable, isDirty, leftovers, type Table } from '../storage/tables.ts';
 import { noteDamage } from './damage.ts';
 
 /** Begins to write everything that the table holds in memory. To be called only if `mayFill`. */
 function startFill(replica: Replica, host: Host, then: Continuation = () => undefined): void {
   forgetAnswers(replica, host);
-  host.fills.push({ replica, fill: new Fill(host.tables, replica.table), then });
+  host.fills.push({ replica, fill: new Checkpoint(host.tables, replica.table), then });
 }
 
 /** Goes on with the fills that have begun, the oldest first, for as many keys as a step may take. */
@@ -41,7 +41,7 @@ function advanceFills(host: Host): void {
 }
 
 /** The store stays as it was. A pass of the scrub has counted on the changes, so it must begin again. */
-function abandon(table: Table, { isFirst }: Pick<Fill, 'isFirst'>, damage: Damage): void {
+function abandon(table: Table, { isFirst }: Pick<Checkpoint, 'isFirst'>, damage: Damage): void {
   table.filling = undefined;
   table.scrub = undefined;
   table.isStored = !isFirst;
@@ -56,10 +56,10 @@ export function abandonDropped(replicas: readonly Replica[], { damage, tables }:
 
 function commit({ replica, fill, then }: BegunFill, host: Host): void {
   host.out.writeTables(fill.changes, (later) => {
-    const { overlayBytes } = fill.table;
+    const { bytes } = fill.table.memtables;
     fill.finish();
     // Commits of the log may wait for this, and nothing need wake a tick before they go on.
-    later.heldBytes = Math.max(0, later.heldBytes - (overlayBytes - fill.table.overlayBytes));
+    later.heldBytes = Math.max(0, later.heldBytes - (bytes - fill.table.memtables.bytes));
     then(later);
     goOn(replica, later);
   });

@@ -6,6 +6,7 @@
  * The events are neither in the log nor sent to copies. A copy says only that a key has changed, for the clients that
  * have read it there. What a new owner finds in its predecessor's log it reports as `set` or `del`.
  */
+import { isSwap, UNSWAPPED } from '../../redis/keyspace/database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { isHidden, type Partition } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
@@ -39,12 +40,12 @@ export class News {
   }
 
   /** The entry is committed here, so its changes can be told. */
-  settle(entry: Entry, isOwner: boolean): void {
+  settle(entry: Entry, isOwner: boolean, map = UNSWAPPED): void {
     const drafted = this.#draftedAt(entry.partition, entry);
     if (isOwner && drafted !== undefined) return addAll(this.#told, drafted);
     if (!isOwner && !this.isOfCopies) return;
-    for (const effect of effectsOf(entry))
-      if (!isHidden(effect.key)) this.#told.push(changeOf(effect, isOwner));
+    const shown = effectsOf(entry).filter((effect) => !isHidden(effect.key) || isSwap(effect));
+    addAll(this.#told, map.selectedChanges(shown.map((effect) => changeOf(effect, isOwner))));
   }
 
   /** The changes noted for this entry. They are forgotten here, with those of all entries before it. */

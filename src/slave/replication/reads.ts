@@ -13,6 +13,7 @@
  * An answer about what is committed counts only for its own epoch, and only if the question was sent after the read
  * came.
  */
+import { DATABASE_MAP_KEY } from '../../redis/keyspace/database-map.ts';
 import type { Key, SlaveId } from '../../common/ids.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { Configuration } from '../../common/view.ts';
@@ -95,9 +96,11 @@ export const mayReadStrongly = (replica: Replica, now: Instant, since: Instant):
  * Whether an uncommitted entry may touch one of the keys; no keys: whether there is any uncommitted entry. The owner
  * has a list of them. A copy searches its log, but not far, since asking another member is never wrong.
  */
-function isDirty({ role, log, committed, prepared }: Replica, keys: readonly Key[]): boolean {
+function isDirty({ role, log, committed, prepared, table }: Replica, named: readonly Key[]): boolean {
   if (log.end.seq === committed) return false;
-  if (keys.length === 0) return true;
+  const map = table.databaseMap;
+  if (named.length === 0 || map === undefined) return true;
+  const keys = [DATABASE_MAP_KEY, ...named.map((key) => map.storedKey(key))];
   if (role.kind === 'owner') return keys.some((key) => prepared.has(key));
   let bytes = 0;
   for (let entry = log.entryAt(committed + 1); entry !== undefined; entry = log.entryAt(entry.seq + 1)) {

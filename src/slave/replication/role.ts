@@ -12,6 +12,7 @@ import type { Epoch, SlaveId } from '../../common/ids.ts';
 import { unreachable } from '../../common/invariant.ts';
 import { type Instant, NEVER } from '../../common/time.ts';
 import type { Member } from '../../common/view.ts';
+import type { KeyUses } from '../eviction/key-uses.ts';
 import { DoneWrites } from '../log/done-writes.ts';
 import type { Position } from '../log/position.ts';
 import type { CopyMode, Vote } from '../peers/messages.ts';
@@ -76,6 +77,8 @@ export interface Owner {
   doneWrites: DoneWrites;
   /** The latest vote of the members on writes (`two-phase/voting.ts`). */
   ballot: Ballot | undefined;
+  /** Undefined until it first opens. */
+  uses: KeyUses | undefined;
 }
 
 export interface Ballot {
@@ -152,7 +155,7 @@ export const newCopy = (): Copy => ({
 });
 
 /** `seat`: the role before, if this start of the slave was the owner already. */
-export const newOwner = (seat?: Pick<Owner, 'isSeated' | 'vouchedAt'>): Owner => ({
+export const newOwner = (seat?: Pick<Owner, 'isSeated' | 'vouchedAt' | 'uses'>): Owner => ({
   kind: 'owner',
   phase: 'closed',
   isSeated: seat?.isSeated ?? false,
@@ -164,6 +167,7 @@ export const newOwner = (seat?: Pick<Owner, 'isSeated' | 'vouchedAt'>): Owner =>
   isCongested: false,
   doneWrites: new DoneWrites(),
   ballot: undefined,
+  uses: seat?.uses,
 });
 
 /** The same role, with everything stopped that was under way in it. */

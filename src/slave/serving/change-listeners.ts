@@ -1,4 +1,5 @@
 /** The links on which gateways hear of changed keys: of all, or of those on which their clients are blocked (`gateway/change-feed.ts`). */
+import { isSwap } from '../../redis/keyspace/database-map.ts';
 import { DATABASES_MAX, key, keyIn } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
 import { Failure, type Reply, Simple } from '../../common/reply.ts';
@@ -70,7 +71,8 @@ export class ChangeListeners {
     }
     for (const [link, { keys, bytes }] of this.#ofKeys) {
       if (this.#ofAll.has(link)) continue;
-      const wanted = bytes > BYTES_MAX ? changes : changes.filter((change) => keys.has(change.key));
+      const wanted =
+        bytes > BYTES_MAX ? changes : changes.filter((change) => keys.has(change.key) || isSwap(change));
       if (wanted.length > 0) link.push(reportOf(wanted));
     }
   }

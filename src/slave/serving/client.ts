@@ -6,12 +6,13 @@ import type { Finish } from '../../redis/session/front-desk.ts';
 import type { Answering } from '../../redis/session/local-slave.ts';
 import { Transaction } from '../../redis/session/transactions/transaction.ts';
 import type { User } from '../../redis/users/rights.ts';
-import { SERVER } from '../../redis/users/user.ts';
+import { OWN_CLIENT, SERVER } from '../../redis/users/user.ts';
 import type { LinkLane, LinkOrder, Ordered } from './link-order.ts';
 import { LinkScripts } from './link-scripts.ts';
 import { type Line, Pending } from './pending.ts';
 import type { Request } from './request.ts';
 import { Watches } from './transaction.ts';
+import type { CommandNames } from '../../redis/commands/command-names.ts';
 
 /** A connection, as far as its commands on keys go. */
 export class Client<Connection extends Answering = Answering> {
@@ -22,6 +23,8 @@ export class Client<Connection extends Answering = Answering> {
   takesParts = false;
   /** Whether `--allow-flush` says yes at the server to which the client itself is connected. */
   mayFlush = false;
+  /** The names of commands at that server, if they are not those of this one. */
+  names: CommandNames | undefined;
   /** For a gateway's link only. */
   order: LinkOrder<Handed> | undefined;
   readonly pending = new Pending();
@@ -40,7 +43,9 @@ export class Client<Connection extends Answering = Answering> {
 
   /** As whom its scripts and transactions run. */
   get user(): User | undefined {
-    const { user } = this.connection;
+    const { names, connection } = this;
+    const asker = connection.user === SERVER && !this.isServer ? OWN_CLIENT : connection.user;
+    const user = names === undefined ? asker : { names, ...(asker ?? SERVER) };
     return this.mayFlush ? { mayFlush: true, ...(user ?? SERVER) } : user;
   }
 

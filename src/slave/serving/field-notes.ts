@@ -33,7 +33,7 @@ export function notesFor(effects: readonly Effect[], before: (key: Key) => Entry
 
 /** Removes expired fields of the hash whose note has expired, until they cost so much. Returns what they cost. */
 export function removeFields(draft: Draft, note: Key, budget: number): number {
-  const name = hashOfNote(note);
+  const name = draft.databaseMap.nameFor(hashOfNote(note));
   const write = (): number => {
     const hash = new TimedHash(draft.open(name, Hash), draft);
     const cost = hash.removeExpired(budget);

@@ -32,6 +32,8 @@ export interface Wanted extends Place {
   readonly database?: number | undefined;
   /** Whose scripts may do only what the user may. Undefined: they may do everything. */
   readonly user?: User | undefined;
+  /** `CLIENT NO-TOUCH` */
+  readonly isNoTouch?: boolean | undefined;
   readonly run: Run | { readonly kind: 'look'; readonly look: Look };
   /** Whether it may need more space on the disk. */
   readonly grows: boolean;
@@ -64,7 +66,7 @@ export interface Request extends Wanted {
 /** What is needed to read. */
 export interface Reading extends Pick<
   Wanted,
-  'partition' | 'slot' | 'keys' | 'args' | 'database' | 'user' | 'trace'
+  'partition' | 'slot' | 'keys' | 'args' | 'database' | 'user' | 'isNoTouch' | 'trace'
 > {
   readonly run: Run;
 }

@@ -5,8 +5,9 @@
  * A watched key is unchanged if it still holds the same value. (In Redis it is also changed if somebody writes the same
  * value again.)
  */
+import type { Data } from '../../redis/keyspace/data.ts';
 import type { Queued } from '../../redis/session/transactions/transaction.ts';
-import type { Key } from '../../common/ids.ts';
+import { databaseOf, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { Failure, NO_LIST, type Reply } from '../../common/reply.ts';
 import type { Draft, Entry, Write } from '../../redis/keyspace/draft.ts';
@@ -23,6 +24,14 @@ export interface Watched {
 /** Returns different texts for different entries, and one of its own if there is no entry. */
 export type Fingerprint = (entry: Entry | undefined) => string;
 
+/** SWAPDB changes a key that is in either database, even if both have the same value. */
+export function printIn(data: Data, key: Key, printOf: Fingerprint): string {
+  const entry = data.entry(key);
+  const print = printOf(entry);
+  const stored = data.databaseMap.stored(databaseOf(key));
+  return entry === undefined || stored === databaseOf(key) ? print : `${stored} ${print}`;
+}
+
 /**
  * `watched` undefined: this slave does not remember what was watched, for example after a failover. Then nothing is
  * done.
@@ -31,7 +40,7 @@ export const transactionOf =
   (commands: readonly Queued[], watched: readonly Watched[] | undefined, printOf: Fingerprint): Write =>
   (_, draft) => {
     const isLate = draft.timer();
-    const isAsItWas = watched?.every(({ key, print }) => printOf(draft.find(key)) === print) ?? false;
+    const isAsItWas = watched?.every(({ key, print }) => printIn(draft, key, printOf) === print) ?? false;
     return isAsItWas ? repliesTo(commands, (command) => runInTime(draft, command, isLate)) : NO_LIST;
   };
 

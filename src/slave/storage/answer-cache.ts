@@ -56,8 +56,6 @@ export const NONE = -1;
 
 export class AnswerCache {
   readonly records: RecordCache;
-  /** The hash of the key that `find` was last asked for. */
-  lastHash = 0;
   readonly #ring: Buffer;
   /** The same memory, for the heads. */
   readonly #words: Uint32Array;
@@ -83,7 +81,6 @@ export class AnswerCache {
   /** The entry of the key that is between these offsets, or NONE. It is valid until the next entry is made. */
   find(bytes: Buffer, from: number, to: number): number {
     const hash = fnv1aOfBytes(bytes, from, to);
-    this.lastHash = hash | 0;
     const place = this.#placeOf(hash, bytes, from, to);
     return place === NONE ? NONE : (this.#index[place + 2] as number); // Every place has four words.
   }
@@ -121,7 +118,7 @@ export class AnswerCache {
   read(store: OrderedStore, table: Table, name: Key): StoredValue | undefined {
     if (!isRemembered(name)) return this.records.read(store, table, name);
     // What was just written is likely to be written again.
-    const held = table.overlay.get(name);
+    const held = table.memtables.get(name);
     if (held !== undefined) return held.stored;
     const length = putText(this.#name, 0, name);
     const entry = this.find(this.#name, 0, length);

@@ -6,6 +6,7 @@
  */
 import { checksum } from '../../common/util/checksum.ts';
 import type { Partition } from '../../common/ids.ts';
+import { allocate } from '../../common/util/large-buffers.ts';
 import type { Change, OrderedStore } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import type { Stamp } from '../../common/time.ts';
@@ -54,7 +55,7 @@ export function storeLongAccounts(table: Accounts, changes: Change[]): void {
 
 function recordOf(account: Lines): Buffer {
   const lines = new AccountChanges([account]);
-  const record = Buffer.alloc(CHECKSUM_BYTES + lines.length);
+  const record = allocate(CHECKSUM_BYTES + lines.length);
   lines.putInto(record, CHECKSUM_BYTES);
   record.writeUInt32BE(checksum(record.subarray(CHECKSUM_BYTES)), 0);
   return record;

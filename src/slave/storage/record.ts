@@ -12,7 +12,7 @@ import type { Key } from '../../common/ids.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 import type { StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { isOfLongKey, keyOfData } from '../log/store-layout.ts';
+import { isDataKey, isOfLongKey, keyOfData } from '../log/store-layout.ts';
 
 export interface StoredValue {
   readonly value: Buffer;
@@ -24,23 +24,31 @@ export interface StoredValue {
 
 const HEAD_BYTES = 12;
 
+export { HEAD_BYTES as RECORD_HEAD_BYTES };
+
 /** Where the rest of a long key's name begins. */
 const REST_AT = HEAD_BYTES + 2;
-
-/** What stands for the time of expiry if there is none. Most records need no other. */
-const NEVER = Buffer.alloc(8);
 
 const SIGN = 0x80;
 
 /** `rest`: of a long key's name. */
 export function encodeRecord(storeKey: Buffer, stored: StoredValue, rest = EMPTY): Buffer {
-  const { isCollection, expiresAt } = stored;
   const value = rest.length === 0 ? stored.value : behind(rest, stored.value);
   const bytes = roomFor(HEAD_BYTES + value.length);
-  bytes.writeDoubleBE(isCollection ? -expiresAt : expiresAt, 4);
-  putBytes(bytes, HEAD_BYTES, value);
-  const expiry = expiresAt === 0 && !isCollection ? NEVER : bytes.subarray(4, HEAD_BYTES);
-  bytes.writeUInt32BE(checksum(value, checksum(expiry, checksum(storeKey))), 0);
+  putBytes(bytes, putRecordHead(bytes, 0, stored), value);
+  return sealedRecord(storeKey, bytes);
+}
+
+/** All but the checksum. Returns where the value begins. */
+export function putRecordHead(bytes: Buffer, at: number, stored: Omit<StoredValue, 'value'>): number {
+  bytes.writeDoubleBE(stored.isCollection ? -stored.expiresAt : stored.expiresAt, at + 4);
+  return at + HEAD_BYTES;
+}
+
+/** Completes a head and a value. That is done in place, unless the rest of a long key's name must come between them. */
+export function sealedRecord(storeKey: Buffer, bytes: Buffer, rest = EMPTY): Buffer {
+  if (rest.length > 0) return encodeRecord(storeKey, storedFrom(bytes, HEAD_BYTES), rest);
+  bytes.writeUInt32BE(checksum(bytes.subarray(4), checksum(storeKey)), 0);
   return bytes;
 }
 
@@ -69,25 +77,27 @@ const SHOWN_BYTES = 64;
 export const isIntact = (storeKey: Buffer, bytes: Buffer): boolean =>
   bytes.length >= HEAD_BYTES && checksum(bytes.subarray(4), checksum(storeKey)) === bytes.readUInt32BE(0);
 
+/** The same for anything in the store of the tables. */
+export const isIntactRecord = ({ key, value }: StoredRecord): boolean =>
+  !isDataKey(key) || isIntact(key, value);
+
 /** @throws BrokenStore when the checksum does not match. */
 export function decodeRecord(storeKey: Buffer, bytes: Buffer): StoredValue {
   checkRecord(storeKey, bytes);
-  const isCollection = (bytes[4] as number) >= SIGN; // It has a head.
-  return { value: bytes.subarray(valueStartIn(storeKey, bytes)), isCollection, expiresAt: expiryOf(bytes) };
+  return valueIn(storeKey, bytes);
 }
 
 /** When a stored record expires, without decoding the rest. */
 export const expiryOf = (record: Buffer): number => Math.abs(record.readDoubleBE(4));
 
-/** The approximate size of a record without its key and value: checksum, expiry time, and its place in the tree. */
-const OVERHEAD_BYTES = 64;
+/** The value of a stored record. It is not checked. */
+export const valueIn = (storeKey: Buffer, bytes: Buffer): StoredValue =>
+  storedFrom(bytes, valueStartIn(storeKey, bytes));
 
-/** What a record counts for `maxmemory`. */
-export const dataBytesOf = (key: Key, valueBytes: number): number => OVERHEAD_BYTES + key.length + valueBytes;
-
-/** The length of a stored record's value. */
-export const valueBytesOf = (storeKey: Buffer, record: Buffer): number =>
-  record.length - valueStartIn(storeKey, record);
+function storedFrom(bytes: Buffer, start: number): StoredValue {
+  const isCollection = (bytes[4] as number) >= SIGN; // It has a head.
+  return { value: bytes.subarray(start), isCollection, expiresAt: expiryOf(bytes) };
+}
 
 /** What a record contributes to its partition's digest. */
 export const digestOf = (record: Buffer): number => record.readUInt32BE(0);

@@ -2,7 +2,8 @@
  * Holds what a backup has read of a partition against the sum in the same snapshot (K5). So a record that damage hides is missed.
  *
  * It counts the records that were given out, each once, and reads the hidden ones behind them itself. A reader that leaves out
- * keys of its own accord is not checked, since the totals would say nothing then.
+ * keys of its own accord is not checked, since the totals would say nothing then. Where the reader's order is not that
+ * of the store, it reads all the rest itself.
  */
 import type { Partition } from '../../common/ids.ts';
 import { keyAbove, type StoredRecord, type StoreSnapshot } from '../../common/store/ordered-store.ts';
@@ -22,11 +23,17 @@ export class SnapshotCheck {
   #count = 0;
   #digest = 0;
   #isOver = false;
+  #followsReader = true;
 
   constructor(store: Pick<StoreSnapshot, 'get' | 'range'>, partition: Partition) {
     this.#store = store;
     this.#partition = partition;
     this.#last = dataSpan(partition).from;
+  }
+
+  /** What the reader takes from now on is not what comes next in the store. */
+  leaveReader(): void {
+    this.#followsReader = false;
   }
 
   /**
@@ -35,7 +42,7 @@ export class SnapshotCheck {
    */
   beginAt(from: Buffer): void {
     const next = keyAbove(this.#last);
-    if (this.#isOver || from.compare(next) <= 0) return;
+    if (this.#isOver || !this.#followsReader || from.compare(next) <= 0) return;
     const [skipped] = this.#store.range(next, from, { records: 1, bytes: 0 });
     if (skipped === undefined) return;
     checkRecord(skipped.key, skipped.value);
@@ -45,7 +52,11 @@ export class SnapshotCheck {
   }
 
   /** The record matches its checksum. */
-  take({ key, value }: StoredRecord): void {
+  take(record: StoredRecord): void {
+    if (this.#followsReader) this.#add(record);
+  }
+
+  #add({ key, value }: StoredRecord): void {
     if (key.compare(this.#last) <= 0) return;
     this.#last = key;
     this.#count += 1;
@@ -63,7 +74,7 @@ export class SnapshotCheck {
     let bytes = 0;
     for (const record of records) {
       checkRecord(record.key, record.value);
-      this.take(record);
+      this.#add(record);
       bytes += record.key.length + record.value.length;
     }
     if (this.#count > before && (records.length >= SLICE.records || bytes > SLICE.bytes)) return false;

@@ -1,4 +1,4 @@
-/** Reads a table in parts, in the order of the store and with what only the overlay has yet: for snapshots and scans. */
+/** Reads a table in parts, in the order of the store and with what only the memtables have yet: for snapshots and scans. */
 import type { Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import {
@@ -7,7 +7,7 @@ import {
   type StoredRecord,
   type TableStore,
 } from '../../common/store/ordered-store.ts';
-import type { Overlay } from './overlay.ts';
+import type { Memtables } from './memtables.ts';
 import { decodeRecord, keyOfRecord, type StoredValue } from './record.ts';
 import { dataSpan, type Span } from '../log/store-layout.ts';
 import { completeRange, type Table } from './tables.ts';
@@ -41,7 +41,7 @@ export function snapshotPart(
   const stored = completeRange(store, table, { from, to: span.to }, limit);
   const isWhole = stored.length < limit.records && sizeOf(stored) < limit.bytes;
   const end = isWhole ? undefined : stored.at(-1)?.key;
-  const overlaid = table.overlay.within({ from, to: end === undefined ? span.to : keyAbove(end) });
+  const overlaid = table.memtables.within({ from, to: end === undefined ? span.to : keyAbove(end) });
   return partOf(merged(stored, overlaid), limit, end);
 }
 
@@ -68,8 +68,11 @@ interface Found {
   readonly place: Buffer;
 }
 
-/** Both are in the order of the store. Where both have a key, the overlay knows better. */
-function* merged(records: readonly StoredRecord[], overlaid: ReturnType<Overlay['within']>): Iterable<Found> {
+/** Both are in the order of the store. Where both have a key, the memtables know better. */
+function* merged(
+  records: readonly StoredRecord[],
+  overlaid: ReturnType<Memtables['within']>,
+): Iterable<Found> {
   let at = 0;
   for (const [text, { key, stored }] of overlaid) {
     const place = Buffer.from(text, 'latin1');

@@ -1,11 +1,13 @@
 /** Reads the tables back when a slave starts, and verifies them against their checksums. */
+import { DATABASE_MAP_KEY, DatabaseMap } from '../../redis/keyspace/database-map.ts';
 import type { Partition } from '../../common/ids.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
+import { weightOf } from '../../redis/keyspace/weight.ts';
 import { hasHiddenKeys, type PagedKeys } from './paged-keys.ts';
-import { dataBytesOf, decodeRecord, digestOf, keyOfRecord } from './record.ts';
+import { decodeRecord, digestOf, keyOfRecord } from './record.ts';
 import { START } from '../log/position.ts';
-import { databaseOfData, dataSpan, type Span, sumKey } from '../log/store-layout.ts';
+import { databaseOfData, dataKey, dataSpan, type Span, sumKey } from '../log/store-layout.ts';
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import { recoverLongAccounts } from './long-accounts.ts';
 import { decodeSum, SUM_BYTES } from './table-sum.ts';
@@ -33,7 +35,7 @@ function sumOf(
       const stored = decodeRecord(storeKey, value);
       const key = keyOfRecord(record);
       if (stored.isCollection && hasHiddenKeys(stored.value)) paged.add(key);
-      bytes += dataBytesOf(key, stored.value.length);
+      bytes += weightOf(key, stored);
       const hasTime = Number(stored.expiresAt > 0);
       expiring += hasTime;
       elsewhere.note(databaseOfData(storeKey), 1, hasTime);
@@ -91,8 +93,18 @@ function recoverSum(store: OrderedStore, index: Partition, incarnation: number):
   return table;
 }
 
+function recoverDatabaseMap(store: OrderedStore, table: Table): void {
+  const storeKey = dataKey(table.partition, DATABASE_MAP_KEY);
+  const bytes = store.get(storeKey);
+  if (bytes === undefined) return;
+  // It stays unknown if the record is damaged.
+  table.databaseMap = undefined;
+  table.databaseMap = new DatabaseMap(Buffer.from(decodeRecord(storeKey, bytes).value));
+}
+
 function recoverRecords(store: OrderedStore, table: Table): void {
   const { partition } = table;
+  recoverDatabaseMap(store, table);
   recoverLongAccounts(store, table);
   const { count, expiring, elsewhere, bytes, digest } = sumOf(store, dataSpan(partition), table.paged);
   if (table.count !== count || table.digest !== digest) {

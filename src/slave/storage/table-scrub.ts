@@ -13,7 +13,15 @@ import { keyAbove, type StoredRecord, type TableStore } from '../../common/store
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { checksum } from '../../common/util/checksum.ts';
 import { type Position, samePosition } from '../log/position.ts';
-import { dataSpan, expiryKey, expirySpans, restOfName, type Span, sumKey } from '../log/store-layout.ts';
+import {
+  dataSpan,
+  expiryKey,
+  expirySpans,
+  partitionOfKey,
+  restOfName,
+  type Span,
+  sumKey,
+} from '../log/store-layout.ts';
 import { checkLongAccount, longAccountsSpan } from './long-accounts.ts';
 import { checkRecord, digestOf, expiryOf, keyOfRecord } from './record.ts';
 import { decodeSum } from './table-sum.ts';
@@ -36,16 +44,66 @@ interface Stage extends Span {
   readonly kind: 'records' | 'sum' | 'index';
 }
 
+interface Totals {
+  count: number;
+  digest: number;
+  /** The digest of the index entries that the records call for, less that of those which are there. */
+  unindexed: number;
+}
+
+function countRecord(totals: Totals, record: StoredRecord, more: number): void {
+  totals.count += more;
+  totals.digest = (totals.digest + more * digestOf(record.value)) >>> 0;
+  const expiresAt = expiryOf(record.value);
+  if (expiresAt === 0) return;
+  const name = keyOfRecord(record);
+  const key = expiryKey(partitionOfKey(record.key), expiresAt, name);
+  countIndexEntry(totals, { key, value: restOfName(name) }, more);
+}
+
+function countIndexEntry(totals: Totals, { key, value }: StoredRecord, more: number): void {
+  const digest = value.length === 0 ? checksum(key) : checksum(value, checksum(key));
+  totals.unindexed = (totals.unindexed + more * digest) >>> 0;
+}
+
+/** What a checkpoint changes before the cursor. */
+export interface Correction extends Totals {
+  /** What it would cost to read all that the checkpoint writes. */
+  written: number;
+}
+
+export const noCorrection = (): Correction => ({ count: 0, digest: 0, unindexed: 0, written: 0 });
+
+const costOf = ({ key, value }: StoredRecord): number => 1 + (key.length + value.length) / BYTES_A_RECORD;
+
+/** The checkpoint adds this record, or removes it. */
+export function correctRecord(
+  correction: Correction,
+  record: StoredRecord,
+  more: 1 | -1,
+  cursor: Buffer,
+): void {
+  if (more > 0) correction.written += costOf(record);
+  if (record.key.compare(cursor) < 0) countRecord(correction, record, more);
+}
+
+export function correctIndexEntry(
+  correction: Correction,
+  entry: StoredRecord,
+  more: 1 | -1,
+  cursor: Buffer,
+): void {
+  if (more > 0) correction.written += costOf(entry);
+  if (entry.key.compare(cursor) < 0) countIndexEntry(correction, entry, -more);
+}
+
 export class TableScrub {
   readonly #partition: Partition;
   /** What is left, in the order of the store. */
   readonly #stages: Stage[];
   /** Everything before this key was passed. */
   #cursor: Buffer;
-  #count = 0;
-  #digest = 0;
-  /** The digest of the index entries that the records call for, less that of those which are there. */
-  #unindexed = 0;
+  readonly #passed: Totals = { count: 0, digest: 0, unindexed: 0 };
   /** What it has yet to read to keep ahead of the fills. */
   #backlog = 0;
   #hasSum = false;
@@ -59,6 +117,10 @@ export class TableScrub {
       { kind: 'sum', from: sumKey(partition), to: longAccountsSpan(partition).to },
       ...expirySpans(partition).map((span) => ({ kind: 'index', ...span }) as const),
     ];
+  }
+
+  get cursor(): Buffer {
+    return this.#cursor;
   }
 
   /** Whether it has found the whole table sound. */
@@ -87,19 +149,13 @@ export class TableScrub {
     return left;
   }
 
-  /** A fill adds this record, or removes it. */
-  noteRecord(key: Buffer, value: Buffer, more: 1 | -1): void {
-    if (more > 0) this.#noteWritten(key, value);
-    if (key.compare(this.#cursor) < 0) this.#countRecord({ key, value }, more);
-  }
-
-  noteIndexEntry(key: Buffer, value: Buffer, more: 1 | -1): void {
-    if (more > 0) this.#noteWritten(key, value);
-    if (key.compare(this.#cursor) < 0) this.#countIndexEntry(key, value, -more);
-  }
-
-  #noteWritten(key: Buffer, value: Buffer): void {
-    this.#backlog += READ_FACTOR * (1 + (key.length + value.length) / BYTES_A_RECORD);
+  /** A checkpoint is stored. */
+  correct({ count, digest, unindexed, written }: Correction): void {
+    const passed = this.#passed;
+    passed.count += count;
+    passed.digest = (passed.digest + digest) >>> 0;
+    passed.unindexed = (passed.unindexed + unindexed) >>> 0;
+    this.#backlog += READ_FACTOR * written;
   }
 
   /** Returns what it has cost. */
@@ -127,24 +183,10 @@ export class TableScrub {
     const { key, value } = record;
     if (kind === 'records') {
       checkRecord(key, value);
-      this.#countRecord(record, 1);
-    } else if (kind === 'index') this.#countIndexEntry(key, value, -1);
+      countRecord(this.#passed, record, 1);
+    } else if (kind === 'index') countIndexEntry(this.#passed, record, -1);
     else if (key.equals(sumKey(this.#partition))) this.#checkSum(value, expected);
     else checkLongAccount(this.#partition, value);
-  }
-
-  #countRecord(record: StoredRecord, more: number): void {
-    this.#count += more;
-    this.#digest = (this.#digest + more * digestOf(record.value)) >>> 0;
-    const expiresAt = expiryOf(record.value);
-    if (expiresAt === 0) return;
-    const name = keyOfRecord(record);
-    this.#countIndexEntry(expiryKey(this.#partition, expiresAt, name), restOfName(name), more);
-  }
-
-  #countIndexEntry(key: Buffer, value: Buffer, more: number): void {
-    const digest = value.length === 0 ? checksum(key) : checksum(value, checksum(key));
-    this.#unindexed = (this.#unindexed + more * digest) >>> 0;
   }
 
   #checkSum(value: Buffer, expected: Expected): void {
@@ -154,12 +196,13 @@ export class TableScrub {
   }
 
   #conclude({ count, digest }: Expected): void {
-    if (this.#count !== count || this.#digest !== digest)
+    const passed = this.#passed;
+    if (passed.count !== count || passed.digest !== digest)
       throw this.#broken(
-        `holds ${this.#count} records (digest ${this.#digest}), its sum says ${count} (${digest})`,
+        `holds ${passed.count} records (digest ${passed.digest}), its sum says ${count} (${digest})`,
       );
     if (!this.#hasSum) throw this.#broken('lacks the record of its last checkpoint');
-    if (this.#unindexed !== 0) throw this.#broken('has an expiry index that does not match its records');
+    if (passed.unindexed !== 0) throw this.#broken('has an expiry index that does not match its records');
     this.#isDone = true;
   }
 

@@ -14,7 +14,7 @@ const PROGRAM = fileURLToPath(new URL('../../server/main.js', import.meta.url));
 export const PATIENCE_MS = 60_000;
 
 /** Where test suites take all processors, a server that stalls makes commands wait instead of fail. */
-const DEFAULTS = ['--request-timeout', `${PATIENCE_MS}`];
+const DEFAULTS = ['--request-timeout', `${PATIENCE_MS}`, '--save', ''];
 
 /** So much of the end of a log is kept, to explain a failure. */
 const LOG_CHARACTERS_MAX = 2_000;

@@ -94,7 +94,7 @@ describe('piazza-client with an address', () => {
     ['-p', 'x'],
     ['-h', 'db:1'],
     ['-h', 'a', '-u', 'redis://b'],
-    ['-n', '256'],
+    ['-n', '16384'],
   ])
     it(`refuses ${argv.join(' ')}`, async () => {
       expect(await connected({}, argv)).to.include({ status: 2, at: undefined });

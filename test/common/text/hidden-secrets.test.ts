@@ -18,6 +18,14 @@ describe('a command line in the process list', () => {
   for (const [given, shown] of SHOWN)
     it(`has no password: ${given}`, () => expect(withoutSecrets(given.split('|')).join('|')).to.equal(shown));
 
+  it('has no new name of a command', () => {
+    expect(withoutSecrets(['--rename-command', 'CONFIG', 'hush'])).to.deep.equal([
+      '--rename-command',
+      'CONFIG',
+      '***',
+    ]);
+  });
+
   it('has no password of a URL without a user, or later in a list', () => {
     expect(withoutSecrets(['redis://pw@a', '--connect=a:1,redis://:pw@b'])).to.deep.equal([
       'redis://***@a',

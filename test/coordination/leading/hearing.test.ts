@@ -44,6 +44,9 @@ class Bench {
   /** What the first says does not reach the second. */
   readonly cuts = new Set<string>();
   readonly story: string[] = [];
+  /** How long messages take, and what the servers know of their own lateness. */
+  tripMs = TRIP_MS;
+  slackMs = 0;
   /** How long each slave waited before it was sent on. */
   readonly sentOn = new Map<string, number>();
   readonly #slaves = new Map<number, { readonly name: string; readonly since: number }>();
@@ -90,6 +93,7 @@ class Bench {
       leader: name,
       most: 5,
       chance,
+      slackMs: () => this.slackMs,
       startedAt: this.#instant,
       company: () => ({ place: this.#linkOf(name), servers: this.#names.length }),
       isWanted: () => false,
@@ -130,7 +134,7 @@ class Bench {
   #say(from: string, to: string, happen: () => void): void {
     this.#later(() => {
       if (!this.cuts.has(from + to)) happen();
-    });
+    }, this.tripMs);
   }
 
   /** A slave comes to a server. `clusterId`: to which it belongs. */
@@ -181,6 +185,17 @@ describe('several coordination servers', () => {
       bench.run(20_000);
       expect(bench.story, `${windowMs} ms`).to.deep.equal(['P leads']);
     }
+  });
+
+  it('keep their leader on a starved machine, and elect another there when he is gone', () => {
+    const bench = new Bench('PQR');
+    bench.run(1_000);
+    Object.assign(bench, { tripMs: 1_500, slackMs: 4_000 });
+    bench.run(30_000);
+    expect(bench.story).to.deep.equal(['P leads']);
+    for (const cut of ['PQ', 'PR', 'QP', 'RP']) bench.cuts.add(cut);
+    bench.run(60_000);
+    expect(bench.story).to.deep.equal(['P leads', 'P steps aside', 'Q leads']);
   });
 
   it('have another leader when theirs hears nobody, and he steps aside', () => {

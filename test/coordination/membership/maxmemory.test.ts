@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 
 import { NO_MAXMEMORY } from '../../../src/common/maxmemory.ts';
-import { withMaxmemoryOptions } from '../../../src/coordination/membership/maxmemory.ts';
+import { optionsAt, withMaxmemoryOptions } from '../../../src/coordination/membership/maxmemory.ts';
 
 describe('maxmemory at a start', () => {
   const options = { bytes: 100, policy: 'allkeys-lru' } as const;
@@ -17,6 +17,13 @@ describe('maxmemory at a start', () => {
   it('is that of the options in a new cluster, and nothing is journaled without them', () => {
     expect(founded?.maxmemory).to.deep.equal(options);
     expect(withMaxmemoryOptions(undefined, NO_MAXMEMORY)).to.equal(undefined);
+  });
+
+  it('has the nearest policy that all servers can read, until the upgrade is finished', () => {
+    const warnings: string[] = [];
+    const policyAt = (level: number) =>
+      optionsAt(level, { bytes: 1, policy: 'volatile-lrm' }, (text) => warnings.push(text)).policy;
+    expect([policyAt(5), policyAt(6), warnings.length]).to.deep.equal(['volatile-lru', 'volatile-lrm', 1]);
   });
 
   it('stays as a client has set it while the options do', () => {

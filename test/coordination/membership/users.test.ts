@@ -231,6 +231,14 @@ describe('a library that is loaded', () => {
   });
 });
 
+describe('a selector', () => {
+  it('needs all servers to be upgraded', () => {
+    const { bench } = cast();
+    order(bench, { kind: 'set', name: 'app', words: ['(+get', '~a)'] });
+    expect(answers(bench).join()).to.match(/^1 selectors need all servers/);
+  });
+});
+
 describe('an order that changes no library', () => {
   it('is answered at once, but not before an earlier change is in force', () => {
     const bench = upgraded();

@@ -21,6 +21,15 @@ describe('heartbeats that are missing', () => {
     expect(stagesIn(scene)).to.equal('alive dead dead');
   });
 
+  it('from most slaves, which are not heard at all, are no deaths until a deaf leader would have stepped down', () => {
+    const scene = new SickScene();
+    for (const name of 'bc') scene.names.delete(name);
+    scene.pass(2_400);
+    expect(stagesIn(scene)).to.not.include('dead');
+    scene.pass(2_000);
+    expect(stagesIn(scene)).to.equal('alive dead dead');
+  });
+
   it('from one slave keep it from being a member again before it is heard', () => {
     const scene = new SickScene();
     scene.faults.set('c', { beat: 'lost' });
@@ -37,11 +46,13 @@ describe('heartbeats that are missing', () => {
   it('are waited for longer while those of another slave come with gaps', () => {
     const scene = new SickScene();
     scene.names.delete('c');
-    scene.faults.set('b', { beat: { sequence: 1_000 } });
-    scene.pass(1_400);
-    expect(scene.bench.stageOf('c')).to.not.equal('dead');
-    scene.pass(1_400);
-    expect(scene.bench.stageOf('c')).to.equal('dead');
+    const stages = Array.from({ length: 14 }, (_, beat) => {
+      scene.faults.set('b', { beat: { sequence: 1_000 + beat } });
+      scene.pass(200);
+      return scene.bench.stageOf('c');
+    });
+    expect(stages[6]).to.not.equal('dead');
+    expect(stages[13]).to.equal('dead');
   });
 
   it('spare no slave whose main loop is stuck', () => {

@@ -84,6 +84,63 @@ describe('a sick slave', () => {
     expect([scene.sick, scene.bench.members.includes(second)]).to.deep.equal([`${second}:network`, false]);
   });
 
+  it('is the owner whose links to both followers lose packets in turn', () => {
+    const scene = new SickScene();
+    const [owner, second, third] = scene.roles;
+    for (const lossyTo of [second, third, second, third]) {
+      scene.faults.set(owner, { lossyTo });
+      scene.pass(800);
+    }
+    expect(scene.sick).to.equal(`${owner}:network`);
+  });
+
+  for (const [whose, losingOf] of [
+    ['its own', (owner: string) => [owner]],
+    ['all other', (_: string, ...followers: string[]) => followers],
+  ] as const)
+    it(`is the owner at a single silent link, if ${whose} heartbeats come with gaps`, () => {
+      const scene = new SickScene();
+      const [owner, second, third] = scene.roles;
+      for (let beat = 1; beat <= 5; beat += 1) {
+        for (const name of losingOf(owner, second, third))
+          scene.faults.set(name, { beat: { sequence: 1_000 * beat } });
+        scene.faults.set(owner, { ...scene.faults.get(owner), silentTo: second });
+        scene.pass(200);
+      }
+      expect(scene.sick).to.equal(`${owner}:network`);
+    });
+
+  it('is not the owner whose link to a removed follower stays slow, and whose other link has a hiccup', () => {
+    const scene = new SickScene();
+    const [owner, second, third] = scene.roles;
+    scene.faults.set(second, { lossyTo: owner });
+    scene.pass(6_000);
+    scene.faults.set(third, { lossyTo: owner });
+    scene.pass(1_000);
+    expect(scene.sick).to.equal(`${second}:network`);
+  });
+
+  it('is not the owner at a silent link for a single lost heartbeat', () => {
+    const scene = new SickScene();
+    const [owner, second] = scene.roles;
+    for (let beat = 0; beat < 5; beat += 1) {
+      scene.faults.set(owner, { silentTo: second, beat: { sequence: 1_000 + beat } });
+      scene.pass(200);
+    }
+    expect(scene.sick).to.equal(`${second}:network`);
+  });
+
+  it('is well again although its link to another sick one is slow', () => {
+    const scene = new SickScene();
+    const [owner, second] = scene.roles;
+    scene.faults.set(owner, { silentTo: second });
+    scene.pass(1_000);
+    expect(scene.sick).to.equal(`${second}:network`);
+    scene.faults.set(owner, { delayMs: 300 });
+    scene.pass(8_000);
+    expect(scene.sick).to.equal(`${owner}:network`);
+  });
+
   it('is not waited for by the fence that removes it', () => {
     const scene = new SickScene();
     const [owner, second, third] = scene.roles;

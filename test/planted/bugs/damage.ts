@@ -9,7 +9,7 @@ export const damage: readonly Bug[] = [
     test: 'test/slave/scrub.test.ts',
     edits: [
       {
-        file: 'src/slave/storage/fill.ts',
+        file: 'src/slave/storage/checkpoint.ts',
         find: '    this.#scrub = table.scrub;\n',
         replace: '    this.#scrub = undefined;\n',
       },
@@ -22,8 +22,8 @@ export const damage: readonly Bug[] = [
     test: 'test/slave/damage.test.ts',
     edits: [
       {
-        file: 'src/slave/storage/fill.ts',
-        find: '      if (record !== undefined) checkRecord(storeKey, record);\n',
+        file: 'src/slave/storage/merge.ts',
+        find: '        checkRecord(storeKey, before);\n',
         replace: '',
       },
     ],

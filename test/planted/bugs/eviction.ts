@@ -16,17 +16,21 @@ export const eviction: readonly Bug[] = [
         find: '    this.#turn.add(growing, draft, [], changes);\n',
         replace: `    this.#turn.add(growing, draft, [], changes);
     growing.effects.delete(key);
-    const deletion = { key, isDeleted: true, buffer: Buffer.alloc(0), from: 0, to: 0, isCollection: false, expiresAt: 0 };
-    hold(tally.replica.table, deletion, this.#state.host.cache);
+    hold(tally.replica.table, writtenBy({ kind: 'delete', key }), this.#state.host.cache);
     this.#state.host.cache.forget(key);
 `,
       },
       {
         file: EVICTION,
         find: 'import { Share }',
-        replace: "import { hold } from '../storage/tables.ts';\nimport { Share }",
+        replace: "import { hold, writtenBy } from '../storage/tables.ts';\nimport { Share }",
       },
       { file: 'src/slave/storage/tables.ts', find: 'function hold(', replace: 'export function hold(' },
+      {
+        file: 'src/slave/storage/tables.ts',
+        find: 'function writtenBy(',
+        replace: 'export function writtenBy(',
+      },
       // The owner's own check would find it before any client does.
       {
         file: 'src/slave/slave.ts',
@@ -41,5 +45,18 @@ export const eviction: readonly Bug[] = [
     leavesOut: 'The pages of an evicted collection still count, so other keys are evicted for them.',
     test: 'test/slave/eviction/eviction.test.ts',
     edits: [{ file: EVICTION, find: '      if (this.#removeAbandoned(tallies)) continue;\n', replace: '' }],
+  },
+  {
+    name: 'forgotten-uses-make-keys-idle',
+    rule: 'C4',
+    leavesOut: 'A key whose last use was dropped seems idle since its owner began.',
+    test: 'test/slave/eviction/key-uses.test.ts',
+    edits: [
+      {
+        file: 'src/slave/eviction/key-uses.ts',
+        find: 'Math.max(this.#since, table.droppedAt)',
+        replace: 'this.#since',
+      },
+    ],
   },
 ];

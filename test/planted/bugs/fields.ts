@@ -15,7 +15,7 @@ export const fields: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/serving/committed-reads.ts',
-        find: ' && draft.lapsedAt <= replica.table.stamp;\n',
+        find: ' && lapsedAt <= table.stamp;\n',
         replace: ';\n',
       },
     ],

@@ -181,6 +181,20 @@ export const journal: readonly Bug[] = [
     ],
   },
   {
+    name: 'starved-leader-steps-aside',
+    rule: 'U9',
+    leavesOut: 'A leader on a starved machine steps aside when answers are late.',
+    test: 'test/coordination/leading/hearing.test.ts',
+    guardedBy: 'simulated coordination servers, whose timers are never late.',
+    edits: [
+      {
+        file: LEADERSHIP,
+        find: '(this.#windowMs + (this.#options.slackMs?.() ?? 0))',
+        replace: 'this.#windowMs',
+      },
+    ],
+  },
+  {
     name: 'leader-that-hears-nobody-stays',
     rule: 'J10',
     leavesOut: 'A leader that can be heard, but hears nobody, never steps aside, so nobody can replace it.',
@@ -189,7 +203,7 @@ export const journal: readonly Bug[] = [
     edits: [
       {
         file: LEADERSHIP,
-        find: '    if (now > after(this.#heard.at, UNHEARD_WINDOWS * this.#windowMs)) this.#leading.stepDown();\n',
+        find: '    if (now > this.#answersDue(this.#heard.at, UNHEARD_WINDOWS)) this.#leading.stepDown();\n',
         replace: '',
       },
     ],

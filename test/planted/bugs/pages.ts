@@ -20,9 +20,7 @@ export const pages: readonly Bug[] = [
     leavesOut:
       'A table does not note which of the keys that it takes in have pages, so these are overwritten unread.',
     test: 'test/slave/storage/paged-keys.test.ts',
-    edits: [
-      { file: 'src/slave/storage/tables.ts', find: '  table.paged.note(key, written);\n', replace: '' },
-    ],
+    edits: [{ file: 'src/slave/storage/tables.ts', find: ' table.paged.note(written);', replace: ';' }],
   },
   {
     name: 'key-with-pages-forgotten-at-a-start',

@@ -94,6 +94,26 @@ export const sickness: readonly Bug[] = [
     ],
   },
   {
+    name: 'leader-that-hears-nobody-buries',
+    rule: 'U5',
+    leavesOut: 'A leader that receives nothing declares all others dead before it steps down.',
+    test: 'test/coordination/sickness/deafness.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/sickness/deafness.ts',
+        find: 'isSilentWithMost(state, record))',
+        replace: 'false)',
+      },
+    ],
+  },
+  {
+    name: 'lossy-owner-stays',
+    rule: 'U2',
+    leavesOut: 'Links that are slow in turn count against the followers.',
+    test: 'test/coordination/sickness/verdicts.test.ts',
+    edits: [{ file: 'src/coordination/sickness/symptoms.ts', find: 'own.length < 2', replace: 'true' }],
+  },
+  {
     name: 'deaf-leader-buries',
     rule: 'U5',
     leavesOut: 'A leader that gets no UDP declares all others dead.',

@@ -8,13 +8,38 @@ const TABLES = 'src/slave/storage/tables.ts';
 
 export const stores: readonly Bug[] = [
   {
-    name: 'checkpoint-misses-a-changed-key',
+    name: 'frozen-memtable-skipped',
+    rule: 'I5',
+    leavesOut: 'A read goes to the store while the checkpoint with its key is still under way.',
+    test: 'test/slave/storage/tables.test.ts',
+    edits: [{ file: 'src/slave/storage/memtables.ts', find: ' ?? heldIn(this.frozen, key);', replace: ';' }],
+  },
+  {
+    name: 'count-looks-into-a-checkpoint',
     rule: 'I5',
     leavesOut:
-      'A key that changes between two slices of a checkpoint is stored without its value of that moment.',
-    test: 'test/slave/storage/tables.test.ts',
+      'A count looks up keys that a checkpoint has stored and not yet reported, and takes them for old ones.',
+    test: 'test/slave/storage/tables-law.test.ts',
+    edits: [{ file: 'src/slave/storage/memtables.ts', find: ' || this.merged !== undefined', replace: '' }],
+  },
+  {
+    name: 'changed-record-stays-cached',
+    rule: 'I5',
+    leavesOut: 'After a checkpoint, a collection is read as it was before its last change.',
+    test: 'test/slave/storage/record-cache.test.ts',
+    edits: [{ file: TABLES, find: ' records.forget(written.key);', replace: ';' }],
+  },
+  {
+    name: 'checkpoint-loses-the-next-expiry',
+    rule: 'W4',
+    leavesOut: 'A key that a checkpoint has stored is not found when it expires.',
+    test: 'test/slave/storage/tables-law.test.ts',
     edits: [
-      { file: 'src/slave/storage/tables.ts', find: '    table.filling?.include(held);\n', replace: '' },
+      {
+        file: 'src/slave/storage/checkpoint.ts',
+        find: ' table.nextExpiry = merged.nextExpiry;',
+        replace: ';',
+      },
     ],
   },
   {

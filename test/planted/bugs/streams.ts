@@ -83,4 +83,17 @@ export const streams: readonly Bug[] = [
     test: `${TESTS}/group-commands.test.ts`,
     edits: [{ file: `${SOURCES}/opening.ts`, find: 'const SEEN_MS = 1_000;', replace: 'const SEEN_MS = 0;' }],
   },
+  {
+    name: 'duplicate-by-the-target-of-a-move',
+    rule: 'X9',
+    leavesOut: 'The target of a move drops an entry because it still remembers the message.',
+    test: 'test/redis/types/stream/producers.test.ts',
+    edits: [
+      {
+        file: 'src/redis/types/stream/entries.ts',
+        find: "draft.isFromSource ? addition.wanted === 'any' : known !== undefined",
+        replace: 'known !== undefined',
+      },
+    ],
+  },
 ];

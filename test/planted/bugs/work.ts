@@ -11,7 +11,7 @@ export const work: readonly Bug[] = [
     edits: [
       {
         file: 'src/redis/scripting/interpreter.ts',
-        find: '    if (!ending.isBroken) draft.adopt(own);\n',
+        find: '    if (!ending.isBroken || draft.isFromSource) draft.adopt(own);\n',
         replace: '    draft.adopt(own);\n',
       },
     ],
@@ -23,7 +23,7 @@ export const work: readonly Bug[] = [
     edits: [
       {
         file: DRAFT,
-        find: 'for (const effect of part.#effects.values()) this.#take(effect);\n',
+        find: 'for (const effect of part.#effects.list()) this.#take(effect);\n',
         replace: `for (const [place, effect] of part.effects.entries())
       if (place === 0 || effect.kind !== 'put' || effect.isCollection || isHidden(effect.key)) this.#take(effect);
 `,

@@ -265,4 +265,17 @@ export const writes: readonly Bug[] = [
       },
     ],
   },
+  {
+    name: 'write-by-the-committed-map',
+    rule: 'W10',
+    leavesOut: 'A write does not see a swap of databases that is not committed yet.',
+    test: 'test/redis/keyspace/database-map.test.ts',
+    edits: [
+      {
+        file: 'src/slave/serving/ground.ts',
+        find: 'this.#isCommitted ? undefined : prepared.get(DATABASE_MAP_KEY);',
+        replace: '!prepared.isEmpty ? undefined : prepared.get(DATABASE_MAP_KEY);',
+      },
+    ],
+  },
 ];

@@ -6,7 +6,7 @@ import { matchesExactly } from '../../../src/redis/commands/glob.ts';
 import { ScanBook } from '../../../src/redis/commands/scan-book.ts';
 import { fault, uncertain } from '../../../src/common/fault.ts';
 import { key, type Key, keyBytes } from '../../../src/common/ids.ts';
-import { Failure, type Reply } from '../../../src/common/reply.ts';
+import { Failure, OK, type Reply } from '../../../src/common/reply.ts';
 import { partitionOf, slotOf } from '../../../src/common/slot.ts';
 
 const PARTITIONS = 8;
@@ -183,6 +183,30 @@ describe('FLUSHALL', () => {
     const slots = new Set(ring.keys.map(slotOf)).size;
     expect(ring.run(flush(PARTITIONS, 0, true))).to.have.property('text', 'OK');
     expect([ring.keys.length, ring.questions]).to.deep.equal([0, PARTITIONS + slots]);
+  });
+
+  it('does not say OK if SWAPDB comes in between, wherever that is', () => {
+    const name = Buffer.from('k');
+    const pages = [
+      [undefined, 1, []],
+      [[0, 2]],
+      [name, 1, [name]],
+      1,
+      [undefined, 1, [name]],
+      1,
+      [undefined, 0, []],
+    ];
+    const endOf = (swapAt: number): unknown => {
+      const errand = flush(1, undefined);
+      let step = errand.next();
+      for (const [at, page] of pages.entries()) {
+        const isSwapped = at >= swapAt && Array.isArray(page) && page.length === 3;
+        if (step.done !== true) step = errand.next([isSwapped ? [...page, 77] : page]);
+      }
+      return step.value;
+    };
+    for (let at = 1; at < pages.length; at += 1) expect(endOf(at)).to.deep.equal(uncertain('partial'));
+    expect([endOf(0), endOf(pages.length)]).to.deep.equal([OK, OK]);
   });
 
   it('is refused where nothing was deleted, and uncertain where something was', () => {

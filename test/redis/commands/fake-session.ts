@@ -11,6 +11,7 @@ import {
 } from '../../../src/redis/session/session-commands.ts';
 import { CommandFigures } from '../../../src/redis/session/info/command-figures.ts';
 import { Settings } from '../../../src/redis/session/config/settings.ts';
+import { LatencyMonitor } from '../../../src/redis/session/info/latency-monitor.ts';
 import { SlowLog } from '../../../src/redis/session/info/slow-log.ts';
 import { Tracking } from '../../../src/redis/session/tracking/tracking.ts';
 import { BlockedClients } from '../../../src/redis/blocking/blocked-clients.ts';
@@ -42,6 +43,8 @@ export const fakeSession = (id = 7): FakeSession => ({
   readOnly: false,
   subscriptions: 0,
   muted: 0,
+  isNoEvict: false,
+  isNoTouch: false,
   isClosing: false,
   user: openUsers.get('default'),
   nextAnswer: 0,
@@ -80,6 +83,7 @@ export const surroundingsOf = (...sessions: readonly Session[]): Surroundings =>
   standingOf: () => NOTHING_SPECIAL,
   sentinel: undefined,
   slowLog: new SlowLog(),
+  latencyMonitor: new LatencyMonitor(),
   pause: new ClientPause({ now: () => 0, after: () => undefined }, interpreter()),
   tracking: new Tracking(() => false),
   blocked: new BlockedClients({ after: () => () => undefined }),

@@ -17,15 +17,15 @@ describe('a command that Piazza lacks', () => {
   });
 
   it('is refused with the words on which clients fall back, and is not listed', () => {
-    expect(wireOf('REPLICAOF no one')).to.match(/^-ERR unknown command 'REPLICAOF': .*piazza-client backup/);
+    expect(wireOf('PSYNC ? -1')).to.match(/^-ERR unknown command 'PSYNC': .*piazza-client backup/);
     expect(wireOf('cluster Meet a 1')).to.match(/^-ERR unknown subcommand 'Meet': .*piazza-client drain/);
     expect(wireOf('JSON.GET a')).to.match(/^-ERR unknown command 'JSON.GET': JSON, /);
-    expect(wireOf('COMMAND INFO replicaof cluster|meet')).to.equal('*2 $-1 $-1');
+    expect(wireOf('COMMAND INFO psync cluster|meet')).to.equal('*2 $-1 $-1');
   });
 
-  it('never says that a file was written', () => {
-    for (const line of ['SAVE', 'BGSAVE', 'BGSAVE SCHEDULE', 'BGREWRITEAOF'])
-      expect(wireOf(line)).to.match(/^-ERR unknown command '\w+': no file is written.*--rdb/);
+  it('never says that a file was written where none is', () => {
+    for (const line of ['BGSAVE', 'BGSAVE SCHEDULE', 'BGREWRITEAOF'])
+      expect(wireOf(line)).to.match(/^-ERR unknown command '\w+': only piazza-server writes dumps.*--rdb/);
     expect([wireOf('LASTSAVE'), wireOf('CONFIG GET dbfilename')]).to.deep.equal([':0', '*0']);
   });
 });

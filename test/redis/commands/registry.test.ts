@@ -71,7 +71,7 @@ describe('the registry', () => {
       if (kind === 'transaction' || kind === 'pubsub' || subcommands !== undefined) continue;
       const mayWrite = flags.includes('write') || /^(eval(sha)?|fcall)$/.test(name);
       if (kind !== 'ring') expect(kind === 'write', name).to.equal(mayWrite);
-      expect(kind === 'read' || kind === 'write', name).to.equal(keys.length > 0);
+      expect(kind === 'read' || kind === 'write', name).to.equal(keys.length > 0 || name === 'swapdb');
     }
   });
 });

@@ -97,7 +97,7 @@ describe('a key with a hash', () => {
       HSET h g ${'x'.repeat(65)}   → 0
       HDEL h g                     → 1
       OBJECT ENCODING h            → "hashtable"
-      MEMORY USAGE h               → 71
+      MEMORY USAGE h               → 85
     `,
       withHash(),
     );

@@ -69,7 +69,10 @@ describe('byte window', () => {
       places.add(window.data);
     }
     expect(places.size).to.be.at.most(4);
-    expect(window.data).to.have.length(256 * chunk.length);
-    expect(window.data.every((byte) => byte === 0x78)).to.equal(true);
+    expect(window.data.length).to.be.within(256 * chunk.length, 260 * chunk.length);
+    expect(window.data.subarray(0, window.end).equals(Buffer.alloc(256 * chunk.length, 'x'))).to.equal(true);
+    const { data } = window;
+    window.push(chunk, 0);
+    expect(window.data === data, 'what comes with its end moves nothing').to.equal(true);
   });
 });

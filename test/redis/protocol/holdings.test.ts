@@ -86,8 +86,28 @@ describe('holdings', () => {
     expect(names()).to.deep.equal(['stranger', 'user']);
   });
 
-  it('cut off a link of another server last', () => {
+  it('cut off nobody for the large replies that one batch has brought to a link', () => {
     const all = [
+      client('link', { unreadBytes: 130 * MIB, open: { isForMany: true } }),
+      client('user', { unreadBytes: 11 * MIB }),
+    ];
+    const { holdings, names } = holdingsOf(...all);
+    holdings.answered(130 * MIB);
+    expect(names()).to.deep.equal([]);
+  });
+
+  it('spare only one link', () => {
+    const all = [120, 130, 110].map((size) =>
+      client(`${size}`, { unreadBytes: size * MIB, open: { isForMany: true } }),
+    );
+    const { holdings, names } = holdingsOf(...all);
+    holdings.answered(130 * MIB);
+    expect(names()).to.deep.equal(['120', '110']);
+  });
+
+  it('cut off a further link last', () => {
+    const all = [
+      client('fullest', { unreadBytes: 95 * MIB, open: { isForMany: true } }),
       client('link', { unreadBytes: 90 * MIB, open: { isForMany: true } }),
       client('user', { unreadBytes: 11 * MIB }),
     ];

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
-import { type RequestLimits, RequestParser } from '../../../src/redis/protocol/request.ts';
+import { failureOf } from '../../../src/redis/protocol/inbox.ts';
+import { type RequestLimits, requestLimits, RequestParser } from '../../../src/redis/protocol/request.ts';
 import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
 import { bytes, heardFrom, pieces } from '../../support/resp-bytes.ts';
 
@@ -246,5 +247,41 @@ describe('request parser', () => {
     expect([parser.next()?.kind, parser.isIdle]).to.deep.equal(['oversized', false]);
     parser.push(bytes('01234567890\r\n'));
     expect([parser.next()?.kind, parser.isIdle]).to.deep.equal([undefined, true]);
+  });
+});
+
+describe('the length of an argument', () => {
+  const MIB = 1 << 20;
+
+  /** What is said when nothing of the argument has come but its length. */
+  function saidTo(name: string, length: number, limits: Partial<RequestLimits> = {}): string {
+    const parser = new RequestParser({ ...requestLimits, ...limits });
+    parser.push(Buffer.from(`*3\r\n$${name.length}\r\n${name}\r\n$${length}\r\n`));
+    const parsed = parser.next();
+    return parsed === undefined || parsed.kind === 'request' ? 'waits' : failureOf(parsed).text;
+  }
+
+  it('may be 128 MiB, and for RESTORE what the longest string is in a DUMP', () => {
+    expect(saidTo('SET', 128 * MIB)).to.equal('waits');
+    expect(saidTo('SET', 128 * MIB + 1)).to.match(
+      /^LIMIT an argument of 134217729 bytes .* 128 MiB for a value/,
+    );
+    expect(saidTo('restore', 512 * MIB + 16)).to.equal('waits');
+    expect(saidTo('SET', 512 * MIB + 16)).to.equal('ERR Protocol error: invalid bulk length');
+  });
+
+  it('breaks the stream above proto-max-bulk-len', () => {
+    expect(saidTo('SET', MIB, { bulkBytesMax: MIB })).to.equal('waits');
+    for (const name of ['SET', 'RESTORE'])
+      expect(saidTo(name, MIB + 1, { bulkBytesMax: MIB })).to.equal(
+        'ERR Protocol error: invalid bulk length',
+      );
+    expect(saidTo('SET', 600 * MIB, { bulkBytesMax: 1_024 * MIB })).to.match(/^LIMIT /);
+  });
+
+  it('names the memory, if that is what is too small', () => {
+    expect(saidTo('SET', 33 * MIB, { argumentBytesMax: 32 * MIB })).to.match(
+      /^LIMIT .* memory of this server, .* 32.0 MiB/,
+    );
   });
 });

@@ -35,7 +35,7 @@ class Connection {
 }
 
 class World {
-  wantedEvents = 'AKE';
+  wantedEvents: string | undefined = 'AKE';
   readonly audience = new Audience({
     nowMs: () => 1_767_225_600_123,
     pubsub: pubsubAlone(new HandClock()),
@@ -180,6 +180,16 @@ describe('the audience', () => {
     world.say(anna, 'SSUBSCRIBE', '__keyevent@0__:set');
     world.say(anna, 'SUBSCRIBE', '*');
     expect(world.audience.wantsChanges).to.equal(false);
+  });
+
+  it('hears of keys only by names that begin with __key, until the events are set', () => {
+    world.wantedEvents = undefined;
+    world.say(anna, 'PSUBSCRIBE', '*', '__*', '__ke?*', '*:colour');
+    world.say(berta, 'PSUBSCRIBE', '__key*');
+    world.say(berta, 'SUBSCRIBE', '__keyevent@0__:set');
+    for (const client of [anna, berta]) client.heard();
+    world.audience.changed([{ key: 'colour' as Key, events: ['set'] }]); // Plain letters.
+    expect([anna.heard().length, berta.heard().length]).to.deep.equal([0, 3]);
   });
 
   it('hears only of the events that are set, in the channels that are set', () => {

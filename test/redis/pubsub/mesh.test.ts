@@ -150,6 +150,27 @@ describe('the mesh', () => {
     expect(world.servers.map(({ settings }) => settings.wantedEvents)).to.deep.equal(['xE', 'xE', 'xE']);
   });
 
+  it('shares the settings that have an effect, and no others', () => {
+    const words = ['slowlog-max-len', '5', 'client-output-buffer-limit', 'normal 9 0 0', 'hz', '20'];
+    a.settings.set(words.map((word) => Buffer.from(word)));
+    const { settings } = world.start();
+    world.connect();
+    const { slowLog, clients } = settings.tuning;
+    expect([slowLog.entriesMax, clients.normal.hardBytes, settings.shownOf('hz')]).to.deep.equal([
+      5,
+      9,
+      '10',
+    ]);
+  });
+
+  it('tells a server that starts later which scripts were loaded', () => {
+    a.book.load(Buffer.from('return 42'));
+    a.book.note(Buffer.from('return 43'));
+    const { book } = world.start();
+    world.connect();
+    expect(book.newest(Infinity).map(({ isLoaded }) => isLoaded)).to.deep.equal([false, true]);
+  });
+
   it('is starting until it has the subscriptions of all servers on its list', () => {
     const late = world.start();
     let isListKnown = false;

@@ -39,7 +39,6 @@ const time = Buffer.alloc(8, 1);
 const metadata = [243, 2, Buffer.from('abcd'), 2, 5, 0, Buffer.from('efgh'), 5, 'text', 0];
 
 const lacking: readonly (readonly [string, number, string, readonly Part[]])[] = [
-  [REDIS, 22, 'hash of a release candidate', [2, 9, 'a', '1', 0, 'b', '2']],
   [REDIS, 28, 'array', [4, 1, 3, 0, 0, 'text', 1, 1, time, 2, 2, time, lengthOf(500), 3, 'x']],
   [REDIS, 28, 'array', [1, 0, 7, 3, 'x']],
 ]; // prettier-ignore
@@ -73,6 +72,7 @@ describe('formats of dumps', () => {
   it('give the times of fields, in the forms of Redis and of Valkey', () => {
     const timesIn = (dump: Buffer): unknown =>
       decodeCollection(recordsIn(dump)[0]?.value ?? Buffer.of())?.scores;
+    expect(timesIn(fileOf(REDIS, 22, 'key', 2, 9, 'a', '1', 0, 'b', '2'))).to.deep.equal([9, 0]);
     const nine = Buffer.of(9, 0, 0, 0, 0, 0, 0, 0);
     const packed = listpackOf(letter('a'), small(1), small(9), letter('b'), small(2), small(0));
     for (const dump of [

@@ -16,18 +16,28 @@ describe('a book of scripts', () => {
     expect(book.textNamed(script.sha)?.text).to.equal(text(1).toString());
   });
 
-  it('forgets the oldest when there are too many, and never the one that is wanted', () => {
+  it('keeps what was loaded, and what is in use, however many scripts are used once', () => {
     const book = new ScriptBook(200_000);
+    const loaded = String(book.load(text(-1)));
+    const [used, unused] = [book.note(text(-2)).sha, book.note(text(-3)).sha];
+    for (let number = 0; number < 200; number += 1) {
+      book.scriptOf(text(number));
+      book.textNamed(used);
+    }
+    expect([loaded, used, unused].map((sha) => book.scriptNamed(sha)?.sha)).to.deep.equal([
+      loaded,
+      used,
+      undefined,
+    ]);
+    expect(book.bytes).to.be.at.most(200_000);
+  });
+
+  it('forgets the oldest loaded ones when there are too many, and never the one that is wanted', () => {
+    const book = new ScriptBook(8_000);
     const names = [1, 2, 3, 4].map((number) => book.load(text(number)));
     expect(names.map((name) => book.has(String(name)))).to.deep.equal([false, true, true, true]);
     const large = book.load(Buffer.from(`return '${'x'.repeat(10_000)}'`));
-    expect([...names, large].map((name) => book.has(String(name)))).to.deep.equal([
-      false,
-      false,
-      false,
-      false,
-      true,
-    ]);
+    expect([book.size, book.has(String(large))]).to.deep.equal([1, true]);
   });
 
   it('remembers texts without compiling them, which takes far less', () => {

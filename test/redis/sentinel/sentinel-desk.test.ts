@@ -1,6 +1,7 @@
 /** The Sentinel port: what it takes, and what becomes of questions while the master is not known. */
 import { expect } from 'chai';
 
+import { OK, type Reply } from '../../../src/common/reply.ts';
 import { FAILOVER_WAIT_MS, SentinelDesk } from '../../../src/redis/sentinel/sentinel-desk.ts';
 import type { Topology } from '../../../src/redis/sentinel/topology.ts';
 import { passwords } from '../../../src/redis/users/io/passwords.ts';
@@ -18,9 +19,11 @@ describe('the Sentinel port', () => {
   let desk: SentinelDesk;
   let client: DeskClient;
   let listener: DeskClient;
+  let failovers: ((reply: Reply) => void)[];
 
-  function open(users = openUsers): void {
+  function open(users = openUsers, isTrusted = true): void {
     clock = new HandClock();
+    failovers = [];
     desk = new SentinelDesk({
       clock,
       accounts: accountsOf(users),
@@ -28,6 +31,8 @@ describe('the Sentinel port', () => {
       topology: () => topology,
       info: () => [],
       warn: () => undefined,
+      mayFailOver: () => isTrusted,
+      failover: (_, then) => void failovers.push(then),
     });
     [client, listener] = [new DeskClient(desk), new DeskClient(desk, { id: 8 })];
     listener.say('SUBSCRIBE +switch-master');
@@ -48,6 +53,27 @@ describe('the Sentinel port', () => {
       expect(client.say(line).join()).to.match(/^-ERR unknown command/);
     expect(client.say('CLIENT KILL ID 8').join()).to.match(/^-ERR unknown subcommand/);
     expect(client.say('COMMAND COUNT', 'COMMAND INFO get')).to.deep.equal([':13', '*1 $-1']);
+  });
+
+  it('orders a failover, and announces it under the name that was given', () => {
+    expect(client.say('SENTINEL FAILOVER shop', 'PING')).to.deep.equal([]);
+    for (const then of failovers) then(OK);
+    expect(client.heard()).to.deep.equal(['+OK', '+PONG']);
+    becomes(topologyOf('b a'));
+    clock.ring();
+    expect(listener.heard().join()).to.include('shop a 6379 b 6379');
+  });
+
+  it('orders none for a client without its password', () => {
+    open(usersFrom([`user default on #${passwords.hash('secret')} +@all`]));
+    expect(client.say('SENTINEL FAILOVER mymaster').join()).to.match(/^-NOAUTH/);
+    expect(failovers).to.deep.equal([]);
+  });
+
+  it('orders none for a client that is not trusted', () => {
+    open(openUsers, false);
+    expect(client.say('SENTINEL FAILOVER mymaster').join()).to.match(/^-NOPERM .*--sentinel-password/);
+    expect(failovers).to.deep.equal([]);
   });
 
   it('lets a question wait for the end of a failover, and keeps its listeners', () => {

@@ -299,7 +299,7 @@ describe('the front desk', () => {
       client.say('MULTI', 'PUBLISH news 1', 'EVAL return 1 k', 'PUBLISH news 2', 'EXEC');
       const commands = role.step?.kind === 'execute' ? role.step.commands : [];
       expect(commands.map(({ args }) => [args[0], ...args.slice(3)].join(' '))).to.deep.equal([
-        'EVAL PUBLISH news 1',
+        'EVAL publish news 1',
         'EVAL k',
       ]);
     });

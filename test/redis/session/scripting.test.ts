@@ -10,7 +10,7 @@ describe('SCRIPT', () => {
       'SCRIPT EXISTS a b': '*2 :0 :0',
     };
     for (const [line, reply] of Object.entries(table)) expect(wireOf(line), line).to.equal(reply);
-    expect(wireOf('SCRIPT HELP')).to.match(/^\*13 \+SCRIPT <subcommand>/);
+    expect(wireOf('SCRIPT HELP')).to.match(/^\*15 \+SCRIPT <subcommand>/);
   });
 
   it('makes scripts known until all are forgotten', () => {

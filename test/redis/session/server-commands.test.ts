@@ -23,7 +23,7 @@ describe('the small commands about a server', () => {
   it('show the slow log as a log of commands', () => {
     const session = fakeSession();
     const around = surroundingsOf(session);
-    around.slowLog.note({ args: [Buffer.from('PING')], tookMs: 200, client: session, nowMs: 0 });
+    around.slowLog.note({ args: [Buffer.from('PING')], tookMs: 200, client: session, nowMs: 0 }, 1);
     const say = (line: string): string => wireOf(line, session, around);
     expect(say('COMMANDLOG GET 1 slow')).to.equal(say('SLOWLOG GET')).and.to.include('PING');
     const lines = ['COMMANDLOG LEN slow', 'COMMANDLOG RESET SLOW', 'SLOWLOG LEN'];

@@ -64,7 +64,9 @@ describe('a collection of more elements than a record may have', function () {
 
 describe('a command that would write too much', () => {
   it('is refused before it has read everything', () => {
-    const model = Object.assign(new Model(), { writtenBytesMax: Infinity });
+    // With large values, COPY has a limit of its own, which no test can reach quickly.
+    const supports = (feature: string): boolean => feature !== 'large-values';
+    const model = Object.assign(new Model(), { writtenBytesMax: Infinity, supports });
     model.answer([...argsOf('RPUSH l'), ...Array.from({ length: 1_000 }, () => Buffer.alloc(1_000))]);
     model.writtenBytesMax = 50_000;
     const reads = readsOf(model);

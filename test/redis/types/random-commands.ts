@@ -144,7 +144,7 @@ const isCompared = ({ name, kind, group, subcommands, blocks }: CommandSpec): bo
   !(
     blocks !== undefined ||
     ['scripting', 'stream'].includes(group) ||
-    name === 'dump' ||
+    ['dump', 'swapdb'].includes(name) ||
     ONLY_IN_REDIS.has(name)
   );
 

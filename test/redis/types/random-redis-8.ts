@@ -2,6 +2,9 @@
 import type { Prng } from '../../../src/common/util/prng.ts';
 import { drawFrom, type RandomCommands } from './random-commands.ts';
 
+/** Of `hello`, and of nothing here. */
+const DIGESTS = '9555e8555c62dcfd|9555E8555C62DCFD|0123456789abcdeg';
+
 /** Of each list of words, one is taken. */
 const FORMS = [
   'SET a|b|c 0|1|xyz|hello',
@@ -11,6 +14,10 @@ const FORMS = [
   'DELEX a|b|c|z1',
   'DELEX a|b|c|z1 IFEQ|ifne|foo 0|1',
   'DELEX a IFEQ',
+  'DIGEST a|b|c|d|z1|none',
+  `SET a|b|c|z1 0|hello IFDEQ|ifdne ${DIGESTS} GET|KEEPTTL`,
+  `SET a|b hello IFDNE|IFNE ${DIGESTS} IFDNE|IFNE|IFDEQ ${DIGESTS}`,
+  `DELEX a|b|c|z1 IFDEQ|ifdne ${DIGESTS}|short`,
   'BITOP DIFF|diff1|ANDOR|ONE d a|b|c',
   'BITOP DIFF|diff1|ANDOR|ONE d a|b|c a|b|d',
   'BITOP DIFF|diff1|ANDOR|ONE d a|b|c a|b|d b|c|none|z1',

@@ -64,11 +64,25 @@ export const REDIS_8_FORMS = {
   xtrim: ['KEY MAXLEN_5|MINID_ID POLICY POLICY?'],
   xdelex: ['KEY POLICY? IDS 2|2|2|1|3|0 ID ID'],
   xackdel: ['KEY GROUP POLICY? IDS 2 ID ID POLICY?'],
-  xreadgroup: ['group GROUP CONSUMER count 3 STREAMS KEY >'],
+  xreadgroup: ['group GROUP CONSUMER count 3 claim_99999999|claim_-1|claim_x? NOACK? STREAMS KEY >|>|>|0'],
   xgroup: ['CREATE|SETID KEY GROUP 0|$', 'DESTROY KEY GROUP'],
   xack: FORMS.xack,
   xpending: FORMS.xpending,
   xrange: ['KEY - +'],
+};
+
+/** Idempotent producers of Redis 8. Their answers have ids that follow the clock. */
+export const PRODUCER_FORMS = {
+  xadd: [
+    'KEY NOMKSTREAM? IDMP p|q|\0 1|2|3|4 MAXLEN_9? * f v',
+    'KEY IDMPAUTO p|q * f_1|g_2 f_1|g_2?',
+    'KEY IDMP_p_1|IDMPAUTO_p IDMP_p|IDMPAUTO_q|LIMIT_1? 1-1|1-*|* f',
+  ],
+  xcfgset: [
+    'KEY IDMP-MAXSIZE_2|idmp-maxsize_3|IDMP-DURATION_900|IDMP-DURATION_0|IDMP-MAXSIZE_x|foo IDMP-MAXSIZE_2?',
+  ],
+  xidmprecord: ['KEY p 1 1-1|x'],
+  xlen: FORMS.xlen,
 };
 
 /** Errors repeat a key, and Piazza's are texts: they would not have bytes that are no UTF-8. */

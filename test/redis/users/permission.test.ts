@@ -11,7 +11,7 @@ import { invariant } from '../../../src/common/invariant.ts';
 import { Failure } from '../../../src/common/reply.ts';
 
 function userOf(words: string): User {
-  const users = withUser(openUsers, 'u', words.split(' '), (password) => password);
+  const users = withUser(openUsers, 'u', words.split(' '), { hash: (password) => password });
   const user = users instanceof Mistake ? undefined : users.get('u');
   invariant(user !== undefined, `these are rules: ${words}`);
   return user;

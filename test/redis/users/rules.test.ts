@@ -11,7 +11,7 @@ const HASH = 'ab'.repeat(32);
 function lineWith(words: string): string {
   let rules: Rules = NO_RULES;
   for (const word of words.split(' ')) {
-    const changed = changedBy(rules, word, (password) => `${password}!`);
+    const changed = changedBy(rules, word, { hash: (password) => `${password}!` });
     if (changed instanceof Mistake) return changed.text;
     rules = changed;
   }

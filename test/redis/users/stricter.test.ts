@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { powers } from '../../../src/redis/users/powers.ts';
 import { mayUse, type User } from '../../../src/redis/users/rights.ts';
 import { sharedRights } from '../../../src/redis/users/stricter.ts';
-import { userWith } from '../../../src/redis/users/user.ts';
+import { shownLine, userWith } from '../../../src/redis/users/user.ts';
 import { usersFrom } from '../../../src/redis/users/users.ts';
 
 const read = (line: string): User => usersFrom([line]).get('u') ?? expect.fail(line);
@@ -30,6 +30,20 @@ describe('what two definitions of a user both allow', () => {
     const [wide, narrow] = [userOf('on ~app:* &* +@all'), userOf('on %R~app:v2:* &app:* -@all +@read')];
     expect([both(wide, narrow).line, both(narrow, wide).line]).to.deep.equal([narrow.line, narrow.line]);
     expect(both(wide, userOf('off ~other &x +@all')).line).to.equal('user u off resetchannels &x +@all');
+  });
+
+  it('has the selectors that both have, and what the others share', () => {
+    const selectors = (text: string): string =>
+      text.replaceAll(/\(.*?\)/g, (one) => one.replaceAll(' ', '\t'));
+    const shared = (a: string, b: string): string =>
+      shownLine(both(userOf(selectors(a)), userOf(selectors(b))).line).replaceAll('resetchannels ', '');
+    expect(shared('on +ping (~a +get)', 'on +ping')).to.equal('user u on -@all +ping');
+    expect(shared('on (~a +get) (~b +set)', 'on (~b +set)')).to.equal('user u on -@all (~b -@all +set)');
+    expect(shared('on (~a* +get +set)', 'on (~ab +get)')).to.equal('user u on -@all (~ab -@all +get)');
+    expect(shared('on ~* +@all', 'on (~a +get)')).to.equal('user u on -@all (~a -@all +get)');
+    expect(shared('on ~a +get (~b +set)', 'on ~b +get (~a +set)')).to.equal(
+      'user u on -@all +get (-@all +set)',
+    );
   });
 
   it('is never more than either allows, and lacks no command that both have', () => {

@@ -71,21 +71,21 @@ describe('users', () => {
         let users = openUsers;
         for (const [name, words] of list) {
           for (const one of words) {
-            const changed = withUser(users, name, [one], hash);
+            const changed = withUser(users, name, [one], { hash });
             if (!(changed instanceof Mistake)) users = changed;
           }
         }
         const lines = linesOf(users);
         expect(usersFrom(lines)).to.deep.equal(new Map([...openUsers, ...users]));
-        expect(textOf(usersIn(lines.join('\n'), 'file', hash))).to.equal(lines.join('\n'));
+        expect(textOf(usersIn(lines.join('\n'), 'file', { hash }))).to.equal(lines.join('\n'));
       }),
     );
   });
 
   it('are changed as a whole or not at all', () => {
-    const mistake = withUser(openUsers, 'a', ['on', '+get', 'nonsense', '+set'], hash);
+    const mistake = withUser(openUsers, 'a', ['on', '+get', 'nonsense', '+set'], { hash });
     expect(textOf(mistake)).to.equal("Error in ACL SETUSER modifier 'nonsense': Syntax error");
-    expect(textOf(withUser(openUsers, 'a b', [], hash))).to.equal(
+    expect(textOf(withUser(openUsers, 'a b', [], { hash }))).to.equal(
       "Usernames can't contain spaces or null characters",
     );
     expect(textOf(openUsers)).to.equal(DEFAULT);
@@ -101,7 +101,9 @@ describe('users', () => {
 
   it('have a limit together', () => {
     const word = `~${'x'.repeat(USERS_BYTES_MAX)}`;
-    expect(textOf(withUser(openUsers, 'a', [word], hash))).to.equal('All users together have too many rules');
+    expect(textOf(withUser(openUsers, 'a', [word], { hash }))).to.equal(
+      'All users together have too many rules',
+    );
   });
 
   it('that have not changed stay the same objects', () => {
@@ -118,7 +120,7 @@ describe('users', () => {
 });
 
 describe('a users file', () => {
-  const read = (...lines: readonly string[]): string => textOf(usersIn(lines.join('\n'), 'f', hash));
+  const read = (...lines: readonly string[]): string => textOf(usersIn(lines.join('\n'), 'f', { hash }));
 
   it('replaces the default user only if it names it', () => {
     expect(read('', ' user a on ~* \r', '')).to.equal(`user a on ~* resetchannels -@all\n${DEFAULT}`);

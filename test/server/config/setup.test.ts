@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { commandWordsOf, directivesIn } from '../../../src/server/config/directives.ts';
-import { type Setup, setupOf } from '../../../src/server/config/setup.ts';
+import { type Setup, setupOf, withSavePoints } from '../../../src/server/config/setup.ts';
 
 const hash = (password: string): string => Buffer.from(password, 'latin1').toString('hex').padStart(64, '0');
 const pathOf = (...parts: readonly string[]): string =>
@@ -49,6 +49,49 @@ describe('the setup of piazza-server', () => {
       }
     });
 
+    it('renames commands line by line', () => {
+      const lines = ['GET a', 'a B', 'keys get', 'debug ""', 'set c', 'c set'];
+      const { renames } = setup(lines.map((line) => `rename-command ${line}`).join('\n')).config;
+      expect(Object.fromEntries(renames ?? [])).to.deep.equal({ get: 'b', keys: 'get', debug: '' });
+      expect(complaints('rename-command get a\nrename-command get b')).to.match(/conf:2: .*No such command/);
+    });
+
+    it('gives users selectors, and with acl-pubsub-default all channels, wherever that line stands', () => {
+      const { usersChange } = setup(
+        'user a on nopass +get (~b* +set)\nacl-pubsub-default allchannels',
+      ).config;
+      expect(usersChange?.kind === 'replace' && usersChange.lines[0]).to.equal(
+        'user a on nopass &* -@all +get (~b*\t&*\t-@all\t+set)',
+      );
+    });
+
+    it('makes a ring of cluster-enabled, unless the partitions are given', () => {
+      expect(setup('cluster-enabled YES').config.partitions).to.equal(256);
+      expect(setup('partitions 4', ['--cluster-enabled', 'yes']).config.partitions).to.equal(4);
+      expect(setup('cluster-enabled yes', ['--cluster-enabled', 'no']).config.partitions).to.equal(1);
+    });
+
+    it('warns of too few machines for min-replicas-to-write, which a lag of 0 turns off', () => {
+      expect(setup('min-replicas-to-write 1').warnings.join()).to.include('NOREPLICAS');
+      expect(setup('min-slaves-to-write 1000').config.minCopies).to.equal(16);
+      expect(setup('min-replicas-max-lag 0\nmin-replicas-to-write 1').config.minCopies).to.equal(0);
+    });
+
+    it('has only the socket with an empty bind', () => {
+      expect(setup('bind ""\nport 6379\nunixsocket /s').isPlainOff).to.equal(true);
+      expect(complaints('bind ""')).to.include('bind: needs a value');
+    });
+
+    it('passes over classes of events that only Redis 8 has', () => {
+      const { tuned, passedOver } = setup('notify-keyspace-events KEAo');
+      expect(tuned).to.deep.equal([['notify-keyspace-events', 'AKE']]);
+      expect([...passedOver.keys()]).to.deep.equal(['notify-keyspace-events:o']);
+    });
+
+    it('takes rules about the modules of Redis 8', () => {
+      expect(complaints('user a on +@all -@search -@array -json.del')).to.equal('');
+    });
+
     it('ranks below the environment, and that below the flags', () => {
       const env = { PIAZZA_PORT: '2', PIAZZA_DATABASES: '2' };
       const { config } = setup('port 1\ndatabases 1\ndir /d', ['--port', '3'], env);
@@ -68,11 +111,25 @@ describe('the setup of piazza-server', () => {
       expect(setup('unixsocket r.sock').redis.unixsocket).to.equal('/cwd/r.sock');
     });
 
+    it('adds up save lines, of which an empty one takes back the earlier ones and the default', () => {
+      const files = ['', 'save 60 1\nsave 9 9 8 8', 'save 60 1\nsave ""', 'save ""\nsave 5 1'];
+      const points = ['3600 1 300 100 60 10000', '60 1 9 9 8 8', '', '5 1'];
+      expect(files.map((file) => setup(file).redis.save)).to.deep.equal(points);
+      expect(setup('dbfilename ""').redis.dbfilename).to.equal('');
+    });
+
+    it('goes by the default save points only beside a dump', () => {
+      const pointsOf = (file: string, hasFiles: boolean): string =>
+        withSavePoints(setup(file), hasFiles).redis.save;
+      expect([pointsOf('', false), pointsOf('save 5 1', false)]).to.deep.equal(['', '5 1']);
+      expect([pointsOf('', true), pointsOf('save ""', true)]).to.deep.equal(['3600 1 300 100 60 10000', '']);
+    });
+
     it('lists what it passes over, and takes a bound on memory', () => {
       const { passedOver, config } = setup(
         'save 60 1\nhz 10\nsave ""\nreplicaof NO ONE\ncluster-enabled no\nmaxmemory 2kb',
       );
-      expect([...passedOver.keys()]).to.deep.equal(['save', 'hz', 'replicaof', 'cluster-enabled']);
+      expect([...passedOver.keys()]).to.deep.equal(['hz', 'replicaof']);
       expect(config.maxmemoryBytes).to.equal(2_048);
       expect(setup('maxmemory-policy ALLKEYS-LFU').config.maxmemoryPolicy).to.equal('allkeys-lfu');
     });
@@ -84,9 +141,15 @@ describe('the setup of piazza-server', () => {
     for (const [line, expected] of [
       ['replicaof a 1', /replicaof: not supported: .*--servers/],
       ['SLAVEOF a 1', /slaveof: not supported/],
-      ['cluster-enabled yes', /cluster-enabled: not supported: .*--partitions/],
       ['loadmodule /m.so', /loadmodule: not supported/],
-      ['rename-command FLUSHALL ""', /rename-command: not supported: .*-flushall/],
+      ['rename-command nosuch x', /rename-command: No such command/],
+      ['rename-command config|get x', /rename-command: No such command/],
+      ['rename-command get SET', /rename-command: Target command name already exists/],
+      ['rename-command get piazza', /rename-command: Target command name already exists/],
+      ['rename-command get', /rename-command: needs a command and its new name/],
+      [`rename-command get ${'x'.repeat(9_000)}`, /rename-command: all new names together are too long/],
+      ['user a on (+get', /user: rule 2: Unmatched parenthesis/],
+      ['user a on db=1', /user: rule 2: Rights to single databases/],
       ['prot 1', /unknown directive; did you mean port\?/],
       ['port abc', /port: must be a whole number/],
       ['port 1 # ours', /a comment needs a line of its own/],
@@ -145,7 +208,7 @@ describe('the setup of piazza-server', () => {
 
   describe('from flags', () => {
     it('takes several words for one, in all the ways of Redis', () => {
-      const { config, redis, passedOver } = setup('', [
+      const { config, redis } = setup('', [
         '--save',
         '--bind',
         '*',
@@ -160,7 +223,7 @@ describe('the setup of piazza-server', () => {
       ]);
       expect(config).to.include({ bind: '* -::*', port: 7 });
       expect(redis).to.include({ timeout: '9', requirepass: '--x' });
-      expect(passedOver.get('save')).to.equal('60 1');
+      expect(redis.save).to.equal('60 1');
     });
 
     it('takes an empty word for no value', () => {

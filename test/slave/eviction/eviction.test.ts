@@ -10,7 +10,7 @@ import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
 const OOM = "-OOM command not allowed when used memory > 'maxmemory'.";
 
 /** With a name of five letters, a key counts 100 bytes. */
-const VALUE = 'v'.repeat(31);
+const VALUE = 'v'.repeat(51);
 
 const names = (letter: string, count: number): readonly string[] =>
   Array.from({ length: count }, (_, at) => `${letter}${`${at}`.padStart(4, '0')}`);
@@ -44,14 +44,14 @@ describe('maxmemory', () => {
     bound(early.bench, 100, 'noeviction');
     for (const desk of [early, deskWith(0, 'allkeys-lru')]) {
       write(desk, names('k', 5));
-      expect([desk.bench.state.share, desk.bench.state.host.recency]).to.deep.equal([undefined, undefined]);
+      expect(desk.bench.state.share).to.equal(undefined);
     }
   });
 
   it('refuses what needs space with noeviction, also in scripts and transactions', () => {
     const desk = deskWith(250, 'noeviction');
     write(desk, names('k', 3));
-    expect(desk.say('SET a 1', 'RPUSH a 1', 'STRLEN k0000')).to.deep.equal([OOM, OOM, ':31']);
+    expect(desk.say('SET a 1', 'RPUSH a 1', 'STRLEN k0000')).to.deep.equal([OOM, OOM, ':51']);
     expect(desk.say('MULTI', 'DEL k0000', 'SET a 1', 'EXEC').at(-1)).to.equal(
       `-EXECABORT Transaction discarded because of: ${OOM.slice(1)}`,
     );
@@ -61,7 +61,7 @@ describe('maxmemory', () => {
     expect(desk.say('DEL k0000 a', 'SET b 1')).to.deep.equal([':2', '+OK']);
   });
 
-  for (const policy of ['allkeys-lru', 'allkeys-lfu', 'allkeys-random'] as const)
+  for (const policy of ['allkeys-lru', 'allkeys-lfu', 'allkeys-lrm', 'allkeys-random'] as const)
     it(`keeps the data at the bound with ${policy}, before and after checkpoints`, () => {
       const desk = deskWith(20_000, policy);
       for (const letter of 'abcd') {
@@ -86,6 +86,27 @@ describe('maxmemory', () => {
     expect(countOf(desk, names('A', 100))).to.be.below(10);
   });
 
+  it('keeps the keys that were read often with allkeys-lfu, however many others are written once', () => {
+    const desk = deskWith(40_000, 'allkeys-lfu');
+    const hot = names('h', 40);
+    write(desk, hot);
+    for (let times = 0; times < 3; times += 1) desk.say(`MGET ${hot.join(' ')}`);
+    write(desk, names('k', 1_200));
+    expect(countOf(desk, hot)).to.equal(40);
+  });
+
+  it('keeps the keys that are changed with allkeys-lrm, and not those that are read', () => {
+    const desk = deskWith(40_000, 'allkeys-lrm');
+    const [changed, read] = [names('c', 40), names('r', 40)];
+    write(desk, [...changed, ...read]);
+    for (const letter of 'ABCDEFGHIJ') {
+      write(desk, names(letter, 100));
+      desk.say(...changed.map((key) => `SETRANGE ${key} 0 ${letter}`), `MGET ${read.join(' ')}`);
+    }
+    expect(changed.map((key) => desk.say(`STRLEN ${key}`)[0])).to.deep.equal(changed.map(() => ':51'));
+    expect(countOf(desk, read)).to.be.below(4);
+  });
+
   for (const lasting of [20, 600])
     it(`evicts only keys that expire with volatile-lru, among ${lasting} others, and then refuses`, () => {
       const desk = deskWith(100 * (lasting + 20), 'volatile-lru');
@@ -108,7 +129,7 @@ describe('maxmemory', () => {
 
   it('frees the pages of an evicted collection before it takes another key', () => {
     const desk = deskWith(300_000, 'volatile-ttl');
-    desk.say("EVAL for\ti=1,250\tdo\tredis.call('rpush','q',string.rep('x',1000))end 0", 'EXPIRE q 100');
+    desk.say("EVAL for\ti=1,250\tdo\tredis.call('rpush','q',string.rep('x',1100))end 0", 'EXPIRE q 100');
     write(desk, names('k', 1_000), ' EX 1000');
     expect([countOf(desk, names('k', 1_000)), desk.bench.state.host.evictedKeys]).to.deep.equal([1_000, 1]);
   });
@@ -126,7 +147,7 @@ describe('maxmemory', () => {
 
   it('takes writes at once when the bound is lowered far, and comes down by and by', () => {
     const desk = deskWith(0, 'allkeys-lru');
-    desk.say("EVAL for\ti=10000,15999\tdo\tredis.call('set',i,string.rep('v',31))end 0");
+    desk.say("EVAL for\ti=10000,15999\tdo\tredis.call('set',i,string.rep('v',51))end 0");
     bound(desk.bench, 10_000, 'allkeys-lru');
     write(desk, names('k', 20));
     expect(usedBy(desk)).to.be.within(600_000, 600_100);
@@ -137,11 +158,24 @@ describe('maxmemory', () => {
     expect(usedBy(desk)).to.equal(10_000);
   });
 
+  it('makes room for a large value by and by, and lets small writes pass meanwhile', () => {
+    const desk = deskWith(600_000, 'allkeys-lru');
+    desk.say("EVAL for\ti=10000,15999\tdo\tredis.call('set',i,string.rep('v',51))end 0");
+    desk.say("EVAL redis.call('set','large',string.rep('v',500000)) 0");
+    write(desk, names('k', 20));
+    expect(desk.bench.state.host.evictedKeys).to.be.below(30);
+    for (let ticks = 0; ticks < 20; ticks += 1) {
+      desk.bench.tick();
+      desk.bench.persist();
+    }
+    expect(usedBy(desk)).to.be.at.most(600_000);
+  });
+
   it('parks a write while all victims are uncommitted, and evicts the same keys at every replica', () => {
     const benches = cluster(configuration(3, 'abc'));
     const [owner] = benches as [SlaveBench];
     bound(owner, 1_000 * owner.settings.partitions, 'allkeys-lru');
-    owner.ask(...names('{f}', 8).map((key) => `SET ${key} ${VALUE.repeat(12)}`));
+    owner.ask(...names('{f}', 8).map((key) => `SET ${key} ${VALUE.repeat(8)}`));
     expect(owner.state.parked.size).to.equal(1);
     for (let ticks = 0; ticks < 12; ticks += 1) {
       exchange(benches);
@@ -150,7 +184,7 @@ describe('maxmemory', () => {
     }
     expect([owner.state.parked.size, owner.state.host.evictedKeys]).to.deep.equal([0, 6]);
     const live = ({ replica }: SlaveBench): readonly string[] =>
-      [...replica.table.overlay.values()].filter(({ isDeleted }) => !isDeleted).map(({ key }) => key);
+      [...replica.table.memtables.values()].filter(({ isDeleted }) => !isDeleted).map(({ key }) => key);
     expect(benches.map(live)).to.deep.equal([live(owner), live(owner), live(owner)]);
   });
 });

@@ -49,7 +49,7 @@ describe('a full sync', () => {
     grow(a);
     exchange([a, c]);
     while (inserts.length > 0 && grown(a).length === 0) {
-      a.ask(...inserts.splice(0, a.replica.table.overlay.size === 0 ? 100 : 1));
+      a.ask(...inserts.splice(0, a.replica.table.memtables.size === 0 ? 100 : 1));
       exchange([a, c]);
       // Only checkpoints go by this time.
       a.state.filledAt = a.replica.filledAt = NEVER;

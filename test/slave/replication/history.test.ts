@@ -103,7 +103,7 @@ describe('advancing', () => {
     const desk = new Desk('3');
     const { replica } = desk;
     for (const seq of [2, 3]) replica.log.append(entry(seq, 3, 3, [put(K1, `${seq}`)]));
-    replica.prepared.set(K1, { stored: undefined, seq: 3 });
+    replica.prepared.effectsAt(3).set(K1, put(K1, '3'));
     advance(replica, 2, desk.host);
     expect(replica.prepared.has(K1)).to.equal(true);
     advance(replica, 3, desk.host);
@@ -174,9 +174,9 @@ describe('cutting', () => {
 
   it('forgets what was prepared', () => {
     const desk = new Desk('3 3');
-    desk.replica.prepared.set(K1, { stored: undefined, seq: 2 });
+    desk.replica.prepared.effectsAt(2).set(K1, put(K1, '2'));
     cutAfter(desk.replica, 1, desk.host);
-    expect(desk.replica.prepared.size).to.equal(0);
+    expect(desk.replica.prepared.isEmpty).to.equal(true);
   });
 });
 

@@ -50,7 +50,7 @@ describe('a transaction', () => {
 
   it('is refused as a whole if one of its commands meets a limit', () => {
     const draft = new Draft(expectTalk('SET a 1 → OK'));
-    const write = transactionOf(['DEL a', 'SETRANGE b 16777216 x', 'GET b'].map(queued), [], printOf);
+    const write = transactionOf(['DEL a', 'SADD s x', 'SRANDMEMBER s -99999999'].map(queued), [], printOf);
     expect(textOf(runOn(draft, { kind: 'write', write }, []))).to.match(/^LIMIT /);
     expect(draft.effects).to.deep.equal([]);
   });

@@ -36,7 +36,7 @@ describe('a collection on pages', () => {
     expect([say('DBSIZE'), say(`LLEN ${K1}`)]).to.deep.equal([':1', ':5000']);
     expect(say('KEYS *')).to.equal(`*1 $${K1.length} ${K1}`);
     say(`RPUSH ${K1} one-more`);
-    expect(scene.bench.replica.table.overlay.size).to.be.lessThan(5);
+    expect(scene.bench.replica.table.memtables.size).to.be.lessThan(5);
   });
 
   for (const command of [`DEL ${K1}`, `SET ${K1} x`, `LTRIM ${K1} 1 0`, `PEXPIRE ${K1} 50`, 'FLUSHALL'])

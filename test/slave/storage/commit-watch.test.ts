@@ -72,4 +72,12 @@ describe('the watch over commits', () => {
     const put = { kind: 'put', key, value: Buffer.alloc(10) } as const;
     expect(bytesOf([put, { kind: 'delete', key }, put])).to.equal(20);
   });
+
+  it('counts a large checkpoint that is still being made, since commits wait for it', () => {
+    const watches = [new CommitWatch(() => 512 * MIB), new CommitWatch(() => 100 * MIB)];
+    for (const one of watches) one.begun('log', 100, instant(0));
+    expect(watches.map((one) => one.isHeldUp)).to.deep.equal([true, false]);
+    expect(watches.map((one) => one.isHung(instant(30_000), 1_000))).to.deep.equal([false, true]);
+    expect(watches[0]?.isHung(instant(40_000), 1_000)).to.equal(true);
+  });
 });

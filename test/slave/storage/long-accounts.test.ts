@@ -11,7 +11,7 @@ import { bytesOf } from '../../../src/slave/storage/commit-watch.ts';
 import { longAccountsSpan } from '../../../src/slave/storage/long-accounts.ts';
 import { emptyTable, leftovers, type Table } from '../../../src/slave/storage/tables.ts';
 import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
-import { Fill } from '../../../src/slave/storage/fill.ts';
+import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
 import { P } from '../../support/fakes/slave-bench.ts';
 
 const JOB = Buffer.alloc(100_000, 'j');
@@ -29,7 +29,7 @@ describe('an account with a long answer', () => {
 
   /** Returns how many bytes it writes. */
   function fillTable(): number {
-    const begun = new Fill(store, table);
+    const begun = new Checkpoint(store, table);
     begun.advance();
     commit(begun.changes);
     begun.finish();

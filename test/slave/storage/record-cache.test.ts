@@ -6,7 +6,7 @@ import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
 import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
 import { RecordCache } from '../../../src/slave/storage/record-cache.ts';
 import { apply, emptyTable, nextIncarnation, type Table } from '../../../src/slave/storage/tables.ts';
-import { Fill } from '../../../src/slave/storage/fill.ts';
+import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
 import { entry, put } from '../../support/entries.ts';
 
 const NAMES = Array.from({ length: 100 }, (_, index) => key(Buffer.from(`${index}`)));
@@ -25,7 +25,7 @@ describe('the cache of records', () => {
     const table = emptyTable(index);
     const effects = NAMES.map((name) => ({ ...put(name, `${index}`.repeat(1_000)), isCollection: true }));
     apply(table, entry(1, 1, 1, effects), new AnswerCache(8_192));
-    const begun = new Fill(store, table);
+    const begun = new Checkpoint(store, table);
     begun.advance();
     store.commit(begun.changes, () => begun.finish());
     store.completeNext();

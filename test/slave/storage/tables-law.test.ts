@@ -20,7 +20,7 @@ import {
 } from '../../../src/slave/storage/tables.ts';
 import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
 import { snapshotPart } from '../../../src/slave/storage/snapshot-part.ts';
-import { Fill } from '../../../src/slave/storage/fill.ts';
+import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
 import { entry, put, remove } from '../../support/entries.ts';
 import { P } from '../../support/fakes/slave-bench.ts';
 
@@ -74,7 +74,7 @@ class Twin {
   /** So small that it forgets all the time. */
   readonly cache = new AnswerCache(8_192);
   readonly map = new Map<Key, Seen>();
-  #begun: Fill | undefined;
+  #begun: Checkpoint | undefined;
 
   take(one: Move): void {
     if (one.kind === 'write') this.#write(one.effects);
@@ -92,7 +92,7 @@ class Twin {
   }
 
   #advance(keys: number): void {
-    if (this.table.filling === undefined) this.#begun = new Fill(this.store, this.table);
+    if (this.table.filling === undefined) this.#begun = new Checkpoint(this.store, this.table);
     const begun = this.#begun;
     begun?.advance(keys);
     if (begun?.isComplete !== true) return;

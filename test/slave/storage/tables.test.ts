@@ -1,7 +1,7 @@
 /** Tables: fills, copies of them, and what is noticed when the disk lies. The laws are next door. */
 import { expect } from 'chai';
 
-import { epoch, key, type Key, partition } from '../../../src/common/ids.ts';
+import { epoch, key, type Key, keyIn, partition } from '../../../src/common/ids.ts';
 import { Bug } from '../../../src/common/invariant.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/common/store/memory-store.ts';
 import type { Change } from '../../../src/common/store/ordered-store.ts';
@@ -26,7 +26,7 @@ import {
 } from '../../../src/slave/storage/tables.ts';
 import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
 import { snapshotPart } from '../../../src/slave/storage/snapshot-part.ts';
-import { Fill } from '../../../src/slave/storage/fill.ts';
+import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
 import { encodeSum } from '../../../src/slave/storage/table-sum.ts';
 import { entry, put, remove } from '../../support/entries.ts';
 import { K1, K2, K3, P } from '../../support/fakes/slave-bench.ts';
@@ -44,8 +44,8 @@ class Desk {
     apply(this.table, entry(seq, 3, 3, effects), this.cache);
   }
 
-  begin(): Fill {
-    const begun = new Fill(this.store, this.table);
+  begin(): Checkpoint {
+    const begun = new Checkpoint(this.store, this.table);
     begun.advance();
     this.store.commit(begun.changes, () => {
       begun.finish();
@@ -135,7 +135,7 @@ describe('a table', () => {
     desk.begin();
     desk.write(put(K1, 'second'));
     desk.store.completeNext();
-    expect([...desk.table.overlay.keys()]).to.deep.equal([K1]);
+    expect([...desk.table.memtables.values()].map((held) => held.key)).to.deep.equal([K1]);
     expect(desk.read(K1)).to.equal('second');
     expect(desk.table.filled.seq).to.equal(1);
     expect(isDirty(desk.table)).to.equal(true);
@@ -170,18 +170,18 @@ describe('a table', () => {
     desk.begin();
     desk.write(put(K1, 'longer'));
     desk.store.completeNext();
-    const { overlayBytes } = desk.table;
+    const { bytes } = desk.table.memtables;
     const fresh = new Desk();
     fresh.write(put(K1, 'longer'));
-    expect(overlayBytes).to.equal(fresh.table.overlayBytes);
+    expect(bytes).to.equal(fresh.table.memtables.bytes);
     desk.fill();
-    expect(desk.table.overlayBytes).to.equal(0);
+    expect(desk.table.memtables.bytes).to.equal(0);
   });
 
   it('stores what it held when a fill began, although keys change between its slices', () => {
     const desk = new Desk();
     desk.write(put(K1, 'one'), put(K2, 'two'));
-    const begun = new Fill(desk.store, desk.table);
+    const begun = new Checkpoint(desk.store, desk.table);
     begun.advance(1);
     expect(begun.isComplete).to.equal(false);
     desk.write(put(K1, 'later'), remove(K2), put(K3, 'new'));
@@ -192,10 +192,21 @@ describe('a table', () => {
     expect([recovered.filled.seq, ...values]).to.deep.equal([1, 'one', 'two', undefined]);
   });
 
+  it('keeps its count while keys that it has counted come and go', () => {
+    const desk = stored();
+    const counts = [[remove(K1)], [put(K1, 'back')], [remove(K1), remove(K2)], [remove(K2)]].map(
+      (effects) => {
+        desk.write(...effects);
+        return countKeys(desk.store, desk.table);
+      },
+    );
+    expect(counts).to.deep.equal([2, 3, 1, 1]);
+  });
+
   it('counts its keys also while a fill is already visible and not yet reported', () => {
     const desk = new Desk();
     desk.write(put(K1, 'one'), put(K2, 'two'));
-    const begun = new Fill(desk.store, desk.table);
+    const begun = new Checkpoint(desk.store, desk.table);
     begun.advance();
     desk.commit(...begun.changes);
     expect(countKeys(desk.store, desk.table)).to.equal(2);
@@ -244,6 +255,23 @@ describe('the index of what expires', () => {
 });
 
 describe('a part of a snapshot', () => {
+  it('has the keys of both memtables in the order of the store, over many slots and databases', () => {
+    const desk = new Desk();
+    const nameAt = (at: number): Key =>
+      keyIn([0, 0, 1, 300][at % 4], key(Buffer.from(at % 5 ? `k${at}` : `{a}${at}`)));
+    const names = Array.from({ length: 1_500 }, (_, at) => nameAt(at));
+    desk.write(...names.slice(0, 1_000).map((name) => put(name, 'frozen')));
+    desk.begin();
+    desk.write(...names.slice(500).map((name) => put(name, 'active')));
+    const found: Key[] = [];
+    for (let after: Buffer | undefined; found.length === 0 || after !== undefined;) {
+      const part = snapshotPart(desk.store, desk.table, after, LIMIT);
+      found.push(...part.records.map((record) => record.key));
+      after = part.next;
+    }
+    expect(found).to.deep.equal(names.sort((a, b) => Buffer.compare(dataKey(P, a), dataKey(P, b))));
+  });
+
   it('merges what is stored with what is not yet, in the order of the store', () => {
     const desk = new Desk();
     const names = ['f', 'j', 'g', 'n', 'b'].map((text) => key(Buffer.from(text)));
@@ -290,7 +318,7 @@ describe('a table that was wiped', () => {
     const { store, table: before } = stored();
     const table = nextIncarnation(before, { epoch: epoch(5), seq: 9 });
     takeIn(table, partOf(put(K1, 'new')), new Desk().cache);
-    expect(() => new Fill(store, table)).to.throw(Bug);
+    expect(() => new Checkpoint(store, table)).to.throw(Bug);
   });
 
   it('leaves nothing to clear if nothing was ever stored', () => {

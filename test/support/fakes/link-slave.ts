@@ -26,6 +26,7 @@ import { changeView, type Configuration, type View, viewOf } from '../../../src/
 import { encodeHeartbeat } from '../../../src/common/wire/datagram.ts';
 
 const HOST = '127.0.0.1';
+const REDIAL_MS = 200;
 const UNFOUNDED: Configuration = { epoch: epoch(0), members: [], ownerNonce: '' };
 
 export const hex = (bytes: number): string => randomBytes(bytes).toString('hex');
@@ -175,9 +176,18 @@ export class LinkSlave {
       }
       case 'buried':
         // If that fails, the server has ended, and nobody waits for this slave.
-        if (this.#server !== undefined) this.join(this.#server).catch(() => undefined);
+        this.#comeBack().catch(() => undefined);
         break;
       default:
+    }
+  }
+
+  /** One that was held up before its first heartbeat is refused for a while. */
+  async #comeBack(): Promise<void> {
+    while (this.#server !== undefined) {
+      const answer = await this.join(this.#server);
+      if (answer.kind !== 'refused' || answer.isFinal) return;
+      await new Promise((resolve) => setTimeout(resolve, REDIAL_MS));
     }
   }
 

@@ -11,6 +11,7 @@ interface Options {
   readonly partitions?: number;
   readonly allowFlush?: boolean;
   readonly level?: number;
+  readonly manyDatabases?: number;
 }
 
 export class SlaveDesk {
@@ -19,8 +20,8 @@ export class SlaveDesk {
   readonly client: DeskClient;
   readonly #turns: (() => void)[] = [];
 
-  constructor({ partitions = 1, allowFlush = true, level = LEVEL }: Options = {}) {
-    const bench = new SlaveBench('a', { settings: { ...SETTINGS, partitions } });
+  constructor({ partitions = 1, allowFlush = true, level = LEVEL, manyDatabases }: Options = {}) {
+    const bench = new SlaveBench('a', { settings: { ...SETTINGS, partitions, manyDatabases } });
     const view = { ...wireView(configuration(3, 'a'), bench.settings), level };
     bench.control({ kind: 'registered', clusterId: 'c'.repeat(32), view });
     bench.persist();

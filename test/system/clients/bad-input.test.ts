@@ -56,16 +56,15 @@ describe('bad input', function () {
     describe(`from a client of ${door}`, () => {
       const key = 'k'.repeat(64 * KIB);
 
-      it('a key or a value that is too long is refused, and the longest is taken', async () => {
+      it('a key or a value that is too long is refused at once, and the longest key is taken', async () => {
         const wire = wireTo(await portFor(key));
         expect(await wire.askUntilServed(commandBytes('SET', key, 'v'))).to.equal('+OK\r\n');
         expect(await wire.ask(commandBytes('SET', `${key}k`, 'v'))).to.match(/^-LIMIT .*64 KiB/);
         expect(await wire.askUntilServed(commandBytes('SET', key, Buffer.alloc(16 * MIB)))).to.equal(
           '+OK\r\n',
         );
-        expect(await wire.ask(commandBytes('SET', key, Buffer.alloc(16 * MIB + 1)))).to.match(
-          /^-LIMIT .*16 MiB/,
-        );
+        const head = `*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$${128 * MIB + 1}\r\n`;
+        expect(await wireTo(await portFor('k')).ask(head)).to.match(/^-LIMIT .*128 MiB/);
         expect(await wire.askUntilServed(commandBytes('STRLEN', key))).to.equal(`:${16 * MIB}\r\n`);
         expect(await wire.askUntilServed(commandBytes('DEL', key))).to.equal(':1\r\n');
       });
@@ -79,7 +78,7 @@ describe('bad input', function () {
         const wire = wireTo(await portFor('{a}'));
         expect(await wire.ask('MULTI\r\n')).to.equal('+OK\r\n');
         expect(await wire.ask('SET {a}0 v\r\n')).to.equal('+QUEUED\r\n');
-        expect(await wire.ask(commandBytes('SET', '{a}1', Buffer.alloc(20 * MIB)))).to.match(/^-LIMIT /);
+        expect(await wire.ask(commandBytes('SET', '{a}1', Buffer.alloc(129 * MIB)))).to.match(/^-LIMIT /);
         expect(await wire.ask('EXEC\r\n')).to.match(/^-EXECABORT /);
       });
 

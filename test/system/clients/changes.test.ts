@@ -42,7 +42,7 @@ describe('changes of keys', function () {
     );
     expect(await client.config('GET', 'notify-keyspace-events')).to.deep.equal([
       'notify-keyspace-events',
-      'AKE',
+      '',
     ]);
     expect(await client.config('SET', 'notify-keyspace-events', 'Ex')).to.equal('OK');
   });

@@ -11,7 +11,7 @@ import { programFile, until } from '../../support/processes/program.ts';
 import { PATIENT } from '../../support/processes/shared-cluster.ts';
 import { runTool, type ToolEnd } from '../../support/processes/tools.ts';
 
-const DATABASES = [0, 1, 15];
+const DATABASES = [0, 1, 15, 4_095];
 const NAMES = Array.from({ length: 60 }, (_, index) => `name${index}`);
 
 describe('databases', function () {
@@ -24,7 +24,7 @@ describe('databases', function () {
     folder = mkdtempSync(join(tmpdir(), 'piazza-databases-'));
     cluster = await ClusterProcesses.start({
       slaves: 3,
-      coordination: ['--allow-flush', 'yes', '--partitions', '32', ...PATIENT],
+      coordination: ['--allow-flush', 'yes', '--partitions', '32', '--databases', '4096', ...PATIENT],
       slave: ['--durability', 'os'],
     });
   });

@@ -88,14 +88,12 @@ describe('with default options', function () {
         expect(await client.get(`${title}:empty`)).to.equal('');
       });
 
-      it('takes a value of 16 MiB and refuses a byte more', async () => {
+      it('takes a value of 18 MiB', async () => {
         const client = make();
-        const value = randomBytes(16 * MIB);
+        const value = randomBytes(18 * MIB);
         expect(await client.set(`${title}:large`, value)).to.equal('OK');
         expect((await client.getBuffer(`${title}:large`))?.equals(value)).to.equal(true);
-        const refusal = await client.set(`${title}:large`, Buffer.alloc(16 * MIB + 1)).catch(String);
-        expect(refusal).to.match(/LIMIT .*16 MiB/);
-        expect(await client.strlen(`${title}:large`)).to.equal(16 * MIB);
+        expect(await client.strlen(`${title}:large`)).to.equal(18 * MIB);
         expect(await client.del(`${title}:large`)).to.equal(1);
       });
 

@@ -152,11 +152,12 @@ describe('habits of Redis', function () {
       expect(text).to.match(/^:[1-9]\d*\r\n$/);
     });
 
-    it(`have every pattern hear what becomes of keys at ${name}`, async () => {
+    it(`have every pattern hear what becomes of keys, once that is set, at ${name}`, async () => {
       const port = await portOf();
       const [listener, client] = [dial(port), dial(port)];
+      await client.say('CONFIG SET notify-keyspace-events AKE', '+OK\r\n');
       await listener.say('PSUBSCRIBE *', ':1\r\n');
-      await client.say('SET {t}heard x', '+OK\r\n');
+      await dial(port).say('SET {t}heard x', '+OK\r\n');
       await until('heard', () => listener.text.includes('__keyevent@0__:set\r\n$8\r\n{t}heard\r\n'));
     });
   }

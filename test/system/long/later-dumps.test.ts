@@ -43,7 +43,6 @@ const storable: readonly Command[] = [
 ];
 
 const lackingOfRedis: readonly Command[] = [
-  // The stream is stored, without what it knows of the producer.
   ['XNACK', 'stream', 'group', 'FAIL', 'IDS', 1, '1-1'],
   ['XADD', 'stream', 'IDMP', 'producer', 'first', '*', 'field', 'value'],
   ['ARSET', 'no: array', 0, 'short', 1, 3.5, 'a text that is longer'],

@@ -13,7 +13,7 @@ import { runTool, type ToolEnd } from '../../support/processes/tools.ts';
 
 const LAST_BIT = Number(process.env['LAST_BIT'] ?? 40 * 2 ** 23 - 1);
 
-/** One fits into a record, one into a line of an export, and one into neither. */
+/** One fits into a part of a backup, and two do not. */
 const LAST_BITS = { short: 1_000_000, middle: 17 * 2 ** 23, long: LAST_BIT };
 const NAMES = Object.keys(LAST_BITS);
 
@@ -94,8 +94,9 @@ describeWith(valkey9(), 'long strings', function () {
     expect(await client.dbsize()).to.equal(NAMES.length);
   });
 
-  it('go through an export up to 32 MiB', async () => {
+  it('go through an export up to 129 MiB', async () => {
     const file = join(dir, 'a.ndjson');
+    await client.setbit('long', 130 * 2 ** 23, 1);
     expect((await run('export', file)).err).to.match(/LIMIT long .* make a backup/);
     await client.del('long');
     const before = await factsOf(client);

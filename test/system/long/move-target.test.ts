@@ -180,7 +180,7 @@ for (const [name, start] of Object.entries({ 'a ring': ring, 'three machines of 
     });
 
     it('is fenced for a move out: every write that was done is there when the fence stands', async () => {
-      let count = 0;
+      let count = await redis.incr('{t}count');
       const counting = errorOf(
         (async () => {
           for (;;) count = await redis.incr('{t}count');

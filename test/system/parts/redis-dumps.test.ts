@@ -38,12 +38,12 @@ const strings: readonly (readonly [string, string | Buffer])[] = [
   ['123', 'a number as its name'],
 ];
 
-/** More elements than one write may have, more bytes, and the longest value that there can be. */
+/** More elements than one write may have, more bytes, and an element that is longer than a part. */
 function large(): readonly (readonly string[])[] {
   const texts = row(170, '').map((name) => name.padEnd(100 * 1_024, name));
   return [
     ['RPUSH', 'list', ...row(140_000, 'element ')],
-    ['HSET', 'hash', 'short', 'value', 'long', 'x'.repeat(16 << 20)],
+    ['HSET', 'hash', 'short', 'value', 'long', 'x'.repeat(17 << 20)],
     ['SADD', 'set', ...texts],
     ['ZADD', '{large} zset', ...texts.flatMap((text, index) => [`${index / 7}`, text])],
     ['PEXPIREAT', '{large} zset', LATER],

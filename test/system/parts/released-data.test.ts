@@ -11,6 +11,7 @@
  *     format-7    commit 20deb18: one `piazza-server`, beside a dump that it has loaded, of which a key was deleted since
  *     format-8    commit 60165cd: streams with groups, fields with expiry times, strings on pages, and a `maxmemory`
  *     format-9    commit 2569b76: `format-8-server` after more writes, with flush marks and declared users
+ *     format-10   commit 2f5f5d8: `format-9` with 4,096 databases, swapped ones, producers, a selector, `volatile-lrm` and a large value
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -200,6 +201,44 @@ async function checkCollections(redis: Redis): Promise<void> {
   for (const prefix of ['stored', 'logged']) await checkPages(redis, prefix, 0);
 }
 
+async function checkFarDatabase(redis: Redis, prefix: string, database: number): Promise<void> {
+  await redis.select(database);
+  const keys = [`${prefix}:dated`, prefix.padStart(2_048, 'k')];
+  expect(await redis.mget(keys)).to.deep.equal([`${database}`, `${database}`]);
+  expect(await redis.pexpiretime(`${prefix}:dated`)).to.equal(4_102_444_800_000);
+  const times = await redis.call('HPEXPIRETIME', `${prefix}:hash`, 'FIELDS', 1, 'field');
+  expect(times).to.deep.equal([4_102_444_800_000]);
+  const jobs = range(0, 600).map((number) => `job ${number}`);
+  expect(await redis.lrange(`${prefix}:list`, 0, -1)).to.deep.equal(jobs);
+}
+
+/** Its second and third entries have producers, which get their ids again. */
+async function checkProducers(redis: Redis, name: string): Promise<void> {
+  const [, ...ids] = (await redis.xrange(name, '-', '+')).map(([id]) => id);
+  const again = [
+    await redis.call('XADD', name, 'IDMP', 'producer', 'first', '*', 'job', 2),
+    await redis.call('XADD', name, 'IDMPAUTO', 'other', '*', 'job', 3),
+  ];
+  expect(again).to.deep.equal(ids);
+}
+
+/** What level 6 has brought. Database 7 was swapped with 8, and then, only in the log, 9 with 10. */
+async function checkLevel6(redis: Redis): Promise<void> {
+  expect(await redis.config('GET', 'maxmemory-policy')).to.deep.equal(['maxmemory-policy', 'volatile-lrm']);
+  expect(await redis.call('ACL', 'DRYRUN', 'grace', 'SET', 'b', 1)).to.equal('OK');
+  for (const [prefix, swapped] of [
+    ['stored', 8],
+    ['logged', 10],
+  ] as const) {
+    for (const database of [256, 4_095]) await checkFarDatabase(redis, prefix, database);
+    await redis.select(swapped);
+    expect(await redis.get('swapped')).to.equal(prefix);
+    await redis.select(6);
+    await checkProducers(redis, `${prefix}:stream`);
+  }
+  expect((await redis.getBuffer('large'))?.equals(Buffer.alloc((16 << 20) + 1, 'L'))).to.equal(true);
+}
+
 /** What each archive has besides the strings. */
 const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)[]>> = {
   'format-4.tar.gz': [checkDatabase],
@@ -209,6 +248,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-8.tar.gz': [checkLevel5],
   'format-8-server.tar.gz': [checkLevel5, checkCollections, checkDatabase],
   'format-9.tar.gz': [checkLevel5, checkCollections, checkDatabase],
+  'format-10.tar.gz': [checkLevel6, checkLevel5, checkCollections, checkDatabase],
 };
 
 /** Answers are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */
@@ -224,7 +264,7 @@ function environmentFor(dir: string): NodeJS.ProcessEnv {
 function serverFor(dir: string): Program {
   const ring = ['--with-slaves', '2', '--dir', join(dir, 'coordination'), '--port', '0'];
   return existsSync(join(dir, 'piazza-server'))
-    ? new Program('piazza-server', ['--dir', dir, '--port', '0'], environmentFor(dir))
+    ? new Program('piazza-server', ['--dir', dir, '--port', '0', '--databases', '4096'], environmentFor(dir))
     : new Program('coordination-server', ring, environmentFor(dir));
 }
 

@@ -252,6 +252,22 @@ for (const kind of SOCKETS)
         );
       });
 
+      it('of large commands waits until those before it are answered, and small ones go on', async () => {
+        await serve({ largeBytesMax: 1, processRequestBytesMax: 1 << 20 });
+        const [first, second, small] = [await join(), await join(), await join()];
+        const large = ['LATER', 'x'.repeat(18 << 20)];
+        first.send(large);
+        await handed(1);
+        second.send(large);
+        small.send(['ECHO', 'a']);
+        expect(await small.hear(7)).to.equal('$1\r\na\r\n');
+        expect(scene.echo.tickets).to.have.length(1);
+        scene.echo.tickets[0]?.answer(1);
+        await handed(3);
+        scene.echo.tickets[1]?.answer(2);
+        expect([await first.hear(4), await second.hear(4)]).to.deep.equal([':1\r\n', ':2\r\n']);
+      });
+
       it('unanswered waits: so many commands, the rest when half of them are answered', async () => {
         await serve({ commandsMax: 10 });
         const client = await join();

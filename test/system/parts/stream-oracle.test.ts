@@ -8,7 +8,12 @@ import { decodeReply } from '../../../src/redis/protocol/scanner.ts';
 import { encodeReply } from '../../../src/redis/protocol/writer.ts';
 import { argsOf, Model, textOf } from '../../redis/types/model.ts';
 import { type Args, drawFrom } from '../../redis/types/random-commands.ts';
-import { REDIS_8_FORMS, streamMakers, TIMED_FORMS } from '../../redis/types/random-streams.ts';
+import {
+  PRODUCER_FORMS,
+  REDIS_8_FORMS,
+  streamMakers,
+  TIMED_FORMS,
+} from '../../redis/types/random-streams.ts';
 import { RedisConnection } from '../../support/clients/redis-connection.ts';
 import {
   connected,
@@ -28,6 +33,7 @@ const STRING = Buffer.from('string');
 /** Without what depends on a clock, or on how Redis keeps a stream. */
 function settled([name, word]: Args, reply: Reply): string {
   const text = textOf(reply);
+  if (`${name}` === 'xadd') return text.replace(/^"\d{13}-\d+"$/, 'id');
   if (`${name}` === 'xpending') return text.replace(/" \d+ (\d+\])/g, '" idle $1');
   if (`${name}` !== 'xinfo' || `${word}` === 'GROUPS') return text;
   return text.replace(/("(?:radix-tree-\w+|idle|inactive)") \d+/g, '$1').replace(/ \d{13}\b/g, ' instant');
@@ -84,13 +90,14 @@ for (const server of [valkey9(), redis8(), redis7()])
     async function answerAlike(
       recordBytes: number,
       forms: readonly Parameters<typeof streamMakers>[2][],
+      batches = BATCHES,
     ): Promise<void> {
       const model = new Model();
       model.recordBytes = recordBytes;
       await connection.ask([argsOf('FLUSHALL')]);
       const draw = drawFrom(prng(SEED + recordBytes));
       const anyKey = (): Buffer => draw.pick([STRING, Buffer.from('none')]);
-      for (let count = 0; count < BATCHES; count += 1) {
+      for (let count = 0; count < batches; count += 1) {
         const makers = forms.flatMap((some) => Object.entries(streamMakers(draw, anyKey, some)));
         const often = makers.filter(([name]) => ['xadd', 'xgroup', 'xreadgroup'].includes(name));
         const batch = Array.from({ length: BATCH }, () => {
@@ -107,12 +114,40 @@ for (const server of [valkey9(), redis8(), redis7()])
     ] as const) {
       if (server.name === valkey9().name)
         it(`answer random commands alike, ${form}`, () => answerAlike(recordBytes, [undefined, TIMED_FORMS]));
-      if (server.name === redis8().name)
-        it(`delete alike what groups refer to, ${form}`, () => answerAlike(recordBytes, [REDIS_8_FORMS]));
+      if (server.name !== redis8().name) continue;
+      it(`delete alike what groups refer to, ${form}`, () => answerAlike(recordBytes, [REDIS_8_FORMS]));
+      it(`take the same messages for duplicates, ${form}`, () =>
+        answerAlike(recordBytes, [PRODUCER_FORMS], 10));
     }
+
+    if (server.name === redis8().name)
+      it('remember their producers in payloads, both ways', async () => {
+        const model = Object.assign(new Model(), { now: stamp(Date.now()) });
+        const adding = ['XADD s IDMP p 1 * f v', 'XADD s IDMPAUTO q * a b c d'].map(argsOf);
+        const filling = ['DEL s', 'XGROUP CREATE s g 0 MKSTREAM', 'XCFGSET s IDMP-DURATION 900'].map(argsOf);
+        const [reading, dump, info] = ['XREADGROUP GROUP g c STREAMS s >', 'DUMP s', 'XINFO STREAM s'].map(
+          argsOf,
+        );
+        const restoring = (payload: Reply): Args => [
+          ...argsOf('RESTORE s 0'),
+          payload as Buffer,
+          ...argsOf('REPLACE'),
+        ];
+        const [first, second, , payload] = (await theirs([...filling, ...adding, reading, dump])).slice(
+          filling.length,
+        );
+        model.answer(restoring(payload));
+        expect(adding.map((args) => textOf(model.answer(args)))).to.deep.equal([first, second].map(textOf));
+        const back = await theirs([restoring(model.answer(dump)), info, ...adding]);
+        expect(settled(argsOf('xinfo STREAM'), back[1])).to.equal(
+          settled(argsOf('xinfo STREAM'), decodeReply(encodeReply(model.answer(info), 2))),
+        );
+        expect(back.slice(2).map(textOf)).to.deep.equal([first, second].map(textOf));
+      });
 
     it('go there and back as payloads, with groups and pending ids whose entries are gone', async () => {
       const model = new Model();
+      await theirs([argsOf('DEL s')]);
       await expectAlike(model, FILLING);
       const before = LOOKS.map((args) => settled(args, model.answer(args)));
       const restoring = (payload: Reply): Args => [

@@ -126,7 +126,7 @@ describe('piazza-server with a redis.conf', () => {
   });
 
   it('logs what it passes over and the lines of both threads, but no password', () => {
-    expect(logged()).to.match(/no effect here: masterauth hz save\n/);
+    expect(logged()).to.match(/no effect here: masterauth hz\n/);
     expect(logged()).to.include('looking for a coordination server').and.include('the cluster is healthy');
     expect(logged()).to.not.include('sesame');
     expect(program.errors).to.deep.equal([]);
@@ -170,7 +170,7 @@ describe('piazza-server with a redis.conf', () => {
   it('says why a second daemon cannot start, and leaves the files of the first alone', async () => {
     const again = new Program('piazza-server', [at('redis.conf'), '--port', `${port}`, '--daemonize', 'yes']);
     expect((await again.ended).status).to.equal(1);
-    expect(again.errors.join()).to.include(dir);
+    expect(again.errors.join()).to.include(`port ${port} is already in use`);
     expect(readFileSync(at('redis.pid'), 'utf8')).to.equal(`${program.pid}\n`);
     expect(existsSync(at('redis.sock'))).to.equal(true);
   });

@@ -1,5 +1,5 @@
 /** A `dump.rdb` in the directory of `piazza-server`. */
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 
@@ -10,13 +10,13 @@ import { askOnce } from '../../support/clients/asking.ts';
 import { type PiazzaServer, piazzaServers, removeAll } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
 
-function dumpOf(count: number, value: string): Buffer {
+function dumpOf(count: number, value: string, about: Record<string, string> = {}): Buffer {
   const writer = new DumpWriter();
   const records = Array.from({ length: count }, (_, at) => ({
     key: Buffer.from(`k${at}`),
     value: Buffer.from(value),
   }));
-  return Buffer.concat([writer.begin({}), writer.records(records), writer.end()]);
+  return Buffer.concat([writer.begin(about), writer.records(records), writer.end()]);
 }
 
 const dumpAt = ({ dir }: PiazzaServer): string => join(dir, 'dump.rdb');
@@ -33,7 +33,7 @@ describe('the files of a Redis in the directory', () => {
   let servers: readonly PiazzaServer[] = [];
   afterEach(() => removeAll(servers));
 
-  it('stop the start while they are append-only or damaged; then the dump is loaded once, and left as it is', async () => {
+  it('stop the start while they are damaged; then the dump is loaded once, and kept', async () => {
     servers = piazzaServers(1);
     const [server] = servers as [PiazzaServer];
     // Redis is still running, and has not written its dump yet.
@@ -43,10 +43,6 @@ describe('the files of a Redis in the directory', () => {
 
     const dump = dumpOf(100, 'v');
     writeFileSync(dumpAt(server), dump.subarray(0, -20));
-    mkdirSync(join(server.dir, 'appendonlydir'));
-    writeFileSync(join(server.dir, 'appendonlydir/appendonly.aof.manifest'), '');
-    expect(await failureOf(server)).to.include('redis-cli SAVE');
-    rmSync(join(server.dir, 'appendonlydir'), { recursive: true });
     expect(await failureOf(server)).to.include('the dump cannot be loaded');
 
     writeFileSync(dumpAt(server), dump);
@@ -56,7 +52,7 @@ describe('the files of a Redis in the directory', () => {
     await server.kill();
     await server.start();
     expect(await ask(server, 'DBSIZE')).to.equal(':0');
-    expect(readFileSync(dumpAt(server)).equals(dump)).to.equal(true);
+    expect(readFileSync(`${dumpAt(server)}.before-piazza`).equals(dump)).to.equal(true);
   });
 
   it('keep the clients of all machines waiting until the dump of one is whole, also through a kill', async () => {
@@ -81,5 +77,22 @@ describe('the files of a Redis in the directory', () => {
     expect(await ask(late, 'DBSIZE')).to.equal(':0');
     expect(late.program.errors.join()).to.include('is not loaded');
     expect(existsSync(dumpAt(late))).to.equal(true);
+  });
+
+  it('of a master and its replicas wait for each other, and the one that has come furthest is loaded', async () => {
+    servers = piazzaServers(3);
+    const [first, second, master] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
+    const about = (offset: number, ctime: number) => ({
+      ctime: `${ctime}`,
+      'repl-id': 'a',
+      'repl-offset': `${offset}`,
+    });
+    writeFileSync(dumpAt(first), dumpOf(1, 'old', about(5, 2_000)));
+    writeFileSync(dumpAt(second), dumpOf(1, 'older', about(4, 2_000)));
+    writeFileSync(dumpAt(master), dumpOf(2, 'new', about(9, 1_000)));
+    const early = [first.start(), second.start()];
+    await until('waiting', () => first.program.errors.join().includes('only 2 of 3 machines'));
+    await Promise.all([...early, master.start()]);
+    await until('loaded', async () => (await ask(first, 'GET k0')) === '$3 new');
   });
 });

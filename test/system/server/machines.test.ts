@@ -10,6 +10,7 @@ import {
   untilHealthy,
 } from '../../support/processes/piazza-servers.ts';
 import { until } from '../../support/processes/program.ts';
+import { checkSwapping } from '../../support/clients/swapping.ts';
 import { commandBytes } from '../../support/clients/wire.ts';
 
 const connect = (host: string, port: number): Redis =>
@@ -20,7 +21,7 @@ describe('three machines of piazza-server', () => {
   let clients: Redis[] = [];
 
   before(async () => {
-    servers = await startPiazzaServers(3);
+    servers = await startPiazzaServers(3, ['--databases', '4096']);
   });
 
   beforeEach(() => {
@@ -75,6 +76,9 @@ describe('three machines of piazza-server', () => {
       expect(await popped).to.deep.equal(['queue', `${at}`]);
     }
   });
+
+  it('swap two of their many databases', () =>
+    checkSwapping((place) => connect(servers[place].host, servers[place].port)));
 
   it('keep the order of commands whose replies are turned off', async () => {
     const silent = commandBytes('SET', 'quiet', '1').toString();

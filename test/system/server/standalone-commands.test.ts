@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
+import { checkSwapping } from '../../support/clients/swapping.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../../support/processes/piazza-servers.ts';
 
 describe('one machine of piazza-server', () => {
@@ -12,7 +13,7 @@ describe('one machine of piazza-server', () => {
     new Redis({ host: server.host, port: server.port, retryStrategy: () => undefined });
 
   before(async () => {
-    [server] = (await startPiazzaServers(1)) as [PiazzaServer];
+    [server] = (await startPiazzaServers(1, ['--databases', '4096'])) as [PiazzaServer];
     client = connect();
   });
 
@@ -37,6 +38,16 @@ describe('one machine of piazza-server', () => {
     const scripted = await client.eval("return redis.call('MEMORY', 'STATS')", 0);
     for (const stats of [await client.memory('STATS'), queued, scripted])
       expect(stats).to.include('total.allocated');
+  });
+
+  it('swaps two of its many databases', () => checkSwapping(connect));
+
+  it('names in a notification the database that clients select', async () => {
+    const listener = connect();
+    const heard = new Promise((resolve) => listener.once('pmessage', (_, channel) => resolve(channel)));
+    await listener.psubscribe('__keyspace@*__:told');
+    await client.multi().swapdb(0, 2_000).set('told', 1).swapdb(0, 3_000).exec();
+    expect(await heard.finally(() => listener.disconnect())).to.equal('__keyspace@0__:told');
   });
 
   it('stops at SHUTDOWN of a user who may, with what was written before it', async () => {

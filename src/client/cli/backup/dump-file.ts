@@ -2,12 +2,22 @@
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
 import { DumpReader, type DumpRecord } from '../../../redis/rdb/reader.ts';
 import { TextMode } from '../../../redis/rdb/text-mode.ts';
-import { ELEMENTS_MAX, STRING_BYTES_MAX, VALUE_BYTES_MAX } from '../../../redis/commands/limits.ts';
+import {
+  ELEMENTS_MAX,
+  PART_BYTES_MAX,
+  STRING_BYTES_MAX,
+  VALUE_BYTES_MAX,
+} from '../../../redis/commands/limits.ts';
 import { Progress } from '../format/progress.ts';
 import type { KeptSource, World } from '../world.ts';
 
 /** What is larger comes in parts. */
-const LIMITS = { bytesMax: VALUE_BYTES_MAX, textsMax: ELEMENTS_MAX, stringBytesMax: STRING_BYTES_MAX };
+export const LIMITS = {
+  bytesMax: PART_BYTES_MAX,
+  textBytesMax: VALUE_BYTES_MAX,
+  textsMax: ELEMENTS_MAX,
+  stringBytesMax: STRING_BYTES_MAX,
+};
 
 export const newReader = (): DumpReader => new DumpReader(LIMITS);
 

@@ -17,7 +17,7 @@ import { invariant } from '../../../common/invariant.ts';
 import type { KeyRecord } from '../../../common/key-record.ts';
 import { OK, type Reply } from '../../../common/reply.ts';
 import { slotOf } from '../../../common/slot.ts';
-import { VALUE_BYTES_MAX } from '../../../redis/commands/limits.ts';
+import { PART_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { RefusedError } from '../../errors.ts';
 import type { Words } from '../../words.ts';
 import type { Context } from '../commands/command.ts';
@@ -39,7 +39,7 @@ export const isPart = ({
   goesOn,
   isRest,
 }: Partial<Pick<DumpRecord, 'value' | 'goesOn' | 'isRest'>>): boolean =>
-  goesOn === true || isRest === true || value.length > VALUE_BYTES_MAX;
+  goesOn === true || isRest === true || value.length > PART_BYTES_MAX;
 
 export interface Destination {
   readonly send: (words: Words) => Promise<Reply>;

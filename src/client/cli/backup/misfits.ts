@@ -22,6 +22,8 @@ export const KEY_TOO_EARLY = 'key that is too long until piazza-client upgrade -
 
 export const TYPE_TOO_EARLY = 'key whose type must wait for piazza-client upgrade --finish';
 
+export const VALUE_TOO_EARLY = 'value that is too large until piazza-client upgrade --finish';
+
 /** Only who loads it knows (`dumped-libraries.ts`). */
 export const BAD_LIBRARY = 'function library that cannot be loaded';
 
@@ -29,13 +31,13 @@ export const BAD_LIBRARY = 'function library that cannot be loaded';
 const kinds = {
   'module value': 'module values',
   array: 'arrays',
-  'hash of a release candidate': 'hashes of a release candidate',
   'value of a later format': 'values of a later format',
   [BAD_LIBRARY]: 'function libraries that cannot be loaded',
   'key of a missing database': 'keys of missing databases',
-  'value of more than 16 MiB': 'values of more than 16 MiB',
+  'value of more than 128 MiB': 'values of more than 128 MiB',
   'key of more than 64 KiB': 'keys of more than 64 KiB',
   [TOO_EARLY]: 'collections that are too large until piazza-client upgrade --finish',
+  [VALUE_TOO_EARLY]: 'values that are too large until piazza-client upgrade --finish',
   [KEY_TOO_EARLY]: 'keys that are too long until piazza-client upgrade --finish',
   [TYPE_TOO_EARLY]: 'keys whose types must wait for piazza-client upgrade --finish',
 } as const;
@@ -50,12 +52,15 @@ export function misfitOf({ database, key, type, value, isKeyTooLong }: DumpRecor
   if (database >= DATABASES_MAX) return MISSING;
   if (isLacking(type)) return type;
   if (isKeyTooLong === true || key.length > KEY_BYTES_MAX) return 'key of more than 64 KiB';
-  return value === undefined ? 'value of more than 16 MiB' : undefined;
+  return value === undefined ? 'value of more than 128 MiB' : undefined;
 }
 
 /** Whether it is only too large: who asks for the strings does not want to lose one for that. */
 export const isTooLarge = (kind: Kind): boolean =>
-  kind === 'value of more than 16 MiB' || kind === 'key of more than 64 KiB' || kind === KEY_TOO_EARLY;
+  kind === 'value of more than 128 MiB' ||
+  kind === 'key of more than 64 KiB' ||
+  kind === KEY_TOO_EARLY ||
+  kind === VALUE_TOO_EARLY;
 
 export class Misfits {
   readonly #counts = new Map<Kind, number>();

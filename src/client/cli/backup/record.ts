@@ -29,7 +29,7 @@ import { contradictionIn, elementsIn, type Field, fieldsIn } from '../../../comm
 import type { KeyRecord } from '../../../common/key-record.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { doubleOf } from '../../../redis/commands/parse/double.ts';
-import { ELEMENTS_MAX, VALUE_BYTES_MAX } from '../../../redis/commands/limits.ts';
+import { ELEMENTS_MAX, PART_BYTES_MAX, VALUE_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { general } from '../../../redis/lua/numbers.ts';
 import type { FoundKey } from '../../scan-page.ts';
 
@@ -60,7 +60,9 @@ const FIELDS: ReadonlySet<string> = new Set([
 /** Half of a pair of UTF-16 units, such as `"\ud83d"`. There are no bytes for it. */
 const HALF = /\p{Surrogate}/u;
 
-const encodingOf = (bytes: Buffer): Encoding => (isUtf8(bytes) ? 'utf8' : 'base64');
+/** With an escape of six letters for each byte, a line with a longer text could not be read again. */
+const encodingOf = (bytes: Buffer): Encoding =>
+  bytes.length <= PART_BYTES_MAX && isUtf8(bytes) ? 'utf8' : 'base64';
 
 /** The line without its newline. */
 export function recordText(record: FoundKey & Pick<KeyRecord, 'database'>): string {
@@ -193,7 +195,7 @@ function valuesIn(
   if (!isCollectionType(type)) {
     const value = textOf(content, source, encoding);
     if (typeof value === 'string') return value;
-    return value.length > VALUE_BYTES_MAX ? chained(partsOfString(value)) : [{ value }];
+    return value.length > PART_BYTES_MAX ? chained(partsOfString(value)) : [{ value }];
   }
   const parts = partsOf(typeWith(type, times), (items) => {
     const { json } = typeNamed(type);
@@ -221,10 +223,11 @@ function partsOf(
   fill: (items: Items) => string | undefined,
 ): readonly Buffer[] | string {
   const parts: (Buffer | string)[] = [];
-  const items = new Items(type, VALUE_BYTES_MAX, {
+  const items = new Items(type, PART_BYTES_MAX, {
     textsMax: ELEMENTS_MAX,
     take: (part) => parts.push(part),
   });
+  items.textBytesMax = VALUE_BYTES_MAX;
   const wrong = fill(items);
   if (wrong !== undefined) return wrong;
   parts.push(items.count === 0 ? 'nothing' : items.toRecord());
@@ -246,7 +249,7 @@ function addTexts(
   const hasScores = typeNamed(type).layout.fixedBytes > 0;
   for (const [index, text] of texts.entries()) {
     if (typeof text === 'string') return text;
-    if (text.length > VALUE_BYTES_MAX) return 'has a text of more than 16 MiB';
+    if (text.length > VALUE_BYTES_MAX) return 'has a text of more than 128 MiB';
     if (hasScores && index % 2 === 1) items.addScore(doubleOf(text) ?? NaN);
     else items.add(text);
     if (times.length > 0 && index % 2 === 1) items.addScore(times[index >> 1] ?? NEVER);

@@ -125,6 +125,12 @@ async function backUp(
   return isComplete ? exit.done : exit.refused;
 }
 
+/** A dump as a server saves it for itself. It has no users, and does not count as a backup: it lies beside the data. */
+export function saveDump(context: Context, path: string, family: Family | undefined): Promise<Made> {
+  const wish = { isExact: false, hasUsers: false, family, rate: 0, salvaged: undefined };
+  return make(context, path, new LostPartitions(context, false), wish);
+}
+
 const salvagedText = (partitions: number): string =>
   `the backup may lack keys: it has only what is intact of ${counted(partitions, 'partition', 'partitions')} on a damaged disk`;
 

@@ -33,6 +33,7 @@ import {
   MISSING,
   TOO_EARLY,
   TYPE_TOO_EARLY,
+  VALUE_TOO_EARLY,
 } from '../backup/misfits.ts';
 import { explain } from '../run-errors.ts';
 import { plainWord } from '../shield.ts';
@@ -216,7 +217,7 @@ class Restore {
   }
 
   async #takesType({ isCollection, value }: DumpRecord): Promise<boolean> {
-    const feature = isCollection && value !== undefined ? typeOfRecord(value)?.feature : undefined;
+    const feature = isCollection && value !== undefined ? typeOfRecord(value)?.featureOf?.(value) : undefined;
     if (feature === undefined) return true;
     const isTaken = this.#features.get(feature) ?? (await clusterSupports(this.#context, feature));
     this.#features.set(feature, isTaken);
@@ -226,8 +227,7 @@ class Restore {
   /** Why this cluster cannot store it. */
   async #misfitHere(record: DumpRecord): Promise<Kind | undefined> {
     const { database } = record;
-    if (!(await this.#takesType(record)))
-      return record.type === 'string' ? 'value of more than 16 MiB' : TYPE_TOO_EARLY;
+    if (!(await this.#takesType(record))) return record.type === 'string' ? VALUE_TOO_EARLY : TYPE_TOO_EARLY;
     if (isPart(record) && !(this.#takesLarge ??= await takesLarge(this.#context))) return TOO_EARLY;
     const isLong = record.key.length > SHORT_KEY_BYTES_MAX;
     if (isLong && !(this.#takesLongKeys ??= await clusterSupports(this.#context, 'long-keys')))

@@ -36,7 +36,10 @@ function pairsText({ entries }: Pairs): string {
   const width = String(entries.length).length;
   return entries
     .map(([name, value], index) =>
-      hung(`${String(index + 1).padStart(width)}# `, `${quoted(Buffer.from(name))} => ${replyText(value)}`),
+      hung(
+        `${String(index + 1).padStart(width)}# `,
+        `${quoted(Buffer.isBuffer(name) ? name : Buffer.from(`${name}`))} => ${replyText(value)}`,
+      ),
     )
     .join('\n');
 }
@@ -64,7 +67,10 @@ export function rawReply(reply: Reply): Buffer {
   if (Buffer.isBuffer(reply)) return Buffer.concat([reply, Buffer.from('\n')]);
   if (reply instanceof Pairs)
     return Buffer.concat(
-      reply.entries.flatMap(([name, value]) => [rawReply(Buffer.from(name)), rawReply(value)]),
+      reply.entries.flatMap(([name, value]) => [
+        rawReply(typeof name === 'string' ? Buffer.from(name) : name),
+        rawReply(value),
+      ]),
     );
   if (Array.isArray(reply)) return Buffer.concat(reply.map(rawReply));
   if (reply instanceof Simple || reply instanceof Failure) return Buffer.from(`${reply.text}\n`);

@@ -20,7 +20,7 @@ export interface ApplyProgress {
 export type ApplyEnd =
   /** The signal has aborted. */
   | { readonly kind: 'stopped' }
-  /** The stream has FLUSHALL, FLUSHDB or SWAPDB: the move must begin anew. */
+  /** The stream has FLUSHALL, FLUSHDB, or a SWAPDB that the cluster cannot do: the move must begin anew. */
   | { readonly kind: 'flushed'; readonly command: string }
   /** `why` is one line for the operator. */
   | { readonly kind: 'failed'; readonly why: string };

@@ -4,6 +4,7 @@
  * Commands that do the same to each of their keys are divided. Any other must have all its keys in one partition, as it must when the
  * application sends it to Piazza itself.
  */
+import { isSwapdb } from '../../../redis/types/generic/swap.ts';
 import { key } from '../../../common/ids.ts';
 import { partitionOfKey } from '../../../common/slot.ts';
 import { addAll } from '../../../common/util/add-to.ts';
@@ -34,6 +35,7 @@ export const ACROSS_PARTITIONS = 'move into a piazza-server, or give such keys t
 /** @throws ApplyError if it can neither be applied nor be left out. */
 export function routesOf(command: Part, routing: Routing): Routes {
   const { partitions, isSkipped } = routing;
+  if (isSwapdb(command.spec)) return [[0, command]];
   const keys = keysOf(command.spec, command.args);
   const [first] = keys;
   if (first === undefined)

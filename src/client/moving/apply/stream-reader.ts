@@ -12,11 +12,12 @@ import { facts } from '../../../redis/commands/facts.ts';
 import { STRING_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import type { Part } from '../../../redis/commands/part.ts';
 import { adviceFor } from '../../../redis/commands/refused.ts';
-import { commandOf, type CommandSpec, runOf } from '../../../redis/commands/registry.ts';
+import { commandOf, runOf } from '../../../redis/commands/registry.ts';
 import { requestLimits, RequestParser } from '../../../redis/protocol/request.ts';
 import { isScript } from '../../../redis/scripting/script-words.ts';
 import type { IsSkipped } from '../skipped-keys.ts';
 import { ApplyError, nameText } from './apply-error.ts';
+import { decided, PASSED_OVER } from './decided.ts';
 import type { PartitionQueues } from './partition-queues.ts';
 import { positionInStream, type ResumePoint } from './positions.ts';
 import { routesOf, type Routing } from './routing.ts';
@@ -36,9 +37,7 @@ const LIMITS = {
   commandBytesMax: 2 * STRING_BYTES_MAX,
 };
 
-/** They change no data. Applications load their scripts again after NOSCRIPT, and PFCOUNT only caches its answer. */
-const PASSED_OVER = new Set(['ping', 'replconf', 'publish', 'spublish', 'script', 'pfcount']);
-const FLUSHING = new Set(['flushall', 'flushdb', 'swapdb']);
+const FLUSHING = new Set(['flushall', 'flushdb']);
 
 /** How Redis and Valkey replicate that keys come to a master of a cluster, or leave it. */
 const MIGRATING = new Set(['restore-asking', 'trimslots', 'cluster']);
@@ -51,6 +50,7 @@ export class StreamReader {
   readonly counts = { commands: 0, divided: 0, skipped: 0 };
   readonly #queues: PartitionQueues;
   readonly #routing: Routing;
+  readonly #canSwap: boolean;
   readonly #parser = new RequestParser(LIMITS);
   /** Behind the last byte that was pushed. */
   #pushed: number;
@@ -64,7 +64,8 @@ export class StreamReader {
   /** Whether it is read to its end, and only waits for its functions. */
   #isWaiting = false;
 
-  constructor(from: ResumePoint, queues: PartitionQueues, isSkipped: IsSkipped) {
+  constructor(from: ResumePoint, queues: PartitionQueues, isSkipped: IsSkipped, canSwap = false) {
+    this.#canSwap = canSwap;
     this.#queues = queues;
     this.#routing = { partitions: queues.partitions, isSkipped };
     [this.#point, this.#pushed, this.#database] = [from, from.offset, from.database];
@@ -106,14 +107,18 @@ export class StreamReader {
     const word = args[0] ?? EMPTY;
     const spec = commandOf(word);
     const name = spec?.name ?? key(word).toLowerCase();
-    if (FLUSHING.has(name)) return { kind: 'flushed', command: name.toUpperCase() };
+    if (this.#beginsAnew(name)) return { kind: 'flushed', command: name.toUpperCase() };
     if (MIGRATING.has(name))
       throw new ApplyError('keys are moving between the masters of the source: begin anew when that is over');
     if (name === 'multi' || name === 'exec') this.#onBracket(name);
     else if (name === 'select') this.#select(args);
     else if (name === 'function') this.#functions.push(args);
-    else if (!PASSED_OVER.has(name)) this.#onWrite(name, spec, args);
+    else if (!PASSED_OVER.has(name)) this.#onWrite(name, decided(name, args));
     return undefined;
+  }
+
+  #beginsAnew(name: string): boolean {
+    return name === 'swapdb' ? !this.#canSwap : FLUSHING.has(name);
   }
 
   #onBracket(name: 'multi' | 'exec'): void {
@@ -128,7 +133,8 @@ export class StreamReader {
     this.#database = database;
   }
 
-  #onWrite(name: string, spec: CommandSpec | undefined, args: readonly Buffer[]): void {
+  #onWrite(name: string, args: readonly Buffer[]): void {
+    const spec = commandOf(args[0] ?? EMPTY);
     if (spec !== undefined && isScript(spec)) throw new ApplyError(VERBATIM_SCRIPTS);
     this.counts.commands += 1;
     const checked = checkCommand(args);

@@ -12,7 +12,13 @@ import { NEVER } from '../../../redis/keyspace/time.ts';
 import { checkHead, mergeInto } from '../../../redis/types/hyperloglog/encoding.ts';
 import { REGISTERS } from '../../../redis/types/hyperloglog/registers.ts';
 import { rowsOf } from '../../../redis/types/stream/dumps/contents.ts';
-import { decodeDelivery, decodePosition, lastIdIn, ROW } from '../../../redis/types/stream/layout.ts';
+import {
+  decodeDelivery,
+  decodePosition,
+  HEAD_KEY,
+  lastIdIn,
+  ROW,
+} from '../../../redis/types/stream/layout.ts';
 import { type Part, unpacked } from '../store/parts.ts';
 
 /** The times of so many fields are kept, so that they can be compared with a tolerance. More must be equal. */
@@ -102,7 +108,7 @@ export class Digest {
     for (const [row, value] of rowsOf(part)) {
       const hash = folded(0, row);
       if (row[0] === ROW.entry) this.#addElement(folded(hash, value));
-      else if (row[0] === ROW.head) this.lastId = folded(0, lastIdIn(value));
+      else if (row.equals(HEAD_KEY)) this.lastId = folded(0, lastIdIn(value));
       else if (row[0] === ROW.group)
         this.groups = sum(this.groups, folded(hash, decodePosition(value).lastId));
       else if (row[0] === ROW.pending)

@@ -15,7 +15,7 @@ import {
   packedPieces,
   type Unpacked,
 } from '../../../redis/session/transactions/packed-commands.ts';
-import { keysIn } from '../../cli/backup/databases.ts';
+import { databasesToCount, keysIn, listDatabases } from '../../cli/backup/databases.ts';
 import type { Context } from '../../cli/commands/command.ts';
 import { AbortedError, AnswerError, PiazzaError, RefusedError } from '../../errors.ts';
 import { judge } from '../../retry.ts';
@@ -34,7 +34,7 @@ export interface Batch {
   /** Marks are safe integers, 0 or more. At first each is 0. */
   readonly from: number;
   readonly to: number;
-  /** On keys that are all in the partition. No MULTI, SELECT, FLUSHALL, FUNCTION or script. */
+  /** On keys that are all in the partition. No MULTI, SELECT or FUNCTION. A flush stands alone, and needs `write`. */
   readonly commands: readonly (Packed | Unpacked)[];
 }
 
@@ -71,12 +71,15 @@ export const newMoveId = (): string => randomBytes(8).toString('hex');
 
 export class Target {
   readonly partitions: number;
+  /** Whether a batch may have SWAPDB. */
+  readonly canSwap: boolean;
   readonly #means: Means;
   /** For `write`: the last mark that was heard of each partition. */
   readonly #marks = new Map<number, number>();
 
-  private constructor(means: Means, partitions: number) {
+  private constructor(means: Means, partitions: number, canSwap: boolean) {
     this.#means = means;
+    this.canSwap = canSwap;
     this.partitions = partitions;
   }
 
@@ -88,7 +91,8 @@ export class Target {
         'ERR',
         'a move needs a finished upgrade: upgrade all servers of the cluster first',
       );
-    return new Target(means, status.partitions);
+    const canSwap = status.partitions === 1 && levelHas(levelOf(status), 'swapped-databases');
+    return new Target(means, status.partitions, canSwap);
   }
 
   /** The move that is under way (`isUnderWay`), or else the last one. Undefined: there never was one. */
@@ -185,10 +189,12 @@ export class Target {
 
   /** Asks the owners: the counts in the cluster's status are as old as the last heartbeats. */
   async hasKeys(): Promise<boolean> {
-    for (let database = 0; ; database += 1) {
+    const list = (): Promise<readonly number[]> => this.#patiently(() => listDatabases(this.#means));
+    for await (const database of databasesToCount(list)) {
       const keys = await this.#patiently(() => keysIn(this.#means, database));
       if (keys !== 0) return keys !== undefined;
     }
+    return false;
   }
 
   async hasFunctions(): Promise<boolean> {

@@ -1,6 +1,6 @@
 /** A value in parts of bounded size, whether it was read with DUMP or page by page. */
 import { invariant } from '../../../common/invariant.ts';
-import { STRING_BYTES_MAX, VALUE_BYTES_MAX } from '../../../redis/commands/limits.ts';
+import { PART_BYTES_MAX, STRING_BYTES_MAX, VALUE_BYTES_MAX } from '../../../redis/commands/limits.ts';
 import { type Contents, decodeContents } from '../../../redis/keyspace/record.ts';
 import { formatOfPayload, valueIn } from '../../../redis/rdb/payload.ts';
 import type { DumpValue } from '../../../redis/rdb/values/types.ts';
@@ -29,11 +29,11 @@ const STRING = 0;
 export function unpacked(payload: Buffer): Unpacked {
   const found: DumpValue[] = [];
   const take = (part: DumpValue): void => void found.push(part);
-  const bytesMax = payload[0] === STRING ? STRING_BYTES_MAX : VALUE_BYTES_MAX;
-  const last = valueIn(payload, bytesMax, { textsMax: TEXTS_MAX, take });
+  const bytesMax = payload[0] === STRING ? STRING_BYTES_MAX : PART_BYTES_MAX;
+  const last = valueIn(payload, bytesMax, { textBytesMax: VALUE_BYTES_MAX, textsMax: TEXTS_MAX, take });
   if (last === undefined) return { kind: 'unknown', what: 'damaged value' };
   if (last.value === undefined)
-    return { kind: 'unknown', what: last.isCollection ? 'element of more than 16 MiB' : last.type };
+    return { kind: 'unknown', what: last.isCollection ? 'element of more than 128 MiB' : last.type };
   if (!last.isCollection) return { kind: 'string', value: last.value };
   return { kind: 'parts', count: found.length + 1, parts: decoded([...found, last]) };
 }

@@ -11,6 +11,7 @@ import {
   socketReads,
   type Sockets,
 } from './socket.ts';
+import { SlicedWrites } from './sliced-writes.ts';
 
 /**
  * After a read of this size there is usually more to read, and Node would deliver it before it turns to other sockets.
@@ -50,12 +51,16 @@ export class NetSocket implements PlainSocket {
   readonly isFromServer = true;
   readonly keepsInput = true;
   readonly #socket: Socket;
+  /** Only with TLS. */
+  readonly #sliced: SlicedWrites | undefined;
   #events: SocketEvents | undefined;
   #isPaused = false;
   #error: string | undefined;
 
   constructor(socket: Socket, address?: string) {
     this.#socket = socket;
+    this.#sliced =
+      'encrypted' in socket ? new SlicedWrites(socket, () => this.#events?.drained()) : undefined;
     this.remoteAddress = address ?? addressOf(socket.remoteAddress, socket.remotePort);
     this.localAddress = address ?? addressOf(socket.localAddress, socket.localPort);
   }
@@ -65,7 +70,7 @@ export class NetSocket implements PlainSocket {
   }
 
   get waitingBytes(): number {
-    return this.#socket.writableLength;
+    return this.#socket.writableLength + (this.#sliced?.waitingBytes ?? 0);
   }
 
   open(events: SocketEvents): void {
@@ -77,7 +82,9 @@ export class NetSocket implements PlainSocket {
         if (chunk.length >= FULL_READ_BYTES) this.#letOthers();
       })
       .on('end', () => this.#events?.ended())
-      .on('drain', () => this.#events?.drained())
+      .on('drain', () => {
+        if (this.#sliced?.isWriting !== true) this.#events?.drained();
+      })
       .on('finish', () => this.#events?.finished())
       // Many clients end with a reset or a broken pipe. A 'close' event follows.
       .on('error', (error) => {
@@ -94,6 +101,7 @@ export class NetSocket implements PlainSocket {
   }
 
   write(pieces: readonly Buffer[]): void {
+    if (this.#sliced?.takes(pieces) === true) return;
     const [only] = pieces;
     if (pieces.length === 1 && only !== undefined) {
       this.#socket.write(only);
@@ -115,7 +123,7 @@ export class NetSocket implements PlainSocket {
   }
 
   end(): void {
-    this.#socket.end();
+    (this.#sliced ?? this.#socket).end();
   }
 
   destroy(): void {

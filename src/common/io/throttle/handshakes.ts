@@ -6,6 +6,7 @@ import type { Socket } from 'node:net';
 import type { Server } from 'node:tls';
 
 import { Throttle } from './throttle.ts';
+import { afterSlack } from '../../clocks/io/thread-lateness.ts';
 
 /** In a turn. On a starved machine each takes longer than a slice, and one in a turn is fewer than the servers need. */
 const HANDSHAKES_MIN = 4;
@@ -22,15 +23,15 @@ export function throttleHandshakes(server: Server, helloMsMax: number): void {
   const throttle = new Throttle(undefined, HANDSHAKES_MIN);
   const ofNode = server.listeners('connection');
   server.removeAllListeners('connection').on('connection', (socket: Socket) => {
-    const timer = setTimeout(() => {
+    const cancelTimeout = afterSlack(helloMsMax, () => {
       server.emit('tlsClientError', lateError(), socket);
       socket.destroy();
-    }, helloMsMax);
+    });
     // A close follows each error.
-    socket.on('error', () => undefined).once('close', () => clearTimeout(timer));
+    socket.on('error', () => undefined).once('close', cancelTimeout);
     afterFirstRecord(socket, () => {
       throttle.later(() => {
-        clearTimeout(timer);
+        cancelTimeout();
         // A handshake with a client that has given up only keeps the others waiting, until they give up, too.
         if (hasEnded(socket)) socket.destroy();
         if (!socket.destroyed) for (const listener of ofNode) listener.call(server, socket);

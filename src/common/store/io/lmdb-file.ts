@@ -7,7 +7,9 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { noteProgress } from '../../progress.ts';
 import { roomFor } from '../../util/short-copy.ts';
+import { SLICE_BYTES } from '../../util/slices.ts';
 import { codeOf } from '../../util/thrown.ts';
 import { FileCheck, type OnRecord } from '../lmdb/file-check.ts';
 import { damage, EMPTY_TREE, META_PAGES, pagesOf, readMeta, type Tree } from '../lmdb/meta.ts';
@@ -125,13 +127,14 @@ export class LmdbFile {
       const count = this.#readSome(bytes.subarray(at), position + at);
       if (count === 0) throw damage(`it ends before byte ${position + length}`);
       at += count;
+      noteProgress();
     }
     return bytes;
   }
 
   #readSome(into: Buffer, position: number): number {
     try {
-      return readSync(this.#fd, into, 0, Math.min(into.length, 1 << 30), position);
+      return readSync(this.#fd, into, 0, Math.min(into.length, SLICE_BYTES), position);
     } catch (error) {
       // A bad sector, or a file system that has checksums of its own.
       if (codeOf(error) === 'EIO') throw damage(`byte ${position} cannot be read (EIO)`);

@@ -12,11 +12,12 @@ import { checkBounds, takeRecords, takeStored } from '../checks.ts';
 import { HEAD_BYTES, headOf, type KeyIndex } from '../key-index.ts';
 import { damage } from '../lmdb/meta.ts';
 import type { TreeReader } from '../lmdb/tree-reader.ts';
-import type { Change, RangeLimit, SalvagedRange, StoredRecord } from '../ordered-store.ts';
+import type { Change, Job, RangeLimit, SalvagedRange, StoredRecord } from '../ordered-store.ts';
 import { nameOf } from '../records.ts';
 import { BrokenStore } from '../sealed.ts';
 import type { LmdbTree } from './lmdb-environment.ts';
 import type { LmdbFile } from './lmdb-file.ts';
+import type { KeyHeadReader } from '../jobs/key-heads.ts';
 
 /** `MDB_PAGE_NOTFOUND` and `MDB_CORRUPTED`. A page that is twice in the free list has no code of its own. */
 const DAMAGE_CODES: readonly unknown[] = [-30_797, -30_796];
@@ -45,6 +46,7 @@ export class TableReads {
   /** Those of the transaction under way. A read may see them, or not yet. */
   #changes: readonly Change[] = [];
   #changed: ReadonlySet<string> | undefined;
+  #jobs: readonly Job[] = [];
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -56,6 +58,16 @@ export class TableReads {
     if (value === undefined && (this.isDamaged || index.isDropped)) value = this.#unmapped(this.#reader, key);
     this.#hold(key, value);
     return value;
+  }
+
+  /** Not for a key that the transaction under way changes. */
+  has(key: Buffer): boolean {
+    const { index } = this.#sources;
+    return this.isDamaged || index.isDropped ? this.get(key) !== undefined : !index.agrees(key, undefined);
+  }
+
+  get hasIndex(): boolean {
+    return !this.#sources.index.isDropped;
   }
 
   /** In a snapshot of the map. */
@@ -103,9 +115,23 @@ export class TableReads {
   }
 
   /** A transaction begins. */
-  expect(changes: readonly Change[]): void {
+  expect(changes: readonly Change[], jobs: readonly Job[] = []): void {
+    this.#jobs = jobs;
     this.#changes = changes;
     this.#changed = undefined;
+  }
+
+  /** A job has read this. */
+  checkRead({ bytes, head, from, to }: KeyHeadReader): void {
+    if (!this.#sources.index.agreesAt(bytes, head, from, to))
+      throw unexpected(bytes.subarray(from, to), head !== undefined);
+  }
+
+  /** A job has written this. */
+  noteWritten({ bytes, head, from, to }: KeyHeadReader): void {
+    const { index } = this.#sources;
+    if (head === undefined) index.delete(bytes, from, to);
+    else index.set(bytes, head, from, to);
   }
 
   /** It is done. */
@@ -123,20 +149,12 @@ export class TableReads {
   }
 
   #mapped(tree: Pick<LmdbTree, 'get'>, key: Buffer): Buffer | undefined {
-    try {
-      return tree.get(key);
-    } catch (error) {
-      throw explained(error, () => this.#reader.around(key));
-    }
+    return mappedGet(tree, key, this.#reader);
   }
 
-  /** In a page that is in order, a damaged key stands beside the place of the right one. */
   #unmapped(reader: TreeReader, key: Buffer): Buffer | undefined {
     const { index, isIntact } = this.#sources;
-    const { value, neighbours } = reader.around(key);
-    if (index.isDropped && !neighbours.every(isIntact))
-      throw damage(`a record beside ${key.toString('hex', 0, SHOWN_BYTES)} does not match its checksum`);
-    return value;
+    return index.isDropped ? checkedMiss(reader, key, isIntact) : reader.around(key).value;
   }
 
   /** The index is ahead of a snapshot. If it has a key that the snapshot lacks, the key must be there now. */
@@ -149,12 +167,35 @@ export class TableReads {
   #hold(key: Buffer, value: Buffer | undefined): void {
     if (this.#sources.index.agrees(key, value)) return;
     this.#changed ??= new Set(this.#changes.flatMap((change) => ('key' in change ? nameOf(change.key) : [])));
-    if (this.#changed.has(nameOf(key))) return;
-    throw damage(
-      `the record ${key.toString('hex', 0, SHOWN_BYTES)} ${value === undefined ? 'is missing' : 'was not written so'}`,
-    );
+    if (this.#changed.has(nameOf(key)) || this.#jobs.some((job) => job.mayChange(key))) return;
+    throw unexpected(key, value !== undefined);
   }
 }
+
+/** As for `mappedRange`. */
+export function mappedGet(tree: Pick<LmdbTree, 'get'>, key: Buffer, reader: TreeReader): Buffer | undefined {
+  try {
+    return tree.get(key);
+  } catch (error) {
+    throw explained(error, () => reader.around(key));
+  }
+}
+
+/** A read without an index. In a page that is in order, a damaged key stands beside the place of the right one. */
+export function checkedMiss(
+  reader: TreeReader,
+  key: Buffer,
+  isIntact: Sources['isIntact'],
+): Buffer | undefined {
+  const { value, neighbours } = reader.around(key);
+  if (neighbours.every(isIntact)) return value;
+  throw damage(`a record beside ${key.toString('hex', 0, SHOWN_BYTES)} does not match its checksum`);
+}
+
+const unexpected = (key: Buffer, isThere: boolean): BrokenStore =>
+  damage(
+    `the record ${key.toString('hex', 0, SHOWN_BYTES)} ${isThere ? 'was not written so' : 'is missing'}`,
+  );
 
 /** `reader` says whether an error of LMDB comes from damage. */
 export function mappedRange(

@@ -9,7 +9,7 @@ import { existsSync, readFileSync, renameSync, watchFile, writeFileSync } from '
 
 import { changedUsers, type UsersChange, type UsersRequest } from '../../../redis/users/change.ts';
 import { Mistake } from '../../../redis/users/rules.ts';
-import { DEFAULT_USER } from '../../../redis/users/user.ts';
+import { DEFAULT_USER, shownLine } from '../../../redis/users/user.ts';
 import { isOpen, linesOf, type Users, usersIn } from '../../../redis/users/users.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { Log } from '../../../common/io/log.ts';
@@ -62,6 +62,8 @@ interface Files extends Partial<
   readonly usersChange?: DeclaredUsers | undefined;
   /** Beside a users file it has no effect, as in Redis. */
   readonly hasRequirepass?: boolean;
+  /** `acl-pubsub-default allchannels` */
+  readonly hasAllChannels?: boolean;
 }
 
 /** What the configuration says about users now. Throws an Error for a person. */
@@ -75,8 +77,11 @@ export function declaredUsersOf(files: Files): DeclaredUsers | undefined {
 /** As characters of one byte each: as clients send it. */
 const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
 
-function changeOf(usersFile: string, { hasRequirepass = false }: Files): DeclaredUsers {
-  const users = usersIn(linesIn(readFileSync(usersFile)).join('\n'), bytesOf(usersFile), passwords.hash);
+function changeOf(usersFile: string, { hasRequirepass = false, hasAllChannels }: Files): DeclaredUsers {
+  const users = usersIn(linesIn(readFileSync(usersFile)).join('\n'), bytesOf(usersFile), {
+    hash: passwords.hash,
+    hasAllChannels,
+  });
   // It quotes bytes of the file, and whoever shows an error encodes its text.
   if (users instanceof Mistake) throw new Error(Buffer.from(users.text, 'latin1').toString('utf8'));
   if (hasRequirepass && isOpen(users))
@@ -225,6 +230,6 @@ export class UsersFiles {
 /** As a whole or not at all. */
 function save(file: string, users: Users): void {
   const draft = `${file}.new`;
-  writeFileSync(draft, `${linesOf(users).join('\n')}\n`, { encoding: 'latin1', mode: MODE });
+  writeFileSync(draft, `${linesOf(users).map(shownLine).join('\n')}\n`, { encoding: 'latin1', mode: MODE });
   renameSync(draft, file);
 }

@@ -18,6 +18,8 @@ import {
 import { decoderOf } from '../../../common/message/json.ts';
 import { bytesText } from '../../../common/text/amounts.ts';
 import { integer, list, optional, record, REFUSED, type Shape, text } from '../../../common/wire/shape.ts';
+import type { CommandNames } from '../../../redis/commands/command-names.ts';
+import { neverHeardOf } from '../../../redis/commands/errors.ts';
 import { splitInline } from '../../../redis/protocol/inline.ts';
 import { READ_ONLY, refusalOf, type Rules } from './console-rules.ts';
 import { cutReplies } from './cut-replies.ts';
@@ -36,6 +38,8 @@ export interface ConsoleOptions {
   readonly secret: ClusterSecret | undefined;
   /** Whether commands may change anything. */
   readonly mayWrite: () => boolean;
+  /** Those of this machine. */
+  readonly names: CommandNames;
   /** All servers that clients connect to. */
   readonly servers: () => readonly Dialled[];
 }
@@ -75,7 +79,7 @@ interface Unanswered {
 export async function run(
   { commands: given, server, database, pipelineMs }: Batch,
   request: IncomingMessage,
-  { at: gateway, servers, secret, mayWrite }: ConsoleOptions,
+  { at: gateway, servers, secret, mayWrite, names }: ConsoleOptions,
 ): Promise<readonly Buffer[] | Unanswered> {
   const at = server === undefined ? gateway() : servers().find((one) => formatAddress(one) === server);
   if (at === undefined) return { status: 400, error: 'ERR this is no running server of the cluster' };
@@ -83,10 +87,20 @@ export async function run(
   const commands = parsed.filter((args) => typeof args !== 'string');
   const error =
     parsed.find((args) => typeof args === 'string') ??
-    refusalOf(commands, { mayWrite: mayWrite(), pipelineMs });
+    refusalOfHidden(commands, names) ??
+    refusalOf(
+      commands.map((args) => names.realOf(args) ?? args),
+      { mayWrite: mayWrite(), pipelineMs },
+    );
   if (error !== undefined) return { status: error === READ_ONLY ? 403 : 400, error };
   const replies = await exchange(request, { at, secret, commands, database });
   return typeof replies === 'string' ? { status: 502, error: errorAfter(replies, server) } : replies;
+}
+
+/** Another machine may still know the name. */
+function refusalOfHidden(commands: readonly (readonly Buffer[])[], names: CommandNames): string | undefined {
+  const hidden = commands.find((args) => names.realOf(args) === undefined);
+  return hidden && neverHeardOf(hidden).text;
 }
 
 const errorAfter = (why: string, server = 'the gateway'): string =>

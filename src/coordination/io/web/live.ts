@@ -115,7 +115,7 @@ export class Live {
   #picture(at: number): Message {
     const state = this.#watched.state();
     const picture = pictureOf(state, at);
-    const { databases } = state.view.settings;
+    const databases = state.view.settings.manyDatabases ?? state.view.settings.databases;
     const settings = { ...picture.settings, databases, peerPort: this.#watched.peerPort };
     return messageOf({ kind: 'picture', ...picture, settings });
   }

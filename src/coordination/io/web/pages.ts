@@ -91,6 +91,7 @@ export async function bindPages(
     text: () => observer.page(),
     at: () => clientPortOf(sources, host),
     servers: () => serversOf(sources, config.advertise),
+    names: accounts.names,
     mayWrite: () => httpWrites === 'yes' || (httpWrites === 'auto' && (isLoopback(host) || !accounts.isOpen)),
   });
   const all = new Map([...status, ...pages]);

@@ -13,6 +13,7 @@ import type { Accounts, Guest } from '../../../redis/users/accounts.ts';
 import { DEFAULT_USER } from '../../../redis/users/user.ts';
 import { hostIn, formatAddress } from '../../../common/address.ts';
 import type { Login } from '../../../redis/protocol/io/client-connection.ts';
+import { mayRun } from '../../../redis/users/rights.ts';
 
 export interface Refused {
   readonly status: 401 | 403 | 429;
@@ -31,7 +32,7 @@ export function refusalOf(accounts: Accounts, request: IncomingMessage): Refused
   const refused = logIn(accounts, guest, loginOf(request));
   if (refused !== undefined) return refused;
   if (guest.user === undefined) return LOG_IN;
-  if (guest.user.allowed.has(NEEDED)) return undefined;
+  if (mayRun(guest.user, NEEDED)) return undefined;
   const user = guest.user.name;
   const entry = entryOf(guest, { reason: 'command', object: NEEDED, user });
   return { status: 403, why: `${user} may not run PIAZZA STATUS, and so may not see this page`, entry };
@@ -39,7 +40,8 @@ export function refusalOf(accounts: Accounts, request: IncomingMessage): Refused
 
 /** Of a visitor who has been let in, here or by a standby: that passes on the login, but has checked the password itself. */
 export function mayReadEvents({ users }: Accounts, request: IncomingMessage): boolean {
-  return users.get(loginOf(request)?.user ?? DEFAULT_USER)?.allowed.has('piazza|events') === true;
+  const user = users.get(loginOf(request)?.user ?? DEFAULT_USER);
+  return user !== undefined && mayRun(user, 'piazza|events');
 }
 
 const entryOf = (guest: Guest, what: Pick<LogEntry, 'reason' | 'object' | 'user'>): LogEntry => ({

@@ -1,6 +1,8 @@
 /**
  * `PIAZZA IN database command …`: a command on keys in this database, whichever one its client has selected. So clients of
  * different databases can share a connection, as those of a gateway do. The command may be `PIAZZA ONCE …`, too, and the like.
+ *
+ * A `T` behind the number says that the client has sent `CLIENT NO-TOUCH ON`.
  */
 import { invariant } from '../../../common/invariant.ts';
 import { Failure } from '../../../common/reply.ts';
@@ -13,7 +15,10 @@ import { isWord } from '../parse/word.ts';
 
 export interface Carried extends Request {
   readonly database: number;
+  readonly isNoTouch: boolean;
 }
+
+const NO_TOUCH = 'T';
 
 export const notInside = new Failure("ERR 'piazza|in' cannot be part of a transaction: use SELECT");
 const notOnKeys = new Failure('ERR PIAZZA IN takes only commands on keys');
@@ -24,11 +29,13 @@ export function carriedIn(
   databases: number | undefined,
 ): Carried | Failure {
   if (number === undefined || args.length === 0) return wrongArity('piazza|in');
-  const database = databaseFrom(number, databases);
+  const isNoTouch = number.at(-1) === NO_TOUCH.charCodeAt(0);
+  const database = databaseFrom(isNoTouch ? number.subarray(0, -1) : number, databases);
   if (database instanceof Failure) return database;
   if (!isOnKeys(args)) return notOnKeys;
   return {
     database,
+    isNoTouch,
     args,
     get raw(): Buffer {
       return encodeCommand(args);
@@ -51,11 +58,11 @@ export function selectionOf({ database }: Carried): {
 const LF = 0x0a;
 
 /** The same command, as a RESP array, for this database. */
-export function carrying(database: number, command: Buffer): Buffer {
-  if (database === 0) return command;
+export function carrying(database: number, command: Buffer, isNoTouch = false): Buffer {
+  if (database === 0 && !isNoTouch) return command;
   const start = command.indexOf(LF) + 1;
   const words = Number(command.toString('latin1', 1, start - 2)) + 3;
-  const number = `${database}`;
+  const number = `${database}${isNoTouch ? NO_TOUCH : ''}`;
   const head = `*${words}\r\n$6\r\nPIAZZA\r\n$2\r\nIN\r\n$${number.length}\r\n${number}\r\n`;
   return Buffer.concat([Buffer.from(head), command.subarray(start)]);
 }

@@ -69,6 +69,13 @@ const rows = {
     usesDatabase: true,
     ...ALL_KEYS,
   },
+  keyspace: {
+    syntax: '',
+    summary: 'The databases that have keys',
+    at: ['gateway'],
+    categories: ['keyspace', 'read', 'slow'],
+    isIdempotent: true,
+  },
   snapshot: {
     syntax: 'step ...',
     summary: 'Opens, reads or closes a snapshot, for piazza-client backup',

@@ -13,7 +13,7 @@ export const connection: readonly Row[] = [
   command('connection', 'auth', 'Authenticate the connection'),
   command('connection', 'client', 'Commands about connections', {
     remark:
-      '`PAUSE` affects only this server, and never holds an `UNPAUSE`. `TRACKING` covers every key at the gateway, and at a slave the keys read there; `NOLOOP` has no effect ([client-side caching](#client-side-caching)). `NO-EVICT` and `NO-TOUCH` have no effect',
+      'covers [all machines](clients.md#clients-of-several-machines), but in a ring one server. `PAUSE` never holds an `UNPAUSE`. `TRACKING` covers every key at the gateway, and at a slave the keys read there; `NOLOOP` has no effect ([client-side caching](#client-side-caching)). `NO-EVICT` and `NO-TOUCH` have no effect',
     subcommands: {
       id: 'The client ID of this connection',
       getname: 'The name that this connection was given',
@@ -30,7 +30,7 @@ export const connection: readonly Row[] = [
       getredir: 'The client ID that invalidation messages are redirected to',
       caching: 'Whether the keys of the next command are tracked',
       'no-evict': 'Protect this connection from client eviction',
-      'no-touch': 'Accepted, without effect',
+      'no-touch': 'Let the commands of this connection not count as uses of keys',
       capa: 'Announce capabilities of the client, without effect',
       reply: 'Turn replies on or off for this connection',
     },

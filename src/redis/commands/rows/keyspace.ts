@@ -1,4 +1,5 @@
 /** The commands that look at all keys. */
+import { swapdb } from '../../types/generic/swap.ts';
 import { dbsize, keys, randomkey, scan } from '../../types/generic/all-keys.ts';
 import type { Write } from '../../keyspace/draft.ts';
 import type { Read } from '../../keyspace/data.ts';
@@ -43,4 +44,7 @@ export const ring: readonly Row[] = [
     'Remove all keys of the selected database; refused unless --allow-flush says yes',
     'as `FLUSHALL`, in one database',
   ),
+  write('swapdb', swapdb, 'Swap two databases', {
+    remark: 'needs `--partitions 1`; empties client-side caches',
+  }),
 ];

@@ -27,6 +27,7 @@ export const scripting: readonly Row[] = [
     remark:
       '`LOAD` and `FLUSH` apply to every server. `KILL` has no effect: scripts time out. A server evicts its oldest scripts above 64 MiB',
     subcommands: {
+      debug: 'Only NO: there is no debugger',
       exists: 'Which of these scripts are in the script cache',
       flush: 'Empty the script cache',
       kill: 'Always an error: no command arrives while a script runs',

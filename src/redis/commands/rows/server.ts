@@ -31,8 +31,7 @@ export const server: readonly Row[] = [
     },
   }),
   command('server', 'config', 'Commands about settings', {
-    remark:
-      'see [settings of Redis](#settings-of-redis). `RESETSTAT` resets only `commandstats`, `errorstats`, `keyspace_hits` and `keyspace_misses`. `REWRITE` is refused',
+    remark: 'see [settings of Redis](#settings-of-redis). `REWRITE` is refused',
     subcommands: {
       get: 'The settings that match a pattern',
       set: 'Change settings',
@@ -44,21 +43,23 @@ export const server: readonly Row[] = [
     remark: 'see [INFO](#info). Only slaves count keys with a TTL, and `avg_ttl` is not computed',
   }),
   command('server', 'shutdown', 'Stop this machine', {
-    remark: 'stops this `piazza-server` as SIGTERM does, whatever its options; the other programs refuse it',
+    remark: 'only at `piazza-server`',
   }),
   command('server', 'time', 'What time it is at this server'),
   command('server', 'latency', 'Commands about latency monitoring', {
-    remark: 'always empty: nothing is monitored',
+    remark: 'the times of `SLOWLOG`, as the events `command` and `fast-command`',
     subcommands: {
-      doctor: 'Nothing is monitored: no report',
-      histogram: 'Nothing is monitored: no histograms',
-      history: 'Nothing is monitored: no samples',
-      latest: 'Nothing is monitored: no events',
-      reset: 'Reset nothing',
+      doctor: 'Sum up the latency spikes',
+      graph: 'Draw the samples of an event',
+      histogram: 'How long the calls of commands took',
+      history: 'The samples of an event',
+      latest: 'The latest sample of each event',
+      reset: 'Forget the samples of events',
     },
   }),
   command('server', 'slowlog', 'Commands about the slow log', {
-    remark: "this server's commands that took 100 ms or more from arrival to reply, excluding time blocked",
+    remark:
+      "this server's commands, timed from arrival to reply, excluding time blocked; the default threshold is 100 ms",
     subcommands: {
       get: 'The latest entries of the slow log',
       len: 'The number of entries in the slow log',
@@ -73,7 +74,12 @@ export const server: readonly Row[] = [
       reset: 'Empty a log',
     },
   }),
-  command('server', 'lastsave', 'When a dump file was last written', { remark: 'always 0: none is written' }),
+  command('server', 'save', 'Write a dump, and wait for it', {
+    remark: 'only at [`piazza-server`](operating.md#dumps), like `BGSAVE` and `BGREWRITEAOF`',
+  }),
+  command('server', 'bgsave', 'Write a dump in the background'),
+  command('server', 'bgrewriteaof', 'Write the append-only files anew'),
+  command('server', 'lastsave', 'When the dump was last written'),
   command('server', 'sync', 'Send a backup', {
     remark: 'only for `redis-cli --rdb`, at `piazza-server` or the gateway, one at a time',
   }),
@@ -84,9 +90,11 @@ export const server: readonly Row[] = [
 
 /** How clients find a server, and make sure that it is the right one. */
 export const discovery: readonly Row[] = [
+  command('server', 'replicaof', 'Confirm the role of this server', { remark: 'the role cannot be changed' }),
+  command('server', 'slaveof', 'The same as REPLICAOF'),
   command('server', 'role', 'The replication role of this server'),
   command('server', 'sentinel', 'A container for Sentinel commands', {
-    remark: 'at a [Sentinel](clients.md#with-redis-sentinel); `FAILOVER` is refused',
+    remark: 'at a [Sentinel](clients.md#with-redis-sentinel)',
     subcommands: {
       'get-master-addr-by-name': 'Get port and address of a master',
       master: 'Shows the state of a master',

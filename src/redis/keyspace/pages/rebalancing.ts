@@ -23,6 +23,12 @@ export function split(pages: OpenPages, isSorted: boolean, { page, place, above 
   if (!isOverfull(height, items.size, items.length)) return;
   const least = height === 0 ? 1 : HALF_MIN;
   const middle = place === items.size - 1 ? items.size - least : place < least ? least : items.size >> 1;
+  splitAt(pages, isSorted, { page, place: middle, above });
+}
+
+/** The items from this place on go to a new page. The page must count as changed. */
+export function splitAt(pages: OpenPages, isSorted: boolean, { page, place: middle, above }: Step): void {
+  const { height, items } = page;
   const low = lowAt(isSorted, page, middle);
   const right = pages.add(height);
   right.items.append(items, middle);
@@ -111,7 +117,7 @@ export function lower(pages: OpenPages, root: Page): void {
 }
 
 /** The shortest text that is above the first one, and not above the second. */
-function lowBetween(last: Buffer, first: Buffer): Buffer {
+export function lowBetween(last: Buffer, first: Buffer): Buffer {
   let same = 0;
   while (same < last.length && last[same] === first[same]) same += 1;
   return first.subarray(0, same + 1);

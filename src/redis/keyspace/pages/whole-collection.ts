@@ -4,14 +4,13 @@ import { invariant } from '../../../common/invariant.ts';
 import { prng } from '../../../common/util/prng.ts';
 import type { Failure } from '../../../common/reply.ts';
 import type { Entry } from '../entry.ts';
-import { bytesOfElement } from '../packed.ts';
 import { Refusal, TOO_MUCH } from '../refusal.ts';
 import { pagesOf } from './draft-pages.ts';
 import { isHeavier, ItemsOn } from './items.ts';
 import { isLargeEntry, type Large, largeIn, listedTreeOf, recordOf, timesOf, treesOf } from './large.ts';
 import type { Pages } from './open-pages.ts';
 import { encodeContents } from '../record.ts';
-import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { PART_BYTES_MAX } from '../../commands/limits.ts';
 import { pagedStringIn } from '../../types/string/paged-string.ts';
 import { isPagedString } from '../../types/string/paged-type.ts';
 
@@ -52,13 +51,17 @@ export function copyOf(large: Large, pages: Pages, bytesMax: number): Buffer {
   );
 }
 
-/** So many elements are weighed together. */
-const RUN = 16;
-
 export interface EntryPart {
   readonly entry: Entry;
   /** The element with which the next part begins; 0: this was the last one. */
   readonly next: number;
+}
+
+export interface WantedPart {
+  readonly from: number;
+  readonly bytes: number;
+  /** A string of this length comes whole, and so many bytes of long elements come besides `bytes`. They are quick to read. */
+  readonly valueBytes?: number;
 }
 
 /** What a key holds from this element on, up to about so many bytes. `find`: what is below a key. */
@@ -73,23 +76,27 @@ export function partOfEntry(...asked: Parameters<typeof wholePartOf>): EntryPart
 
 function wholePartOf(
   entry: Entry,
-  { from, bytes }: { readonly from: number; readonly bytes: number },
+  { from, bytes, valueBytes = 0 }: WantedPart,
   find: (key: Key) => Entry | undefined,
 ): EntryPart {
   if (!isLargeEntry(entry)) return { entry, next: 0 };
   const pages = pagesOf({ find, random: prng(0), add: () => invariant(false, 'it is only read') });
   const string = isPagedString(entry) ? pagedStringIn(entry, pages) : undefined;
   // Only a string that no record could hold comes as its pieces.
-  if (string !== undefined && string.length <= Math.max(bytes, VALUE_BYTES_MAX))
+  if (string !== undefined && string.length <= Math.max(bytes, valueBytes, PART_BYTES_MAX))
     return { entry: { ...entry, value: string.slice(0, Infinity, Infinity), isCollection: false }, next: 0 };
   const large = largeIn(entry.value, pages);
   const { size } = large.elements;
   let to = from;
-  for (let left = bytes; left > 0 && to < size;) {
-    const run = listedTreeOf(large).slice(to, Math.min(size, to + RUN));
-    for (const element of run) left -= bytesOfElement(element);
-    to += run.length;
-  }
+  let [left, longLeft] = [bytes, valueBytes];
+  listedTreeOf(large).visit({ from, to: size }, (page, first, last) => {
+    for (let place = first; place < last && (left > 0 || to === from); place += 1, to += 1) {
+      const length = page.startOf(place + 1) - page.startOf(place);
+      if (length > PART_BYTES_MAX && length <= longLeft) longLeft -= length;
+      else left -= length;
+    }
+    return left > 0;
+  });
   const value = asRecord(large, from, to);
   return { entry: { ...entry, value }, next: to < size ? to : 0 };
 }

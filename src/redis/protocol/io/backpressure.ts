@@ -4,11 +4,14 @@
  *
  * A stranger, who has not logged in, is throttled: it gets one command at a time, in turn with the others, and must read its replies.
  */
+import { LARGE_COMMAND_BYTES } from '../admission.ts';
 import type { AnswerQueue } from '../answer-queue.ts';
 import { Pace, type Throttle } from '../../../common/io/throttle/throttle.ts';
 import { Intake } from '../../../common/wire/intake.ts';
 import type { WireRequest } from '../request.ts';
+import type { ClientLimits } from '../client-limits.ts';
 import type { Inbox } from '../inbox.ts';
+import { LargeCommand, type LargeCommands } from './large-commands.ts';
 import type { ConnectionLimits, Open, Work } from './shared.ts';
 
 /**
@@ -27,6 +30,15 @@ interface Around {
   readonly limits: ConnectionLimits;
   readonly holdings: { readonly isRoomy: boolean };
   readonly throttle: Throttle;
+  readonly large: LargeCommands;
+  readonly guard: { readonly limits: ClientLimits };
+}
+
+interface Sender {
+  /** Of a transaction. */
+  readonly keptBytes: number;
+  /** Whether its last answer waits for what others bring, which may be for ever. */
+  readonly isBlocked: boolean;
 }
 
 export class Backpressure {
@@ -37,7 +49,11 @@ export class Backpressure {
   readonly #intake: Intake;
   /** How much was sent unasked and may not have been read yet. */
   #pushed = 0;
+  /** The largest message among that. There is room for two such beyond the limit: one is read while the next one comes. */
+  #largestPushed = 0;
   #pace: Pace | undefined;
+  /** Undefined: it has never had one. */
+  #large: LargeCommand | undefined;
 
   constructor(answers: AnswerQueue<WireRequest>, inbox: Inbox, open: Open, around: Around) {
     this.#answers = answers;
@@ -74,10 +90,37 @@ export class Backpressure {
     return { commands, bytes: this.#open.bytesMax - this.#answers.requestBytes };
   }
 
+  /**
+   * To be called when commands have come, or are answered. If the client has to wait, `resume` is called afterwards. Another
+   * server's link never waits: its command was admitted there, and many are behind it. A client that is blocked keeps its turn
+   * only for the commands before that.
+   */
+  noteLarge({ keptBytes, isBlocked }: Sender, isServer: boolean, resume: Work): void {
+    const answers = this.#answers;
+    const bytes = (isBlocked ? 0 : this.#inbox.expectedBytes + keptBytes) + answers.requestBytes;
+    if (bytes <= LARGE_COMMAND_BYTES && this.#open.largeBytes === 0) return;
+    const large = (this.#large ??= new LargeCommand(this.#around.large, resume));
+    if (bytes > LARGE_COMMAND_BYTES) large.weigh(bytes, this.#inbox.announced > 0 && !isServer);
+    else large.endBehind({ next: answers.next - Number(isBlocked), written: answers.written });
+    if (answers.requestBytes > LARGE_COMMAND_BYTES) large.take();
+    this.#open.largeBytes = large.bytes;
+    this.#open.note(answers);
+  }
+
+  get awaitsAdmission(): boolean {
+    return this.#large?.isWaiting === true;
+  }
+
+  close(): void {
+    this.#large?.end();
+    this.#open.largeBytes = 0;
+  }
+
   /** Whether servers have answered enough for another command. */
   hasServers(isStalled: boolean): boolean {
     const { length, requestBytes } = this.#answers;
-    if (this.#open.isOverBudget(length) || this.#pace?.isWaiting === true) return false;
+    if (this.#open.isOverBudget(length) || this.#pace?.isWaiting === true || this.awaitsAdmission)
+      return false;
     if (length === 0) return true;
     const share = isStalled ? 0.5 : 1;
     return length < this.#commandsMax() * share && requestBytes < this.#open.bytesMax * share;
@@ -92,9 +135,13 @@ export class Backpressure {
   }
 
   /** Counts bytes that the client has not asked for. False: too many of them are waiting. */
-  admitsPush(more: number, outputBytes: number): boolean {
+  admitsPush(more: number, outputBytes: number, isSubscriber: boolean): boolean {
+    const { guard, limits } = this.#around;
     this.#pushed = Math.min(this.#pushed, outputBytes) + more;
-    return this.#pushed <= this.#around.limits.pushedBytesMax;
+    const large = more > LARGE_COMMAND_BYTES ? more : 0;
+    this.#largestPushed = Math.max(large, Math.min(this.#largestPushed, outputBytes));
+    const bytesMax = isSubscriber ? guard.limits.pubsub.hardBytes : limits.pushedBytesMax;
+    return this.#pushed <= bytesMax + 2 * this.#largestPushed;
   }
 
   #commandsMax(): number {

@@ -26,6 +26,8 @@ const WRONG_PASSWORD = Buffer.from('-WRONGPASS ');
 const startsWith = (reply: Buffer, start: Buffer): boolean => reply.subarray(0, start.length).equals(start);
 
 export interface ClientHandler {
+  /** TCP is connected, and the TLS handshake begins. */
+  encrypting?(): void;
   opened(): void;
   /** The complete replies of one read of the socket, as bytes. */
   replies(replies: readonly Buffer[]): void;
@@ -83,6 +85,7 @@ export class ClientConnection {
       // A server that ends its half of the connection sends no more replies.
       .on('end', () => this.close('the server closed the connection'))
       .on('close', () => this.close('the connection was closed'));
+    if (tls !== undefined) this.#socket.on('connect', () => handler.encrypting?.());
     // Callers may send before the connection is open.
     if (login !== undefined) this.send(encodeCommand(['AUTH', login.user, login.password]));
   }

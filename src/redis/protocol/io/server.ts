@@ -14,6 +14,7 @@ import { type Address, hostIn, isLocal, isLoopback } from '../../../common/addre
 import { Deque } from '../../../common/util/deque.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import type { Log } from '../../../common/io/log.ts';
+import { scaledToMemory } from '../../../common/memory-limit.ts';
 import { memoryLimitBytes } from '../../../common/io/resources.ts';
 import { SeldomLine } from '../../../common/io/seldom-line.ts';
 import type { ClientSocket, Door, PlainSocket, Sockets } from '../../../common/io/sockets/socket.ts';
@@ -24,8 +25,9 @@ import { socketsOf } from '../../../common/io/sockets/sockets.ts';
 import { Surplus, tooManyClients } from './surplus.ts';
 import { type Encryption, noEncryption, TlsOrPlain } from './tls-or-plain.ts';
 import { isWord } from '../../commands/parse/word.ts';
-import { CLIENTS_MAX } from '../../commands/limits.ts';
-import { SLOWER_THAN_MS } from '../../session/info/slow-log.ts';
+import { CLIENTS_MAX, payloadBytesOf, VALUE_BYTES_MAX, wholeBytesMax } from '../../commands/limits.ts';
+import type { ClientLimits } from '../client-limits.ts';
+import { ClientGuard, type Dismissals } from './client-guard.ts';
 import type { Latencies } from '../../../common/latencies.ts';
 import { SERVER } from '../../users/user.ts';
 import { Holdings, type HoldingLimits } from '../holdings.ts';
@@ -34,6 +36,7 @@ import { hasPlace, type Places } from '../places.ts';
 import { type Request, requestLimits } from '../request.ts';
 import { encodeReply, SegmentPool } from '../writer.ts';
 import { RespConnection, type RespHandler } from './connection.ts';
+import { LargeCommands } from './large-commands.ts';
 import { Budget, type ConnectionLimits, type Traffic, Turn } from './shared.ts';
 import type { Surroundings } from './surroundings.ts';
 import { HANDSHAKE_MS_MAX } from '../../../common/io/cluster-secret.ts';
@@ -65,9 +68,21 @@ export const respLimits: RespLimits = {
   processUnreadBytesMax: quarterOfMemory,
   outputPauseBytes: MiB,
   pushedBytesMax: 64 * MiB,
-  slowMs: SLOWER_THAN_MS,
+  slowMs: Infinity,
+  largeBytesMax: VALUE_BYTES_MAX,
   request: requestLimits,
 };
+
+/** With little memory, a value that would not fit is refused as soon as its length has come. */
+const limitsForMemory = (): Partial<RespLimits> => ({
+  largeBytesMax: scaledToMemory(VALUE_BYTES_MAX),
+  request: {
+    ...requestLimits,
+    argumentBytesMax: scaledToMemory(VALUE_BYTES_MAX),
+    payloadBytesMax: payloadBytesOf(wholeBytesMax()),
+  },
+  serverRequest: requestLimits,
+});
 
 /** How many connections the system may hold before we accept them, as in Redis. */
 const BACKLOG = 511;
@@ -120,8 +135,12 @@ export interface RespServer {
   listenAtPath(place: UnixPlace): Promise<void>;
   /** Redis' `maxclients`: those that are connected stay. Returns how many there are files for, which may be fewer. */
   limitClients(max: number): number;
+  /** Redis' `proto-max-bulk-len`. */
+  limitBulks(bytesMax: number): void;
   /** Redis' `timeout`; 0: never. */
   closeIdleAfter(ms: number): void;
+  follow(limits: ClientLimits): void;
+  readonly dismissals: Readonly<Dismissals>;
   /** Accepts no more clients, writes the answers that are known, and closes every connection. */
   close(): Promise<void>;
 }
@@ -138,6 +157,8 @@ export interface RespServerOptions {
   readonly sockets?: 'auto' | 'net' | undefined;
   /** Left out: nobody is told why clients are cut off. */
   readonly log?: Pick<Log, 'warn'> | undefined;
+  /** Gives the id of the next client. Left out: they are counted from 1. */
+  readonly nextId?: (() => number) | undefined;
   /** Left out: everybody speaks in plain text. */
   readonly encryption?: Encryption | undefined;
 }
@@ -146,7 +167,10 @@ export interface RespServerOptions {
 export async function serveResp(options: RespServerOptions): Promise<RespServer> {
   const { host, port, limits, sockets: wish = 'auto', encryption, log } = options;
   const files = filesMax();
-  const clients = new Clients({ ...respLimits, connectionsMax: clientsMaxOf(files), ...limits }, options);
+  const clients = new Clients(
+    { ...respLimits, ...limitsForMemory(), connectionsMax: clientsMaxOf(files), ...limits },
+    options,
+  );
   const sockets = await socketsOf(wish);
   const manner = {
     backlog: BACKLOG,
@@ -195,7 +219,10 @@ export async function serveResp(options: RespServerOptions): Promise<RespServer>
       doors.push(await openUnixDoor(sockets, { ...place, ...manner }, acceptor(noEncryption, false)));
     },
     limitClients: (max) => clients.limit(max, files),
+    limitBulks: (bytesMax) => clients.limitBulks(bytesMax),
     closeIdleAfter: (ms) => clients.closeIdleAfter(ms),
+    follow: (wanted) => clients.guard.follow(wanted),
+    dismissals: clients.guard.dismissals,
     close: async () => {
       for (const door of doors) door.close();
       await clients.close();
@@ -217,6 +244,7 @@ interface Entrance {
 
 class Clients {
   readonly connections = new Map<number, RespConnection>();
+  readonly guard: ClientGuard<RespConnection>;
   #connectionsMax: number;
   /** Undefined: only the connections are limited, whoever is behind them. */
   #clientsMax: number | undefined;
@@ -232,28 +260,34 @@ class Clients {
   readonly #refused = new Deque<ClientSocket>();
   /** How many clients each host has. */
   readonly #taken = new Map<string, number>();
+  readonly #nextId: () => number;
   accepted = 0;
   rejected = 0;
   readonly traffic: Traffic = { read: 0, written: 0 };
   #emptied: () => void = () => undefined;
 
-  constructor(limits: RespLimits, { handler, latencies, encryption, log }: RespServerOptions) {
+  constructor(limits: RespLimits, { handler, latencies, encryption, log, nextId }: RespServerOptions) {
+    this.#nextId = nextId ?? (() => this.accepted);
     const turn = new Turn();
     const cut = (connection: RespConnection, why: string): void => this.#cut(connection, why);
     this.#cuts = log && new SeldomLine(log);
     this.#refusals = log && new SeldomLine(log);
     this.#hasSecret = encryption !== undefined;
     this.#connectionsMax = limits.connectionsMax;
+    const all = { [Symbol.iterator]: () => this.connections.values() };
+    this.guard = new ClientGuard(limits, all, cut);
     this.#around = {
       limits,
+      guard: this.guard,
       handler,
       pool: new SegmentPool(),
       turn,
       throttle: new Throttle(),
       budget: new Budget(limits, turn),
+      large: new LargeCommands(limits.largeBytesMax, turn),
       latencies,
       traffic: this.traffic,
-      holdings: new Holdings(limits, { [Symbol.iterator]: () => this.connections.values() }, cut),
+      holdings: new Holdings(limits, all, cut),
       cut,
       closed: (connection) => {
         this.#remove(connection);
@@ -269,6 +303,11 @@ class Clients {
     this.#connectionsMax = clientsMaxOf(files, Math.max(CLIENTS_MAX, wanted + SURPLUS_MAX));
     this.#clientsMax = Math.min(wanted, this.#connectionsMax);
     return this.#clientsMax;
+  }
+
+  limitBulks(bulkBytesMax: number): void {
+    const { limits } = this.#around;
+    limits.request = { ...limits.request, bulkBytesMax };
   }
 
   closeIdleAfter(ms: number): void {
@@ -297,7 +336,7 @@ class Clients {
     const surplus = this.#isFull ? this.#newSurplus() : undefined;
     const around = surplus === undefined ? this.#around : { ...this.#around, handler: surplus };
     const connection = new RespConnection(
-      { id: this.accepted, isForReads: entrance.isForReads },
+      { id: this.#nextId(), isForReads: entrance.isForReads },
       socket,
       around,
     );
@@ -390,6 +429,7 @@ class Clients {
   /** Resolves when the handler has been told of the end of every connection. */
   close(): Promise<void> {
     clearInterval(this.#idleLook);
+    this.guard.close();
     return new Promise((resolve) => {
       this.#emptied = resolve;
       if (this.connections.size === 0) resolve();

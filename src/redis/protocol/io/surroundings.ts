@@ -1,12 +1,15 @@
 /** What a connection (`connection.ts`) gets from its server. */
 import type { Throttle } from '../../../common/io/throttle/throttle.ts';
 import type { Latencies } from '../../../common/latencies.ts';
+import type { Limited } from '../client-limits.ts';
 import type { Holder, Holdings } from '../holdings.ts';
 import type { SegmentPool } from '../writer.ts';
+import type { ClientGuard } from './client-guard.ts';
 import type { Handler } from './handler.ts';
+import type { LargeCommands } from './large-commands.ts';
 import type { Budget, ConnectionLimits, Traffic, Turn } from './shared.ts';
 
-export interface Surroundings<Connection extends Holder> {
+export interface Surroundings<Connection extends Holder & Limited> {
   readonly limits: ConnectionLimits;
   readonly handler: Handler<Connection>;
   readonly pool: SegmentPool;
@@ -14,10 +17,12 @@ export interface Surroundings<Connection extends Holder> {
   /** For the commands of those who have not logged in. */
   readonly throttle: Throttle;
   readonly budget: Budget;
+  readonly large: LargeCommands;
   /** Notes how long commands took that were not answered at once. */
   readonly latencies: Latencies | undefined;
   readonly traffic: Traffic;
   readonly holdings: Holdings<Connection>;
+  readonly guard: ClientGuard<Connection>;
   /** Closes a connection because of its client. `why` is a phrase for people. */
   readonly cut: (connection: Connection, why: string) => void;
   readonly closed: (connection: Connection) => void;

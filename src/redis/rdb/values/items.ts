@@ -14,9 +14,10 @@ import {
   textAt,
   textBytes,
 } from '../../keyspace/record.ts';
+import { withSpare } from '../../commands/limits.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { noteProgress } from '../../../common/progress.ts';
-import { roomFor } from '../../../common/util/short-copy.ts';
+import { putBytes, roomFor } from '../../../common/util/short-copy.ts';
 import { hasTwice } from './twice.ts';
 
 const FIRST_BYTES = 256;
@@ -36,6 +37,10 @@ export interface Parts {
 }
 
 export class Items {
+  /** The longest text. By default as long as a record. */
+  textBytesMax: number;
+  /** The most texts, where nobody takes parts. */
+  countMax = Infinity;
   readonly #type: RecordForm;
   readonly #bytesMax: number;
   readonly #parts: Parts | undefined;
@@ -48,10 +53,10 @@ export class Items {
   #scored = 0;
   #hasOddScore = false;
 
-  /** `bytesMax`: of the record. With `parts` it is that of a text, and only a single element makes a larger record. */
+  /** `bytesMax`: of the record. With `parts`, a single element may make a larger one. */
   constructor(type: RecordForm, bytesMax: number, parts?: Parts) {
     this.#type = type;
-    this.#bytesMax = bytesMax;
+    this.#bytesMax = this.textBytesMax = bytesMax;
     this.#parts = parts;
   }
 
@@ -67,7 +72,7 @@ export class Items {
   /** How long the next text may be. */
   get room(): number {
     if (this.#isOver) return -1;
-    return this.#parts === undefined ? this.#bytesMax - this.#end : this.#bytesMax;
+    return Math.min(this.textBytesMax, this.#parts === undefined ? this.#bytesMax - this.#end : Infinity);
   }
 
   /** How many short texts can be added together. */
@@ -90,6 +95,7 @@ export class Items {
 
   add(text: Buffer): void {
     noteProgress();
+    if (text.length > withSpare(this.textBytesMax) + SHORT_BYTES) return this.giveUp();
     const { fixedBytes, width } = this.#type.layout;
     const isFirst = this.#count % width === 0;
     const scoreBytes = isFirst ? fixedBytes : 0;
@@ -103,9 +109,8 @@ export class Items {
 
   /** Several texts, as they stand in a record. Not for sorted sets. */
   addWritten(texts: Buffer, count: number): void {
-    if (!this.#hasRoom(this.#end + texts.length)) return;
-    this.#end += texts.copy(this.#bytes, this.#end);
     this.#count += count;
+    if (this.#hasRoom(this.#end + texts.length)) this.#end += texts.copy(this.#bytes, this.#end);
   }
 
   /** Of the member that was added last, or the expiry time of the field. */
@@ -160,10 +165,10 @@ export class Items {
 
   /** Whether the record may end there. If so, there is room for that. */
   #hasRoom(end: number): boolean {
-    if (end > this.#bytesMax && this.#parts === undefined) this.giveUp();
+    if ((end > this.#bytesMax || this.#count > this.countMax) && this.#parts === undefined) this.giveUp();
     if (this.#isOver || end <= this.#bytes.length) return !this.#isOver;
     const room = roomFor(Math.max(end, Math.min(this.#bytesMax, 2 * end)));
-    this.#bytes.copy(room, 0, 0, this.#end);
+    putBytes(room, 0, this.#bytes.subarray(0, this.#end));
     this.#bytes = room;
     return true;
   }

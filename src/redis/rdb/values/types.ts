@@ -6,7 +6,6 @@ import type { Family } from '../opening.ts';
 import { nonsense, readString } from '../strings.ts';
 import { arrays } from './array.ts';
 import type { Encodings, Read, Skip } from './encoding.ts';
-import { earlyHashesOfRedis } from '../../types/hash/rdb-expiring.ts';
 import { timedHashType } from '../../types/hash/type.ts';
 import { withoutExpired } from '../../keyspace/field-times.ts';
 import { stamp } from '../../../common/time.ts';
@@ -15,7 +14,7 @@ import { moduleValues } from './module.ts';
 import type { TypeDescriptor } from '../../types/descriptor.ts';
 import { partsOfString } from '../../types/string/paged-type.ts';
 
-const LACKING = ['module value', 'array', 'hash of a release candidate', 'value of a later format'] as const;
+const LACKING = ['module value', 'array', 'value of a later format'] as const;
 
 /** What Piazza does not store. */
 export type LackingType = (typeof LACKING)[number];
@@ -52,11 +51,7 @@ const collectionsOf = (family: Family): ReadonlyMap<number, readonly [Descriptor
 const collections = { redis: collectionsOf('redis'), valkey: collectionsOf('valkey') };
 
 const others = {
-  redis: byNumber<LackingType, Skip>(
-    ...OTHERS,
-    ['hash of a release candidate', earlyHashesOfRedis],
-    ['array', arrays],
-  ),
+  redis: byNumber<LackingType, Skip>(...OTHERS, ['array', arrays]),
   valkey: byNumber<LackingType, Skip>(...OTHERS),
 };
 
@@ -67,9 +62,11 @@ export interface Limits {
   readonly family: Family;
   /** Of a string, or of a record. */
   readonly bytesMax: number;
+  /** Of a text in a collection; by default `bytesMax`. */
+  readonly textBytesMax?: number;
   /** A string that is longer than `bytesMax`, but not than this, comes in parts like a collection. */
   readonly stringBytesMax?: number;
-  /** The most texts in a record, and who takes the parts of a collection that has more; by default nobody. */
+  /** The most texts in a record, and who takes the parts of a collection that has more. If nobody does, that is too large. */
   readonly textsMax?: number;
   readonly take?: (part: DumpValue) => void;
 }
@@ -101,7 +98,7 @@ export function* readValue(number: number, bytes: Arrivals, limits: Limits): Rea
 function* readCollection(
   [descriptor, read]: readonly [Descriptor, Read],
   bytes: Arrivals,
-  { bytesMax, textsMax = Infinity, take }: Limits,
+  { bytesMax, textBytesMax = bytesMax, textsMax = Infinity, take }: Limits,
 ): Reading<DumpValue | undefined> {
   const type = descriptor.name;
   const valueOf = (record: Buffer | string): DumpValue => {
@@ -112,6 +109,7 @@ function* readCollection(
   };
   const parts = take && { textsMax, take: (record: Buffer | string) => take(valueOf(record)) };
   const items = new Items(descriptor, bytesMax, parts);
+  [items.textBytesMax, items.countMax] = [textBytesMax, textsMax];
   yield* read(bytes, items);
   if (items.isOver) return { type, value: undefined, isCollection: true };
   return items.count === 0 && !descriptor.keepsEmpty ? undefined : valueOf(items.toRecord());

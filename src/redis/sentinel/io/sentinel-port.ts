@@ -16,8 +16,7 @@ import { Accounts } from '../../users/accounts.ts';
 import { passwords } from '../../users/io/passwords.ts';
 import { DEFAULT_USER } from '../../users/user.ts';
 import { openUsers, type Users, usersFrom } from '../../users/users.ts';
-import { SentinelDesk } from '../sentinel-desk.ts';
-import type { SentinelOptions } from '../sentinel.ts';
+import { SentinelDesk, type SentinelDeskOptions } from '../sentinel-desk.ts';
 
 const [KiB, MiB] = [1024, 1024 * 1024];
 
@@ -32,7 +31,7 @@ const LIMITS: Partial<RespLimits> = {
 
 export interface SentinelPortOptions
   extends
-    Pick<SentinelOptions, 'names' | 'topology'>,
+    Pick<SentinelDeskOptions, 'names' | 'topology' | 'failover' | 'mayFailOver'>,
     Pick<RespServerOptions, 'host' | 'port' | 'sockets' | 'encryption'> {
   readonly password: string | undefined;
   readonly log: Log;
@@ -45,7 +44,7 @@ export interface SentinelPort extends Bound {
 
 /** Rejects if it cannot listen, for instance because the port is taken. */
 export async function serveSentinel(options: SentinelPortOptions): Promise<SentinelPort> {
-  const { host, port, sockets, encryption, names, topology, password, log } = options;
+  const { host, port, sockets, encryption, names, topology, failover, mayFailOver, password, log } = options;
   const [refusals, hangUps] = [new SeldomLine(log), new SeldomLine(log)];
   // As in Redis, a Sentinel without a password is open to other machines, too: it has nothing but addresses.
   const accounts = new Accounts({
@@ -58,6 +57,8 @@ export async function serveSentinel(options: SentinelPortOptions): Promise<Senti
   const desk = new SentinelDesk({
     names,
     topology,
+    failover,
+    mayFailOver,
     accounts,
     clock: idleClock,
     info: (commands) => infoSections(process.facts(server, commands), []),

@@ -5,7 +5,7 @@ import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { killClients } from './client-kill.ts';
 import { describe } from './client-line.ts';
-import { clientTypeOf } from './client-type.ts';
+import { filterOf } from './client-filter.ts';
 import { echoing, notAnInteger, syntaxError, textOf } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { isWord } from '../../commands/parse/word.ts';
@@ -14,8 +14,6 @@ import type { Session, SessionCommand, Surroundings } from '../session.ts';
 const badName = new Failure('ERR Client names cannot contain spaces, newlines or special characters.');
 
 const badReason = new Failure('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
-
-const badId = new Failure('ERR Invalid client ID');
 
 const tooManyWords = ([, word]: readonly Buffer[]): Failure =>
   echoing(`ERR unknown subcommand or wrong number of arguments for '${textOf(word)}'. Try CLIENT HELP.`);
@@ -41,22 +39,42 @@ export const ownClient: Readonly<Record<string, (args: readonly Buffer[], sessio
   setinfo: setInfo,
 };
 
-/** A switch without effect. */
-const onOrOff: SessionCommand = ([, , word = EMPTY]) =>
-  isWord(word, 'on') || isWord(word, 'off') ? OK : syntaxError;
+const onOrOff =
+  (flag: 'isNoEvict' | 'isNoTouch'): SessionCommand =>
+  ([, , word = EMPTY], session) => {
+    if (!isWord(word, 'on') && !isWord(word, 'off')) return syntaxError;
+    session[flag] = isWord(word, 'on');
+    return OK;
+  };
 
-const subcommands: Readonly<Record<string, SessionCommand>> = {
-  ...ownClient,
-  list: (args, _, surroundings) => list(args, surroundings),
+type AboutOthers = (args: readonly Buffer[], self: Session | undefined, around: Surroundings) => Reply;
+
+/** The subcommands that a client of another machine can send, too. */
+const others: Readonly<Record<string, AboutOthers>> = {
+  list,
   kill: killClients,
-  'no-evict': onOrOff,
-  'no-touch': onOrOff,
-  // The only one is `redirect`, for replicas that send their clients to the master.
-  capa: () => OK,
-  reply: setReplies,
   pause: (args, _, { pause }) => (args.length > 4 ? tooManyWords(args) : pause.pause(args)),
   unpause: (_, __, { pause }) => pause.unpause(),
   unblock,
+};
+
+/** Runs one of them for such a client. Undefined if it is none. */
+export function aboutOthers(args: readonly Buffer[], around: Surroundings): Reply {
+  const name = textOf(args[1]).toLowerCase();
+  return Object.hasOwn(others, name) ? others[name]?.(args, undefined, around) : undefined;
+}
+
+const subcommands: Readonly<Record<string, SessionCommand>> = {
+  ...ownClient,
+  ...others,
+  'no-evict': onOrOff('isNoEvict'),
+  'no-touch': onOrOff('isNoTouch'),
+  // The only one is `redirect`, for replicas that send their clients to the master.
+  capa: (args, session) => {
+    if (args.slice(2).some((word) => isWord(word, 'redirect'))) session.takesRedirects = true;
+    return OK;
+  },
+  reply: setReplies,
   tracking: (args, session, around) => around.tracking.follow(args, session, (id) => around.sessionOf(id)),
   trackinginfo: (_, session, { tracking }) => tracking.describe(session),
   getredir: (_, session, { tracking }) => tracking.redirectionOf(session),
@@ -90,7 +108,7 @@ function setReplies([, , word = EMPTY]: readonly Buffer[], session: Session): Re
 }
 
 /** `CLIENT UNBLOCK id [TIMEOUT | ERROR]` */
-function unblock(args: readonly Buffer[], _: Session, around: Surroundings): Reply {
+function unblock(args: readonly Buffer[], _: unknown, around: Surroundings): Reply {
   const [, , number = EMPTY, how, more] = args;
   if (more !== undefined) return tooManyWords(args);
   const isError = how !== undefined && isWord(how, 'error');
@@ -104,24 +122,14 @@ function unblock(args: readonly Buffer[], _: Session, around: Surroundings): Rep
 const lineOf = (session: Session, around: Surroundings): string =>
   `${describe(session, around.standingOf(session), around.nowMs)}\n`;
 
-function list(args: readonly Buffer[], surroundings: Surroundings): Reply {
-  const wanted = filterOf(args);
+function list(args: readonly Buffer[], self: Session | undefined, surroundings: Surroundings): Reply {
+  const wanted = filterOf(args.slice(2), { self, around: surroundings });
   if (wanted instanceof Failure) return wanted;
   const lines: string[] = [];
   for (const session of surroundings.sessions()) {
     if (wanted(session)) lines.push(lineOf(session, surroundings));
   }
   return Buffer.from(lines.join(''));
-}
-
-/** The connections that CLIENT LIST should show: all, those of a type, or those with these ids. */
-function filterOf(args: readonly Buffer[]): ((session: Session) => boolean) | Failure {
-  const [, , option, argument] = args;
-  if (option === undefined) return () => true;
-  if (isWord(option, 'type') && argument !== undefined && args.length === 4) return clientTypeOf(argument);
-  if (!isWord(option, 'id') || argument === undefined) return syntaxError;
-  const ids = new Set(args.slice(3).map(integerOf));
-  return ids.has(undefined) ? badId : (session) => ids.has(session.id);
 }
 
 const help: Reply = [
@@ -139,23 +147,16 @@ const help: Reply = [
   'KILL <ip:port>',
   '    Kill connection made from <ip:port>.',
   'KILL <option> <value> [<option> <value> [...]]',
-  '    Kill connections. Options are:',
-  '    * ADDR (<ip:port>|<unixsocket>:0)',
-  '    * LADDR (<ip:port>|<unixsocket>:0)',
-  '    * ID <client-id>',
-  '    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)',
-  '    * USER <username>',
-  '      Kill connections authenticated with such user.',
-  '    * MAXAGE <seconds>',
-  '      Kill connections that are at least so old.',
+  '    Kill the connections that pass all these filters:',
+  '    * ID <id> [<id> ...], ADDR <ip:port>, LADDR <ip:port>, IP <ip>, USER <username>, DB <number>,',
+  '      TYPE (NORMAL|MASTER|REPLICA|PUBSUB), NAME <name>, LIB-NAME <name>, LIB-VER <version>,',
+  '      FLAGS <flags>, CAPA <capa>. With NOT- before its name, each selects the others.',
+  '    * MAXAGE <seconds>, IDLE <seconds>',
+  '      Connections that are at least so old, or so long idle.',
   '    * SKIPME (YES|NO)',
   '      Skip killing current connection (default: yes).',
-  'LIST [options ...]',
-  '    Return information about client connections. Options:',
-  '    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)',
-  '      Return clients of specified type.',
-  '    * ID <id> [<id> ...]',
-  '      Return clients with these IDs.',
+  'LIST [<option> <value> ...]',
+  '    Return information about client connections, with the filters of KILL.',
   'UNPAUSE',
   '    Stop the current client pause, resuming traffic.',
   'PAUSE <timeout> [WRITE|ALL]',

@@ -53,8 +53,8 @@ export function describe(session: Session, standing: Standing, nowMs: number): s
 const secondsSince = (thenMs: number, nowMs: number): number =>
   Math.max(0, Math.floor((nowMs - thenMs) / 1_000));
 
-function flagsOf(
-  { subscriptions, readOnly, remoteAddress }: Session,
+export function flagsOf(
+  { subscriptions, readOnly, remoteAddress, isNoEvict, isNoTouch }: Session,
   { isMonitor, isWaiting, queued, tracking }: Standing,
 ): string {
   const flags = [
@@ -65,6 +65,8 @@ function flagsOf(
     tracking,
     remoteAddress.startsWith('/') ? 'U' : '',
     readOnly ? 'r' : '',
+    isNoEvict ? 'e' : '',
+    isNoTouch ? 'T' : '',
   ].join('');
   return flags === '' ? 'N' : flags;
 }

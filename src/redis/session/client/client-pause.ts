@@ -6,6 +6,8 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { checkCommand } from '../../commands/check.ts';
+import { commandIn } from '../../commands/piazza/carried.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 import { isWord } from '../../commands/parse/word.ts';
@@ -34,6 +36,12 @@ interface Command {
   readonly args: readonly Buffer[];
 }
 
+export interface PauseState {
+  /** 0: there is no pause. */
+  readonly leftMs: number;
+  readonly isForAll: boolean;
+}
+
 /** The longest pause, so that a typing error does not block clients for years. */
 const PAUSE_MS_MAX = 24 * 3_600_000;
 
@@ -53,6 +61,17 @@ export class ClientPause {
     return this.#until > 0;
   }
 
+  get state(): PauseState {
+    const leftMs = this.isOn ? Math.max(0, Math.ceil(this.#until - this.#around.now())) : 0;
+    return { leftMs, isForAll: this.#isForAll };
+  }
+
+  /** Takes over the pause of another machine. */
+  adopt({ leftMs, isForAll }: PauseState): void {
+    this.unpause();
+    if (leftMs > 0) this.#extend(leftMs, isForAll);
+  }
+
   /** The clients that are held back. */
   get waiting(): ReadonlySet<object> {
     return this.#waiting;
@@ -69,6 +88,14 @@ export class ClientPause {
     return true;
   }
 
+  /** The same for the command that `PIAZZA ONCE` or the like carries. */
+  holdsCarried(client: Patient, args: readonly Buffer[]): boolean {
+    if (this.#until === 0) return false;
+    const carried = commandIn(args);
+    const checked = checkCommand(carried);
+    return !(checked instanceof Failure) && this.holds(client, checked.spec, carried, []);
+  }
+
   /** Whether others may see its effect. The words of a queued command are costly, so only those of scripts are looked at. */
   #mayChange(command: Command): boolean {
     const { kind, flags, name } = command.spec;
@@ -83,10 +110,14 @@ export class ClientPause {
     if (ms < 0) return negativeTime;
     const isForAll = mode === undefined || isWord(mode, 'all');
     if (!isForAll && !isWord(mode, 'write')) return badMode;
-    this.#isForAll ||= isForAll;
-    this.#until = Math.max(this.#until, this.#around.now() + Math.min(Number(ms), PAUSE_MS_MAX));
-    this.#endInTime();
+    this.#extend(Number(ms), isForAll);
     return OK;
+  }
+
+  #extend(ms: number, isForAll: boolean): void {
+    this.#isForAll ||= isForAll;
+    this.#until = Math.max(this.#until, this.#around.now() + Math.min(ms, PAUSE_MS_MAX));
+    this.#endInTime();
   }
 
   /** Checks the time again when the timer fires: it may fire slightly early, and the pause may have been extended. */

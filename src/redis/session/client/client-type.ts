@@ -3,7 +3,7 @@ import type { Failure } from '../../../common/reply.ts';
 import { echoing, textOf } from '../../commands/errors.ts';
 import type { Session } from '../session.ts';
 
-const TYPES: readonly string[] = ['normal', 'master', 'replica', 'slave', 'pubsub'];
+const TYPES: readonly string[] = ['normal', 'master', 'primary', 'replica', 'slave', 'pubsub'];
 
 /** A test for sessions of this type, or an error if there is no such type. */
 export function clientTypeOf(word: Buffer): ((session: Session) => boolean) | Failure {

@@ -18,6 +18,7 @@ export const config: SessionCommand = ([, word = EMPTY, ...more], _, around) => 
   if (isWord(word, 'set')) return settings.set(more);
   if (isWord(word, 'rewrite')) return noFile;
   if (!isWord(word, 'resetstat')) return help;
+  figures.counts.reset(around.info());
   figures.reset();
   return OK;
 };
@@ -44,9 +45,9 @@ const help: Reply = [
   'GET <pattern>',
   '    Return parameters matching the glob-like <pattern> and their values.',
   'SET <directive> <value>',
-  '    Set maxmemory or its policy, or take a value that changes nothing. Others are refused.',
+  '    Set the configuration <directive> to <value>.',
   'RESETSTAT',
-  '    Reset what INFO counts by command, by error, and of keys found.',
+  '    Reset what INFO counts.',
   'REWRITE',
   '    Refused: settings are given when a server starts.',
   'HELP',

@@ -45,13 +45,13 @@ export const oneOf =
   (bytes) =>
     wordIn(words, bytes, `argument(s) must be one of the following: ${words.join(', ')}`);
 
-/** Only an empty list of them is ever taken, so a longer one need not be read. */
 const SAVE_POINTS_BYTES_MAX = 1_024;
 
 /** When to save: `seconds changes`, any number of times. */
 export const savePoints: Reader = (bytes) => {
-  const value = bytes.toString('latin1', 0, SAVE_POINTS_BYTES_MAX);
-  return /^(0*[1-9]\d* \d+( (?!$)|$))*$/.test(value) ? { value } : { why: 'Invalid save parameters' };
+  const text = bytes.length > SAVE_POINTS_BYTES_MAX ? '?' : bytes.toString('latin1');
+  const value = text.replaceAll(/\b0+(?=\d)/g, '');
+  return /^([1-9]\d* \d+( (?!$)|$))*$/.test(value) ? { value } : { why: 'Invalid save parameters' };
 };
 
 /** What `A` stands for, in the order in which Redis shows it. */

@@ -1,13 +1,11 @@
 /**
  * The settings of Redis that CONFIG shows and takes, with the values that they have here: a line for each, and no code.
  *
- * A setting that is not here is unknown, unless the server names it itself (`settings.ts`).
+ * A setting that is not here is unknown, unless it is in `tuning.ts` or the server names it itself (`settings.ts`).
  */
-import { events, INT_MAX, integer, oneOf, type Reader, savePoints, size, yesOrNo } from './setting-values.ts';
-import { ENTRIES_MAX, SLOWER_THAN_MS } from '../info/slow-log.ts';
+import { INT_MAX, integer, oneOf, type Reader, savePoints, size, yesOrNo } from './setting-values.ts';
 import { TRACKED_MAX } from '../tracking/tracking.ts';
-import { CLIENTS_MAX, VALUE_BYTES_MAX } from '../../commands/limits.ts';
-import { INTEGER_MAX } from '../../commands/parse/integer.ts';
+import { CLIENTS_MAX, STRING_BYTES_MAX } from '../../commands/limits.ts';
 import { POLICIES } from '../../../common/maxmemory.ts';
 
 /** The first value is that of Redis 7.0, or what is so here. */
@@ -25,16 +23,11 @@ type Fixed = readonly [
 const int = integer(0, INT_MAX);
 const duration = integer(1, INT_MAX);
 
-/** Which events about keys the clients of this server are sent. */
-export const EVENTS = 'notify-keyspace-events';
-
 /** The name that Valkey has for `--zone`. */
 export const ZONE = 'availability-zone';
 
-/** Nothing here depends on these but on the first, so every value that Redis takes is taken, and shown. */
+/** Nothing here depends on these, so every value that Redis takes is taken, and shown. */
 export const idle: readonly Idle[] = [
-  [EVENTS, 'AKE', events],
-
   // How Redis keeps types that do not exist here.
   ['hash-max-listpack-entries', '512', integer()],
   ['hash-max-listpack-value', '64', size()],
@@ -65,11 +58,15 @@ export const idle: readonly Idle[] = [
   // How it evicts, expires and frees keys.
   ['maxmemory-eviction-tenacity', '10', integer(0, 100)],
   ['maxmemory-samples', '5', duration],
-  ['lfu-decay-time', '1', int],
-  ['lfu-log-factor', '10', int],
   ['active-expire-effort', '1', integer(1, 10)],
   ['activerehashing', 'yes', yesOrNo],
   ['activedefrag', 'no', yesOrNo],
+  ['active-defrag-cycle-max', '25', integer(1, 99)],
+  ['active-defrag-cycle-min', '1', integer(1, 99)],
+  ['active-defrag-ignore-bytes', '104857600', size(1)],
+  ['active-defrag-max-scan-fields', '1000', integer(1)],
+  ['active-defrag-threshold-lower', '10', integer(0, 1_000)],
+  ['active-defrag-threshold-upper', '100', integer(0, 1_000)],
   ['jemalloc-bg-thread', 'yes', yesOrNo],
   ['lazyfree-lazy-eviction', 'no', yesOrNo],
   ['lazyfree-lazy-expire', 'no', yesOrNo],
@@ -82,10 +79,18 @@ export const idle: readonly Idle[] = [
   ['repl-backlog-ttl', '3600', integer()],
   ['repl-diskless-sync', 'yes', yesOrNo],
   ['repl-diskless-sync-delay', '5', int],
+  ['repl-diskless-sync-max-replicas', '0', int],
+  ['repl-diskless-load', 'disabled', oneOf('disabled', 'on-empty-db', 'swapdb', 'flush-before-load')],
   ['repl-ping-replica-period', '10', duration],
   ['repl-timeout', '60', duration],
   ['repl-disable-tcp-nodelay', 'no', yesOrNo],
   ['min-replicas-max-lag', '10', int],
+  ['rdb-del-sync-files', 'no', yesOrNo],
+  ['propagation-error-behavior', 'ignore', oneOf('ignore', 'panic', 'panic-on-replicas')],
+  ['replica-announce-port', '0', integer(0, 65_535)],
+  ['replica-announced', 'yes', yesOrNo],
+  ['replica-ignore-disk-write-errors', 'no', yesOrNo],
+  ['replica-ignore-maxmemory', 'yes', yesOrNo],
   ['replica-lazy-flush', 'no', yesOrNo],
   ['replica-priority', '100', int],
   ['replica-read-only', 'yes', yesOrNo],
@@ -97,34 +102,40 @@ export const idle: readonly Idle[] = [
   ['hz', '10', integer(1, 500)],
   ['loglevel', 'notice', oneOf('debug', 'verbose', 'notice', 'warning')],
   ['tcp-keepalive', '300', int],
+  ['shutdown-timeout', '10', int],
+  ['crash-log-enabled', 'yes', yesOrNo],
+  ['crash-memcheck-enabled', 'yes', yesOrNo],
+  ['oom-score-adj', 'no', oneOf('no', 'yes', 'relative', 'absolute')],
+  ['acllog-max-len', '128', integer()],
+  ['client-query-buffer-limit', '1073741824', size(1 << 20)],
+  ['io-threads', '1', integer(1, 256)],
 ];
 
 const UINT_MAX = 2 ** 32 - 1;
 const SYNCS = oneOf('everysec', 'always', 'no');
 
 const FOR_ALL = 'it changes the whole cluster, which cannot be done here or in a transaction';
-const SLOW = `SLOWLOG always has the last ${ENTRIES_MAX} commands that took ${SLOWER_THAN_MS} ms or more`;
 
 const TRACKED = 'beyond that, all client-side caches are invalidated';
 
 /** These are always so, unless the cluster changes them (`../maxmemory-change.ts`). Other values are refused, and the reason says what to use instead. */
 export const fixed: readonly Fixed[] = [
-  ['save', '', savePoints, 'there are no snapshots: make backups with piazza-client backup'],
+  [
+    'save',
+    '',
+    savePoints,
+    'there are no snapshots except at piazza-server: make backups with piazza-client backup',
+  ],
   ['appendonly', 'yes', yesOrNo, 'start the slaves with --storage lmdb instead', 'no'],
   ['appendfsync', 'everysec', SYNCS, 'slaves do so unless they have --durability os', 'everysec', 'no'],
   ['maxmemory', '0', size(0, 2n ** 64n - 1n), FOR_ALL],
-  ['maxmemory-clients', '0', size(0, 2n ** 64n - 1n), 'it follows from the memory of the server'],
   ['maxmemory-policy', 'noeviction', oneOf(...POLICIES), FOR_ALL],
   ['maxclients', `${CLIENTS_MAX}`, integer(1, UINT_MAX), 'it follows from the limit of open files'],
   ['timeout', '0', int, 'idle clients are never closed: use CLIENT KILL instead'],
-  ['proto-max-bulk-len', `${VALUE_BYTES_MAX}`, size(1 << 20), 'the largest value is always the same'],
+  ['proto-max-bulk-len', `${STRING_BYTES_MAX}`, size(1 << 20), 'only piazza-server can change it'],
   ['min-replicas-to-write', '0', int, 'start the coordination server with --min-replicas instead'],
   ['cluster-require-full-coverage', 'no', yesOrNo, 'keys are served whenever their own partition can be'],
-  ['slowlog-log-slower-than', `${SLOWER_THAN_MS * 1_000}`, integer(-1, INTEGER_MAX), SLOW],
-  ['slowlog-max-len', `${ENTRIES_MAX}`, integer(), SLOW],
-  ['latency-monitor-threshold', '0', integer(), 'nothing is monitored: use SLOWLOG instead'],
   ['tracking-table-max-keys', `${TRACKED_MAX}`, integer(), TRACKED],
-  ['latency-tracking', 'no', yesOrNo, 'there is no latencystats: use INFO commandstats instead'],
 ];
 
 /** These are given at the start. Redis does not take them either while it runs; Valkey takes a zone. */
@@ -133,13 +144,27 @@ export const immutable: readonly (readonly [name: string, value: string])[] = [
   [ZONE, ''],
   ['daemonize', 'no'],
   ['replicaof', ''],
+  ['replica-announce-ip', ''],
+  ['masteruser', ''],
+  ['always-show-logo', 'no'],
+  ['bind-source-addr', ''],
+  ['disable-thp', 'no'],
+  ['enable-debug-command', 'no'],
+  ['enable-module-command', 'no'],
+  ['enable-protected-configs', 'no'],
+  ['io-threads-do-reads', 'no'],
+  ['rdbchecksum', 'yes'],
+  ['set-proc-title', 'no'],
+  ['shutdown-on-sigint', 'default'],
+  ['shutdown-on-sigterm', 'default'],
+  ['syslog-enabled', 'no'],
+  ['tcp-backlog', '511'],
 ];
 
 /** These are never shown, and always refused. */
 export const elsewhere: ReadonlyMap<string, string> = new Map([
   ['requirepass', 'use ACL SETUSER default at the gateway instead'],
   ['masterauth', 'start all servers with --secret-file instead'],
-  ['client-output-buffer-limit', 'it follows from the memory of the server'],
 ]);
 
 /** Second names, as in Redis. */
@@ -149,11 +174,16 @@ export const otherNames: ReadonlyMap<string, string> = new Map([
   ['list-max-ziplist-size', 'list-max-listpack-size'],
   ['zset-max-ziplist-entries', 'zset-max-listpack-entries'],
   ['zset-max-ziplist-value', 'zset-max-listpack-value'],
+  ['commandlog-execution-slower-than', 'slowlog-log-slower-than'],
+  ['commandlog-slow-execution-max-len', 'slowlog-max-len'],
   ['lua-time-limit', 'busy-reply-threshold'],
   ['min-slaves-to-write', 'min-replicas-to-write'],
   ['bind', 'host'],
   ['slaveof', 'replicaof'],
   ['min-slaves-max-lag', 'min-replicas-max-lag'],
+  ['slave-announce-ip', 'replica-announce-ip'],
+  ['slave-announce-port', 'replica-announce-port'],
+  ['slave-ignore-maxmemory', 'replica-ignore-maxmemory'],
   ['slave-lazy-flush', 'replica-lazy-flush'],
   ['slave-priority', 'replica-priority'],
   ['slave-read-only', 'replica-read-only'],

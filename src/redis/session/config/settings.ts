@@ -1,19 +1,21 @@
 /**
  * The settings of one server, as CONFIG shows and takes them.
  *
- * What clients set has no effect, except on the events that they are sent and on live settings, because only such values are taken.
- * It is kept as a Redis keeps it: by this server, until it ends. Only the events are shared with other servers, and
+ * What clients set has no effect, except for the tuning (`tuning.ts`) and live settings, because only such values are taken.
+ * It is kept as a Redis keeps it: by this server, until it ends. Only the tuning is shared with other servers, and
  * `maxmemory` with its policy is the cluster's.
  *
  * Invariant: at most one value is kept for each line of the table, and none is longer than a number or a few words.
  */
 import { echoing, syntaxError, textOf } from '../../commands/errors.ts';
-import { matchesGlob } from '../../commands/glob.ts';
+import { matchesExactly } from '../../commands/glob.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { type Maxmemory, type MaxmemoryChange, NO_MAXMEMORY, POLICIES } from '../../../common/maxmemory.ts';
 import type { Found, Reader } from './setting-values.ts';
-import { elsewhere, EVENTS, fixed, idle, immutable, otherNames, ZONE } from './settings-table.ts';
+import { elsewhere, fixed, idle, immutable, otherNames, ZONE } from './settings-table.ts';
+import { EVENTS, OUTPUT_LIMITS, tuned, type Tuning, tuningOf } from './tuning.ts';
+import { mergedOutputLimits } from './tuning-values.ts';
 
 type Named = readonly [name: string, value: string];
 
@@ -25,19 +27,30 @@ interface Settable {
 }
 
 const settable: ReadonlyMap<string, Settable> = new Map<string, Settable>([
-  ...idle.map(([name, , read]) => [name, { read }] as const),
+  ...[...idle, ...tuned].map(([name, , read]) => [name, { read }] as const),
   ...fixed.map(([name, , read, refusal, ...less]) => [name, { read, refusal, less }] as const),
 ]);
 
-const presets: readonly Named[] = [...fixed, ...immutable, ...idle].map(([name, value]) => [name, value]);
+const presets: readonly Named[] = [...fixed, ...immutable, ...idle, ...tuned].map(([name, value]) => [
+  name,
+  value,
+]);
+
+const tunedReaders: ReadonlyMap<string, Reader> = new Map(tuned.map(([name, , read]) => [name, read]));
+
+/** Undefined unless this is a name of a setting in `tuning.ts`. */
+export const tunedReaderOf = (name: string): Reader | undefined => tunedReaders.get(firstNameOf(name));
 
 const OF_CLUSTER: readonly string[] = ['maxmemory', 'maxmemory-policy'];
+
+/** Whoever could set these could have a file written anywhere. */
+const PROTECTED: readonly string[] = ['dir', 'dbfilename'];
 
 const failed = (name: string, why: string): Failure =>
   echoing(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);
 
 /** A setting that takes effect when it is set. Both are given a value in its normal form. */
-interface Live {
+export interface Live {
   readonly apply: (value: string) => void;
   readonly refusalOf?: (value: string) => string | undefined;
 }
@@ -49,8 +62,9 @@ interface TakenOver {
 }
 
 export class Settings {
-  /** Called when a client has set the events, which all servers share. */
-  onEventsSet: () => void = () => undefined;
+  /** Called when a client has set a part of the tuning, which all servers share. */
+  onTuned: (name: string) => void = () => undefined;
+  tuning: Tuning;
   /** Asks the leader. `then` hears why it is refused. Undefined where nobody can be asked. */
   changeMaxmemory:
     ((change: MaxmemoryChange, by: string, then: (refusal: string | undefined) => void) => void) | undefined;
@@ -58,10 +72,18 @@ export class Settings {
   readonly #facts: Map<string, string>;
   #live: TakenOver['live'] | undefined;
   readonly #kept = new Map<string, string>();
+  readonly #followers: ((tuning: Tuning) => void)[] = [];
 
   /** `own`: what this server knows better than the table, and its own settings. Names are in lower case. */
   constructor(own: readonly Named[] = []) {
     this.#facts = new Map([...presets, ...own]);
+    this.tuning = tuningOf((name) => this.shownOf(name));
+  }
+
+  /** `follower` hears the tuning now, and whenever it may have changed. */
+  follow(follower: (tuning: Tuning) => void): void {
+    this.#followers.push(follower);
+    follower(this.tuning);
   }
 
   takeOver({ facts, live }: TakenOver): void {
@@ -74,22 +96,22 @@ export class Settings {
     return this.#live !== undefined;
   }
 
-  /** Which events about keys clients are sent, such as `AKE`. */
-  get wantedEvents(): string {
-    return this.#valueOf(EVENTS);
+  /** Which events about keys clients are sent, such as `AKE`. Undefined: nobody has said so. */
+  get wantedEvents(): string | undefined {
+    return this.#kept.get(EVENTS);
   }
 
   /** Of this server; empty if it has none. */
   get zone(): string {
-    return this.#valueOf(ZONE);
+    return this.shownOf(ZONE);
   }
 
   /** All settings whose names match one of these patterns. */
   matching(patterns: readonly string[]): readonly Named[] {
     const wanted = patterns.map((pattern) => pattern.toLowerCase());
     return [...this.#facts.keys(), ...otherNames.keys()]
-      .filter((name) => wanted.some((pattern) => matchesGlob(pattern, name)))
-      .map((name) => [name, this.#valueOf(firstNameOf(name))]);
+      .filter((name) => wanted.some((pattern) => matchesExactly(pattern, name)))
+      .map((name) => [name, this.shownOf(firstNameOf(name))]);
   }
 
   /** Takes `name value …` as a whole, or returns the first error. */
@@ -106,7 +128,7 @@ export class Settings {
   ): { readonly change: MaxmemoryChange; readonly setOthers: () => void } | Failure | undefined {
     const taken = this.#readAll(words, OF_CLUSTER);
     if (taken instanceof Failure) return taken;
-    if (OF_CLUSTER.every((name) => !taken.has(name) || taken.get(name) === this.#valueOf(name)))
+    if (OF_CLUSTER.every((name) => !taken.has(name) || taken.get(name) === this.shownOf(name)))
       return undefined;
     const [bytes, policy] = OF_CLUSTER.map((name) => taken.get(name));
     const change = {
@@ -119,6 +141,7 @@ export class Settings {
   /** What the cluster has said last. */
   learnMaxmemory({ bytes, policy }: Maxmemory = NO_MAXMEMORY): void {
     this.#facts.set('maxmemory', `${bytes}`).set('maxmemory-policy', policy);
+    this.#retune();
   }
 
   /** The values in their normal form, or the first error. Those named `free` may have any value. */
@@ -139,18 +162,36 @@ export class Settings {
   #keep(taken: ReadonlyMap<string, string>): void {
     for (const [name, value] of taken) {
       if (OF_CLUSTER.includes(name)) continue;
-      this.#kept.set(name, value);
+      if (this.learn(name, value)) this.onTuned(name);
+      else this.#kept.set(name, value);
       this.#live?.[name]?.apply(value);
     }
-    if (taken.has(EVENTS)) this.onEventsSet();
   }
 
-  /** A client of another server has set the events. */
-  learnEvents(wanted: string): void {
-    this.#kept.set(EVENTS, wanted);
+  /** Takes the tuning of the file and the options. What a client has set at another server may be here already, and stays. */
+  startWith(given: readonly Named[]): void {
+    for (const [name, value] of given.filter(([one]) => !this.#kept.has(firstNameOf(one))))
+      this.learn(name, value);
   }
 
-  #valueOf(name: string): string {
+  /** Takes a part of the tuning, also from another server. Returns false if it is none. */
+  learn(typed: string, text: string): boolean {
+    const name = firstNameOf(typed);
+    const found = tunedReaderOf(name)?.(Buffer.from(text, 'latin1'));
+    if (found === undefined || 'why' in found) return false;
+    const { value } = found;
+    this.#kept.set(name, name === OUTPUT_LIMITS ? mergedOutputLimits(this.shownOf(name), value) : value);
+    this.#retune();
+    return true;
+  }
+
+  #retune(): void {
+    this.tuning = tuningOf((name) => this.shownOf(name));
+    for (const follower of this.#followers) follower(this.tuning);
+  }
+
+  /** In its normal form. */
+  shownOf(name: string): string {
     return this.#kept.get(name) ?? this.#facts.get(name) ?? '';
   }
 
@@ -164,6 +205,7 @@ export class Settings {
       if (reason !== undefined) return failed(name, reason);
       if (!this.#facts.has(first))
         return echoing(`ERR Unknown option or number of arguments for CONFIG SET - '${typed}'`);
+      if (PROTECTED.includes(first)) return failed(name, "can't set protected config");
       if (!settable.has(first)) return failed(name, "can't set immutable config");
       if (seen.has(name)) return failed(name, 'duplicate parameter');
       seen.add(name);

@@ -1,6 +1,5 @@
 /**
- * Counts what clients have asked: how often each command came, how long it took and how it ended, and how many keys were
- * found. INFO shows it.
+ * Counts what clients have asked: how often each command came, how long it took and how it ended. INFO shows it.
  *
  * Time runs from a command's arrival to its answer, as for SLOWLOG, so it includes waiting for disks and other servers, but
  * not the time for which a client is blocked. The commands of a transaction are counted as they are queued.
@@ -14,8 +13,9 @@ import { isWord } from '../../commands/parse/word.ts';
 import { faults } from '../../../common/fault.ts';
 import { NAMES_MAX } from '../../../common/message/usage.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import { finders } from './found-keys.ts';
 import type { InfoField, InfoSection } from './info.ts';
+import { LatencyHistogram } from './latency-histogram.ts';
+import { ResetCounts } from './reset-counts.ts';
 
 /** A place for each command, then one for each subcommand, and one for `PIAZZA …`. */
 const subcommands: readonly CommandSpec[] = commands.flatMap((spec) => spec.subcommands ?? []);
@@ -34,9 +34,6 @@ export function placeOf([name, word]: readonly Buffer[]): number {
   const subcommand = subcommandOf(spec, word);
   return subcommand === undefined ? spec.index : (placeOfSubcommand.get(subcommand) ?? spec.index);
 }
-
-/** By place. Subcommands have none. */
-const finderAt = commands.map(({ name }) => finders[name]);
 
 /** After these errors, too, a command has not been run. */
 const NOT_RUN: ReadonlySet<string> = new Set([
@@ -69,15 +66,16 @@ export interface Caller {
 }
 
 export class CommandFigures {
+  readonly counts = new ResetCounts();
   readonly #calls = new Float64Array(names.length);
   readonly #tookMs = new Float64Array(names.length);
   readonly #rejected = new Float64Array(names.length);
   readonly #failed = new Float64Array(names.length);
+  readonly #histograms = names.map((): LatencyHistogram | undefined => undefined);
+  /** Those that INFO shows. Undefined: latencies are not tracked. */
+  percentiles: readonly number[] | undefined;
   readonly #errors = new Map<string, number>();
   readonly #unknown = new Map<string, number>();
-  /** Keys that reads have found, and those that they have not. */
-  hits = 0;
-  misses = 0;
   /** For a role that draws conclusions from the errors of its clients. */
   onError: ((client: Caller, args: readonly Buffer[], text: string) => void) | undefined;
 
@@ -91,6 +89,13 @@ export class CommandFigures {
     return this.#unknown;
   }
 
+  /** By name, of the commands that were called. */
+  get histograms(): ReadonlyMap<string, LatencyHistogram> {
+    return new Map(
+      this.#histograms.flatMap((one, place) => (one ? [[names[place] ?? '', one] as const] : [])),
+    );
+  }
+
   knows(args: readonly Buffer[]): boolean {
     return placeOf(args) !== UNKNOWN;
   }
@@ -99,8 +104,11 @@ export class CommandFigures {
     add(this.#calls, place, 1);
   }
 
-  addTime(place: number, ms: number): void {
+  /** So many calls took this long together. */
+  addTime(place: number, ms: number, calls = 1): void {
     add(this.#tookMs, place, ms);
+    if (this.percentiles !== undefined)
+      (this.#histograms[place] ??= new LatencyHistogram()).add(ms / calls, calls);
   }
 
   /** A command was answered. `raw`: the answer, if it was encoded already. Returns the beginning of its text if it is an error. */
@@ -112,26 +120,15 @@ export class CommandFigures {
     if (place === UNKNOWN) return error;
     this.addCall(place);
     this.addTime(place, tookMs);
-    if (error === undefined) this.#countKeys(place, args, reply, raw);
     return error;
-  }
-
-  #countKeys(place: number, args: readonly Buffer[], reply: Reply, raw: Buffer | undefined): void {
-    const finder = finderAt[place];
-    if (finder === undefined) return;
-    const found = raw === undefined ? finder.inReply(reply) : finder.inBytes(raw);
-    if (found === undefined) return;
-    this.hits += found;
-    this.misses += (finder.areAllKeys ? args.length - 1 : 1) - found;
   }
 
   /** Begins again at 0. */
   reset(): void {
     for (const figures of [this.#calls, this.#tookMs, this.#rejected, this.#failed]) figures.fill(0);
+    this.#histograms.fill(undefined);
     this.#errors.clear();
     this.#unknown.clear();
-    this.hits = 0;
-    this.misses = 0;
   }
 
   /** Counts an error. Returns whether the command was run. */
@@ -159,17 +156,19 @@ export class CommandFigures {
   info(): readonly InfoSection[] {
     const errors = [...this.#errors].sort();
     return [
-      [
-        'Stats',
-        [
-          ['keyspace_hits', this.hits],
-          ['keyspace_misses', this.misses],
-          ['total_error_replies', errors.reduce((sum, [, count]) => sum + count, 0)],
-        ],
-      ],
+      ['Stats', [['total_error_replies', errors.reduce((sum, [, count]) => sum + count, 0)]]],
       ['Commandstats', names.flatMap((name, place) => this.#fieldOf(name, place))],
       ['Errorstats', errors.map(([code, count]) => [`errorstat_${code}`, `count=${count}`])],
+      ['Latencystats', this.#latencyFields()],
     ];
+  }
+
+  #latencyFields(): readonly InfoField[] {
+    const { percentiles = [] } = this;
+    return (percentiles.length === 0 ? [] : [...this.histograms]).map(([name, histogram]) => [
+      `latency_percentiles_usec_${name}`,
+      percentiles.map((percent) => `p${percent}=${histogram.percentile(percent).toFixed(3)}`).join(','),
+    ]);
   }
 
   #fieldOf(name: string, place: number): readonly InfoField[] {

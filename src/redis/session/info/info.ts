@@ -30,12 +30,15 @@ export interface ProcessFacts {
   /** Which program this is. */
   readonly role: 'slave' | 'gateway' | 'sentinel';
   readonly pid: number;
+  readonly executable: string;
   readonly port: number;
   readonly uptimeMs: number;
   readonly clientsMax: number;
   /** Both since the start. Connections are rejected when there are too many. */
   readonly connectionsReceived: number;
   readonly connectionsRejected: number;
+  /** Clients that were cut off for `maxmemory-clients`, and for their output. */
+  readonly dismissals: { readonly evicted: number; readonly overLimit: number };
   readonly commandsProcessed: number;
   readonly commandsPerSecond: number;
   /** Bytes from and to clients since the start, and now in each second. */
@@ -56,6 +59,14 @@ export interface ProcessFacts {
 
 const DAY_SECONDS = 86_400;
 
+const zeros = (names: string): readonly InfoField[] => names.split(' ').map((name) => [name, 0]);
+
+/** Replicas follow the WAL, and not the backlog of a Redis. */
+export const NO_BACKLOG: readonly InfoField[] = [
+  ['second_repl_offset', -1],
+  ...zeros('repl_backlog_active repl_backlog_first_byte_offset repl_backlog_histlen'),
+];
+
 /** `db0:…`, in the format that programs expect, for each database with keys. Their mean time to live is not computed. */
 export const keyspaceSection = (keyspace: Keyspace): InfoSection => [
   'Keyspace',
@@ -66,21 +77,34 @@ export const keyspaceSection = (keyspace: Keyspace): InfoSection => [
   ]),
 ];
 
+/** What slaves count, and the field of each. */
+const KEY_COUNTS = [
+  ['expiredKeys', 'expired_keys'],
+  ['expiredFields', 'expired_fields'],
+  ['evictedKeys', 'evicted_keys'],
+  ['hits', 'keyspace_hits'],
+  ['misses', 'keyspace_misses'],
+] as const;
+
+export type KeyCount = (typeof KEY_COUNTS)[number][0];
+
 /** Under a bound, `used_memory` is the data that counts against it, and no longer the memory of the process. */
 export const evictionSections = (
   { bytes, policy }: Maxmemory,
   usedBytes: number | undefined,
-  evictedKeys: number,
+  countOf: (count: KeyCount) => number,
 ): readonly InfoSection[] => [
   [
     'Memory',
     [
-      ...(usedBytes === undefined ? [] : withHuman('used_memory', usedBytes)),
+      ...(usedBytes === undefined
+        ? []
+        : [...withHuman('used_memory', usedBytes), ['used_memory_dataset', usedBytes] as const]),
       ...withHuman('maxmemory', bytes),
       ['maxmemory_policy', policy],
     ],
   ],
-  ['Stats', [['evicted_keys', evictedKeys]]],
+  ['Stats', KEY_COUNTS.map(([count, field]) => [field, countOf(count)])],
 ];
 
 /** The common sections, with the additions of this program. Of two fields with one name, the later has the value. */
@@ -103,6 +127,8 @@ function commonSections(facts: ProcessFacts): readonly InfoSection[] {
     ['piazza_version', facts.version],
     ['piazza_role', facts.role],
     ['process_id', facts.pid],
+    ['executable', facts.executable],
+    ['io_threads_active', 0],
     ['run_id', facts.runId],
     ['tcp_port', facts.port],
     ['server_time_usec', facts.wallMs * 1_000],
@@ -126,14 +152,7 @@ function commonSections(facts: ProcessFacts): readonly InfoSection[] {
     ['Stats', statsFields(facts)],
     // To Redis clients every node is a master, because a slave has copies of different partitions from different
     // owners.
-    [
-      'Replication',
-      [
-        ['role', 'master'],
-        ['connected_slaves', 0],
-        ['master_repl_offset', 0],
-      ],
-    ],
+    ['Replication', [['role', 'master'], ['connected_slaves', 0], ['master_repl_offset', 0], ...NO_BACKLOG]],
     [
       'CPU',
       [
@@ -145,6 +164,7 @@ function commonSections(facts: ProcessFacts): readonly InfoSection[] {
     // What comes from elsewhere has its place in the order of Redis, too.
     ['Commandstats', []],
     ['Errorstats', []],
+    ['Latencystats', []],
     ['Cluster', [['cluster_enabled', 1]]],
   ];
 }
@@ -159,6 +179,14 @@ const statsFields = (facts: ProcessFacts): readonly InfoField[] => [
   ['instantaneous_output_kbps', kibibytes(facts.trafficPerSecond.written)],
   ['rejected_connections', facts.connectionsRejected],
   ['evicted_keys', 0],
+  ['evicted_clients', facts.dismissals.evicted],
+  ['client_output_buffer_limit_disconnections', facts.dismissals.overLimit],
+  // No Redis is a replica of this server. It has no forks, no threads for I/O, no MIGRATE and no defragmentation.
+  ...zeros(
+    'slave_expires_tracked_keys unexpected_error_replies io_threaded_reads_processed io_threaded_writes_processed',
+  ),
+  ...zeros('sync_full sync_partial_ok sync_partial_err total_forks latest_fork_usec migrate_cached_sockets'),
+  ...zeros('active_defrag_hits active_defrag_misses active_defrag_key_hits active_defrag_key_misses'),
 ];
 
 /** As Redis prints them, although it calls them `kbps`. */
@@ -172,6 +200,9 @@ const memoryFields = ({ used, resident, peak, ofMachine }: ProcessFacts['memory'
   ...withHuman('maxmemory', 0),
   ['maxmemory_policy', 'noeviction'],
   ['mem_fragmentation_ratio', (resident / Math.max(1, used)).toFixed(2)],
+  ['mem_fragmentation_bytes', resident - used],
+  ['mem_allocator', 'libc'],
+  ...zeros('active_defrag_running lazyfree_pending_objects mem_replication_backlog mem_clients_slaves'),
 ];
 
 const withHuman = (name: string, bytes: number): readonly InfoField[] => [
@@ -188,7 +219,7 @@ function humanBytes(bytes: number): string {
 const ALL_WORDS = new Set(['all', 'everything']);
 
 /** Sections that are only printed if somebody asks for them, or for all. */
-const SPECIAL = new Set(['commandstats']);
+const SPECIAL = new Set(['commandstats', 'latencystats']);
 
 /**
  * The text of INFO. `wanted` are the names of the sections that the client asked for, in upper or lower case. Without

@@ -10,10 +10,14 @@ const SECRET_SETTING = /pass|auth|secret/i;
 /** Longer than the name of any setting. */
 const NAME_BYTES_MAX = 64;
 
+/** Its options follow these, and may have a password. */
+const MIGRATE_WORDS = 6;
+
 export function redacted(args: readonly Buffer[]): readonly Buffer[] {
   const at = innermostAt(args);
   const [name = EMPTY, word = EMPTY] = args.slice(at, at + 2);
   if (isWord(name, 'auth') || isWord(name, 'hello')) return [...args.slice(0, at + 1), REDACTED];
+  if (isWord(name, 'migrate')) return args.map((arg, place) => (place < at + MIGRATE_WORDS ? arg : REDACTED));
   if (isWord(name, 'acl') && isWord(word, 'setuser'))
     return args.map((arg, place) => (place < at + 2 ? arg : REDACTED));
   if (!isWord(name, 'config') || !isWord(word, 'set')) return args;

@@ -5,17 +5,17 @@
  * other slaves, so its time is counted from its arrival to its answer. For a command that is answered at once, only its
  * own running time counts, and for one that was blocked, such as BLPOP, only the time since its last question to the owner.
  */
+import { Deque } from '../../../common/util/deque.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { redacted } from './redaction.ts';
 import { isWord } from '../../commands/parse/word.ts';
 
-/** In ms. Far longer than a write normally waits for the disks of its copies, and shorter than a failover. */
-export const SLOWER_THAN_MS = 100;
+/** Whatever `slowlog-max-len` says. An entry may take 8 kB. */
+const ENTRIES_MAX = 16_384;
 
-/** How many entries are kept. This and the next two limits are those of Redis. */
-export const ENTRIES_MAX = 128;
+/** These two limits are those of Redis. */
 const SHOWN_ARGUMENTS_MAX = 32;
 const SHOWN_BYTES_MAX = 128;
 
@@ -30,16 +30,17 @@ interface Slow {
 }
 
 export class SlowLog {
-  /** The newest entry first. */
-  readonly #entries: Reply[] = [];
+  /** The newest entry is last. */
+  readonly #entries = new Deque<Reply>();
   #next = 0;
 
-  note({ args, tookMs, client, nowMs }: Slow): void {
+  /** `entriesMax`: how many are kept. */
+  note({ args, tookMs, client, nowMs }: Slow, entriesMax: number): void {
     const micros = Math.round(tookMs * 1_000);
     const who = [Buffer.from(client.remoteAddress), Buffer.from(client.name, 'latin1')];
-    this.#entries.unshift([this.#next, Math.floor(nowMs / 1_000), micros, shownOf(redacted(args)), ...who]);
+    this.#entries.push([this.#next, Math.floor(nowMs / 1_000), micros, shownOf(redacted(args)), ...who]);
     this.#next += 1;
-    if (this.#entries.length > ENTRIES_MAX) this.#entries.pop();
+    while (this.#entries.length > Math.min(entriesMax, ENTRIES_MAX)) this.#entries.shift();
   }
 
   /** The reply to `SLOWLOG …`. */
@@ -47,14 +48,14 @@ export class SlowLog {
     if (isWord(word, 'get')) return this.#latest(count);
     if (isWord(word, 'len')) return this.#entries.length;
     if (!isWord(word, 'reset')) return help;
-    this.#entries.length = 0;
+    this.#entries.clear();
     return OK;
   }
 
   #latest(bytes: Buffer | undefined): Reply {
     const count = bytes === undefined ? PRESET_COUNT : integerOf(bytes);
     if (count === undefined || count < -1) return badCount;
-    return count === -1 ? [...this.#entries] : this.#entries.slice(0, Number(count));
+    return [...this.#entries].reverse().slice(0, count === -1 ? undefined : Number(count));
   }
 }
 

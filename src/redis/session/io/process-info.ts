@@ -14,7 +14,10 @@ import type { RespServer } from '../../protocol/io/server.ts';
 /** The shortest time over which rates are computed. Until then the last ones are reported again. */
 const RATE_MS_MIN = 1_000;
 
-type Clients = Pick<RespServer, 'port' | 'sockets' | 'connectionsMax' | 'accepted' | 'rejected' | 'traffic'>;
+type Clients = Pick<
+  RespServer,
+  'port' | 'sockets' | 'connectionsMax' | 'accepted' | 'rejected' | 'traffic' | 'dismissals'
+>;
 
 /** Before the server listens. */
 const NO_CLIENTS = {
@@ -23,6 +26,7 @@ const NO_CLIENTS = {
   connectionsMax: 0,
   accepted: 0,
   rejected: 0,
+  dismissals: { evicted: 0, overLimit: 0 },
   traffic: { read: 0, written: 0 },
 };
 
@@ -46,7 +50,7 @@ export class ProcessInfo {
   }
 
   facts(server: Clients | undefined, commandsProcessed: number): ProcessFacts {
-    const { port, sockets, connectionsMax, accepted, rejected, traffic } = server ?? NO_CLIENTS;
+    const { port, sockets, connectionsMax, accepted, rejected, traffic, dismissals } = server ?? NO_CLIENTS;
     const { used_heap_size: heapUsed, external_memory: external } = getHeapStatistics();
     const rss = residentBytes();
     const { user, system } = process.cpuUsage();
@@ -54,6 +58,8 @@ export class ProcessInfo {
     return {
       ...this.#known,
       pid: process.pid,
+      executable: process.argv[1] ?? process.execPath,
+      dismissals,
       port,
       wallMs: wallNow(),
       uptimeMs: now() - this.#startedAt,

@@ -47,6 +47,12 @@ export function trackingOptionsOf(
   return mode instanceof Failure ? mode : { mode, prefixes, redirect, isNoLoop: switches.has('noloop') };
 }
 
+/** The id after REDIRECT; undefined if there is none, or the options are wrong. */
+export function redirectIn(words: readonly Buffer[]): number | undefined {
+  const options = trackingOptionsOf(words, () => true);
+  return options instanceof Failure || options.redirect <= 0 ? undefined : options.redirect;
+}
+
 function modeOf(switches: ReadonlySet<Switch>, prefixes: readonly string[]): TrackingMode | Failure {
   const [isIn, isOut] = [switches.has('optin'), switches.has('optout')];
   if (switches.has('bcast')) return isIn || isOut ? noChoice : (overlapOf(prefixes) ?? 'bcast');

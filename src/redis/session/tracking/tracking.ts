@@ -42,10 +42,17 @@ interface Client extends Listener {
   readonly isClosing: boolean;
 }
 
+/** A client of another machine that gets the messages (`redirects.ts`). */
+export interface RemoteTarget {
+  readonly id: number;
+  /** Undefined: all keys. */
+  invalidate(names: Reply): void;
+}
+
 interface Follower extends TrackingOptions {
   readonly client: Client;
   /** The connection that gets the messages; undefined if it has closed. */
-  target: Client | undefined;
+  target: Client | RemoteTarget | undefined;
   /** CLIENT CACHING applies to the next command, or to the transaction that begins with it. */
   isNextSpecial: boolean;
   /** The keys that a transaction reads, until its end. */
@@ -55,6 +62,7 @@ interface Follower extends TrackingOptions {
 }
 
 export class Tracking {
+  remoteTargetOf: (id: number) => RemoteTarget | undefined = () => undefined;
   /** By the client's id. */
   readonly #followers = new Map<number, Follower>();
   /** Those of them that are told of all keys with their prefixes. */
@@ -174,10 +182,15 @@ export class Tracking {
   #tell(follower: Follower, names: Reply): void {
     const { client, target, lastRead } = follower;
     if (target === undefined) return;
+    if ('invalidate' in target) return target.invalidate(names);
     if (target.isClosing) return lose(follower);
-    const { protocol } = target;
     // If the messages go to another connection, they cannot be put after an answer on this one.
-    const behind = target === client ? lastRead : NOWHERE;
+    this.invalidate(target, names, target === client ? lastRead : NOWHERE);
+  }
+
+  /** Sends the message about these keys, and again after the answer `behind`. */
+  invalidate(target: Client, names: Reply, behind = NOWHERE): void {
+    const { protocol } = target;
     if (protocol === 3) target.pushFirst(encodeReply(new Push([INVALIDATE, names]), protocol), behind);
     else if (this.#isListening(target, CHANNEL))
       target.pushFirst(encodeReply(new Push([MESSAGE, Buffer.from(CHANNEL), names]), protocol), behind);
@@ -188,9 +201,13 @@ export class Tracking {
     this.#remove(client);
     // While nobody wants to know, no change is noted here, so what was read would stay for ever.
     if (this.#followers.size === 0) this.#clear();
-    for (const follower of this.#byTarget.get(client.id) ?? [])
-      if (follower.target !== undefined) lose(follower);
-    this.#byTarget.delete(client.id);
+    this.loseTarget(client.id);
+  }
+
+  /** This client gets no more messages for others. */
+  loseTarget(id: number): void {
+    for (const follower of this.#byTarget.get(id) ?? []) if (follower.target !== undefined) lose(follower);
+    this.#byTarget.delete(id);
   }
 
   #add(follower: Follower): void {
@@ -210,8 +227,9 @@ export class Tracking {
     this.#byTarget.get(follower.redirect)?.delete(follower);
   }
 
-  /** `CLIENT TRACKING ON | OFF …`. `find` gives the client with an id, for REDIRECT. */
-  follow(args: readonly Buffer[], client: Client, find: (id: number) => Client | undefined): Reply {
+  /** `CLIENT TRACKING ON | OFF …`. `sessionOf` gives this machine's client with an id, for REDIRECT. */
+  follow(args: readonly Buffer[], client: Client, sessionOf: (id: number) => Client | undefined): Reply {
+    const find = (id: number): Follower['target'] => sessionOf(id) ?? this.remoteTargetOf(id);
     const [, , word = EMPTY, ...words] = args;
     const options = trackingOptionsOf(words, (id) => find(id) !== undefined);
     if (options instanceof Failure) return options;
@@ -221,7 +239,7 @@ export class Tracking {
     return OK;
   }
 
-  #begin(client: Client, options: TrackingOptions, target: Client | undefined): Reply {
+  #begin(client: Client, options: TrackingOptions, target: Follower['target']): Reply {
     const before = this.#followers.get(client.id);
     const failure = before && clashOf(before, options);
     if (failure !== undefined) return failure;

@@ -7,12 +7,13 @@
  */
 import { EMPTY } from '../../../common/util/empty.ts';
 import { DATABASES_MAX } from '../../../common/ids.ts';
+import { allocate } from '../../../common/util/large-buffers.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
 import { putBytes } from '../../../common/util/short-copy.ts';
 import { joined } from '../../../common/util/slices.ts';
 import { checkCommand } from '../../commands/check.ts';
-import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { PART_BYTES_MAX } from '../../commands/limits.ts';
 import type { Part } from '../../commands/part.ts';
 import type { CommandSpec } from '../../commands/registry.ts';
 
@@ -78,7 +79,7 @@ export class Packer {
   #reserve(length: number): void {
     if (this.#room.length - this.#at >= length) return;
     const usual = Math.min(ROOM_BYTES_MAX, Math.max(ROOM_BYTES_MIN, 2 * this.#room.length));
-    this.#room = Buffer.alloc(Math.max(usual, length));
+    this.#room = allocate(Math.max(usual, length));
     this.#at = 0;
   }
 }
@@ -89,8 +90,8 @@ export function piecesOf(commands: readonly Part[]): readonly Buffer[] {
   const pieces: Buffer[] = [];
   const run = { bytes: EMPTY, from: 0, to: 0 };
   const endRun = (): void => {
-    for (let at = run.from; at < run.to; at += VALUE_BYTES_MAX)
-      pieces.push(run.bytes.subarray(at, Math.min(run.to, at + VALUE_BYTES_MAX)));
+    for (let at = run.from; at < run.to; at += PART_BYTES_MAX)
+      pieces.push(run.bytes.subarray(at, Math.min(run.to, at + PART_BYTES_MAX)));
   };
   for (const command of commands) {
     noteProgress();
@@ -121,8 +122,8 @@ export function packedPieces(commands: readonly (Packed | Unpacked)[]): readonly
       command instanceof Packed
         ? at + command.bytes.copy(bytes, at, command.from, command.to)
         : putUnpacked(bytes, at, command);
-  return Array.from({ length: Math.ceil(bytes.length / VALUE_BYTES_MAX) }, (_, index) =>
-    bytes.subarray(index * VALUE_BYTES_MAX, (index + 1) * VALUE_BYTES_MAX),
+  return Array.from({ length: Math.ceil(bytes.length / PART_BYTES_MAX) }, (_, index) =>
+    bytes.subarray(index * PART_BYTES_MAX, (index + 1) * PART_BYTES_MAX),
   );
 }
 

@@ -6,12 +6,15 @@ import { Draft, nowhere } from '../../keyspace/draft.ts';
 import { withMessagesInOrder } from '../../pubsub/transactions.ts';
 import { isScript } from '../../scripting/script-words.ts';
 import type { Audience } from '../../pubsub/audience.ts';
-import type { Client, DeskOptions, Finish, RoleCommands } from '../role.ts';
+import type { Client, DeskConnection, DeskOptions, Finish, RoleCommands } from '../role.ts';
 import type { OwnerStep, Queued } from './transaction.ts';
 
 /** What it uses of `front-desk.ts`. */
 interface Desk<C> {
   readonly audience: Audience;
+  /** The clients of other machines. */
+  readonly others:
+    { finishOf(connection: DeskConnection, all: readonly Queued[], finish: Finish): Finish } | undefined;
   /** The reply to a command that needs no key. */
   replyTo(client: C, command: Queued): Reply;
 }
@@ -42,7 +45,7 @@ export class Queueing<C extends Client> {
     );
     this.weigh(client);
     if (taken === undefined) return false;
-    const step = withMessagesInOrder(taken);
+    const step = withMessagesInOrder(taken, this.#options.accounts.names);
     if (step.kind === 'reply') {
       connection.reply(step.reply);
       return true;
@@ -51,17 +54,23 @@ export class Queueing<C extends Client> {
     const finish =
       step.kind === 'watch'
         ? (theirs: Reply) => transaction.onWatched(step.watch, theirs)
-        : all && this.#desk.audience.finishOf(connection, all, (each) => this.#desk.replyTo(client, each));
+        : all && this.#finishOf(client, all);
     if (step.kind === 'alone') connection.reply(finish?.([]));
     else if (finish !== undefined && all?.some(isSelect) === true) this.#finishFirst(client, step, finish);
     else this.#role.onTransaction(client, step, finish);
     return true;
   }
 
+  #finishOf(client: C, all: readonly Queued[]): Finish {
+    const { audience, others } = this.#desk;
+    const finish = audience.finishOf(client.connection, all, (each) => this.#desk.replyTo(client, each));
+    return others?.finishOf(client.connection, all, finish) ?? finish;
+  }
+
   /** The first keys that a script asks for whose command names none (protocol, L6). */
   #keysWithin({ connection: { database, user } }: C, command: Queued): readonly Key[] | undefined {
     if (!isScript(command.spec)) return undefined;
-    const draft = new Draft(nowhere(this.#options.clock.wall()), database, user);
+    const draft = new Draft(nowhere(this.#options.clock.wall(), this.#role.databases()), database, user);
     return this.#options.scripts.keysOf(command, draft);
   }
 

@@ -6,17 +6,30 @@
 import { isIntact, payloadOf, valueIn } from '../../rdb/payload.ts';
 import { isLacking } from '../../rdb/values/types.ts';
 import { type Key, key } from '../../../common/ids.ts';
+import { scaledToMemory } from '../../../common/memory-limit.ts';
 import { Failure, OK } from '../../../common/reply.ts';
 import { notAnInteger, tooLarge } from '../../commands/errors.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
-import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { tooLargeYet } from '../../commands/large-values.ts';
+import {
+  EARLIER_VALUE_BYTES_MAX,
+  PART_BYTES_MAX,
+  STRING_BYTES_MAX,
+  VALUE_BYTES_MAX,
+  wholeBytesMax,
+} from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import type { Draft, Entry, Write } from '../../keyspace/draft.ts';
-import { argument, type Read } from '../../keyspace/data.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { withoutExpired } from '../../keyspace/field-times.ts';
+import { FREQUENCY_MAX } from '../../keyspace/lookups.ts';
 import { HEAD_BYTES } from '../../keyspace/record.ts';
-import { tooEarly } from '../../keyspace/refusal.ts';
+import { tooEarly, TOO_LITTLE_MEMORY } from '../../keyspace/refusal.ts';
 import { shiftedRecord } from '../collection.ts';
+import { storePieces } from '../string/in-place.ts';
+import { packedPayloadOf } from '../string/packed-payload.ts';
+import { pagedStringIn } from '../string/paged-string.ts';
+import { isPagedString } from '../string/paged-type.ts';
 import { typeOfRecord } from '../table.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import { anyInstantOf, FORMS } from './expiry-time.ts';
@@ -31,7 +44,8 @@ const badFrequency = new Failure('ERR Invalid FREQ value, must be >= 0 and <= 25
 const notStored = (type: string): Failure =>
   new Failure(`ERR this ${type} cannot be restored: Piazza has no such type`);
 
-const FREQUENCY_MAX = 255;
+/** DUMP gives no more (`../gathering.ts`), and a slave needs many seconds to put so many on pages. */
+const RESTORED_TEXTS_MAX = 16 << 20;
 
 type Value = Pick<Entry, 'value' | 'isCollection'>;
 
@@ -41,9 +55,17 @@ const shifted = ({ value, isCollection }: Value, ms: number): Value => ({
 });
 
 const dump: Read = (args, data) => {
-  const entry = data.whole(key(argument(args, 1)));
-  return entry && payloadOf(shifted(entry, -data.aheadMs));
+  const entry = data.entry(key(argument(args, 1)));
+  return entry && (packedPayloadIn(entry, data) ?? payloadOf(shifted(data.whole(entry), -data.aheadMs)));
 };
+
+function packedPayloadIn(entry: Entry, data: Data): Buffer | undefined {
+  if (!isPagedString(entry)) return undefined;
+  const string = pagedStringIn(entry, data.pages);
+  return string.length > PART_BYTES_MAX && string.length <= wholeBytesMax()
+    ? packedPayloadOf(string)
+    : undefined;
+}
 
 const restore: Write = (args, draft) => {
   const options = optionsOf(args.slice(4));
@@ -53,20 +75,29 @@ const restore: Write = (args, draft) => {
   const ttl = integerOf(argument(args, 2));
   if (ttl === undefined) return notAnInteger;
   if (ttl < 0) return badTtl;
-  const found = restored(argument(args, 3));
+  const found = restored(argument(args, 3), draft);
   if (found instanceof Failure) return found;
   const form = options.isAbsolute ? FORMS.pxat : FORMS.px;
   const expiresAt =
     ttl === 0 ? NEVER : anyInstantOf(argument(args, 2), { form, time: draft, command: 'restore' });
   if (expiresAt instanceof Failure) return expiresAt;
-  store(draft, name, found, expiresAt);
+  draft.writeWhole();
+  const { value } = found;
+  if (needsPages(found, argument(args, 3)))
+    storePieces(name, draft, { length: value.length, parts: [[0, value]] }, expiresAt);
+  else store(draft, name, found, expiresAt);
+  draft.lookups?.restored(draft.keyOf(name), options.idleSeconds, options.frequency);
   return OK;
 };
+
+/** A string that no record holds, or a long one that may have gaps. Any other takes less time and memory as one record. */
+const needsPages = ({ value: { length }, isCollection }: Value, payload: Buffer): boolean =>
+  !isCollection && length > PART_BYTES_MAX && (length > VALUE_BYTES_MAX || length > 2 * payload.length);
 
 /** @throws Refusal if a server of the cluster does not know such a value. */
 function store(draft: Draft, name: Key, found: Value, expiresAt: number): void {
   const type = found.isCollection ? typeOfRecord(found.value) : undefined;
-  if (type?.feature !== undefined && !draft.supports(type.feature))
+  if (type?.featureOf !== undefined && !draft.supports(type.featureOf(found.value)))
     throw tooEarly(type.hasTimes === true ? 'field that expires' : type.name);
   const { value, isCollection } = shifted(found, draft.aheadMs);
   const left = isCollection ? withoutExpired(value, draft.expiredUpTo) : value;
@@ -77,34 +108,45 @@ function store(draft: Draft, name: Key, found: Value, expiresAt: number): void {
 interface Options {
   readonly replaces: boolean;
   readonly isAbsolute: boolean;
+  readonly idleSeconds: number | undefined;
+  readonly frequency: number | undefined;
 }
 
-/** `[REPLACE] [ABSTTL] [IDLETIME seconds | FREQ frequency]`, in any order. Accesses are not recorded, so the last two are only checked. */
+/** `[REPLACE] [ABSTTL] [IDLETIME seconds | FREQ frequency]`, in any order. */
 function optionsOf(words: readonly Buffer[]): Options | Failure {
   const parser = new ArgumentParser(words);
-  let [replaces, isAbsolute, hasIdleTime, hasFrequency] = [false, false, false, false];
+  let [replaces, isAbsolute] = [false, false];
+  let idleSeconds: number | undefined;
+  let frequency: number | undefined;
   while (parser.hasMore) {
     if (parser.take('replace')) replaces = true;
     else if (parser.take('absttl')) isAbsolute = true;
-    else if (!hasFrequency && parser.take('idletime', 1)) {
-      hasIdleTime = true;
-      parser.atLeast(0, badIdleTime, notAnInteger);
-    } else if (!hasIdleTime && parser.take('freq', 1)) {
-      hasFrequency = true;
-      if (parser.atLeast(0, badFrequency, notAnInteger) > FREQUENCY_MAX) parser.fail(badFrequency);
+    else if (frequency === undefined && parser.take('idletime', 1))
+      idleSeconds = parser.atLeast(0, badIdleTime, notAnInteger);
+    else if (idleSeconds === undefined && parser.take('freq', 1)) {
+      frequency = parser.atLeast(0, badFrequency, notAnInteger);
+      if (frequency > FREQUENCY_MAX) parser.fail(badFrequency);
     } else parser.fail();
   }
-  return parser.finish({ replaces, isAbsolute });
+  return parser.finish({ replaces, isAbsolute, idleSeconds, frequency });
 }
 
-/** What a payload has. */
-function restored(payload: Buffer): Value | Failure {
+/** What a payload has. Whatever DUMP gives is taken. */
+function restored(payload: Buffer, draft: Draft): Value | Failure {
   if (!isIntact(payload)) return badPayload;
-  const found = valueIn(payload, VALUE_BYTES_MAX);
+  const takesLarge = draft.supports('large-values');
+  const found = takesLarge
+    ? valueIn(payload, wholeBytesMax(), {
+        textBytesMax: VALUE_BYTES_MAX,
+        textsMax: scaledToMemory(RESTORED_TEXTS_MAX),
+      })
+    : valueIn(payload, EARLIER_VALUE_BYTES_MAX);
   if (found === undefined) return badFormat;
   const { type, value, isCollection } = found;
   if (value !== undefined) return { value, isCollection };
-  return isLacking(type) ? notStored(type) : tooLarge;
+  if (isLacking(type)) return notStored(type);
+  if (!takesLarge) return tooLargeYet;
+  return wholeBytesMax() < STRING_BYTES_MAX ? TOO_LITTLE_MEMORY.failure : tooLarge;
 }
 
 export const dumps: readonly Row[] = [

@@ -2,7 +2,7 @@
  * FLUSHDB and FLUSHALL as parts of a transaction or a script, where one partition has all keys. They delete each key, so they take
  * effect together with the other parts. By themselves they are errands (`../../commands/errand.ts`), between whose questions others are served.
  */
-import { databaseOf, DATABASES_MAX, type Key, keyElsewhere, nameOf } from '../../../common/ids.ts';
+import { databaseOf, isHidden, type Key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { syntaxError } from '../../commands/errors.ts';
@@ -30,37 +30,35 @@ export function flushRefusal(
 export const isFlush = ({ name }: { readonly name: string }): boolean =>
   name === 'flushall' || name === 'flushdb';
 
-const EVERY_DATABASE = Array.from({ length: DATABASES_MAX }, (_, database) => database);
+export const flushdb: Write = (args, draft) => flush(args, draft, 'selected');
 
-export const flushdb: Write = (args, draft) => flush(args, draft, [draft.database]);
-
-export const flushall: Write = (args, draft) => flush(args, draft, EVERY_DATABASE);
+export const flushall: Write = (args, draft) => flush(args, draft, 'all');
 
 const KEYS_BETWEEN_LOOKS = 256;
 
 /** What a deletion takes in the log besides its key, at most. */
 const DELETION_BYTES = 8;
 
-function flush(args: readonly Buffer[], draft: Draft, databases: readonly number[]): Reply {
+function flush(args: readonly Buffer[], draft: Draft, which: 'selected' | 'all'): Reply {
   const refusal = flushRefusal(args, draft.user?.mayFlush === true);
   if (refusal !== undefined) return refusal;
   const all = draft.allKeys();
   let [count, bytes] = [0, 0];
-  for (const key of keysIn(all, databases)) {
+  for (const key of keysIn(all, which === 'all')) {
     noteProgress();
     if (count % KEYS_BETWEEN_LOOKS === 0 && all.isLate()) throw TOO_MANY_KEYS;
     count += 1;
     bytes += DELETION_BYTES + key.length;
     if (bytes > WRITTEN_BYTES_MAX) throw TOO_MUCH;
-    draft.delete(keyElsewhere(databaseOf(key), nameOf(key)));
+    draft.delete(draft.databaseMap.nameFor(key));
   }
   return OK;
 }
 
 /** Also those that have expired. */
-function* keysIn({ committed, changed }: AllKeys, databases: readonly number[]): Iterable<Key> {
-  const wanted = new Set(databases);
-  for (const [key, entry] of changed) if (entry !== undefined && wanted.has(databaseOf(key))) yield key;
-  for (const database of databases)
+function* keysIn({ committed, changed, database: own }: AllKeys, isOfAll: boolean): Iterable<Key> {
+  for (const [key, entry] of changed)
+    if (entry !== undefined && (isOfAll ? !isHidden(key) : databaseOf(key) === own)) yield key;
+  for (const database of isOfAll ? committed.databases() : [own])
     for (const [key] of committed.entriesIn(database, 0)) if (!changed.has(key)) yield key;
 }

@@ -1,8 +1,7 @@
 /**
  * OBJECT and MEMORY USAGE: how a value is stored.
  *
- * The replies are those that Redis would give for a value that was just set. Accesses are not recorded, so the idle
- * time is always 0.
+ * Encodings are those that Redis would give a value that was just set.
  */
 import { isOutgrown } from '../../keyspace/record.ts';
 import { type Key, key } from '../../../common/ids.ts';
@@ -12,7 +11,7 @@ import { isWord } from '../../commands/parse/word.ts';
 import type { Entry } from '../../keyspace/draft.ts';
 import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { isLargeEntry, largeIn } from '../../keyspace/pages/large.ts';
-import { bytesOfElement } from '../../keyspace/packed.ts';
+import { pagesWeightOf, weightOf } from '../../keyspace/weight.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { isOfType } from '../../keyspace/entry.ts';
 import { List } from '../list/list.ts';
@@ -20,13 +19,14 @@ import { MemberSet } from '../set/member-set.ts';
 import { typeOfRecord } from '../table.ts';
 import { encodingOfString } from '../string/encoding.ts';
 
+const SWITCHING =
+  'Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.';
 const noFrequencies = new Failure(
-  'ERR An LFU maxmemory policy is not selected, access frequency not tracked. ' +
-    'Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.',
+  `ERR An LFU maxmemory policy is not selected, access frequency not tracked. ${SWITCHING}`,
 );
-
-/** The approximate size of a record without its key and value: checksum, expiry time, and its place in the tree. */
-const RECORD_BYTES = 64;
+const noIdleTimes = new Failure(
+  `ERR An LFU maxmemory policy is selected, idle time not tracked. ${SWITCHING}`,
+);
 
 const encodingOf = ({ value, isCollection }: Entry): string | undefined =>
   isCollection ? typeOfRecord(value)?.encodings[isOutgrown(value) ? 1 : 0] : encodingOfString(value);
@@ -55,39 +55,43 @@ const object: Read = (args, data) => {
   const word = argument(args, 1);
   if (isWord(word, 'encoding'))
     return Buffer.from(isListpack(name, found, data) ? 'listpack' : (encodingOf(found) ?? 'unknown'));
-  if (isWord(word, 'freq')) return noFrequencies;
-  return isWord(word, 'refcount') ? 1 : 0;
+  if (isWord(word, 'refcount')) return 1;
+  return isWord(word, 'freq') ? frequencyOf(name, data) : idleSecondsOf(name, data);
 };
 
-/** `MEMORY USAGE key [SAMPLES count]`: the bytes in the store of one slave. */
+function frequencyOf(name: Key, data: Data): number | Failure {
+  const { lookups } = data;
+  return lookups?.isLfu === true ? lookups.frequencyOf(data.keyOf(name)) : noFrequencies;
+}
+
+function idleSecondsOf(name: Key, data: Data): number | Failure {
+  const { lookups } = data;
+  return lookups?.isLfu === true ? noIdleTimes : (lookups?.idleSecondsOf(data.keyOf(name)) ?? 0);
+}
+
+/** `MEMORY USAGE key [SAMPLES count]`: what it counts for `maxmemory`. */
 const memory: Read = (args, data) => {
   const parser = new ArgumentParser(args, 3);
   if (parser.remaining === 2 && parser.take('samples')) parser.integer();
   const failure = parser.finish(undefined);
   if (failure !== undefined) return failure;
-  const name = argument(args, 2);
-  const found = data.entry(key(name));
-  return found && name.length + bytesIn(found, data) + RECORD_BYTES;
+  const name = key(argument(args, 2));
+  const found = data.entry(name);
+  if (found === undefined) return undefined;
+  const onPages = isLargeEntry(found) ? pagesWeightOf(largeIn(found.value, data.pages), SAMPLES) : 0;
+  return weightOf(data.keyOf(name), found) + onPages;
 };
 
 /** Redis looks at as many elements if it is not told otherwise. */
 const SAMPLES = 5;
 
-function bytesIn(found: Entry, data: Data): number {
-  if (!isLargeEntry(found)) return found.value.length;
-  const { type, elements } = largeIn(found.value, data.pages);
-  const samples = elements.slice(0, SAMPLES);
-  const bytes = samples.reduce((sum, element) => sum + bytesOfElement(element), 0);
-  return Math.round((bytes / samples.length) * elements.size * type.pages.copies);
-}
-
 export const objectCommands: readonly Row[] = [
   read('object', object, 'How a value is stored', {
-    remark: '`IDLETIME` is always 0 and `REFCOUNT` 1; the encoding of every number is `int`',
+    remark: '`REFCOUNT` is always 1; the encoding of every number is `int`',
     subcommands: {
       encoding: 'Inspect the internal encoding of a value',
-      freq: 'Access frequencies are not tracked: an error',
-      idletime: 'Accesses are not tracked: always 0',
+      freq: 'Get the logarithmic counter of the uses of a key',
+      idletime: 'Get the seconds since a key was last used',
       refcount: 'Get the number of references to a value: always 1',
     },
   }),

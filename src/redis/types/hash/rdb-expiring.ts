@@ -1,6 +1,7 @@
 /**
  * Hashes whose fields expire, in a dump. Neither Redis nor Valkey reads the other's.
  *
+ *     22, 23           from release candidates of Redis 7.4: 24 and 25 without the earliest time, which counts as 1
  *     24   Redis 7.4   i64 earliest time │ count │ each: length (0, or time - earliest + 1), field, value
  *     25   Redis 7.4   i64 earliest time │ a listpack of field, value, time (0: none)
  *     22   Valkey 9    count │ each: field, value, i64 time (-1: none)
@@ -20,18 +21,8 @@ import {
   type RdbWriter,
   wholeTextAt,
 } from '../../rdb/plain.ts';
-import { readLength, skipString } from '../../rdb/strings.ts';
-import {
-  type Encodings,
-  fixed,
-  many,
-  packed,
-  type Read,
-  row,
-  type Skip,
-  skipLength,
-  text,
-} from '../../rdb/values/encoding.ts';
+import { readLength } from '../../rdb/strings.ts';
+import { fixed, many, packed, type Read, row, text } from '../../rdb/values/encoding.ts';
 import type { Items } from '../../rdb/values/items.ts';
 import type { RdbForm } from '../descriptor.ts';
 
@@ -50,7 +41,10 @@ function* readTime(bytes: Arrivals): Reading<bigint> {
 const pair = row(text, text);
 
 function* largeOfRedis(bytes: Arrivals, items: Items): Reading<void> {
-  const earliest = Number(yield* readTime(bytes));
+  yield* fieldsOfRedis(bytes, items, Number(yield* readTime(bytes)));
+}
+
+function* fieldsOfRedis(bytes: Arrivals, items: Items, earliest: number): Reading<void> {
   for (let left = yield* readLength(bytes); left > 0; left -= 1) {
     const later = yield* readLength(bytes);
     yield* pair(bytes, items);
@@ -137,7 +131,7 @@ const forValkey: RdbWriter = {
 export const timedHashRdb: RdbForm = {
   readers: {
     redis: [
-      // Release candidates wrote it without the earliest time.
+      [22, (bytes, items) => fieldsOfRedis(bytes, items, 1)],
       [23, smallOfRedis],
       [24, largeOfRedis],
       [25, row<[Items]>(fixed(TIME_BYTES), smallOfRedis)],
@@ -147,6 +141,3 @@ export const timedHashRdb: RdbForm = {
   writer: forRedis,
   writerForValkey: forValkey,
 };
-
-/** From release candidates of Redis 7.4. It is only read over. */
-export const earlyHashesOfRedis: Encodings<Skip> = [[22, many(row(skipLength, skipString, skipString))]];

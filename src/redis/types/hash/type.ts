@@ -72,7 +72,7 @@ export const timedHashType: TypeDescriptor<'hash'> = {
         yield { words: ['EVAL', RESTORING, '1', ...words.slice(1)], added };
     },
   },
-  feature: 'expiring-fields',
+  featureOf: () => 'expiring-fields',
   shifted,
   hasTimes: true,
 };

@@ -52,6 +52,9 @@ export const readerBlocking: BlockingRule = {
   onWrongType: (keys, _query, hear) => hear(keys.length === 1 ? 'other-type' : 'answer'),
 };
 
+/** An entry becomes idle without any change. So with CLAIM a consumer asks four times within its idle time, in these bounds. */
+const CLAIM_RETRY_MS = { min: 50, max: 1_000 };
+
 export const groupBlocking: BlockingRule = {
   timeout,
   wakes: 'first',
@@ -59,6 +62,14 @@ export const groupBlocking: BlockingRule = {
   isWokenBy: (events) => events.length > 0,
   queue(args) {
     const options = readOptionsOf(args);
-    return `stream group ${options instanceof Failure ? '' : options.group?.toString('latin1')}`;
+    // Those that claim find what others do not.
+    return options instanceof Failure
+      ? ''
+      : `stream ${options.claimMs} group ${options.group?.toString('latin1')}`;
+  },
+  retryMs(args) {
+    const options = readOptionsOf(args);
+    if (options instanceof Failure || options.claimMs === undefined) return undefined;
+    return Math.max(CLAIM_RETRY_MS.min, Math.min(options.claimMs / 4, CLAIM_RETRY_MS.max));
   },
 };

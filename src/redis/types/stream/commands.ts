@@ -6,6 +6,7 @@ import { entryCommands } from './entries.ts';
 import { groupCommands } from './group-commands.ts';
 import { infoCommands } from './info.ts';
 import { pendingCommands } from './pending.ts';
+import { producerCommands } from './producer-commands.ts';
 import { readingCommands } from './reading.ts';
 import { restoringCommands } from './restoring.ts';
 
@@ -16,6 +17,7 @@ export const streamCommands: readonly Row[] = [
   ...groupCommands,
   ...pendingCommands,
   ...claimingCommands,
+  ...producerCommands,
   ...infoCommands,
   ...restoringCommands,
 ];

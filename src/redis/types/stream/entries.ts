@@ -1,14 +1,15 @@
 /** The commands that add, trim and list the entries of a stream. */
 import { fault } from '../../../common/fault.ts';
-import { key } from '../../../common/ids.ts';
+import { key, type Key } from '../../../common/ids.ts';
 import { Failure, NO_LIST, OK } from '../../../common/reply.ts';
 import { notAnInteger, wrongArity } from '../../commands/errors.ts';
-import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { tooLargeYet } from '../../commands/large-values.ts';
+import { EARLIER_VALUE_BYTES_MAX, VALUE_BYTES_MAX, withSpare } from '../../commands/limits.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
 import { integerOf } from '../../commands/parse/integer.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
 import { bytesOfElement } from '../../keyspace/packed.ts';
 import type { Time } from '../../keyspace/time.ts';
 import { listed } from '../answer-part.ts';
@@ -29,21 +30,25 @@ import {
 } from './id.ts';
 import { encodeFields } from './layout.ts';
 import { create, streamAt } from './opening.ts';
+import { checkProducers, type Idempotence, messageNameOf, takeIdempotence } from './producer-commands.ts';
 import type { Stream } from './stream.ts';
 import { checkTrimming, noTrimming, takeTrimming, trim, type Trimming } from './trimming.ts';
 
 const zeroId = new Failure('ERR The ID specified in XADD must be greater than 0-0');
 const lowId = new Failure('ERR The ID specified in XADD is equal or smaller than the target stream top item');
+const givenId = new Failure('ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs');
 const exhausted = new Failure('ERR The stream has exhausted the last possible ID, unable to add more items');
-const entryTooLarge = fault('LIMIT', 'the fields and values of an entry have at most 16 MiB together');
+const entryTooLarge = fault('LIMIT', 'the fields and values of an entry have at most 129 MiB together');
 
 /** `*`, `ms-*`, or a whole id. */
 type WantedId = 'any' | { readonly id: Id; readonly isWhole: boolean };
 
 interface Addition {
+  readonly name: Key;
   readonly wanted: WantedId;
   readonly mayCreate: boolean;
   readonly trimming: Trimming;
+  readonly idempotence: Idempotence | undefined;
   readonly fields: readonly Buffer[];
 }
 
@@ -54,22 +59,39 @@ function wantedIdOf(word: Buffer): WantedId | Failure {
   return id instanceof Failure ? id : { id, isWhole };
 }
 
-/** `XADD key [NOMKSTREAM] [trimming] id field value …` */
-function additionOf(args: readonly Buffer[]): Addition | Failure {
+/** `XADD key [NOMKSTREAM] [idempotence] [trimming] id field value …` */
+function additionOf(args: readonly Buffer[], { isFromSource }: Draft): Addition | Failure {
   const parser = new ArgumentParser(args, 2);
   const trimming = noTrimming();
   let mayCreate = true;
+  let idempotence: Idempotence | undefined;
   let wanted: WantedId | undefined;
   while (parser.hasMore && wanted === undefined) {
-    if (parser.take('nomkstream')) mayCreate = false;
+    const taken = takeIdempotence(parser, idempotence);
+    if (taken !== undefined) idempotence = taken;
+    else if (parser.take('nomkstream')) mayCreate = false;
     else if (!takeTrimming(parser, trimming)) wanted = parser.check(wantedIdOf(parser.bytes()));
   }
+  // The source of a move names the id that it has chosen.
+  if (idempotence !== undefined && typeof wanted === 'object' && !isFromSource) parser.fail(givenId);
   parser.check(checkTrimming(trimming, false));
+  const fields = takeFields(parser, wanted);
+  return parser.finish({
+    name: key(argument(args, 1)),
+    wanted: wanted ?? 'any',
+    mayCreate,
+    trimming,
+    idempotence,
+    fields,
+  });
+}
+
+function takeFields(parser: ArgumentParser, wanted: WantedId | undefined): readonly Buffer[] {
   const fields = parser.several(parser.remaining);
   if (fields.length === 0 || fields.length % 2 === 1) parser.fail(wrongArity('xadd'));
   if (typeof wanted === 'object' && wanted.isWhole && wanted.id.equals(ID_MIN)) parser.fail(zeroId);
-  if (bytesOfElement(fields) > VALUE_BYTES_MAX) parser.fail(entryTooLarge);
-  return parser.finish({ wanted: wanted ?? 'any', mayCreate, trimming, fields });
+  if (bytesOfElement(fields) > withSpare(VALUE_BYTES_MAX)) parser.fail(entryTooLarge);
+  return fields;
 }
 
 /** Ids rise because the last one is stored. They follow the wall clock, by which clients name a MINID, not the partition's. */
@@ -85,17 +107,41 @@ function newId(wanted: WantedId, last: Id, { now, aheadMs }: Time): Id | Failure
 
 const ADDED_AND_TRIMMED = ['xadd', 'xtrim'];
 
-const xadd: Write = (args, draft) => {
-  const addition = additionOf(args);
-  if (addition instanceof Failure) return addition;
-  const stream = streamAt(args, draft);
-  if (!stream.exists && !addition.mayCreate) return undefined;
-  const id = newId(addition.wanted, stream.lastId, draft);
+function add(stream: Stream, { name, wanted, fields, trimming }: Addition, draft: Draft): Id | Failure {
+  const id = newId(wanted, stream.lastId, draft);
   if (id instanceof Failure) return id;
   create(stream, draft);
-  stream.add(id, encodeFields(addition.fields));
-  if (trim(stream, addition.trimming) > 0) draft.tell(key(argument(args, 1)), ADDED_AND_TRIMMED);
-  return idText(id);
+  stream.add(id, encodeFields(fields));
+  if (trim(stream, trimming) > 0) draft.tell(name, ADDED_AND_TRIMMED);
+  return id;
+}
+
+/** The source of a move has decided already, by its own clock: it leaves `*` as it is only in a duplicate. */
+function addOnce(stream: Stream, addition: Addition, idempotence: Idempotence, draft: Draft): Id | Failure {
+  checkProducers(draft);
+  const message = messageNameOf(idempotence, addition.fields);
+  const known = stream.producers.idOf(message, draft);
+  if (draft.isFromSource ? addition.wanted === 'any' : known !== undefined) {
+    const id = Buffer.from(known ?? ID_MIN);
+    if (stream.exists) stream.producers.noteDuplicate();
+    draft.tell(addition.name, []);
+    return id;
+  }
+  const id = add(stream, addition, draft);
+  if (!(id instanceof Failure)) stream.producers.add({ id, ...message }, draft);
+  return id;
+}
+
+const xadd: Write = (args, draft) => {
+  const addition = additionOf(args, draft);
+  if (addition instanceof Failure) return addition;
+  if (bytesOfElement(addition.fields) > EARLIER_VALUE_BYTES_MAX && !draft.supports('large-values'))
+    return tooLargeYet;
+  const stream = streamAt(args, draft);
+  if (!stream.exists && !addition.mayCreate) return undefined;
+  const { idempotence } = addition;
+  const id = idempotence ? addOnce(stream, addition, idempotence, draft) : add(stream, addition, draft);
+  return id instanceof Failure ? id : idText(id);
 };
 
 const xtrim: Write = (args, draft) => {
@@ -180,7 +226,7 @@ const xsetid: Write = (args, draft) => {
 export const entryCommands: readonly Row[] = [
   write('xadd', xadd, 'Add an entry to a stream', {
     event: 'xadd',
-    remark: 'an entry has at most 16 MiB; trims like `XTRIM`',
+    remark: 'trims like `XTRIM`',
   }),
   write('xtrim', xtrim, 'Delete the oldest entries of a stream', {
     event: 'xtrim',

@@ -12,11 +12,13 @@ import {
   decodeActivity,
   decodeDelivery,
   decodePosition,
+  deliveredAtIn,
   type Delivery,
   encodeActivity,
   encodeDelivery,
   encodePosition,
   idIn,
+  isDeliveredTo,
   keyOf,
   namesIn,
   type Pending,
@@ -25,7 +27,7 @@ import {
   type StreamRow,
   withId,
 } from './layout.ts';
-import { type Range, sizeOf, type SortedRows } from './sorted-rows.ts';
+import { firstOf, type Range, sizeOf, type SortedRows } from './sorted-rows.ts';
 
 /** Both ids are included. Without a consumer, those of all. */
 export interface Selection {
@@ -33,6 +35,14 @@ export interface Selection {
   readonly end?: Id;
   readonly consumer?: Buffer | undefined;
 }
+
+const ROWS_AT_ONCE = 4_096;
+
+/** To search for a row takes as long as to pass so many. */
+const ROWS_A_SEARCH = 16;
+
+/** Whether to pass all pending ids is faster than to search for those of one consumer. */
+export const isDense = (owned: Range, all: Range): boolean => sizeOf(owned) * ROWS_A_SEARCH >= sizeOf(all);
 
 export class Group {
   readonly name: Buffer;
@@ -82,11 +92,40 @@ export class Group {
 
   /** Returns how many ids were pending for it. They are pending no more. */
   deleteConsumer(consumer: Buffer): number {
-    const owned = this.#rows.slice(this.pendingRange({ consumer }));
+    const owned = this.pendingRange({ consumer });
+    if (isDense(owned, this.pendingRange()))
+      for (const run of this.#runsOf(consumer).reverse()) this.#rows.cut(run);
+    else
+      for (const [key] of this.#rows.slice(owned)) this.#rows.delete(withId(this.#pendingPrefix, idIn(key)));
     this.#rows.cut(this.pendingRange({ consumer }));
-    for (const [key] of owned) this.#rows.delete(withId(this.#pendingPrefix, idIn(key)));
     this.#rows.delete(keyOf(ROW.consumer, this.name, consumer));
-    return owned.length;
+    return sizeOf(owned);
+  }
+
+  /** Where the rows 03 of this consumer follow each other. */
+  #runsOf(consumer: Buffer): Range[] {
+    const runs: { from: number; to: number }[] = [];
+    this.#rows.pages.visit(this.pendingRange(), (page, from, to, before) => {
+      for (let place = from; place < to; place += 1) {
+        if (!isDeliveredTo(page.valueAt(place), consumer)) continue;
+        const last = runs.at(-1);
+        if (last?.to === before + place) last.to += 1;
+        else runs.push({ from: before + place, to: before + place + 1 });
+      }
+      return true;
+    });
+    return runs;
+  }
+
+  /** The consumers that have pending ids, in the order of their names, and how many each has. */
+  *pendingCounts(): Iterable<readonly [consumer: Buffer, count: number]> {
+    const owned = this.#rows.rangeOf(keyOf(ROW.owned, this.name));
+    for (let { from } = owned; from < owned.to;) {
+      const key = this.#rows.keyAt(from);
+      const to = this.#rows.placeBehind(withId(key.subarray(0, -ID_MAX.length), ID_MAX));
+      yield [namesIn(key, 2)[1] ?? EMPTY, to - from];
+      from = to;
+    }
   }
 
   /** The rows of pending ids, for `pendingIn`. Any change moves them. */
@@ -105,6 +144,19 @@ export class Group {
 
   pendingIn(row: StreamRow): Pending {
     return { id: idIn(row[0]), ...decodeDelivery(this.deliveryIn(row)) };
+  }
+
+  /** What was last delivered at this time or before, the oldest first. It looks at all pending ids. */
+  deliveredBy(time: number): readonly Pending[] {
+    const found: Pending[] = [];
+    for (
+      let range = this.pendingRange();
+      sizeOf(range) > 0;
+      range = { from: range.from + ROWS_AT_ONCE, to: range.to }
+    )
+      for (const row of this.#rows.slice(firstOf(range, ROWS_AT_ONCE)))
+        if (deliveredAtIn(row[1]) <= time) found.push(this.pendingIn(row));
+    return found.sort((one, other) => one.deliveredAt - other.deliveredAt);
   }
 
   /** Undefined if the id is not pending. */

@@ -32,6 +32,20 @@ function factsOfStream({ length, firstId, lastId, maxDeletedId, entriesAdded }: 
   ];
 }
 
+/** Only of a stream that has had producers: clients that know no such fields may fail on them. */
+function factsOfProducers({ producers }: Stream, time: Time): Facts {
+  if (!producers.areKnown) return [];
+  const [settings, counts] = [producers.settings, producers.counts(time)];
+  return [
+    ['idmp-duration', settings.seconds],
+    ['idmp-maxsize', settings.messagesMax],
+    ['pids-tracked', counts.producers],
+    ['iids-tracked', counts.messages],
+    ['iids-added', countReply(settings.added)],
+    ['iids-duplicates', countReply(settings.duplicates)],
+  ];
+}
+
 function factsOfPosition({ position }: Group, summary: Summary): Facts {
   const lag = lagOf(summary, position);
   return [
@@ -41,12 +55,13 @@ function factsOfPosition({ position }: Group, summary: Summary): Facts {
   ];
 }
 
-function briefly(stream: Stream): Reply {
+function briefly(stream: Stream, time: Time): Reply {
   const { rows, entries } = stream;
   const entryAt = (place: number): Reply =>
     sizeOf(entries) === 0 ? undefined : rows.slice({ from: place, to: place + 1 }).map(rowReply)[0];
   return new Pairs([
     ...factsOfStream(stream.summary),
+    ...factsOfProducers(stream, time),
     ['groups', sizeOf(rows.rangeOf(GROUPS))],
     ['first-entry', entryAt(entries.from)],
     ['last-entry', entryAt(entries.to - 1)],
@@ -54,7 +69,8 @@ function briefly(stream: Stream): Reply {
 }
 
 /** `count`: how many entries are shown, and how many pending ids of each group and each consumer. */
-function fully(stream: Stream, count: number, { aheadMs }: Time): Reply {
+function fully(stream: Stream, count: number, time: Time): Reply {
+  const { aheadMs } = time;
   const { summary } = stream;
   const gathering = new Gathering();
   const shown = (range: Range): readonly StreamRow[] => {
@@ -94,6 +110,7 @@ function fully(stream: Stream, count: number, { aheadMs }: Time): Reply {
     ]);
   return new Pairs([
     ...factsOfStream(summary),
+    ...factsOfProducers(stream, time),
     ['entries', shown(stream.entries).map(rowReply)],
     ['groups', stream.groups.map(groupOf)],
   ]);
@@ -145,7 +162,7 @@ const xinfo: Read = (args, data) => {
       ? noGroup(argument(args, 2), argument(args, 3))
       : consumersOf(group, nowOf(data));
   }
-  if (args.length === 3) return briefly(stream);
+  if (args.length === 3) return briefly(stream, data);
   const count = countOf(args);
   return count instanceof Failure ? count : fully(stream, count, data);
 };
@@ -154,7 +171,7 @@ export const infoCommands: readonly Row[] = [
   read('xinfo', xinfo, 'About a stream', {
     shaped: true,
     remark:
-      'the radix tree is an estimate; the `idle` of a consumer that gets nothing can be a second too high',
+      'the radix tree is an estimate; only streams with producers have the `idmp` fields; the `idle` of a consumer that gets nothing can be a second too high',
     subcommands: {
       consumers: 'List the consumers of a group',
       groups: 'List the consumer groups of a stream',

@@ -2,6 +2,9 @@
  * How a stream is stored: as one sorted map of rows, in a record as on pages.
  *
  *     00                     → id: the last one, as of the last removal │ id: the highest deleted one │ u64 entries removed
+ *     00 01                  → u32 seconds │ u32 messages: how much is remembered of a producer │ u64 added │ u64 duplicates
+ *     00 02 producer message → id
+ *     00 03 producer id, and the bytes of the message → nothing
  *     01 group               → id: the last delivered one │ i64 entries read (-1: not known)
  *     02 group consumer      → f64 seen │ f64 active (-1: never)
  *     03 group id            → f64 delivered │ i64 how often │ consumer
@@ -149,6 +152,10 @@ export const encodeDelivery = ({ consumer, deliveredAt, count }: Delivery): Buff
   Buffer.concat([timeBytes(deliveredAt), countBytes(count), consumer]);
 
 export const deliveredAtIn = (value: Buffer): number => value.readDoubleBE(0);
+
+export const isDeliveredTo = (value: Buffer, consumer: Buffer): boolean =>
+  value.length - DELIVERY_BYTES === consumer.length &&
+  consumer.every((byte, at) => byte === value[DELIVERY_BYTES + at]);
 
 export const decodeDelivery = (value: Buffer): Delivery => ({
   consumer: value.subarray(DELIVERY_BYTES),

@@ -8,9 +8,9 @@ import { argument, type Read } from '../../keyspace/data.ts';
 import { listed } from '../answer-part.ts';
 import { Gathering } from '../gathering.ts';
 import { countReply, noKeyOrGroup } from './answers.ts';
-import type { Group, Selection } from './group.ts';
+import { type Group, isDense, type Selection } from './group.ts';
 import { ID_MAX, ID_MIN, idText, parseEnd, parseStart } from './id.ts';
-import { deliveredAtIn, type StreamRow } from './layout.ts';
+import { deliveredAtIn, isDeliveredTo, type StreamRow } from './layout.ts';
 import { nowOf, streamAt } from './opening.ts';
 import { firstOf, sizeOf } from './sorted-rows.ts';
 import type { Stream } from './stream.ts';
@@ -39,10 +39,7 @@ function queryOf(args: readonly Buffer[]): Query | Failure {
 function summaryOf(stream: Stream, group: Group): Reply {
   const range = group.pendingRange();
   if (sizeOf(range) === 0) return [0, undefined, undefined, NO_LIST];
-  const consumers = group.consumers.flatMap(({ name }) => {
-    const count = sizeOf(group.pendingRange({ consumer: name }));
-    return count === 0 ? [] : [[name, Buffer.from(`${count}`)]];
-  });
+  const consumers = Array.from(group.pendingCounts(), ([name, count]) => [name, Buffer.from(`${count}`)]);
   return [sizeOf(range), idText(stream.idAt(range.from)), idText(stream.idAt(range.to - 1)), consumers];
 }
 
@@ -50,13 +47,17 @@ function summaryOf(stream: Stream, group: Group): Reply {
 function idleRows(stream: Stream, group: Group, query: Query, latest: number): readonly StreamRow[] {
   const found: StreamRow[] = [];
   const gathering = new Gathering();
-  stream.rows.pages.visit(group.pendingRange(query), (page, from, to) => {
+  const { consumer } = query;
+  const [own, all] = [group.pendingRange(query), group.pendingRange({ ...query, consumer: undefined })];
+  const passesAll = isDense(own, all);
+  stream.rows.pages.visit(passesAll ? all : own, (page, from, to) => {
     for (let place = from; place < to && found.length < query.count; place += 1) {
-      const row = [page.textAt(place), page.valueAt(place)] as const;
-      const delivery = group.deliveryIn(row);
-      if (deliveredAtIn(delivery) > latest) continue;
+      const value = page.valueAt(place);
+      const delivery = passesAll ? value : group.deliveryIn([page.textAt(place), value]);
+      if (deliveredAtIn(delivery) > latest || (consumer !== undefined && !isDeliveredTo(delivery, consumer)))
+        continue;
       gathering.add(delivery.length, 1);
-      found.push(row);
+      found.push([page.textAt(place), value]);
     }
     return found.length < query.count;
   });

@@ -1,4 +1,4 @@
-/** The arguments of `XREAD [COUNT count] [BLOCK ms] STREAMS key … id …`. XREADGROUP also has `GROUP group consumer [NOACK]`. */
+/** The arguments of `XREAD [COUNT count] [BLOCK ms] STREAMS key … id …`. XREADGROUP also has `GROUP group consumer [CLAIM ms] [NOACK]`. */
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -12,6 +12,8 @@ export interface ReadOptions {
   group: Buffer | undefined;
   consumer: Buffer;
   isNoAck: boolean;
+  /** Pending entries that have been idle for so long come before new ones. */
+  claimMs: number | undefined;
   keys: readonly Buffer[];
   /** One for each key. They are the last arguments. */
   ids: readonly Buffer[];
@@ -20,6 +22,8 @@ export interface ReadOptions {
 const badTimeout = new Failure('ERR timeout is not an integer or out of range');
 const negativeTimeout = new Failure('ERR timeout is negative');
 const longTimeout = new Failure('ERR timeout is out of range');
+const badIdleTime = new Failure('ERR min-idle-time is not an integer or out of range');
+const negativeIdleTime = new Failure('ERR min-idle-time must be a positive integer');
 const missingGroup = new Failure('ERR Missing GROUP option for XREADGROUP');
 
 const onlyInGroups = (option: string): Failure =>
@@ -43,6 +47,7 @@ export function readOptionsOf(args: readonly Buffer[]): ReadOptions | Failure {
     group: undefined,
     consumer: EMPTY,
     isNoAck: false,
+    claimMs: undefined,
     keys: [],
     ids: [],
   };
@@ -66,6 +71,9 @@ function takeOption(parser: ArgumentParser, options: ReadOptions, isOfGroup: boo
   } else if (parser.take('noack')) {
     if (!isOfGroup) parser.fail(onlyInGroups('NOACK'));
     options.isNoAck = true;
+  } else if (parser.take('claim', 1)) {
+    if (!isOfGroup) parser.fail(onlyInGroups('CLAIM'));
+    options.claimMs = parser.atLeast(0, negativeIdleTime, badIdleTime);
   } else parser.fail();
 }
 

@@ -7,12 +7,12 @@ import { argument, type Read } from '../../keyspace/data.ts';
 import type { Draft, Write } from '../../keyspace/draft.ts';
 import { bytesOfItem, listed, partFrom } from '../answer-part.ts';
 import { Gathering } from '../gathering.ts';
-import { checkName, entryReply, noKeyOrGroup, rowReply } from './answers.ts';
+import { checkName, countReply, entryReply, noKeyOrGroup, rowReply } from './answers.ts';
 import { groupBlocking, readerBlocking } from './blocking.ts';
 import type { Group } from './group.ts';
 import { type Id, ID_MAX, ID_MIN, idAfter, idBefore, idText, isSign, parseId } from './id.ts';
 import { advanced } from './lag.ts';
-import { idIn, type StreamRow } from './layout.ts';
+import { decodeFields, idIn, type StreamRow } from './layout.ts';
 import { noteVisit, nowOf } from './opening.ts';
 import { type ReadOptions, readOptionsOf } from './read-options.ts';
 import { firstOf } from './sorted-rows.ts';
@@ -90,15 +90,46 @@ interface Reader {
   readonly gathering: Gathering;
 }
 
-function deliverNew({ stream, group }: Source, { options, now, gathering }: Reader): readonly Reply[] {
+function deliverNew(
+  { stream, group }: Source,
+  { options, now, gathering }: Reader,
+  count: number,
+): readonly Reply[] {
   const { position } = group;
-  const rows = entriesBehind(stream, position.lastId, options.count, gathering);
+  const rows = entriesBehind(stream, position.lastId, count, gathering);
   if (rows.length === 0) return [];
   const ids = rows.map(([row]) => idIn(row));
   group.setPosition(advanced(stream.summary, position, ids));
   const delivery = { consumer: options.consumer, deliveredAt: now, count: 1n };
   if (!options.isNoAck) for (const id of ids) group.deliver(id, delivery);
-  return rows.map(rowReply);
+  return rows.map(
+    options.claimMs === undefined ? rowReply : ([row, fields]) => claimReply(idIn(row), fields, 0, 0n),
+  );
+}
+
+/** With CLAIM an entry also says for how long it was idle, and how often it was delivered before. */
+const claimReply = (id: Id, fields: Buffer, idleMs: number, count: bigint): Reply => [
+  idText(id),
+  decodeFields(fields),
+  idleMs,
+  countReply(count),
+];
+
+/** An id whose entry is gone is passed over, and stays pending. */
+function claimIdle({ stream, group }: Source, { options, now, gathering }: Reader): readonly Reply[] {
+  const { consumer, claimMs } = options;
+  if (claimMs === undefined) return [];
+  const [most, bytesMax] = [Math.min(options.count, READ_MAX.elements), gathering.bytes + READ_MAX.bytes];
+  const entries: Reply[] = [];
+  for (const { id, deliveredAt, count } of group.deliveredBy(claimMs === 0 ? Infinity : now - claimMs)) {
+    if (entries.length >= most || gathering.bytes >= bytesMax) break;
+    const fields = stream.get(id);
+    if (fields === undefined) continue;
+    gathering.add(fields.length, 1);
+    group.deliver(id, { consumer, deliveredAt: now, count: count + 1n });
+    entries.push(claimReply(id, fields, Math.max(0, now - deliveredAt), count));
+  }
+  return entries;
 }
 
 /** An entry that was deleted meanwhile has nil for its fields. */
@@ -137,11 +168,20 @@ const xreadgroup: Write = (args, draft) => {
 
 function readFrom(source: Source, reader: Reader, draft: Draft): readonly Found[] {
   const { name, group, historyFrom } = source;
-  const { consumer, isNoAck } = reader.options;
-  const isNew = historyFrom === undefined;
-  const entries = isNew ? deliverNew(source, reader) : deliverAgain(source, historyFrom, reader);
-  noteVisit(group, { key: name, consumer, isActive: isNew && !isNoAck && entries.length > 0 }, draft);
-  return isNew && entries.length === 0 ? [] : [[name, entries]];
+  const { consumer, isNoAck, count } = reader.options;
+  if (historyFrom !== undefined) {
+    const entries = deliverAgain(source, historyFrom, reader);
+    noteVisit(group, { key: name, consumer, isActive: false }, draft);
+    return [[name, entries]];
+  }
+  const claimed = claimIdle(source, reader);
+  const fresh = claimed.length < count ? deliverNew(source, reader, count - claimed.length) : [];
+  noteVisit(
+    group,
+    { key: name, consumer, isActive: claimed.length > 0 || (!isNoAck && fresh.length > 0) },
+    draft,
+  );
+  return claimed.length + fresh.length === 0 ? [] : [[name, claimed.concat(fresh)]];
 }
 
 const remark = 'all keys in one partition; at most 131,072 entries or about 16 MiB of a stream at once';

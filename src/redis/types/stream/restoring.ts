@@ -33,6 +33,16 @@ import {
   type StreamRow,
 } from './layout.ts';
 import { create, streamAt } from './opening.ts';
+import { checkProducers } from './producer-commands.ts';
+import {
+  areInBounds,
+  decodeSettings,
+  isProducerRow,
+  messageKey,
+  rememberedBy,
+  SETTINGS_BYTES,
+  SETTINGS_KEY,
+} from './producer-layout.ts';
 import type { Stream } from './stream.ts';
 
 const badRow = new Failure('ERR Bad data format');
@@ -72,6 +82,17 @@ const SHAPES: Readonly<Record<number, Shape>> = {
   [ROW.entry]: { names: 0, hasId: true, isValue: (value) => areFields(decodeFields(value)) },
 };
 
+/** Rows 00 03 follow from rows 00 02, and are not sent. */
+function isSoundOfProducers(row: StreamRow, has: (key: Buffer) => boolean): boolean {
+  const [key, value] = row;
+  if (key.equals(SETTINGS_KEY)) return value.length === SETTINGS_BYTES && areInBounds(decodeSettings(value));
+  const message = rememberedBy(row);
+  const isNamed = [message.producer, message.name].every(
+    ({ length }) => length > 0 && length <= NAME_BYTES_MAX,
+  );
+  return isNamed && value.length === ID_BYTES && messageKey(message).equals(key) && has(SETTINGS_KEY);
+}
+
 /** `has`: whether there is a row with this key by now. */
 function isSound([key, value]: StreamRow, has: (key: Buffer) => boolean): boolean {
   const kind = key[0] ?? -1;
@@ -90,8 +111,9 @@ function areSound(stream: Stream, rows: readonly StreamRow[]): boolean {
   const has = (key: Buffer): boolean => added.has(key.toString('latin1')) || stream.rows.has(key);
   return rows.every((row) => {
     const [key] = row;
-    if (key[0] === ROW.group || key[0] === ROW.consumer) added.add(key.toString('latin1'));
-    return isSound(row, has);
+    if (key[0] === ROW.group || key[0] === ROW.consumer || key.equals(SETTINGS_KEY))
+      added.add(key.toString('latin1'));
+    return (isProducerRow(key) ? isSoundOfProducers : isSound)(row, has);
   });
 }
 
@@ -102,11 +124,13 @@ const xrestore: Write = (args, draft) => {
     return [argument(args, 2 * index + 2), argument(args, 2 * index + 3)];
   });
   if (!areSound(stream, rows)) return badRow;
+  if (rows.some(([key]) => isProducerRow(key))) checkProducers(draft);
   create(stream, draft);
   for (const row of rows) {
     const [key] = row;
     const value = shiftedValue(row, draft.aheadMs);
-    if (key[0] !== ROW.pending) stream.rows.put(key, value);
+    if (isProducerRow(key) && !key.equals(SETTINGS_KEY)) stream.producers.put(rememberedBy(row));
+    else if (key[0] !== ROW.pending) stream.rows.put(key, value);
     else new Group(stream.rows, namesIn(key, 1)[0] ?? EMPTY).deliver(idIn(key), decodeDelivery(value));
   }
   return OK;

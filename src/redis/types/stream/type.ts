@@ -2,11 +2,16 @@
 import { PAIRS } from '../../keyspace/record.ts';
 import type { TypeDescriptor } from '../descriptor.ts';
 import { runsOf } from '../restore-commands.ts';
-import { contentsOf, recordOf, rowsOf, shiftedValue } from './dumps/contents.ts';
+import { contentsOf, hasProducers, recordOf, rowsOf, shiftedValue } from './dumps/contents.ts';
 import { streamJson } from './dumps/json.ts';
 import { ROW } from './layout.ts';
+import { isProducerRow, PRODUCER_ROW } from './producer-layout.ts';
 import { streamReaders } from './dumps/rdb-reader.ts';
-import { streamWriter } from './dumps/rdb-writer.ts';
+import { streamWriters } from './dumps/rdb-writer.ts';
+
+/** It follows from another row. */
+const isDerived = (key: Buffer): boolean =>
+  key[0] === ROW.owned || (isProducerRow(key) && key[1] === PRODUCER_ROW.order);
 
 export const streamType: TypeDescriptor<'stream'> = {
   code: 5,
@@ -29,17 +34,17 @@ export const streamType: TypeDescriptor<'stream'> = {
     copies: 1,
     decode: (page, place, texts) => texts.push(page.textAt(place), page.valueAt(place)),
   },
-  rdb: { readers: streamReaders, writer: streamWriter },
+  rdb: { readers: streamReaders, ...streamWriters },
   restore: {
     count: 'XLEN',
     *commands(key, part) {
-      for (const run of runsOf(rowsOf(part).filter(([row]) => row[0] !== ROW.owned))) {
+      for (const run of runsOf(rowsOf(part).filter(([row]) => !isDerived(row)))) {
         const added = run.filter(([row]) => row[0] === ROW.entry).length;
         if (run.length > 0) yield { words: ['XRESTORE', key, ...run.flat()], added };
       }
     },
   },
-  feature: 'streams',
+  featureOf: (record) => (hasProducers(record) ? 'idempotent-producers' : 'streams'),
   json: streamJson,
   shifted: (record, ms) =>
     recordOf(

@@ -42,7 +42,7 @@ interface Operation {
   readonly overflow: (typeof OVERFLOWS)[number];
 }
 
-function operationsOf(args: readonly Buffer[]): readonly Operation[] | Failure {
+function operationsOf(args: readonly Buffer[], data: Data): readonly Operation[] | Failure {
   const parser = new ArgumentParser(args, 2);
   const operations: Operation[] = [];
   let overflow: Operation['overflow'] = 'wrap';
@@ -50,25 +50,25 @@ function operationsOf(args: readonly Buffer[]): readonly Operation[] | Failure {
     noteProgress();
     if (parser.take('overflow', 1))
       overflow = parser.check(parser.takeOneOf(OVERFLOWS) ?? badOverflow) ?? 'wrap';
-    else operations.push(nextOperation(parser, overflow));
+    else operations.push(nextOperation(parser, overflow, data));
   }
   return parser.finish(operations);
 }
 
-function nextOperation(parser: ArgumentParser, overflow: Operation['overflow']): Operation {
+function nextOperation(parser: ArgumentParser, overflow: Operation['overflow'], data: Data): Operation {
   const change = parser.takeOneOf(CHANGES, 3);
   if (change === undefined && !parser.take('get', 2)) parser.fail();
-  const field = nextField(parser);
+  const field = nextField(parser, data);
   const operand = change && parser.check(integerOf(parser.bytes()) ?? notAnInteger);
   return { kind: change ?? 'get', field, operand: BigInt(operand ?? 0), overflow };
 }
 
-function nextField(parser: ArgumentParser): Field {
+function nextField(parser: ArgumentParser, data: Data): Field {
   const [, sign, digits] = /^([iu])([1-9]\d?)$/.exec(parser.text()) ?? [];
   const [isSigned, width] = [sign === 'i', Number(digits)];
   if (sign === undefined || width > (isSigned ? 64 : 63)) parser.fail(badType);
   const word = parser.bytes();
-  const offset = word[0] === NUMBER_SIGN ? offsetOf(word.subarray(1), width) : offsetOf(word);
+  const offset = word[0] === NUMBER_SIGN ? offsetOf(word.subarray(1), data, width) : offsetOf(word, data);
   return { isSigned, width, offset: parser.check(offset ?? badOffset) ?? 0 };
 }
 
@@ -131,7 +131,7 @@ function valuesOf(args: readonly Buffer[], operations: readonly Operation[], dat
 }
 
 const bitfield: Write = (args, draft) => {
-  const operations = operationsOf(args);
+  const operations = operationsOf(args, draft);
   if (operations instanceof Failure) return operations;
   const length = lengthFor(operations);
   if (length === 0) return valuesOf(args, operations, draft);
@@ -141,7 +141,7 @@ const bitfield: Write = (args, draft) => {
 };
 
 const bitfieldRo: Read = (args, data) => {
-  const operations = operationsOf(args);
+  const operations = operationsOf(args, data);
   if (operations instanceof Failure) return operations;
   return lengthFor(operations) > 0 ? onlyGet : valuesOf(args, operations, data);
 };

@@ -1,17 +1,30 @@
-/** BITOP. A source that is shorter than the longest one, or absent, counts as zeros. */
-import { key } from '../../../common/ids.ts';
+/** BITOP. A source that is shorter than the longest one, or absent, counts as zeros. A long result is made a stretch at a time. */
+import { type Key, key } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { Failure } from '../../../common/reply.ts';
-import { EMPTY } from '../../../common/util/empty.ts';
 import { syntaxError } from '../../commands/errors.ts';
+import { PART_BYTES_MAX, wholeBytesMax } from '../../commands/limits.ts';
 import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
-import type { Write } from '../../keyspace/draft.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
+import { TOO_LITTLE_MEMORY } from '../../keyspace/refusal.ts';
+import { type Pieces, storePieces, stringAt } from './in-place.ts';
+import { isZeros, PIECE_BYTES } from './paged-type.ts';
+import { NO_BYTES, type StringBytes } from './string-bytes.ts';
 
+/** Of 32 bits at a time. */
 type Combine = (a: number, b: number) => number;
 
-/** `bytes`: the length of the longest source, and of the result. */
-type Operation = (sources: readonly Buffer[], bytes: number) => Buffer;
+/** A stretch of a source. All have the same length. */
+type Words = Int32Array;
+
+/** It may change the sources, of which there is at least one. Each is read when its turn comes. */
+type Operation = (sources: Iterable<Words>) => Words;
+
+/** A whole number of pieces, and of words. */
+const STRETCH_BYTES = 64 * PIECE_BYTES;
+
+const NO_WORDS = new Int32Array(0);
 
 const and: Combine = (a, b) => a & b;
 const or: Combine = (a, b) => a | b;
@@ -19,7 +32,7 @@ const xor: Combine = (a, b) => a ^ b;
 const onlyFirst: Combine = (a, b) => a & ~b;
 
 /** Changes `result`, and returns it. */
-function merge(result: Buffer, source: Buffer, combine: Combine): Buffer {
+function merge(result: Words, source: Words, combine: Combine): Words {
   noteProgress();
   for (let place = 0; place < result.length; place += 1)
     result[place] = combine(result[place] ?? 0, source[place] ?? 0);
@@ -28,29 +41,41 @@ function merge(result: Buffer, source: Buffer, combine: Combine): Buffer {
 
 const folded =
   (combine: Combine): Operation =>
-  ([first = EMPTY, ...others], bytes) =>
-    others.reduce((result, source) => merge(result, source, combine), Buffer.concat([first], bytes));
+  (sources) => {
+    let result: Words | undefined;
+    for (const source of sources) result = result === undefined ? source : merge(result, source, combine);
+    return result ?? NO_WORDS;
+  };
 
 /** Combines the union of the other sources with the first one. */
 const againstFirst =
   (combine: Combine): Operation =>
-  ([first = EMPTY, ...others], bytes) =>
-    merge(folded(or)(others, bytes), first, combine);
+  (sources) => {
+    let [first, union]: (Words | undefined)[] = [];
+    for (const source of sources)
+      if (first === undefined) first = source;
+      else union = union === undefined ? source : merge(union, source, or);
+    return merge(union ?? NO_WORDS, first ?? NO_WORDS, combine);
+  };
 
-const inExactlyOne: Operation = (sources, bytes) => {
-  const [seen, repeated] = [Buffer.alloc(bytes), Buffer.alloc(bytes)];
+const inverted: Operation = ([only = NO_WORDS]) => merge(only, only, (a) => ~a);
+
+const inExactlyOne: Operation = (sources) => {
+  let [seen, repeated]: (Words | undefined)[] = [];
   for (const source of sources) {
-    merge(repeated, merge(Buffer.from(seen), source, and), or);
+    seen ??= new Int32Array(source.length);
+    repeated ??= new Int32Array(source.length);
+    merge(repeated, merge(seen.slice(), source, and), or);
     merge(seen, source, or);
   }
-  return merge(seen, repeated, onlyFirst);
+  return merge(seen ?? NO_WORDS, repeated ?? NO_WORDS, onlyFirst);
 };
 
 const OPERATIONS: ReadonlyMap<string, Operation> = new Map<string, Operation>([
   ['AND', folded(and)],
   ['OR', folded(or)],
   ['XOR', folded(xor)],
-  ['NOT', ([only = EMPTY], bytes) => merge(Buffer.alloc(bytes, 0xff), only, xor)],
+  ['NOT', inverted],
   ['DIFF', folded(onlyFirst)],
   ['DIFF1', againstFirst(onlyFirst)],
   ['ANDOR', againstFirst(and)],
@@ -71,12 +96,62 @@ const bitop: Write = (args, draft) => {
   const failure = checkSources(word, args.length - 3);
   if (failure !== undefined) return failure;
   const target = key(argument(args, 2));
-  const sources = args.slice(3).map((name) => draft.get(key(name))?.value ?? EMPTY);
+  const sources = args.slice(3).map((name) => stringAt(key(name), draft) ?? NO_BYTES);
   const bytes = sources.reduce((most, { length }) => Math.max(most, length), 0);
   if (bytes === 0) draft.delete(target);
-  else draft.set(target, operation(sources, bytes));
+  else store(target, draft, { operation, sources, bytes });
   return bytes;
 };
+
+interface Combination {
+  readonly operation: Operation;
+  readonly sources: readonly StringBytes[];
+  /** The length of the longest source, and of the result. */
+  readonly bytes: number;
+}
+
+function store(target: Key, draft: Draft, combination: Combination): void {
+  const { bytes } = combination;
+  if (bytes <= PART_BYTES_MAX) return draft.set(target, stretchOf(combination, 0, bytes));
+  draft.writeWhole();
+  storePieces(target, draft, { length: bytes, parts: partsOf(combination) });
+}
+
+/** @throws Refusal if this server cannot hold them. */
+function* partsOf(combination: Combination): Pieces['parts'] {
+  const { operation, sources, bytes } = combination;
+  let bytesLeft = wholeBytesMax();
+  for (let from = 0; from < bytes; from += STRETCH_BYTES) {
+    const to = Math.min(bytes, from + STRETCH_BYTES);
+    if (operation !== inverted && sources.every((source) => isGap(source, from, to))) continue;
+    const stretch = stretchOf(combination, from, to);
+    for (let at = 0; at < stretch.length; at += PIECE_BYTES) {
+      const piece = stretch.subarray(at, at + PIECE_BYTES);
+      if (isZeros(piece)) continue;
+      bytesLeft -= piece.length;
+      if (bytesLeft < 0) throw TOO_LITTLE_MEMORY;
+      yield [from + at, piece];
+    }
+  }
+}
+
+function isGap(source: StringBytes, from: number, to: number): boolean {
+  let hasPiece = false;
+  if (from < source.length) source.visit(from, to, () => !(hasPiece = true));
+  return !hasPiece;
+}
+
+function stretchOf({ operation, sources }: Combination, from: number, to: number): Buffer {
+  return Buffer.from(operation(wordsOf(sources, from, to)).buffer, 0, to - from);
+}
+
+function* wordsOf(sources: readonly StringBytes[], from: number, to: number): Iterable<Words> {
+  for (const source of sources) {
+    const words = new Int32Array(Math.ceil((to - from) / Int32Array.BYTES_PER_ELEMENT));
+    source.slice(from, to).copy(Buffer.from(words.buffer));
+    yield words;
+  }
+}
 
 export const bitOperations: Row = write(
   'bitop',

@@ -7,11 +7,10 @@ import { key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { notAnInteger, syntaxError } from '../../commands/errors.ts';
 import { type Integer, integerOf } from '../../commands/parse/integer.ts';
-import { STRING_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row, write } from '../../commands/row.ts';
 import { isWord } from '../../commands/parse/word.ts';
 import type { Write } from '../../keyspace/draft.ts';
-import { argument, type Read } from '../../keyspace/data.ts';
+import { argument, type Data, type Read } from '../../keyspace/data.ts';
 import { editString, stringAt } from './in-place.ts';
 import { NO_BYTES, type StringBytes } from './string-bytes.ts';
 
@@ -22,9 +21,13 @@ const notABit = new Failure('ERR The bit argument must be 1 or 0.');
 export const BITS = 8;
 
 /** The position of a bit, which is given in units of so many bits. Undefined if no string can be that long. */
-export function offsetOf(word: Buffer, unit = 1): number | undefined {
+export function offsetOf(
+  word: Buffer,
+  { stringBytesMax }: Pick<Data, 'stringBytesMax'>,
+  unit = 1,
+): number | undefined {
   const offset = unit * Number(integerOf(word) ?? -1);
-  return offset >= 0 && offset < STRING_BYTES_MAX * BITS ? offset : undefined;
+  return offset >= 0 && offset < stringBytesMax * BITS ? offset : undefined;
 }
 
 const bitAt = (bytes: Buffer, offset: number): number =>
@@ -39,14 +42,14 @@ const locationOf = (offset: number): readonly [place: number, mask: number] => [
 ];
 
 const getbit: Read = (args, data) => {
-  const offset = offsetOf(argument(args, 2));
+  const offset = offsetOf(argument(args, 2), data);
   if (offset === undefined) return badOffset;
   const [place, mask] = locationOf(offset);
   return Math.sign(byteAt(stringAt(key(argument(args, 1)), data) ?? NO_BYTES, place) & mask);
 };
 
 const setbit: Write = (args, draft) => {
-  const offset = offsetOf(argument(args, 2));
+  const offset = offsetOf(argument(args, 2), draft);
   if (offset === undefined) return badOffset;
   const bit = integerOf(argument(args, 3));
   if (bit !== 0 && bit !== 1) return badBit;

@@ -10,7 +10,7 @@
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key } from '../../../common/ids.ts';
 import { Failure, Pairs, type Reply } from '../../../common/reply.ts';
-import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { PART_BYTES_MAX } from '../../commands/limits.ts';
 import { read, type Row } from '../../commands/row.ts';
 import { argument, type Read } from '../../keyspace/data.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
@@ -21,7 +21,7 @@ import { isPagedString } from './paged-type.ts';
  * A cell has four bytes, so the table may be as large as the largest value. Filling it takes some ten milliseconds,
  * during which nobody else is served.
  */
-const CELLS_MAX = VALUE_BYTES_MAX / 4;
+const CELLS_MAX = PART_BYTES_MAX / 4;
 
 const tooLong = new Failure('ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len');
 const lengthAndPlaces = new Failure('ERR If you want both the length and indexes, please just use IDX.');

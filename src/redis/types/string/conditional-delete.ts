@@ -7,7 +7,7 @@ import { type Row, write } from '../../commands/row.ts';
 import { argument } from '../../keyspace/data.ts';
 import type { Write } from '../../keyspace/draft.ts';
 import { typeOf } from '../../keyspace/entry.ts';
-import { nextComparison } from './set-options.ts';
+import { isMet, nextComparison } from './comparison.ts';
 
 const notAString = new Failure('ERR Key should be of string type if conditions are specified');
 const badCondition = new Failure('ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE');
@@ -19,7 +19,7 @@ const delifeq: Write = (args, draft) => {
   return 1;
 };
 
-/** `DELEX key [IFEQ value | IFNE value]` */
+/** `DELEX key [IFEQ value | IFNE value | IFDEQ digest | IFDNE digest]` */
 const delex: Write = (args, draft) => {
   if (args.length !== 2 && args.length !== 4) return wrongArity('delex');
   const name = key(argument(args, 1));
@@ -27,12 +27,9 @@ const delex: Write = (args, draft) => {
   if (found === undefined) return 0;
   if (args.length === 4) {
     if (typeOf(found) !== 'string') return notAString;
-    const parser = new ArgumentParser(args, 2);
-    const comparison = nextComparison(parser);
-    if (comparison === undefined) parser.fail(badCondition);
-    const failure = parser.finish(undefined);
-    if (failure !== undefined) return failure;
-    if (comparison?.isEqual !== draft.get(name)?.value.equals(argument(args, 3))) return 0;
+    const comparison = nextComparison(new ArgumentParser(args, 2));
+    if (comparison === undefined) return badCondition;
+    if (!isMet(comparison, draft.get(name)?.value)) return 0;
   }
   draft.delete(name);
   return 1;
@@ -40,7 +37,5 @@ const delex: Write = (args, draft) => {
 
 export const conditionalDeletes: readonly Row[] = [
   write('delifeq', delifeq, 'Delete a key if it has this value'),
-  write('delex', delex, 'Delete a key, or only if it has a value or does not', {
-    remark: 'without `IFDEQ` and `IFDNE`',
-  }),
+  write('delex', delex, 'Delete a key, or only if it has a value or does not'),
 ];

@@ -3,25 +3,21 @@
  *
  *     one record ── a change leaves more than 16 KiB ──► pages ── SET and its relatives ──► one record
  */
-import { fault } from '../../../common/fault.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure } from '../../../common/reply.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { STRING_BYTES_MAX, VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { EARLIER_VALUE_BYTES_MAX } from '../../commands/limits.ts';
 import type { Data } from '../../keyspace/data.ts';
 import type { Draft, Entry } from '../../keyspace/draft.ts';
 import { packedIn } from '../../keyspace/held.ts';
 import { planted } from '../../keyspace/pages/large.ts';
-import { Refusal, WRONG_TYPE } from '../../keyspace/refusal.ts';
+import { Refusal, TOO_LARGE_YET, WRONG_TYPE } from '../../keyspace/refusal.ts';
 import { NEVER } from '../../keyspace/time.ts';
 import { PagedString, pagedStringIn } from './paged-string.ts';
 import { isPagedString, pagedStringType } from './paged-type.ts';
 import { PlainString, type StringBytes, type WritableString } from './string-bytes.ts';
 
 const TOO_LONG = new Refusal(new Failure('ERR string exceeds maximum allowed size (proto-max-bulk-len)'));
-const TOO_LONG_YET = new Refusal(
-  fault('LIMIT', 'a string has at most 16 MiB until all servers of the cluster run the new version'),
-);
 
 /** A string stays one record up to so many times the size of a collection's, because GET is fastest then. */
 const RECORD_FACTOR = 4;
@@ -59,13 +55,31 @@ export function editString<Result>(
   return result;
 }
 
+/** A string of `length` bytes, which are zeros but for these parts. Each is at its offset, and is not needed again. */
+export interface Pieces {
+  readonly length: number;
+  readonly parts: Iterable<readonly [offset: number, bytes: Buffer]>;
+}
+
+/**
+ * Replaces whatever is there by a string on pages. Zeros take no room.
+ * @throws Refusal if the parts do.
+ */
+export function storePieces(name: Key, draft: Draft, { length, parts }: Pieces, expiresAt = NEVER): void {
+  const string = movedToPages(EMPTY, draft);
+  for (const [offset, bytes] of parts) string.write(offset, bytes);
+  string.extend(length);
+  // Only now: the parts may come from what is there.
+  draft.putLarge(name, string.large, expiresAt);
+}
+
 function writableOf(found: Entry | undefined, draft: Draft, lengthMin: number): PlainString | PagedString {
-  if (lengthMin > STRING_BYTES_MAX) throw TOO_LONG;
+  if (lengthMin > draft.stringBytesMax) throw TOO_LONG;
   if (found?.isCollection === true) return extended(pagedStringIn(found, draft.pages), lengthMin);
   const value = found?.value ?? EMPTY;
   const isLong = Math.max(value.length, lengthMin) > RECORD_FACTOR * draft.recordBytes;
   if (isLong && draft.supports('paged-strings')) return extended(movedToPages(value, draft), lengthMin);
-  if (lengthMin > VALUE_BYTES_MAX) throw TOO_LONG_YET;
+  if (lengthMin > EARLIER_VALUE_BYTES_MAX) throw TOO_LARGE_YET;
   return new PlainString(value, lengthMin);
 }
 

@@ -1,18 +1,14 @@
 /** A string on pages (`paged-type.ts`). Reading or changing a part of it costs only the pieces of that part. */
-import { fault } from '../../../common/fault.ts';
+import { allocate } from '../../../common/util/large-buffers.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
-import { VALUE_BYTES_MAX } from '../../commands/limits.ts';
+import { wholeBytesMax } from '../../commands/limits.ts';
 import type { Entry } from '../../keyspace/entry.ts';
 import { type Large, largeIn } from '../../keyspace/pages/large.ts';
 import type { Pages } from '../../keyspace/pages/open-pages.ts';
-import { Refusal } from '../../keyspace/refusal.ts';
+import { TOO_LITTLE_MEMORY } from '../../keyspace/refusal.ts';
 import { isPagedString, isZeros, offsetOfPiece, PIECE_BYTES, pieceKeyOf } from './paged-type.ts';
 import type { WritableString } from './string-bytes.ts';
-
-const TOO_LONG_TO_READ = new Refusal(
-  fault('LIMIT', 'a command reads at most 16 MiB of a string: use GETRANGE to read it in parts'),
-);
 
 export class PagedString implements WritableString {
   readonly large: Large;
@@ -27,11 +23,11 @@ export class PagedString implements WritableString {
   }
 
   /** @throws Refusal if it has more than `bytesMax`. */
-  slice(from: number, to: number, bytesMax = VALUE_BYTES_MAX): Buffer {
+  slice(from: number, to: number, bytesMax = wholeBytesMax()): Buffer {
     const end = Math.min(to, this.length);
     if (end <= from) return EMPTY;
-    if (end - from > bytesMax) throw TOO_LONG_TO_READ;
-    const bytes = Buffer.alloc(end - from);
+    if (end - from > bytesMax) throw TOO_LITTLE_MEMORY;
+    const bytes = allocate(end - from);
     this.visit(from, end, (piece, offset) => {
       piece.subarray(Math.max(0, from - offset)).copy(bytes, Math.max(0, offset - from));
       return true;
@@ -72,6 +68,7 @@ export class PagedString implements WritableString {
     const [pieceKey, at] = [pieceKeyOf(offset), offset % PIECE_BYTES];
     const before = elements.get(pieceKey);
     if (before === undefined && isZeros(part) && !(isLast && offset + part.length > this.length)) return;
+    if (at === 0 && part.length >= (before?.length ?? 0)) return void elements.swap(pieceKey, part);
     const piece = Buffer.alloc(Math.max(before?.length ?? 0, at + part.length));
     before?.copy(piece);
     part.copy(piece, at);
@@ -85,7 +82,7 @@ export const pagedStringIn = ({ value }: Entry, pages: Pages): PagedString =>
 
 /**
  * What the key would hold if its string were one record.
- * @throws Refusal if it is longer than a value may be.
+ * @throws Refusal if it is too long for the memory of this server.
  */
 export const joined = (entry: Entry, pages: Pages): Entry => ({
   value: pagedStringIn(entry, pages).slice(0, Infinity),
@@ -95,7 +92,7 @@ export const joined = (entry: Entry, pages: Pages): Entry => ({
 
 /**
  * For commands to which other types count as absent.
- * @throws Refusal if it is longer than a value may be.
+ * @throws Refusal if it is too long for the memory of this server.
  */
 export function stringIn(entry: Entry | undefined, data: { readonly pages: Pages }): Buffer | undefined {
   if (entry?.isCollection !== true) return entry?.value;

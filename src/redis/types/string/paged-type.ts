@@ -98,7 +98,7 @@ export const pagedStringType: TypeDescriptor<'string'> = {
   },
   rdb: { readers: { redis: [], valkey: [] }, writer },
   restore: { count: 'STRLEN', commands: restoreCommands },
-  feature: 'paged-strings',
+  featureOf: () => 'paged-strings',
 };
 
 export const isPagedString = ({ isCollection, value }: Pick<KeyRecord, 'isCollection' | 'value'>): boolean =>

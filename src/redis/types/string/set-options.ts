@@ -1,21 +1,16 @@
 /**
  * The options of SET, MSETEX and GETEX, which may come in any order.
  *
- * It is a syntax error if options contradict each other, or if a time lacks its number. An option other than IFEQ and IFNE
+ * It is a syntax error if options contradict each other, or if a time lacks its number. An option other than IFEQ
  * may be repeated; of two times in the same form, the last one counts.
  */
-import { Failure } from '../../../common/reply.ts';
+import type { Failure } from '../../../common/reply.ts';
 import { type FormName, FORMS, type TimeForm } from '../generic/expiry-time.ts';
 import { ArgumentParser } from '../../commands/parse/argument-parser.ts';
+import { type Comparison, nextComparison } from './comparison.ts';
 
 export type Expiry =
   'keepttl' | 'persist' | { readonly form: TimeForm; readonly argument: Buffer } | undefined;
-
-/** IFEQ or IFNE: the key must have this value, or must not. */
-export interface Comparison {
-  readonly isEqual: boolean;
-  readonly value: Buffer;
-}
 
 export interface Options {
   readonly condition: 'nx' | 'xx' | Comparison | undefined;
@@ -25,19 +20,12 @@ export interface Options {
 }
 
 const CONDITIONS = ['nx', 'xx'] as const;
-const COMPARISONS = ['ifeq', 'ifne'] as const;
-const DIGESTS = ['ifdeq', 'ifdne'] as const;
 const TIMES: readonly FormName[] = ['ex', 'px', 'exat', 'pxat'];
 
-const noDigests = new Failure(
-  'ERR syntax error: digests are not supported; compare the value with IFEQ or IFNE',
-);
-
-/** Takes `IFEQ value` or `IFNE value`, if that comes next. */
-export function nextComparison(parser: ArgumentParser): Comparison | undefined {
-  if (parser.takeOneOf(DIGESTS, 1) !== undefined) parser.fail(noDigests);
-  const word = parser.takeOneOf(COMPARISONS, 1);
-  return word && { isEqual: word === 'ifeq', value: parser.bytes() };
+/** Valkey refuses a second IFEQ. Redis takes the last of each comparison that only it has. */
+function mayFollow(earlier: NonNullable<Options['condition']>, later: typeof earlier): boolean {
+  if (typeof earlier === 'string' || typeof later === 'string') return earlier === later;
+  return earlier.name === later.name && later.name !== 'ifeq';
 }
 
 /** The options after `SET key value`. */
@@ -49,8 +37,8 @@ export function setOptionsOf(args: readonly Buffer[]): Options | Failure {
   while (parser.hasMore) {
     const named = parser.takeOneOf(CONDITIONS) ?? nextComparison(parser);
     if (named !== undefined) {
-      condition ??= named;
-      if (condition !== named) parser.fail();
+      if (condition !== undefined && !mayFollow(condition, named)) parser.fail();
+      condition = named;
     } else if (parser.take('get')) get = true;
     else expiry = nextExpiry(parser, 'keepttl', expiry);
   }

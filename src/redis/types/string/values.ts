@@ -3,6 +3,7 @@
  *
  * A plain SET does not look at the data at all, so it needs no read.
  */
+import { digests, isMet } from './comparison.ts';
 import { type Key, key } from '../../../common/ids.ts';
 import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { syntaxError, wrongArity } from '../../commands/errors.ts';
@@ -42,8 +43,7 @@ function setWithOptions(args: readonly Buffer[], options: Options, draft: Draft)
 }
 
 function conditionHolds({ condition }: Options, existing: Entry | undefined): boolean {
-  if (typeof condition === 'object')
-    return condition.isEqual === (existing?.value.equals(condition.value) === true);
+  if (typeof condition === 'object') return isMet(condition, existing?.value);
   return condition === undefined || (condition === 'nx') === (existing === undefined);
 }
 
@@ -137,6 +137,7 @@ const msetex: Write = (args, draft) => {
 };
 
 export const values: readonly Row[] = [
+  ...digests,
   read('get', get, 'Read a value'),
   write('set', set, 'Write a value', { takes: true }),
   write('setnx', setnx, 'Write a value, unless the key exists'),

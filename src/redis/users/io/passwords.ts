@@ -16,8 +16,13 @@ export interface OwnLogin {
   readonly password: string;
 }
 
-/** With this a client of this process may do everything. An earlier one can no longer log in. */
+/** One for all, since a backup and a dump may be made at the same time. */
+const ownLogins = new WeakMap<Accounts, OwnLogin>();
+
+/** With this a client of this process may do everything. */
 export function ownLoginAt(accounts: Accounts): OwnLogin {
-  const password = passwords.random(64);
-  return { user: accounts.admitOwnClient(password), password };
+  const password = ownLogins.get(accounts)?.password ?? passwords.random(64);
+  const login = { user: accounts.admitOwnClient(password), password };
+  ownLogins.set(accounts, login);
+  return login;
 }

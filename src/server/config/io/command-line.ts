@@ -6,6 +6,7 @@ import { helpOf, settingsFileOf } from '../../../common/config/io/command-line.t
 import { CONFIG_OPTION } from '../../../common/config/schema.ts';
 import { packageVersion } from '../../../common/io/version.ts';
 import { wrongWords } from '../../../common/io/wrong-words.ts';
+import { REDIS_VERSION } from '../../../common/redis-version.ts';
 import { messageOf } from '../../../common/util/thrown.ts';
 import { passwords } from '../../../redis/users/io/passwords.ts';
 import { commandWordsOf, type Complaint, type Directive } from '../directives.ts';
@@ -25,7 +26,7 @@ const USAGE = '$0 [redis.conf] [-] [options]';
 
 const EPILOGUE =
   'The file is one of Redis, and - reads one from standard input. Any directive of Redis can be an option, and any option a line of the file. These directives are followed as in Redis: ' +
-  `include, user, min-replicas-to-write, ${redisNames.join(', ')}.\n\n` +
+  `include, user, rename-command, min-replicas-to-write, ${redisNames.join(', ')}.\n\n` +
   'The options above can also be set in the environment (PIAZZA_PORT for --port); the command line wins, then the environment, then the file.';
 
 /** It prints nothing, and does not end the process. */
@@ -37,7 +38,7 @@ export function readServerCommandLine(argv: readonly string[], env: Env): Outcom
     flags.filter((flag) => typeof flag !== 'string').findLast((flag) => flag.name === name);
   if (named('help'))
     return { kind: 'print', text: helpOf('piazza-server', { usage: USAGE, epilogue: EPILOGUE }) };
-  if (named('version')) return { kind: 'print', text: packageVersion() };
+  if (named('version')) return { kind: 'print', text: versionLine() };
 
   const json = named(CONFIG_OPTION)?.args.join(' ');
   const found = settingsFileOf(json === undefined ? {} : { [CONFIG_OPTION]: json }, env);
@@ -51,6 +52,9 @@ export function readServerCommandLine(argv: readonly string[], env: Env): Outcom
   const setup = setupOf(files.directives, around);
   return 'complaints' in setup ? { kind: 'complaints', ...setup } : { kind: 'setup', setup, input };
 }
+
+/** Programs that start a Redis take the first number, or what follows `v=`, for the version that INFO names. */
+const versionLine = (): string => `Redis server v=${REDIS_VERSION} piazza=${packageVersion()}`;
 
 function addInput(files: ConfigFiles): Buffer | undefined {
   try {

@@ -1,7 +1,7 @@
 /**
  * What is intact of a table on a damaged slave, in the form of a snapshot of its store (K6).
  *
- *     the overlay, which no checkpoint will store ─┐
+ *     the memtables, which no checkpoint will store ─┐
  *     the store, without damaged pages and records ─┴─► without collections that lack a page
  *
  * It needs no real snapshot, because a damaged slave takes no writes. It does not know what is missing.
@@ -53,11 +53,11 @@ export class Salvage {
     for (const record of this.#records(span)) if (this.#hasAllPages(record)) yield record;
   }
 
-  /** Both are in the order of the store. Where both have a key, the overlay knows better. */
+  /** Both are in the order of the store. Where both have a key, the memtables know better. */
   *#records(span: Span): Iterable<StoredRecord> {
     const stored = this.#intact(span);
     let next = stored.next().value;
-    for (const [place, held] of this.#table.overlay.within(span)) {
+    for (const [place, held] of this.#table.memtables.within(span)) {
       const key = Buffer.from(place, 'latin1');
       for (; next !== undefined && next.key.compare(key) < 0; next = stored.next().value) yield next;
       const { stored: value } = held;
@@ -66,14 +66,14 @@ export class Salvage {
     for (; next !== undefined; next = stored.next().value) yield next;
   }
 
-  /** The records of the store that match their checksums, unless the overlay has their keys. */
+  /** The records of the store that match their checksums, unless the memtables have their keys. */
   *#intact({ from, to }: Span): Generator<StoredRecord, undefined> {
-    const { overlay, hasLeftovers } = this.#table;
+    const { memtables, hasLeftovers } = this.#table;
     for (let cursor = from; !hasLeftovers;) {
       const { records } = this.#store.salvageRange(cursor, to, SLICE);
       for (const record of records) {
         noteProgress();
-        if (isIntact(record.key, record.value) && !overlay.has(keyOfRecord(record))) yield record;
+        if (isIntact(record.key, record.value) && !memtables.has(keyOfRecord(record))) yield record;
       }
       const last = records.at(-1)?.key;
       if (last === undefined || last.compare(cursor) < 0) return;

@@ -51,6 +51,7 @@ import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { Rests } from './rests.ts';
 import { badPlace, storedPageOf, type StoredPart, type StoredPlace, WAIT } from '../scan.ts';
 import { SnapshotCheck } from '../../storage/snapshot-check.ts';
+import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 
 const SNAPSHOTS_MAX = 2;
@@ -103,6 +104,7 @@ interface Part {
   /** One of them, from its first page on. */
   check?: SnapshotCheck;
   salvage?: Salvage;
+  databases?: StoredDatabases;
 }
 
 type Link = Pick<Answering, 'database' | 'reply' | 'defer'>;
@@ -331,13 +333,12 @@ export class Snapshots {
     const asked = { time: part.time, ...place };
     if (snapshot.salvaged.get(partition) === true) return this.#salvagedPage(part, asked, from);
     const { store } = snapshot;
-    const read = (): Reply =>
-      store === undefined
-        ? WAIT
-        : storedPageOf(
-            { store, check: (part.check ??= new SnapshotCheck(store, partition)), ...asked },
-            from,
-          );
+    const read = (): Reply => {
+      if (store === undefined) return WAIT;
+      const check = (part.check ??= new SnapshotCheck(store, partition));
+      const databases = (part.databases ??= new StoredDatabases(store, partition));
+      return storedPageOf({ store, check, databases, ...asked }, from);
+    };
     const page = host.damage === undefined ? unlessBroken(host, part.table, read) : undefined;
     return page ?? this.#refusalOf([part], snapshot.salvaged.has(partition));
   }
@@ -352,11 +353,20 @@ export class Snapshots {
     return isNeeded ? SALVAGED : OK;
   }
 
-  #salvagedPage(part: Part, asked: Omit<StoredPart, 'store' | 'check'>, from: StoredPlace): Reply {
+  #salvagedPage(
+    part: Part,
+    asked: Pick<StoredPart, 'partition' | 'database' | 'time'>,
+    from: StoredPlace,
+  ): Reply {
     if (part.replica.table !== part.table) return GONE;
     if (part.table.applied.seq < part.seq) return WAIT;
     const store = (part.salvage ??= new Salvage(this.#host.state.host.tables, part.table));
-    return storedPageOf({ store, check: undefined, ...asked }, from);
+    const databases = (part.databases ??= new StoredDatabases(
+      store,
+      asked.partition,
+      part.table.databaseMap,
+    ));
+    return storedPageOf({ store, check: undefined, databases, ...asked }, from);
   }
 
   /** Of a damaged slave. After GONE, the reader begins again at the next owner, or salvages. */

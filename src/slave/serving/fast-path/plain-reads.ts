@@ -19,6 +19,8 @@ import { type CommandFigures, placeOf } from '../../../redis/session/info/comman
 import { putBytes } from '../../../common/util/short-copy.ts';
 import { partitionOf, slotOf } from '../../../common/slot.ts';
 import { FOREVER, type Instant, instant } from '../../../common/time.ts';
+import type { KeyUses } from '../../eviction/key-uses.ts';
+import { usesOf } from '../../eviction/owners-uses.ts';
 import { isAuthority, type Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { ANSWER_BYTES_MAX, NONE } from '../../storage/answer-cache.ts';
@@ -62,6 +64,8 @@ export class PlainReads {
   readonly #words = new WordsInPlace();
   /** The slot of the current command's keys. */
   #slot: Slot | undefined;
+  /** Of their partition. */
+  #uses: KeyUses | undefined;
   #partitions = 1;
   #now: Instant = instant(0);
   /** Until when this slave may answer for all partitions that it has read. */
@@ -102,7 +106,7 @@ export class PlainReads {
     const now = this.#host.now();
     if (now >= this.#until || !this.#host.isAwake()) return 0;
     // Commands that come together are usually of one kind.
-    this.#figures.addTime(this.#last, now - this.#now);
+    this.#figures.addTime(this.#last, now - this.#now, count);
     input.at = end;
     output.at = this.#at;
     return count;
@@ -112,7 +116,8 @@ export class PlainReads {
   #command(at: number): number {
     const start = this.#at;
     const figures = this.#figures;
-    const { hits, misses } = figures;
+    const { host } = this.#state;
+    const { hits, misses } = host;
     const words = this.#words;
     const count = words.count(at);
     const keys = count === 0 ? 0 : words.word(words.from);
@@ -121,8 +126,8 @@ export class PlainReads {
     if (next > 0) figures.addCall((this.#last = this.#current));
     else {
       this.#at = start;
-      figures.hits = hits;
-      figures.misses = misses;
+      host.hits = hits;
+      host.misses = misses;
     }
     return next;
   }
@@ -165,17 +170,18 @@ export class PlainReads {
     if (entry === NONE) return 0;
     if (!this.#hasFound(entry)) return this.#put(this.#nothing, next);
     if (this.#output.length - this.#at < ANSWER_BYTES_MAX) return 0;
-    const { cache, recency } = this.#state.host;
-    recency?.touchHash(cache.lastHash);
-    this.#at = cache.copyAnswer(entry, this.#output, this.#at);
+    const { bytes, from, to } = this.#words;
+    this.#uses?.touchAt(bytes, from, to, this.#now);
+    this.#at = this.#state.host.cache.copyAnswer(entry, this.#output, this.#at);
     return next;
   }
 
   /** Whether the entry says that the key is there. It is counted. */
   #hasFound(entry: number): boolean {
-    const isFound = !this.#state.host.cache.isAbsent(entry);
-    if (isFound) this.#figures.hits += 1;
-    else this.#figures.misses += 1;
+    const { host } = this.#state;
+    const isFound = !host.cache.isAbsent(entry);
+    if (isFound) host.hits += 1;
+    else host.misses += 1;
     return isFound;
   }
 
@@ -218,7 +224,9 @@ export class PlainReads {
     this.#slot ??= slot;
     const replica = this.#state.replicas[partitionOf(slot, this.#partitions)];
     if (replica === undefined || slot !== this.#slot || !isAuthority(replica, this.#now)) return undefined;
-    if (replica.table.isDamaged) return undefined;
+    // The answer cache has the keys that are stored in database 0.
+    if (replica.table.isDamaged || replica.table.databaseMap?.stored(0) !== 0) return undefined;
+    this.#uses = usesOf(this.#state, replica, this.#now);
     if (replica.authorityUntil < this.#until) this.#until = replica.authorityUntil;
     return replica;
   }

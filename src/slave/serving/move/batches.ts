@@ -6,12 +6,14 @@
  * Invariants (protocol T3, T4)
  *   1. The commands are done if and only if the mark changes from `from` to `to`, in the same log entry.
  *   2. The reply is the mark afterwards, or an error, and then nothing was done.
+ *   3. A batch of one FLUSHDB or FLUSHALL is the exception: it deletes some keys each time, and changes the mark when none is left.
  */
 import { key, type Key, keyElsewhere, MARKS } from '../../../common/ids.ts';
 import { failedInBatch, mismatchText, type MoveStage } from '../../../common/move.ts';
-import { Failure, type Reply } from '../../../common/reply.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { checkCommand, keysOf } from '../../../redis/commands/check.ts';
+import { isWord } from '../../../redis/commands/parse/word.ts';
 import { runPart } from '../../../redis/commands/part.ts';
 import { type Batch, batchIn } from '../../../redis/commands/piazza/batch.ts';
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
@@ -21,6 +23,7 @@ import { isScript } from '../../../redis/scripting/script-words.ts';
 import { type Unchecked, uncheckedIn } from '../../../redis/session/transactions/packed-commands.ts';
 import type { State } from '../../state.ts';
 import type { Wanted } from '../request.ts';
+import { clearSome } from './clearing.ts';
 
 const APPLY = Buffer.from('APPLY');
 
@@ -28,7 +31,7 @@ const APPLY = Buffer.from('APPLY');
 const TAKES_BATCHES: readonly MoveStage[] = ['in', 'out'];
 
 const malformed = new Failure('ERR the commands of this batch are not packed correctly');
-const notOnKeys = new Failure('ERR a batch takes only commands on keys, and no scripts');
+const notOnKeys = new Failure('ERR a batch takes only commands on keys, and of scripts only EVAL');
 const elsewhere = new Failure('CROSSSLOT one of its keys is in another partition');
 const noDatabase = new Failure('ERR DB index is out of range');
 
@@ -49,7 +52,7 @@ export function batchWrite(state: State, words: readonly Buffer[]): Wanted | Fai
 }
 
 function apply(state: State, batch: Batch, draft: Draft): Reply {
-  const { move, view } = state;
+  const { move } = state;
   const { id, from, to, pieces } = batch;
   // One that changes nothing reads the mark, and waits for the writes before it. That is needed at every stage.
   if (move?.id !== id || (from !== to && !TAKES_BATCHES.includes(move.stage)))
@@ -59,9 +62,30 @@ function apply(state: State, batch: Batch, draft: Draft): Reply {
   if (mark !== from || from === to) return mark;
   const commands = uncheckedIn(pieces);
   if (commands === undefined) return malformed;
-  runAll(draft, commands, view?.settings.partitions === 1);
+  const rest = carryOut(state, batch, draft, commands);
+  if (rest !== 0) return rest instanceof Failure ? rest : mark;
   draft.set(markKey(batch), Buffer.from(`${id} ${to}`), Math.floor(draft.now));
   return to;
+}
+
+/** Returns 0 when all is done. */
+function carryOut(
+  state: State,
+  { partition }: Batch,
+  draft: Draft,
+  commands: readonly Unchecked[],
+): number | Failure {
+  const flush = flushIn(commands);
+  if (flush !== undefined) return clearSome(state, partition, draft, flush.database);
+  runAll(draft, commands, state.view?.settings.partitions === 1);
+  return 0;
+}
+
+function flushIn([first, second]: readonly Unchecked[]): { readonly database?: number } | undefined {
+  const name = first?.args[0];
+  if (first === undefined || name === undefined || second !== undefined) return undefined;
+  if (isWord(name, 'flushdb')) return { database: first.database };
+  return isWord(name, 'flushall') ? {} : undefined;
 }
 
 const markKey = ({ source }: Batch): Key => keyElsewhere(MARKS, key(source));
@@ -84,7 +108,13 @@ function runAll(draft: Draft, commands: readonly Unchecked[], holdsAll: boolean)
 }
 
 const isOnKeys = (spec: CommandSpec): boolean =>
-  (spec.kind === 'write' || spec.kind === 'read') && !isScript(spec);
+  (spec.kind === 'write' || spec.kind === 'read') && (!isScript(spec) || spec.name === 'eval');
+
+/** A script that has ended with an error at its source has kept what it wrote before. So it does here, unless it meets a limit. */
+const ofScript = (reply: Reply): Reply =>
+  reply instanceof Failure && /LIMIT|CROSSSLOT|NOSPACE|compiling|[Uu]nknown .*command/.test(reply.text)
+    ? reply
+    : OK;
 
 function run(draft: Draft, { args, database }: Unchecked, holdsAll: boolean): Reply {
   const checked = checkCommand(args);
@@ -94,7 +124,8 @@ function run(draft: Draft, { args, database }: Unchecked, holdsAll: boolean): Re
   if (database > 0 && database >= (draft.databases ?? 0)) return noDatabase;
   if (!holdsAll && !keysOf(spec, args).every((name) => draft.holds(name))) return elsewhere;
   try {
-    return runPart(draft, { spec, args, database });
+    const reply = runPart(draft, { spec, args, database });
+    return isScript(spec) ? ofScript(reply) : reply;
   } catch (error) {
     // Too much is the fault of all commands together.
     if (!(error instanceof Refusal) || error === TOO_MUCH) throw error;

@@ -1,5 +1,5 @@
 /** `PIAZZA MOVE CLEAR id partition`: deletes some of what a move has copied, when it begins anew or is given up. */
-import { databaseOf, isHidden, type Key, keyElsewhere, nameOf } from '../../../common/ids.ts';
+import { databaseOf, isHidden, type Key, type Partition } from '../../../common/ids.ts';
 import { mismatchText } from '../../../common/move.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
@@ -10,7 +10,7 @@ import type { Replica } from '../../replication/replica.ts';
 import type { State } from '../../state.ts';
 import { costOfKey } from '../../storage/expired.ts';
 import type { Wanted } from '../request.ts';
-import { committedOf, countIn } from '../scan.ts';
+import { committedOf } from '../scan.ts';
 
 /** How many short keys one such write deletes. That takes some milliseconds. */
 const BUDGET = 4_096;
@@ -35,12 +35,26 @@ function clear(state: State, { id, partition }: Pick<Batch, 'id' | 'partition'>,
   const { move } = state;
   const isWanted = move?.id === id && (move.stage === 'emptying' || move.stage === 'giving-up');
   if (!isWanted) return new Failure(`ERR ${mismatchText(move, id)}`);
+  return clearSome(state, partition, draft);
+}
+
+/** Returns how many keys it has deleted. `database`: left out for all. */
+export function clearSome(
+  state: State,
+  partition: Partition,
+  draft: Draft,
+  database?: number,
+): number | Failure {
   const replica = state.replicas[partition];
   if (replica === undefined) return CLUSTERDOWN;
   draft.isFromSource = true;
   let [deleted, cost] = [0, 0];
-  for (const key of keysOf(state, replica)) {
-    if (!draft.delete(keyElsewhere(databaseOf(key), nameOf(key)))) continue;
+  for (const key of keysOf(
+    state,
+    replica,
+    database === undefined ? undefined : draft.databaseMap.stored(database),
+  )) {
+    if (!draft.delete(draft.databaseMap.nameFor(key))) continue;
     deleted += 1;
     cost += costOfKey(key);
     if (cost >= BUDGET) break;
@@ -49,9 +63,10 @@ function clear(state: State, { id, partition }: Pick<Batch, 'id' | 'partition'>,
 }
 
 /** Also those that have expired, and those of batches that are not committed yet. Some may be deleted already. */
-function* keysOf(state: State, replica: Replica): Iterable<Key> {
-  for (const [key] of replica.prepared) if (!isHidden(key)) yield key;
+function* keysOf(state: State, replica: Replica, only: number | undefined): Iterable<Key> {
+  for (const [key] of replica.prepared)
+    if (only === undefined ? !isHidden(key) : databaseOf(key) === only) yield key;
   const committed = committedOf(state, replica);
-  for (const [database] of countIn(state, [replica]))
+  for (const database of only === undefined ? committed.databases() : [only])
     for (const [key] of committed.entriesIn(database, 0)) yield key;
 }

@@ -40,7 +40,7 @@ function clusterOf(held: Held, { level = 3, last = Infinity, ttl = 1_000 } = {})
     status: () => Promise.resolve({ ...status, level }),
     command: (words) => {
       const [word = '', name = '', ...rest] = words.map(String);
-      if (word === 'DBSIZE') return Promise.resolve(0);
+      if (word === 'DBSIZE' || word === 'PIAZZA') return Promise.resolve(word === 'DBSIZE' ? 0 : []);
       if (asked.length >= last) return Promise.reject(new RefusedError('NOSPACE', 'full'));
       asked.push(word);
       if (word === 'PTTL') return Promise.resolve(ttl);
@@ -116,12 +116,15 @@ describe('a collection that is too large for one write', () => {
       lengthOf(names.length + 1),
       Buffer.concat(names.map((name) => bytesOf(name))),
     );
-    const read = (): AsyncGenerator<Buffer> => inOne(dumpOf(list, 'x'.repeat((16 << 20) + 1), 0, 'a', '1'));
+    const read = (): AsyncGenerator<Buffer> =>
+      inOne(
+        dumpOf(list, Buffer.concat([lengthOf((128 << 20) + 1), Buffer.alloc((128 << 20) + 1)]), 0, 'a', '1'),
+      );
     const held: Held = new Map();
     const source = { bytes: undefined, read, close: () => Promise.resolve() };
     const world = stringWorld(clusterOf(held), { keepSource: () => Promise.resolve(source) });
     expect((await told(world, 'restore', 'f', '--partly')).err).to.deep.equal([
-      'left out: 1 value of more than 16 MiB: "jobs"',
+      'left out: 1 value of more than 128 MiB: "jobs"',
       'restored 1 key; 0 refused; 1 left out',
     ]);
     expect([...held.keys()]).to.deep.equal(['a']);

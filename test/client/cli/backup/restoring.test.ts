@@ -9,7 +9,7 @@ import type { KeyRecord } from '../../../../src/common/key-record.ts';
 import { Failure, OK, type Reply } from '../../../../src/common/reply.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { prng } from '../../../../src/common/util/prng.ts';
-import { VALUE_BYTES_MAX } from '../../../../src/redis/commands/limits.ts';
+import { PART_BYTES_MAX } from '../../../../src/redis/commands/limits.ts';
 import { Draft } from '../../../../src/redis/keyspace/draft.ts';
 import { NEVER } from '../../../../src/redis/keyspace/time.ts';
 import { DumpWriter } from '../../../../src/redis/rdb/writer.ts';
@@ -32,7 +32,9 @@ const send = (model: Model, words: Words): Reply =>
 
 /** With the times of the wall clock. */
 function recordsOf(model: Model): readonly KeyRecord[] {
-  const entry = new Draft(model, 0).whole(key(KEY));
+  const draft = new Draft(model, 0);
+  const found = draft.entry(key(KEY));
+  const entry = found && draft.whole(found);
   if (entry === undefined) return [];
   const { isCollection, expiresAt } = entry;
   const value = isCollection ? shiftedRecord(entry.value, -model.aheadMs) : entry.value;
@@ -64,7 +66,7 @@ async function restored(backup: Buffer, now: number, textsMax?: number): Promise
     return Promise.resolve(reply);
   };
   const large = new LargeCollection(KEY, { send: store, keeps: false, wallMs: () => now });
-  for (const { value, ...rest } of recordsIn(backup, backup.length, VALUE_BYTES_MAX, textsMax)) {
+  for (const { value, ...rest } of recordsIn(backup, backup.length, PART_BYTES_MAX, textsMax)) {
     const record = { ...rest, value: value ?? expect.fail('its value is left out') };
     await (isPart(record) ? large.add(record) : store(restoring(record)));
   }

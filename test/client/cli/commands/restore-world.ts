@@ -14,7 +14,7 @@ export function cluster(before: Readonly<Record<string, string>> = {}) {
   const asked: string[] = [];
   const map = mapCluster({
     command: ([word, key = '', value = '', ...options]) => {
-      if (word === 'DBSIZE') return Promise.resolve(0);
+      if (word === 'DBSIZE' || word === 'PIAZZA') return Promise.resolve(word === 'DBSIZE' ? 0 : []);
       asked.push(['SET', key, value, ...options].join(' '));
       if (options.includes('NX') && map.table.has(key.toString())) return Promise.resolve(undefined);
       map.table.set(key.toString(), Buffer.from(value));

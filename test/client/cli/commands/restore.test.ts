@@ -148,8 +148,11 @@ describe('restore', () => {
       245,
       '#!lua name=lib\nx',
       254,
-      0x41,
-      0x2c,
+      0x80,
+      0,
+      0,
+      0x40,
+      0,
       0,
       'k'.repeat(70),
       '1',
@@ -227,7 +230,7 @@ describe('restore', () => {
       const asked: string[] = [];
       const there = mapCluster({
         command: ([word = '', about, payload, policy = '']) => {
-          if (word === 'DBSIZE') return Promise.resolve(0);
+          if (word === 'DBSIZE' || word === 'PIAZZA') return Promise.resolve(word === 'DBSIZE' ? 0 : []);
           if (about === 'DUMP') return Promise.resolve(libraryDumpOf(names.map((name) => textOf(name))));
           const texts = about === 'RESTORE' ? textsIn(payload as Buffer) : [];
           asked.push([word, policy, ...(texts as readonly string[])].join(' '));
@@ -292,7 +295,7 @@ describe('restore', () => {
     const there = (refusal?: Error) =>
       mapCluster({
         command: ([word = '', key = '', ttl = '', payload = '', ...options]) => {
-          if (word === 'DBSIZE') return Promise.resolve(0);
+          if (word !== 'RESTORE') return Promise.resolve(word === 'DBSIZE' ? 0 : []);
           const texts =
             decodeCollection(valueIn(payload as Buffer, 1_000)?.value ?? Buffer.of())?.texts ?? [];
           asked.push([word, key, ttl, ...options, ...texts].map(String));
@@ -324,7 +327,7 @@ describe('restore', () => {
     });
     expect([status, text]).to.deep.equal([1, '']);
     expect(err.join()).to.match(
-      /^f has 1 key of more than 64 KiB, 1 value of more than 16 MiB: "k+"…, "big"; --partly/,
+      /^f has 1 key of more than 64 KiB, 1 value that is too large until piazza-client upgrade --finish: "k+"…, "big"; --partly/,
     );
   });
 

@@ -58,7 +58,7 @@ describe('CLIENT', () => {
     expect(idsOf('CLIENT LIST TYPE normal')).to.equal('1 2 3');
     expect(idsOf('CLIENT LIST TYPE pubsub')).to.equal('');
     expect(wireOf('CLIENT LIST TYPE foo')).to.equal("-ERR Unknown client type 'foo'");
-    expect(wireOf('CLIENT LIST ID x')).to.equal('-ERR Invalid client ID');
+    expect(wireOf('CLIENT LIST ID x')).to.equal('-ERR syntax error');
     expect(wireOf('CLIENT LIST TYPE')).to.equal('-ERR syntax error');
   });
 
@@ -87,7 +87,7 @@ describe('CLIENT', () => {
     expect(say('CLIENT KILL ADDR 127.0.0.1:50000 ID 9')).to.equal(':0');
     expect(say('CLIENT KILL 127.0.0.1:50000')).to.equal('+OK');
     expect(say('CLIENT KILL nobody')).to.equal('-ERR No such client');
-    expect(say('CLIENT KILL ID x')).to.equal('-ERR client-id should be greater than 0');
+    expect(say('CLIENT KILL ID 0')).to.equal('-ERR client-id should be greater than 0');
     expect(say('CLIENT KILL FOO x')).to.equal('-ERR syntax error');
   });
 

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { Failure } from '../../../../src/common/reply.ts';
 import { Settings } from '../../../../src/redis/session/config/settings.ts';
 import { elsewhere, fixed, idle, otherNames } from '../../../../src/redis/session/config/settings-table.ts';
+import { tuned } from '../../../../src/redis/session/config/tuning.ts';
 
 describe('the settings of a server', () => {
   let settings: Settings;
@@ -34,6 +35,14 @@ describe('the settings of a server', () => {
       ['activerehashing', 'NO', 'no'],
       ['loglevel', 'Debug', 'debug'],
       ['list-max-listpack-size', '-5', '-5'],
+      ['maxmemory-clients', '10%', '10%'],
+      ['latency-tracking-info-percentiles', '50.0 99.99', '50 99.99'],
+      [
+        'client-output-buffer-limit',
+        'Replica 1k 0 0 pubsub 2 1 5',
+        'normal 0 0 0 slave 1000 0 0 pubsub 2 1 5',
+      ],
+      ['client-output-buffer-limit', 'normal 1mb 0 0', 'normal 1048576 0 0 slave 1000 0 0 pubsub 2 1 5'],
     ];
     for (const [name, value, shown] of forms) {
       expect(set(name, value), `${name} ${value}`).to.equal('OK');
@@ -42,9 +51,51 @@ describe('the settings of a server', () => {
   });
 
   it('say which events clients want to hear of', () => {
-    expect(settings.wantedEvents).to.equal('AKE');
+    expect(settings.wantedEvents).to.equal(undefined);
+    expect(get('notify-*')).to.deep.equal({ 'notify-keyspace-events': '' });
     set('notify-keyspace-events', 'Ex');
     expect(settings.wantedEvents).to.equal('xE');
+  });
+
+  it('tell their followers what the tuning means, and a share of maxmemory follows that', () => {
+    const heard: (readonly number[])[] = [];
+    settings.follow(({ clients }) => heard.push([clients.slowMs, clients.bytesMax]));
+    set('slowlog-log-slower-than', '-1');
+    set('latency-monitor-threshold', '20');
+    set('maxmemory-clients', '10%');
+    settings.learnMaxmemory({ bytes: 1e9, policy: 'noeviction' });
+    expect(heard).to.deep.equal([
+      [100, Infinity],
+      [Infinity, Infinity],
+      [20, Infinity],
+      [20, Infinity],
+      [20, 1e8],
+    ]);
+  });
+
+  it('start with all lines of a file, except for what another server has told already', () => {
+    settings.learn('slowlog-max-len', '7');
+    settings.startWith([
+      ['commandlog-slow-execution-max-len', '9'],
+      ['client-output-buffer-limit', 'normal 1 0 0'],
+      ['client-output-buffer-limit', 'pubsub 2 0 0'],
+    ]);
+    const { slowLog, clients } = settings.tuning;
+    expect([slowLog.entriesMax, clients.normal.hardBytes, clients.pubsub.hardBytes]).to.deep.equal([7, 1, 2]);
+  });
+
+  it('know the policies of Redis 8.8', () => {
+    expect(set('maxmemory-policy', 'foo')).to.match(
+      /one of the following: volatile-lru, .* allkeys-lrm, noeviction$/,
+    );
+  });
+
+  it('refuse bad limits and percentiles as Valkey does', () => {
+    expect(set('maxmemory-clients', '101%')).to.include('must be less or equal to 100');
+    expect(set('client-output-buffer-limit', 'normal 1 1')).to.include('Wrong number of arguments');
+    expect(set('client-output-buffer-limit', 'master 1 1 1')).to.include('Invalid client class');
+    expect(set('client-output-buffer-limit', 'normal x 1 1')).to.include('Error in hard, soft or');
+    expect(set('latency-tracking-info-percentiles', '101')).to.include('should sit between');
   });
 
   it('take what is so anyway, and what asks for less', () => {
@@ -90,15 +141,17 @@ describe('the settings of a server', () => {
   });
 
   it('have values in the table that they would take', () => {
-    for (const [name, value, read] of [...idle, ...fixed])
+    for (const [name, value, read] of [...idle, ...fixed, ...tuned])
       expect(read(Buffer.from(value)), name).to.deep.equal({ value });
-    const names = [...idle, ...fixed].map(([name]) => name).concat(...elsewhere.keys(), ...otherNames.keys());
+    const names = [...idle, ...fixed, ...tuned]
+      .map(([name]) => name)
+      .concat(...elsewhere.keys(), ...otherNames.keys());
     expect(new Set(names).size).to.equal(names.length);
   });
 
   it('refuse endless values at once', () => {
     const endless = '1 '.repeat(1 << 20);
-    for (const [name] of [...idle, ...fixed])
+    for (const [name] of [...idle, ...fixed, ...tuned])
       expect(set(name, endless), name).to.match(/^[a-z-]+: .{10,200}$/);
   });
 });

@@ -2,8 +2,7 @@
 import { expect } from 'chai';
 
 import { fault, uncertain } from '../../../../src/common/fault.ts';
-import { Failure, OK, type Reply, Simple } from '../../../../src/common/reply.ts';
-import { encodeReply } from '../../../../src/redis/protocol/writer.ts';
+import { Failure, OK, type Reply } from '../../../../src/common/reply.ts';
 import { CommandFigures } from '../../../../src/redis/session/info/command-figures.ts';
 
 const bytes = (text: string): Buffer => Buffer.from(text);
@@ -30,8 +29,6 @@ describe('the figures of commands', () => {
     note('NONESUCH a 1', new Failure("ERR unknown command 'NONESUCH'"));
     note('GET a', fault('TRYAGAIN'));
     expect(found()).to.deep.equal({
-      keyspace_hits: 0,
-      keyspace_misses: 0,
       total_error_replies: 6,
       cmdstat_set: 'calls=2,usec=3000,usec_per_call=1500.00,rejected_calls=2,failed_calls=1',
       cmdstat_incr: 'calls=1,usec=0,usec_per_call=0.00,rejected_calls=0,failed_calls=1',
@@ -50,29 +47,12 @@ describe('the figures of commands', () => {
     expect(found()).to.include({ errorstat_OUT_OF_STOCK2: 'count=1' });
   });
 
-  it('say how many keys were found, whether the answer is encoded already or not', () => {
-    const table: readonly (readonly [string, Reply, hits: number, misses: number])[] = [
-      ['GET a', bytes('x'), 1, 0],
-      ['GET a', undefined, 0, 1],
-      ['GETEX a EX 9', bytes(''), 1, 0],
-      ['MGET a b c d', [bytes('1'), undefined, bytes('$-1\r\n'), bytes('')], 3, 1],
-      ['EXISTS a b c', 2, 2, 1],
-      ['GET a', new Simple('QUEUED'), 0, 0],
-      ['MGET a b', new Simple('QUEUED'), 0, 0],
-      ['GET a', new Failure('ERR no'), 0, 0],
-      ['STRLEN a', 0, 0, 0],
-    ];
-    for (const [line, reply, hits, misses] of table) {
-      figures = new CommandFigures();
-      note(line, reply);
-      expect([figures.hits, figures.misses], line).to.deep.equal([hits, misses]);
-      figures.note(line.split(' ').map(bytes), 0, undefined, encodeReply(reply, 2));
-      expect([figures.hits, figures.misses], `${line}, encoded`).to.deep.equal([2 * hits, 2 * misses]);
-    }
-  });
-
-  it('say nothing of keys whose client wants no answer', () => {
-    figures.note(['MGET', 'a'].map(bytes), 0, undefined, Buffer.alloc(0));
-    expect(found()).to.include({ keyspace_hits: 0, keyspace_misses: 0 }).and.to.have.property('cmdstat_mget');
+  it('have the percentiles that are wanted, while latencies are tracked', () => {
+    note('GET a', undefined, 5);
+    figures.percentiles = [50, 99.9];
+    for (const tookMs of [0.001, 0.001, 1]) note('GET a', undefined, tookMs);
+    expect(found()).to.include({ latency_percentiles_usec_get: 'p50=1.063,p99.9=1024.000' });
+    figures.reset();
+    expect(found()).not.to.have.property('latency_percentiles_usec_get');
   });
 });

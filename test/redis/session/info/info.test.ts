@@ -18,6 +18,8 @@ const facts: ProcessFacts = {
   clientsMax: 10_000,
   connectionsReceived: 5,
   connectionsRejected: 0,
+  dismissals: { evicted: 0, overLimit: 0 },
+  executable: '/usr/bin/slave-server',
   commandsProcessed: 99,
   commandsPerSecond: 7,
   system: 'Linux 6.1 x64',
@@ -92,10 +94,10 @@ describe('INFO', () => {
     const namesFor = (...words: readonly string[]): string =>
       [...renderInfo(sections, words).matchAll(/^# (\w+)/gm)].map(([, name]) => name).join(' ');
     const usual = 'Server Clients Memory Persistence Stats Replication CPU Modules Errorstats Cluster';
-    const all = usual.replace('Errorstats', 'Commandstats Errorstats');
+    const all = usual.replace('Errorstats', 'Commandstats Errorstats Latencystats');
     expect([namesFor(), namesFor('Default')]).to.deep.equal([usual, usual]);
     expect([namesFor('all'), namesFor('everything')]).to.deep.equal([all, all]);
-    expect(namesFor('commandstats', 'DEFAULT')).to.equal(all);
+    expect(namesFor('commandstats', 'latencystats', 'DEFAULT')).to.equal(all);
     expect([namesFor('commandstats', 'cpu'), namesFor('nonesuch')]).to.deep.equal(['CPU Commandstats', '']);
   });
 });

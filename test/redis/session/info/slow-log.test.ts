@@ -1,9 +1,11 @@
 /** The last slow commands, as Redis tells them. */
 import { expect } from 'chai';
 
-import { ENTRIES_MAX, SlowLog } from '../../../../src/redis/session/info/slow-log.ts';
+import { SlowLog } from '../../../../src/redis/session/info/slow-log.ts';
 import { encodeReply } from '../../../../src/redis/protocol/writer.ts';
 import { elementsOf } from '../../commands/fake-session.ts';
+
+const ENTRIES_MAX = 20;
 
 const client = { remoteAddress: '127.0.0.1:50000', name: 'anna' };
 
@@ -15,7 +17,10 @@ describe('SLOWLOG', () => {
   });
 
   const note = (...words: readonly string[]): void =>
-    log.note({ args: words.map((word) => Buffer.from(word)), tookMs: 123.4567, client, nowMs: 5_900 });
+    log.note(
+      { args: words.map((word) => Buffer.from(word)), tookMs: 123.4567, client, nowMs: 5_900 },
+      ENTRIES_MAX,
+    );
 
   const say = (text: string): string =>
     encodeReply(log.answer(text.split(' ').map((word) => Buffer.from(word))), 2)

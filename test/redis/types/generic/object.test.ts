@@ -20,8 +20,8 @@ describe('MEMORY USAGE', () => {
   it('grows with key and value', () => {
     expectTalk(`
       SET abc 12345         → OK
-      MEMORY USAGE abc      → 72
-      MEMORY USAGE abc SAMPLES 5 → 72
+      MEMORY USAGE abc      → 52
+      MEMORY USAGE abc SAMPLES 5 → 52
       MEMORY USAGE none     → nil
     `);
   });

@@ -1,6 +1,6 @@
 /** SORT and SORT_RO: what a Redis 7.0 said. */
 import type { Key } from '../../../../src/common/ids.ts';
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../../src/redis/commands/limits.ts';
+import { KEY_BYTES_MAX } from '../../../../src/redis/commands/limits.ts';
 import { expect } from 'chai';
 import { expectTalk, Model, textOf } from '../model.ts';
 
@@ -177,7 +177,7 @@ describe('SORT', () => {
 
   it('answers with no more than fits', () => {
     const model = new Model();
-    const [long, large] = [Array.from({ length: 2_000 }, () => 'x'), 'y'.repeat(VALUE_BYTES_MAX / 8)];
+    const [long, large] = [Array.from({ length: 2_000 }, () => 'x'), 'y'.repeat(2 << 20)];
     const answerTo = (...words: readonly string[]): string =>
       textOf(model.answer(words.map((word) => Buffer.from(word))));
     answerTo('RPUSH', 'l', ...long);

@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import type { Reply } from '../../../../src/common/reply.ts';
+import { stamp } from '../../../../src/common/time.ts';
 import { BlockedClients } from '../../../../src/redis/blocking/blocked-clients.ts';
 import { block, type BlockingClient } from '../../../../src/redis/blocking/blocking-command.ts';
 import { commandOf, type CommandSpec } from '../../../../src/redis/commands/registry.ts';
@@ -11,7 +12,8 @@ import { changesBy, filled } from './streams.ts';
 
 /** The stream `s` has the entry 1-0. */
 class Scene {
-  readonly blocked = new BlockedClients(new HandClock());
+  readonly #clock = new HandClock();
+  readonly blocked = new BlockedClients(this.#clock);
   readonly told: string[] = [];
   asked = 0;
   readonly #owner = filled(1);
@@ -22,6 +24,12 @@ class Scene {
     for (const line of lines) this.#evaluate(argsOf(line));
     while (this.#sent.length > 0) this.#sent.shift()?.();
     return this;
+  }
+
+  pass(ms: number): this {
+    this.#owner.now = stamp(this.#owner.now + ms);
+    this.#clock.ring();
+    return this.run();
   }
 
   wait(...lines: readonly string[]): this {
@@ -114,4 +122,16 @@ describe('a blocked XREADGROUP', () => {
       const { told } = waiting('g ann', 'g bob').run(line);
       expect(told.map((text) => text.split(' ')[0])).to.deep.equal([reply, reply]);
     });
+});
+
+describe('a blocked consumer with CLAIM', () => {
+  it('gets an entry when it has become idle, though another one waits before it', () => {
+    const scene = new Scene().run('XGROUP CREATE s g 0', 'XREADGROUP GROUP g ann STREAMS s >');
+    scene.wait(
+      'XREADGROUP GROUP g bob BLOCK 0 STREAMS s >',
+      'XREADGROUP GROUP g cid BLOCK 0 CLAIM 400 STREAMS s >',
+    );
+    expect(scene.pass(100).pass(100).pass(100).told).to.deep.equal([]);
+    expect(scene.pass(100).told.join()).to.include('"1-0" ["f" "v"] 400 1');
+  });
 });

@@ -2,18 +2,16 @@
 import { expect } from 'chai';
 
 import { parseRecord, recordText } from '../../../../src/client/cli/backup/record.ts';
-import { key } from '../../../../src/common/ids.ts';
 import { Failure } from '../../../../src/common/reply.ts';
 import { stamp } from '../../../../src/common/time.ts';
 import { Crc64 } from '../../../../src/redis/rdb/crc64.ts';
 import { payloadOf } from '../../../../src/redis/rdb/payload.ts';
 import { DumpReader } from '../../../../src/redis/rdb/reader.ts';
 import { DumpWriter } from '../../../../src/redis/rdb/writer.ts';
-import { Draft } from '../../../../src/redis/keyspace/draft.ts';
 import { type Collection, decodeCollection } from '../../../../src/redis/types/collection.ts';
 import { streamType } from '../../../../src/redis/types/stream/type.ts';
 import { argsOf, expectTalk, Model, textOf } from '../model.ts';
-import { filled } from './streams.ts';
+import { filled, recordIn } from './streams.ts';
 
 /** With two groups, and pending ids whose entries are gone. */
 function busy(count: number): Model {
@@ -30,7 +28,6 @@ function busy(count: number): Model {
 }
 
 const stateOf = (model: Model): string => textOf(model.answer(argsOf('XINFO STREAM s FULL COUNT 0')));
-const recordIn = (model: Model): Buffer => new Draft(model).whole(key('s'))?.value as Buffer;
 const restore = (model: Model, payload: Buffer): unknown => model.answer([...argsOf('RESTORE s 0'), payload]);
 
 function sealed(...parts: readonly (number | Buffer)[]): Buffer {

@@ -31,10 +31,10 @@ describe('XADD', () => {
     );
   });
 
-  it('refuses an entry of more than 16 MiB, and makes no stream', () => {
-    const half = 'v'.repeat(8 << 20);
+  it('refuses an entry of more than 129 MiB, and makes no stream', () => {
+    const half = Buffer.alloc(65 << 20);
     const model = new Model();
-    expect(model.answer(argsOf(`XADD s * a ${half} b ${half}`)))
+    expect(model.answer([...argsOf('XADD s * a'), half, ...argsOf('b'), half]))
       .to.have.property('text')
       .that.matches(/^LIMIT/);
     expect(model.entries.size).to.equal(0);

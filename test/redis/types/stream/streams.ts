@@ -1,5 +1,5 @@
 /** What the tests of streams share. */
-import { isHidden } from '../../../../src/common/ids.ts';
+import { isHidden, key } from '../../../../src/common/ids.ts';
 import type { KeyChange } from '../../../../src/common/key-change.ts';
 import type { Reply } from '../../../../src/common/reply.ts';
 import { changesOf } from '../../../../src/redis/commands/events.ts';
@@ -16,6 +16,12 @@ export function filled(count: number): Model {
     ...argsOf('1 s'),
   ]);
   return model;
+}
+
+/** All rows of the stream `s`, in one record. */
+export function recordIn(model: Model): Buffer {
+  const draft = new Draft(model);
+  return draft.whole(draft.entry(key('s'))).value;
 }
 
 export const runNamed = (name: string): Run => runOf(commandOf(Buffer.from(name)) as CommandSpec) as Run;

@@ -92,14 +92,13 @@ describe('a string on pages', () => {
     );
   });
 
-  it('reaches 512 MiB, of which a command reads 16', () => {
+  it('reaches 512 MiB', () => {
     expectTalk(`
       SETBIT a 4294967295 1       → 0
       STRLEN a                    → 536870912
       BITCOUNT a                  → 1
       BITPOS a 1                  → 4294967295
       GETRANGE a -2 -1            → "\\u0000\\u0001"
-      GETDEL a                    → LIMIT a command reads at most 16 MiB of a string: use GETRANGE to read it in parts; nothing was done
       APPEND a x                  → ERR string exceeds maximum allowed size (proto-max-bulk-len)
       SETBIT a 4294967296 1       → ERR bit offset is not an integer or out of range
     `);

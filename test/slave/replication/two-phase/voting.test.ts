@@ -39,7 +39,7 @@ describe('a vote', () => {
     expect([logged(a), a.sentOf('vote-request', 'b').length]).to.deep.equal([1, 1]);
     vote(a, b, c);
     expect(logged(a)).to.equal(2);
-    expect(a.replica.prepared.size).to.equal(2);
+    expect([...a.replica.prepared]).to.have.length(2);
   });
 
   it('is asked for again if it was lost, and counts however late it comes', () => {

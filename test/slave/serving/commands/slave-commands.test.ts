@@ -5,6 +5,7 @@ import { key } from '../../../../src/common/ids.ts';
 import { decodeSpans } from '../../../../src/common/message/trace.ts';
 import { slotOf } from '../../../../src/common/slot.ts';
 import { instant, stamp } from '../../../../src/common/time.ts';
+import { OWN_CLIENT } from '../../../../src/redis/users/user.ts';
 import { linesOf, openUsers, usersFrom } from '../../../../src/redis/users/users.ts';
 import { SlaveCommands } from '../../../../src/slave/serving/commands/slave-commands.ts';
 import { DeskClient } from '../../../support/fakes/desk-client.ts';
@@ -331,6 +332,13 @@ describe('commands at a slave', () => {
     const denied = /^\*1 -ERR The user executing the script can't access/;
     expect(say(client, `PIAZZA AS ann PIAZZA TRANSACT ${slotOf(K1)} 0 4 ${script}`)[0]).to.match(denied);
     expect(say(client, 'AUTH ann any', 'MULTI', script, 'EXEC').at(-1)).to.match(denied);
+  });
+
+  it("let only the scripts of a server's own client use a disabled command, as those that load a dump do", () => {
+    const script = `EVAL return(redis.call('set',KEYS[1],'v')) 1 ${K1}`;
+    expect(say(client, 'PIAZZA GATEWAY 0123456789abcdef 1 names=set=')).to.deep.equal(['+OK']);
+    expect(say(client, `PIAZZA AS ${OWN_CLIENT.name} ${script}`)).to.deep.equal(['+OK']);
+    expect(say(client, script)[0]).to.match(/^-ERR Unknown Redis command/);
   });
 
   describe('that look at all keys as parts of a write', () => {

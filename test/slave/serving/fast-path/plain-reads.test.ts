@@ -74,13 +74,13 @@ describe('plain reads', () => {
   });
 
   it('are counted, each key once, also if the last command is left to others', () => {
-    const { figures } = scene.slave.desk;
+    const { host } = scene.bench.state;
     scene.say(`SET {${K1}}large ${'x'.repeat(5_000)}`);
     const commands = [['GET', K1], ['GET', `{${K1}}x`], ['EXISTS', K1], ['MGET', K1, `{${K1}}x`], ['PING']];
     const last = ['MGET', K1, `{${K1}}large`];
     const bytes = [...commands, last].map((words) => encodeCommand(words));
     expect(scene.inPlace(Buffer.concat(bytes)).count).to.equal(commands.length);
-    expect([figures.hits, figures.misses]).to.deep.equal([3, 2]);
+    expect([host.hits, host.misses]).to.deep.equal([3, 2]);
     const [text = ''] = scene.say('INFO commandstats');
     const calls = [...text.matchAll(/cmdstat_(\w+):calls=(\d)/g)].map(
       ([, name, count]) => `${name} ${count}`,

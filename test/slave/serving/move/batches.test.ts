@@ -45,7 +45,8 @@ describe('a batch of a move', () => {
     ['NOSUCH b', 'ERR unknown command'],
     ['SET b', 'ERR wrong number'],
     ['FLUSHALL', 'ERR a batch takes only'],
-    ['EVAL return 0', 'ERR a batch takes only'],
+    ['FCALL f 0', 'ERR a batch takes only'],
+    ['EVAL ( 0', 'ERR Error compiling'],
     ['16 SET b 1', 'ERR DB index'],
     ['RENAME b a', 'CROSSSLOT'],
   ] as const)
@@ -54,6 +55,21 @@ describe('a batch of a move', () => {
       expect(desk.batch('m a 0 0 1', 'SET b 1', line)).to.include(`command 1 of the batch failed: ${error}`);
       expect([desk.records, desk.batch('m a 0 0 0')]).to.eql([0, ':0']);
     });
+
+  it('flushes a database, expired keys too, and changes the mark when none is left (T4)', () => {
+    const desk = moving();
+    desk.batch('m a 0 0 1', '3 SET a 1 PXAT 5', '4 SET b 1');
+    const marks = [1, 2].map(() => desk.batch('m a 0 1 2', '3 FLUSHDB'));
+    desk.batch('m a 0 2 3', '3 INCR a');
+    expect([...marks, desk.batch('m a 0 1 2', '3 FLUSHDB')]).to.eql([':1', ':2', ':3']);
+    expect(desk.say('SELECT 3', 'GET a', 'SELECT 4', 'GET b')).to.eql(['+OK', '$1 1', '+OK', '$1 1']);
+  });
+
+  it('keeps what a script has written before its error, as its source did', () => {
+    const desk = moving();
+    expect(desk.batch('m a 0 0 1', "EVAL redis.call('incr','n');error('x') 0")).to.equal(':1');
+    expect(desk.say('GET n')).to.eql(['$1 1']);
+  });
 
   it('is undone when its time is over, unless it has only one command', () => {
     const desk = moving();

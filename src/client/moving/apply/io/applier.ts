@@ -103,7 +103,7 @@ export class Applier {
     const { resumePoint } = this.#spool;
     const sender = await this.#senderTo(target, resumePoint);
     const from = resumePoint ?? (await this.#copyDump(target, sender));
-    const stream = (this.#stream = new StreamReader(from, sender.queues, this.#isSkipped));
+    const stream = (this.#stream = new StreamReader(from, sender.queues, this.#isSkipped, target.canSwap));
     const tasks = [this.#follow(target, sender, stream), this.#keepHouse(sender, stream)];
     await Promise.all(tasks.map((task) => task.catch((error: unknown) => this.#halt.abort(error))));
   }
@@ -222,7 +222,7 @@ class Ended extends Error {
 const STOPPED = new Ended({ kind: 'stopped' });
 
 /** The words after FUNCTION, so that they have the same effect the second time. */
-function repeatable([, word = EMPTY, ...rest]: readonly Buffer[]): Words {
+export function repeatable([, word = EMPTY, ...rest]: readonly Buffer[]): Words {
   if (isWord(word, 'load')) return [word, 'REPLACE', rest.at(-1) ?? EMPTY];
   const [payload = EMPTY, policy = EMPTY] = rest;
   if (isWord(word, 'restore') && !isWord(policy, 'flush')) return [word, payload, 'REPLACE'];

@@ -137,7 +137,7 @@ function addCommands(order: SlotOrder, record: DumpRecord): void {
   for (const words of commandsOf(record)) order.add(slot, partOf(words, record.database));
 }
 
-function partOf(words: Words, database: number): Part {
+export function partOf(words: Words, database: number): Part {
   const args = words.map((word) => (typeof word === 'string' ? Buffer.from(word, 'latin1') : word));
   const spec = commandOf(args[0] ?? EMPTY);
   invariant(spec !== undefined, 'a record is stored with known commands');

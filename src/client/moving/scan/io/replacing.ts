@@ -6,7 +6,7 @@
  */
 import { keyBytes } from '../../../../common/ids.ts';
 import { slicesOf } from '../../../../common/util/slices.ts';
-import { VALUE_BYTES_MAX } from '../../../../redis/commands/limits.ts';
+import { PART_BYTES_MAX } from '../../../../redis/commands/limits.ts';
 import { VERSIONS } from '../../../../redis/rdb/opening.ts';
 import { formatOfPayload } from '../../../../redis/rdb/payload.ts';
 import { RefusedError } from '../../../errors.ts';
@@ -43,7 +43,7 @@ export function replacementOf(database: number, { key, value }: Found, dialect: 
       `${keyText(database, key)} cannot be moved (${found.what}); --skip leaves it out`,
     );
   if (found.kind === 'string')
-    return found.value.length <= VALUE_BYTES_MAX
+    return found.value.length <= PART_BYTES_MAX
       ? restore
       : inSteps(addingChunks(name, slicesOf(found.value)));
   return dialect === 'piazza' && found.count === 1 ? restore : inSteps(addingParts(name, found.parts));

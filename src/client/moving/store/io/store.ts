@@ -4,9 +4,9 @@
  * Its connections are never opened again. Whoever goes on after an error opens another store.
  */
 import { parseRedisAddress } from '../../../../common/address.ts';
-import { DATABASES_MAX, type Key } from '../../../../common/ids.ts';
+import { EARLIER_DATABASES_MAX, type Key } from '../../../../common/ids.ts';
 import { invariant } from '../../../../common/invariant.ts';
-import { Failure } from '../../../../common/reply.ts';
+import { Failure, isList } from '../../../../common/reply.ts';
 import { textsIn } from '../../../../redis/scripting/library-dump.ts';
 import type { Context } from '../../../cli/commands/command.ts';
 import { AnswerError, RefusedError, UnreachableError } from '../../../errors.ts';
@@ -190,21 +190,31 @@ export class Store {
   async #countsOfPiazza(): Promise<ReadonlyMap<number, KeyCount>> {
     const { first } = this.main;
     const counts = new Map<number, KeyCount>();
-    for (let from = 0; from < DATABASES_MAX; from += COUNTED_TOGETHER) {
-      const numbers = Array.from({ length: COUNTED_TOGETHER }, (_, index) => from + index);
+    for await (const numbers of databasesOf(first)) {
       const replies = await Promise.all(
         numbers.map((number) =>
           first.ask(number === 0 ? ['DBSIZE'] : ['PIAZZA', 'IN', `${number}`, 'DBSIZE']),
         ),
       );
       for (const [index, keys] of replies.entries()) {
-        if (keys instanceof Failure && from + index > 0 && keys.text.startsWith('ERR')) return counts;
+        const number = numbers[index] ?? 0;
+        if (keys instanceof Failure && number > 0 && keys.text.startsWith('ERR')) return counts;
         if (keys instanceof Failure) throw refusalOf(first.endpoint, 'DBSIZE', keys.text);
-        if (keys !== 0) counts.set(from + index, { keys: Number(keys), expiring: undefined });
+        if (keys !== 0) counts.set(number, { keys: Number(keys), expiring: undefined });
       }
     }
     return counts;
   }
+}
+
+/** Some at a time, until one does not exist. Only a Piazza with more than 256 can list those that have keys. */
+async function* databasesOf(gateway: Server): AsyncGenerator<readonly number[]> {
+  for (let from = 0; from <= EARLIER_DATABASES_MAX; from += COUNTED_TOGETHER)
+    yield Array.from({ length: COUNTED_TOGETHER }, (_, index) => from + index);
+  const listed = await gateway.demand(['PIAZZA', 'KEYSPACE']);
+  const rest = (isList(listed) ? listed.map(Number) : []).filter((number) => number > EARLIER_DATABASES_MAX);
+  for (let from = 0; from < rest.length; from += COUNTED_TOGETHER)
+    yield rest.slice(from, from + COUNTED_TOGETHER);
 }
 
 const connectionsTo = (masters: readonly Master[], signal: AbortSignal): Promise<readonly Server[]> =>

@@ -10,7 +10,7 @@
  */
 import { type Key, keyBytes } from '../../../../common/ids.ts';
 import { type Reply, Simple } from '../../../../common/reply.ts';
-import { VALUE_BYTES_MAX } from '../../../../redis/commands/limits.ts';
+import { PART_BYTES_MAX } from '../../../../redis/commands/limits.ts';
 import { isIntact } from '../../../../redis/rdb/payload.ts';
 import { RefusedError } from '../../../errors.ts';
 import type { Part } from '../parts.ts';
@@ -78,7 +78,7 @@ export async function* valuesOf(
     return dumped(database, key, wallMs).catch((error: unknown) => {
       // It has grown meanwhile, beyond what Piazza dumps.
       if (!(error instanceof RefusedError && error.code === 'LIMIT')) throw error;
-      return large(database, key, VALUE_BYTES_MAX, wallMs);
+      return large(database, key, PART_BYTES_MAX, wallMs);
     });
   };
   let group: Promise<Found>[] = [];

@@ -9,6 +9,7 @@ import {
   type RecordForm,
 } from '../../../keyspace/record.ts';
 import { invariant } from '../../../../common/invariant.ts';
+import { withSpare } from '../../../commands/limits.ts';
 import type { Items } from '../../../rdb/values/items.ts';
 import { higherOf, type Id, ID_MIN, isBelow } from '../id.ts';
 import type { Summary } from '../lag.ts';
@@ -37,7 +38,20 @@ import {
   type StreamRow,
   withId,
 } from '../layout.ts';
-import { bytesOfElement } from '../../../keyspace/packed.ts';
+import {
+  areInBounds,
+  decodeSettings,
+  encodeSettings,
+  isProducerRow,
+  messageKey,
+  orderKey,
+  PRODUCER_ROW,
+  type ProducerSettings,
+  type Remembered,
+  rememberedAt,
+  SETTINGS_KEY,
+} from '../producer-layout.ts';
+import { bytesOfElement, Packed } from '../../../keyspace/packed.ts';
 
 /** As for XSETID. A stream that has counted beyond it is dumped with this, so that the dump can be restored. */
 const ADDED_MAX = 2n ** 63n - 1n;
@@ -55,7 +69,14 @@ export interface WholeGroup extends Position {
   readonly pending: Pending[];
 }
 
+export interface WholeProducers extends ProducerSettings {
+  /** By producer, the oldest first. */
+  readonly messages: Remembered[];
+}
+
 export interface WholeStream {
+  /** Undefined if it never had any. */
+  readonly producers: WholeProducers | undefined;
   readonly summary: Summary;
   readonly entries: readonly StreamRow[];
   readonly groups: readonly WholeGroup[];
@@ -74,17 +95,25 @@ export function contentsOf(record: Buffer): Contents {
   return contents;
 }
 
+/** Their settings are the second row. */
+export const hasProducers = (record: Buffer): boolean => {
+  const rows = Packed.of(record, PAIRS);
+  return rows !== undefined && rows.size > 1 && rows.isAt(1, SETTINGS_KEY);
+};
+
 export const recordOf = (type: RecordForm, rows: readonly StreamRow[]): Buffer =>
   encodeContents(type, false, { texts: rows.flat(), scores: [] });
 
 export function wholeStreamOf(contents: Contents): WholeStream {
   let head = FIRST_HEAD;
+  const ofProducers: StreamRow[] = [];
   const entries: StreamRow[] = [];
   const groups = new Map<string, WholeGroup>();
   for (const row of rowsOf(contents)) {
     noteProgress();
     const [key, value] = row;
     if (key[0] === ROW.entry) entries.push(row);
+    else if (isProducerRow(key)) ofProducers.push(row);
     else if (key[0] === ROW.head) head = decodeHead(value);
     else if (key[0] !== ROW.owned) addToGroups(groups, row);
   }
@@ -96,7 +125,13 @@ export function wholeStreamOf(contents: Contents): WholeStream {
     maxDeletedId: head.maxDeletedId,
     entriesAdded: atMost(head.removed + BigInt(entries.length)),
   };
-  return { summary, entries, groups: [...groups.values()] };
+  return { summary, entries, groups: [...groups.values()], producers: producersIn(ofProducers) };
+}
+
+function producersIn(rows: readonly StreamRow[]): WholeProducers | undefined {
+  const settings = rows.find(([key]) => key.equals(SETTINGS_KEY))?.[1];
+  const ordered = rows.filter(([key]) => key[1] === PRODUCER_ROW.order);
+  return settings && { messages: ordered.map(([key]) => rememberedAt(key)), ...decodeSettings(settings) };
 }
 
 function addToGroups(groups: Map<string, WholeGroup>, [key, value]: StreamRow): void {
@@ -130,7 +165,7 @@ export function shiftedValue([key, value]: StreamRow, ms: number): Buffer {
 }
 
 /**
- * Makes the rows of a stream that comes from outside: first its entries, then its head, then its groups. Each method returns what
+ * Makes the rows of a stream that comes from outside: first its entries, then its head, then its groups and producers. Each method returns what
  * no stream has, if it finds that. Stored unchecked, it would break an invariant later, at one owner after the other.
  */
 export class StreamBuilder {
@@ -150,7 +185,7 @@ export class StreamBuilder {
     if (this.length === 0) this.firstId = id;
     this.length += 1;
     this.#topId = id;
-    if (bytesOfElement(fields) > this.#items.room) this.#items.giveUp();
+    if (bytesOfElement(fields) > withSpare(this.#items.room)) this.#items.giveUp();
     else this.#add(withId(ENTRIES, id), encodeFields(fields));
     return undefined;
   }
@@ -179,6 +214,25 @@ export class StreamBuilder {
       if (this.#items.isOver) break;
       this.#add(withId(prefix, one.id), encodeDelivery(one));
       this.#add(withId(keyOf(ROW.owned, name, one.consumer), one.id), EMPTY);
+    }
+    return undefined;
+  }
+
+  setProducers(producers: WholeProducers): string | undefined {
+    if (!areInBounds(producers)) return 'settings for producers that are out of range';
+    this.#add(SETTINGS_KEY, encodeSettings(producers));
+    const known = new Set<string>();
+    for (const message of producers.messages) {
+      noteProgress();
+      const lengths = [message.producer.length, message.name.length];
+      if (Math.max(...lengths) > NAME_BYTES_MAX) this.#items.giveUp();
+      if (this.#items.isOver) break;
+      const key = messageKey(message);
+      if (lengths.includes(0)) return 'a producer or a message without a name';
+      if (known.has(key.toString('latin1'))) return 'the same message twice';
+      known.add(key.toString('latin1'));
+      this.#add(key, message.id);
+      this.#add(orderKey(message), EMPTY);
     }
     return undefined;
   }

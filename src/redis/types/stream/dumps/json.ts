@@ -3,19 +3,20 @@
  *
  *     {"entries":[["1-0","field","value"]],"lastId":"1-0","maxDeletedId":"0-0","entriesAdded":"1","groups":[{"name":"g",
  *      "lastId":"1-0","entriesRead":"1","consumers":[{"name":"c","seenAt":1767225600000,"activeAt":-1}],
- *      "pending":[{"id":"1-0","consumer":"c","deliveredAt":1767225600000,"count":"1"}]}]}
+ *      "pending":[{"id":"1-0","consumer":"c","deliveredAt":1767225600000,"count":"1"}]}],
+ *      "producers":{"seconds":100,"messagesMax":100,"added":"1","duplicates":"0","messages":[["producer","message","1-0"]]}}
  */
 import { Failure } from '../../../../common/reply.ts';
 import { integerOf } from '../../../commands/parse/integer.ts';
 import type { JsonForm } from '../../descriptor.ts';
-import { StreamBuilder, type WholeGroup, wholeStreamOf } from './contents.ts';
+import { StreamBuilder, type WholeGroup, type WholeProducers, wholeStreamOf } from './contents.ts';
 import { type Id, ID_MIN, idText, parseId } from '../id.ts';
 import { decodeFields, idIn, NEVER_ACTIVE, UNKNOWN } from '../layout.ts';
 
 const spelled = (id: Id): string => idText(id).toString('latin1');
 
 const write: JsonForm['write'] = (contents, textOf) => {
-  const { summary, entries, groups } = wholeStreamOf(contents);
+  const { summary, entries, groups, producers } = wholeStreamOf(contents);
   return {
     entries: entries.map(([key, value]) => [spelled(idIn(key)), ...decodeFields(value).map(textOf)]),
     lastId: spelled(summary.lastId),
@@ -33,6 +34,19 @@ const write: JsonForm['write'] = (contents, textOf) => {
         count: `${count}`,
       })),
     })),
+    ...(producers && {
+      producers: {
+        seconds: producers.seconds,
+        messagesMax: producers.messagesMax,
+        added: `${BigInt.asIntN(64, producers.added)}`,
+        duplicates: `${BigInt.asIntN(64, producers.duplicates)}`,
+        messages: producers.messages.map(({ producer, name, id }) => [
+          textOf(producer),
+          textOf(name),
+          spelled(id),
+        ]),
+      },
+    }),
   };
 };
 
@@ -100,6 +114,17 @@ const groupOf = (group: unknown, values: Values): WholeGroup => ({
   })),
 });
 
+const producersOf = (producers: unknown, values: Values): WholeProducers => ({
+  seconds: Number(values.count(fieldOf(producers, 'seconds'))),
+  messagesMax: Number(values.count(fieldOf(producers, 'messagesMax'))),
+  added: values.count(fieldOf(producers, 'added')),
+  duplicates: values.count(fieldOf(producers, 'duplicates')),
+  messages: values.list(fieldOf(producers, 'messages')).map((message) => {
+    const [producer, name, id] = values.list(message);
+    return { producer: values.text(producer), name: values.text(name), id: values.id(id) };
+  }),
+});
+
 const read: JsonForm['read'] = (stream, bytesOf, items) => {
   const values = new Values(bytesOf);
   const builder = new StreamBuilder(items);
@@ -118,7 +143,9 @@ const read: JsonForm['read'] = (stream, bytesOf, items) => {
   values.check(builder.setHead(head));
   for (const group of values.list(fieldOf(stream, 'groups') ?? []))
     values.check(builder.addGroup(groupOf(group, values)));
-  if (items.isOver) values.check('an entry of more than 16 MiB, or a name of more than 64 KiB');
+  const producers = fieldOf(stream, 'producers');
+  if (producers !== undefined) values.check(builder.setProducers(producersOf(producers, values)));
+  if (items.isOver) values.check('an entry of more than 129 MiB, or a name of more than 64 KiB');
   return values.complaint;
 };
 

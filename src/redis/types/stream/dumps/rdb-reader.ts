@@ -4,34 +4,27 @@
  *     nodes (`rdb-node.ts`) │ length │ last id │ first id │ highest deleted id │ entries added │ groups
  *     group    = name │ last id │ entries read │ pending: raw id, time, count │ consumers
  *     consumer = name │ seen │ active │ raw ids
+ *     producers = seconds │ most messages │ for each: name, messages with name and id │ added │ duplicates
  *
  * Type 15 has none of the first id, the deleted one and the counts, which come with 19; `active` comes with 21. In Redis, 26 ends with
- * the ids of producers, which are dropped, and in 27 each group ends with the raw ids that no consumer has.
+ * the producers, and in 27 each group ends with the raw ids that no consumer has.
  */
 import { EMPTY } from '../../../../common/util/empty.ts';
 import type { Arrivals, Reading } from '../../../rdb/arrivals.ts';
 import { damaged } from '../../../rdb/dump-error.ts';
-import { readExactLength, readLength, readString, skipString } from '../../../rdb/strings.ts';
-import { type Encodings, many, type Read, row, skipLength } from '../../../rdb/values/encoding.ts';
+import { readExactLength, readLength, readString } from '../../../rdb/strings.ts';
+import { type Encodings, type Read } from '../../../rdb/values/encoding.ts';
 import type { Items } from '../../../rdb/values/items.ts';
 import type { RdbForm } from '../../descriptor.ts';
 import { StreamBuilder, type WholeGroup } from './contents.ts';
 import { type Id, ID_BYTES, ID_MIN, idOf } from '../id.ts';
 import { addedUpTo, type Summary } from '../lag.ts';
 import { type Consumer, NAME_BYTES_MAX, NEVER_ACTIVE } from '../layout.ts';
+import { FIRST_SETTINGS, type Remembered } from '../producer-layout.ts';
 import { unpackNode } from './rdb-node.ts';
 
 /** The first type that has each of these. */
 const SINCE = { counts: 19, activity: 21, producers: 26, unowned: 27 } as const;
-
-/** For how long and how many ids are remembered, each producer with these, and two counts. */
-const skipProducers = row(
-  skipLength,
-  skipLength,
-  many(row(skipString, many(row(skipString, skipLength, skipLength)))),
-  skipLength,
-  skipLength,
-);
 
 /** A pending id, until its consumer is read. */
 interface Open {
@@ -62,7 +55,25 @@ class StreamReader {
     this.#check(this.#builder.setHead(summary));
     for (let left = yield* readLength(bytes); left > 0; left -= 1)
       this.#check(this.#builder.addGroup(yield* this.#group(summary)));
-    if (this.#type >= SINCE.producers) yield* skipProducers(bytes);
+    if (this.#type >= SINCE.producers) yield* this.#producers();
+  }
+
+  *#producers(): Reading<void> {
+    const bytes = this.#bytes;
+    const [seconds, messagesMax] = [yield* readLength(bytes), yield* readLength(bytes)];
+    const messages: Remembered[] = [];
+    for (let producers = yield* readLength(bytes); producers > 0; producers -= 1) {
+      const producer = yield* this.#name();
+      for (let left = yield* readLength(bytes); left > 0; left -= 1) {
+        const message = { producer, name: yield* this.#name(), id: yield* this.#id() };
+        if (!this.#items.isOver) messages.push(message);
+      }
+    }
+    const [added, duplicates] = [yield* readExactLength(bytes), yield* readExactLength(bytes)];
+    // Redis writes this part for every stream.
+    const isPreset = seconds === FIRST_SETTINGS.seconds && messagesMax === FIRST_SETTINGS.messagesMax;
+    if (isPreset && added === 0n && messages.length === 0) return;
+    this.#check(this.#builder.setProducers({ seconds, messagesMax, added, duplicates, messages }));
   }
 
   /** What is too large is only read over, and so it does not add up. */

@@ -1,15 +1,19 @@
-/** Writes a stream as type 19 (`rdb-reader.ts`), which Redis 7.0 and all later servers load. It does not say when consumers were active. */
+/**
+ * Writes a stream as type 19 (`rdb-reader.ts`), which Redis 7.0 and all later servers load. It does not say when consumers were active.
+ * A stream with idempotent producers needs type 26 of Redis 8.6. For Valkey it goes without them.
+ */
+import { addTo } from '../../../../common/util/add-to.ts';
 import { EMPTY } from '../../../../common/util/empty.ts';
 import { noteProgress } from '../../../../common/progress.ts';
 import { putBytes, roomFor } from '../../../../common/util/short-copy.ts';
 import { exactLengthOf, lengthOf, type RdbWriter, textOf } from '../../../rdb/plain.ts';
-import { contentsOf, type WholeGroup, wholeStreamOf } from './contents.ts';
+import { contentsOf, hasProducers, type WholeGroup, type WholeProducers, wholeStreamOf } from './contents.ts';
 import { type Id, partsOf } from '../id.ts';
 import { idIn, type StreamRow } from '../layout.ts';
 import { packNode } from './rdb-node.ts';
 
-const TYPE = 19;
-const FORMAT = 10;
+const PLAIN = { type: 19, format: 10 };
+const WITH_PRODUCERS = { type: 26, format: 13 };
 
 /** As in Redis, a node ends with so many entries or bytes. */
 const [NODE_ENTRIES_MAX, NODE_BYTES_MAX] = [100, 4_096];
@@ -37,7 +41,10 @@ function nodesOf(entries: readonly StreamRow[]): readonly Buffer[] {
   return nodes;
 }
 
-function groupBytes({ name, lastId, entriesRead, consumers, pending }: WholeGroup): Buffer {
+function groupBytes(
+  { name, lastId, entriesRead, consumers, pending }: WholeGroup,
+  hasActivity: boolean,
+): Buffer {
   const owned = new Map(consumers.map((consumer): [string, Id[]] => [consumer.name.toString('latin1'), []]));
   const deliveries = pending.map(({ id, consumer, deliveredAt, count }) => {
     noteProgress();
@@ -46,7 +53,8 @@ function groupBytes({ name, lastId, entriesRead, consumers, pending }: WholeGrou
   });
   const members = consumers.map((consumer) => {
     const ids = owned.get(consumer.name.toString('latin1')) ?? [];
-    return Buffer.concat([textOf(consumer.name), timeBytes(consumer.seenAt), counted(ids)]);
+    const times = hasActivity ? [consumer.seenAt, consumer.activeAt] : [consumer.seenAt];
+    return Buffer.concat([textOf(consumer.name), ...times.map(timeBytes), counted(ids)]);
   });
   return Buffer.concat([
     textOf(name),
@@ -57,29 +65,53 @@ function groupBytes({ name, lastId, entriesRead, consumers, pending }: WholeGrou
   ]);
 }
 
-function streamBytes(record: Buffer): Buffer {
-  const { summary, entries, groups } = wholeStreamOf(contentsOf(record));
+function producersBytes({ seconds, messagesMax, messages, added, duplicates }: WholeProducers): Buffer {
+  const byProducer = new Map<string, Buffer[]>();
+  for (const { producer, name, id } of messages) {
+    noteProgress();
+    addTo(byProducer, producer.toString('latin1'), Buffer.concat([textOf(name), idBytes(id)]));
+  }
+  const producers = Array.from(byProducer, ([name, own]) =>
+    Buffer.concat([textOf(Buffer.from(name, 'latin1')), counted(own)]),
+  );
+  return Buffer.concat([
+    lengthOf(seconds),
+    lengthOf(messagesMax),
+    counted(producers),
+    exactLengthOf(added),
+    exactLengthOf(duplicates),
+  ]);
+}
+
+function streamBytes(record: Buffer, keepsProducers: boolean): Buffer {
+  const { summary, entries, groups, producers } = wholeStreamOf(contentsOf(record));
+  const kept = keepsProducers ? producers : undefined;
   return Buffer.concat([
     counted(nodesOf(entries)),
     lengthOf(summary.length),
     ...[summary.lastId, summary.firstId, summary.maxDeletedId].map(idBytes),
     exactLengthOf(summary.entriesAdded),
-    counted(groups.map(groupBytes)),
+    counted(groups.map((group) => groupBytes(group, kept !== undefined))),
+    kept === undefined ? EMPTY : producersBytes(kept),
   ]);
 }
 
-/** Its size is known only when it is made, and is asked for first. */
-const made = new WeakMap<Buffer, Buffer>();
-
-function bytesOf(record: Buffer): Buffer {
-  const bytes = made.get(record) ?? streamBytes(record);
-  made.set(record, bytes);
-  return bytes;
+function writerOf(keepsProducers: boolean): RdbWriter {
+  // Its size is known only when it is made, and is asked for first.
+  const made = new WeakMap<Buffer, Buffer>();
+  const bytesOf = (record: Buffer): Buffer => {
+    const bytes = made.get(record) ?? streamBytes(record, keepsProducers);
+    made.set(record, bytes);
+    return bytes;
+  };
+  const formOf = (record: Buffer): typeof PLAIN =>
+    keepsProducers && hasProducers(record) ? WITH_PRODUCERS : PLAIN;
+  return {
+    numberOf: (record) => formOf(record).type,
+    formatOf: (record) => formOf(record).format,
+    bytesMax: (record) => bytesOf(record).length,
+    put: (bytes, at, record) => putBytes(bytes, at, bytesOf(record)),
+  };
 }
 
-export const streamWriter: RdbWriter = {
-  numberOf: () => TYPE,
-  formatOf: () => FORMAT,
-  bytesMax: (record) => bytesOf(record).length,
-  put: (bytes, at, record) => putBytes(bytes, at, bytesOf(record)),
-};
+export const streamWriters = { writer: writerOf(true), writerForValkey: writerOf(false) };

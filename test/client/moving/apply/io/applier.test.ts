@@ -297,7 +297,7 @@ describe('the applier', () => {
       ],
       [['RESTORE-ASKING a 0 x'], /^keys are moving between the masters/],
       [['EVAL x 1 a'], /set lua-replicate-commands to yes/],
-      [['SELECT 300'], /^database "300" is used/],
+      [['SELECT 16384'], /^database "16384" is used/],
       [['PING', 'EXEC'], /^the stream is damaged behind offset 1014: EXEC is out of place$/],
       [['INCR'], /wrong number of arguments/],
     ];
@@ -323,6 +323,11 @@ describe('the applier', () => {
           expect(end).to.deep.equal({ kind: 'flushed', command });
         expect(scene.lines).not.to.include('0 INCR b');
       });
+
+    it('applies SWAPDB in its place if there is one partition', async () => {
+      const scene = new Scene({ partitions: 1, stream: streamOf('INCR a', 'SWAPDB 0 1', 'INCR a') });
+      expect(await linesAfter(scene)).to.deep.equal(['0 INCR a', '0 SWAPDB 0 1', '0 INCR a']);
+    });
 
     it('changes functions in their order, and after an interruption repeats only the last change', async () => {
       const stream = streamOf(

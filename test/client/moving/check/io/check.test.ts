@@ -74,12 +74,12 @@ const used = (...names: readonly string[]): Record<string, string> =>
 describe('the check of a move', () => {
   it('names the commands that Piazza lacks, with its advice, and not those of replicas', async () => {
     const info = {
-      ...used('bgsave', 'JSON.SET', 'json.get', 'get', 'client|id', 'psync', 'replconf'),
+      ...used('debug', 'JSON.SET', 'json.get', 'get', 'client|id', 'psync', 'replconf'),
       cmdstat_xnack: 'calls=0',
     };
     expect(await linesOf({ info })).to.deep.equal([
       'warning: Piazza lacks JSON.GET (3 calls), JSON.SET (2 calls): JSON, search, time series and probabilistic types other than HyperLogLog are not supported',
-      'note: Piazza lacks BGSAVE (1 call): no file is written, since acknowledged writes are on disk already: for a backup use redis-cli --rdb FILE or piazza-client backup FILE',
+      'note: Piazza lacks DEBUG (1 call): it is about the internals of Redis: use INFO instead',
     ]);
   });
 

@@ -1,0 +1,74 @@
+/**
+ * Writes to a TLS socket in slices. Node encrypts all that it is given at once, into a copy: for a large value that stalls the event
+ * loop for so long that the server looks dead.
+ *
+ * Invariant: bytes leave in the order of the calls, and the end comes behind the last of them.
+ */
+import type { Writable } from 'node:stream';
+
+import { noteProgress } from '../../progress.ts';
+import { Deque } from '../../util/deque.ts';
+
+export const WRITE_BYTES_MAX = 1 << 20;
+
+export class SlicedWrites {
+  /** Not given to the socket yet. */
+  waitingBytes = 0;
+  readonly #socket: Writable;
+  readonly #drained: () => void;
+  readonly #pieces = new Deque<Buffer>();
+  #isWriting = false;
+  #isEnding = false;
+
+  /** `drained`: the last slice has been taken. */
+  constructor(socket: Writable, drained: () => void) {
+    this.#socket = socket;
+    this.#drained = drained;
+  }
+
+  get isWriting(): boolean {
+    return this.#isWriting;
+  }
+
+  /** False: they are short and nothing waits, so the caller writes them. */
+  takes(pieces: readonly Buffer[]): boolean {
+    const bytes = pieces.reduce((sum, { length }) => sum + length, 0);
+    if (!this.#isWriting && bytes <= WRITE_BYTES_MAX) return false;
+    for (const piece of pieces)
+      for (let at = 0; at < piece.length; at += WRITE_BYTES_MAX)
+        this.#pieces.push(piece.subarray(at, at + WRITE_BYTES_MAX));
+    this.waitingBytes += bytes;
+    if (!this.#isWriting) this.#writeNext();
+    return true;
+  }
+
+  end(): void {
+    if (this.#isWriting) this.#isEnding = true;
+    else this.#socket.end();
+  }
+
+  #writeNext(): void {
+    const socket = this.#socket;
+    noteProgress();
+    this.#isWriting = true;
+    socket.cork();
+    let bytes = 0;
+    for (let piece = this.#pieces.shift(); piece !== undefined; piece = this.#pieces.shift()) {
+      bytes += piece.length;
+      const isLast = bytes >= WRITE_BYTES_MAX || this.#pieces.length === 0;
+      socket.write(piece, isLast ? (error) => this.#onWritten(error) : undefined);
+      if (isLast) break;
+    }
+    this.waitingBytes -= bytes;
+    socket.uncork();
+  }
+
+  /** After an error the socket closes. */
+  #onWritten(error: Error | null | undefined): void {
+    if (error || this.#socket.destroyed) return;
+    if (this.#pieces.length > 0) return this.#writeNext();
+    this.#isWriting = false;
+    if (this.#isEnding) this.#socket.end();
+    else this.#drained();
+  }
+}

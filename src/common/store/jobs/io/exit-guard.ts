@@ -1,0 +1,47 @@
+/**
+ * Keeps the end of the process out of the thread's transactions. Node stops a worker wherever it is, and LMDB's cleanup then waits
+ * for ever for the lock that the worker itself holds (`cleanupStrayTxns`).
+ *
+ * Each side sets its own cell before it reads the other's, so at least one of them sees the other.
+ */
+const [WRITING, EXITING] = [0, 1];
+
+/** Only a disk that hangs needs longer. */
+const PATIENCE_MS = 3_000;
+
+export class Exiting extends Error {
+  override readonly name = 'Exiting';
+}
+
+export class ExitGuard {
+  readonly cells: Int32Array;
+
+  /** The worker passes the cells of the main thread. */
+  constructor(cells: Int32Array = new Int32Array(new SharedArrayBuffer(8))) {
+    this.cells = cells;
+  }
+
+  /** In the worker. */
+  during<Result>(transact: () => Result): Result {
+    Atomics.store(this.cells, WRITING, 1);
+    try {
+      this.check();
+      return transact();
+    } finally {
+      Atomics.store(this.cells, WRITING, 0);
+      Atomics.notify(this.cells, WRITING);
+    }
+  }
+
+  /** In the worker, to give up a long transaction. */
+  check(): void {
+    if (Atomics.load(this.cells, EXITING) === 1) throw new Exiting();
+  }
+
+  /** In the main thread, when the process exits. */
+  readonly onExit = (): void => {
+    Atomics.store(this.cells, EXITING, 1);
+    if (Atomics.wait(this.cells, WRITING, 1, PATIENCE_MS) === 'timed-out')
+      process.kill(process.pid, 'SIGKILL');
+  };
+}

@@ -1,0 +1,113 @@
+/** The other end of `job-thread.ts`. It shares the LMDB environment that the main thread has opened, and writes only when asked. */
+import { parentPort, workerData } from 'node:worker_threads';
+
+import { open } from 'lmdb';
+
+import { invariant } from '../../../invariant.ts';
+import { messageOf } from '../../../util/thrown.ts';
+import { KeyHeads } from '../key-heads.ts';
+import type { StoredRecord, Work } from '../../ordered-store.ts';
+import { BrokenStore } from '../../sealed.ts';
+import type { JobAnswer, JobFailure, JobWorkerData, ToJobWorker } from './job-thread.ts';
+import { DATA, environmentOptions } from '../../io/lmdb-environment.ts';
+import { LmdbFile } from '../../io/lmdb-file.ts';
+import { checkedMiss, mappedGet } from '../../io/table-reads.ts';
+import { ExitGuard } from './exit-guard.ts';
+
+interface Program {
+  readonly workOf: (plan: unknown) => Work;
+  /** The memory of a plan. */
+  readonly memoryOf: (plan: unknown) => readonly ArrayBuffer[];
+  readonly isIntact: (record: StoredRecord) => boolean;
+}
+
+class Jobs {
+  readonly #program: Program;
+  readonly #guard: ExitGuard;
+  readonly #root;
+  readonly #tree;
+  readonly #dir: string;
+  #file: LmdbFile | undefined;
+  #plans: readonly unknown[] = [];
+  #works: readonly Work[] = [];
+  #hasIndex = false;
+
+  constructor({ dir, guard }: JobWorkerData, program: Program) {
+    this.#guard = new ExitGuard(guard);
+    this.#program = program;
+    this.#root = this.#guard.during(() => open<Buffer, Buffer>(environmentOptions(dir)));
+    this.#tree = this.#guard.during(() => this.#root.openDB<Buffer, Buffer>({ name: 'tables', ...DATA }));
+    this.#dir = dir;
+  }
+
+  read(plans: readonly unknown[], hasIndex: boolean): JobAnswer {
+    const file = (this.#file ??= new LmdbFile(this.#dir));
+    file.refresh();
+    const heads = new KeyHeads();
+    const tree = { get: (key: Buffer) => this.#viewOf(key) };
+    const get = (key: Buffer): Buffer | undefined => {
+      const value = mappedGet(tree, key, file.tables);
+      if (hasIndex) heads.add(key, value);
+      return hasIndex ? value : (value ?? checkedMiss(file.tables, key, this.#program.isIntact));
+    };
+    [this.#plans, this.#hasIndex] = [plans, hasIndex];
+    this.#works = plans.map(this.#program.workOf);
+    try {
+      for (const work of this.#works) work.read(get);
+    } finally {
+      // An open transaction keeps pages from being used again, and would not show later commits.
+      this.#root.resetReadTxn();
+    }
+    return { heads: heads.packed, results: this.#works.map(({ result }) => result) };
+  }
+
+  write(): JobAnswer {
+    const heads = new KeyHeads();
+    const change = (key: Buffer, value?: Buffer): void => {
+      this.#guard.check();
+      if (value === undefined) this.#tree.removeSync(key);
+      else this.#tree.putSync(key, value);
+      if (this.#hasIndex) heads.add(key, value);
+    };
+    const writeAll = (): void => this.#works.forEach((work) => work.write({ put: change, remove: change }));
+    this.#guard.during(() => this.#root.transactionSync(writeAll));
+    const garbage = this.#plans.flatMap(this.#program.memoryOf);
+    [this.#plans, this.#works] = [[], []];
+    return { heads: heads.packed, garbage };
+  }
+
+  close(): Promise<void> {
+    this.#file?.close();
+    return this.#root.close();
+  }
+
+  /** Valid until the next read. The library's buffer is longer than its `length` says. */
+  #viewOf(key: Buffer): Buffer | undefined {
+    const found = this.#tree.getBinaryFast(key);
+    return found && Buffer.from(found.buffer, found.byteOffset, found.length);
+  }
+}
+
+/** Only damage and what LMDB reports say something about the store. Anything else ends the thread. */
+function failureOf(error: unknown): JobFailure {
+  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  const isDamage = error instanceof BrokenStore;
+  if (!isDamage && typeof code !== 'number') throw error;
+  return { failure: messageOf(error), code, isDamage };
+}
+
+/** To be called by the thread's program. */
+export function runJobs(program: Program): void {
+  const port = parentPort;
+  invariant(port !== null, 'jobs run in a thread');
+  const jobs = new Jobs(workerData as JobWorkerData, program);
+  port.on('message', (message: ToJobWorker) => {
+    if (message.kind === 'close') return void jobs.close().then(() => port.close());
+    try {
+      const answer = message.kind === 'read' ? jobs.read(message.plans, message.hasIndex) : jobs.write();
+      port.postMessage(answer, [answer.heads.buffer as ArrayBuffer, ...(answer.garbage ?? [])]);
+    } catch (error) {
+      port.postMessage(failureOf(error));
+    }
+  });
+}

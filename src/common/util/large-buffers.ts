@@ -1,0 +1,25 @@
+/**
+ * A large value passes through several buffers, most of which are garbage a moment later. Left to itself, the collector frees them
+ * so late that a server needs twice the memory. So whoever is about to make such a buffer says so here.
+ *
+ * No result depends on it, so a machine that does so stays deterministic.
+ */
+
+const LARGE_BYTES = 24 << 20;
+
+// eslint-disable-next-line no-restricted-syntax -- It is set once, before the first step.
+let collect: ((bytes: number) => void) | undefined;
+
+export function beforeAllocating(bytes: number): void {
+  if (bytes >= LARGE_BYTES) collect?.(bytes);
+}
+
+/** As `Buffer.alloc`, for what may be large. */
+export function allocate(bytes: number): Buffer {
+  beforeAllocating(bytes);
+  return Buffer.alloc(bytes);
+}
+
+export function collectWith(collector: (bytes: number) => void): void {
+  collect = collector;
+}

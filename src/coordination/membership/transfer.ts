@@ -1,0 +1,64 @@
+/**
+ * `SENTINEL FAILOVER`: the only partition gets another owner, and keeps its members.
+ *
+ *     order ─► the target names a follower first ─► the planned hand-over ─► the follower stays the owner
+ *
+ * The order is not journaled. If the leader changes first, the owner stays, as after a failover that Redis' Sentinels abort.
+ */
+import { partition, type SlaveId } from '../../common/ids.ts';
+import { after } from '../../common/time.ts';
+import type { Placement } from '../placement/placement.ts';
+import { configurationAt, settingsOf, type State } from '../state.ts';
+import type { Refusal } from './order.ts';
+
+/** Refusals that begin with a code of Redis' Sentinels. */
+export const IN_PROGRESS = 'INPROG Failover already in progress';
+export const NO_FOLLOWER = 'NOGOODSLAVE No suitable replica to promote';
+
+/** Each transfer stalls writes for a moment. */
+const GAP_MS = 1_000;
+
+/** A transfer that has not begun by then is given up. */
+const PATIENCE_MS = 10_000;
+
+const ONLY = partition(0);
+
+export function orderTransfer(state: State): Refusal {
+  if (settingsOf(state).partitions > 1)
+    return 'a cluster with several partitions has no single master to move';
+  const { transfer, now } = state;
+  if (successorOf(state) !== undefined || (transfer !== undefined && now < after(transfer.at, GAP_MS)))
+    return IN_PROGRESS;
+  const [from, ...followers] = membersOf(state);
+  const to = followers.find((slave) => isFit(state, slave));
+  if (from === undefined || to === undefined) return NO_FOLLOWER;
+  state.transfer = { from, to, at: now, isOver: false };
+  // The target is computed again.
+  state.graceEnd = now;
+  return undefined;
+}
+
+/** The target, with the owner that was ordered. */
+export function withTransfer(state: State, target: Placement): Placement {
+  const [to, wanted = []] = [successorOf(state), target[ONLY]];
+  if (to !== undefined && wanted.includes(to)) return [[to, ...wanted.filter((slave) => slave !== to)]];
+  if (state.transfer !== undefined) state.transfer.isOver = true;
+  return target;
+}
+
+/** Undefined if no transfer is under way. */
+function successorOf(state: State): SlaveId | undefined {
+  const { transfer, now } = state;
+  if (transfer === undefined || transfer.isOver || now >= after(transfer.at, PATIENCE_MS)) return undefined;
+  const [owner, ...followers] = membersOf(state);
+  const { from, to } = transfer;
+  return owner === from && followers.includes(to) && isFit(state, to) ? to : undefined;
+}
+
+const membersOf = (state: State): readonly SlaveId[] =>
+  configurationAt(state, ONLY).members.map(({ slave }) => slave);
+
+function isFit(state: State, slave: SlaveId): boolean {
+  const record = state.view.slaves.get(slave);
+  return record?.stage === 'alive' && record.sick === undefined && !state.stopping.has(slave);
+}

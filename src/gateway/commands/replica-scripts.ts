@@ -1,0 +1,56 @@
+/**
+ * Scripts at the port for reads. A replica of Redis runs any script until it writes, and libraries send it `EVAL` to read. So a
+ * script runs as its `_RO` form, which every version of a slave knows, and the error at its first write becomes that of a replica.
+ */
+import { EMPTY } from '../../common/util/empty.ts';
+import { Failure, isList, type Reply } from '../../common/reply.ts';
+import { type CommandSpec, commandOf } from '../../redis/commands/registry.ts';
+import type { Ticket } from '../../redis/protocol/answer-queue.ts';
+import { type Request, requestOf } from '../../redis/protocol/request.ts';
+import { decodeReply } from '../../redis/protocol/scanner.ts';
+import { onlyReads } from '../../redis/scripting/calls.ts';
+import { mayWrite } from '../../redis/scripting/interpreter.ts';
+import { isScript } from '../../redis/scripting/script-words.ts';
+import type { Finish, Restated } from '../../redis/session/role.ts';
+import { readOnlyReplica } from '../../redis/session/standalone.ts';
+import { isLibrariesChange } from '../../redis/session/functions.ts';
+import { isFlush } from '../../redis/types/generic/flush.ts';
+
+const ERROR = 0x2d;
+
+/** Scripts that their client has not sent in this form. */
+const restated = new WeakSet<Request>();
+
+export const isRestated = (request: Request): boolean => restated.has(request);
+
+/** Whether a replica refuses it. */
+export const isChange = (spec: CommandSpec, args: readonly Buffer[]): boolean =>
+  spec.kind === 'write' || isFlush(spec) || isLibrariesChange(spec, args);
+
+/** Undefined if it is no script that may write. */
+export function asReadOnly(given: CommandSpec, { args }: Request): Restated | undefined {
+  const name = isScript(given) && given.kind === 'write' ? Buffer.from(`${given.name}_ro`) : EMPTY;
+  const spec = commandOf(name);
+  if (spec === undefined) return undefined;
+  const request = requestOf([name, ...args.slice(1)]);
+  restated.add(request);
+  return { spec, request };
+}
+
+function asReplica(reply: Reply): Reply {
+  if (!(reply instanceof Failure)) return reply;
+  if (reply.text === mayWrite.text) return readOnlyReplica;
+  const isWrite = reply.text.startsWith(onlyReads.text);
+  return isWrite ? new Failure(readOnlyReplica.text + reply.text.slice(onlyReads.text.length)) : reply;
+}
+
+export const answeringAsReplica = (ticket: Ticket): Ticket => ({
+  answer: (reply) => ticket.answer(asReplica(reply)),
+  answerRaw: (raw) => (raw[0] === ERROR ? ticket.answer(asReplica(decodeReply(raw))) : ticket.answerRaw(raw)),
+});
+
+/** The same for the scripts of a transaction. */
+export const finishingAsReplica =
+  (finish: Finish = (theirs) => theirs): Finish =>
+  (theirs) =>
+    finish(isList(theirs) ? theirs.map(asReplica) : theirs);

@@ -1,0 +1,77 @@
+/** Starts the process that makes a backup (`server/io/backup-process.ts`), and hears how it ends. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+
+import type { Address } from '../../common/address.ts';
+import { messageOf } from '../../common/util/thrown.ts';
+import type { Family } from '../../redis/rdb/opening.ts';
+import type { OwnLogin } from '../../redis/users/io/passwords.ts';
+
+/** Of what the process says, so much of the end is kept. */
+const SAID_CHARACTERS_MAX = 500;
+
+export interface DumpFile {
+  /** It must not exist. */
+  readonly path: string;
+  /** So much of its file system stays free. */
+  readonly spareBytes: number;
+  /** Who is to load it. */
+  readonly family: Family | undefined;
+}
+
+/** The only message to the backup process. */
+export interface BackupOrder {
+  readonly address: Address;
+  readonly login: OwnLogin;
+  readonly secretFile: string | undefined;
+  /** Left out: it writes to standard output. */
+  readonly file?: DumpFile;
+}
+
+/** The bytes of a backup. Rejects at their end if it is not whole. */
+export async function* dumpOf(order: BackupOrder): AsyncIterable<Buffer> {
+  const { child, failure } = start(order);
+  try {
+    // Without an encoding, a stream brings Buffers.
+    for await (const chunk of child.stdout ?? []) yield chunk as Buffer;
+    const why = await failure;
+    if (why !== undefined) throw new Error(why);
+  } finally {
+    // If the reader has given up, the process closes its snapshots, and ends.
+    child.kill();
+    await failure;
+  }
+}
+
+/** Settles only when the process has ended. Rejects unless the file is whole, and on disk. */
+export async function writeDumpFile(order: Required<BackupOrder>, signal: AbortSignal): Promise<void> {
+  const { child, failure } = start(order);
+  signal.addEventListener('abort', () => child.kill());
+  child.stdout?.resume();
+  const why = await failure;
+  if (why !== undefined) throw new Error(why);
+}
+
+function start(order: BackupOrder): { child: ChildProcess; failure: Promise<string | undefined> } {
+  const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
+  const program = fileURLToPath(new URL(`../../server/io/backup-process.${extension}`, import.meta.url));
+  const child = fork(program, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
+  const failure = failureOf(child);
+  child.send(order);
+  return { child, failure };
+}
+
+/** Resolves when it has ended: with why, unless that was well. */
+function failureOf(child: ChildProcess): Promise<string | undefined> {
+  let said = '';
+  child.stderr?.on(
+    'data',
+    (chunk: Buffer) => (said = `${said}${chunk.toString()}`.slice(-SAID_CHARACTERS_MAX)),
+  );
+  return new Promise((resolve) => {
+    child.on('error', (error) => resolve(messageOf(error)));
+    child.on('close', (status, signal) =>
+      resolve(status === 0 ? undefined : said.trim() || `its process has ended with ${status ?? signal}`),
+    );
+  });
+}

@@ -1,0 +1,117 @@
+/**
+ * Splits the commands of an append-only file. It is stricter than the parser for clients, which takes any line for a command.
+ *
+ *     #TS:1700000000 ⏎    *2 ⏎ $3 ⏎ DEL ⏎ $1 ⏎ k ⏎    …
+ *
+ * Invariants
+ *   1. The commands do not depend on the pieces in which the bytes come.
+ *   2. It holds one command and one piece at most.
+ */
+import { EMPTY } from '../../common/util/empty.ts';
+import { STRING_BYTES_MAX } from '../commands/limits.ts';
+import { damaged, type DumpError } from '../rdb/dump-error.ts';
+
+export interface LoggedCommand {
+  readonly args: readonly Buffer[];
+  /** Of its first byte in the file. */
+  readonly offset: number;
+}
+
+const [HASH, STAR, DOLLAR, CR, LF] = [0x23, 0x2a, 0x24, 0x0d, 0x0a];
+
+/** Of an annotation, as in Redis. */
+const LINE_BYTES_MAX = 1_024;
+
+/** No server takes a larger command. */
+const COMMAND_BYTES_MAX = 2 * STRING_BYTES_MAX;
+
+export const damagedAt = (offset: number, why: string): DumpError =>
+  damaged(`is damaged at offset ${offset}: ${why}`);
+
+export class CommandSplitter {
+  #bytes = EMPTY;
+  #at = 0;
+  /** The offset of `#bytes` in the file. */
+  #base: number;
+  /** Pieces that wait until a long argument is complete, and how many bytes it lacks. */
+  #held: Buffer[] = [];
+  #lacking = 0;
+  /** Of the current command. */
+  #start: number;
+  #args: Buffer[] = [];
+  #missing = 0;
+
+  /** `offset`: where the commands begin. */
+  constructor(offset: number) {
+    [this.#base, this.#start] = [offset, offset];
+  }
+
+  /** The offset behind the last whole command or annotation. */
+  get whole(): number {
+    return this.#start;
+  }
+
+  /** The chunk must never be written over. @throws DumpError */
+  *push(chunk: Buffer): Generator<LoggedCommand> {
+    this.#held.push(chunk);
+    this.#lacking -= chunk.length;
+    if (this.#lacking > 0) return;
+    this.#bytes = Buffer.concat([this.#bytes.subarray(this.#at), ...this.#held]);
+    [this.#base, this.#at, this.#held, this.#lacking] = [this.#base + this.#at, 0, [], 0];
+    while (this.#missing === 0 ? this.#head() : this.#argument()) {
+      if (this.#missing > 0) continue;
+      const command = { args: this.#args, offset: this.#start };
+      [this.#args, this.#start] = [[], this.#base + this.#at];
+      if (command.args.length > 0) yield command;
+    }
+  }
+
+  /** Both return false if bytes are missing. */
+  #head(): boolean {
+    const isAnnotation = this.#bytes[this.#at] === HASH;
+    const end = this.#lineEnd(isAnnotation ? HASH : STAR, 'no command begins there');
+    if (end === undefined) return false;
+    if (!isAnnotation) this.#missing = this.#number(end, 1, COMMAND_BYTES_MAX);
+    this.#at = end;
+    return true;
+  }
+
+  #argument(): boolean {
+    const from = this.#lineEnd(DOLLAR, 'no argument begins there');
+    if (from === undefined) return false;
+    const to = from + this.#number(from, 0, STRING_BYTES_MAX);
+    if (this.#base + to - this.#start > COMMAND_BYTES_MAX)
+      throw damagedAt(this.#start, 'the command is too long');
+    this.#lacking = Math.max(0, to + 2 - this.#bytes.length);
+    if (this.#lacking > 0) return false;
+    if (this.#bytes[to] !== CR || this.#bytes[to + 1] !== LF)
+      throw this.#damaged('the argument has another length');
+    this.#args.push(this.#bytes.subarray(from, to));
+    this.#at = to + 2;
+    this.#missing -= 1;
+    return true;
+  }
+
+  /** The place behind the line that begins here. */
+  #lineEnd(first: number, otherwise: string): number | undefined {
+    const bytes = this.#bytes;
+    if (this.#at === bytes.length) return undefined;
+    if (bytes[this.#at] !== first) throw this.#damaged(otherwise);
+    for (let at = this.#at; at < bytes.length; at += 1) {
+      if (bytes[at] === LF) return at + 1;
+      if (at - this.#at > LINE_BYTES_MAX) throw this.#damaged('the line does not end');
+    }
+    return undefined;
+  }
+
+  #number(end: number, min: number, max: number): number {
+    const text = this.#bytes.toString('latin1', this.#at + 1, end);
+    const number = /^\d+\r?\n$/.test(text) ? Number(text) : -1;
+    if (number < min || number > max) throw this.#damaged('it has no valid length');
+    return number;
+  }
+
+  #damaged(why: string): DumpError {
+    return damagedAt(this.#base + this.#at, why);
+  }
+}

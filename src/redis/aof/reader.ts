@@ -1,0 +1,82 @@
+/**
+ * Reads one append-only file in pieces: a dump if it begins with one, and then commands. It does not know what they do.
+ *
+ * Only its end shows whether a transaction is finished. So whoever applies the commands reads the file a second time, up to `end`.
+ */
+import { EMPTY } from '../../common/util/empty.ts';
+import { isWord } from '../commands/parse/word.ts';
+import { DumpError } from '../rdb/dump-error.ts';
+import { DumpReader, type DumpRecord, type ReaderLimits } from '../rdb/reader.ts';
+import { CommandSplitter, damagedAt, type LoggedCommand } from './commands.ts';
+
+export type AofItem = DumpRecord | LoggedCommand;
+
+export class AofReader {
+  readonly #limits: ReaderLimits;
+  #dump: DumpReader | undefined;
+  #commands: CommandSplitter | undefined;
+  #pushed = 0;
+  /** Of the MULTI whose EXEC has not come yet. */
+  #multiAt: number | undefined;
+
+  constructor(limits: ReaderLimits) {
+    this.#limits = limits;
+  }
+
+  /** MULTI and EXEC are not given. @throws DumpError */
+  *push(chunk: Buffer): Generator<AofItem> {
+    if (this.#pushed === 0 && chunk.length > 0) this.#open(chunk);
+    const before = this.#pushed;
+    this.#pushed += chunk.length;
+    if (this.#commands !== undefined) yield* this.#commandsIn(this.#commands, chunk);
+    else if (this.#dump !== undefined) yield* this.#preamble(this.#dump, chunk, before);
+  }
+
+  /** `before`: the offset of the chunk. */
+  *#preamble(dump: DumpReader, chunk: Buffer, before: number): Generator<AofItem> {
+    yield* this.#recordsIn(dump, chunk);
+    const { length } = dump;
+    if (length === undefined) return;
+    this.#commands = new CommandSplitter(length);
+    yield* this.#commandsIn(this.#commands, chunk.subarray(length - before));
+  }
+
+  /**
+   * Returns how many bytes count: not those of a command or transaction that is cut off.
+   *
+   * @throws DumpError if the dump is not whole.
+   */
+  end(): number {
+    this.#dump?.end();
+    const lack = this.#dump?.unknown ?? this.#dump?.gap;
+    if (lack !== undefined) throw new DumpError(lack);
+    return this.#multiAt ?? this.#commands?.whole ?? 0;
+  }
+
+  #open(first: Buffer): void {
+    if (/^[RV]/.test(first.toString('latin1', 0, 1)))
+      this.#dump = new DumpReader({ ...this.#limits, isPreamble: true });
+    else this.#commands = new CommandSplitter(0);
+  }
+
+  *#recordsIn(dump: DumpReader, chunk: Buffer): Generator<DumpRecord> {
+    try {
+      yield* dump.push(chunk);
+    } catch (error) {
+      throw error instanceof DumpError
+        ? new DumpError(`${error.message}, before offset ${dump.place}`)
+        : error;
+    }
+  }
+
+  *#commandsIn(commands: CommandSplitter, chunk: Buffer): Generator<LoggedCommand> {
+    for (const command of commands.push(chunk)) {
+      const [name = EMPTY] = command.args;
+      const isMulti = isWord(name, 'multi');
+      if (!isMulti && !isWord(name, 'exec')) yield command;
+      else if (isMulti && this.#multiAt !== undefined)
+        throw damagedAt(command.offset, 'a transaction begins within another');
+      else this.#multiAt = isMulti ? command.offset : undefined;
+    }
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * The names by which the clients of a server know its commands, after `rename-command` (S6).
+ *
+ *     a client's words ──realOf──► the words with the real name, or none: there is no such command
+ *
+ * Words are translated once, where they come from a client or a script. Everything behind that, other servers included, knows only
+ * real names. So do ACL rules, as in Redis.
+ */
+import { EMPTY } from '../../common/util/empty.ts';
+import { facts } from './facts.ts';
+import { innermostAt } from './piazza/subcommands.ts';
+import { commandOf } from './registry.ts';
+
+/** The real name of each command that was renamed, with its new one; empty if it is disabled. In lower case, a character for each byte. */
+export type Renames = readonly (readonly [real: string, name: string])[];
+
+/** They travel as one word of a greeting, which may have 16 KiB. */
+const WORD_BYTES_MAX = 16_000;
+
+const WORD_START = 'names=';
+
+/** Only ASCII has case, as in Redis. */
+const lowerCase = (name: Buffer): string =>
+  name.toString('latin1').replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
+
+const isCommand = (name: string): boolean => facts.has(name) && !name.includes('|');
+
+export class CommandNames {
+  readonly renames: Renames;
+  /** Whether the fast path may go by the names that it finds in a client's bytes. */
+  readonly arePlainOnesReal: boolean;
+  /** The real name, by each name whose meaning has changed. Undefined if it means nothing. */
+  readonly #meanings: ReadonlyMap<string, Buffer | undefined>;
+  readonly #nameOf: ReadonlyMap<string, string>;
+  readonly #longest: number;
+
+  constructor(renames: Renames = []) {
+    this.renames = renames;
+    this.#nameOf = new Map(renames);
+    this.#meanings = new Map([
+      ...renames.map(([real]) => [real, undefined] as const),
+      ...renames.flatMap(([real, name]) => (name === '' ? [] : [[name, Buffer.from(real)] as const])),
+    ]);
+    this.#longest = Math.max(0, ...[...this.#meanings.keys()].map(({ length }) => length));
+    this.arePlainOnesReal = !renames.some(([real]) => mayBePlain(real));
+  }
+
+  /** What `word` has made; no renames for any other word. */
+  static among(words: readonly Buffer[]): CommandNames {
+    const word = words.map((one) => one.toString('latin1')).find((one) => one.startsWith(WORD_START));
+    const pairs = word?.slice(WORD_START.length).split(',') ?? [];
+    return new CommandNames(
+      pairs.map((pair) => {
+        const [real = '', name = ''] = pair.split('=');
+        return [real, Buffer.from(name, 'hex').toString('latin1')];
+      }),
+    );
+  }
+
+  get areReal(): boolean {
+    return this.#longest === 0;
+  }
+
+  /** For the greeting of a gateway: one word, or none if nothing is renamed. */
+  get words(): readonly string[] {
+    const pairs = this.renames.map(
+      ([real, name]) => `${real}=${Buffer.from(name, 'latin1').toString('hex')}`,
+    );
+    return this.areReal ? [] : [`${WORD_START}${pairs.join(',')}`];
+  }
+
+  /** The names after `rename-command from to`, or what is wrong with that line, in the words of Redis. */
+  after(from: Buffer, to: Buffer): CommandNames | string {
+    const real = this.#commandNamed(from);
+    if (real === undefined) return 'No such command in rename-command';
+    const name = lowerCase(to);
+    const others = new CommandNames([...this.renames.filter(([one]) => one !== real), [real, '']]);
+    if (name === 'piazza' || others.#commandNamed(to) !== undefined)
+      return 'Target command name already exists';
+    const kept = others.renames.slice(0, -1);
+    const names = new CommandNames(name === real ? kept : [...kept, [real, name]]);
+    return names.words.join().length > WORD_BYTES_MAX ? 'all new names together are too long' : names;
+  }
+
+  #commandNamed(name: Buffer): string | undefined {
+    const real = lowerCase(this.realNameOf(name) ?? EMPTY);
+    return isCommand(real) ? real : undefined;
+  }
+
+  /** The same bytes unless their meaning has changed. Undefined if they are the real name of a command that has lost it. */
+  realNameOf(name: Buffer): Buffer | undefined {
+    if (this.areReal || name.length > this.#longest) return name;
+    const lower = lowerCase(name);
+    return this.#meanings.has(lower) ? this.#meanings.get(lower) : name;
+  }
+
+  /** The same for a whole command, which `PIAZZA ONCE …` and the like may wrap. */
+  realOf(args: readonly Buffer[]): readonly Buffer[] | undefined {
+    if (this.areReal) return args;
+    const at = innermostAt(args);
+    const name = args[at];
+    if (name === undefined) return args;
+    const real = this.realNameOf(name);
+    if (real === undefined) return undefined;
+    return real === name ? args : args.map((word, place) => (place === at ? real : word));
+  }
+
+  /** The name by which clients and their scripts know a command. */
+  nameOf(real: string): string {
+    return this.#nameOf.get(real) ?? real;
+  }
+
+  /** Whether a command has lost its real name, for another one or none. */
+  isHidden(real: string): boolean {
+    return this.#nameOf.has(real);
+  }
+
+  isDisabled(real: string): boolean {
+    return this.#nameOf.get(real) === '';
+  }
+}
+
+export const REAL_NAMES = new CommandNames();
+
+function mayBePlain(real: string): boolean {
+  const spec = commandOf(Buffer.from(real));
+  return real === 'set' || real === 'ping' || (spec?.kind === 'read' && spec.group !== 'scripting');
+}

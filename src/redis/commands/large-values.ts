@@ -1,0 +1,16 @@
+/** Values of more than 16 MiB, which servers below level 6 of the cluster refuse. Until then all do, so that they agree. */
+import { fault } from '../../common/fault.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { EARLIER_VALUE_BYTES_MAX, payloadBytesOf } from './limits.ts';
+import { isWord } from './parse/word.ts';
+
+export const tooLargeYet = fault(
+  'LIMIT',
+  'a value has at most 16 MiB until all servers of the cluster run the new version',
+);
+
+export function hasLargeValue(args: readonly Buffer[]): boolean {
+  const isRestore = isWord(args[0] ?? EMPTY, 'restore');
+  const bytesMax = isRestore ? payloadBytesOf(EARLIER_VALUE_BYTES_MAX) : EARLIER_VALUE_BYTES_MAX;
+  return args.some(({ length }) => length > bytesMax);
+}

@@ -1,0 +1,41 @@
+/** Which commands count as hits and misses, and which as uses of their keys (`keyspace/lookups.ts`). Both as in Valkey. */
+import { type Manner, UNNOTICED } from '../keyspace/lookups.ts';
+import { isWord } from './parse/word.ts';
+import { commandOf, commands, type CommandSpec } from './registry.ts';
+
+const namesIn = (text: string): ReadonlySet<string> => new Set(text.split(' '));
+
+/** They tell something about a key without using it. */
+const GLANCING = namesIn('exists type ttl pttl expiretime pexpiretime object');
+
+/** Writes that count as reads, too: of all keys that they look up, or of the first. */
+const READING = namesIn(
+  'getex getdel getset bitop pfmerge sort sinterstore sunionstore sdiffstore zinterstore zunionstore zdiffstore ' +
+    'zrangestore geosearchstore georadius georadiusbymember xreadgroup xack xclaim xautoclaim hgetex',
+);
+const READING_FIRST = namesIn('copy');
+
+/** They make keys without needing more space. */
+const MOVING = namesIn('rename renamenx move smove');
+
+function mannerFor({ name, kind, group, grows, splits }: CommandSpec): Manner {
+  if ((kind !== 'read' && kind !== 'write') || group === 'scripting' || name === 'memory') return UNNOTICED;
+  return {
+    counted: kind === 'read' || READING.has(name) ? Infinity : Number(READING_FIRST.has(name)),
+    touches: name === 'touch' ? 'always' : GLANCING.has(name) ? 'never' : 'usually',
+    creates: grows || MOVING.has(name),
+    repeats: splits !== undefined,
+  };
+}
+
+const manners: readonly Manner[] = commands.map(mannerFor);
+
+const SET_AND_GET: Manner = { counted: 1, touches: 'usually', creates: true, repeats: false };
+
+/** `args` begins with the command's name. */
+export function mannerOf(args: readonly Buffer[], spec = args[0] && commandOf(args[0])): Manner {
+  if (spec === undefined) return UNNOTICED;
+  const hasGet =
+    spec.name === 'set' && args.length > 3 && args.some((word, at) => at > 2 && isWord(word, 'get'));
+  return hasGet ? SET_AND_GET : (manners[spec.index] ?? UNNOTICED);
+}

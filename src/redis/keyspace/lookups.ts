@@ -1,0 +1,120 @@
+/**
+ * What it means that the commands of one request look up keys: hits and misses for INFO, and uses for eviction and OBJECT.
+ *
+ * A draft reports each look-up, and each string that is put. What the present command makes of it is in `commands/manners.ts`. It does
+ * not know where uses are kept.
+ */
+import type { Key } from '../../common/ids.ts';
+import type { Instant } from '../../common/time.ts';
+
+/** The counter of a new key, which must outlast the next eviction, and the highest one. Both as in Redis. */
+export const FIRST_FREQUENCY = 5;
+export const FREQUENCY_MAX = 255;
+
+export interface Uses {
+  touch(key: Key, now: Instant): void;
+  forget(key: Key): void;
+  restore(key: Key, now: Instant, idleMs: number, frequency: number): void;
+  idleMsOf(key: Key, now: Instant): number;
+  frequencyOf(key: Key, now: Instant): number;
+}
+
+export interface Manner {
+  /** How many of its look-ups are hits or misses. */
+  readonly counted: number;
+  /** `always`: also after `CLIENT NO-TOUCH`. */
+  readonly touches: 'never' | 'usually' | 'always';
+  /** Whether a key that it does not find may be there afterwards. */
+  readonly creates: boolean;
+  /** Whether a key that it looks up twice in a row was named twice. */
+  readonly repeats: boolean;
+}
+
+/** Of a transaction or a script itself, and of what clients do not send. */
+export const UNNOTICED: Manner = { counted: 0, touches: 'never', creates: false, repeats: false };
+
+interface Around {
+  /** Undefined: they are not known here. */
+  readonly uses: Uses | undefined;
+  readonly now: Instant;
+  readonly isNoTouch: boolean;
+  readonly isLfu: boolean;
+  /** Whether every replica answers reads, of which the owner hears nothing. */
+  readonly areCopiesRead: boolean;
+}
+
+export class Lookups {
+  hits = 0;
+  misses = 0;
+  readonly #around: Around;
+  #manner = UNNOTICED;
+  #countsLeft = 0;
+  /** The keys that the present command has looked up last, and the one before. */
+  #last: Key | undefined;
+  #beforeLast: Key | undefined;
+
+  constructor(around: Around) {
+    this.#around = around;
+  }
+
+  /** Whether frequencies are kept. Otherwise idle times are. */
+  get isLfu(): boolean {
+    return this.#around.isLfu;
+  }
+
+  /** The next command begins. */
+  begin(manner: Manner): void {
+    this.#manner = manner;
+    this.#countsLeft = manner.counted;
+    this.#last = this.#beforeLast = undefined;
+  }
+
+  looked(key: Key, isFound: boolean): void {
+    if (!this.#isNew(key)) return;
+    if (isFound) this.#touch(key);
+    // Also after `CLIENT NO-TOUCH`: a key that has expired must not pass on its age.
+    else if (this.#manner.creates) this.restored(key);
+    if ((this.#countsLeft -= 1) < 0) return;
+    if (isFound) this.hits += 1;
+    else this.misses += 1;
+  }
+
+  put(key: Key): void {
+    if (this.#isNew(key)) this.#touch(key);
+  }
+
+  /** The key was made and deleted again, so that nothing is written. */
+  vanished(key: Key): void {
+    this.#around.uses?.forget(key);
+  }
+
+  /** The key begins anew. `RESTORE` may say how it was used, of which the policy keeps one. */
+  restored(key: Key, idleSeconds = 0, frequency = FIRST_FREQUENCY): void {
+    const { uses, now, isLfu } = this.#around;
+    uses?.restore(key, now, isLfu ? 0 : idleSeconds * 1_000, isLfu ? frequency : FIRST_FREQUENCY);
+  }
+
+  /** Never more than the truth, since scripts delete keys by it. */
+  idleSecondsOf(key: Key): number {
+    const { uses, now, areCopiesRead } = this.#around;
+    return uses === undefined || areCopiesRead ? 0 : Math.floor(uses.idleMsOf(key, now) / 1_000);
+  }
+
+  frequencyOf(key: Key): number {
+    const { uses, now } = this.#around;
+    return uses?.frequencyOf(key, now) ?? FIRST_FREQUENCY;
+  }
+
+  #isNew(key: Key): boolean {
+    if (!this.#manner.repeats && (key === this.#last || key === this.#beforeLast)) return false;
+    this.#beforeLast = this.#last;
+    this.#last = key;
+    return true;
+  }
+
+  #touch(key: Key): void {
+    const { uses, now, isNoTouch } = this.#around;
+    const { touches } = this.#manner;
+    if (touches === 'always' || (touches === 'usually' && !isNoTouch)) uses?.touch(key, now);
+  }
+}

@@ -1,0 +1,53 @@
+/**
+ * A huge element has a page of its own, which is never the root, and no other is put on that page. So it is written once, whatever
+ * happens beside it. In a sorted tree its neighbours' bounds are drawn close to it, so it is not read for them either.
+ */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { PART_BYTES_MAX } from '../../commands/limits.ts';
+import type { Element } from '../packed.ts';
+import type { OpenPages } from './open-pages.ts';
+import { countAt, countIn, insertBranch, type Page, setCount, setId } from './page.ts';
+import type { Step } from './path.ts';
+import { lowBetween, split } from './rebalancing.ts';
+
+/** A longer key makes no close bound, since every change below a page writes its bounds again. */
+const CLOSE_BYTES_MAX = 256;
+
+export const isHuge = (bytes: number): boolean => bytes > PART_BYTES_MAX;
+
+/** The elements of the root go to the only page below it. */
+export function sink(pages: OpenPages, root: Page): void {
+  const only = pages.add(0);
+  only.items = root.items;
+  insertBranch(pages.add(1, root.id).items, 0, { id: only.id, count: countIn(only), low: EMPTY });
+}
+
+/** Puts it on a new page beside the one at the end of the way, whose place is before or behind all elements. That page does not change. */
+export function putBeside(
+  pages: OpenPages,
+  isSorted: boolean,
+  { page, place, above }: Step & { readonly above: Step },
+  element: Element,
+): void {
+  const own = pages.add(0);
+  own.items.put(0, 0, element);
+  const [left, right] = place === 0 ? [own, page] : [page, own];
+  const branches = above.page.items;
+  setId(branches, above.place, left.id);
+  setCount(branches, above.place, countIn(left));
+  const low = isSorted ? lowFor(left, right) : EMPTY;
+  insertBranch(branches, above.place + 1, { id: right.id, count: countIn(right), low });
+  pages.change(above.page);
+  for (let step = above.above; step !== undefined; step = step.above) {
+    setCount(step.page.items, step.place, countAt(step.page.items, step.place) + 1);
+    pages.change(step.page);
+  }
+  split(pages, isSorted, { ...above, place: above.place + 1 });
+}
+
+function lowFor({ items: left }: Page, { items: right }: Page): Buffer {
+  const [last, first] = [left.textAt(left.size - 1), right.textAt(0)];
+  const close = isHuge(left.length) ? last : first;
+  if (close.length > CLOSE_BYTES_MAX) return lowBetween(last, first);
+  return close === first ? first : Buffer.concat([last, Buffer.of(0)]);
+}

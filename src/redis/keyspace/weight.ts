@@ -1,0 +1,149 @@
+/**
+ * What a record counts for `maxmemory` and MEMORY USAGE: about what its data would take in the memory of Valkey, so that a bound
+ * which is copied from there holds as much.
+ *
+ * It follows from the bytes of one record alone, and is stored nowhere. A page does not say of which type it is. So it counts as
+ * a listpack of its texts, and the key of a large collection adds what each element takes beyond that.
+ *
+ * Any bytes have a weight above 0, also those of a later version.
+ */
+import { databaseOf, isHidden, type Key, PAGES } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
+import type { Entry } from './entry.ts';
+import type { Element } from './packed.ts';
+import { isLarge, type Large, sizeOfLarge } from './pages/large.ts';
+import { heightOf } from './pages/page.ts';
+import { hasTimes, HEAD_BYTES, isOutgrown, lengthAt, SCORE_BYTES } from './record.ts';
+
+/** The object of a key, its place in the table of keys, and what the allocator rounds up. */
+const KEY_BYTES = 44;
+const LISTPACK_BYTES = 16;
+const PAGE_BYTES = 8;
+
+/** The first byte of a record (`types/descriptor.ts`). */
+const [HASH, SET, ZSET, STREAM] = [1, 3, 4, 5];
+
+/** What an element takes in a hash table or a skip list, beyond its bytes in a listpack. */
+const TABLE_BYTES: Readonly<Record<number, number>> = { [HASH]: 18, [SET]: 15, [ZSET]: 64 };
+
+/** The same beyond what it counts on pages, where it has a checksum, and in a sorted set is there twice. */
+const PAGED_TABLE_BYTES: Readonly<Record<number, number>> = { [HASH]: 14, [SET]: 11, [ZSET]: 28 };
+
+/** A set of texts with more members is a hash table. */
+const SET_LISTPACK_MAX = 128;
+
+/** Most scores are whole numbers, or times. */
+const LISTPACK_SCORE_BYTES = 5;
+
+/** The row of a stream's entry (`types/stream/layout.ts`), and what its id, flags and count take in a listpack. */
+const ENTRY = { row: 5, keyBytes: 17, bytes: 10 };
+
+/** A stream takes the room for its last listpack at once. */
+const STREAM_BYTES = 4_300;
+
+export function weightOf(key: Key, { value, isCollection }: Pick<Entry, 'value' | 'isCollection'>): number {
+  if (databaseOf(key) === PAGES)
+    return PAGE_BYTES + (heightOf(value) > 0 ? 0 : textsWeight(value, 1, 0, 1).bytes);
+  return KEY_BYTES + key.length + (isCollection && !isHidden(key) ? collectionWeight(value) : value.length);
+}
+
+function collectionWeight(record: Buffer): number {
+  const code = record[0] ?? 0;
+  if (isLarge(record)) return headWeight(record, code);
+  const fixedBytes = code === ZSET || hasTimes(record) ? SCORE_BYTES : 0;
+  const { bytes, count, widest } = textsWeight(record, HEAD_BYTES, fixedBytes, code === HASH ? 2 : 1);
+  if (code === STREAM) return Math.max(STREAM_BYTES, bytes);
+  if (code === SET && !isOutgrown(record))
+    return LISTPACK_BYTES + count * (widest <= 4 ? 2 : widest <= 6 ? 4 : 8);
+  return LISTPACK_BYTES + bytes + count * overheadPerElement(record, code, count);
+}
+
+/** A large collection without its pages. */
+function headWeight(record: Buffer, code: number): number {
+  if (code === STREAM) return STREAM_BYTES / 2;
+  const isTable = isOutgrown(record) && record.length >= HEAD_BYTES + 4;
+  return LISTPACK_BYTES + (isTable ? sizeOfLarge(record) * (PAGED_TABLE_BYTES[code] ?? 0) : 0);
+}
+
+function overheadPerElement(record: Buffer, code: number, count: number): number {
+  const isTable = hasTimes(record) || (code === SET ? count > SET_LISTPACK_MAX : isOutgrown(record));
+  if (isTable) return TABLE_BYTES[code] ?? 0;
+  return code === ZSET ? LISTPACK_SCORE_BYTES : 0;
+}
+
+/** The elements from this place on, as a listpack: its bytes, how many they are, and the bytes of the largest text. */
+function textsWeight(bytes: Buffer, from: number, fixedBytes: number, width: number) {
+  noteProgress();
+  const found = { bytes: 0, count: 0, widest: 0 };
+  let entries = 0;
+  for (const place = { at: from }; place.at < bytes.length; found.count += 1) {
+    place.at += fixedBytes;
+    for (let texts = 0; texts < width; texts += 1) {
+      const start = nextText(bytes, place);
+      const isEntry = place.at - start === ENTRY.keyBytes && bytes[start] === ENTRY.row;
+      const weight = isEntry
+        ? entryWeight(bytes, nextText(bytes, place), place.at, (entries += 1) === 1)
+        : listpackBytes(bytes, start, place.at);
+      found.bytes += weight;
+      found.widest = Math.max(found.widest, weight);
+    }
+  }
+  return found;
+}
+
+/** Moves `place` behind the text, and returns where that begins. */
+function nextText(bytes: Buffer, place: { at: number }): number {
+  const length = lengthAt(bytes, place) ?? 0;
+  const start = Math.min(place.at, bytes.length);
+  place.at = Math.min(start + length, bytes.length);
+  return start;
+}
+
+/** The fields of a stream's entry. Valkey keeps their names once for a hundred entries. */
+function entryWeight(bytes: Buffer, from: number, to: number, hasNames: boolean): number {
+  let weight = ENTRY.bytes;
+  for (let place = { at: from }, isName = true; place.at < to; isName = !isName) {
+    noteProgress();
+    const start = nextText(bytes, place);
+    if (hasNames || !isName) weight += listpackBytes(bytes, start, place.at);
+  }
+  return weight;
+}
+
+const [ZERO, NINE] = [0x30, 0x39];
+
+/** What a whole number with so many digits usually takes in a listpack. */
+const NUMBER_BYTES = [2, 2, 2, 3, 3, 4, 5, 5, 6, 6, 6, 10, 10, 10, 10, 10, 10, 10, 10, 10];
+const DIGITS_MAX = NUMBER_BYTES.length - 1;
+
+/** An intset is on pages only if its numbers are so long. There each stands behind a checksum (`pages/names.ts`). */
+const LONG_DIGITS = 8;
+const CHECKSUM_BYTES = 4;
+
+function listpackBytes(bytes: Buffer, from: number, to: number): number {
+  const length = to - from;
+  let digits = 0;
+  while (digits < Math.min(length, DIGITS_MAX) && isDigit(bytes[to - 1 - digits])) digits += 1;
+  if (digits === length) return NUMBER_BYTES[length] ?? 0;
+  const named = length - CHECKSUM_BYTES;
+  const isInIntset = named >= LONG_DIGITS && digits >= named && !isAscii(bytes.readInt32BE(from));
+  return isInIntset ? (named <= 10 ? 4 : 8) : length + (length < 64 ? 2 : 4);
+}
+
+const isDigit = (byte = 0): boolean => byte >= ZERO && byte <= NINE;
+
+const isAscii = (fourBytes: number): boolean => (fourBytes & 0x8080_8080) === 0;
+
+/** What the pages of a large collection count, estimated from so many of its last elements. */
+export function pagesWeightOf({ type, elements }: Large, samples: number): number {
+  const { size } = elements;
+  const last = elements.slice(Math.max(0, size - samples), size);
+  const weightOfElement = (element: Element): number => {
+    const [first, second] = element;
+    if (type.code === STREAM && first?.[0] === ENTRY.row && second !== undefined)
+      return entryWeight(second, 0, second.length, false);
+    return element.reduce((sum, text) => sum + listpackBytes(text, 0, text.length), 0);
+  };
+  const bytes = last.reduce((sum, element) => sum + weightOfElement(element), 0);
+  return Math.round((bytes / Math.max(1, last.length)) * size * type.pages.copies);
+}

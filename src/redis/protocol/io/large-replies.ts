@@ -1,0 +1,68 @@
+/**
+ * Large replies to reads take turns, as large commands do. Many clients that ask at the same moment would otherwise get more than a
+ * server may leave unread, and be cut off, however fast they read.
+ *
+ *     the value is read ─► no room: it is dropped, and the command is held back ─► room ─► it is read again
+ */
+import { type Admission, type Applicant, LARGE_COMMAND_BYTES } from '../admission.ts';
+
+const LOOK_MS = 20;
+
+export interface Reader {
+  readonly unreadBytes: number;
+  readonly isClosing: boolean;
+  holdBack(): void;
+  letGo(): void;
+}
+
+interface Claim {
+  readonly applicant: Applicant;
+  /** `called`: it has room, and its command is about to come again. */
+  stage: 'waiting' | 'called' | 'reading';
+  /** How many more looks it may stay so. Its key may be gone meanwhile. */
+  looksLeft: number;
+}
+
+export class LargeReplies {
+  readonly #admission: Admission;
+  readonly #claims = new Map<Reader, Claim>();
+  #look: NodeJS.Timeout | undefined;
+
+  constructor(admission: Admission) {
+    this.#admission = admission;
+  }
+
+  /** Holds the client back and returns true if a reply of this size must wait. */
+  holds(reader: Reader, bytes: number): boolean {
+    const claim = this.#claims.get(reader) ?? this.#claim(reader, bytes);
+    if (claim.stage === 'called') claim.stage = 'reading';
+    if (claim.stage === 'waiting') reader.holdBack();
+    this.#look ??= setInterval(() => this.#onLook(), LOOK_MS).unref();
+    return claim.stage === 'waiting';
+  }
+
+  #claim(reader: Reader, bytes: number): Claim {
+    const applicant = (): void => {
+      claim.stage = 'called';
+      reader.letGo();
+    };
+    const isAdmitted = this.#admission.ask(applicant, bytes, performance.now());
+    const claim: Claim = { applicant, stage: isAdmitted ? 'reading' : 'waiting', looksLeft: 2 };
+    this.#claims.set(reader, claim);
+    return claim;
+  }
+
+  #onLook(): void {
+    for (const [reader, claim] of this.#claims) {
+      if (claim.stage === 'called') claim.looksLeft -= 1;
+      const isRead = claim.stage === 'reading' && reader.unreadBytes <= LARGE_COMMAND_BYTES;
+      if (!isRead && claim.looksLeft >= 0 && !reader.isClosing) continue;
+      this.#claims.delete(reader);
+      this.#admission.leave(claim.applicant, performance.now());
+    }
+    this.#admission.expire(performance.now());
+    if (this.#claims.size > 0) return;
+    clearInterval(this.#look);
+    this.#look = undefined;
+  }
+}

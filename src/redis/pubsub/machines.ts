@@ -1,0 +1,196 @@
+/**
+ * The other machines of one Redis, as the mesh reaches them: what they are told and asked about their clients (protocol, M6).
+ *
+ *     ask ─► every machine that may have clients ─┬─ it answers
+ *                                                 ├─ it is dead, or of an earlier version ─► it does not count
+ *                                                 └─ the time is over ─────────────────────► it is named as silent
+ *
+ * | item | name | value |
+ * | --- | --- | --- |
+ * | `clients` | | none. It begins each table of a machine that takes part; what was agreed with it before is void |
+ * | `question` | a number | words, in RESP |
+ * | `answer` | that number | a reply, in RESP |
+ * | `part` | | the beginning of the next value, which is too long for one item |
+ *
+ * It does not know what questions and other items mean.
+ */
+import { addTo } from '../../common/util/add-to.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { isList, type Reply } from '../../common/reply.ts';
+import type { Clock } from '../../common/runner.ts';
+import { decodeReply } from '../protocol/scanner.ts';
+import { encodeReply } from '../protocol/writer.ts';
+import { type Item, itemOf, numberIn } from './frames.ts';
+import type { Mesh } from './mesh.ts';
+
+/** A link takes no longer argument than a client may send. */
+const PART_BYTES = 1 << 20;
+
+/** With so much on its way to a machine, what can be done without is not added: the mesh would drop that machine. */
+const CONGESTED_BYTES = 32 << 20;
+
+/** An answer like this is always sent. */
+const SHORT_BYTES = 1_024;
+
+const UNKNOWN = 'the other machines';
+
+/** The front desk that has the clients. */
+export interface Participant {
+  /** What a machine must know that may have missed items. */
+  allShared(): readonly Item[];
+  answer(words: readonly Buffer[], machine: string): Reply;
+  heard(item: Item, machine: string): void;
+  /** Items to or from this machine may have been lost. */
+  lost(machine: string): void;
+}
+
+export interface Question {
+  readonly words: readonly Buffer[];
+  readonly waitMs: number;
+  /** Whether the other answers do not matter after this one. */
+  readonly isConclusive?: (answer: Reply) => boolean;
+  /** Machines that owe an earlier answer beyond its time are not asked. */
+  readonly skipsLate?: boolean;
+  /** Hears of each answer as it comes, before any later item of that machine. */
+  readonly onAnswer?: (answer: Reply, machine: string) => void;
+}
+
+export interface Outcome {
+  readonly answers: readonly Reply[];
+  /** Those that may live and have not answered, as people name them. */
+  readonly silent: readonly string[];
+}
+
+interface Open {
+  readonly question: Question;
+  readonly awaited: Set<string>;
+  readonly answers: Reply[];
+  readonly then: (outcome: Outcome) => void;
+  readonly cancel: () => void;
+}
+
+export class Machines {
+  readonly #mesh: Mesh;
+  readonly #after: Clock['after'];
+  #participant: Participant | undefined;
+  /** Those that take part, and are not dropped. */
+  readonly #known = new Set<string>();
+  readonly #late = new Set<string>();
+  readonly #parts = new Map<string, Buffer[]>();
+  /** A client waits for each. */
+  readonly #open = new Map<number, Open>();
+  #number = 0;
+
+  constructor(mesh: Mesh, after: Clock['after']) {
+    this.#mesh = mesh;
+    this.#after = after;
+  }
+
+  /** For a peer that is met. */
+  get items(): readonly Item[] {
+    return this.#participant === undefined ? [] : [itemOf('clients'), ...this.#participant.allShared()];
+  }
+
+  join(participant: Participant): void {
+    this.#participant = participant;
+    for (const item of this.items) this.#mesh.share(item);
+  }
+
+  /** `then` is called once, perhaps before this returns. */
+  ask(question: Question, then: (outcome: Outcome) => void): void {
+    if (!this.#mesh.hasList) return then({ answers: [], silent: [UNKNOWN] });
+    const asked = this.#candidates.filter((name) => question.skipsLate !== true || !this.#late.has(name));
+    if (asked.length === 0) return then({ answers: [], silent: [] });
+    const number = (this.#number += 1);
+    const cancel = this.#after(question.waitMs, () => this.#giveUp(number));
+    this.#open.set(number, { question, awaited: new Set(asked), answers: [], then, cancel });
+    const item = { ...itemOf('question', `${number}`), value: encodeReply(question.words, 2) };
+    for (const name of asked) if (!this.isCongested(name)) this.tell(name, item);
+  }
+
+  tell(machine: string, { kind, name, value }: Item): void {
+    let at = 0;
+    for (; value.length - at > PART_BYTES; at += PART_BYTES)
+      this.#mesh.tell(machine, { kind: 'part', name: EMPTY, value: value.subarray(at, at + PART_BYTES) });
+    this.#mesh.tell(machine, { kind, name, value: value.subarray(at) });
+  }
+
+  isCongested(machine: string): boolean {
+    return this.#mesh.backlogOf(machine) > CONGESTED_BYTES;
+  }
+
+  heard(last: Item, machine: string): void {
+    if (this.#participant === undefined) return;
+    if (last.kind === 'part') return addTo(this.#parts, machine, last.value);
+    if (last.kind === 'clients') return this.#onGreeting(machine);
+    const parts = this.#parts.get(machine);
+    this.#parts.delete(machine);
+    const item = parts === undefined ? last : { ...last, value: Buffer.concat([...parts, last.value]) };
+    if (item.kind === 'question') this.#onQuestion(item, machine);
+    else if (item.kind === 'answer') this.#onAnswer(item, machine);
+    else this.#participant.heard(item, machine);
+  }
+
+  /** Machines may have come or gone. */
+  review(): void {
+    const [present, candidates] = [this.#mesh.peers, this.#candidates];
+    for (const name of this.#known) if (!present.includes(name)) this.#forget(name);
+    for (const name of this.#late) if (!candidates.includes(name)) this.#late.delete(name);
+    for (const [number, { awaited }] of this.#open) {
+      for (const name of awaited) if (!candidates.includes(name)) awaited.delete(name);
+      if (awaited.size === 0) this.#close(number);
+    }
+  }
+
+  /** Until a server's table is complete, it is not known whether it takes part. */
+  get #candidates(): readonly string[] {
+    return this.#mesh.living.filter((name) => this.#known.has(name) || !this.#mesh.hasTableOf(name));
+  }
+
+  #onGreeting(machine: string): void {
+    this.#forget(machine);
+    this.#known.add(machine);
+    this.#late.delete(machine);
+  }
+
+  #forget(machine: string): void {
+    this.#parts.delete(machine);
+    if (this.#known.delete(machine)) this.#participant?.lost(machine);
+  }
+
+  #onQuestion({ name, value }: Item, machine: string): void {
+    const words = decodeReply(value);
+    if (!isList(words) || !words.every((word) => Buffer.isBuffer(word))) return;
+    const answer = encodeReply(this.#participant?.answer(words, machine), 2);
+    if (answer.length < SHORT_BYTES || !this.isCongested(machine))
+      this.tell(machine, { kind: 'answer', name, value: answer });
+  }
+
+  #onAnswer({ name, value }: Item, machine: string): void {
+    this.#late.delete(machine);
+    const number = numberIn(name) ?? 0;
+    const open = this.#open.get(number);
+    if (open?.awaited.delete(machine) !== true) return;
+    const answer = decodeReply(value);
+    open.answers.push(answer);
+    open.question.onAnswer?.(answer, machine);
+    if (open.question.isConclusive?.(answer) === true) open.awaited.clear();
+    if (open.awaited.size === 0) this.#close(number);
+  }
+
+  #giveUp(number: number): void {
+    for (const name of this.#open.get(number)?.awaited ?? []) this.#late.add(name);
+    this.#close(number, true);
+  }
+
+  #close(number: number, isLate = false): void {
+    const open = this.#open.get(number);
+    if (open === undefined) return;
+    this.#open.delete(number);
+    if (!isLate) open.cancel();
+    open.then({ answers: open.answers, silent: Array.from(open.awaited, slaveIn) });
+  }
+}
+
+/** A name in the mesh is that of the slave, and the nonce of its start. */
+const slaveIn = (name: string): string => name.replace(/\/[^/]*$/, '');

@@ -1,0 +1,69 @@
+/**
+ * A map whose keys are glob patterns, indexed by the literal text with which each begins. So a channel is compared only with
+ * the patterns that can match it.
+ *
+ * Invariant: `#lengths` says how many prefixes of each length there are, and no prefix is without a pattern.
+ */
+import { matchesExactly } from '../commands/glob.ts';
+
+/** More of a prefix is not indexed. That bounds the look-ups for one channel. */
+const PREFIX_MAX = 128;
+
+function prefixOf(pattern: string): string {
+  const start = pattern.slice(0, PREFIX_MAX);
+  const end = start.search(/[*?[\\]/);
+  return end < 0 ? start : start.slice(0, end);
+}
+
+export class PatternMap<Value> {
+  readonly #all = new Map<string, Value>();
+  readonly #byPrefix = new Map<string, Map<string, Value>>();
+  readonly #lengths = new Map<number, number>();
+
+  get size(): number {
+    return this.#all.size;
+  }
+
+  get all(): ReadonlyMap<string, Value> {
+    return this.#all;
+  }
+
+  get(pattern: string): Value | undefined {
+    return this.#all.get(pattern);
+  }
+
+  set(pattern: string, value: Value): void {
+    const prefix = prefixOf(pattern);
+    const alike = this.#byPrefix.get(prefix) ?? new Map<string, Value>();
+    if (alike.size === 0) this.#countLength(prefix, 1);
+    this.#byPrefix.set(prefix, alike.set(pattern, value));
+    this.#all.set(pattern, value);
+  }
+
+  delete(pattern: string): void {
+    if (!this.#all.delete(pattern)) return;
+    const prefix = prefixOf(pattern);
+    const alike = this.#byPrefix.get(prefix);
+    alike?.delete(pattern);
+    if (alike?.size !== 0) return;
+    this.#byPrefix.delete(prefix);
+    this.#countLength(prefix, -1);
+  }
+
+  /** The patterns that match this channel, among those that begin with at least so many literal characters. */
+  matching(channel: string, literalMin = 0): readonly (readonly [pattern: string, value: Value])[] {
+    const found: (readonly [string, Value])[] = [];
+    for (const length of this.#lengths.keys()) {
+      if (length < literalMin || length > channel.length) continue;
+      for (const entry of this.#byPrefix.get(channel.slice(0, length)) ?? [])
+        if (matchesExactly(entry[0], channel)) found.push(entry);
+    }
+    return found;
+  }
+
+  #countLength({ length }: string, more: 1 | -1): void {
+    const count = (this.#lengths.get(length) ?? 0) + more;
+    if (count === 0) this.#lengths.delete(length);
+    else this.#lengths.set(length, count);
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * The subcommands of CLIENT that concern the clients of all machines: what the others are asked, and how their answers and that of
+ * this machine become one.
+ */
+import { uncertain } from '../../../common/fault.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
+import { isWord } from '../../commands/parse/word.ts';
+import type { Outcome, Question } from '../../pubsub/machines.ts';
+import { noSuchClient } from './client-kill.ts';
+
+/** Longer than it takes to declare a machine dead. */
+export const CHANGE_WAIT_MS = 5_000;
+
+/** Dashboards poll, and a list without one machine is of more use to them than an error. */
+export const LIST_WAIT_MS = 2_000;
+
+export interface Spread extends Pick<Question, 'waitMs' | 'isConclusive'> {
+  merged(own: Reply, outcome: Outcome): Reply;
+}
+
+export const unanswered = (silent: readonly string[]): string => `no answer from ${silent.join(', ')}`;
+
+/** Unless all have answered, the command may or may not take effect at the others. */
+const ifAllAnswered =
+  (merged: (answers: readonly Reply[]) => Reply): Spread['merged'] =>
+  (own, { answers, silent }) =>
+    silent.length > 0
+      ? uncertain('unconfirmed', unanswered(silent))
+      : (answers.find(isRefusal) ?? merged([own, ...answers]));
+
+/** A machine that does not have the client, or does not know the user yet, has nobody to close. */
+const isRefusal = (answer: Reply): boolean =>
+  answer instanceof Failure && !answer.text.startsWith('ERR No such ');
+
+const sumOf = (answers: readonly Reply[]): number =>
+  answers.reduce<number>((sum, answer) => sum + (typeof answer === 'number' ? answer : 0), 0);
+
+const isOne = (answer: Reply): boolean => answer === 1;
+const isOk = (answer: Reply): boolean => answer instanceof Simple;
+
+const idOf = (line: string): number => Number.parseInt(line.slice('id='.length), 10);
+
+/** In the order of the ids, which is that of the connections. */
+function listOf(own: Reply, { answers }: Outcome): Reply {
+  const lists = [own, ...answers].filter((answer) => Buffer.isBuffer(answer));
+  const lines = lists.flatMap((list) => list.toString('latin1').split('\n').slice(0, -1));
+  const sorted = lines.map((line) => ({ line, id: idOf(line) })).sort((a, b) => a.id - b.id);
+  return Buffer.from(sorted.map(({ line }) => `${line}\n`).join(''), 'latin1');
+}
+
+const list: Spread = { waitMs: LIST_WAIT_MS, merged: listOf };
+const everywhere: Spread = { waitMs: CHANGE_WAIT_MS, merged: ifAllAnswered(() => OK) };
+const counted: Spread = { waitMs: CHANGE_WAIT_MS, merged: ifAllAnswered(sumOf) };
+const byId: Spread = { ...counted, isConclusive: isOne };
+const byAddress: Spread = {
+  waitMs: CHANGE_WAIT_MS,
+  isConclusive: isOk,
+  merged: ifAllAnswered((answers) => (answers.some(isOk) ? OK : noSuchClient)),
+};
+
+/** Undefined for a subcommand that concerns no other machine. */
+export function spreadOf([, word = EMPTY, ...rest]: readonly Buffer[]): Spread | undefined {
+  if (isWord(word, 'list')) return list;
+  if (isWord(word, 'pause') || isWord(word, 'unpause')) return everywhere;
+  if (isWord(word, 'unblock')) return byId;
+  if (!isWord(word, 'kill')) return undefined;
+  if (rest.length === 1) return byAddress;
+  return rest.length === 2 && isWord(rest[0] ?? EMPTY, 'id') ? byId : counted;
+}
+
+/** Whether this machine's reply is all there is to say: the command is wrong, or its one client was here. */
+export const isFinal = ({ isConclusive }: Spread, own: Reply): boolean =>
+  (own instanceof Failure && own !== noSuchClient) || isConclusive?.(own) === true;

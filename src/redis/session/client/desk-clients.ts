@@ -1,0 +1,39 @@
+/** What the dispatcher (`../front-desk.ts`) does to one client without looking at any other. */
+import { type Failure, OK } from '../../../common/reply.ts';
+import { type Client, type DeskConnection, type DeskOptions, isFromServer } from '../role.ts';
+import { save } from '../saving.ts';
+import { shutdown } from '../shutdown.ts';
+import { sync } from '../sync.ts';
+import type { Queued } from '../transactions/transaction.ts';
+
+/** `PIAZZA VISITOR address`. Anybody may give up authority, but only a server can vouch for an address. */
+export function visit(client: Client, address: string): void {
+  if (isFromServer(client) && /^[\w.:%-]{1,64}$/.test(address)) client.connection.name = `browser:${address}`;
+  client.isVisitor = true;
+  client.connection.reply(OK);
+}
+
+export const isListed = ({ connection, isServer }: Client): boolean => !isServer && !connection.isClosing;
+
+/** Refuses a command. If the client is in a transaction, its EXEC will fail. */
+export function refuse({ connection, transaction }: Client, failure: Failure): void {
+  transaction.spoil();
+  connection.reply(failure);
+}
+
+/** Whether nothing of its own keeps its reads from the fast path. */
+export const isPlain = ({ subscriptions, database, user, isNoTouch }: DeskConnection): boolean =>
+  !isNoTouch && subscriptions === 0 && database === 0 && user?.mayDoAll === true;
+
+/** Takes the commands that have no ordinary answer. Returns false for any other. */
+export function takeOverBy(
+  connection: DeskConnection,
+  { spec, args }: Queued,
+  options: DeskOptions,
+): boolean {
+  if (spec.name === 'shutdown') shutdown(connection, args, options);
+  else if (spec.name === 'save') save(connection, options.saving);
+  else if (spec.name === 'sync') sync(connection, options.sendRdb);
+  else return false;
+  return true;
+}

@@ -1,0 +1,202 @@
+/**
+ * The clients of the other machines, where several are one Redis (protocol, M6). No list is replicated: a command runs here, with
+ * its user's rights, and then the others are asked to run it too.
+ *
+ *     CLIENT LIST, KILL, UNBLOCK, PAUSE, UNPAUSE ─► here ─► at the others ─► one reply (`client-questions.ts`)
+ *     INFO, CLIENT TRACKING … REDIRECT, EXEC     ─► the others are asked what it must know ─► here
+ *
+ * The client's later commands wait meanwhile. `own-clients.ts` answers such questions.
+ */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { Failure, isList, type Reply } from '../../../common/reply.ts';
+import { isWord } from '../../commands/parse/word.ts';
+import type { Machines, Outcome } from '../../pubsub/machines.ts';
+import { Receipt } from '../../pubsub/receipt.ts';
+import type { Client, DeskConnection, Finish } from '../role.ts';
+import { redirectIn } from '../tracking/tracking-options.ts';
+import type { Queued } from '../transactions/transaction.ts';
+import {
+  CHANGE_WAIT_MS,
+  isFinal,
+  LIST_WAIT_MS,
+  type Spread,
+  spreadOf,
+  unanswered,
+} from './client-questions.ts';
+import { type ClientCounts, countsIn, type Desk, OwnClients, wordsOf } from './own-clients.ts';
+
+/** Health checks send INFO. A machine that takes longer counts with its last figures. */
+const INFO_WAIT_MS = 100;
+
+/** Each costs a question to every machine, and all answers are kept until the transaction has run. More abort it. */
+const IN_TRANSACTION_MAX = 64;
+
+const NOBODY: Outcome = { answers: [], silent: [] };
+
+/** The words of a queued command are costly, so only those of CLIENT are looked at. */
+const spreadIn = (command: Queued): Spread | undefined =>
+  command.spec.name === 'client' ? spreadOf(command.args) : undefined;
+
+const isSpread = (command: Queued): boolean => spreadIn(command) !== undefined;
+
+const isSubcommand = ({ args }: Queued, name: string): boolean => isWord(args[1] ?? EMPTY, name);
+
+const showsClients = (command: Queued): boolean =>
+  command.spec.name === 'info' &&
+  (command.args.length === 1 ||
+    command.args.some((word) =>
+      ['clients', 'default', 'all', 'everything'].some((one) => isWord(word, one)),
+    ));
+
+export class OtherClients {
+  readonly own: OwnClients;
+  readonly #machines: Machines;
+  readonly #desk: Desk;
+  /** Clients whose next command has what it had to know, with the error if that could not be learned. */
+  readonly #prepared = new WeakMap<DeskConnection, Failure | undefined>();
+  /** What the others have said before the transaction of this command. */
+  readonly #foreseen = new WeakMap<Queued, Outcome>();
+
+  constructor(desk: Desk) {
+    this.#desk = desk;
+    this.#machines = desk.pubsub.machines;
+    this.own = new OwnClients(desk);
+  }
+
+  /** Of all other machines together, when they were last asked. */
+  get counts(): ClientCounts {
+    return this.own.countsElsewhere;
+  }
+
+  /** Holds the client back, or refuses the command, and returns true if the others must be asked first. */
+  holds(client: Client, command: Queued): boolean {
+    const { connection, transaction } = client;
+    const { name } = command.spec;
+    if (name !== 'exec' && (name !== 'client' || transaction.isOpen)) return false;
+    const refusal = this.#prepared.get(connection);
+    if (refusal !== undefined) connection.reply(refusal);
+    if (this.#prepared.delete(connection)) return refusal !== undefined;
+    return name === 'exec' ? this.#foresee(client) : this.#findTarget(connection, command);
+  }
+
+  /** Answers the command and returns true if it concerns the others. `here` runs it at this machine. */
+  takes(connection: DeskConnection, command: Queued, here: () => Reply): boolean {
+    if (showsClients(command)) {
+      const answer = deferring(connection);
+      this.#count(() => answer(here()));
+      return true;
+    }
+    const spread = spreadIn(command);
+    if (spread === undefined) return false;
+    const own = here();
+    if (isFinal(spread, own)) connection.reply(own);
+    else {
+      const answer = deferring(connection);
+      this.#ask(command, spread, (outcome) => answer(spread.merged(own, outcome)));
+    }
+    return true;
+  }
+
+  /**
+   * Completes the reply to a transaction, before that is answered or deferred. The reply waits until the others have done their
+   * part. It cannot be changed any more by then, so if one is silent the connection breaks, which means the same as `UNCERTAIN`.
+   */
+  finishOf(connection: DeskConnection, all: readonly Queued[], finish: Finish): Finish {
+    if (!all.some(isSpread)) return finish;
+    const release = connection.withhold(0);
+    return (theirs) => {
+      const [reply, receipt] = [finish(theirs), new Receipt()];
+      const whole = isList(reply) ? all.map((one, at) => this.#complete(one, reply[at], receipt)) : reply;
+      receipt.whenDone(() => (receipt.count > 0 ? connection.destroy() : release()));
+      return whole;
+    };
+  }
+
+  /** The receipt counts the silent machines. */
+  #complete(command: Queued, own: Reply, receipt: Receipt): Reply {
+    const spread = spreadIn(command);
+    if (spread === undefined || isFinal(spread, own)) return own;
+    const foreseen = this.#foreseen.get(command) ?? NOBODY;
+    if (isSubcommand(command, 'list')) return spread.merged(own, foreseen);
+    receipt.expect();
+    this.#ask(command, spread, ({ silent }) => receipt.settle(silent.length));
+    return isSubcommand(command, 'unblock') ? Number(foreseen.answers.includes(1)) : own;
+  }
+
+  #ask({ args }: Queued, spread: Spread, then: (outcome: Outcome) => void): void {
+    this.#machines.ask({ ...spread, words: this.own.questionOf(args) }, then);
+  }
+
+  #count(then: () => void): void {
+    const onAnswer = (answer: Reply, machine: string): void => this.own.counted(machine, countsIn(answer));
+    this.#machines.ask({ words: wordsOf('counts'), waitMs: INFO_WAIT_MS, skipsLate: true, onAnswer }, then);
+  }
+
+  #foresee({ connection, transaction }: Client): boolean {
+    const { queued } = transaction;
+    const [spread, hasInfo] = [queued.filter(isSpread), queued.some(showsClients)];
+    if (spread.length > IN_TRANSACTION_MAX) transaction.spoil();
+    if (spread.length > IN_TRANSACTION_MAX || (spread.length === 0 && !hasInfo)) return false;
+    const receipt = new Receipt();
+    const settle = (): void => receipt.settle(0);
+    for (const command of spread) {
+      receipt.expect();
+      this.#lookAhead(command, (outcome) => {
+        this.#foreseen.set(command, outcome);
+        settle();
+      });
+    }
+    if (hasInfo) receipt.expect();
+    if (hasInfo) this.#count(settle);
+    if (receipt.isDone) return false;
+    connection.holdBack();
+    receipt.whenDone(() => this.#letGo(connection, undefined));
+    return true;
+  }
+
+  /** Changes nothing, since the transaction may not run. */
+  #lookAhead(command: Queued, then: (outcome: Outcome) => void): void {
+    const { args } = command;
+    if (isSubcommand(command, 'list'))
+      return this.#machines.ask({ words: this.own.questionOf(args), waitMs: LIST_WAIT_MS }, then);
+    if (!isSubcommand(command, 'unblock')) return then(NOBODY);
+    this.#machines.ask({ words: [...wordsOf('is-blocked'), args[2] ?? EMPTY], waitMs: LIST_WAIT_MS }, then);
+  }
+
+  #findTarget(connection: DeskConnection, command: Queued): boolean {
+    const id = isSubcommand(command, 'tracking') ? redirectIn(command.args.slice(3)) : undefined;
+    const { redirects } = this.own;
+    if (id === undefined || (this.#desk.sessionOf(id) ?? redirects.targetOf(id)) !== undefined) return false;
+    const isFound = (answer: Reply): boolean => answer === 1;
+    const onAnswer = (answer: Reply, machine: string): void => {
+      if (isFound(answer)) redirects.found(id, machine);
+    };
+    const question = { words: wordsOf('target', `${id}`), waitMs: CHANGE_WAIT_MS };
+    const receipt = new Receipt();
+    let refusal: Failure | undefined;
+    receipt.expect();
+    this.#machines.ask({ ...question, isConclusive: isFound, onAnswer }, ({ silent }) => {
+      if (silent.length > 0) refusal = new Failure(`ERR that client was not found: ${unanswered(silent)}`);
+      receipt.settle(0);
+    });
+    if (receipt.isDone) return false;
+    connection.holdBack();
+    receipt.whenDone(() => this.#letGo(connection, refusal));
+    return true;
+  }
+
+  #letGo(connection: DeskConnection, refusal: Failure | undefined): void {
+    this.#prepared.set(connection, refusal);
+    connection.letGo();
+  }
+}
+
+/** Returns what answers the command. The client's later commands wait for that. */
+function deferring(connection: DeskConnection): (reply: Reply) => void {
+  const ticket = connection.defer();
+  connection.holdBack();
+  return (reply) => {
+    ticket.answer(reply);
+    connection.letGo();
+  };
+}

@@ -1,0 +1,134 @@
+/**
+ * What this machine answers and tells the others about its clients (`other-clients.ts`). Only servers reach it, over the mesh, and
+ * the rights of a client are checked at its own machine.
+ *
+ * | question | answer |
+ * | --- | --- |
+ * | `client version subcommand …` | that of CLIENT. `version`: that of the asker's pause |
+ * | `counts` | the numbers of connected, blocked and tracking clients |
+ * | `is-blocked id` | 1 or 0 |
+ * | `target id` | 1 if the client is here. It is then sent invalidations (`tracking/redirects.ts`) |
+ *
+ * A machine that starts or returns is told of the pause, by the item `pause`. Each PAUSE and UNPAUSE raises a version, so that one
+ * which has missed the end of a pause does not bring it back.
+ */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { Failure, isList, type Reply } from '../../../common/reply.ts';
+import { isWord } from '../../commands/parse/word.ts';
+import type { Audience } from '../../pubsub/audience.ts';
+import { type Item, itemOf, numberIn } from '../../pubsub/frames.ts';
+import type { Participant } from '../../pubsub/machines.ts';
+import type { PubSub } from '../../pubsub/pubsub.ts';
+import type { Surroundings } from '../session.ts';
+import { Redirects } from '../tracking/redirects.ts';
+import { aboutOthers } from './client-commands.ts';
+
+export interface ClientCounts {
+  readonly connected: number;
+  readonly blocked: number;
+  readonly tracking: number;
+}
+
+/** What it uses of `front-desk.ts`. */
+export interface Desk extends Surroundings {
+  readonly pubsub: PubSub;
+  readonly audience: Audience;
+  readonly counts: ClientCounts;
+}
+
+export const NO_CLIENTS: ClientCounts = { connected: 0, blocked: 0, tracking: 0 };
+
+const unknownQuestion = new Failure('ERR another machine does not support this: upgrade it first');
+
+export const wordsOf = (...words: readonly string[]): readonly Buffer[] =>
+  words.map((word) => Buffer.from(word));
+
+export function countsIn(answer: Reply): ClientCounts {
+  const numbers = isList(answer) ? answer.filter((one) => typeof one === 'number') : [];
+  const [connected = 0, blocked = 0, tracking = 0] = numbers;
+  return { connected, blocked, tracking };
+}
+
+export const together = (a: ClientCounts, b: ClientCounts): ClientCounts => ({
+  connected: a.connected + b.connected,
+  blocked: a.blocked + b.blocked,
+  tracking: a.tracking + b.tracking,
+});
+
+const isAboutPause = (word: Buffer = EMPTY): boolean => isWord(word, 'pause') || isWord(word, 'unpause');
+
+export class OwnClients implements Participant {
+  readonly redirects: Redirects;
+  readonly #desk: Desk;
+  readonly #counts = new Map<string, ClientCounts>();
+  #pauseVersion = 0;
+
+  constructor(desk: Desk) {
+    this.#desk = desk;
+    this.redirects = new Redirects(desk.pubsub.machines, desk.tracking);
+    desk.tracking.remoteTargetOf = (id) => this.redirects.targetOf(id);
+    desk.audience.monitors.isShared = true;
+    desk.pubsub.machines.join(this);
+  }
+
+  get countsElsewhere(): ClientCounts {
+    return [...this.#counts.values()].reduce(together, NO_CLIENTS);
+  }
+
+  counted(machine: string, counts: ClientCounts): void {
+    this.#counts.set(machine, counts);
+  }
+
+  /** For a CLIENT command that has run here. */
+  questionOf([, ...words]: readonly Buffer[]): readonly Buffer[] {
+    if (isAboutPause(words[0])) this.#pauseVersion += 1;
+    return [...wordsOf('client', `${this.#pauseVersion}`), ...words];
+  }
+
+  allShared(): readonly Item[] {
+    const { leftMs, isForAll } = this.#desk.pause.state;
+    const pause = itemOf('pause', `${this.#pauseVersion}`, `${leftMs} ${isForAll ? 'all' : 'write'}`);
+    return [pause, this.#desk.audience.monitors.item];
+  }
+
+  answer([kind = EMPTY, ...words]: readonly Buffer[], machine: string): Reply {
+    if (isWord(kind, 'client')) return this.#run(words);
+    if (isWord(kind, 'counts')) {
+      const { connected, blocked, tracking } = this.#desk.counts;
+      return [connected, blocked, tracking];
+    }
+    const session = this.#desk.sessionOf(Number(words[0]?.toString('latin1')));
+    if (isWord(kind, 'is-blocked'))
+      return Number(session !== undefined && this.#desk.blocked.isWaiting(session));
+    if (!isWord(kind, 'target')) return unknownQuestion;
+    if (session !== undefined) this.redirects.named(session, machine);
+    return Number(session !== undefined);
+  }
+
+  heard(item: Item, machine: string): void {
+    if (item.kind === 'pause') return this.#onPause(item);
+    this.#desk.audience.monitors.heard(item, machine);
+    this.redirects.heard(item);
+  }
+
+  lost(machine: string): void {
+    this.#counts.delete(machine);
+    this.#desk.audience.monitors.lost(machine);
+    this.redirects.lost(machine);
+  }
+
+  /** The version stands where CLIENT has its name. */
+  #run(args: readonly Buffer[]): Reply {
+    const [version = EMPTY, word] = args;
+    if (isAboutPause(word)) this.#pauseVersion = Math.max(this.#pauseVersion, numberIn(version) ?? 0);
+    return aboutOthers(args, this.#desk) ?? unknownQuestion;
+  }
+
+  #onPause({ name, value }: Item): void {
+    const version = numberIn(name) ?? 0;
+    if (version <= this.#pauseVersion) return;
+    this.#pauseVersion = version;
+    const [leftMs, mode] = value.toString('latin1').split(' ');
+    this.#desk.pause.adopt({ leftMs: Number(leftMs), isForAll: mode === 'all' });
+  }
+}

@@ -1,0 +1,61 @@
+/** The settings of Redis that have an effect at every server, and what their values mean. `CONFIG SET` changes them at all. */
+import { INTEGER_MAX } from '../../commands/parse/integer.ts';
+import { events, INT_MAX, integer, type Reader, yesOrNo } from './setting-values.ts';
+import { bytesOrPercent, outputLimits, outputLimitsIn, percentiles } from './tuning-values.ts';
+import { type Lfu, LFU_PRESET } from '../../../common/maxmemory.ts';
+import type { ClientLimits } from '../../protocol/client-limits.ts';
+
+/** Which events about keys clients are sent. */
+export const EVENTS = 'notify-keyspace-events';
+
+export const OUTPUT_LIMITS = 'client-output-buffer-limit';
+
+const int = integer(0, INT_MAX);
+
+export const tuned: readonly (readonly [name: string, preset: string, read: Reader])[] = [
+  [EVENTS, '', events],
+  ['lfu-decay-time', `${LFU_PRESET.decayMinutes}`, int],
+  ['lfu-log-factor', `${LFU_PRESET.logFactor}`, int],
+  // Far longer than a write normally waits for the disks of its replicas, and shorter than a failover.
+  ['slowlog-log-slower-than', '100000', integer(-1, INTEGER_MAX)],
+  ['slowlog-max-len', '128', integer()],
+  ['latency-monitor-threshold', '0', integer()],
+  ['latency-tracking', 'yes', yesOrNo],
+  ['latency-tracking-info-percentiles', '50 99 99.9', percentiles],
+  [OUTPUT_LIMITS, 'normal 0 0 0 slave 268435456 67108864 60 pubsub 67108864 0 0', outputLimits],
+  ['maxmemory-clients', '0', bytesOrPercent],
+];
+
+/** A time of Infinity turns its feature off. */
+export interface Tuning {
+  readonly lfu: Lfu;
+  readonly slowLog: { readonly slowMs: number; readonly entriesMax: number };
+  readonly spikeMs: number;
+  /** Undefined: latencies are not tracked. */
+  readonly percentiles: readonly number[] | undefined;
+  readonly clients: ClientLimits;
+}
+
+/** As in Redis, clients may always have so much. */
+const CLIENTS_BYTES_MIN = 128 * 1_024;
+
+/** `valueOf` gives any setting in its normal form. */
+export function tuningOf(valueOf: (name: string) => string): Tuning {
+  const numberOf = (name: string): number => parseFloat(valueOf(name));
+  const slowMicros = numberOf('slowlog-log-slower-than');
+  const slowMs = slowMicros < 0 ? Infinity : slowMicros / 1_000;
+  const spikeMs = numberOf('latency-monitor-threshold') || Infinity;
+  const unit = valueOf('maxmemory-clients').endsWith('%') ? numberOf('maxmemory') / 100 : 1;
+  const shown = valueOf('latency-tracking-info-percentiles').split(' ').filter(Boolean).map(Number);
+  return {
+    lfu: { logFactor: numberOf('lfu-log-factor'), decayMinutes: numberOf('lfu-decay-time') },
+    slowLog: { slowMs, entriesMax: numberOf('slowlog-max-len') },
+    spikeMs,
+    percentiles: valueOf('latency-tracking') === 'yes' ? shown : undefined,
+    clients: {
+      slowMs: Math.min(slowMs, spikeMs),
+      bytesMax: Math.max(CLIENTS_BYTES_MIN, numberOf('maxmemory-clients') * unit || Infinity),
+      ...outputLimitsIn(valueOf(OUTPUT_LIMITS)),
+    },
+  };
+}

@@ -1,0 +1,45 @@
+/** How long the calls of one command took, to within a sixteenth: each doubling of the time has sixteen buckets. */
+const STEP_BITS = 4;
+const STEPS = 1 << STEP_BITS;
+
+/** Times are whole numbers of this unit, up to two minutes. */
+const UNITS_A_MICRO = 16;
+const UNITS_MAX = 2 ** 31 - 1;
+
+function bucketOf(units: number): number {
+  const shift = Math.max(0, 31 - STEP_BITS - Math.clz32(units));
+  return shift * STEPS + (units >>> shift);
+}
+
+/** In microseconds. */
+function endOf(bucket: number): number {
+  const shift = Math.max(0, (bucket >>> STEP_BITS) - 1);
+  return ((bucket - shift * STEPS + 1) * 2 ** shift) / UNITS_A_MICRO;
+}
+
+export class LatencyHistogram {
+  readonly #counts = new Float64Array(bucketOf(UNITS_MAX) + 1);
+  calls = 0;
+
+  /** So many calls took this long each. */
+  add(ms: number, calls: number): void {
+    const bucket = bucketOf(Math.min(UNITS_MAX, Math.max(0, ms) * 1_000 * UNITS_A_MICRO) | 0);
+    this.#counts[bucket] = (this.#counts[bucket] ?? 0) + calls;
+    this.calls += calls;
+  }
+
+  /** The microseconds within which so many of a hundred calls ended. */
+  percentile(percent: number): number {
+    let left = Math.max(1, Math.round((this.calls * percent) / 100));
+    return endOf(this.#counts.findIndex((count) => (left -= count) <= 0));
+  }
+
+  /** For powers of two of microseconds: how many calls took no longer. Those that add no call are left out. */
+  cumulated(): ReadonlyMap<number, number> {
+    const found = new Map<number, number>();
+    let calls = 0;
+    for (const [bucket, count] of this.#counts.entries())
+      if (count > 0) found.set(2 ** Math.max(0, Math.ceil(Math.log2(endOf(bucket)))), (calls += count));
+    return found;
+  }
+}

@@ -1,0 +1,51 @@
+/** What the dispatcher makes of a client's command where `rename-command` has changed names (S6). */
+import { EMPTY } from '../../common/util/empty.ts';
+import { Failure } from '../../common/reply.ts';
+import type { CommandNames } from '../commands/command-names.ts';
+import { neverHeardOf } from '../commands/errors.ts';
+import { isWord } from '../commands/parse/word.ts';
+import { innermostAt, piazzaSubcommandOf } from '../commands/piazza/subcommands.ts';
+import { type Request, requestOf } from '../protocol/request.ts';
+import { SERVER } from '../users/user.ts';
+import type { Client } from './role.ts';
+
+/** Subcommands of PIAZZA that do the work of commands of Redis. They are refused if all of those have lost their names. */
+const EQUIVALENTS: Readonly<Record<string, readonly string[]>> = {
+  in: ['select'],
+  scan: ['scan'],
+  snapshot: ['sync', 'psync'],
+  move: ['replicaof', 'slaveof'],
+  apply: ['replicaof', 'slaveof'],
+};
+
+/** Statistics and the slow log get neither its name, which they would take for real, nor a password behind it. */
+const UNKNOWN = [Buffer.from('(unknown)')];
+
+/** The request with real names, or the error for it. */
+export function realRequestOf(client: Client, request: Request, names: CommandNames): Request | Failure {
+  const { args } = request;
+  if (client.isServer || client.connection.user === SERVER || isOwnLogin(args)) return request;
+  const real = names.realOf(args);
+  if (real !== args) request.realArgs = real ?? UNKNOWN;
+  if (real === undefined) return neverHeardOf(args.slice(innermostAt(args)));
+  return refusalOfEquivalent(real, names) ?? (real === args ? request : requestOf(real));
+}
+
+/** Only this process knows the password. */
+const isOwnLogin = (args: readonly Buffer[]): boolean =>
+  args.length === 3 && isWord(args[0] ?? EMPTY, 'auth') && isWord(args[1] ?? EMPTY, SERVER.name);
+
+function refusalOfEquivalent(args: readonly Buffer[], names: CommandNames): Failure | undefined {
+  for (let at = 0; isWord(args[at] ?? EMPTY, 'piazza');) {
+    const row = piazzaSubcommandOf(args[at + 1] ?? EMPTY);
+    const commands = row && EQUIVALENTS[row.name];
+    // Without a step, PIAZZA MOVE only shows the stage.
+    if (row && commands?.every((name) => names.isHidden(name)) === true && args.length > at + 2)
+      return new Failure(
+        `ERR 'piazza|${row.name}' is disabled, because rename-command hides ${commands.join(' and ').toUpperCase()}`,
+      );
+    if (row?.wrapsFrom === undefined) break;
+    at += row.wrapsFrom;
+  }
+  return undefined;
+}

@@ -1,0 +1,29 @@
+/** REPLICAOF and SLAVEOF. The cluster chooses the roles, so they succeed only if they ask for the role that the port has. */
+import { Failure, OK, Simple } from '../../common/reply.ts';
+import { textOf } from '../commands/errors.ts';
+import { integerOf } from '../commands/parse/integer.ts';
+import { isWord } from '../commands/parse/word.ts';
+import { argument } from '../keyspace/data.ts';
+import type { SessionCommand } from './session.ts';
+
+const PORT_MAX = 65_535;
+
+const CONNECTED = new Simple('OK Already connected to specified master');
+
+const badPort = new Failure('ERR Invalid master port');
+const staysReplica = new Failure(
+  'ERR a port for reads stays a replica: write at the main port of any machine',
+);
+const noReplication = new Failure(
+  'ERR Piazza does not replicate with Redis: copy data with piazza-client backup and restore, or move-in and move-out',
+);
+
+export const replicaof: SessionCommand = (args, { isForReads }, { standalone }) => {
+  const [host, word] = [argument(args, 1), argument(args, 2)];
+  if (isWord(host, 'no') && isWord(word, 'one')) return isForReads ? staysReplica : OK;
+  const port = integerOf(word);
+  if (port === undefined || port < 0 || port > PORT_MAX) return badPort;
+  const master = isForReads ? standalone?.master : undefined;
+  const isMaster = master?.port === port && master.host.toLowerCase() === textOf(host).toLowerCase();
+  return isMaster ? CONNECTED : noReplication;
+};

@@ -1,0 +1,87 @@
+/**
+ * SAVE, BGSAVE, BGREWRITEAOF and LASTSAVE. Only `piazza-server` writes dumps (`server/saving`).
+ *
+ * Invariant: a dump is begun only when the client's earlier commands are answered, so it has what they wrote.
+ */
+import { Failure, type Reply, Simple } from '../../common/reply.ts';
+import type { Clock } from '../../common/runner.ts';
+import { syntaxError } from '../commands/errors.ts';
+import { isWord } from '../commands/parse/word.ts';
+import type { Ticket } from '../protocol/answer-queue.ts';
+import type { Patient } from './client/client-pause.ts';
+import type { InfoField } from './info/info.ts';
+
+/** What SHUTDOWN says about a last dump. Undefined: the `save` lines decide. */
+export type LastDump = 'save' | 'nosave' | undefined;
+
+export interface Saving {
+  /** In seconds since 1970. */
+  readonly lastSave: number;
+  /** For INFO persistence. */
+  readonly info: readonly InfoField[];
+  save(then: (reply: Reply) => void): void;
+  saveInBackground(): Reply;
+  cancel(): Reply;
+  rewrite(): Reply;
+  /** `then` hears whether all that was wanted is written. */
+  beforeShutdown(wish: LastDump, then: (isDone: boolean) => void): void;
+}
+
+type Asker = Patient & { readonly pending: number };
+
+type DumpCommand = (
+  args: readonly Buffer[],
+  _: unknown,
+  around: { readonly saving?: Saving | undefined },
+) => Reply;
+
+/** How often a client's earlier commands are looked at. They are answered within `--request-timeout`. */
+const LOOK_MS = 10;
+
+const notHere = (name: string): Failure =>
+  new Failure(
+    `ERR unknown command '${name}': only piazza-server writes dumps, so use redis-cli --rdb FILE or piazza-client backup FILE`,
+  );
+
+export const asksForDump = (name: string): boolean =>
+  name === 'save' || name === 'bgsave' || name === 'bgrewriteaof';
+
+/** Within a transaction, Redis says of a dump that it is scheduled. It begins behind the transaction here, too. */
+export const asQueued = (name: string, reply: Reply): Reply =>
+  asksForDump(name) && reply instanceof Simple
+    ? new Simple(reply.text.replace('started', 'scheduled'))
+    : reply;
+
+/** Holds the client back and returns true if it has commands without an answer. */
+export function awaitsAnswers(client: Asker, clock: Clock): boolean {
+  if (client.pending === 0) return false;
+  client.holdBack();
+  clock.after(LOOK_MS, () => client.letGo());
+  return true;
+}
+
+/** Other clients go on meanwhile. */
+export function save(
+  client: Asker & { reply(reply: Reply): void; defer(): Ticket },
+  saving: Saving | undefined,
+): void {
+  if (saving === undefined) return client.reply(notHere('save'));
+  const ticket = client.defer();
+  client.holdBack();
+  saving.save((reply) => {
+    client.letGo();
+    ticket.answer(reply);
+  });
+}
+
+/** `BGSAVE [SCHEDULE | CANCEL]`. Nothing but another dump stands in its way, so SCHEDULE makes no difference. */
+export const bgsave: DumpCommand = ([, word, ...more], _, { saving }) => {
+  if (saving === undefined) return notHere('bgsave');
+  if (more.length > 0) return syntaxError;
+  if (word === undefined || isWord(word, 'schedule')) return saving.saveInBackground();
+  return isWord(word, 'cancel') ? saving.cancel() : syntaxError;
+};
+
+export const bgrewriteaof: DumpCommand = (_, __, { saving }) => saving?.rewrite() ?? notHere('bgrewriteaof');
+
+export const lastsave: DumpCommand = (_, __, { saving }) => saving?.lastSave ?? 0;

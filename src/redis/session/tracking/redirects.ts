@@ -1,0 +1,75 @@
+/**
+ * `CLIENT TRACKING … REDIRECT id`, where that client (the target) is connected to another machine.
+ *
+ *     the tracking client's machine ── is this id yours? ─► the target's machine
+ *                                   ── `invalidate` ──────►
+ *                                   ◄─ `target-closed` ────
+ *
+ * Invariant: if an invalidation may have been lost between the machines, the target is disconnected. It would otherwise trust
+ * its cache for ever.
+ */
+import type { Reply } from '../../../common/reply.ts';
+import { decodeReply } from '../../protocol/scanner.ts';
+import { encodeReply } from '../../protocol/writer.ts';
+import { type Item, itemOf } from '../../pubsub/frames.ts';
+import type { Machines } from '../../pubsub/machines.ts';
+import type { Session } from '../session.ts';
+import type { RemoteTarget, Tracking } from './tracking.ts';
+
+export class Redirects {
+  readonly #machines: Machines;
+  readonly #tracking: Tracking;
+  /** Clients of other machines that were named as targets here, until they close. */
+  readonly #theirs = new Map<number, RemoteTarget & { readonly machine: string }>();
+  /** Clients of this machine, with the machines at which they were named. */
+  readonly #ours = new Map<number, { readonly session: Session; readonly machines: Set<string> }>();
+
+  constructor(machines: Machines, tracking: Tracking) {
+    this.#machines = machines;
+    this.#tracking = tracking;
+  }
+
+  targetOf(id: number): RemoteTarget | undefined {
+    return this.#theirs.get(id);
+  }
+
+  /** That machine has said that it has this client. */
+  found(id: number, machine: string): void {
+    this.#theirs.set(id, { id, machine, invalidate: (names) => this.#send(id, machine, names) });
+  }
+
+  /** That machine will send invalidations for this client. */
+  named(session: Session, machine: string): void {
+    const machines = this.#ours.get(session.id)?.machines ?? new Set();
+    this.#ours.set(session.id, { session, machines: machines.add(machine) });
+  }
+
+  closed({ id }: Session): void {
+    for (const machine of this.#ours.get(id)?.machines ?? [])
+      this.#machines.tell(machine, itemOf('target-closed', `${id}`));
+    this.#ours.delete(id);
+  }
+
+  heard({ kind, name, value }: Item): void {
+    const id = Number(name.toString('latin1'));
+    if (kind === 'target-closed') return this.#lose(id);
+    const target = kind === 'invalidate' ? this.#ours.get(id) : undefined;
+    if (target !== undefined) this.#tracking.invalidate(target.session, decodeReply(value));
+  }
+
+  lost(machine: string): void {
+    for (const target of this.#theirs.values()) if (target.machine === machine) this.#lose(target.id);
+    for (const { session, machines } of this.#ours.values())
+      if (machines.has(machine)) session.closeAfterReplies();
+  }
+
+  /** Over a congested link, the short message goes that says to forget everything. */
+  #send(id: number, machine: string, names: Reply): void {
+    const value = encodeReply(this.#machines.isCongested(machine) ? undefined : names, 2);
+    this.#machines.tell(machine, { ...itemOf('invalidate', `${id}`), value });
+  }
+
+  #lose(id: number): void {
+    if (this.#theirs.delete(id)) this.#tracking.loseTarget(id);
+  }
+}

@@ -1,0 +1,43 @@
+/** SWAPDB: a write that names no key. It changes one record, however many keys there are (`keyspace/database-map.ts`). */
+import { Failure, OK } from '../../../common/reply.ts';
+import { databaseFrom, DATABASES_PRESET } from '../../commands/database.ts';
+import { integerOf } from '../../commands/parse/integer.ts';
+import { argument } from '../../keyspace/data.ts';
+import { DATABASE_MAP_KEY } from '../../keyspace/database-map.ts';
+import type { Draft, Write } from '../../keyspace/draft.ts';
+import { tooEarly } from '../../keyspace/refusal.ts';
+
+const spread = new Failure(
+  'ERR SWAPDB is not allowed in cluster mode: it needs all keys together, as with --partitions 1',
+);
+const badFirst = new Failure('ERR invalid first DB index');
+const badSecond = new Failure('ERR invalid second DB index');
+
+export const isSwapdb = ({ name }: { readonly name: string }): boolean => name === 'swapdb';
+
+function isIndex(word: Buffer): boolean {
+  const index = integerOf(word);
+  return index !== undefined && index >= -(2 ** 31) && index < 2 ** 31;
+}
+
+function swap(draft: Draft, one: number, other: number): void {
+  const map = (draft.databaseMap = draft.databaseMap.swapped(one, other));
+  if (map.isSwapped) draft.set(DATABASE_MAP_KEY, map.record);
+  else draft.delete(DATABASE_MAP_KEY);
+  draft.tell(DATABASE_MAP_KEY, ['swapdb']);
+}
+
+export const swapdb: Write = (args, draft) => {
+  if (draft.holdsAll !== true) return spread;
+  const [first, second] = [argument(args, 1), argument(args, 2)];
+  if (!isIndex(first)) return badFirst;
+  if (!isIndex(second)) return badSecond;
+  const count = draft.databases ?? DATABASES_PRESET;
+  const [one, other] = [databaseFrom(first, count), databaseFrom(second, count)];
+  if (one instanceof Failure) return one;
+  if (other instanceof Failure) return other;
+  if (one === other) return OK;
+  if (!draft.supports('swapped-databases')) throw tooEarly('swap of databases');
+  swap(draft, one, other);
+  return OK;
+};

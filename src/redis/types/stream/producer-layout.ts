@@ -1,0 +1,80 @@
+/** The rows in which a stream remembers the messages of idempotent producers. They lie behind row 00 (`layout.ts`). */
+import { EMPTY } from '../../../common/util/empty.ts';
+import { type Id, ID_BYTES } from './id.ts';
+import { HEAD_KEY, keyOf, namesIn, ROW, type StreamRow } from './layout.ts';
+
+/** The second byte of a row's key. */
+export const PRODUCER_ROW = { settings: 1, message: 2, order: 3 } as const;
+
+export const isProducerRow = (key: Buffer): boolean => key[0] === ROW.head && key.length > 1;
+
+export const producerKey = (kind: number, ...names: readonly Buffer[]): Buffer =>
+  Buffer.concat([HEAD_KEY, keyOf(kind, ...names)]);
+
+export const SETTINGS_KEY = producerKey(PRODUCER_ROW.settings);
+
+export interface ProducerSettings {
+  /** For how long a message is remembered, by the time in its entry's id. */
+  readonly seconds: number;
+  /** Of each producer. */
+  readonly messagesMax: number;
+  /** How many were ever remembered, and how many came again. */
+  readonly added: bigint;
+  readonly duplicates: bigint;
+}
+
+/** The defaults and the bounds of Redis. */
+export const FIRST_SETTINGS: ProducerSettings = { seconds: 100, messagesMax: 100, added: 0n, duplicates: 0n };
+export const SECONDS_MAX = 86_400;
+export const MESSAGES_MAX = 10_000;
+
+export const areInBounds = ({ seconds, messagesMax }: ProducerSettings): boolean =>
+  seconds >= 1 && seconds <= SECONDS_MAX && messagesMax >= 1 && messagesMax <= MESSAGES_MAX;
+
+export const SETTINGS_BYTES = 24;
+
+export function encodeSettings({ seconds, messagesMax, added, duplicates }: ProducerSettings): Buffer {
+  const value = Buffer.alloc(SETTINGS_BYTES);
+  value.writeUInt32BE(seconds, 0);
+  value.writeUInt32BE(messagesMax, 4);
+  value.writeBigUInt64BE(BigInt.asUintN(64, added), 8);
+  value.writeBigUInt64BE(BigInt.asUintN(64, duplicates), 16);
+  return value;
+}
+
+export const decodeSettings = (value: Buffer): ProducerSettings => ({
+  seconds: value.readUInt32BE(0),
+  messagesMax: value.readUInt32BE(4),
+  added: value.readBigUInt64BE(8),
+  duplicates: value.readBigUInt64BE(16),
+});
+
+/** `name`: what its producer calls it. */
+export interface MessageName {
+  readonly producer: Buffer;
+  readonly name: Buffer;
+}
+
+/** `id`: of the entry that it has become. */
+export interface Remembered extends MessageName {
+  readonly id: Id;
+}
+
+export const messageKey = ({ producer, name }: MessageName): Buffer =>
+  producerKey(PRODUCER_ROW.message, producer, name);
+
+export const orderKey = ({ producer, id, name }: Remembered): Buffer =>
+  Buffer.concat([producerKey(PRODUCER_ROW.order, producer), id, name]);
+
+/** Of a row 00 02. */
+export function rememberedBy([key, id]: StreamRow): Remembered {
+  const [producer = EMPTY, name = EMPTY] = namesIn(key.subarray(1), 2);
+  return { producer, name, id };
+}
+
+/** Of the key of a row 00 03. */
+export function rememberedAt(key: Buffer): Remembered {
+  const [producer = EMPTY] = namesIn(key.subarray(1), 1);
+  const from = producerKey(PRODUCER_ROW.order, producer).length;
+  return { producer, id: key.subarray(from, from + ID_BYTES), name: key.subarray(from + ID_BYTES) };
+}

@@ -1,0 +1,128 @@
+/**
+ * What a stream remembers of idempotent producers: which entry each of their latest messages has become (protocol X9).
+ *
+ * A message whose time is over counts as forgotten. Its rows go with later messages, of any producer.
+ *
+ * Invariant: each row 00 02 has one row 00 03, and the stream has row 00 01 if it has any of them.
+ */
+import { noteProgress } from '../../../common/progress.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { below, type Prng } from '../../../common/util/prng.ts';
+import type { Time } from '../../keyspace/time.ts';
+import { type Id, idAtTime, isBelow } from './id.ts';
+import { withId } from './layout.ts';
+import {
+  decodeSettings,
+  encodeSettings,
+  FIRST_SETTINGS,
+  messageKey,
+  type MessageName,
+  orderKey,
+  PRODUCER_ROW,
+  producerKey,
+  type ProducerSettings,
+  type Remembered,
+  rememberedAt,
+  SETTINGS_KEY,
+} from './producer-layout.ts';
+import { sizeOf, type SortedRows } from './sorted-rows.ts';
+
+const MESSAGES = producerKey(PRODUCER_ROW.message);
+const ORDER = producerKey(PRODUCER_ROW.order);
+
+/** So many random messages are looked at for each new one. Then about a quarter of all are over, at most. */
+const SAMPLES = 4;
+
+export class Producers {
+  readonly #rows: SortedRows;
+
+  constructor(rows: SortedRows) {
+    this.#rows = rows;
+  }
+
+  /** Whether it ever had a producer, or settings for them. */
+  get areKnown(): boolean {
+    return this.#rows.has(SETTINGS_KEY);
+  }
+
+  get settings(): ProducerSettings {
+    const value = this.#rows.get(SETTINGS_KEY);
+    return value === undefined ? FIRST_SETTINGS : decodeSettings(value);
+  }
+
+  setSettings(settings: ProducerSettings): void {
+    this.#rows.put(SETTINGS_KEY, encodeSettings(settings));
+  }
+
+  /** Undefined if it is not remembered. */
+  idOf(message: MessageName, time: Time): Id | undefined {
+    const id = this.#rows.get(messageKey(message));
+    return id === undefined || isBelow(id, this.#firstLiveId(time)) ? undefined : id;
+  }
+
+  /** Remembers and counts a message, and forgets others for it. */
+  add(message: Remembered, time: Time & { readonly random: Prng }): void {
+    const { settings } = this;
+    this.setSettings({ ...settings, added: settings.added + 1n });
+    this.#forgetSome(this.#firstLiveId(time), time.random);
+    this.#forgetName(message);
+    const own = this.#rows.rangeOf(producerKey(PRODUCER_ROW.order, message.producer));
+    if (sizeOf(own) >= settings.messagesMax) this.#forget(rememberedAt(this.#rows.keyAt(own.from)));
+    this.put(message);
+  }
+
+  /** Only remembers it. */
+  put(message: Remembered): void {
+    this.#forgetName(message);
+    this.#rows.put(messageKey(message), message.id);
+    this.#rows.put(orderKey(message), EMPTY);
+  }
+
+  noteDuplicate(): void {
+    const { settings } = this;
+    this.setSettings({ ...settings, duplicates: settings.duplicates + 1n });
+  }
+
+  forgetAll(): void {
+    for (const prefix of [ORDER, MESSAGES]) this.#rows.cut(this.#rows.rangeOf(prefix));
+  }
+
+  /** What is remembered now. */
+  counts(time: Time): { readonly producers: number; readonly messages: number } {
+    const [first, all] = [this.#firstLiveId(time), this.#rows.rangeOf(ORDER)];
+    let [producers, messages] = [0, 0];
+    for (let { from } = all; from < all.to;) {
+      noteProgress();
+      const prefix = producerKey(PRODUCER_ROW.order, rememberedAt(this.#rows.keyAt(from)).producer);
+      const { to } = this.#rows.rangeOf(prefix);
+      const live = to - this.#rows.placeOf(withId(prefix, first));
+      producers += Number(live > 0);
+      messages += live;
+      from = Math.max(to, from + 1);
+    }
+    return { producers, messages };
+  }
+
+  /** Ids follow the wall clock. */
+  #firstLiveId({ now, aheadMs }: Time): Id {
+    return idAtTime(Math.max(0, Math.floor(now - aheadMs) - 1_000 * this.settings.seconds));
+  }
+
+  #forgetSome(firstLiveId: Id, random: Prng): void {
+    for (let left = SAMPLES; left > 0; left -= 1) {
+      const all = this.#rows.rangeOf(ORDER);
+      if (sizeOf(all) === 0) return;
+      const message = rememberedAt(this.#rows.keyAt(all.from + below(random, sizeOf(all))));
+      if (isBelow(message.id, firstLiveId)) this.#forget(message);
+    }
+  }
+
+  #forgetName({ producer, name }: MessageName): void {
+    const id = this.#rows.get(messageKey({ producer, name }));
+    if (id !== undefined) this.#forget({ producer, name, id });
+  }
+
+  #forget(message: Remembered): void {
+    for (const key of [orderKey(message), messageKey(message)]) this.#rows.delete(key);
+  }
+}

@@ -1,0 +1,30 @@
+/**
+ * With `cluster-enabled yes`, a machine without `--servers` is a whole cluster. The nodes of a Redis Cluster would each become one,
+ * and clients would find other data at each.
+ */
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+
+import { codeOf } from '../../common/util/thrown.ts';
+import type { Setup } from '../config/setup.ts';
+
+/** Throws with a message for the user if the Redis that had this directory knew other nodes. */
+export function refuseNodeOfSeveral({ config, redis, workDir }: Setup): void {
+  if (redis['cluster-enabled'] === 'no' || config.servers.length > 0) return;
+  const file = resolve(workDir, redis['cluster-config-file']);
+  const nodes = textOf(file).match(/^[0-9a-f]{40} /gm)?.length ?? 0;
+  if (nodes > 1)
+    throw new Error(
+      `${file} names a Redis Cluster of ${nodes} nodes, and this machine alone would take all slots: ` +
+        'start all with the same --servers, and bring the data over with piazza-client move-in',
+    );
+}
+
+function textOf(file: string): string {
+  try {
+    return readFileSync(file, 'latin1');
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT') return '';
+    throw error;
+  }
+}

@@ -1,0 +1,17 @@
+/** Tells the image's health check (`deploy/probe.js`) where the HTTP port is, since only the server has read its configuration. */
+import { writeFileSync } from 'node:fs';
+
+import { dialHost } from '../../common/address.ts';
+import type { Log } from '../../common/io/log.ts';
+import { messageOf } from '../../common/util/thrown.ts';
+
+/** A port of 0 says that there is none. */
+export function writeProbeFile(host: string, port: number, isTls: boolean, log: Log): void {
+  const file = process.env['PIAZZA_PROBE_FILE'];
+  if (!file) return;
+  try {
+    writeFileSync(file, JSON.stringify({ host: dialHost(host), port, isTls }));
+  } catch (error) {
+    log.warn(`cannot write ${file} for the health check: ${messageOf(error)}`);
+  }
+}

@@ -1,0 +1,40 @@
+/**
+ * What a machine does next while a new cluster chooses among the files of its machines (protocol S3). It does not know what
+ * those are, or how they are loaded.
+ */
+import { type DumpLoad, newestOf } from '../../common/dump-load.ts';
+
+/** How long files that show no sign of replicas wait for the offers of other machines. */
+export const ALONE_MS = 3_000;
+
+export type Choice =
+  | { readonly kind: 'load' }
+  /** Another machine has gone on. */
+  | { readonly kind: 'leave' }
+  /** `why`: for the log, if somebody may have to act. */
+  | { readonly kind: 'wait'; readonly why?: string };
+
+interface Chooser {
+  readonly id: string;
+  readonly machines: number;
+  /** Since its own offer. */
+  readonly waitedMs: number;
+}
+
+export function choiceOf(load: DumpLoad, { id, machines, waitedMs }: Chooser): Choice {
+  const { by, stage, offers } = load;
+  if (stage !== 'claimed' || offers === undefined)
+    return { kind: by === id && stage !== 'over' ? 'load' : 'leave' };
+  const holders = offers.filter(({ age }) => age !== undefined);
+  const hasReplicas = holders.length > 1 || holders.some(({ age }) => age?.history !== undefined);
+  if (offers.length < machines && waitedMs < ALONE_MS) return { kind: 'wait' };
+  if (offers.length < machines && hasReplicas) {
+    const why = `only ${offers.length} of ${machines} machines have started, and another may have newer files: start all of --servers`;
+    return { kind: 'wait', why };
+  }
+  const newest = newestOf(load);
+  if (newest !== undefined) return { kind: newest === id ? 'load' : 'wait' };
+  const names = holders.map((holder) => holder.by).join(', ');
+  const why = `the times and replication offsets in the dumps of ${names} disagree on which is the newest: move all but one away, and restart their machines`;
+  return { kind: 'wait', why };
+}

@@ -1,0 +1,142 @@
+/** Finds the append-only files of a Redis, and checks them from end to end. It never changes them, not even one that is cut off. */
+import { createHash } from 'node:crypto';
+import { createReadStream, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+
+import { LIMITS } from '../../../client/cli/backup/dump-file.ts';
+import { DumpedLibraries } from '../../../client/cli/backup/dumped-libraries.ts';
+import { BAD_LIBRARY, misfitOf, Misfits, MISSING } from '../../../client/cli/backup/misfits.ts';
+import { ApplyError } from '../../../client/moving/apply/apply-error.ts';
+import type { LoggedCommand } from '../../../redis/aof/commands.ts';
+import { partsIn } from '../../../redis/aof/manifest.ts';
+import { type AofItem, AofReader } from '../../../redis/aof/reader.ts';
+import { DumpError } from '../../../redis/rdb/dump-error.ts';
+import type { RedisSettings } from '../../config/redis-settings.ts';
+import { Replay, type ReplayOptions, type Step } from '../replay.ts';
+
+export interface AofPart {
+  readonly path: string;
+  /** How many of its bytes count. */
+  readonly bytes: number;
+}
+
+/** Files that have passed the check. */
+export interface CheckedAof {
+  readonly parts: readonly AofPart[];
+  readonly realNameOf: ReplayOptions['realNameOf'];
+  /** Says what is left out at the end, if anything is. */
+  readonly warning: string | undefined;
+  /** Throws if a Redis has written to them since. It may have had the port until after the check. */
+  checkUnchanged(): void;
+}
+
+interface CheckOptions extends Omit<ReplayOptions, 'sha1'> {
+  /** `aof-load-truncated` */
+  readonly mayBeCut: boolean;
+}
+
+const CHUNK_BYTES = 256 * 1024;
+const MANIFEST_BYTES_MAX = 1 << 20;
+
+export const sha1 = (text: Buffer): string => createHash('sha1').update(text).digest('hex');
+
+const sizeOf = (path: string): number | undefined => statSync(path, { throwIfNoEntry: false })?.size;
+
+/** The manifest, or else the single file of Redis 6. A folder whose manifest is lost counts, so that it is not taken for empty. */
+export function appendOnlyIn(
+  dir: string,
+  { appenddirname, appendfilename }: RedisSettings,
+): string | undefined {
+  const [folder, single] = [join(dir, appenddirname), join(dir, appendfilename)];
+  const manifest = join(folder, `${appendfilename}.manifest`);
+  if (existsSync(manifest)) return manifest;
+  if ((sizeOf(single) ?? 0) > 0) return single;
+  const isFolder = statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true;
+  const isPart = (name: string): boolean =>
+    name.startsWith(`${appendfilename}.`) && /\.\d+\.(base|incr)\./.test(name);
+  return isFolder && readdirSync(folder).some(isPart) ? manifest : undefined;
+}
+
+/** `path`: what `appendOnlyIn` has found. Rejects with a message for the user. */
+export async function checkAppendOnly(path: string, options: CheckOptions): Promise<CheckedAof> {
+  const replay = new Replay({ sha1, ...options });
+  const paths = pathsOf(path);
+  const sizes = sizesIn(paths);
+  const parts: AofPart[] = [];
+  let warning: string | undefined;
+  for (const part of paths) {
+    const size = sizeOf(part);
+    if (size === undefined) throw refusal(part, 'is in the manifest, but does not exist');
+    const bytes = await checkPart({ path: part, bytes: size }, replay, options.databases);
+    parts.push({ path: part, bytes });
+    if (bytes === size) continue;
+    const cut = `is cut off at offset ${bytes}, within a command or transaction`;
+    if (part !== paths.at(-1)) throw refusal(part, `${cut}, and is not the last file`);
+    if (!options.mayBeCut) throw refusal(part, `${cut}: "aof-load-truncated yes" loads what is before that`);
+    warning = `${part} ${cut}: its last ${size - bytes} bytes are left out`;
+  }
+  const checkUnchanged = (): void => {
+    if (sizesIn(pathsOf(path)) !== sizes)
+      throw refusal(path, 'has changed since it was checked: start again when Redis has stopped');
+  };
+  return { parts, warning, checkUnchanged, realNameOf: options.realNameOf };
+}
+
+const sizesIn = (paths: readonly string[]): string => paths.map((path) => `${path} ${sizeOf(path)}`).join();
+
+function pathsOf(path: string): readonly string[] {
+  if (!path.endsWith('.manifest')) return [path];
+  const size = sizeOf(path);
+  if (size === undefined) throw refusal(path, 'is missing, although the files that it lists are there');
+  if (size > MANIFEST_BYTES_MAX) throw refusal(path, 'is too large for a manifest');
+  try {
+    const names = partsIn(readFileSync(path, 'latin1'));
+    const [first = '', folder] = [names[0], dirname(path)];
+    // Redis 7 writes the manifest before it moves a single file into the folder, and may have stopped in between.
+    const isOutside =
+      names.length === 1 && `${first}.manifest` === basename(path) && !existsSync(join(folder, first));
+    return names.map((name) => join(isOutside ? dirname(folder) : folder, name));
+  } catch (error) {
+    throw error instanceof DumpError ? refusal(path, error.message) : error;
+  }
+}
+
+/** Returns how many of its bytes count. */
+async function checkPart(part: AofPart, replay: Replay, databases: number): Promise<number> {
+  const [reader, libraries, misfits] = [new AofReader(LIMITS), new DumpedLibraries(), new Misfits()];
+  const check = (record: AofItem): void => {
+    if ('args' in record) return void stepsAt(part, replay, record);
+    const why = libraries.refusalOf(record);
+    const kind = record.database >= databases ? MISSING : why === undefined ? misfitOf(record) : BAD_LIBRARY;
+    if (kind !== undefined && record.goesOn !== true) misfits.add(kind, record.key, why);
+  };
+  replay.beginFile();
+  try {
+    for await (const chunk of chunksOf(part)) for (const item of reader.push(chunk)) check(item);
+    const bytes = reader.end();
+    if (misfits.count > 0) throw refusal(part.path, `has what Piazza cannot hold: ${misfits.text}`);
+    return bytes;
+  } catch (error) {
+    throw error instanceof DumpError ? refusal(part.path, error.message) : error;
+  }
+}
+
+export function stepsAt({ path }: AofPart, replay: Replay, { args, offset }: LoggedCommand): readonly Step[] {
+  try {
+    return replay.stepsOf(args);
+  } catch (error) {
+    throw error instanceof ApplyError ? refusalAt(path, offset, error.message) : error;
+  }
+}
+
+export async function* chunksOf({ path, bytes }: AofPart): AsyncIterable<Buffer> {
+  // Without an encoding, a stream brings Buffers.
+  if (bytes > 0)
+    yield* createReadStream(path, { end: bytes - 1, highWaterMark: CHUNK_BYTES }) as AsyncIterable<Buffer>;
+}
+
+export const refusal = (path: string, why: string): Error =>
+  new Error(`the append-only data cannot be loaded: ${path} ${why}. The files are unchanged`);
+
+export const refusalAt = (path: string, offset: number, why: string): Error =>
+  refusal(path, `has a command at offset ${offset} that cannot be applied: ${why}`);

@@ -1,0 +1,102 @@
+/**
+ * The files that a Redis has left in the directory. They count only for a machine that is new, and they are never changed.
+ *
+ * A machine stays new for as long as it has the mark. That is written before anything else of the machine, and removed when the
+ * cluster has decided (`dump-loading.ts`), so a start that fails or is killed changes nothing. A first start often
+ * fails because Redis still has the port, and Redis writes its dump when it stops.
+ */
+import { closeSync, existsSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+import { CommandNames } from '../../../redis/commands/command-names.ts';
+import type { Setup } from '../../config/setup.ts';
+import { appendOnlyIn, checkAppendOnly, type CheckedAof } from './append-only.ts';
+import { noteLoaded, printOfFiles, refuseLaterFiles } from './later-files.ts';
+
+const MARK = 'dump-pending';
+
+export interface FoundFiles {
+  /** Where dumps are written: beside the files of Redis if there are any, or else where it would write them. */
+  readonly dir: string;
+  readonly isNew: boolean;
+  /** What Redis would load: a dump, a manifest or a single append-only file. */
+  readonly path: string | undefined;
+  /** Set if that is append-only data, and the machine is new. */
+  readonly appendOnly: CheckedAof | undefined;
+  /** Of that data, likewise. */
+  readonly print: number | undefined;
+  /** Append-only data that the settings leave out. */
+  readonly ignored: string | undefined;
+}
+
+export interface RedisFiles extends FoundFiles {
+  /** Whether there is something to load, and the machine is new. */
+  readonly arePending: boolean;
+  /** To be called when they count no more. */
+  settle(): void;
+}
+
+const hasNoParts = (home: string): boolean =>
+  !['coordination', 'slave'].some((part) => existsSync(join(home, part)));
+
+/** It writes nothing, and `home` need not exist yet. Rejects with a message for the user if the machine must not start. */
+export async function findRedisFiles(setup: Setup, home: string): Promise<FoundFiles> {
+  const { config, redis, workDir } = setup;
+  const filesIn = (dir: string) => {
+    const dump = join(dir, redis.dbfilename);
+    return {
+      dir,
+      dump: redis.dbfilename !== '' && existsSync(dump) ? dump : undefined,
+      log: appendOnlyIn(dir, redis),
+    };
+  };
+  const { dir, dump, log } =
+    [resolve(config.dir), workDir].map(filesIn).find((one) => (one.dump ?? one.log) !== undefined) ??
+    filesIn(workDir);
+  const isNew = hasNoParts(home) || existsSync(join(home, MARK));
+  // Without an `appendonly` line, CONFIG SET may have turned it on. Then it is better than an empty start.
+  const isLogged = redis.appendonly === 'yes' || (redis.appendonly === '' && dump === undefined);
+  const [logged, ignored] = isLogged ? [log, undefined] : [undefined, log];
+  const path = logged ?? dump;
+  if (!isNew && path !== undefined) await refuseLaterFiles(path, path === logged, home);
+  if (!isNew || logged === undefined)
+    return { dir, isNew, path, ignored, appendOnly: undefined, print: undefined };
+  const appendOnly = await check(logged, setup);
+  return { dir, isNew, path, ignored, appendOnly, print: await printOfFiles(logged) };
+}
+
+function check(path: string, { config, redis }: Setup): Promise<CheckedAof> {
+  const names = new CommandNames(config.renames);
+  return checkAppendOnly(path, {
+    partitions: config.partitions,
+    databases: config.databases,
+    mayBeCut: redis['aof-load-truncated'] === 'yes',
+    realNameOf: (name) =>
+      names.areReal ? name : (names.realNameOf(Buffer.from(name, 'latin1'))?.toString('latin1') ?? name),
+  });
+}
+
+/** `home`: the folder of the machine, in which its parts have not started yet. */
+export function redisFilesOf(found: FoundFiles, home: string): RedisFiles {
+  const mark = join(home, MARK);
+  if (hasNoParts(home)) {
+    writeFileSync(mark, '');
+    flush(home);
+  }
+  const settle = (): void => {
+    if (!existsSync(mark)) return;
+    if (found.print !== undefined) noteLoaded(home, found.print);
+    rmSync(mark);
+    flush(home);
+  };
+  return { ...found, arePending: found.path !== undefined && found.isNew, settle };
+}
+
+function flush(folder: string): void {
+  const descriptor = openSync(folder, 'r');
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}

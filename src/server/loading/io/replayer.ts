@@ -1,0 +1,191 @@
+/**
+ * Stores checked append-only files in an empty cluster, as a move (`common/move.ts`): so no key expires meanwhile, and a batch is
+ * done once, also through a failover.
+ *
+ *     files ─► `replay.ts` ─► a window of commands, by partition ─► PIAZZA APPLY, while the next window is read
+ *
+ * Invariant: a partition gets its commands in the order of the files, and at most two windows are in memory.
+ */
+import { LIMITS } from '../../../client/cli/backup/dump-file.ts';
+import type { Context } from '../../../client/cli/commands/command.ts';
+import { RefusedError } from '../../../client/errors.ts';
+import { commandText } from '../../../client/moving/apply/apply-error.ts';
+import { repeatable } from '../../../client/moving/apply/io/applier.ts';
+import { partOf } from '../../../client/moving/apply/io/dump-passes.ts';
+import { numberSetting } from '../../../client/moving/apply/io/number-setting.ts';
+import { commandsOf } from '../../../client/moving/apply/io/record-commands.ts';
+import { newMoveId, Target } from '../../../client/moving/io/target.ts';
+import { key } from '../../../common/ids.ts';
+import { invariant } from '../../../common/invariant.ts';
+import type { Log } from '../../../common/io/log.ts';
+import { SeldomLine } from '../../../common/io/seldom-line.ts';
+import { isUnderWay } from '../../../common/move.ts';
+import { partitionOfKey } from '../../../common/slot.ts';
+import { EMPTY } from '../../../common/util/empty.ts';
+import { type AofItem, AofReader } from '../../../redis/aof/reader.ts';
+import type { Part } from '../../../redis/commands/part.ts';
+import { DumpError } from '../../../redis/rdb/dump-error.ts';
+import type { DumpRecord } from '../../../redis/rdb/reader.ts';
+import type { Unpacked } from '../../../redis/session/transactions/packed-commands.ts';
+import { failsInRedis, Replay, type Step } from '../replay.ts';
+import { type AofPart, type CheckedAof, chunksOf, refusal, refusalAt, sha1, stepsAt } from './append-only.ts';
+
+const ID_PREFIX = 'aof-';
+
+/** Of a window, for each partition up to so many. */
+const [COMMANDS_MAX, BYTES_MAX, PARTITIONS_MAX] = [1_000, 1 << 20, 16];
+
+interface Queued extends Omit<Part, 'database'>, Unpacked {
+  readonly path: string;
+  /** Undefined within a dump. */
+  readonly offset: number | undefined;
+}
+
+type Place = Pick<Queued, 'path' | 'offset'>;
+
+/** Undoes a replay that was interrupted. Returns true if there is one that had come to its end. */
+export async function tidyReplay(context: Context): Promise<boolean> {
+  const { cluster, call } = context;
+  const [id] = [await cluster.command(['PIAZZA', 'MOVE'], { ...call, purpose: 'read' })].flat().map(String);
+  if (id?.startsWith(ID_PREFIX) !== true) return false;
+  const target = await Target.open(context);
+  const last = await target.state();
+  if (last?.stage === 'ended') return true;
+  if (!isUnderWay(last)) return false;
+  await target.deleteFunctions(id);
+  await target.giveUp(id);
+  return false;
+}
+
+/** Resolves with the number of commands, or rejects with a message for the user. */
+export async function replayAppendOnly(
+  context: Context,
+  { parts, realNameOf }: CheckedAof,
+  log: Log,
+): Promise<number> {
+  const target = await Target.open(context);
+  const databases = await numberSetting(context, 'databases');
+  const replay = new Replay({ partitions: target.partitions, databases, realNameOf, sha1 });
+  const id = `${ID_PREFIX}${newMoveId()}`;
+  await target.begin(id);
+  const replayer = new Replayer(target, id, new SeldomLine(log));
+  for (const part of parts) await replayer.store(part, replay);
+  await replayer.drain();
+  await target.end(id);
+  return replayer.commands;
+}
+
+class Replayer {
+  commands = 0;
+  readonly #target: Target;
+  readonly #id: string;
+  readonly #skipped: SeldomLine;
+  #window = new Map<number, Queued[]>();
+  /** The share of a window for one partition that is filled. */
+  #load = 0;
+  #sent: Promise<unknown> = Promise.resolve();
+
+  constructor(target: Target, id: string, skipped: SeldomLine) {
+    [this.#target, this.#id, this.#skipped] = [target, id, skipped];
+  }
+
+  async store(part: AofPart, replay: Replay): Promise<void> {
+    const reader = new AofReader(LIMITS);
+    const { path } = part;
+    replay.beginFile();
+    try {
+      for await (const chunk of chunksOf(part)) await this.#take(reader.push(chunk), part, replay);
+      if (reader.end() !== part.bytes) throw new DumpError('is shorter');
+    } catch (error) {
+      throw error instanceof DumpError ? refusal(path, 'has changed since it was checked') : error;
+    }
+  }
+
+  async drain(): Promise<void> {
+    await this.#send();
+    await this.#sent;
+  }
+
+  *#stepsOf(record: DumpRecord): Generator<Step> {
+    if (record.type === 'function library') {
+      yield { kind: 'function', args: [EMPTY, Buffer.from('LOAD'), record.value ?? EMPTY] };
+      return;
+    }
+    const partition = partitionOfKey(key(record.key), this.#target.partitions);
+    for (const words of commandsOf(record))
+      yield { kind: 'write', partition, command: partOf(words, record.database) };
+  }
+
+  async #take(items: Iterable<AofItem>, part: AofPart, replay: Replay): Promise<void> {
+    for (const item of items) {
+      const place = { path: part.path, offset: 'args' in item ? item.offset : undefined };
+      this.commands += Number('args' in item);
+      for (const step of 'args' in item ? stepsAt(part, replay, item) : this.#stepsOf(item)) {
+        const waiting = this.#takeOne(step, place);
+        if (waiting !== undefined) await waiting;
+      }
+    }
+  }
+
+  /** Returns a promise only if it must wait: one for each command would cost as much as to read it. */
+  #takeOne(step: Step, place: Place): Promise<void> | undefined {
+    if (step.kind === 'function') return this.#changeFunctions(step.args, place);
+    const { spec, args, database = 0 } = step.command;
+    const command = { spec, args, words: args, database, path: place.path, offset: place.offset };
+    if (step.kind === 'flush') return this.#flush(command);
+    const queue = this.#window.get(step.partition) ?? [];
+    this.#window.set(step.partition, queue);
+    queue.push(command);
+    this.#load += Math.max(1 / COMMANDS_MAX, args.reduce((sum, word) => sum + word.length, 0) / BYTES_MAX);
+    return this.#load < Math.min(this.#target.partitions, PARTITIONS_MAX) ? undefined : this.#send();
+  }
+
+  /** Resolves when the window before is stored, and this one is on its way. */
+  async #send(): Promise<void> {
+    const window = [...this.#window];
+    [this.#window, this.#load] = [new Map<number, Queued[]>(), 0];
+    await this.#sent;
+    this.#sent = Promise.all(window.map(([partition, commands]) => this.#write(partition, commands)));
+    // The next window hears of a failure.
+    this.#sent.catch(() => undefined);
+  }
+
+  async #write(partition: number, commands: readonly Queued[]): Promise<void> {
+    if (commands.length === 0) return;
+    const answer = await this.#target.write({ id: this.#id, partition, commands });
+    if (answer.kind === 'done') return;
+    const isHalved = answer.kind === 'too-large' && commands.length > 1;
+    const at = answer.kind === 'failed' ? answer.index : commands.length >> 1;
+    if (!isHalved) this.#passOver(commands[at], answer.error);
+    await this.#write(partition, commands.slice(0, at));
+    await this.#write(partition, commands.slice(isHalved ? at : at + 1));
+  }
+
+  /** Throws unless Redis passes over it, too. */
+  #passOver(command: Queued | undefined, error: string): void {
+    invariant(command !== undefined, 'only a command of the batch can fail');
+    const { path, offset } = command;
+    const why = `${commandText(command)}: ${error}`;
+    if (offset === undefined) throw refusal(path, `has a key that cannot be stored: ${why}`);
+    if (!failsInRedis(error)) throw refusalAt(path, offset, why);
+    this.#skipped.warn(`the command at offset ${offset} of ${path} fails, and is passed over: ${why}`);
+  }
+
+  async #flush(command: Queued): Promise<void> {
+    await this.drain();
+    for (let partition = 0; partition < this.#target.partitions; partition += 1)
+      this.#window.set(partition, [command]);
+    await this.#send();
+  }
+
+  /** They do not depend on the data, nor the data on them. */
+  async #changeFunctions(args: readonly Buffer[], { path, offset = 0 }: Place): Promise<void> {
+    try {
+      await this.#target.changeFunctions(this.#id, repeatable(args));
+    } catch (error) {
+      if (!(error instanceof RefusedError)) throw error;
+      // An earlier attempt has deleted it.
+      if (error.message !== 'Library not found') throw refusalAt(path, offset, `FUNCTION: ${error.message}`);
+    }
+  }
+}

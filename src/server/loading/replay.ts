@@ -1,0 +1,124 @@
+/**
+ * Turns what append-only files have into steps for the cluster. The same code checks the files before anything is written.
+ *
+ * Nobody sees the data before all of it is there, so a transaction needs no brackets. As in Redis, no key expires meanwhile.
+ */
+import { ApplyError, nameText } from '../../client/moving/apply/apply-error.ts';
+import { decided, PASSED_OVER } from '../../client/moving/apply/decided.ts';
+import { type Routing, routesOf } from '../../client/moving/apply/routing.ts';
+import { Failure } from '../../common/reply.ts';
+import { EMPTY } from '../../common/util/empty.ts';
+import { checkCommand, keysOf } from '../../redis/commands/check.ts';
+import { databaseFrom } from '../../redis/commands/database.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
+import type { Part } from '../../redis/commands/part.ts';
+import { runOf } from '../../redis/commands/registry.ts';
+import { isFlush } from '../../redis/types/generic/flush.ts';
+
+export type Step =
+  | { readonly kind: 'write'; readonly partition: number; readonly command: Part }
+  /** For every partition. */
+  | { readonly kind: 'flush'; readonly command: Part }
+  | { readonly kind: 'function'; readonly args: readonly Buffer[] };
+
+export interface ReplayOptions {
+  readonly partitions: number;
+  readonly databases: number;
+  /** A file has the names that `rename-command` has given. All in lower case. */
+  readonly realNameOf: (name: string) => string;
+  readonly sha1: (text: Buffer) => string;
+}
+
+/** Beyond that, the texts of scripts are forgotten, and an EVALSHA of one is refused. */
+const SCRIPT_BYTES_MAX = 64 << 20;
+
+const NAME_BYTES_MAX = 256;
+
+const OTHER_NAMES: ReadonlyMap<string, string> = new Map([['restore-asking', 'restore']]);
+
+const nameIn = (word = EMPTY): string => word.toString('latin1', 0, NAME_BYTES_MAX).toLowerCase();
+
+export class Replay {
+  readonly #options: ReplayOptions;
+  readonly #routing: Routing;
+  /** Before version 5, Redis logs scripts instead of their effects. */
+  readonly #scripts = new Map<string, Buffer>();
+  #scriptBytes = 0;
+  #database = 0;
+
+  constructor(options: ReplayOptions) {
+    this.#options = options;
+    this.#routing = { partitions: options.partitions, isSkipped: () => false };
+  }
+
+  /** Each file begins in database 0. */
+  beginFile(): void {
+    this.#database = 0;
+  }
+
+  /** @throws ApplyError if Piazza cannot do it. */
+  stepsOf(logged: readonly Buffer[]): readonly Step[] {
+    const written = nameIn(logged[0]);
+    const name = OTHER_NAMES.get(written) ?? this.#options.realNameOf(written);
+    const args = name === written ? logged : [Buffer.from(name), ...logged.slice(1)];
+    const [, first = EMPTY] = args;
+    if (name === 'select') return this.#select(first);
+    if (name === 'function') return [{ kind: 'function', args }];
+    if (name === 'evalsha')
+      return this.#write([Buffer.from('EVAL'), this.#scriptOf(first), ...args.slice(2)]);
+    if (name === 'eval') this.#remember(first);
+    if (name === 'script' && isWord(first, 'load')) this.#remember(args.at(-1) ?? EMPTY);
+    return PASSED_OVER.has(name) ? [] : this.#write(decided(name, args));
+  }
+
+  #select(word: Buffer): readonly Step[] {
+    const { databases } = this.#options;
+    const database = databaseFrom(word, databases);
+    if (database instanceof Failure)
+      throw new ApplyError(`it selects database ${nameText(word)}, and databases is ${databases}`);
+    this.#database = database;
+    return [];
+  }
+
+  #write(args: readonly Buffer[]): readonly Step[] {
+    const checked = checkCommand(args);
+    // The error about an unknown command goes on with its arguments.
+    if (checked instanceof Failure) throw new ApplyError(checked.text.replace(/^ERR |, with args.*/gs, ''));
+    const { spec } = checked;
+    const command = { spec, args, database: this.#database };
+    if (isFlush(spec)) return [{ kind: 'flush', command }];
+    if (runOf(spec) === undefined) throw new ApplyError(`${spec.name.toUpperCase()} is no command on data`);
+    if (spec.kind !== 'write') return [];
+    if (this.#options.partitions === 1) return [{ kind: 'write', partition: 0, command }];
+    if (keysOf(spec, args).length === 0)
+      throw new ApplyError(`${spec.name.toUpperCase()} without keys needs --partitions 1`);
+    return routesOf(command, this.#routing).map(([partition, part]) => ({
+      kind: 'write',
+      partition,
+      command: part,
+    }));
+  }
+
+  #remember(text: Buffer): void {
+    const sha = this.#options.sha1(text);
+    if (this.#scripts.has(sha) || this.#scriptBytes + text.length > SCRIPT_BYTES_MAX) return;
+    // A copy, which keeps no chunk of the file in memory.
+    this.#scripts.set(sha, Buffer.from(text));
+    this.#scriptBytes += text.length + sha.length;
+  }
+
+  #scriptOf(sha: Buffer): Buffer {
+    const text = this.#scripts.get(nameIn(sha));
+    if (text === undefined) throw new ApplyError(`the text of the script ${nameText(sha)} is not known`);
+    return text;
+  }
+}
+
+/**
+ * Whether Redis fails in the same way on the same data. It goes on then, and so does the replay. After any other error Piazza would
+ * lack what Redis has.
+ */
+export const failsInRedis = (error: string): boolean =>
+  /^(WRONGTYPE|BUSYKEY|BUSYGROUP|NOGROUP) |^ERR (no such key|index out of range|(hash )?value is not an? |increment |The ID specified in XADD)/.test(
+    error,
+  );

@@ -1,0 +1,56 @@
+/** The temporary file into which a dump is written. It gives up before it takes disk space that the store needs. */
+import { open, statfs } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+import type { Sink } from '../../../client/cli/world.ts';
+import { spaceOf } from '../../../common/store/space.ts';
+import { bytesText } from '../../../common/text/amounts.ts';
+import type { DumpFile } from '../../../gateway/io/backup-child.ts';
+
+/** The free space is looked at again after so many bytes. */
+const LOOK_BYTES = 4 << 20;
+
+/** So much is flushed at once, so that the WAL never waits for more on the same disk. */
+const FLUSH_BYTES = 16 << 20;
+
+/** Rejects if so many more bytes do not fit. */
+export async function checkRoom(dir: string, bytes: number, spareBytes: number): Promise<void> {
+  const { freeBytes } = spaceOf(await statfs(dir));
+  if (spareBytes > 0 && freeBytes - bytes < spareBytes)
+    throw new Error(
+      `only ${bytesText(freeBytes)} of the disk are free, and writes need ${bytesText(spareBytes)}`,
+    );
+}
+
+/** Whoever has named the file removes it after a failure. */
+export async function openDumpSink(wanted: DumpFile): Promise<Sink> {
+  const file = await open(wanted.path, 'wx');
+  let [length, checked, flushed] = [0, 0, 0];
+  const writeAt = async (bytes: Buffer, place: number): Promise<void> => {
+    for (let at = 0; at < bytes.length;)
+      at += (await file.write(bytes, at, bytes.length - at, place + at)).bytesWritten;
+  };
+  return {
+    write: async (bytes) => {
+      if (length + bytes.length > checked) {
+        await checkRoom(dirname(wanted.path), bytes.length + LOOK_BYTES, wanted.spareBytes);
+        checked = length + bytes.length + LOOK_BYTES;
+      }
+      await writeAt(bytes, length);
+      length += bytes.length;
+      if (length - flushed < FLUSH_BYTES) return;
+      await file.datasync();
+      flushed = length;
+    },
+    truncate: async (bytes) => {
+      await file.truncate(bytes);
+      [length, checked, flushed] = [bytes, bytes, bytes];
+    },
+    overwrite: (bytes) => writeAt(bytes, 0),
+    finish: async () => {
+      await file.sync();
+      await file.close();
+    },
+    abandon: () => file.close(),
+  };
+}

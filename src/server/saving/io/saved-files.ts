@@ -1,0 +1,306 @@
+/**
+ * Gives a new dump its names, and keeps what it would replace unless this store has written that itself.
+ *
+ *     dump.rdb                           the dump
+ *     appendonlydir/                     a manifest, and the same dump as its base; before Redis 7 only appendonly.aof
+ *     dump.rdb.before-piazza, …          what was there
+ *     piazza-server/saved                the store's id, and the length and checksum of each dump of its own
+ *
+ * Invariants
+ *   1. A name always has a whole dump, or what it had before.
+ *   2. A file that is not listed in `saved` has its second name on disk before it loses the first.
+ *   3. A dump is listed before it gets a name. So a crash never makes it look like somebody else's.
+ *   4. Servers with another `appendfilename` may share the folder. Their files stay where they are.
+ */
+import { constants } from 'node:fs';
+import {
+  copyFile,
+  link,
+  lstat,
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  stat,
+  writeFile,
+} from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+
+import { codeOf } from '../../../common/util/thrown.ts';
+import type { Family } from '../../../redis/rdb/opening.ts';
+import type { Targets } from '../saver.ts';
+
+export interface Places {
+  /** The folder of the machine. */
+  readonly home: string;
+  readonly dir: string;
+  readonly dbfilename: string;
+  readonly appendfilename: string;
+  readonly appenddirname: string;
+}
+
+interface Callbacks {
+  readonly onKept: (path: string, kept: string) => void;
+  /** Rejects if a copy of so many bytes does not fit. */
+  readonly checkRoom: (bytes: number) => Promise<void>;
+}
+
+const KEPT = '.before-piazza';
+const TEMPORARY = '.piazza-tmp';
+const CHECKSUM_BYTES = 8;
+
+/** How file systems say that they have no hard links, or none to a file of another user. */
+const NO_LINKS = ['EPERM', 'ENOTSUP', 'ENOSYS', 'EMLINK', 'EXDEV'];
+
+export class SavedFiles {
+  /** Where a dump is written before it has a name. */
+  readonly temporary: string;
+  readonly #places: Places;
+  readonly #store: string;
+  readonly #onKept: Callbacks['onKept'];
+  readonly #checkRoom: Callbacks['checkRoom'];
+  readonly #dump: string;
+  readonly #single: string;
+  readonly #folder: string;
+  readonly #baseName: string;
+  readonly #manifestName: string;
+
+  constructor(places: Places, store: string, { onKept, checkRoom }: Callbacks) {
+    const { dir, dbfilename, appendfilename, appenddirname } = places;
+    [this.#places, this.#store, this.#onKept, this.#checkRoom] = [places, store, onKept, checkRoom];
+    this.temporary = join(dir, `${dbfilename}${TEMPORARY}`);
+    this.#dump = join(dir, dbfilename);
+    this.#single = join(dir, appendfilename);
+    this.#folder = join(dir, appenddirname);
+    this.#baseName = `${appendfilename}.1.base.rdb`;
+    this.#manifestName = `${appendfilename}.manifest`;
+  }
+
+  /** When the dump was written, and whether by this store. Undefined if there is none. */
+  async dump(): Promise<{ readonly savedAt: number; readonly isOwn: boolean } | undefined> {
+    const found = this.#places.dbfilename === '' ? undefined : await unlessAbsent(stat(this.#dump));
+    return found && { savedAt: found.mtimeMs, isOwn: await this.#isOwn(this.#dump) };
+  }
+
+  /** Gives somebody else's dump its second name early, where that takes no space. */
+  async keepDump(): Promise<void> {
+    if ((await this.dump())?.isOwn === false) await this.#keepByLink(this.#dump);
+  }
+
+  /** Redis and Valkey do not read each other's hashes with fields that expire. The way back leads to the one that was here. */
+  async family(): Promise<Family | undefined> {
+    const folders = [this.#folder, `${this.#folder}${KEPT}`];
+    const listed = await Promise.all(
+      folders.map((folder) => unlessAbsent(readdir(folder), 'ENOTDIR', 'EACCES')),
+    );
+    const bases = folders.flatMap((folder, at) =>
+      (listed[at] ?? []).filter((name) => name.endsWith('.base.rdb')).map((name) => join(folder, name)),
+    );
+    const ends = await Promise.all([this.#dump, `${this.#dump}${KEPT}`, ...bases].map(endsOf));
+    return ends.some((one) => one?.first.toString('latin1').startsWith('VALKEY')) ? 'valkey' : undefined;
+  }
+
+  removeTemporary(): Promise<void> {
+    return rm(this.temporary, { force: true });
+  }
+
+  /** The temporary file is whole, and on disk. */
+  async publish({ dump, appendOnly }: Targets): Promise<void> {
+    await this.#list();
+    if (dump) await this.#replace(this.#dump);
+    if (appendOnly) await this.#publishAppendOnly();
+    // An earlier dump that is put back is somebody's backup, and must be kept.
+    await this.#list();
+  }
+
+  async #publishAppendOnly(): Promise<void> {
+    const hasManifest = await exists(join(this.#folder, this.#manifestName));
+    if (!hasManifest && (await exists(this.#single))) await this.#replace(this.#single);
+    else if (await this.#isOwnFolder()) await this.#name(join(this.#folder, this.#baseName));
+    else await this.#replaceAppendOnly();
+  }
+
+  async #replaceAppendOnly(): Promise<void> {
+    const names = (await unlessAbsent(readdir(this.#folder), 'ENOTDIR', 'EACCES')) ?? [];
+    const isShared = names.some((name) => name.endsWith('.manifest') && name !== this.#manifestName);
+    if (isShared) await this.#replaceWithin(names.filter((name) => this.#isPart(name)));
+    else await this.#replaceFolder();
+  }
+
+  #isPart(name: string): boolean {
+    const { appendfilename } = this.#places;
+    const rest = name.startsWith(appendfilename) ? name.slice(appendfilename.length) : undefined;
+    return rest !== undefined && /^(|\.manifest|\.\d+\.(base|incr)\.(rdb|aof))$/.test(rest);
+  }
+
+  /** The old manifest goes first and the new one comes last, so none lists a mixture. After a crash, the next dump goes on. */
+  async #replaceWithin(parts: readonly string[]): Promise<void> {
+    const manifest = join(this.#folder, this.#manifestName);
+    if (parts.length > 0) {
+      const { kept } = await keptNameOf(this.#folder);
+      await mkdir(kept, { mode: (await stat(this.#folder)).mode });
+      await flush(this.#places.dir);
+      const isFirst = (name: string): number => Number(name === this.#manifestName);
+      for (const name of parts.toSorted((a, b) => isFirst(b) - isFirst(a))) {
+        await rename(join(this.#folder, name), join(kept, name));
+        await flush(kept);
+        await flush(this.#folder);
+      }
+      this.#onKept(manifest, join(kept, this.#manifestName));
+    }
+    await this.#name(join(this.#folder, this.#baseName));
+    await writeFile(`${manifest}${TEMPORARY}`, this.#manifest, { flush: true });
+    await rename(`${manifest}${TEMPORARY}`, manifest);
+    await flush(this.#folder);
+  }
+
+  async #replace(path: string): Promise<void> {
+    const found = await unlessAbsent(stat(path));
+    if (found?.isFile() === false) throw new Error(`${path} is not a file`);
+    if (found !== undefined && !(await this.#isOwn(path)) && !(await this.#keepByLink(path)))
+      await this.#keepByRename(path);
+    await this.#name(path);
+  }
+
+  /** The folder is missing for a moment, between two renames. After a crash there, the next dump makes it. */
+  async #replaceFolder(): Promise<void> {
+    const fresh = `${this.#folder}${TEMPORARY}`;
+    await rm(fresh, { recursive: true, force: true });
+    await mkdir(fresh);
+    await writeFile(join(fresh, this.#manifestName), this.#manifest, { flush: true });
+    await this.#name(join(fresh, this.#baseName));
+    if (await exists(this.#folder)) await this.#keepByRename(this.#folder);
+    await rename(fresh, this.#folder);
+    await flush(this.#places.dir);
+  }
+
+  get #manifest(): string {
+    const name = /^[\w.-]+$/.test(this.#baseName) ? this.#baseName : JSON.stringify(this.#baseName);
+    return `file ${name} seq 1 type b\n`;
+  }
+
+  /** A Redis that has run here since has added a part to the manifest. */
+  async #isOwnFolder(): Promise<boolean> {
+    const manifest = await unlessAbsent(readFile(join(this.#folder, this.#manifestName), 'utf8'));
+    return manifest === this.#manifest && this.#isOwn(join(this.#folder, this.#baseName));
+  }
+
+  /** All names share one file, except the single append-only one: a Redis would append to that. */
+  async #name(path: string): Promise<void> {
+    const next = `${path}${TEMPORARY}-name`;
+    await rm(next, { force: true });
+    if (path === this.#single || !(await tryLink(this.temporary, next))) {
+      await this.#checkRoom((await stat(this.temporary)).size);
+      await copyFile(this.temporary, next, constants.COPYFILE_FICLONE);
+      await flush(next);
+    }
+    await rename(next, path);
+    await flush(dirname(path));
+  }
+
+  /** False: the file system cannot. */
+  async #keepByLink(path: string): Promise<boolean> {
+    const { kept, isDone } = await keptNameOf(path);
+    if (!isDone && !(await tryLink(path, kept))) return false;
+    await flush(dirname(path));
+    if (!isDone) this.#onKept(path, kept);
+    return true;
+  }
+
+  async #keepByRename(path: string): Promise<void> {
+    const { kept } = await keptNameOf(path);
+    await rename(path, kept);
+    await flush(dirname(path));
+    this.#onKept(path, kept);
+  }
+
+  /** What another store has written may be the last copy of data that this one lacks. */
+  async #own(): Promise<readonly string[]> {
+    const text = await unlessAbsent(readFile(join(this.#places.home, 'saved'), 'utf8'));
+    const [store, ...prints] = text?.split('\n') ?? [];
+    return store === this.#store ? prints : [];
+  }
+
+  async #isOwn(path: string): Promise<boolean> {
+    const print = await printOf(path);
+    return print !== undefined && (await this.#own()).includes(print);
+  }
+
+  async #list(): Promise<void> {
+    const { home } = this.#places;
+    const own = await this.#own();
+    const named = await Promise.all(
+      [this.#dump, this.#single, join(this.#folder, this.#baseName)].map(printOf),
+    );
+    const lines = [
+      this.#store,
+      await printOf(this.temporary),
+      ...new Set(own.filter((one) => named.includes(one))),
+    ];
+    await writeFile(join(home, 'saved.new'), lines.join('\n'), { flush: true });
+    await rename(join(home, 'saved.new'), join(home, 'saved'));
+    await flush(home);
+  }
+}
+
+/** The first name that is free, or that the file has already. */
+async function keptNameOf(path: string): Promise<{ readonly kept: string; readonly isDone: boolean }> {
+  const { ino } = await lstat(path, { bigint: true });
+  for (let number = 1; ; number += 1) {
+    const kept = `${path}${KEPT}${number === 1 ? '' : `.${number}`}`;
+    const found = await unlessAbsent(lstat(kept, { bigint: true }));
+    if (found === undefined || found.ino === ino) return { kept, isDone: found !== undefined };
+  }
+}
+
+/** Its length and its last bytes, which in a dump are the checksum. */
+async function printOf(path: string): Promise<string | undefined> {
+  const ends = await endsOf(path);
+  return ends && `${ends.size} ${ends.last.toString('hex')}`;
+}
+
+/** Undefined: there is no such file, or it may not be read. */
+async function endsOf(path: string): Promise<{ size: number; first: Buffer; last: Buffer } | undefined> {
+  const found = await unlessAbsent(stat(path), 'ENOTDIR', 'EACCES');
+  const file = found?.isFile() === true ? await unlessAbsent(open(path, 'r'), 'EACCES') : undefined;
+  if (found === undefined || file === undefined) return undefined;
+  const read = async (place: number): Promise<Buffer> =>
+    (await file.read(Buffer.alloc(CHECKSUM_BYTES), 0, CHECKSUM_BYTES, Math.max(0, place))).buffer;
+  try {
+    return { size: found.size, first: await read(0), last: await read(found.size - CHECKSUM_BYTES) };
+  } finally {
+    await file.close();
+  }
+}
+
+async function tryLink(path: string, name: string): Promise<boolean> {
+  try {
+    await link(path, name);
+    return true;
+  } catch (error) {
+    if (!NO_LINKS.includes(codeOf(error) ?? '')) throw error;
+    return false;
+  }
+}
+
+async function unlessAbsent<T>(work: Promise<T>, ...codes: readonly string[]): Promise<T | undefined> {
+  try {
+    return await work;
+  } catch (error) {
+    if (!['ENOENT', ...codes].includes(codeOf(error) ?? '')) throw error;
+    return undefined;
+  }
+}
+
+const exists = async (path: string): Promise<boolean> => (await unlessAbsent(lstat(path))) !== undefined;
+
+async function flush(path: string): Promise<void> {
+  const file = await open(path, 'r');
+  try {
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}

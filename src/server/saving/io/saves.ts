@@ -1,0 +1,220 @@
+/**
+ * The shell of `saver.ts`: has a dump made, and puts it in place. The process of `redis-cli --rdb` makes it, so that it takes neither
+ * this thread nor this heap. Only the last one is made here, since it must not wait for a process to start.
+ */
+import { once } from 'node:events';
+import { stat, statfs } from 'node:fs/promises';
+
+import { idleClock } from '../../../common/io/clock.ts';
+import type { Log } from '../../../common/io/log.ts';
+import { keepsExpired } from '../../../common/move.ts';
+import { spaceOf } from '../../../common/store/space.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
+import { type BackupOrder, type DumpFile, writeDumpFile } from '../../../gateway/io/backup-child.ts';
+import type { Live } from '../../../redis/session/config/settings.ts';
+import { reserveOf } from '../../../slave/io/disk-space.ts';
+import type { RunningSlave } from '../../../slave/io/running-slave.ts';
+import type { RedisSettings } from '../../config/redis-settings.ts';
+import type { OwnClient } from '../../io/own-client.ts';
+import { Saver, type Targets } from '../saver.ts';
+import { pointsIn } from '../schedule.ts';
+import { checkRoom } from './dump-sink.ts';
+import { type Places, SavedFiles } from './saved-files.ts';
+
+/** The slave refuses writes below its reserve. A dump leaves so many times that. */
+const SPARE_RESERVES = 1.5;
+
+/** Half of the time that a stop has. */
+const AT_STOP_MS = 4_000;
+
+/** Longer than any failover. */
+const READABLE_MS = 10_000;
+
+/** The parts of the machine, which start after this. */
+export interface Source {
+  readonly clients: RunningSlave['clients'];
+  readonly order: () => BackupOrder;
+  readonly client: (signal: AbortSignal) => OwnClient;
+  /** Called before each dump. */
+  readonly onDump: () => Promise<void>;
+}
+
+interface Start {
+  readonly isNew: boolean;
+  /** Whether the cluster's data has just come from this machine's files. */
+  readonly isLoaded: boolean;
+  /** Whether files of a Redis have waited to be loaded. */
+  readonly wasPending: boolean;
+  /** The count before the first write of a client. */
+  readonly changes: number;
+}
+
+interface Options {
+  readonly places: Places;
+  readonly redis: RedisSettings;
+  readonly machines: number;
+  readonly log: Log;
+}
+
+export class Saves {
+  readonly saver: Saver;
+  readonly #options: Options;
+  #source: Source | undefined;
+  #current: AbortController | undefined;
+  #ended: Promise<void> | undefined;
+
+  constructor(options: Options) {
+    const { redis, machines } = options;
+    this.#options = options;
+    const settings = {
+      points: pointsIn(redis.save),
+      isAppendOnly: redis.appendonly === 'yes',
+      hasName: redis.dbfilename !== '',
+    };
+    this.saver = new Saver(settings, {
+      clock: idleClock,
+      machines,
+      changes: () => this.#source?.clients.forDumps.changes() ?? 0,
+      isFilling: () => {
+        const accounts = this.#source?.clients.accounts;
+        return accounts === undefined || accounts.isLoading || keepsExpired(accounts.move);
+      },
+      write: (targets, isLast, then) => {
+        const stopping = new AbortController();
+        this.#current = stopping;
+        this.#ended = this.#attempt(targets, isLast, stopping.signal).then(then);
+        return () => stopping.abort();
+      },
+      pauseWrites: () => this.#source?.clients.forDumps.pauseWrites() ?? (() => undefined),
+    });
+  }
+
+  /** For CONFIG SET. */
+  get live(): Readonly<Record<string, Live>> {
+    const { saver } = this;
+    return {
+      save: { apply: (value) => void (saver.settings.points = pointsIn(value)) },
+      appendonly: { apply: (value) => saver.setAppendOnly(value === 'yes') },
+    };
+  }
+
+  attach(source: Source): void {
+    this.#source = source;
+  }
+
+  /** To be called when the cluster serves. */
+  async begin({ isNew, isLoaded, wasPending, changes }: Start): Promise<void> {
+    const dump = await this.#lookAround(isNew).catch((error: unknown) => {
+      this.#options.log.warn(`cannot keep the dump in ${this.#options.places.dir}: ${messageOf(error)}`);
+    });
+    if (isLoaded) return this.saver.begin({ changes, savedAt: undefined, files: 'current' });
+    const isForeign = wasPending || dump?.isOwn === false;
+    const files = isForeign ? 'foreign' : isNew ? 'current' : 'behind';
+    this.saver.begin({ changes, files, savedAt: dump?.savedAt });
+  }
+
+  /** Writes the last dump, if one is wanted and the cluster can still be read. It does not hold up the stop for long. */
+  async end(hasSteppedDown: boolean): Promise<void> {
+    const isServing = hasSteppedDown || this.#options.machines === 1;
+    const { saver } = this;
+    if (!saver.needsLast) return;
+    const isDone =
+      isServing &&
+      (await new Promise<boolean>((resolve) => {
+        saver.saveAtStop(resolve);
+        idleClock.after(AT_STOP_MS, () => resolve(false));
+      }));
+    this.#current?.abort();
+    await this.#ended;
+    if (!isDone)
+      this.#options.log.warn(
+        `the dump in ${this.#options.places.dir} lacks the latest writes, which only the store has: SHUTDOWN SAVE waits for a last dump`,
+      );
+  }
+
+  async #lookAround(isNew: boolean): ReturnType<SavedFiles['dump']> {
+    const warn = (path: string, kept: string): void =>
+      this.#options.log.warn(
+        `${path} is not loaded over this machine's data, and is kept as ${kept}. It may be older than the cluster's data: if it is a backup that you want back, see "piazza-client restore --help"`,
+      );
+    const files = this.#filesOf(this.#needed, isNew ? undefined : warn);
+    await files.keepDump();
+    return files.dump();
+  }
+
+  get #needed(): Source {
+    if (this.#source === undefined) throw new Error('the server has not started yet');
+    return this.#source;
+  }
+
+  #filesOf({ clients }: Source, onKept?: (path: string, kept: string) => void): SavedFiles {
+    const { places, log } = this.#options;
+    return new SavedFiles(places, clients.forDumps.storeId, {
+      onKept: onKept ?? ((path, kept) => log.info(`${path} is kept as ${kept}`)),
+      checkRoom: async (bytes) => checkRoom(places.dir, bytes, await this.#spareBytes()),
+    });
+  }
+
+  /** Resolves with why it has failed. */
+  async #attempt(targets: Targets, isLast: boolean, signal: AbortSignal): Promise<string | undefined> {
+    const { places, log } = this.#options;
+    try {
+      await this.#write(targets, isLast, signal);
+      log.info(`DB saved on disk, in ${places.dir}`);
+      return undefined;
+    } catch (error) {
+      if (signal.aborted) return 'it was cancelled';
+      log.warn(`no dump was written to ${places.dir}: ${messageOf(error)}`);
+      return messageOf(error);
+    }
+  }
+
+  async #write(targets: Targets, isLast: boolean, signal: AbortSignal): Promise<void> {
+    const source = this.#needed;
+    const files = this.#filesOf(source);
+    // A crash may have left it.
+    await files.removeTemporary();
+    const file = {
+      path: files.temporary,
+      spareBytes: await this.#spareBytes(),
+      family: await files.family(),
+    };
+    await checkRoom(this.#options.places.dir, 0, file.spareBytes);
+    if (this.#options.machines > 1) await untilReadable(source, signal);
+    await untilAborted(source.onDump(), signal);
+    try {
+      await (isLast ? source.client(signal).save(file) : writeDumpFile({ file, ...source.order() }, signal));
+      signal.throwIfAborted();
+      await files.publish(targets);
+    } finally {
+      await files.removeTemporary();
+    }
+  }
+
+  async #spareBytes(): Promise<DumpFile['spareBytes']> {
+    const { dir, home } = this.#options.places;
+    if ((await stat(dir)).dev !== (await stat(home)).dev) return 0;
+    return SPARE_RESERVES * reserveOf(spaceOf(await statfs(dir)).totalBytes);
+  }
+}
+
+/** A dump waits for minutes, which is right for a failover but not for a cluster without a quorum. */
+async function untilReadable({ client }: Source, signal: AbortSignal): Promise<void> {
+  const late = AbortSignal.timeout(READABLE_MS);
+  try {
+    await client(AbortSignal.any([signal, late])).withContext(({ cluster, call }) =>
+      cluster.command(['DBSIZE'], { ...call, purpose: 'read' }),
+    );
+  } catch (error) {
+    if (!late.aborted) throw error;
+    throw new Error(`the cluster has not answered for ${READABLE_MS} ms: see piazza-client status`, {
+      cause: error,
+    });
+  }
+}
+
+async function untilAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
+  signal.throwIfAborted();
+  await Promise.race([work, once(signal, 'abort')]);
+  signal.throwIfAborted();
+}

@@ -1,0 +1,319 @@
+/**
+ * Decides when this machine writes a dump, and knows how far that has come. It is free of I/O, and does not know how one is written.
+ *
+ *     SAVE, BGSAVE, BGREWRITEAOF, SHUTDOWN ─► the next job ─► running ─► done, failed or cancelled
+ *     a tick, if `schedule.ts` says so ───────────────────────▲
+ *
+ * Invariants
+ *   1. One job runs at a time, and one waits at most.
+ *   2. Whoever asks gets a dump that begins after the request. One that nobody has asked for is cancelled for that.
+ *   3. LASTSAVE and the count of changes move only when the file has its name.
+ */
+import { Failure, OK, type Reply, Simple } from '../../common/reply.ts';
+import type { Clock } from '../../common/runner.ts';
+import { echoing } from '../../redis/commands/errors.ts';
+import type { InfoField } from '../../redis/session/info/info.ts';
+import type { LastDump, Saving } from '../../redis/session/saving.ts';
+import { APPEND_ONLY_POINT, isDue, restMsAfter, type SavePoint } from './schedule.ts';
+
+/** Which files get the dump: `dbfilename`, and the append-only one. */
+export interface Targets {
+  readonly dump: boolean;
+  readonly appendOnly: boolean;
+}
+
+export interface SaverMeans {
+  readonly clock: Clock;
+  readonly machines: number;
+  /** A count that grows with every change of the cluster's data. */
+  changes(): number;
+  /** Whether the cluster has only a part of its data, while that is loaded or moved in. */
+  isFilling(): boolean;
+  /** Calls `then` once, and later: with why it has failed. Returns how to cancel it. `isLast`: the process is about to end. */
+  write(targets: Targets, isLast: boolean, then: (failure: string | undefined) => void): () => void;
+  /** Holds back the writes of clients. Returns how to let them go on. */
+  pauseWrites(): () => void;
+}
+
+export interface SaverSettings {
+  points: readonly SavePoint[];
+  isAppendOnly: boolean;
+  /** False with `dbfilename ""`. */
+  readonly hasName: boolean;
+}
+
+/** What the files have when the server begins to serve. */
+export interface Beginning {
+  /** Of the dump, in ms since 1970. Undefined: there is none, or it was just loaded. */
+  readonly savedAt: number | undefined;
+  /** The count of changes just then. */
+  readonly changes: number;
+  /** `behind`: by an unknown number of changes. `foreign`: they are of other data. */
+  readonly files: 'current' | 'behind' | 'foreign';
+}
+
+type Reason = 'save' | 'bgsave' | 'rewrite' | 'schedule' | 'stop';
+
+interface Job {
+  readonly reasons: Set<Reason>;
+  /** A client waits for each. */
+  readonly waiting: ((failure: string | undefined) => void)[];
+}
+
+interface Running extends Job {
+  readonly targets: Targets;
+  readonly since: number;
+  readonly changes: number;
+  cancel: () => void;
+  isCancelled: boolean;
+}
+
+interface Outcomes {
+  count: number;
+  isOk: boolean;
+  tookMs: number | undefined;
+}
+
+const TICK_MS = 250;
+
+const busy = new Failure('ERR Background save already in progress');
+const busyRewriting = new Failure('ERR Background append only file rewriting already in progress');
+const notSaving = new Failure('ERR Background saving is currently not in progress or scheduled');
+const noName = new Failure('ERR no dump is written, since dbfilename is empty');
+
+export class Saver implements Saving {
+  readonly settings: SaverSettings;
+  readonly #means: SaverMeans;
+  readonly #dumps: Outcomes = { count: 0, isOk: true, tookMs: undefined };
+  readonly #rewrites: Outcomes = { count: 0, isOk: true, tookMs: undefined };
+  /** Of `dbfilename`: when it was written, by the wall clock, and the count of changes that it has. */
+  #saved: { readonly at: number; readonly changes: number };
+  /** The same for the schedule, by the monotonic clock. Undefined until the server serves. */
+  #written: { readonly at: number; readonly changes: number } | undefined;
+  #restUntil = -Infinity;
+  #running: Running | undefined;
+  #next: Job | undefined;
+  #isStopping = false;
+  #wantsLast = true;
+  #isRewriteDue = false;
+
+  constructor(settings: SaverSettings, means: SaverMeans) {
+    this.settings = settings;
+    this.#means = means;
+    this.#saved = { at: means.clock.wall(), changes: 0 };
+  }
+
+  begin({ savedAt, changes, files }: Beginning): void {
+    const { clock } = this.#means;
+    const isCurrent = files === 'current';
+    const ageMs = files === 'foreign' ? Infinity : Math.max(0, clock.wall() - (savedAt ?? Infinity));
+    if (this.#dumps.count === 0)
+      this.#saved = { at: savedAt ?? this.#saved.at, changes: isCurrent ? changes : changes - 1 };
+    this.#written ??= { at: clock.now() - ageMs, changes: isCurrent ? changes : -Infinity };
+    this.#tick();
+  }
+
+  get lastSave(): number {
+    return Math.floor(this.#saved.at / 1_000);
+  }
+
+  get info(): readonly InfoField[] {
+    const running = this.#running;
+    const secondsOf = (ms: number | undefined): number => (ms === undefined ? -1 : Math.round(ms / 1_000));
+    const runningMs = running === undefined ? 0 : this.#means.clock.now() - running.since;
+    const isSaving = running?.targets.dump === true || this.#isAsked('bgsave') || this.#isAsked('save');
+    const isRewriting = running?.targets.appendOnly === true || this.#isAsked('rewrite');
+    return [
+      ['rdb_changes_since_last_save', Math.max(0, this.#means.changes() - this.#saved.changes)],
+      ['rdb_bgsave_in_progress', Number(isSaving)],
+      ['rdb_last_save_time', this.lastSave],
+      ['rdb_last_bgsave_status', this.#dumps.isOk ? 'ok' : 'err'],
+      ['rdb_last_bgsave_time_sec', secondsOf(this.#dumps.tookMs)],
+      ['rdb_current_bgsave_time_sec', secondsOf(isSaving ? runningMs : undefined)],
+      ['rdb_saves', this.#dumps.count],
+      ['aof_enabled', Number(this.settings.isAppendOnly)],
+      ['aof_rewrite_in_progress', Number(isRewriting)],
+      ['aof_rewrite_scheduled', Number(this.#isRewriteDue)],
+      ['aof_last_rewrite_time_sec', secondsOf(this.#rewrites.tookMs)],
+      ['aof_current_rewrite_time_sec', secondsOf(isRewriting ? runningMs : undefined)],
+      ['aof_last_bgrewrite_status', this.#rewrites.isOk ? 'ok' : 'err'],
+      ['aof_rewrites', this.#rewrites.count],
+    ];
+  }
+
+  save(then: (reply: Reply) => void): void {
+    if (!this.settings.hasName) return then(noName);
+    if (this.#isAsked('bgsave')) return then(busy);
+    this.#ask('save', (failure) => then(failure === undefined ? OK : echoing(`ERR no dump: ${failure}`)));
+  }
+
+  saveInBackground(): Reply {
+    if (!this.settings.hasName) return noName;
+    if (this.#isAsked('bgsave') || this.#isAsked('save')) return busy;
+    this.#ask('bgsave');
+    return new Simple('Background saving started');
+  }
+
+  cancel(): Reply {
+    const running = this.#running;
+    const isInBackground = running?.targets.dump === true && running.waiting.length === 0;
+    if (this.#next?.reasons.delete('bgsave') !== true && !(isInBackground && this.#cancel()))
+      return notSaving;
+    if (this.#next?.reasons.size === 0) this.#next = undefined;
+    return new Simple('Background saving cancelled');
+  }
+
+  rewrite(): Reply {
+    if (this.#isAsked('rewrite')) return busyRewriting;
+    this.#ask('rewrite');
+    return new Simple('Background append only file rewriting started');
+  }
+
+  /** CONFIG SET is taken during a load, too. A part of the data must not replace the files from which the rest is to come. */
+  setAppendOnly(isOn: boolean): void {
+    this.#isRewriteDue = isOn && (this.#isRewriteDue || !this.settings.isAppendOnly);
+    this.settings.isAppendOnly = isOn;
+    this.#rewriteIfDue();
+  }
+
+  #rewriteIfDue(): void {
+    if (!this.#isRewriteDue || this.#written === undefined || this.#means.isFilling()) return;
+    this.#isRewriteDue = false;
+    this.rewrite();
+  }
+
+  /** Of several machines, one without a majority could not stop if it waited for a dump. So there only SAVE does. */
+  beforeShutdown(wish: LastDump, then: (isDone: boolean) => void): void {
+    this.#wantsLast = wish !== 'nosave';
+    if (wish === 'save' && !this.#means.isFilling()) this.#saveLast(['stop', 'save'], then);
+    else if (this.#means.machines === 1 && this.needsLast) this.#saveLast(['stop'], then);
+    else then(true);
+  }
+
+  /** Whether the files would be behind if the server stopped now, although the settings ask for them. */
+  get needsLast(): boolean {
+    const isBehind = this.#written !== undefined && this.#means.changes() > this.#written.changes;
+    return this.#wantsLast && isBehind && this.#points.length > 0 && !this.#means.isFilling();
+  }
+
+  /** The server is stopping: the schedule ends, and so does a dump that runs in the background. */
+  stop(): void {
+    this.#isStopping = true;
+    if (this.#running?.waiting.length === 0) this.#cancel();
+  }
+
+  saveAtStop(then: (isDone: boolean) => void): void {
+    this.#saveLast(['stop'], then);
+  }
+
+  /** The only machine takes no more writes, so that the dump has all. Those that were under way may need a second one. */
+  #saveLast(reasons: readonly Reason[], then: (isDone: boolean) => void): void {
+    const isAlone = this.#means.machines === 1;
+    const resume = isAlone ? this.#means.pauseWrites() : undefined;
+    const end = (failure: string | undefined): void => {
+      if (failure !== undefined && !this.#isStopping) resume?.();
+      then(failure === undefined);
+    };
+    const changes = this.#means.changes();
+    this.#ask(reasons, (failure) =>
+      failure === undefined && isAlone && this.#means.changes() > changes
+        ? this.#ask(reasons, end)
+        : end(failure),
+    );
+  }
+
+  /** An append-only file of Redis is always current. So it is kept fresh also if no dump is wanted. */
+  get #points(): readonly SavePoint[] {
+    const { points, isAppendOnly } = this.settings;
+    return [...(this.#wantsDumps ? points : []), ...(isAppendOnly ? [APPEND_ONLY_POINT] : [])];
+  }
+
+  get #wantsDumps(): boolean {
+    return this.settings.hasName && this.settings.points.length > 0;
+  }
+
+  #isAsked(reason: Reason): boolean {
+    const running = this.#running;
+    return (
+      this.#next?.reasons.has(reason) === true ||
+      (running?.reasons.has(reason) === true && !running.isCancelled)
+    );
+  }
+
+  #tick(): void {
+    const { clock } = this.#means;
+    if (this.#isStopping || this.#written === undefined) return;
+    clock.after(TICK_MS, () => this.#tick());
+    this.#rewriteIfDue();
+    const isIdle = this.#running === undefined && this.#next === undefined && clock.now() >= this.#restUntil;
+    if (!isIdle || this.#means.isFilling()) return;
+    const { at, changes } = this.#written;
+    if (isDue(this.#points, clock.now() - at, this.#means.changes() - changes)) this.#ask('schedule');
+  }
+
+  #ask(reasons: Reason | readonly Reason[], then?: (failure: string | undefined) => void): void {
+    const next = (this.#next ??= { reasons: new Set(), waiting: [] });
+    for (const reason of [reasons].flat()) next.reasons.add(reason);
+    if (then !== undefined) next.waiting.push(then);
+    const running = this.#running;
+    const givesWay =
+      running?.reasons.has('schedule') === true ||
+      (next.reasons.has('stop') && running?.waiting.length === 0);
+    if (givesWay) this.#cancel();
+    this.#startNext();
+  }
+
+  /** Returns whether there was something to cancel. */
+  #cancel(): boolean {
+    const running = this.#running;
+    if (running === undefined || running.isCancelled) return false;
+    running.isCancelled = true;
+    running.cancel();
+    return true;
+  }
+
+  #startNext(): void {
+    const { clock } = this.#means;
+    const job = this.#next;
+    if (job === undefined || this.#running !== undefined) return;
+    // A script that waits for LASTSAVE to change would wait for ever if the dump ended within the same second.
+    const earlyMs = (this.lastSave + 1) * 1_000 - clock.wall();
+    if (job.reasons.has('bgsave') && earlyMs > 0 && earlyMs <= 1_000)
+      return void clock.after(earlyMs, () => this.#startNext());
+    const [targets, since, changes] = [this.#targetsOf(job), clock.now(), this.#means.changes()];
+    const running: Running = { targets, since, changes, cancel: () => undefined, isCancelled: false, ...job };
+    [this.#running, this.#next] = [running, undefined];
+    running.cancel = this.#means.write(targets, job.reasons.has('stop'), (failure) =>
+      this.#onEnd(running, failure),
+    );
+  }
+
+  #targetsOf({ reasons }: Job): Targets {
+    const isAsked = reasons.has('save') || reasons.has('bgsave');
+    const isScheduled = this.#wantsDumps && (reasons.has('schedule') || reasons.has('stop'));
+    return {
+      dump: this.settings.hasName && (isAsked || isScheduled),
+      appendOnly: this.settings.isAppendOnly || reasons.has('rewrite'),
+    };
+  }
+
+  #onEnd(running: Running, failure: string | undefined): void {
+    const { clock, machines } = this.#means;
+    const [tookMs, isDone] = [clock.now() - running.since, failure === undefined && !running.isCancelled];
+    this.#running = undefined;
+    if (running.reasons.has('schedule'))
+      this.#restUntil = clock.now() + restMsAfter(tookMs, machines, isDone);
+    if (!running.isCancelled) this.#note(running, tookMs, isDone);
+    for (const then of running.waiting) then(failure);
+    this.#startNext();
+  }
+
+  #note({ targets, changes }: Running, tookMs: number, isOk: boolean): void {
+    const { clock } = this.#means;
+    for (const outcomes of [targets.dump && this.#dumps, targets.appendOnly && this.#rewrites])
+      if (outcomes !== false) Object.assign(outcomes, { count: outcomes.count + Number(isOk), isOk, tookMs });
+    if (!isOk) return;
+    if (targets.dump) this.#saved = { at: clock.wall(), changes };
+    if (targets.dump || !this.#wantsDumps) this.#written = { at: clock.now(), changes };
+  }
+}

@@ -1,0 +1,42 @@
+/** A slave that has heard nobody for a window sends its clients elsewhere (P6). `isolation.ts` says when that is. */
+import { now } from '../../../common/io/clock.ts';
+import type { Log } from '../../../common/io/log.ts';
+import type { Instant } from '../../../common/time.ts';
+import type { State } from '../../state.ts';
+import { type Company, look } from '../isolation.ts';
+import { hasOthers, holdsAnyLease } from '../registration.ts';
+
+interface Watched {
+  readonly state: State;
+  readonly log: Log;
+  readonly pulse: { readonly answeredAt: Instant };
+  readonly peers: { readonly heardAt: Instant; ask(): void };
+  readonly clients: { sendAway(): void };
+}
+
+export class IsolationWatch {
+  readonly #watched: Watched;
+  readonly #company: Company = { lookedAt: now(), askedAt: undefined };
+  #isSentAway = false;
+  /** There are other slaves, but this one hears nobody. */
+  isAlone = false;
+
+  constructor(watched: Watched) {
+    this.#watched = watched;
+  }
+
+  /** To be called with each heartbeat. */
+  look(windowMs: number): void {
+    const { state, log, pulse, peers, clients } = this.#watched;
+    const signs = { now: now(), answeredAt: pulse.answeredAt, heardAt: peers.heardAt, windowMs };
+    const found = look(this.#company, signs);
+    if (found === 'ask') peers.ask();
+    this.isAlone = found === 'alone' && hasOthers(state);
+    const isOfNoUse = this.isAlone && !holdsAnyLease(state, now());
+    if (isOfNoUse === this.#isSentAway) return;
+    this.#isSentAway = isOfNoUse;
+    if (!isOfNoUse) return log.info('the rest of the cluster can be reached again');
+    log.warn('neither other slaves nor a coordination server can be reached: closing all client connections');
+    clients.sendAway();
+  }
+}

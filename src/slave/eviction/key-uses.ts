@@ -1,0 +1,117 @@
+/**
+ * When the keys of a partition were last used, and how often. Only its owner knows that, and only in memory: reads write nothing,
+ * and the next owner begins anew.
+ *
+ * The counter is that of Redis. It rises ever more rarely (`lfu-log-factor`), falls by one in each `lfu-decay-time`, and is kept
+ * only under an `lfu` policy. Under an `lrm` policy only a change is a use.
+ *
+ * Invariant: no key is said to be idle for longer than it is (protocol, C4).
+ */
+import type { Key } from '../../common/ids.ts';
+import { isLfu, isLrm, type Lfu, type Maxmemory } from '../../common/maxmemory.ts';
+import type { Instant } from '../../common/time.ts';
+import type { Prng } from '../../common/util/prng.ts';
+import { FIRST_FREQUENCY, FREQUENCY_MAX, type Uses } from '../../redis/keyspace/lookups.ts';
+import { ABSENT, type UseTable } from './use-table.ts';
+
+const MINUTE_MS = 60_000;
+
+/** Uses at one instant get times that are so far apart, and so keep their order. */
+const APART_MS = 2 ** -14;
+
+/** Longer than any process runs. */
+const AGES_MS = 2 ** 40;
+
+/** As they are now. */
+export interface UseRules {
+  readonly maxmemory: Maxmemory;
+  readonly lfu: Lfu;
+}
+
+export class KeyUses implements Uses {
+  readonly table: UseTable;
+  readonly #rules: UseRules;
+  readonly #random: Prng;
+  /** Nothing is known of earlier uses. */
+  readonly #since: number;
+  #latest: number;
+
+  constructor(table: UseTable, rules: UseRules, random: Prng, since: Instant) {
+    this.table = table;
+    this.#rules = rules;
+    this.#random = random;
+    this.#since = this.#latest = since;
+  }
+
+  touch(key: Key, now: Instant): void {
+    this.#touch(this.table.aim(key), now);
+  }
+
+  /** For the key of database 0 that has these bytes. */
+  touchAt(bytes: Buffer, from: number, to: number, now: Instant): void {
+    this.#touch(this.table.aimAt(bytes, from, to), now);
+  }
+
+  /** The key gets a new value. Its command has touched it already, if it does that. */
+  written(key: Key, now: Instant): void {
+    const slot = this.table.aim(key);
+    if (slot === ABSENT || isLrm(this.#rules.maxmemory.policy))
+      this.table.put(slot, this.#timeOf(now), FIRST_FREQUENCY);
+  }
+
+  forget(key: Key): void {
+    const slot = this.table.aim(key);
+    if (slot !== ABSENT) this.table.remove(slot);
+  }
+
+  restore(key: Key, now: Instant, idleMs: number, frequency: number): void {
+    this.table.put(this.table.aim(key), this.#timeOf(now) - Math.min(idleMs, AGES_MS), frequency);
+  }
+
+  idleMsOf(key: Key, now: Instant): number {
+    const { table } = this;
+    const slot = table.aim(key);
+    const usedAt = slot === ABSENT ? Math.max(this.#since, table.droppedAt) : table.timeAt(slot);
+    return Math.max(0, Math.round(now - usedAt));
+  }
+
+  frequencyOf(key: Key, now: Instant): number {
+    return this.#frequencyAt(this.table.aim(key), now);
+  }
+
+  /** The lowest is evicted first. Of two keys that are used equally often, that is the one which is idle for longer. */
+  rankOf(key: Key, now: Instant): number {
+    const slot = this.table.aim(key);
+    const frequency = isLfu(this.#rules.maxmemory.policy) ? this.#frequencyAt(slot, now) : 0;
+    return frequency * AGES_MS + this.#usedAt(slot);
+  }
+
+  #touch(slot: number, now: Instant): void {
+    const { policy } = this.#rules.maxmemory;
+    if (isLrm(policy)) return;
+    const isCounted = slot !== ABSENT && isLfu(policy);
+    const frequency = isCounted ? this.#raised(this.#frequencyAt(slot, now)) : FIRST_FREQUENCY;
+    this.table.put(slot, this.#timeOf(now), frequency);
+  }
+
+  #raised(frequency: number): number {
+    const odds = Math.max(0, frequency - FIRST_FREQUENCY) * this.#rules.lfu.logFactor + 1;
+    return frequency < FREQUENCY_MAX && this.#random.next() * odds < 1 ? frequency + 1 : frequency;
+  }
+
+  #frequencyAt(slot: number, now: Instant): number {
+    const counter = slot === ABSENT ? FIRST_FREQUENCY : this.table.counterAt(slot);
+    const { decayMinutes } = this.#rules.lfu;
+    const minutes = Math.floor(now / MINUTE_MS) - Math.floor(this.#usedAt(slot) / MINUTE_MS);
+    if (decayMinutes === 0 || minutes <= 0) return counter;
+    return Math.max(0, counter - Math.floor(minutes / decayMinutes));
+  }
+
+  #usedAt(slot: number): number {
+    return slot === ABSENT ? this.#since : this.table.timeAt(slot);
+  }
+
+  #timeOf(now: Instant): number {
+    return (this.#latest = Math.max(now, this.#latest + APART_MS));
+  }
+}

@@ -1,0 +1,48 @@
+/** Where a slave keeps the uses of keys (`key-uses.ts`): with its role as a partition's owner, so that they end with that. */
+import { isLfu } from '../../common/maxmemory.ts';
+import { scaledToMemory } from '../../common/memory-limit.ts';
+import type { Instant } from '../../common/time.ts';
+import { fnv1a } from '../../common/util/hash.ts';
+import { Lookups } from '../../redis/keyspace/lookups.ts';
+import { isOpen, type Replica } from '../replication/replica.ts';
+import type { State } from '../state.ts';
+import { KeyUses } from './key-uses.ts';
+import { UseTable } from './use-table.ts';
+
+/** For all partitions together: three million keys. Beyond that, the uses of the idlest are forgotten. */
+const BYTES_MAX = 64 << 20;
+
+/** Undefined unless this slave is the owner. They begin when it opens, since another one may serve until then. */
+export function usesOf(state: State, replica: Replica, now: Instant): KeyUses | undefined {
+  const { role } = replica;
+  if (role.kind !== 'owner') return undefined;
+  return (role.uses ??= isOpen(replica) ? newUses(state, now) : undefined);
+}
+
+function newUses(state: State, now: Instant): KeyUses {
+  const mayGrow = (more: number): boolean => {
+    let bytes = more;
+    for (const replica of state.replicas)
+      if (replica?.role.kind === 'owner') bytes += replica.role.uses?.table.bytes ?? 0;
+    return bytes <= scaledToMemory(BYTES_MAX);
+  };
+  const { nonce, random } = state.host;
+  return new KeyUses(new UseTable(fnv1a(nonce), mayGrow), state, random, now);
+}
+
+/** For one request of a client. */
+export function lookupsFor(state: State, replica: Replica, now: Instant, isNoTouch = false): Lookups {
+  return new Lookups({
+    uses: usesOf(state, replica, now),
+    now,
+    isNoTouch,
+    isLfu: isLfu(state.maxmemory.policy),
+    areCopiesRead: state.host.protocol.strongReads !== undefined,
+  });
+}
+
+/** To be called once for a request, however often it was evaluated. */
+export function countLookups({ host }: State, { hits, misses }: Lookups): void {
+  host.hits += hits;
+  host.misses += misses;
+}

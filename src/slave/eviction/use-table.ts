@@ -1,0 +1,158 @@
+/**
+ * A hash table, with linear probing, from keys to a time and a counter of one byte. It allocates only when it grows.
+ *
+ *     a slot:   i32 hash (0: empty) │ i24 second hash │ u8 counter │ f64 time
+ *
+ * A key is known by 56 bits of hashes alone, so that its length costs nothing. Each look-up is about the key that was last
+ * given to `aim` or `aimAt`.
+ *
+ * Invariant: no key that it has dropped for lack of room has a later time than `droppedAt`.
+ */
+import type { Key } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { finalise } from '../../common/util/hash.ts';
+
+export const ABSENT = -1;
+
+const SLOT_BYTES = 16;
+const SLOTS_MIN = 64;
+const LOAD_MAX = 0.75;
+const COUNTER = 0xff;
+
+/** A full table drops the oldest of so many keys. */
+const CANDIDATES = 16;
+
+const FNV_PRIME = 0x0100_0193;
+const OTHER_PRIME = 0x5bd1_e995;
+
+export class UseTable {
+  droppedAt = -Infinity;
+  #words = new Int32Array(4 * SLOTS_MIN);
+  /** The same memory. */
+  #times = new Float64Array(this.#words.buffer);
+  #mask = SLOTS_MIN - 1;
+  #size = 0;
+  #hash = 1;
+  #check = 0;
+  readonly #seed: number;
+  readonly #mayGrow: (bytes: number) => boolean;
+
+  /** `seed`: clients must not know it, or they could choose keys that collide. `mayGrow`: by so many bytes. */
+  constructor(seed: number, mayGrow: (bytes: number) => boolean) {
+    this.#seed = seed | 0;
+    this.#mayGrow = mayGrow;
+  }
+
+  get bytes(): number {
+    return (this.#mask + 1) * SLOT_BYTES;
+  }
+
+  /** Returns its slot, or `ABSENT`. */
+  aim(key: Key): number {
+    let first = this.#seed;
+    let second = ~first;
+    for (let at = 0; at < key.length; at += 1) {
+      const unit = key.charCodeAt(at);
+      first = Math.imul(first ^ unit, FNV_PRIME);
+      second = Math.imul(second ^ (second >>> 15) ^ unit, OTHER_PRIME);
+    }
+    return this.#find(first, second);
+  }
+
+  /** The same for the key of database 0 that has these bytes. */
+  aimAt(bytes: Buffer, from: number, to: number): number {
+    let first = this.#seed;
+    let second = ~first;
+    for (let at = from; at < to; at += 1) {
+      const unit = bytes[at] ?? 0;
+      first = Math.imul(first ^ unit, FNV_PRIME);
+      second = Math.imul(second ^ (second >>> 15) ^ unit, OTHER_PRIME);
+    }
+    return this.#find(first, second);
+  }
+
+  timeAt(slot: number): number {
+    return this.#times[2 * slot + 1] ?? 0;
+  }
+
+  counterAt(slot: number): number {
+    return (this.#words[4 * slot + 1] ?? 0) & COUNTER;
+  }
+
+  /** `found`: what `aim` has returned. */
+  put(found: number, time: number, counter: number): void {
+    const slot = found === ABSENT ? this.#newSlot() : found;
+    this.#words[4 * slot] = this.#hash;
+    this.#words[4 * slot + 1] = this.#check | counter;
+    this.#times[2 * slot + 1] = time;
+  }
+
+  /** Moves up the keys behind it that could not be found otherwise. */
+  remove(slot: number): void {
+    const mask = this.#mask;
+    let hole = slot;
+    for (let next = (hole + 1) & mask; this.#hashAt(next) !== 0; next = (next + 1) & mask) {
+      if (((next - this.#hashAt(next)) & mask) < ((next - hole) & mask)) continue;
+      this.#copy(this.#words, next, hole);
+      hole = next;
+    }
+    this.#words[4 * hole] = 0;
+    this.#size -= 1;
+  }
+
+  #find(first: number, second: number): number {
+    const hash = (this.#hash = finalise(first) | 0 || 1);
+    const check = (this.#check = finalise(second) & ~COUNTER);
+    for (let slot = hash & this.#mask; ; slot = (slot + 1) & this.#mask) {
+      const there = this.#hashAt(slot);
+      if (there === 0) return ABSENT;
+      if (there === hash && ((this.#words[4 * slot + 1] ?? 0) & ~COUNTER) === check) return slot;
+    }
+  }
+
+  #hashAt(slot: number): number {
+    return this.#words[4 * slot] ?? 0;
+  }
+
+  #newSlot(): number {
+    if (this.#size >= LOAD_MAX * (this.#mask + 1)) {
+      if (this.#mayGrow(this.bytes)) this.#grow();
+      else this.#dropOne();
+    }
+    this.#size += 1;
+    return this.#emptyFrom(this.#hash);
+  }
+
+  #emptyFrom(hash: number): number {
+    let slot = hash & this.#mask;
+    while (this.#hashAt(slot) !== 0) slot = (slot + 1) & this.#mask;
+    return slot;
+  }
+
+  #grow(): void {
+    const before = this.#words;
+    this.#words = new Int32Array(2 * before.length);
+    this.#times = new Float64Array(this.#words.buffer);
+    this.#mask = 2 * this.#mask + 1;
+    for (let slot = 0; 4 * slot < before.length; slot += 1) {
+      noteProgress();
+      const hash = before[4 * slot] ?? 0;
+      if (hash !== 0) this.#copy(before, slot, this.#emptyFrom(hash));
+    }
+  }
+
+  #copy(words: Int32Array, from: number, to: number): void {
+    for (let word = 0; word < 4; word += 1) this.#words[4 * to + word] = words[4 * from + word] ?? 0;
+  }
+
+  #dropOne(): void {
+    let oldest = ABSENT;
+    for (let slot = this.#hash & this.#mask, left = CANDIDATES; left > 0; slot = (slot + 1) & this.#mask) {
+      if (this.#hashAt(slot) === 0) continue;
+      if (oldest === ABSENT || this.timeAt(slot) < this.timeAt(oldest)) oldest = slot;
+      left -= 1;
+    }
+    this.droppedAt = Math.max(this.droppedAt, this.timeAt(oldest));
+    this.remove(oldest);
+  }
+}

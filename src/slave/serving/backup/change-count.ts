@@ -1,0 +1,42 @@
+/**
+ * Counts the changes of the whole cluster's data, for the `save` lines of one machine.
+ *
+ * A replica of every partition sees all writes at once. Any other machine goes by what the slaves report every few seconds.
+ *
+ * Invariant: the count grows after every change, and never falls. It may also grow without one.
+ */
+import { hasMember } from '../../../common/view.ts';
+import { noLibraries } from '../../../redis/scripting/libraries.ts';
+import type { InfoSection } from '../../../redis/session/info/info.ts';
+import type { State } from '../../state.ts';
+
+export class ChangeCount {
+  #count = 0;
+  #last = { applied: 0, reported: 0, epoch: 0, libraries: noLibraries };
+
+  /** `info`: what the coordination server says of the cluster. */
+  of({ host, view, config }: State, info: readonly InfoSection[] = []): number {
+    const last = this.#last;
+    const field = info.flatMap(([, fields]) => fields).find(([name]) => name === 'piazza_records_applied');
+    const now = {
+      applied: host.appliedRecords,
+      reported: Number(field?.[1] ?? last.reported),
+      epoch: view?.epoch ?? 0,
+      libraries: config.scripts.libraries,
+    };
+    const hasAll = view?.configurations.every((one) => hasMember(one, config.self)) !== false;
+    const replicas = Math.max(1, view?.configurations[0]?.members.length ?? 1);
+    // The sum falls when a slave dies.
+    const reported = Math.ceil(Math.abs(now.reported - last.reported) / replicas);
+    this.#count += now.applied - last.applied + (hasAll ? 0 : reported);
+    // A replica that was away gets a copy instead of the writes, and then there is a new view.
+    this.#count +=
+      Number(now.epoch !== last.epoch) +
+      Number(now.libraries !== last.libraries && !isSame(now.libraries.texts, last.libraries.texts));
+    this.#last = now;
+    return this.#count;
+  }
+}
+
+const isSame = (a: readonly string[], b: readonly string[]): boolean =>
+  a.length === b.length && a.every((text, at) => text === b[at]);

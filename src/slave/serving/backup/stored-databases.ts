@@ -1,0 +1,52 @@
+/** Which databases of a partition have keys in a snapshot, and where they were stored at its moment. */
+import { DATABASE_MAP_KEY, DatabaseMap } from '../../../redis/keyspace/database-map.ts';
+import type { Partition } from '../../../common/ids.ts';
+import { noteProgress } from '../../../common/progress.ts';
+import type { StoreSnapshot } from '../../../common/store/ordered-store.ts';
+import { databaseOfData, databaseSpan, dataKey, type Span, visibleSpans } from '../../log/store-layout.ts';
+import { checkRecord, decodeRecord } from '../../storage/record.ts';
+
+type Store = Pick<StoreSnapshot, 'get' | 'range'>;
+
+export class StoredDatabases {
+  readonly map: DatabaseMap;
+  readonly #store: Store;
+  readonly #partition: Partition;
+  #withKeys: readonly number[] | undefined;
+
+  /** `map`: if it is known otherwise. */
+  constructor(store: Store, partition: Partition, map = mapIn(store, partition)) {
+    this.#store = store;
+    this.#partition = partition;
+    this.map = map;
+  }
+
+  /** Those above this one that have keys, in order, as clients select them. */
+  above(database: number): readonly number[] {
+    this.#withKeys ??= visibleSpans(this.#partition)
+      .flatMap((span) => this.#within(span))
+      .map((stored) => this.map.selected(stored))
+      .sort((a, b) => a - b);
+    return this.#withKeys.filter((other) => other > database);
+  }
+
+  #within({ from: start, to }: Span): readonly number[] {
+    const found: number[] = [];
+    for (let from = start; from.compare(to) < 0;) {
+      noteProgress();
+      const [record] = this.#store.range(from, to, { records: 1, bytes: 0 });
+      if (record === undefined) break;
+      // A damaged key would make the reader pass over a database.
+      checkRecord(record.key, record.value);
+      found.push(databaseOfData(record.key));
+      from = databaseSpan(this.#partition, databaseOfData(record.key)).to;
+    }
+    return found;
+  }
+}
+
+function mapIn(store: Store, partition: Partition): DatabaseMap {
+  const storeKey = dataKey(partition, DATABASE_MAP_KEY);
+  const bytes = store.get(storeKey);
+  return new DatabaseMap(bytes && Buffer.from(decodeRecord(storeKey, bytes).value));
+}

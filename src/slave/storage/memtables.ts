@@ -1,0 +1,150 @@
+/**
+ * What a table has committed and not yet in the store (`tables.ts`).
+ *
+ *     a read ─► the active memtable ─► the frozen one, while its checkpoint is under way
+ */
+import type { Key, Partition } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
+import type { Span } from '../log/store-layout.ts';
+import { Memtable, NO_ROW } from './memtable.ts';
+import { MemtableOrder } from './memtable-order.ts';
+import type { Difference } from './merge.ts';
+import type { StoredValue } from './record.ts';
+
+/** A look at one row. It is made for a reader, and not kept. */
+export class Held {
+  readonly #memtable: Memtable;
+  readonly #row: number;
+
+  constructor(memtable: Memtable, row: number) {
+    this.#memtable = memtable;
+    this.#row = row;
+  }
+
+  get key(): Key {
+    return this.#memtable.keyAt(this.#row);
+  }
+
+  /** Undefined: deleted. */
+  get stored(): StoredValue | undefined {
+    return this.#memtable.storedAt(this.#row);
+  }
+
+  get isDeleted(): boolean {
+    return this.#memtable.isDeletedAt(this.#row);
+  }
+
+  /** 0: never. */
+  get expiresAt(): number {
+    return this.#memtable.expiryAt(this.#row);
+  }
+}
+
+export function heldIn(memtable: Memtable | undefined, key: Key): Held | undefined {
+  const row = memtable === undefined ? NO_ROW : memtable.rowOf(key);
+  return memtable === undefined || row === NO_ROW ? undefined : new Held(memtable, row);
+}
+
+export class Memtables {
+  active = new Memtable();
+  frozen: Memtable | undefined = undefined;
+  /** What the frozen one changes in the table's sums. It is known before the store can show any of it. */
+  merged: Difference | undefined = undefined;
+  readonly #partition: Partition;
+  #activeOrder: MemtableOrder | undefined;
+  #frozenOrder: MemtableOrder | undefined;
+
+  constructor(partition: Partition) {
+    this.#partition = partition;
+  }
+
+  /** A key that both have counts twice. */
+  get size(): number {
+    return this.active.size + (this.frozen?.size ?? 0);
+  }
+
+  get bytes(): number {
+    return this.active.bytes + (this.frozen?.bytes ?? 0);
+  }
+
+  /** Those whose difference to the table's sums is not known, the older first. */
+  get unmerged(): readonly Memtable[] {
+    return this.frozen === undefined || this.merged !== undefined
+      ? [this.active]
+      : [this.frozen, this.active];
+  }
+
+  /** How many keys a count would have to look up. */
+  get uncounted(): number {
+    return this.unmerged.reduce((sum, { size, counted }) => sum + size - counted, 0);
+  }
+
+  freeze(): Memtable {
+    this.frozen = this.active;
+    this.#frozenOrder = this.#activeOrder;
+    this.active = new Memtable();
+    this.#activeOrder = undefined;
+    return this.frozen;
+  }
+
+  /** The store has what the frozen one has. */
+  dropFrozen(): void {
+    this.frozen = this.#frozenOrder = this.merged = undefined;
+  }
+
+  get(key: Key): Held | undefined {
+    return heldIn(this.active, key) ?? heldIn(this.frozen, key);
+  }
+
+  has(key: Key): boolean {
+    return this.get(key) !== undefined;
+  }
+
+  /** The last effect on each key. */
+  *values(): IterableIterator<Held> {
+    const { active, frozen } = this;
+    for (let row = 0; frozen !== undefined && row < frozen.size; row += 1)
+      if (!active.hasKeyOf(frozen, row)) yield new Held(frozen, row);
+    for (let row = 0; row < active.size; row += 1) yield new Held(active, row);
+  }
+
+  /** The effects on keys that clients never see, the older first. A key may come twice. */
+  *hidden(): IterableIterator<Held> {
+    for (const memtable of this.#both) for (const row of memtable.hidden) yield new Held(memtable, row);
+  }
+
+  /** Shows the keys that have expired until `take` returns false. Returns the earliest time of all, if it has seen all. */
+  findExpired(now: number, take: (key: Key) => boolean): number | undefined {
+    const { active } = this;
+    let next = Infinity;
+    for (const memtable of this.#both)
+      for (let row = 0; row < memtable.size; row += 1) {
+        const at = memtable.expiryAt(row);
+        if (at === 0 || at >= Math.max(now, next)) continue;
+        noteProgress();
+        if (memtable !== active && active.hasKeyOf(memtable, row)) continue;
+        next = Math.min(next, at);
+        if (at < now && !take(memtable.keyAt(row))) return undefined;
+      }
+    return next;
+  }
+
+  /** In the order of the store, each with its key there as a text. Nothing may be added meanwhile. */
+  *within(span: Span): IterableIterator<readonly [place: string, held: Held]> {
+    const { active, frozen } = this;
+    const older = frozen && (this.#frozenOrder ??= new MemtableOrder(frozen, this.#partition)).within(span);
+    const newer = (this.#activeOrder ??= new MemtableOrder(active, this.#partition)).within(span);
+    let next = older?.next().value;
+    for (const [place, row] of newer) {
+      for (; next !== undefined && next[0] <= place; next = older?.next().value)
+        if (next[0] < place) yield [next[0], new Held(frozen as Memtable, next[1])];
+      yield [place, new Held(active, row)];
+    }
+    for (; next !== undefined; next = older?.next().value)
+      yield [next[0], new Held(frozen as Memtable, next[1])];
+  }
+
+  get #both(): readonly Memtable[] {
+    return this.frozen === undefined ? [this.active] : [this.frozen, this.active];
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * Lets Redis 7, Redis 8 and Valkey 9 log random commands, starts `piazza-server` on their append-only files, and compares all keys.
+ *
+ *   node --import tsx test/comparison/append-only.ts [FIRST SEED] [SEEDS]
+ */
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { Redis } from 'ioredis';
+
+import { type PiazzaServer, piazzaServers } from '../support/processes/piazza-servers.ts';
+import { until } from '../support/processes/program.ts';
+import { redis7, redis8, startServer, valkey9 } from '../support/processes/real-redis.ts';
+import { times } from './dice.ts';
+import { families } from './families.ts';
+import { type Command, Scene } from './scene.ts';
+import { streamFilling } from './streams.ts';
+
+const [first = 1, seeds = 40] = process.argv.slice(2).map(Number);
+
+/** A server refuses those that it does not know. */
+const LATER_FORMS: readonly Command[] = [
+  'SET c 1',
+  'SET c 2 IFDNE 0000000000000000',
+  'SET c 3 IFEQ 2',
+  'SET d 1 PX 1',
+  'SET e 1',
+  'DELEX e IFDNE 0000000000000000',
+  'INCREX n BYINT 2 EX 9999',
+  'INCRBYFLOAT x 1.5',
+  'MSETEX 2 m1 1 m2 2 EX 9999',
+  'PFADD h a b c',
+  'PFCOUNT h',
+  'XADD s IDMP p 1 * a b',
+  'XADD s IDMP p 1 * a b',
+  'XADD s IDMPAUTO p * a c',
+  'XCFGSET s IDMP-DURATION 500',
+  'XADD s MAXLEN ~ 1000 LIMIT 100 * a d',
+  'XGROUP CREATE s g 0',
+  'XREADGROUP GROUP g c STREAMS s >',
+  'XREADGROUP GROUP g d CLAIM 0 STREAMS s >',
+].map((line) => line.split(' '));
+
+function commandsOf(scene: Scene): readonly Command[] {
+  const { dice, type, keys, size } = scene;
+  const { adding, element, small, large, copying } = families[type];
+  const filling =
+    type === 'stream'
+      ? streamFilling(scene, keys[0], size)
+      : times(size, (at) => [...adding(keys[0]), ...element(scene, at)]);
+  const random = times(300, () => dice.pick(dice.oneIn(10) ? [...large, ...copying] : small)(scene));
+  const database = (): string => `${dice.below(16)}`;
+  return [
+    ['SELECT', database()],
+    ['DEL', ...keys],
+    ...filling,
+    ...(dice.oneIn(2) ? random : [['MULTI'], ...random.slice(0, 3), ['EXEC'], ...random]),
+    dice.pick([
+      ['SWAPDB', database(), database()],
+      ['MOVE', keys[0], database()],
+      dice.oneIn(3) ? ['FLUSHDB'] : ['PING'],
+    ]),
+  ];
+}
+
+async function write(redis: Redis, commands: readonly Command[]): Promise<void> {
+  const bytesOf = (word: string): Buffer => Buffer.from(word, 'latin1');
+  // Errors are a part of the random commands.
+  await Promise.allSettled(
+    commands.map(([name = '', ...words]) => redis.callBuffer(name, ...words.map(bytesOf))),
+  );
+}
+
+/** Returns whether both have the same. */
+async function compare(program: string, preamble: string): Promise<boolean> {
+  const dir = mkdtempSync(join(tmpdir(), 'append-only-'));
+  const options = [
+    '--appendonly',
+    'yes',
+    '--aof-use-rdb-preamble',
+    preamble,
+    '--aof-timestamp-enabled',
+    'yes',
+    '--appendfsync',
+    'no',
+  ];
+  let source = await startServer(program, '--dir', dir, ...options);
+  const redis = new Redis(source.port);
+  const [server] = piazzaServers(1, ['--appendonly', 'yes']) as [PiazzaServer];
+  try {
+    await write(redis, [
+      ['FUNCTION', 'LOAD', "#!lua name=l\nredis.register_function('f', function() end)"],
+      ...LATER_FORMS,
+    ]);
+    for (let seed = first; seed < first + seeds; seed += 1) {
+      await write(redis, commandsOf(new Scene(seed, { sizeMax: 1_000 })));
+      if (seed !== first + (seeds >> 1)) continue;
+      await redis.bgrewriteaof();
+      await until('rewritten', async () =>
+        (await redis.info('persistence')).includes('aof_rewrite_in_progress:0'),
+      );
+    }
+    await write(redis, [['SELECT', '15'], ['FLUSHDB'], ...LATER_FORMS]);
+    cpSync(dir, server.dir, { recursive: true });
+    // A server does not get all back from its own files either, such as pending entries that were deleted.
+    redis.disconnect();
+    source.stop();
+    source = await startServer(program, '--dir', dir, ...options);
+    await server.start();
+    console.log(server.program.errors.filter((line) => /is loaded|passed over/.test(line)).join('\n'));
+    const words = [
+      '--connect',
+      `${server.host}:${server.port}`,
+      'compare',
+      '--with',
+      `redis://127.0.0.1:${source.port}`,
+    ];
+    return spawnSync(process.execPath, ['dist/client/main.js', ...words], { stdio: 'inherit' }).status === 0;
+  } finally {
+    redis.disconnect();
+    source.stop();
+    await server.remove();
+    rmSync(dir, { recursive: true });
+  }
+}
+
+for (const { name, program } of [redis7(), redis8(), valkey9()])
+  for (const preamble of program === undefined ? [] : ['yes', 'no']) {
+    console.log(`${name}, aof-use-rdb-preamble ${preamble}`);
+    if (!(await compare(program ?? '', preamble).catch(console.error))) process.exitCode = 1;
+  }

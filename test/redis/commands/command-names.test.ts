@@ -1,0 +1,15 @@
+import { expect } from 'chai';
+
+import { CommandNames } from '../../../src/redis/commands/command-names.ts';
+
+describe('the names of commands', () => {
+  it('come through a greeting as they are, whatever bytes they have', () => {
+    const names = new CommandNames([
+      ['config', 'a=b, \xff'],
+      ['flushall', ''],
+    ]);
+    const words = ['HEARD', ...names.words].map((word) => Buffer.from(word));
+    expect(CommandNames.among(words).renames).to.deep.equal(names.renames);
+    expect(CommandNames.among(words.slice(0, 1)).areReal).to.equal(true);
+  });
+});

@@ -1,0 +1,25 @@
+/** How long a machine with files of a Redis waits for the others. */
+import { expect } from 'chai';
+
+import type { Offer } from '../../../src/common/dump-load.ts';
+import { ALONE_MS, choiceOf } from '../../../src/server/loading/choice.ts';
+
+const age = { savedAt: 5, changedAt: 5, print: 1 };
+
+const choices = (...offers: readonly Offer[]): readonly string[] =>
+  [0, ALONE_MS].map(
+    (waitedMs) => choiceOf({ by: 'a', stage: 'claimed', offers }, { id: 'a', machines: 3, waitedMs }).kind,
+  );
+
+describe('a machine with files of a Redis', () => {
+  it('loads them at once when all machines have made their offers', () => {
+    expect(choices({ by: 'a', age }, { by: 'b' }, { by: 'c', age })).to.deep.equal(['load', 'load']);
+  });
+
+  it('waits only briefly for a missing machine, unless there is a sign of replicas', () => {
+    const history = { id: 'x', offset: 1 };
+    expect(choices({ by: 'a', age }, { by: 'b' })).to.deep.equal(['wait', 'load']);
+    expect(choices({ by: 'a', age }, { by: 'b', age })).to.deep.equal(['wait', 'wait']);
+    expect(choices({ by: 'a', age: { history, ...age } }, { by: 'b' })).to.deep.equal(['wait', 'wait']);
+  });
+});

@@ -1,0 +1,170 @@
+/** Checkpoints that the store's own thread merges and writes: what readers see meanwhile, damage, and a full disk. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+
+import { expect } from 'chai';
+
+import { key, type Key, keyIn } from '../../../src/common/ids.ts';
+import type { DiskStore, DiskStoreOptions } from '../../../src/common/store/io/disk-store.ts';
+import type { Effect } from '../../../src/redis/keyspace/draft.ts';
+import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
+import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
+import { isIntactRecord } from '../../../src/slave/storage/record.ts';
+import { snapshotPart } from '../../../src/slave/storage/snapshot-part.ts';
+import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
+import { TableScrub } from '../../../src/slave/storage/table-scrub.ts';
+import { apply, countKeys, emptyTable, lookup, type Table } from '../../../src/slave/storage/tables.ts';
+import { flipAt, openAt, placeOf } from '../../support/damaged-stores.ts';
+import { entry, put, remove } from '../../support/entries.ts';
+import { P } from '../../support/fakes/slave-bench.ts';
+import { until } from '../../support/processes/program.ts';
+import { SmallDisk } from '../../support/processes/small-disk.ts';
+import { runTool } from '../../support/processes/tools.ts';
+
+const jobProgram = pathToFileURL(resolve('dist/slave/io/store/checkpoint-worker.js'));
+
+const nameAt = (index: number): Key =>
+  keyIn(
+    index % 7 === 0 ? 3 : 0,
+    key(Buffer.from(`${index % 500 === 1 ? 'long'.repeat(300) : ''}key-${index}!`)),
+  );
+const NAMES = Array.from({ length: 9_000 }, (_, index) => nameAt(index));
+
+describe('a checkpoint in the thread of the store', () => {
+  let dir: string;
+  let disk: SmallDisk | undefined;
+  let store: DiskStore;
+  let table: Table;
+  let told: string[];
+  const cache = new AnswerCache(8_192);
+
+  function open(options: Partial<DiskStoreOptions> = {}): void {
+    const onDamage = (why: string): void => void told.push(why);
+    store = openAt(disk?.dir ?? dir, { jobProgram, isIntact: isIntactRecord, onDamage, ...options });
+    table = emptyTable(P);
+  }
+
+  const write = (effects: readonly Effect[]): void =>
+    apply(table, entry(table.applied.seq + 1, 1, 1, effects), cache);
+
+  function begin(): void {
+    const checkpoint = new Checkpoint(store.tables, table);
+    checkpoint.advance();
+    expect(checkpoint.changes.map(({ kind }) => kind)).to.deep.equal(['job']);
+    store.tables.commit(checkpoint.changes, () => checkpoint.finish());
+  }
+
+  const stored = (): Promise<unknown> => until('stored', () => table.filling === undefined);
+
+  async function fill(value: string): Promise<void> {
+    write(NAMES.map((name, index) => put(name, `${value}-${index}`, index % 3)));
+    begin();
+    await stored();
+  }
+
+  beforeEach(() => {
+    dir = mkdtempSync(join(tmpdir(), 'piazza-checkpoint-thread-'));
+    [disk, told] = [undefined, []];
+  });
+
+  afterEach(async () => {
+    disk?.free();
+    await store.close();
+    disk?.unmount();
+    rmSync(dir, { recursive: true });
+  });
+
+  for (const [how, options] of [
+    ['with an index of keys', {}],
+    ['without one', { indexBytesMax: 0 }],
+  ] as const) {
+    it(`shows the same table at every moment, and leaves sums that fit: ${how}`, async () => {
+      open(options);
+      await fill('first');
+      const scrub = (table.scrub = new TableScrub(P));
+      scrub.advance(store.tables, table, 4_000);
+      write(
+        NAMES.slice(3_000).map((name, index) =>
+          index % 2 === 0 ? remove(name) : put(name, 'second', index % 5),
+        ),
+      );
+      begin();
+      write([put(nameAt(3_000), 'back'), remove(nameAt(3_001)), put(nameAt(9_000), 'new')]);
+      do {
+        expect(countKeys(store.tables, table)).to.equal(6_001);
+        const { records } = snapshotPart(store.tables, table, undefined, { records: 100, bytes: Infinity });
+        for (const one of records) expect(one.stored).to.deep.equal(lookup(store.tables, table, one.key));
+        await nextTurn();
+      } while (table.filling !== undefined);
+
+      expect(countKeys(store.tables, table)).to.equal(6_001);
+      scrub.advance(store.tables, table, 1_000_000);
+      expect([scrub.isDone, told]).to.deep.equal([true, []]);
+      const { count, digest, expiring, bytes, filled } = table;
+      expect(recoverTable(store.tables, P, 0)).to.deep.include({ count, digest, expiring, bytes, filled });
+    });
+
+    for (const [what, text] of [
+      ['key', 'key-4321!'],
+      ['value', 'first-4321'],
+    ])
+      it(`writes nothing over a damaged ${what}: ${how}`, async () => {
+        open(options);
+        write(NAMES.map((name, index) => put(name, `first-${index}`)));
+        begin();
+        await stored();
+        const [path, position] = placeOf(dir, 'data.mdb', text);
+        flipAt(path, position + 8);
+        write(NAMES.map((name) => put(name, 'second')));
+        begin();
+        await until('dropped', () => store.tables.isDroppingCommits && told.length === 1);
+        expect(() => placeOf(dir, 'data.mdb', 'second')).to.throw('does not have');
+      });
+  }
+
+  it('runs in place if an upgrade has replaced the program of the thread', async () => {
+    const replaced = join(dir, 'worker.js');
+    writeFileSync(replaced, 'one version');
+    open({ jobProgram: pathToFileURL(replaced) });
+    writeFileSync(replaced, 'another one');
+    write(NAMES.map((name) => put(name, 'v')));
+    const checkpoint = new Checkpoint(store.tables, table);
+    checkpoint.advance();
+    store.tables.commit(checkpoint.changes, () => checkpoint.finish());
+    await stored();
+    expect([recoverTable(store.tables, P, 0).count, store.tables.runsJobs]).to.deep.equal([
+      NAMES.length,
+      false,
+    ]);
+  });
+
+  it('lets the process exit in the middle of its transaction, of which all or nothing counts', async () => {
+    const child = fileURLToPath(new URL('./checkpoint-child.ts', import.meta.url));
+    const { status } = await runTool(process.execPath, ['--import', 'tsx', child, dir, jobProgram.href]);
+    open();
+    expect(status).to.equal(7);
+    expect(recoverTable(store.tables, P, 0).count).to.be.oneOf([0, 100_000]);
+  });
+
+  it('waits while the disk is full, and is stored afterwards', async function () {
+    disk = SmallDisk.mount(join(dir, 'disk'), 64);
+    const changes: boolean[] = [];
+    open({ onFull: (isFull) => changes.push(isFull) });
+    if (disk === undefined) return this.skip();
+    await fill('first');
+    disk.fill();
+    const second = fill('a longer value than before');
+    await until('full', () => changes.length > 0);
+    expect(countKeys(store.tables, table)).to.equal(NAMES.length);
+    disk.free();
+    await second;
+    const recovered = recoverTable(store.tables, P, 0);
+    expect(lookup(store.tables, recovered, nameAt(8))?.value.toString()).to.equal(
+      'a longer value than before-8',
+    );
+    expect([changes, told]).to.deep.equal([[true, false], []]);
+  });
+});

@@ -1,0 +1,104 @@
+/** Append-only files in a directory that a Redis uses, too. */
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+
+import { checkAppendOnly } from '../../../src/server/loading/io/append-only.ts';
+import { SavedFiles } from '../../../src/server/saving/io/saved-files.ts';
+import { noteLoaded, printOfFiles, refuseLaterFiles } from '../../../src/server/loading/io/later-files.ts';
+
+const DEL = '*2\r\n$3\r\nDEL\r\n$1\r\nk\r\n';
+
+describe('append-only files beside a Redis', () => {
+  let [dir, folder] = ['', ''];
+
+  function leave(name: string): void {
+    writeFileSync(join(folder, `${name}.manifest`), `file ${name}.1.incr.aof seq 1 type i\n`);
+    writeFileSync(join(folder, `${name}.1.incr.aof`), DEL);
+  }
+
+  beforeEach(() => {
+    dir = mkdtempSync(join(tmpdir(), 'piazza-files-'));
+    folder = join(dir, 'aof');
+    mkdirSync(folder);
+    leave('a');
+  });
+
+  afterEach(() => rmSync(dir, { recursive: true }));
+
+  it('are replaced without moving those of another server', async () => {
+    leave('a.6380');
+    const places = { dir, home: dir, dbfilename: 'dump.rdb', appendfilename: 'a', appenddirname: 'aof' };
+    const files = new SavedFiles(places, 'store', {
+      onKept: () => undefined,
+      checkRoom: () => Promise.resolve(),
+    });
+    for (const dump of ['the first dump', 'the second dump']) {
+      writeFileSync(files.temporary, dump);
+      await files.publish({ dump: false, appendOnly: true });
+      await files.removeTemporary();
+    }
+    expect(readdirSync(dir)).to.have.members(['aof', 'aof.before-piazza', 'saved']);
+    expect(readdirSync(`${folder}.before-piazza`)).to.have.members(['a.manifest', 'a.1.incr.aof']);
+    expect(readdirSync(folder)).to.have.members([
+      'a.manifest',
+      'a.1.base.rdb',
+      'a.6380.manifest',
+      'a.6380.1.incr.aof',
+    ]);
+    expect(readFileSync(join(folder, 'a.1.base.rdb'), 'utf8')).to.equal('the second dump');
+  });
+
+  it('stop the start if they are newer than the store', async () => {
+    const [manifest, log] = [join(folder, 'a.manifest'), join(dir, 'slave', 'log.0')];
+    const refusal = (): Promise<unknown> => refuseLaterFiles(manifest, true, dir).catch(String);
+    mkdirSync(join(dir, 'slave'));
+    writeFileSync(log, '');
+    utimesSync(log, 2_000, 2_000);
+    expect(await refusal()).to.include(`a Redis has written ${manifest} after`);
+    noteLoaded(dir, await printOfFiles(manifest));
+    expect(await refusal(), 'a copy of those that were loaded').to.equal(undefined);
+    appendFileSync(join(folder, 'a.1.incr.aof'), DEL);
+    expect(await refusal()).to.include('a Redis has written');
+    utimesSync(join(folder, 'a.1.incr.aof'), 1_000, 1_000);
+    leave('a.6380');
+    expect(await refusal()).to.equal(undefined);
+  });
+
+  it('keep an earlier dump that was put back', async () => {
+    const places = { dir, home: dir, dbfilename: 'dump.rdb', appendfilename: 'a', appenddirname: 'aof' };
+    const files = new SavedFiles(places, 'store', {
+      onKept: () => undefined,
+      checkRoom: () => Promise.resolve(),
+    });
+    const save = async (dump: string): Promise<void> => {
+      writeFileSync(files.temporary, dump);
+      await files.publish({ dump: true, appendOnly: false });
+      await files.removeTemporary();
+    };
+    await save('the backup');
+    await save('after the mistake');
+    writeFileSync(join(dir, 'dump.rdb'), 'the backup');
+    await save('the next dump');
+    expect(readFileSync(join(dir, 'dump.rdb.before-piazza'), 'utf8')).to.equal('the backup');
+  });
+
+  it('are not loaded in part if they have grown since their check', async () => {
+    const options = { partitions: 1, databases: 16, mayBeCut: true, realNameOf: (name: string) => name };
+    const checked = await checkAppendOnly(join(folder, 'a.manifest'), options);
+    checked.checkUnchanged();
+    appendFileSync(join(folder, 'a.1.incr.aof'), DEL);
+    expect(() => checked.checkUnchanged()).to.throw('has changed since it was checked');
+  });
+});

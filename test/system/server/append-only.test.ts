@@ -1,0 +1,120 @@
+/** The append-only files of a Redis in the directory of `piazza-server`. */
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+
+import { encodeCommand } from '../../../src/redis/protocol/writer.ts';
+import { DumpWriter } from '../../../src/redis/rdb/writer.ts';
+import { askOnce } from '../../support/clients/asking.ts';
+import { type PiazzaServer, piazzaServers, removeAll } from '../../support/processes/piazza-servers.ts';
+import { until } from '../../support/processes/program.ts';
+
+const logged = (...lines: readonly string[]): Buffer =>
+  Buffer.concat(lines.map((line) => encodeCommand(line.split(' '))));
+
+const LIBRARY = "#!lua name=l\nredis.register_function('f', function() return 7 end)";
+
+function base(): Buffer {
+  const writer = new DumpWriter();
+  const records = ['kept', 'gone'].map((name) => ({
+    key: Buffer.from(name),
+    value: Buffer.from('1'),
+    expiresAtMs: 5,
+  }));
+  return Buffer.concat([
+    writer.begin({ 'aof-base': '1' }, [Buffer.from(LIBRARY)]),
+    writer.records(records),
+    writer.end(),
+  ]);
+}
+
+const COMMANDS = Buffer.concat([
+  logged(
+    'INCR kept',
+    'PERSIST kept',
+    'INCR gone',
+    'LPUSH kept wrong',
+    'SELECT 1',
+    'SET moved 1',
+    'SET flushed 1',
+    'MOVE moved 2',
+  ),
+  Buffer.from('#TS:1700000000\r\n'),
+  logged(
+    'FLUSHDB',
+    'SWAPDB 2 1',
+    'MULTI',
+    "EVAL redis.call('incr','moved') 0",
+    'XADD s MAXLEN = 5 LIMIT 9 1-1 a b',
+    'EXEC',
+  ),
+]);
+
+const CUT = logged('MULTI', 'SET unfinished 1', 'SET cut 1').subarray(0, -3);
+
+async function contentsAt({ host, port }: PiazzaServer): Promise<string> {
+  const ask = (...commands: readonly string[]): Promise<string> => askOnce({ host, port }, ...commands);
+  const replies = [
+    ask('MGET kept gone unfinished'),
+    ask('FCALL f 0'),
+    ask('SELECT 1', 'MGET moved flushed unfinished'),
+    ask('SELECT 1', 'XLEN s'),
+  ];
+  return (await Promise.all(replies)).join(' | ');
+}
+
+const CONTENTS = '*3 $1 2 $-1 $-1 | :7 | *3 $1 2 $-1 $-1 | :1';
+
+describe('the append-only files of a Redis', () => {
+  let servers: readonly PiazzaServer[] = [];
+  afterEach(() => removeAll(servers));
+
+  it('stop the start while they are damaged, and are loaded instead of the dump when only their end is cut off', async () => {
+    servers = piazzaServers(1, ['--appendonly', 'yes']);
+    const [server] = servers as [PiazzaServer];
+    const folder = join(server.dir, 'appendonlydir');
+    mkdirSync(folder);
+    writeFileSync(join(server.dir, 'dump.rdb'), 'older');
+    writeFileSync(
+      join(folder, 'appendonly.aof.manifest'),
+      'file h seq 1 type h\nfile b seq 2 type b\nfile i seq 2 type i\n',
+    );
+    writeFileSync(join(folder, 'b'), base());
+    writeFileSync(join(folder, 'i'), Buffer.concat([COMMANDS, Buffer.from('junk'), CUT]));
+    await server.start().catch(() => undefined);
+    expect((await server.program.ended).status).to.equal(1);
+    expect(server.program.errors.join()).to.include(`${folder}/i is damaged at offset ${COMMANDS.length}`);
+    expect(readdirSync(server.dir)).to.have.members(['appendonlydir', 'dump.rdb']);
+
+    const file = Buffer.concat([COMMANDS, CUT]);
+    writeFileSync(join(folder, 'i'), file);
+    await server.start();
+    expect(await contentsAt(server)).to.equal(CONTENTS);
+    expect(await askOnce({ host: server.host, port: server.port }, 'SET new 1', 'SHUTDOWN')).to.equal(
+      'closed',
+    );
+    expect(readFileSync(`${folder}.before-piazza/i`).equals(file)).to.equal(true);
+    expect(readdirSync(folder)).to.have.members(['appendonly.aof.manifest', 'appendonly.aof.1.base.rdb']);
+  });
+
+  it('are loaded for three machines from a single file, and from the start after a kill', async () => {
+    servers = piazzaServers(3, ['--appendonly', 'yes']);
+    const [other, loader, third] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
+    const path = join(loader.dir, 'appendonly.aof');
+    const flushes = Array.from({ length: 20_000 }, () => logged('INCR kept', 'FLUSHDB'));
+    writeFileSync(path, Buffer.concat([logged('SELECT 1', 'SET moved x', 'SELECT 3'), ...flushes]));
+    const killed = loader.start().catch(() => 'killed');
+    await Promise.all([other.start(), third.start()]);
+    const place = { host: other.host, port: other.port };
+    await until('replaying', async () => / in$/.test(await askOnce(place, 'PIAZZA MOVE')));
+    await loader.kill();
+    expect([await killed, await askOnce(place, 'GET kept')]).to.deep.equal([
+      'killed',
+      '-LOADING Redis is loading the dataset in memory',
+    ]);
+    writeFileSync(path, Buffer.concat([base(), COMMANDS, CUT]));
+    await loader.start();
+    expect(await contentsAt(other)).to.equal(CONTENTS);
+  });
+});
