@@ -31,7 +31,7 @@ import {
   changeStage,
 } from '../state.ts';
 import { declareSick, hearSigns } from '../sickness/verdicts.ts';
-import { isHeardByTcpOnly, isSpared } from '../sickness/deafness.ts';
+import { isHeardByTcpOnly, isSpared, wasWindowLost } from '../sickness/deafness.ts';
 import { signsOf } from '../sickness/signs.ts';
 import type { SlaveRecord } from '../../common/view.ts';
 
@@ -65,6 +65,7 @@ export function onHeartbeat(state: State, { heartbeat, from, now }: Input & { ki
   if (hearBeat(state.newcomers, heartbeat.slave, heartbeat.bootNonce)) state.graceEnd = now;
   const { slave, store, bootNonce, sequence } = heartbeat;
   const beat = { kind: 'beat', now, ...heartbeat } as const;
+  if (wasWindowLost(state, heartbeat)) declareSick(state, slave, 'network');
   if (isNewest(state.tally, beat)) {
     hearBusy(state, heartbeat);
     hearSigns(state, heartbeat);
@@ -167,8 +168,10 @@ function spare(state: State, { id: slave, store, boot }: SlaveRecord): void {
 
 /** A slave that still runs registers again at once. It must not be given back what it has just held up. */
 function noteCause(state: State, record: SlaveRecord): void {
-  if (signsOf(state.sicknesses, record).isHung) declareSick(state, record.id, 'disk-hung');
+  const signs = signsOf(state.sicknesses, record);
+  if (signs.isHung) declareSick(state, record.id, 'disk-hung');
   else if (isHeardByTcpOnly(state, record.id)) declareSick(state, record.id, 'udp');
+  else signs.missedAt = state.now;
 }
 
 /**

@@ -9,8 +9,9 @@
  * The first three are waited for only for a while, since no other server may be there to take over.
  */
 import type { SlaveId } from '../../common/ids.ts';
-import { after } from '../../common/time.ts';
+import { after, LONG_AGO } from '../../common/time.ts';
 import type { Configuration, SlaveRecord } from '../../common/view.ts';
+import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
 import { signsOf } from './signs.ts';
 
@@ -79,6 +80,22 @@ const isSilentWithMost = (state: State, record: SlaveRecord): boolean =>
 /** A death leaves no gap between two heartbeats. */
 const areBeatsLost = (state: State, withinMs: number): boolean =>
   aliveOf(state).some((record) => state.now < after(signsOf(state.sicknesses, record).gapAt, withinMs));
+
+/**
+ * Whether this heartbeat is the first of a slave that has just been declared dead, and its number shows that those before it
+ * were sent. Those of a paused process were not. If the others' have gaps, too, this server may be at fault.
+ */
+export function wasWindowLost(state: State, { slave, store, bootNonce, sequence }: Heartbeat): boolean {
+  const record = state.view.slaves.get(slave);
+  if (record?.store !== store || record.boot.nonce !== bootNonce) return false;
+  const signs = signsOf(state.sicknesses, record);
+  const unluckyMs = UNLUCKY_WINDOWS * settingsOf(state).windowMs;
+  const isSoon = state.now < after(signs.missedAt, unluckyMs);
+  signs.missedAt = LONG_AGO;
+  return (
+    isSoon && sequence > (signs.sequence ?? Infinity) + OUTLIVED_BEATS && !areBeatsLost(state, unluckyMs)
+  );
+}
 
 /** It is known to hang, and its partitions have gone on without it. It would only register again. */
 function holdsUpNobody(state: State, { id, sick }: SlaveRecord): boolean {

@@ -36,6 +36,8 @@ export interface Signs {
   sequence: number | undefined;
   gapAt: Instant;
   gapBeforeAt: Instant;
+  /** When it was declared dead for a missed window, until its next heartbeat. */
+  missedAt: Instant;
   /** The last count of its main loop, and since when heartbeats name it, or say that it is busy. */
   loop: { readonly counter: number; readonly since: Instant };
   /** The longest recent delay of its main loop. */
@@ -78,6 +80,7 @@ const UNMEASURED = {
   sequence: undefined,
   gapAt: LONG_AGO,
   gapBeforeAt: LONG_AGO,
+  missedAt: LONG_AGO,
   loop: { counter: -1, since: LONG_AGO },
   lag: { ms: 0, at: LONG_AGO },
   clock: undefined,

@@ -112,7 +112,10 @@ export class Symptoms {
     const lossyOf = ({ linksMs }: Observed): readonly number[] =>
       [...linksMs].flatMap(([slave, ms]) => (slave !== one.slave && ms >= LOSSY_LINK_MS ? ms : []));
     const own = lossyOf(one);
-    if (own.length < 2) return false;
+    const isOtherLosing = this.#slaves.some(
+      (other) => other !== one && other.gaps > 1 && this.#isOddInGaps(other),
+    );
+    if (own.length < 2 || isOtherLosing) return false;
     const isAlone = this.#slaves.every((other) => other === one || lossyOf(other).length === 0);
     return isAlone && own.reduce((sum, ms) => sum + ms) >= SLOW_LINK_MS && this.slowPeersOf(one).length > 0;
   }

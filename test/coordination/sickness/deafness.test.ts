@@ -55,6 +55,19 @@ describe('heartbeats that are missing', () => {
     expect(stages[13]).to.equal('dead');
   });
 
+  for (const [cause, beat, sick] of [
+    ['were lost make it sick', { sequence: 1_000 }, 'c:network'],
+    ['were not sent leave it sound', {}, ''],
+  ] as const)
+    it(`from a slave that returns at once, and ${cause}`, () => {
+      const scene = new SickScene();
+      scene.names.delete('c');
+      while (scene.bench.stageOf('c') !== 'dead') scene.pass(200);
+      scene.bench.beat('c', [], beat);
+      scene.bench.register('c');
+      expect(scene.sick).to.equal(sick);
+    });
+
   it('spare no slave whose main loop is stuck', () => {
     const scene = new SickScene();
     scene.faults.set('c', { beat: { loopCounter: 1 } });

@@ -94,6 +94,19 @@ describe('a sick slave', () => {
     expect(scene.sick).to.equal(`${owner}:network`);
   });
 
+  it('is the follower that loses heartbeats, although the link to the other one has just had a hiccup', () => {
+    const scene = new SickScene();
+    const [owner, second, third] = scene.roles;
+    scene.faults.set(owner, { lossyTo: third });
+    scene.pass(1_000);
+    scene.faults.set(owner, { lossyTo: second });
+    for (let beat = 1; beat <= 15; beat += 1) {
+      scene.faults.set(second, { beat: { sequence: 1_000 * beat } });
+      scene.pass(200);
+    }
+    expect(scene.sick).to.equal(`${second}:network`);
+  });
+
   for (const [whose, losingOf] of [
     ['its own', (owner: string) => [owner]],
     ['all other', (_: string, ...followers: string[]) => followers],
