@@ -106,6 +106,7 @@ for (const count of [1, 3])
           expect(await askOnce(server, 'MULTI', script, 'EXEC')).to.match(
             place === at ? /^\*1 -ERR Unknown/ : /^\*1 :/,
           );
+          expect(await askOnce(server, calling(name, 's'))).to.match(place === at ? /^-ERR Unknown/ : /^:/);
         }
       }
     });
