@@ -37,6 +37,8 @@ export interface Parts {
   readonly slave: SlaveConfig & Additions;
 }
 
+const PORTS_OPTION = '--port, from which this one follows';
+
 /** The machines of `--servers`, each with its port for clients. */
 export const serversOf = ({ servers, port }: ServerConfig): readonly Address[] =>
   servers.map((server) => (server.port === 0 ? { ...server, port } : server));
@@ -51,7 +53,7 @@ export function partsOf(config: ServerConfig & Additions, { id, home, entry, sec
   const above = (distance: number): number =>
     config.port === 0 || config.port + distance > PORT_MAX ? 0 : config.port + distance;
   const between = (distance: number): number => (entry === undefined ? 0 : above(distance));
-  const shared = { ...config, host, coordination, secretFile };
+  const shared = { ...config, host, coordination, secretFile, portsOption: PORTS_OPTION };
   const advertise = config.advertise ?? entry?.host ?? dialHost(host);
   return {
     coordination: {

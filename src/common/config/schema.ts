@@ -13,11 +13,17 @@ import { slaveSettings } from './slave-settings.ts';
 export { coordinationSettings, slaveSettings };
 
 export type ServerConfig = ConfigOf<typeof serverSettings>;
-export type CoordinationConfig = ConfigOf<typeof coordinationSettings> & {
-  /** No option: it follows from those of `piazza-server` (protocol F9). */
+
+/** No options: they follow from those of `piazza-server`. */
+interface Derived {
+  /** Protocol F9. */
   readonly membersMin?: number | undefined;
-};
-export type SlaveConfig = ConfigOf<typeof slaveSettings>;
+  /** The option that sets the ports for peers and reads, if they have none of their own. For messages. */
+  readonly portsOption?: string;
+}
+
+export type CoordinationConfig = ConfigOf<typeof coordinationSettings> & Derived;
+export type SlaveConfig = ConfigOf<typeof slaveSettings> & Pick<Derived, 'portsOption'>;
 
 export interface Configs {
   readonly 'piazza-server': ServerConfig;

@@ -17,9 +17,9 @@ export async function refuseLaterFiles(path: string, isAppendOnly: boolean, home
   // Copying a volume may renew a file's time, and the dump's own may be of a clock that is ahead.
   if (Math.min(found.age.savedAt, found.age.changedAt) <= storedAt) return;
   throw new Error(
-    `a Redis has written ${path} after the last write to ${home}, which would hide it. To load it, stop all machines, and move ` +
-      "that folder away on each, and the dumps and append-only files on the others. To go on with Piazza's data, move the files of " +
-      'that Redis out of their directory',
+    `a Redis has written ${path} after the last write to ${home}, which would hide it. To load it, move that folder away ` +
+      "(of several machines, stop all, and move it on each, with the others' dumps and append-only files). To go on with " +
+      "Piazza's data, move the files of that Redis out of their directory",
   );
 }
 
