@@ -20,6 +20,10 @@ export class SnapshotCheck {
   readonly #partition: Partition;
   /** Everything up to this key is counted. */
   #last: Buffer;
+  /** Neither the reader nor this check comes back to what lies before it, even if a page is asked for twice. */
+  #passed: Buffer;
+  /** The end of what the snapshot need not show any more. */
+  #givenUp: Buffer;
   #count = 0;
   #digest = 0;
   #isOver = false;
@@ -28,7 +32,19 @@ export class SnapshotCheck {
   constructor(store: Pick<StoreSnapshot, 'get' | 'range'>, partition: Partition) {
     this.#store = store;
     this.#partition = partition;
-    this.#last = dataSpan(partition).from;
+    this.#last = this.#passed = this.#givenUp = dataSpan(partition).from;
+  }
+
+  /** Returns whether the snapshot may forget what this record was. */
+  giveUp(key: Buffer): boolean {
+    if (key.compare(this.#passed) >= 0) return false;
+    this.#givenUp = this.#passed;
+    return true;
+  }
+
+  /** Whether a page cannot be read from this key on any more. */
+  hasGivenUp(from: Buffer): boolean {
+    return from.compare(this.#givenUp) < 0;
   }
 
   /** What the reader takes from now on is not what comes next in the store. */
@@ -42,7 +58,10 @@ export class SnapshotCheck {
    */
   beginAt(from: Buffer): void {
     const next = keyAbove(this.#last);
-    if (this.#isOver || !this.#followsReader || from.compare(next) <= 0) return;
+    if (this.#isOver || !this.#followsReader) return;
+    const passed = from.compare(next) < 0 ? from : next;
+    if (passed.compare(this.#passed) > 0) this.#passed = passed;
+    if (from.compare(next) <= 0) return;
     const [skipped] = this.#store.range(next, from, { records: 1, bytes: 0 });
     if (skipped === undefined) return;
     checkRecord(skipped.key, skipped.value);

@@ -7,8 +7,14 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 
 import { expect } from 'chai';
 
-import { key, type Key, keyIn } from '../../../src/common/ids.ts';
+import { key, type Key, keyIn, slot } from '../../../src/common/ids.ts';
+import type { Reply } from '../../../src/common/reply.ts';
 import type { DiskStore, DiskStoreOptions } from '../../../src/common/store/io/disk-store.ts';
+import type { MovingSnapshot } from '../../../src/common/store/snapshots/io/moving-snapshot.ts';
+import { stamp } from '../../../src/common/time.ts';
+import { timeOf } from '../../../src/redis/keyspace/time.ts';
+import { StoredSnapshot } from '../../../src/slave/serving/backup/stored-snapshot.ts';
+import { GONE } from '../../../src/slave/serving/scan.ts';
 import type { Effect } from '../../../src/redis/keyspace/draft.ts';
 import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
 import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
@@ -105,6 +111,31 @@ describe('a checkpoint in the thread of the store', () => {
       expect([scrub.isDone, told]).to.deep.equal([true, []]);
       const { count, digest, expiring, bytes, filled } = table;
       expect(recoverTable(store.tables, P, 0)).to.deep.include({ count, digest, expiring, bytes, filled });
+    });
+
+    it(`changes no page of a backup that is under way, even if that is asked for again: ${how}`, async () => {
+      open(options);
+      await fill('first');
+      const snapshot = new StoredSnapshot(store.tables, [P]);
+      const pageAt = (database: number, after: Key | undefined): Reply =>
+        snapshot.pageOf(
+          { partition: P, database, time: timeOf(stamp(0), stamp(0)) },
+          { slot: slot(0), after, element: 0 },
+        );
+      const values: string[] = [];
+      for (const database of [0, 3]) {
+        let after: Key | undefined;
+        do {
+          const page = pageAt(database, after) as [Buffer | undefined, Reply[]];
+          await fill(`later ${values.length}`);
+          await (snapshot.store as MovingSnapshot).settled;
+          expect(pageAt(database, after)).to.deep.equal(page);
+          values.push(...page[1].filter((_, at) => at % 3 === 1).map(String));
+          after = page[0] && key(page[0]);
+        } while (after !== undefined);
+      }
+      expect(values.sort()).to.deep.equal(NAMES.map((_, index) => `first-${index}`).sort());
+      expect([pageAt(0, undefined), told]).to.deep.equal([GONE, []]);
     });
 
     for (const [what, text] of [

@@ -54,7 +54,7 @@ function isUnborn(fd: number, size: number): boolean {
 
 const hasLog = (dir: string): boolean => readdirSync(dir).some((name) => /^(log|journal)\.\d+$/.test(name));
 
-function checkSpace(dir: string): void {
+export function checkSpace(dir: string): void {
   if (spaceOf(statfsSync(dir)).freeBytes < FREE_BYTES_MIN)
     throw new StoreFailure(`no space is left in ${dir}`, { reason: 'no-space' });
 }

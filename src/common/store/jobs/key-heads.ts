@@ -5,6 +5,7 @@
  */
 import { putBytes } from '../../util/short-copy.ts';
 import { headOf } from '../key-index.ts';
+import type { Change } from '../ordered-store.ts';
 
 const FIXED_BYTES = 7;
 const BYTES_AT_FIRST = 1 << 16;
@@ -30,6 +31,14 @@ export class KeyHeads {
     bytes.writeInt32LE(value === undefined ? 0 : headOf(value), this.#end + 3);
     this.#end = putBytes(bytes, this.#end + FIXED_BYTES, key);
   }
+}
+
+export function headsOf(changes: readonly Change[]): Buffer {
+  const heads = new KeyHeads();
+  for (const change of changes)
+    if (change.kind !== 'delete-range')
+      heads.add(change.key, change.kind === 'put' ? change.value : undefined);
+  return heads.packed;
 }
 
 /** Reads them, one after the other. */

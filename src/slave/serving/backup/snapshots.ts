@@ -26,7 +26,7 @@
  * waits until the table is filled up to the end of that log. Whoever owns the partition later, that remains true, as long as
  * the table is not wiped.
  *
- * A snapshot keeps the store from reusing space, so there are few of them, and each ends when its reader is silent or the disk is nearly full.
+ * A snapshot takes space for what changes ahead of its reader, so there are few of them, and each ends when its reader is silent or the disk is nearly full.
  */
 import { countOf } from '../../../redis/commands/parse/count.ts';
 import { textOf, wrongArity } from '../../../redis/commands/errors.ts';
@@ -37,7 +37,6 @@ import { isWord } from '../../../redis/commands/parse/word.ts';
 import { EMPTY } from '../../../common/util/empty.ts';
 import { key, type Partition } from '../../../common/ids.ts';
 import { Failure, OK, type Reply, Simple } from '../../../common/reply.ts';
-import type { StoreSnapshot } from '../../../common/store/ordered-store.ts';
 import { after, type Instant, type Stamp } from '../../../common/time.ts';
 import { isAuthority, isOpen, type Replica } from '../../replication/replica.ts';
 import type { SnapshotWish, State } from '../../state.ts';
@@ -49,8 +48,8 @@ import { unlessBroken } from '../../replication/damage.ts';
 import type { Answering } from '../../../redis/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { Rests } from './rests.ts';
-import { badPlace, storedPageOf, type StoredPart, type StoredPlace, WAIT } from '../scan.ts';
-import { SnapshotCheck } from '../../storage/snapshot-check.ts';
+import { badPlace, GONE, storedPageOf, type StoredPart, type StoredPlace, WAIT } from '../scan.ts';
+import { StoredSnapshot } from './stored-snapshot.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 
@@ -71,7 +70,6 @@ const nearlyFull = new Failure('ERR a slave has too little free disk space for a
 /** A HOLD or a TAKE has failed. What follows says why, and begins with the name of this slave. */
 const NO = 'NO';
 
-const GONE = new Simple('GONE');
 const FILLED = new Simple('FILLED');
 const HELD = new Simple('HELD');
 const TAKEN = new Simple('TAKEN');
@@ -101,8 +99,6 @@ interface Part {
   /** The end of its log when this slave was known to own it, and the time. */
   readonly seq: number;
   readonly time: Time;
-  /** One of them, from its first page on. */
-  check?: SnapshotCheck;
   salvage?: Salvage;
   databases?: StoredDatabases;
 }
@@ -120,7 +116,7 @@ interface Snapshot {
   /** Undefined until the owners are confirmed. */
   parts: Map<Partition, Part> | undefined;
   /** Undefined until everything is filled. */
-  store: StoreSnapshot | undefined;
+  stored: StoredSnapshot | undefined;
   /** The answer to HOLD, while it is owed. */
   held: ReturnType<Link['defer']> | undefined;
   /** Why its pause is broken. */
@@ -242,7 +238,8 @@ export class Snapshots {
     const now = this.#host.now();
     const isHeld = isHeldNow(this.#host.state, name, now) && this.#host.isAwake();
     if (isHeld) {
-      snapshot.store = this.#host.state.host.tables.snapshot();
+      snapshot.stored?.store.close();
+      snapshot.stored = new StoredSnapshot(this.#host.state.host.tables, snapshot.parts.keys());
       snapshot.isExact = true;
       snapshot.usedAt = now;
     }
@@ -274,7 +271,7 @@ export class Snapshots {
       link,
       size: partitions.length,
       parts: undefined,
-      store: undefined,
+      stored: undefined,
       ...times,
       held: undefined,
       why: undefined,
@@ -325,20 +322,14 @@ export class Snapshots {
     if (snapshot === undefined) return GONE;
     snapshot.usedAt = this.#host.now();
     if (snapshot.parts === undefined) return WAIT;
-    if (snapshot.store === undefined && this.#fillUp(snapshot.parts))
-      snapshot.store = this.#host.state.host.tables.snapshot();
+    const { host } = this.#host.state;
+    if (snapshot.stored === undefined && this.#fillUp(snapshot.parts))
+      snapshot.stored = new StoredSnapshot(host.tables, snapshot.parts.keys());
     const part = snapshot.parts.get(partition);
     if (part === undefined) return GONE;
-    const { host } = this.#host.state;
     const asked = { time: part.time, ...place };
     if (snapshot.salvaged.get(partition) === true) return this.#salvagedPage(part, asked, from);
-    const { store } = snapshot;
-    const read = (): Reply => {
-      if (store === undefined) return WAIT;
-      const check = (part.check ??= new SnapshotCheck(store, partition));
-      const databases = (part.databases ??= new StoredDatabases(store, partition));
-      return storedPageOf({ store, check, databases, ...asked }, from);
-    };
+    const read = (): Reply => snapshot.stored?.pageOf(asked, from) ?? WAIT;
     const page = host.damage === undefined ? unlessBroken(host, part.table, read) : undefined;
     return page ?? this.#refusalOf([part], snapshot.salvaged.has(partition));
   }
@@ -391,7 +382,7 @@ export class Snapshots {
     const snapshot = this.#open.get(name);
     if (snapshot === undefined) return;
     this.#open.delete(name);
-    snapshot.store?.close();
+    snapshot.stored?.store.close();
     snapshot.held?.answer(GONE);
     const isPaused = snapshot.held !== undefined || this.#host.state.pauses.has(name);
     if (isPaused) this.#host.wish({ kind: 'resume', name });

@@ -26,7 +26,7 @@ export interface JobWorkerData {
 }
 
 export interface JobAnswer {
-  /** See `key-heads.ts`. It is empty without an index. */
+  /** See `key-heads.ts`. Of a read, it is empty without an index. */
   readonly heads: Uint8Array;
   readonly results?: readonly unknown[];
   /** Memory that it needs no more. Here it is freed sooner. */

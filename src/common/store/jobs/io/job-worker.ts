@@ -30,7 +30,6 @@ class Jobs {
   #file: LmdbFile | undefined;
   #plans: readonly unknown[] = [];
   #works: readonly Work[] = [];
-  #hasIndex = false;
 
   constructor({ dir, guard }: JobWorkerData, program: Program) {
     this.#guard = new ExitGuard(guard);
@@ -50,7 +49,7 @@ class Jobs {
       if (hasIndex) heads.add(key, value);
       return hasIndex ? value : (value ?? checkedMiss(file.tables, key, this.#program.isIntact));
     };
-    [this.#plans, this.#hasIndex] = [plans, hasIndex];
+    this.#plans = plans;
     this.#works = plans.map(this.#program.workOf);
     try {
       for (const work of this.#works) work.read(get);
@@ -67,7 +66,7 @@ class Jobs {
       this.#guard.check();
       if (value === undefined) this.#tree.removeSync(key);
       else this.#tree.putSync(key, value);
-      if (this.#hasIndex) heads.add(key, value);
+      heads.add(key, value);
     };
     const writeAll = (): void => this.#works.forEach((work) => work.write({ put: change, remove: change }));
     this.#guard.during(() => this.#root.transactionSync(writeAll));

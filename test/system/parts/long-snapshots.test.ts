@@ -1,0 +1,144 @@
+/** Snapshots for backups on a real store: they stay what they were, and the store reuses its pages meanwhile. */
+import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+import fc from 'fast-check';
+
+import type { DiskStore } from '../../../src/common/store/io/disk-store.ts';
+import { takeStored } from '../../../src/common/store/checks.ts';
+import type { Change, StoredRecord } from '../../../src/common/store/ordered-store.ts';
+import type { MovingSnapshot } from '../../../src/common/store/snapshots/io/moving-snapshot.ts';
+import { commit, EVERYTHING, openAt, put } from '../../support/damaged-stores.ts';
+import { SmallDisk } from '../../support/processes/small-disk.ts';
+
+const nameAt = (index: number): string => `k${`${index}`.padStart(6, '0')}`;
+const keyAt = (index: number): Buffer => Buffer.from(nameAt(index));
+
+const puts = (count: number, text: string, step = 1, first = 0): readonly Change[] =>
+  Array.from({ length: count }, (_, index) => put(nameAt(first + index * step), text));
+
+const place = fc.nat(60);
+const change = fc.oneof(
+  { weight: 6, arbitrary: fc.tuple(place, fc.string()).map(([at, text]) => put(nameAt(at), text)) },
+  { weight: 3, arbitrary: place.map((at): Change => ({ kind: 'delete', key: keyAt(at) })) },
+  place.map((at): Change => ({ kind: 'delete-range', from: keyAt(at), to: keyAt(at + 9) })),
+);
+const round = fc.record({
+  changes: fc.array(change, { maxLength: 20 }),
+  waits: fc.boolean(),
+  from: place,
+  limit: fc.record({ records: fc.nat(30), bytes: fc.nat(400) }),
+});
+
+describe('a long snapshot', () => {
+  let dir: string;
+  let disk: SmallDisk | undefined;
+  let store: DiskStore;
+
+  const begin = (isNeeded: (key: Buffer) => boolean = () => true): MovingSnapshot =>
+    store.tables.longSnapshot(isNeeded) as MovingSnapshot;
+
+  beforeEach(() => {
+    dir = mkdtempSync(join(tmpdir(), 'piazza-long-snapshots-'));
+    disk = undefined;
+    store = openAt(dir);
+  });
+
+  afterEach(async () => {
+    disk?.free();
+    await store.close();
+    disk?.unmount();
+    rmSync(dir, { recursive: true });
+  });
+
+  it('stays what it was under random commits, beside another one', async () => {
+    let earlier: readonly [MovingSnapshot, readonly StoredRecord[]] | undefined;
+    const law = fc.asyncProperty(fc.array(round, { maxLength: 6 }), async (rounds) => {
+      const own = [begin(), store.tables.range(...EVERYTHING)] as const;
+      for (const { changes, waits, from, limit } of rounds) {
+        await commit(store.tables, changes);
+        for (const [snapshot, records] of earlier === undefined ? [own] : [own, earlier]) {
+          if (waits) await snapshot.settled;
+          const rest = records.filter(({ key }) => key.compare(keyAt(from)) >= 0);
+          expect(snapshot.range(keyAt(from), EVERYTHING[1], limit)).to.deep.equal(takeStored(rest, limit));
+          expect(snapshot.range(...EVERYTHING)).to.deep.equal(records);
+          expect(snapshot.get(keyAt(from))).to.deep.equal(
+            rest.find(({ key }) => key.equals(keyAt(from)))?.value,
+          );
+        }
+      }
+      earlier?.[0].close();
+      earlier = own;
+    });
+    await fc.assert(law, { numRuns: 40 });
+  });
+
+  it('lets the store reuse its pages, and leaves no file', async () => {
+    await commit(store.tables, puts(10_000, 'first'.repeat(40)));
+    const [files, size] = [readdirSync(dir), statSync(join(dir, 'data.mdb')).size];
+    const snapshot = begin();
+    for (let first = 0; first < 40; first += 1) {
+      await commit(store.tables, puts(250, 'later'.repeat(40), 40, first));
+      await snapshot.settled;
+    }
+    expect(statSync(join(dir, 'data.mdb')).size).to.be.below(3 * size);
+    expect(snapshot.range(...EVERYTHING).filter(({ value }) => value.includes('first'))).to.have.length(
+      10_000,
+    );
+    expect(readdirSync(dir)).to.deep.equal(files);
+  });
+
+  it('keeps nothing of a key that is not needed', async () => {
+    await commit(store.tables, puts(2, 'first'));
+    const snapshot = begin((key) => key.equals(keyAt(1)));
+    await commit(store.tables, puts(2, 'later'));
+    await snapshot.settled;
+    expect([0, 1].map((at) => snapshot.get(keyAt(at))?.toString('latin1', 4))).to.deep.equal([
+      'later',
+      'first',
+    ]);
+  });
+
+  it('passes many new keys in several attempts', async () => {
+    await commit(store.tables, puts(2, 'first', 30_001));
+    const snapshot = begin();
+    await commit(store.tables, puts(30_000, 'later', 1, 1));
+    await snapshot.settled;
+    const read = (): readonly string[] =>
+      [0, 1]
+        .flatMap((at) => snapshot.range(keyAt(at), EVERYTHING[1], { records: 2, bytes: 99 }))
+        .map(({ key }) => `${key}`);
+    const attempts = [snapshot.attempt(read)];
+    while (attempts.at(-1) === undefined && attempts.length < 20) attempts.push(snapshot.attempt(read));
+    expect(attempts.length).to.be.within(6, 10);
+    expect(attempts.at(-1)).to.deep.equal([0, 30_001, 30_001].map(nameAt));
+  });
+
+  for (const hasFile of [false, true])
+    it(`fails by itself on a full disk, ${hasFile ? 'with' : 'without'} earlier images`, async function () {
+      disk = SmallDisk.mount(join(dir, 'disk'), 64);
+      if (disk === undefined) return this.skip();
+      await store.close();
+      store = openAt(disk.dir);
+      await commit(store.tables, puts(5_000, 'first'.repeat(40)));
+      let fills = false;
+      const snapshot = begin(() => {
+        if (fills) disk?.fill();
+        fills = false;
+        return true;
+      });
+      if (hasFile) await commit(store.tables, puts(1, 'later'));
+      await snapshot.settled;
+      fills = true;
+      await commit(store.tables, puts(5_000, 'later'));
+      await snapshot.settled;
+      expect(snapshot.failure).to.be.a('string');
+      snapshot.close();
+      await snapshot.settled;
+      disk.free();
+      await commit(store.tables, puts(1, 'again'));
+      expect(store.tables.get(keyAt(0))?.toString('latin1', 4)).to.equal('again');
+    });
+});
