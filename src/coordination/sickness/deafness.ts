@@ -9,7 +9,7 @@
  * The first three are waited for only for a while, since no other server may be there to take over.
  */
 import type { SlaveId } from '../../common/ids.ts';
-import { after, LONG_AGO } from '../../common/time.ts';
+import { after } from '../../common/time.ts';
 import type { Configuration, SlaveRecord } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
@@ -83,18 +83,20 @@ const areBeatsLost = (state: State, withinMs: number): boolean =>
 
 /**
  * Whether this heartbeat is the first of a slave that has just been declared dead, and its number shows that those before it
- * were sent. Those of a paused process were not. If the others' have gaps, too, this server may be at fault.
+ * were sent. Those of a paused process were not. If those of others are missing, too, this server may be at fault.
  */
 export function wasWindowLost(state: State, { slave, store, bootNonce, sequence }: Heartbeat): boolean {
   const record = state.view.slaves.get(slave);
   if (record?.store !== store || record.boot.nonce !== bootNonce) return false;
   const signs = signsOf(state.sicknesses, record);
+  if (!signs.isMissing) return false;
+  signs.isMissing = false;
   const unluckyMs = UNLUCKY_WINDOWS * settingsOf(state).windowMs;
-  const isSoon = state.now < after(signs.missedAt, unluckyMs);
-  signs.missedAt = LONG_AGO;
-  return (
-    isSoon && sequence > (signs.sequence ?? Infinity) + OUTLIVED_BEATS && !areBeatsLost(state, unluckyMs)
+  const missing = [...state.sicknesses.signs.values()].filter(
+    ({ missedAt }) => state.now < after(missedAt, unluckyMs),
   );
+  const isAlone = missing.length === 1 && missing[0] === signs && !areBeatsLost(state, unluckyMs);
+  return isAlone && sequence > (signs.sequence ?? Infinity) + OUTLIVED_BEATS;
 }
 
 /** It is known to hang, and its partitions have gone on without it. It would only register again. */

@@ -36,8 +36,9 @@ export interface Signs {
   sequence: number | undefined;
   gapAt: Instant;
   gapBeforeAt: Instant;
-  /** When it was declared dead for a missed window, until its next heartbeat. */
+  /** When it was declared dead for a missed window, and whether no heartbeat has come since. */
   missedAt: Instant;
+  isMissing: boolean;
   /** The last count of its main loop, and since when heartbeats name it, or say that it is busy. */
   loop: { readonly counter: number; readonly since: Instant };
   /** The longest recent delay of its main loop. */
@@ -81,6 +82,7 @@ const UNMEASURED = {
   gapAt: LONG_AGO,
   gapBeforeAt: LONG_AGO,
   missedAt: LONG_AGO,
+  isMissing: false,
   loop: { counter: -1, since: LONG_AGO },
   lag: { ms: 0, at: LONG_AGO },
   clock: undefined,

@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { SickScene } from '../../support/fakes/sick-scene.ts';
+import { SETTINGS } from '../../support/fakes/slave-bench.ts';
 
 const stagesIn = ({ bench }: SickScene): string => [...'abc'].map((name) => bench.stageOf(name)).join(' ');
 
@@ -67,6 +68,14 @@ describe('heartbeats that are missing', () => {
       scene.bench.register('c');
       expect(scene.sick).to.equal(sick);
     });
+
+  it('from all slaves of a ring at once make none sick', () => {
+    const scene = new SickScene('abc', SETTINGS);
+    scene.names.clear();
+    while (scene.bench.stageOf('c') !== 'dead') scene.pass(200);
+    for (const name of 'abc') scene.bench.beat(name, [], { sequence: 1_000 });
+    expect(scene.sick).to.equal('');
+  });
 
   it('spare no slave whose main loop is stuck', () => {
     const scene = new SickScene();

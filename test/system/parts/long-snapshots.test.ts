@@ -116,6 +116,15 @@ describe('a long snapshot', () => {
     expect(attempts.at(-1)).to.deep.equal([0, 30_001, 30_001].map(nameAt));
   });
 
+  it('lets the store close while it takes images, and while a commit waits', async () => {
+    const snapshot = begin();
+    await commit(store.tables, puts(5_000, 'first'));
+    store.tables.commit(puts(5_000, 'later'), () => undefined);
+    await store.close();
+    await snapshot.settled;
+    expect(snapshot.failure).to.equal(undefined);
+  });
+
   for (const hasFile of [false, true])
     it(`fails by itself on a full disk, ${hasFile ? 'with' : 'without'} earlier images`, async function () {
       disk = SmallDisk.mount(join(dir, 'disk'), 64);

@@ -65,6 +65,7 @@ export class SnapshotWords {
       const reply = await this.#readRested(index, name, from, database);
       if (!(reply instanceof Simple)) return this.#throttled(pageOf(reply) ?? strange('READ'));
       if (reply.text === 'GONE') return undefined;
+      if (reply.text === 'AGAIN') patience.renew();
       await patience.pause(index);
     }
   }

@@ -30,7 +30,8 @@ export const imageOf = (value: Buffer | undefined): Buffer =>
 const valueIn = (image: Buffer): Buffer | undefined =>
   image[0] === ABSENT[0] ? undefined : image.subarray(1);
 
-class Interrupted extends Error {}
+/** Ends an attempt. */
+export class Interrupted extends Error {}
 
 /** How far a range has been read. */
 interface Progress {

@@ -6,7 +6,7 @@
  *     PIAZZA SNAPSHOT OPEN partition backup [partition …]   the snapshot's name
  *     PIAZZA SNAPSHOT READ partition name slot [key [element]]
  *                                                           a page from this slot on, after this key, or from this element of
- *                                                           it on; WAIT; or GONE. It is of one database, as `PIAZZA IN` says
+ *                                                           it on; WAIT; AGAIN; or GONE. It is of one database (`PIAZZA IN`)
  *     PIAZZA SNAPSHOT REST partition name                   for how many milliseconds nothing should be read (`rests.ts`)
  *     PIAZZA SNAPSHOT SALVAGE partition name                SALVAGED: this slave is damaged and the last that has it, and READ
  *                                                           gives what is intact (`salvage.ts`); or OK
@@ -49,7 +49,7 @@ import type { Answering } from '../../../redis/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { Rests } from './rests.ts';
 import { badPlace, GONE, storedPageOf, type StoredPart, type StoredPlace, WAIT } from '../scan.ts';
-import { StoredSnapshot } from './stored-snapshot.ts';
+import { AGAIN, StoredSnapshot } from './stored-snapshot.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 
@@ -148,7 +148,7 @@ export class Snapshots {
     const reply = this.#answer(link, words);
     if (reply !== 'later') link.reply(reply);
     this.#taken += 1;
-    if (Array.isArray(reply))
+    if (Array.isArray(reply) || reply === AGAIN)
       this.#rests.made(from, this.#host.now(), this.#host.commandCount() - this.#taken);
   }
 

@@ -1,12 +1,15 @@
 /** The store's snapshot for a backup, and which of its records the reader may still ask for. */
 import type { Partition } from '../../../common/ids.ts';
-import type { Reply } from '../../../common/reply.ts';
+import { type Reply, Simple } from '../../../common/reply.ts';
 import type { LongSnapshot, TableStore } from '../../../common/store/ordered-store.ts';
 import { echoing } from '../../../redis/commands/errors.ts';
 import { isDataKey, partitionOfKey, sumKey } from '../../log/store-layout.ts';
 import { SnapshotCheck } from '../../storage/snapshot-check.ts';
 import { storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
 import { StoredDatabases } from './stored-databases.ts';
+
+/** Some of the page is made. The rest follows if it is asked for again. */
+export const AGAIN = new Simple('AGAIN');
 
 export class StoredSnapshot {
   readonly store: LongSnapshot;
@@ -19,16 +22,17 @@ export class StoredSnapshot {
     this.#checks = new Map(Array.from(partitions, (one) => [one, new SnapshotCheck(store, one)]));
   }
 
-  /** Undefined: it is to be asked for again. */
-  pageOf(asked: Pick<StoredPart, 'partition' | 'database' | 'time'>, from: StoredPlace): Reply | undefined {
+  pageOf(asked: Pick<StoredPart, 'partition' | 'database' | 'time'>, from: StoredPlace): Reply {
     const { store } = this;
     const { partition } = asked;
     if (store.failure !== undefined)
       return echoing(`ERR a slave could not keep its snapshot: ${store.failure}`);
-    const databases = this.#databases.get(partition) ?? new StoredDatabases(store, partition);
-    this.#databases.set(partition, databases);
-    const check = this.#checks.get(partition);
-    return store.attempt(() => storedPageOf({ store, check, databases, ...asked }, from));
+    const read = (): Reply => {
+      const databases = this.#databases.get(partition) ?? new StoredDatabases(store, partition);
+      this.#databases.set(partition, databases);
+      return storedPageOf({ store, check: this.#checks.get(partition), databases, ...asked }, from);
+    };
+    return store.attempt(read) ?? AGAIN;
   }
 
   #isNeeded(key: Buffer): boolean {

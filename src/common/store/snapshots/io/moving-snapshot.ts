@@ -12,7 +12,7 @@ import { Bug } from '../../../invariant.ts';
 import { messageOf } from '../../../util/thrown.ts';
 import { KeyHeadReader } from '../../jobs/key-heads.ts';
 import type { LongSnapshot, RangeLimit, StoredRecord, StoreSnapshot } from '../../ordered-store.ts';
-import { ImagedReads, imageOf } from '../imaged-reads.ts';
+import { ImagedReads, imageOf, Interrupted, type Reads } from '../imaged-reads.ts';
 import { ImageFile } from './image-file.ts';
 
 /** What is copied in one turn of the event loop. */
@@ -25,6 +25,7 @@ export interface SnapshotSource {
   readonly dir: string;
   /** Of the present version. */
   readonly view: () => StoreSnapshot;
+  readonly isStoreClosed: () => boolean;
   readonly isNeeded: (key: Buffer) => boolean;
   /** Its file is closed. */
   readonly onEnd: () => void;
@@ -35,7 +36,10 @@ export class MovingSnapshot implements LongSnapshot {
   /** Resolves when it has done all that it was told. */
   settled: Promise<void> = Promise.resolve();
   readonly #source: SnapshotSource;
-  readonly #reads = new ImagedReads(() => ({ version: this.#view, images: this.#images }));
+  readonly #reads = new ImagedReads(() => ({
+    version: this.#view,
+    images: this.#images && this.#guarded(this.#images),
+  }));
   #view: StoreSnapshot;
   #images: ImageFile | undefined;
   /** The newest version, and the keys of the commits up to it that nothing is being done about yet. */
@@ -77,8 +81,25 @@ export class MovingSnapshot implements LongSnapshot {
     this.settled = this.settled.then(() => this.#images?.close()).then(this.#source.onEnd);
   }
 
+  /** An error of that file says nothing about the store. */
+  #guarded(images: Reads): Reads {
+    const reading = <Result>(read: () => Result): Result => {
+      try {
+        return read();
+      } catch (error) {
+        if (error instanceof Bug) throw error;
+        this.failure = messageOf(error);
+        throw new Interrupted();
+      }
+    };
+    return {
+      get: (key) => reading(() => images.get(key)),
+      range: (from, to, limit) => reading(() => images.range(from, to, limit)),
+    };
+  }
+
   get #isOver(): boolean {
-    return this.#isClosed || this.failure !== undefined;
+    return this.#isClosed || this.#source.isStoreClosed() || this.failure !== undefined;
   }
 
   async #moveOn(): Promise<void> {

@@ -1,23 +1,22 @@
 /** The long snapshots of one store (`moving-snapshot.ts`), from their beginning until their files are closed. */
-import type { LongSnapshot, StoreSnapshot } from '../../ordered-store.ts';
-import { MovingSnapshot } from './moving-snapshot.ts';
+import type { LongSnapshot } from '../../ordered-store.ts';
+import { MovingSnapshot, type SnapshotSource } from './moving-snapshot.ts';
+
+type Store = Pick<SnapshotSource, 'dir' | 'view' | 'isStoreClosed'>;
 
 export class MovingSnapshots {
-  readonly #dir: string;
-  readonly #view: () => StoreSnapshot;
+  readonly #store: Store;
   readonly #all = new Set<MovingSnapshot>();
 
-  constructor(dir: string, view: () => StoreSnapshot) {
-    this.#dir = dir;
-    this.#view = view;
+  constructor(store: Store) {
+    this.#store = store;
   }
 
   open(isNeeded: (key: Buffer) => boolean): LongSnapshot {
     const snapshot: MovingSnapshot = new MovingSnapshot({
-      dir: this.#dir,
-      view: this.#view,
       isNeeded,
       onEnd: () => this.#all.delete(snapshot),
+      ...this.#store,
     });
     this.#all.add(snapshot);
     return snapshot;
