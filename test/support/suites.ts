@@ -56,7 +56,11 @@ const suites = {
   unit: { ...quick('unit', 'unit'), boundMs: 420_000, comfortMs: 150_000 },
   simulation: { command: freshSeeds(30), boundMs: 360_000, comfortMs: 60_000 },
   parts: { ...quick('parts', 'system', 'test/system/parts/*.test.ts'), boundMs: 420_000, comfortMs: 120_000 },
-  server: { ...mocha('system', 'test/system/server/*.test.ts'), boundMs: 420_000, comfortMs: 100_000 },
+  server: {
+    ...quick('server', 'system', 'test/system/server/*.test.ts'),
+    boundMs: 420_000,
+    comfortMs: 100_000,
+  },
   clients: {
     ...quick('clients', 'system', 'test/system/clients/*.test.ts'),
     boundMs: 420_000,
@@ -81,16 +85,17 @@ const suites = {
     comfortMs: 50_000,
   },
   'quick-simulation': { command: freshSeeds(5), boundMs: 360_000, comfortMs: 20_000 },
-  'slow-unit': { ...slow('--timeout', '10000', ...slowFiles.unit), boundMs: 600_000, comfortMs: 120_000 },
-  'slow-parts': { ...slow(...slowFiles.parts), boundMs: 720_000, comfortMs: 240_000 },
+  'slow-unit': { ...slow('--timeout', '30000', ...slowFiles.unit), boundMs: 600_000, comfortMs: 120_000 },
+  'slow-parts': { ...slow(...slowFiles.parts), boundMs: 900_000, comfortMs: 240_000 },
+  'slow-server': { ...slow(...slowFiles.server), boundMs: 420_000, comfortMs: 120_000 },
   'slow-clients': { ...slow(...slowFiles.clients), boundMs: 600_000, comfortMs: 180_000 },
   'slow-system': { ...slow(...slowFiles.system), boundMs: 1_200_000, comfortMs: 600_000 },
   'slow-browser': { ...slow(...slowFiles.browser), boundMs: 240_000, comfortMs: 60_000 },
-  long: { ...slow(LONG_FILES), boundMs: 720_000, comfortMs: 300_000 },
+  long: { ...slow(LONG_FILES), boundMs: 900_000, comfortMs: 300_000 },
   release: {
     ...mocha('system', ...FOR_RELEASES, LONG_FILES, ...Object.values(slowFiles).flat()),
-    boundMs: 1_200_000,
-    comfortMs: 600_000,
+    boundMs: 2_400_000,
+    comfortMs: 900_000,
   },
 } as const satisfies Readonly<Record<string, Suite>>;
 

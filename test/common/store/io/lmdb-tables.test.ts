@@ -21,6 +21,7 @@ class Desk {
       this.did.push(`failed: ${String(error)}`);
     },
     hasFailed: () => this.hasFailed,
+    isClosed: () => false,
     logOnDisk: () => {
       this.did.push('the log is on disk');
       return Promise.resolve();
