@@ -88,7 +88,20 @@ export const sickness: readonly Bug[] = [
     edits: [
       {
         file: 'src/coordination/sickness/deafness.ts',
-        find: 'areBeatsLost(state, unluckyMs)',
+        find: '&& areBeatsLost(state, unluckyMs)',
+        replace: '&& false',
+      },
+    ],
+  },
+  {
+    name: 'lost-window-is-forgotten',
+    rule: 'U5',
+    leavesOut: 'A slave whose heartbeats were lost for a window returns as a sound member.',
+    test: 'test/coordination/sickness/deafness.test.ts',
+    edits: [
+      {
+        file: 'src/coordination/liveness/failure-detection.ts',
+        find: 'wasWindowLost(state, heartbeat)',
         replace: 'false',
       },
     ],
