@@ -96,7 +96,8 @@ export function wasWindowLost(state: State, { slave, store, bootNonce, sequence 
     ({ missedAt }) => state.now < after(missedAt, unluckyMs),
   );
   const isAlone = missing.length === 1 && missing[0] === signs && !areBeatsLost(state, unluckyMs);
-  return isAlone && sequence > (signs.sequence ?? Infinity) + OUTLIVED_BEATS;
+  const hearsOthers = aliveOf(state).some(({ id }) => id !== slave);
+  return isAlone && hearsOthers && sequence > (signs.sequence ?? Infinity) + OUTLIVED_BEATS;
 }
 
 /** It is known to hang, and its partitions have gone on without it. It would only register again. */

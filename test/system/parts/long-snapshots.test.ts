@@ -116,6 +116,16 @@ describe('a long snapshot', () => {
     expect(attempts.at(-1)).to.deep.equal([0, 30_001, 30_001].map(nameAt));
   });
 
+  it('passes large new values in several attempts', async () => {
+    const snapshot = begin();
+    await commit(store.tables, puts(20, 'v'.repeat(1 << 20)));
+    await snapshot.settled;
+    const attempts = [1, 2, 3].map(() =>
+      snapshot.attempt(() => snapshot.range(EVERYTHING[0], EVERYTHING[1], { records: 1, bytes: 0 })),
+    );
+    expect(attempts).to.deep.equal([undefined, undefined, []]);
+  });
+
   it('lets the store close while it takes images, and while a commit waits', async () => {
     const snapshot = begin();
     await commit(store.tables, puts(5_000, 'first'));

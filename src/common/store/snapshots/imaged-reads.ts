@@ -19,6 +19,9 @@ export interface Layers {
 /** To pass so many keys takes about as long as to read a few pages of a backup. */
 const ADDED_KEYS_MAX = 8_192;
 
+/** So many bytes that were read for nothing count as one more. */
+const BYTES_A_KEY = 1_024;
+
 /** The most records that are read at once to get past added keys. */
 const STEP_RECORDS_MAX = 1_024;
 
@@ -82,13 +85,11 @@ export class ImagedReads implements Reads {
     if (this.#left !== undefined) this.#progress.set(name, progress);
     while (progress.next !== undefined) {
       if (this.#left !== undefined && this.#left <= 0) throw new Interrupted();
-      const before = progress.added;
-      advance(
-        progress,
-        stepOf([version, images], { from: progress.next, to }, stepLimitOf(progress, limit)),
-        limit,
-      );
-      if (this.#left !== undefined) this.#left -= progress.added - before;
+      const { added, bytes } = progress;
+      const step = stepOf([version, images], { from: progress.next, to }, stepLimitOf(progress, limit));
+      advance(progress, step, limit);
+      const wasted = step.bytes - (progress.bytes - bytes);
+      if (this.#left !== undefined) this.#left -= progress.added - added + wasted / BYTES_A_KEY;
     }
     return progress.records;
   }
@@ -103,6 +104,8 @@ interface Step {
   /** In the order of keys. Those without a value were added. */
   readonly found: readonly { readonly key: Buffer; readonly value: Buffer | undefined }[];
   readonly next: Buffer | undefined;
+  /** What was read for it. */
+  readonly bytes: number;
 }
 
 /** As far as both layers could be read within the limit. */
@@ -120,13 +123,16 @@ function stepOf(
     ({ key }) => (next === undefined || key.compare(next) < 0) && !imaged.has(nameOf(key)),
   );
   const found = [...unchanged, ...earlier.map(({ key, value }) => ({ key, value: valueIn(value) }))];
-  return { found: found.sort((one, other) => one.key.compare(other.key)), next };
+  found.sort((one, other) => one.key.compare(other.key));
+  return { found, next, bytes: bytesOf(later) + bytesOf(earlier) };
 }
+
+const bytesOf = (records: readonly StoredRecord[]): number =>
+  records.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
 
 /** Where the range goes on, if the limit has ended it. */
 function endOf(records: readonly StoredRecord[], limit: RangeLimit): Buffer | undefined {
-  const bytes = records.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
-  const last = records.length >= limit.records || bytes > limit.bytes ? records.at(-1) : undefined;
+  const last = records.length >= limit.records || bytesOf(records) > limit.bytes ? records.at(-1) : undefined;
   return last && keyAbove(last.key);
 }
 

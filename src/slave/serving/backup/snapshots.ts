@@ -49,7 +49,7 @@ import type { Answering } from '../../../redis/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { Rests } from './rests.ts';
 import { badPlace, GONE, storedPageOf, type StoredPart, type StoredPlace, WAIT } from '../scan.ts';
-import { AGAIN, StoredSnapshot } from './stored-snapshot.ts';
+import { StoredSnapshot } from './stored-snapshot.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 
@@ -148,7 +148,7 @@ export class Snapshots {
     const reply = this.#answer(link, words);
     if (reply !== 'later') link.reply(reply);
     this.#taken += 1;
-    if (Array.isArray(reply) || reply === AGAIN)
+    if (Array.isArray(reply))
       this.#rests.made(from, this.#host.now(), this.#host.commandCount() - this.#taken);
   }
 

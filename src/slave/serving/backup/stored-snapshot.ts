@@ -8,8 +8,8 @@ import { SnapshotCheck } from '../../storage/snapshot-check.ts';
 import { storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
 import { StoredDatabases } from './stored-databases.ts';
 
-/** Some of the page is made. The rest follows if it is asked for again. */
-export const AGAIN = new Simple('AGAIN');
+/** Some of the page is made. It is to be asked for again without a pause, or writers could add keys faster than it passes them. */
+const AGAIN = new Simple('AGAIN');
 
 export class StoredSnapshot {
   readonly store: LongSnapshot;
