@@ -2,6 +2,7 @@
 import type { Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import {
+  bytesOfRecords,
   keyAbove,
   type RangeLimit,
   type StoredRecord,
@@ -39,7 +40,7 @@ export function snapshotPart(
   const span = limit.within ?? dataSpan(table.partition);
   const from = after === undefined ? span.from : keyAbove(after);
   const stored = completeRange(store, table, { from, to: span.to }, limit);
-  const isWhole = stored.length < limit.records && sizeOf(stored) < limit.bytes;
+  const isWhole = stored.length < limit.records && bytesOfRecords(stored) < limit.bytes;
   const end = isWhole ? undefined : stored.at(-1)?.key;
   const overlaid = table.memtables.within({ from, to: end === undefined ? span.to : keyAbove(end) });
   return partOf(merged(stored, overlaid), limit, end);
@@ -87,6 +88,3 @@ function foundIn(record: StoredRecord): Found {
   const stored = decodeRecord(record.key, record.value);
   return { key: keyOfRecord(record), stored, place: record.key };
 }
-
-const sizeOf = (records: readonly StoredRecord[]): number =>
-  records.reduce((sum, { key, value }) => sum + key.length + value.length, 0);

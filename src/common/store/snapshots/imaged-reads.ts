@@ -5,7 +5,13 @@
  * and the next one goes on where it has stopped.
  */
 import { checkBounds } from '../checks.ts';
-import { keyAbove, type OrderedStore, type RangeLimit, type StoredRecord } from '../ordered-store.ts';
+import {
+  bytesOfRecords,
+  keyAbove,
+  type OrderedStore,
+  type RangeLimit,
+  type StoredRecord,
+} from '../ordered-store.ts';
 import { nameOf } from '../records.ts';
 
 export type Reads = Pick<OrderedStore, 'get' | 'range'>;
@@ -124,15 +130,13 @@ function stepOf(
   );
   const found = [...unchanged, ...earlier.map(({ key, value }) => ({ key, value: valueIn(value) }))];
   found.sort((one, other) => one.key.compare(other.key));
-  return { found, next, bytes: bytesOf(later) + bytesOf(earlier) };
+  return { found, next, bytes: bytesOfRecords(later) + bytesOfRecords(earlier) };
 }
-
-const bytesOf = (records: readonly StoredRecord[]): number =>
-  records.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
 
 /** Where the range goes on, if the limit has ended it. */
 function endOf(records: readonly StoredRecord[], limit: RangeLimit): Buffer | undefined {
-  const last = records.length >= limit.records || bytesOf(records) > limit.bytes ? records.at(-1) : undefined;
+  const last =
+    records.length >= limit.records || bytesOfRecords(records) > limit.bytes ? records.at(-1) : undefined;
   return last && keyAbove(last.key);
 }
 

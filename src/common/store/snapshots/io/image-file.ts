@@ -9,12 +9,11 @@ import { open, type RootDatabase } from 'lmdb';
 
 import { takeStored } from '../../checks.ts';
 import { reasonBehind } from '../../io/full-disk.ts';
-import { DATA } from '../../io/lmdb-environment.ts';
+import { DATA, startOf } from '../../io/lmdb-environment.ts';
 import { checkSpace } from '../../io/lmdb-header.ts';
 import type { RangeLimit, StoredRecord } from '../../ordered-store.ts';
 
 const NAME = 'before-images';
-const LOWEST_KEY = Buffer.of(0);
 
 /** LMDB holds so many, at most. */
 const DESCRIPTORS = 4;
@@ -62,7 +61,7 @@ export class ImageFile {
 
   range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
     if (from.compare(to) >= 0) return [];
-    return takeStored(this.#db.getRange({ start: from.length === 0 ? LOWEST_KEY : from, end: to }), limit);
+    return takeStored(this.#db.getRange({ start: startOf(from), end: to }), limit);
   }
 
   /** Resolves when reads see them. */
