@@ -170,11 +170,13 @@ function nameIn(bytes: Buffer, from: number, rest: Buffer): Key {
   return whole.toString('latin1', from) as Key; // Any bytes can be a key.
 }
 
-/** Whether this may be the partition's sum, or the record or index entry of such a key. It takes damaged keys, too. */
+/** A key with the name that stands for it in the store. A long one stays long. */
+export const asStored = (name: Key): Key => keyOfData(dataKey(partition(0), name), EMPTY);
+
+/** Whether this may be the partition's sum, or the record or index entry of such a key, `asStored`. It takes damaged keys, too. */
 export function mayBelongTo(bytes: Buffer, index: Partition, isMeant: (key: Key) => boolean): boolean {
   if (bytes.length < 3 || bytes.readUInt16BE(1) !== index) return false;
-  // The name of a long key is not whole here.
-  if (bytes[0] === LETTER.sum || bytes.length > LONG_NAME_BYTES) return true;
+  if (bytes[0] === LETTER.sum) return true;
   if (isDataKey(bytes)) return bytes.length >= DATA_PREFIX_BYTES && isMeant(keyOfData(bytes, EMPTY));
   const prefixBytes = EXPIRY_PREFIX_BYTES + (bytes[0] === LETTER.expiry ? 0 : DATABASE_BYTES);
   return bytes.length >= prefixBytes && isMeant(keyOfExpiry({ key: bytes, value: EMPTY }));

@@ -1,5 +1,5 @@
 /** Checkpoints that the store's own thread merges and writes: what readers see meanwhile, damage, and a full disk. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -10,9 +10,11 @@ import { expect } from 'chai';
 import { key, type Key, keyIn, slot } from '../../../src/common/ids.ts';
 import type { Reply } from '../../../src/common/reply.ts';
 import type { DiskStore, DiskStoreOptions } from '../../../src/common/store/io/disk-store.ts';
+import type { Job } from '../../../src/common/store/ordered-store.ts';
 import type { MovingSnapshot } from '../../../src/common/store/snapshots/io/moving-snapshot.ts';
 import { stamp } from '../../../src/common/time.ts';
 import { timeOf } from '../../../src/redis/keyspace/time.ts';
+import { dataKey, expiryKey } from '../../../src/slave/log/store-layout.ts';
 import { StoredSnapshot } from '../../../src/slave/serving/backup/stored-snapshot.ts';
 import { GONE } from '../../../src/slave/serving/scan.ts';
 import type { Effect } from '../../../src/redis/keyspace/draft.ts';
@@ -81,6 +83,27 @@ describe('a checkpoint in the thread of the store', () => {
     await store.close();
     disk?.unmount();
     rmSync(dir, { recursive: true });
+  });
+
+  it('excuses no miss of a long key that it does not change', () => {
+    open();
+    const changed = NAMES.slice(0, 3_000);
+    write(changed.map((name) => put(name, 'first')));
+    const checkpoint = new Checkpoint(store.tables, table);
+    checkpoint.advance();
+    const job = checkpoint.changes[0] as Job;
+    expect(NAMES.filter((name) => job.mayChange(dataKey(P, name)))).to.deep.equal(changed);
+    expect(NAMES.filter((name) => job.mayChange(expiryKey(P, 5, name)))).to.deep.equal(changed);
+  });
+
+  it('makes no new data.mdb if that was deleted before its first job', async () => {
+    open();
+    rmSync(join(dir, 'data.mdb'));
+    write(NAMES.map((name) => put(name, 'first')));
+    begin();
+    await until('damaged', () => told.length > 0);
+    expect(told[0]).to.include('deleted or replaced');
+    expect(existsSync(join(dir, 'data.mdb'))).to.equal(false);
   });
 
   for (const [how, options] of [

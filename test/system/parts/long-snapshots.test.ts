@@ -1,5 +1,5 @@
 /** Snapshots for backups on a real store: they stay what they were, and the store reuses its pages meanwhile. */
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -10,7 +10,7 @@ import type { DiskStore } from '../../../src/common/store/io/disk-store.ts';
 import { takeStored } from '../../../src/common/store/checks.ts';
 import type { Change, StoredRecord } from '../../../src/common/store/ordered-store.ts';
 import type { MovingSnapshot } from '../../../src/common/store/snapshots/io/moving-snapshot.ts';
-import { commit, EVERYTHING, openAt, put } from '../../support/damaged-stores.ts';
+import { commit, EVERYTHING, flipAt, openAt, put } from '../../support/damaged-stores.ts';
 import { SmallDisk } from '../../support/processes/small-disk.ts';
 
 const nameAt = (index: number): string => `k${`${index}`.padStart(6, '0')}`;
@@ -74,6 +74,26 @@ describe('a long snapshot', () => {
     });
     await fc.assert(law, { numRuns: 40 });
   });
+
+  for (const text of ['first-77!', nameAt(77)])
+    it(`fails without blaming the store if "${text}" is damaged in its images`, async () => {
+      await commit(store.tables, [...puts(100, 'first'), put(nameAt(77), 'first-77!')]);
+      const snapshot = begin();
+      await commit(store.tables, puts(100, 'later'));
+      await snapshot.settled;
+      const isImages = (path: string): boolean =>
+        existsSync(path) && readlinkSync(path) === `${join(dir, 'before-images')} (deleted)`;
+      const path =
+        readdirSync('/proc/self/fd')
+          .map((fd) => `/proc/self/fd/${fd}`)
+          .find(isImages) ?? '';
+      flipAt(path, readFileSync(path).indexOf(text) + 1);
+
+      expect(snapshot.attempt(() => snapshot.get(keyAt(77)))).to.equal(undefined);
+      expect(snapshot.failure).to.match(/^a before-image /);
+      expect(snapshot.attempt(() => snapshot.range(...EVERYTHING))).to.equal(undefined);
+      expect(store.tables.damage).to.equal(undefined);
+    });
 
   it('lets the store reuse its pages, and leaves no file', async () => {
     await commit(store.tables, puts(10_000, 'first'.repeat(40)));

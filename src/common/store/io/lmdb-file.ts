@@ -29,16 +29,17 @@ interface Current extends Version {
 /** Each method throws `BrokenStore` for damage. */
 export class LmdbFile {
   readonly #path: string;
-  readonly #fd: number;
+  readonly fd: number;
   #current: Current;
 
-  constructor(dir: string) {
+  /** `shared`: the descriptor of another thread, which closes it. */
+  constructor(dir: string, shared?: number) {
     this.#path = join(dir, 'data.mdb');
-    this.#fd = openSync(this.#path, 'r');
+    this.fd = shared ?? openSync(this.#path, 'r');
     try {
       this.#current = this.#readCurrent();
     } catch (error) {
-      this.close();
+      if (shared === undefined) this.close();
       throw error;
     }
   }
@@ -78,7 +79,7 @@ export class LmdbFile {
 
   /** Checks all that LMDB reads when it opens the file. The check can go on with `checkTables`. */
   checkRoots(): FileCheck {
-    const check = new FileCheck(this.#current, fstatSync(this.#fd).size);
+    const check = new FileCheck(this.#current, fstatSync(this.fd).size);
     const trees = check.namedTrees();
     check.checkTree(trees.get('data'));
     check.checkTree(trees.get('meta'));
@@ -90,10 +91,14 @@ export class LmdbFile {
     check.checkFreeList();
   }
 
+  checkName(): void {
+    if (statSync(this.#path, { throwIfNoEntry: false })?.ino !== fstatSync(this.fd).ino)
+      throw damage('it was deleted or replaced');
+  }
+
   /** Checks what no read of the tables comes by. No transaction may be under way. */
   checkRest(): void {
-    if (statSync(this.#path, { throwIfNoEntry: false })?.ino !== fstatSync(this.#fd).ino)
-      throw damage('it was deleted or replaced');
+    this.checkName();
     const found = this.#readCurrent();
     if (found.fileBytes < this.#current.fileBytes) throw damage('it has become shorter');
     if (textOf(found) !== textOf(this.#current)) throw damage('its roots have changed by themselves');
@@ -102,13 +107,13 @@ export class LmdbFile {
   }
 
   close(): void {
-    closeSync(this.#fd);
+    closeSync(this.fd);
   }
 
   #readCurrent(): Current {
     const read = (position: number, length: number): Buffer => this.#read(position, length);
     const version = { read, meta: readMeta(read) };
-    const { size: fileBytes } = fstatSync(this.#fd);
+    const { size: fileBytes } = fstatSync(this.fd);
     const trees = new FileCheck(version, fileBytes).namedTrees();
     // A new file gets its trees one by one, and a later version may have more.
     if (trees.size >= TREE_NAMES.length && !TREE_NAMES.every((name) => trees.has(name)))
@@ -134,7 +139,7 @@ export class LmdbFile {
 
   #readSome(into: Buffer, position: number): number {
     try {
-      return readSync(this.#fd, into, 0, Math.min(into.length, SLICE_BYTES), position);
+      return readSync(this.fd, into, 0, Math.min(into.length, SLICE_BYTES), position);
     } catch (error) {
       // A bad sector, or a file system that has checksums of its own.
       if (codeOf(error) === 'EIO') throw damage(`byte ${position} cannot be read (EIO)`);

@@ -36,8 +36,10 @@ const [ABSENT, PRESENT] = [Buffer.of(0), Buffer.of(1)];
 export const imageOf = (value: Buffer | undefined): Buffer =>
   value === undefined ? ABSENT : Buffer.concat([PRESENT, value]);
 
-const valueIn = (image: Buffer): Buffer | undefined =>
-  image[0] === ABSENT[0] ? undefined : image.subarray(1);
+function valueIn(image: Buffer | undefined, otherwise?: Buffer): Buffer | undefined {
+  if (image === undefined) return otherwise;
+  return image[0] === ABSENT[0] ? undefined : image.subarray(1);
+}
 
 /** Ends an attempt. */
 export class Interrupted extends Error {}
@@ -125,9 +127,10 @@ function stepOf(
   const earlier = images.range(from, laterEnd ?? to, limit);
   const next = endOf(earlier, limit) ?? laterEnd;
   const imaged = new Set(earlier.map(({ key }) => nameOf(key)));
-  const unchanged = later.filter(
-    ({ key }) => (next === undefined || key.compare(next) < 0) && !imaged.has(nameOf(key)),
-  );
+  // Damage can hide an image from a range, but not from `get`.
+  const unchanged = later
+    .filter(({ key }) => (next === undefined || key.compare(next) < 0) && !imaged.has(nameOf(key)))
+    .map(({ key, value }) => ({ key, value: valueIn(images.get(key), value) }));
   const found = [...unchanged, ...earlier.map(({ key, value }) => ({ key, value: valueIn(value) }))];
   found.sort((one, other) => one.key.compare(other.key));
   return { found, next, bytes: bytesOfRecords(later) + bytesOfRecords(earlier) };

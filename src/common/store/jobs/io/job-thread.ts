@@ -22,6 +22,8 @@ export type ToJobWorker =
 
 export interface JobWorkerData {
   readonly dir: string;
+  /** Of `data.mdb`. */
+  readonly fd: number;
   readonly guard: Int32Array;
 }
 
@@ -42,6 +44,7 @@ export interface JobFailure {
 export class JobThread {
   readonly #program: URL;
   readonly #dir: string;
+  readonly #fd: number;
   #worker: Worker | undefined;
   #end: Bug | undefined;
   #onAnswer: (answer: JobAnswer | JobFailure) => void = () => undefined;
@@ -53,9 +56,10 @@ export class JobThread {
   /** Then it is never started. */
   isOutdated = false;
 
-  constructor(program: URL, dir: string) {
+  constructor(program: URL, dir: string, fd: number) {
     this.#program = program;
     this.#dir = dir;
+    this.#fd = fd;
     this.#print = printOf(program);
   }
 
@@ -106,7 +110,7 @@ export class JobThread {
   }
 
   #started(): Worker {
-    const workerData: JobWorkerData = { dir: this.#dir, guard: this.#guard.cells };
+    const workerData: JobWorkerData = { dir: this.#dir, fd: this.#fd, guard: this.#guard.cells };
     const worker = startPrompt(() => new Worker(this.#program, { name: 'checkpoints', workerData }));
     // That says nothing about the data, which a failure of the store would give up.
     const end = (why: string): void =>

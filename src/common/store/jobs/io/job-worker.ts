@@ -26,21 +26,22 @@ class Jobs {
   readonly #guard: ExitGuard;
   readonly #root;
   readonly #tree;
-  readonly #dir: string;
-  #file: LmdbFile | undefined;
+  readonly #file: LmdbFile;
   #plans: readonly unknown[] = [];
   #works: readonly Work[] = [];
 
-  constructor({ dir, guard }: JobWorkerData, program: Program) {
+  constructor({ dir, fd, guard }: JobWorkerData, program: Program) {
+    this.#file = new LmdbFile(dir, fd);
+    // LMDB shares an environment only if it finds the same file. Otherwise it would make an empty one.
+    this.#file.checkName();
     this.#guard = new ExitGuard(guard);
     this.#program = program;
     this.#root = this.#guard.during(() => open<Buffer, Buffer>(environmentOptions(dir)));
     this.#tree = this.#guard.during(() => this.#root.openDB<Buffer, Buffer>({ name: 'tables', ...DATA }));
-    this.#dir = dir;
   }
 
   read(plans: readonly unknown[], hasIndex: boolean): JobAnswer {
-    const file = (this.#file ??= new LmdbFile(this.#dir));
+    const file = this.#file;
     file.refresh();
     const heads = new KeyHeads();
     const tree = { get: (key: Buffer) => this.#viewOf(key) };
@@ -76,7 +77,6 @@ class Jobs {
   }
 
   close(): Promise<void> {
-    this.#file?.close();
     return this.#root.close();
   }
 
@@ -99,10 +99,11 @@ function failureOf(error: unknown): JobFailure {
 export function runJobs(program: Program): void {
   const port = parentPort;
   invariant(port !== null, 'jobs run in a thread');
-  const jobs = new Jobs(workerData as JobWorkerData, program);
+  let jobs: Jobs | undefined;
   port.on('message', (message: ToJobWorker) => {
-    if (message.kind === 'close') return void jobs.close().then(() => port.close());
+    if (message.kind === 'close') return void Promise.resolve(jobs?.close()).then(() => port.close());
     try {
+      jobs ??= new Jobs(workerData as JobWorkerData, program);
       const answer = message.kind === 'read' ? jobs.read(message.plans, message.hasIndex) : jobs.write();
       port.postMessage(answer, [answer.heads.buffer as ArrayBuffer, ...(answer.garbage ?? [])]);
     } catch (error) {

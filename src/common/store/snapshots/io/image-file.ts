@@ -1,16 +1,24 @@
 /**
  * The before-images of one snapshot: an LMDB file beside the store. It loses its name at once, so the system frees its space
  * when it is closed, and after a crash. Nothing is flushed.
+ *
+ *     u32 checksum of key and image │ image
+ *
+ * A read throws if an image is damaged or lost, since a miss would let the record's later value into the snapshot.
  */
+import { randomBytes } from 'node:crypto';
 import { closeSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { open, type RootDatabase } from 'lmdb';
 
+import { scaledToMemory } from '../../../memory-limit.ts';
+import { checksum } from '../../../util/checksum.ts';
 import { takeStored } from '../../checks.ts';
 import { reasonBehind } from '../../io/full-disk.ts';
 import { DATA, startOf } from '../../io/lmdb-environment.ts';
 import { checkSpace } from '../../io/lmdb-header.ts';
+import { FACTOR_BYTES, KeyIndex } from '../../key-index.ts';
 import type { RangeLimit, StoredRecord } from '../../ordered-store.ts';
 
 const NAME = 'before-images';
@@ -29,8 +37,29 @@ function checkCanOpen(dir: string, path: string): void {
   }
 }
 
+const CHECKSUM_BYTES = 4;
+
+/** Enough for six million images. */
+const INDEX_BYTES_MAX = 128 << 20;
+
+const checksumOf = ({ key, value }: StoredRecord): number => checksum(value, checksum(key));
+
+function sealed(image: StoredRecord): Buffer {
+  const bytes = Buffer.concat([Buffer.alloc(CHECKSUM_BYTES), image.value]);
+  bytes.writeUInt32BE(checksumOf(image));
+  return bytes;
+}
+
+function unsealed(key: Buffer, bytes: Buffer): StoredRecord {
+  const image = { key, value: bytes.subarray(CHECKSUM_BYTES) };
+  if (bytes.length < CHECKSUM_BYTES || bytes.readUInt32BE() !== checksumOf(image))
+    throw new Error('a before-image does not match its checksum');
+  return image;
+}
+
 export class ImageFile {
   readonly #db: RootDatabase<Buffer, Buffer>;
+  readonly #index = new KeyIndex(randomBytes(FACTOR_BYTES), scaledToMemory(INDEX_BYTES_MAX));
 
   constructor(dir: string) {
     const path = join(dir, NAME);
@@ -52,27 +81,35 @@ export class ImageFile {
   }
 
   has(key: Buffer): boolean {
-    return this.#db.doesExist(key);
+    return this.#index.isDropped ? this.#db.doesExist(key) : !this.#index.agrees(key, undefined);
   }
 
   get(key: Buffer): Buffer | undefined {
-    return this.#db.get(key);
+    if (!this.has(key)) return undefined;
+    const bytes = this.#db.get(key);
+    if (bytes === undefined) throw new Error('a before-image is missing');
+    return unsealed(key, bytes).value;
   }
 
   range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
     if (from.compare(to) >= 0) return [];
-    return takeStored(this.#db.getRange({ start: startOf(from), end: to }), limit);
+    const stored = this.#db.getRange({ start: startOf(from), end: to });
+    return takeStored(
+      stored.map(({ key, value }) => unsealed(key, value)),
+      limit,
+    );
   }
 
   /** Resolves when reads see them. */
   async add(images: readonly StoredRecord[]): Promise<void> {
     try {
       await this.#db.batch(() => {
-        for (const { key, value } of images) void this.#db.put(key, value);
+        for (const image of images) void this.#db.put(image.key, sealed(image));
       });
     } catch (error) {
       throw (await reasonBehind(error)) ?? error;
     }
+    for (const { key } of images) this.#index.set(key, 0);
   }
 
   close(): Promise<void> {
