@@ -39,7 +39,7 @@ export interface Attendance extends ServerPorts {
   readonly program: Program;
   /** Its own directory. */
   readonly keeper: KeeperClaim;
-  /** Whether it hears a leader, or leads (J9), or only knows from its slaves that there is a cluster (J12). */
+  /** Whether it hears a leader, leads (J9) or abstains (U6), or only knows from its slaves that there is a cluster (J12). */
   readonly isLed: boolean;
   /** The slave that runs in the same process, if there is one. */
   readonly beside?: SlaveId | undefined;

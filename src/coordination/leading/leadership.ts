@@ -60,6 +60,9 @@ const LOOK_EVERY_MS = 400;
 /** The same while keepers come, go or are silent: until the new ones are there, the journal stands fewer deaths. */
 const LOOK_SOON_MS = 200;
 
+/** Shorter than a server's turn (`hearing.ts`). Otherwise two that have split the votes would stand together again. */
+const LOOK_AS_CANDIDATE_MS = 100;
+
 /**
  * While nobody leads, slaves go from server to server, and those that keep the journal must meet at one. So they wait for
  * longest at the one with the lowest store id, shortly at others without a journal, and elsewhere each for another time.
@@ -183,14 +186,15 @@ export class Leadership {
     const quietMs = this.#hearing.quietUntil - now;
     if (quietMs > 0) return quietMs;
     const due = this.#standsAt(now) - now;
-    return due > 0 ? Math.min(LOOK_EVERY_MS, due) : LOOK_EVERY_MS;
+    const everyMs = this.#leading.lastCandidacy === undefined ? LOOK_EVERY_MS : LOOK_AS_CANDIDATE_MS;
+    return due > 0 ? Math.min(everyMs, due) : everyMs;
   }
 
   /** Stands if it may, or goes on with a change of keepers. */
   #go(now: Instant): void {
     const mayStand = (): boolean => now >= this.#standsAt(now) && !this.#defers(now);
     if (this.#isLooking && (this.#leading.isLeading || mayStand())) this.#leading.tick(now);
-    const isLed = this.#hearsAny(now) || this.#hidesCluster;
+    const isLed = this.#hearsAny(now) || this.#hidesCluster || this.#resigning.isAbstaining(now);
     if (isLed === this.#isLed) return;
     this.#isLed = isLed;
     this.#options.hands.hears(isLed);
@@ -409,7 +413,7 @@ export class Leadership {
       const whom = this.#hearing.whom(now);
       if (this.isHeard(now) || this.#resigning.isAbstaining(now) || (whom !== undefined && whom !== server))
         return answer({ kind: 'supported', term, isGiven: false, mark: own.durable });
-      this.#hearing.supported(server, now);
+      if (term > own.mark.term) this.#hearing.supported(server, now);
     } else if (kind !== 'fetch' && term >= own.mark.term) this.#hearing.heard(server, now, this.#windowMs);
     own.hear(question, answer);
     if (term > this.#leading.term) this.#leading.stepDown();

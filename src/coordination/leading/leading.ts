@@ -41,13 +41,23 @@ interface Contact {
 interface Candidacy {
   readonly term: number;
   /** When it is given up. */
-  readonly until: Instant;
+  until: Instant;
   readonly asked: ReadonlySet<StoreId>;
+  /** Those that heard no leader when it began, and have not refused. */
+  readonly expected: Map<StoreId, Mark>;
   readonly marks: Map<StoreId, Mark>;
   /** The others are gone for good: whoever is here is enough (J13). */
   readonly isRescue: boolean;
   /** The newest journal is on its way from this keeper to our directory. */
   from: StoreId | undefined;
+}
+
+/** A split vote is over as soon as it shows. A late supporter still counts until the next candidacy. */
+function noteRefusal(candidacy: Candidacy, keeper: StoreId, now: Instant): void {
+  const { expected, marks, isRescue } = candidacy;
+  expected.delete(keeper);
+  if (!isRescue && now < candidacy.until && newestOf(new Map([...expected, ...marks])) === undefined)
+    candidacy.until = now;
 }
 
 export class Leading {
@@ -126,8 +136,11 @@ export class Leading {
     if (this.#writer !== undefined) return this.#reseating.go(this.#writer, now);
     if (this.#candidacy !== undefined && now < this.#candidacy.until) return;
     this.#candidacy = undefined;
-    const free = new Map([...this.#marks()].filter(([keeper]) => this.#hands.isLed?.(keeper) !== true));
-    if (newestOf(free) !== undefined) this.#stand(now, false);
+    if (newestOf(this.#freeMarks()) !== undefined) this.#stand(now, false);
+  }
+
+  #freeMarks(): Map<StoreId, Mark> {
+    return new Map([...this.#marks()].filter(([keeper]) => this.#hands.isLed?.(keeper) !== true));
   }
 
   /** An operator says that the others are gone for good. Goes on with the newest journal that is here (J13). */
@@ -153,6 +166,7 @@ export class Leading {
       term,
       until: after(now, PATIENCE_MS + (this.#hands.slackMs?.() ?? 0)),
       asked,
+      expected: this.#freeMarks(),
       marks: new Map(),
       isRescue,
       from: undefined,
@@ -182,7 +196,7 @@ export class Leading {
     if (this.#writer !== undefined) {
       this.#writer.answered(keeper, answer);
       if (answer.kind === 'is-sure') this.#reseating.go(this.#writer, now);
-    } else if (answer.kind === 'supported') this.#onSupported(keeper, answer);
+    } else if (answer.kind === 'supported') this.#onSupported(keeper, answer, now);
     else if (answer.kind === 'journal') this.#onFetched(keeper, answer);
   }
 
@@ -213,13 +227,14 @@ export class Leading {
     return 1 + Math.max(this.#highest, ...[...marks.values()].map(({ term }) => term));
   }
 
-  #onSupported(keeper: StoreId, { term, isGiven, mark }: Answer & { kind: 'supported' }): void {
+  #onSupported(keeper: StoreId, { term, isGiven, mark }: Answer & { kind: 'supported' }, now: Instant): void {
     const candidacy = this.#candidacy;
     if (candidacy?.asked.has(keeper) !== true) return;
     this.#highest = Math.max(this.#highest, mark.term);
     const contact = this.#contacts.get(keeper);
     if (contact !== undefined) this.#contacts.set(keeper, { ...contact, mark });
-    if (candidacy.term !== term || !isGiven || candidacy.from !== undefined) return;
+    if (candidacy.term !== term || candidacy.from !== undefined) return;
+    if (!isGiven) return noteRefusal(candidacy, keeper, now);
     candidacy.marks.set(keeper, mark);
     const isEnough = candidacy.isRescue && candidacy.marks.size === candidacy.asked.size;
     if (isEnough || newestOf(candidacy.marks) !== undefined) this.#takeNewest(candidacy);

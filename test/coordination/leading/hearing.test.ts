@@ -1,7 +1,7 @@
 /** Several coordination servers that keep the journal among themselves: who leads, who stands by, and who steps aside. */
 import { expect } from 'chai';
 
-import { storeId, type StoreId } from '../../../src/common/ids.ts';
+import { slaveId, storeId, type StoreId } from '../../../src/common/ids.ts';
 import { type Answer, Keeper, type Question } from '../../../src/common/journal/keeper.ts';
 import { BEGINNING } from '../../../src/common/journal/votes.ts';
 import type { Registration } from '../../../src/common/message/control.ts';
@@ -91,6 +91,7 @@ class Bench {
       own,
       clusterId,
       leader: name,
+      beside: slaveId(name),
       most: 5,
       chance,
       slackMs: () => this.slackMs,
@@ -135,6 +136,19 @@ class Bench {
     this.#later(() => {
       if (!this.cuts.has(from + to)) happen();
     }, this.tripMs);
+  }
+
+  termOf(name: string): number | undefined {
+    return this.#keepers.get(name)?.mark.term;
+  }
+
+  /** Only `witness` sees its link end. */
+  resign(name: string, witness: string): void {
+    const sick = { sick: 'network' };
+    const view = { clusterId: CLUSTER, slaves: new Map([[name, sick]]), settings: { windowMs: 600 } };
+    this.#at(name).follow(view as unknown as View);
+    this.#at(name).look(this.#instant);
+    this.#at(witness).lost(name, this.#instant);
   }
 
   /** A slave comes to a server. `clusterId`: to which it belongs. */
@@ -218,12 +232,24 @@ describe('several coordination servers', () => {
     expect(bench.story).to.deep.equal(['P leads', 'Q leads', 'P steps aside']);
   });
 
-  it('do not split their votes twice in the same way', () => {
+  it('do not stand on the vote of a leader that has resigned', () => {
+    const bench = new Bench('PQR');
+    bench.run(1_000);
+    bench.resign('P', 'Q');
+    // R has not noticed yet.
+    bench.run(1_500);
+    expect(bench.termOf('Q')).to.equal(2);
+    bench.run(2_500);
+    expect([bench.story, bench.termOf('Q')]).to.deep.equal([['P leads', 'P steps aside', 'Q leads'], 3]);
+  });
+
+  it('do not split their votes twice in the same way, nor wait long after the first time', () => {
     // The turns of Q and R come at the same moment.
     const bench = new Bench('PQR', { chances: { Q: 0.998, R: 0.001 } });
     bench.run(1_000);
     for (const cut of ['PQ', 'PR', 'QP', 'RP']) bench.cuts.add(cut);
-    bench.run(5_000);
+    bench.run(2_700);
+    expect(bench.termOf('Q')).to.equal(4);
     expect(bench.story.filter((line) => /[QR] leads/.test(line))).to.have.length(1);
   });
 });
