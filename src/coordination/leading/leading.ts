@@ -20,6 +20,12 @@ import { type Ask, Writer } from './writer.ts';
 /** After this time without enough answers it is tried again. */
 const PATIENCE_MS = 1_000;
 
+/**
+ * Only a refusal that comes so soon ends a candidacy early. Where a vote takes longer than a server's turn (`hearing.ts`), two that
+ * begin anew together would split the votes for ever. Their own timeouts drift apart.
+ */
+const PROMPT_MS = 100;
+
 export type Source = 'own' | 'others' | 'nobody';
 
 export interface Hands {
@@ -40,6 +46,7 @@ interface Contact {
 
 interface Candidacy {
   readonly term: number;
+  readonly since: Instant;
   /** When it is given up. */
   until: Instant;
   readonly asked: ReadonlySet<StoreId>;
@@ -54,9 +61,9 @@ interface Candidacy {
 
 /** A split vote is over as soon as it shows. A late supporter still counts until the next candidacy. */
 function noteRefusal(candidacy: Candidacy, keeper: StoreId, now: Instant): void {
-  const { expected, marks, isRescue } = candidacy;
+  const { since, expected, marks, isRescue } = candidacy;
   expected.delete(keeper);
-  if (!isRescue && now < candidacy.until && newestOf(new Map([...expected, ...marks])) === undefined)
+  if (!isRescue && now - since < PROMPT_MS && newestOf(new Map([...expected, ...marks])) === undefined)
     candidacy.until = now;
 }
 
@@ -164,6 +171,7 @@ export class Leading {
     const asked = new Set(marks.keys());
     const candidacy: Candidacy = {
       term,
+      since: now,
       until: after(now, PATIENCE_MS + (this.#hands.slackMs?.() ?? 0)),
       asked,
       expected: this.#freeMarks(),

@@ -47,6 +47,7 @@ class Bench {
   /** How long messages take, and what the servers know of their own lateness. */
   tripMs = TRIP_MS;
   slackMs = 0;
+  flushMs = TRIP_MS;
   /** How long each slave waited before it was sent on. */
   readonly sentOn = new Map<string, number>();
   readonly #slaves = new Map<number, { readonly name: string; readonly since: number }>();
@@ -82,7 +83,7 @@ class Bench {
 
   #server(name: string, windowMs: number, chance = 0): Leadership {
     const lists = [this.#names.map(store)];
-    const disk = timed(createMemoryStore(), (then) => this.#later(then));
+    const disk = timed(createMemoryStore(), (then) => this.#later(then, this.flushMs));
     const clusterId = this.#clusterId;
     const before = { term: 1, at: { term: 1, number: 1 }, lists, isWhole: true };
     const own = new Keeper(store(name), disk, clusterId === undefined ? {} : before);
@@ -231,6 +232,16 @@ describe('several coordination servers', () => {
     bench.run(10_000);
     expect(bench.story).to.deep.equal(['P leads', 'Q leads', 'P steps aside']);
   });
+
+  for (const flushMs of [40, 90, 200, 400])
+    it(`elect another one if their disks take ${flushMs} ms`, () => {
+      const bench = new Bench('PQR', { chances: { Q: 0.998, R: 0.001 } });
+      bench.run(1_000);
+      bench.flushMs = flushMs;
+      for (const cut of ['PQ', 'PR', 'QP', 'RP']) bench.cuts.add(cut);
+      bench.run(12_000);
+      expect(bench.story.filter((line) => /[QR] leads/.test(line))).to.have.length(1);
+    });
 
   it('do not stand on the vote of a leader that has resigned', () => {
     const bench = new Bench('PQR');
