@@ -94,7 +94,8 @@ export class Saver implements Saving {
   #running: Running | undefined;
   #next: Job | undefined;
   #isStopping = false;
-  #wantsLast = true;
+  /** SHUTDOWN NOSAVE. As in Redis, that does not concern the append-only files. */
+  #isNosave = false;
   #isRewriteDue = false;
 
   constructor(settings: SaverSettings, means: SaverMeans) {
@@ -184,16 +185,16 @@ export class Saver implements Saving {
 
   /** Of several machines, one without a majority could not stop if it waited for a dump. So there only SAVE does. */
   beforeShutdown(wish: LastDump, then: (isDone: boolean) => void): void {
-    this.#wantsLast = wish !== 'nosave';
+    this.#isNosave = wish === 'nosave';
     if (wish === 'save' && !this.#means.isFilling()) this.#saveLast(['stop', 'save'], then);
-    else if (this.#means.machines === 1 && this.needsLast) this.#saveLast(['stop'], then);
+    else if (this.#means.machines === 1 && this.needsLast && !this.#isNosave) this.#saveLast(['stop'], then);
     else then(true);
   }
 
   /** Whether the files would be behind if the server stopped now, although the settings ask for them. */
   get needsLast(): boolean {
     const isBehind = this.#written !== undefined && this.#means.changes() > this.#written.changes;
-    return this.#wantsLast && isBehind && this.#points.length > 0 && !this.#means.isFilling();
+    return isBehind && this.#points.length > 0 && !this.#means.isFilling();
   }
 
   /** The server is stopping: the schedule ends, and so does a dump that runs in the background. */
@@ -229,7 +230,7 @@ export class Saver implements Saving {
   }
 
   get #wantsDumps(): boolean {
-    return this.settings.hasName && this.settings.points.length > 0;
+    return this.settings.hasName && this.settings.points.length > 0 && !this.#isNosave;
   }
 
   #isAsked(reason: Reason): boolean {

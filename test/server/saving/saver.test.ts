@@ -162,6 +162,16 @@ describe('the saver', () => {
     expect(bench.pass(10)).to.equal(1);
   });
 
+  it('brings only the append-only files up to date at SHUTDOWN NOSAVE, and stops whatever comes of that', () => {
+    const bench = new Bench('60 1', { isAppendOnly: true });
+    const outcomes: boolean[] = [];
+    bench.changes = 1;
+    bench.saver.beforeShutdown('nosave', (isDone) => outcomes.push(isDone));
+    expect([outcomes, bench.saver.needsLast]).to.deep.equal([[true], true]);
+    bench.saver.saveAtStop(() => undefined);
+    expect(bench.writes.map(({ targets }) => targets)).to.deep.equal([{ dump: false, appendOnly: true }]);
+  });
+
   it('holds writes back for the last dump, repeats that for those under way, and goes on after a failure', () => {
     const bench = new Bench('60 1');
     const outcomes: boolean[] = [];

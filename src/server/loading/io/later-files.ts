@@ -7,6 +7,9 @@ import { ageOf, type FilesAge } from './age.ts';
 
 const LOADED = 'loaded';
 
+/** A dump has its time in whole seconds. */
+const CTIME_STEP_MS = 1_000;
+
 /** `path`: what Redis would load. Rejects with a message for the user. */
 export async function refuseLaterFiles(path: string, isAppendOnly: boolean, home: string): Promise<void> {
   const found = await ageIfReadable(path, isAppendOnly);
@@ -15,7 +18,7 @@ export async function refuseLaterFiles(path: string, isAppendOnly: boolean, home
   if (found === undefined || found.isOurs || stored.length === 0) return;
   if (`${found.age.print}` === loadedIn(home)) return;
   // Copying a volume may renew a file's time, and the dump's own may be of a clock that is ahead.
-  if (Math.min(found.age.savedAt, found.age.changedAt) <= storedAt) return;
+  if (Math.min(found.age.savedAt + CTIME_STEP_MS, found.age.changedAt) <= storedAt) return;
   throw new Error(
     `a Redis has written ${path} after the last write to ${home}, which would hide it. To load it, move that folder away ` +
       "(of several machines, stop all, and move it on each, with the others' dumps and append-only files). To go on with " +
