@@ -5,7 +5,6 @@
  *                                             ├─ another one does ──────────► its slave
  *                                             └─ PIAZZA …, users, functions ─► the coordination thread
  */
-import { existsSync } from 'node:fs';
 
 import { dialHost } from '../../common/address.ts';
 import { isLoadingAt } from '../../common/dump-load.ts';
@@ -49,8 +48,8 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
   const config = { ...setup.config, bind };
   const home = homeOf(config);
   const entry = await ownEntryOf(config);
-  // A Redis that has the port may be writing its dump. To open the store now would make that look older.
-  if (existsSync(home)) await refuseTakenPort(hostOf(config, entry), config.port);
+  // A Redis that has the port may be writing its dump. That would be missed, or look older than the store.
+  await refuseTakenPort(hostOf(config, entry), config.port);
   const found = await findRedisFiles(setup, home);
   const machine = settle(config, entry);
   const parts = partsOf(config, machine);

@@ -197,9 +197,10 @@ export class Saver implements Saving {
     return isBehind && this.#points.length > 0 && !this.#means.isFilling();
   }
 
-  /** The server is stopping: the schedule ends, and so does a dump that runs in the background. */
+  /** The server is stopping: the schedule ends, and so does a dump that runs or waits in the background. */
   stop(): void {
     this.#isStopping = true;
+    if (this.#next?.waiting.length === 0) this.#next = undefined;
     if (this.#running?.waiting.length === 0) this.#cancel();
   }
 

@@ -166,8 +166,10 @@ describe('the saver', () => {
     const bench = new Bench('60 1', { isAppendOnly: true });
     const outcomes: boolean[] = [];
     bench.changes = 1;
+    bench.saver.saveInBackground();
     bench.saver.beforeShutdown('nosave', (isDone) => outcomes.push(isDone));
     expect([outcomes, bench.saver.needsLast]).to.deep.equal([[true], true]);
+    bench.saver.stop();
     bench.saver.saveAtStop(() => undefined);
     expect(bench.writes.map(({ targets }) => targets)).to.deep.equal([{ dump: false, appendOnly: true }]);
   });

@@ -76,6 +76,37 @@ describe('append-only files beside a Redis', () => {
     expect(await refusal()).to.equal(undefined);
   });
 
+  describe('stop the start', () => {
+    const dumpWith = (field: string, time: string): Buffer => {
+      const text = (one: string): string => String.fromCharCode(one.length) + one;
+      return Buffer.from(`REDIS0009\xfa${text(field)}${text(time)}\xff${'\0'.repeat(8)}`, 'latin1');
+    };
+
+    function storeAt(seconds: number): void {
+      mkdirSync(join(dir, 'slave'), { recursive: true });
+      writeFileSync(join(dir, 'slave', 'log.0'), '');
+      utimesSync(join(dir, 'slave', 'log.0'), seconds, seconds);
+    }
+
+    it('if Redis 6 has appended to the file that Piazza wrote', async () => {
+      const path = join(dir, 'appendonly.aof');
+      storeAt(2_000);
+      writeFileSync(path, dumpWith('piazza-time', '1999000'));
+      expect(await refuseLaterFiles(path, true, dir).catch(String)).to.equal(undefined);
+      appendFileSync(path, DEL);
+      expect(await refuseLaterFiles(path, true, dir).catch(String)).to.include('a Redis has written');
+    });
+
+    it('as does a dump from the last second of the store', async () => {
+      const path = join(dir, 'dump.rdb');
+      writeFileSync(path, dumpWith('ctime', '2000'));
+      storeAt(2_000.5);
+      expect(await refuseLaterFiles(path, false, dir).catch(String)).to.include('a Redis has written');
+      storeAt(2_001.5);
+      expect(await refuseLaterFiles(path, false, dir).catch(String)).to.equal(undefined);
+    });
+  });
+
   it('keep an earlier dump that was put back', async () => {
     const places = { dir, home: dir, dbfilename: 'dump.rdb', appendfilename: 'a', appenddirname: 'aof' };
     const files = new SavedFiles(places, 'store', {
