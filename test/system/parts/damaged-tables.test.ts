@@ -1,6 +1,7 @@
 /** LMDB's file with damage: no start and no read crashes, and none takes a damaged key for absent (I12 to I14). */
 import {
   copyFileSync,
+  mkdirSync,
   mkdtempSync,
   readFileSync,
   rmSync,
@@ -27,6 +28,7 @@ import {
   put,
 } from '../../support/damaged-stores.ts';
 import { makeOriginal, tryDamage, trySoundFiles } from '../../support/file-damage.ts';
+import { until } from '../../support/processes/program.ts';
 
 const PAGE_BYTES = 4_096;
 const NAMES = Array.from({ length: 400 }, (_, index) => `key-${1_000 + 2 * index}`);
@@ -124,6 +126,14 @@ describe('the file of the tables', () => {
       expect(() => tables.get(Buffer.from(`key-${number + step / 2}`))).to.throw(BrokenStore, 'out of order');
     });
   }
+
+  it('is missed long before the next scrub if the directory is deleted', async () => {
+    await filled({ checkEveryMs: 3_600_000 });
+    rmSync(dir, { recursive: true });
+    await until('noticed', () => told.length > 0);
+    expect(told).to.deep.equal(['data.mdb is damaged: it was deleted or replaced']);
+    mkdirSync(dir);
+  });
 
   it('does not give an old value, or a deleted key, from an old version of a page', async () => {
     const { tables } = await filled();

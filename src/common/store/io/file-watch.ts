@@ -10,6 +10,8 @@ import type { SegmentLog } from './segment-log.ts';
 export interface Watched {
   readonly log: Pick<SegmentLog, 'parts' | 'endSegment' | 'marks'>;
   checkTables(): void;
+  /** Only whether their file still has its name. */
+  checkName(): void;
   /** Commits nothing, and resolves when that is on disk. */
   flush(): Promise<void>;
   logDamaged(why: string): void;
@@ -20,11 +22,15 @@ export interface Watched {
 /** The time for a checkpoint of all tables, on a slow disk. */
 const DELETING_MS = 10_000;
 
+/** A deleted directory takes writes as before, and each counts as a copy on disk. To look costs one system call. */
+const NAME_EVERY_MS = 1_000;
+
 export class FileWatch {
   readonly #store: Watched;
   readonly #everyMs: number | undefined;
   readonly #segments = new SegmentCheck();
   #timer: NodeJS.Timeout | undefined;
+  readonly #nameTimer: NodeJS.Timeout | undefined;
   #isStopped = false;
   /** Damaged segments whose records are to be deleted before the next check. */
   readonly #damaged: { readonly part: Part; readonly why: string }[] = [];
@@ -33,6 +39,7 @@ export class FileWatch {
   constructor(store: Watched, everyMs: number | undefined) {
     this.#store = store;
     this.#everyMs = everyMs;
+    if (everyMs !== undefined) this.#nameTimer = setInterval(() => this.#checkName(), NAME_EVERY_MS).unref();
     this.#schedule();
   }
 
@@ -53,7 +60,17 @@ export class FileWatch {
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearTimeout(this.#timer);
+    clearInterval(this.#nameTimer);
     await this.#segments.idle;
+  }
+
+  #checkName(): void {
+    try {
+      this.#store.checkName();
+    } catch (error) {
+      clearInterval(this.#nameTimer);
+      this.#store.failed(error);
+    }
   }
 
   async #mend(part: Part, what: string): Promise<void> {
