@@ -212,6 +212,13 @@ function ackAsLearner(replica: Replica, to: SlaveId, { seq, epoch, echo }: Durab
 }
 
 export function onCommit(replica: Replica, from: SlaveId, item: CommitItem, host: Host): void {
+  applyCommitted(replica, from, item, host);
+  // With `raft`, a quorum may have been faster than this disk, and an idle owner does not say it again.
+  if (replica.role.kind === 'copy' && item.committed > replica.durable)
+    whenDurable(host, () => applyCommitted(replica, from, item, host));
+}
+
+function applyCommitted(replica: Replica, from: SlaveId, item: CommitItem, host: Host): void {
   if (isForUs(replica, from, item, host) && isLevel(replica))
     advance(replica, Math.min(item.committed, replica.durable), host);
 }
