@@ -262,6 +262,15 @@ describe('a copy that is sent a write', () => {
     expect(copy.bench.replica.table.applied.seq).to.equal(1);
   });
 
+  it('applies what was committed before its own disk had it, without being told again', () => {
+    const copy = levelled();
+    copy.append(entry(1, 3, 0, [put(K1, 'x')]));
+    copy.bench.from('a', { kind: 'commit', items: [{ partition: P, epoch: epoch(3), committed: 1 }] });
+    expect(copy.bench.replica.table.applied.seq).to.equal(0);
+    copy.bench.persist();
+    expect(copy.bench.replica.table.applied.seq).to.equal(1);
+  });
+
   it('does not believe a commit of another epoch, or beyond its own disk', () => {
     const copy = levelled(entries('3'));
     const commit = (number: number, committed: number): PeerMessage => ({
