@@ -97,6 +97,14 @@ describe('append-only files beside a Redis', () => {
       expect(await refuseLaterFiles(path, true, dir).catch(String)).to.include('a Redis has written');
     });
 
+    it('if Redis 7 has made such a file its base', async () => {
+      storeAt(2_000);
+      writeFileSync(join(folder, 'a.1.incr.aof'), '');
+      writeFileSync(join(folder, 'a'), DEL);
+      const refusal = await refuseLaterFiles(join(folder, 'a.manifest'), true, dir).catch(String);
+      expect(refusal).to.include('a Redis has written');
+    });
+
     it('as does a dump from the last second of the store', async () => {
       const path = join(dir, 'dump.rdb');
       writeFileSync(path, dumpWith('ctime', '2000'));

@@ -48,8 +48,10 @@ function ageIfReadable(path: string, isAppendOnly: boolean): Promise<FilesAge | 
 
 function partsBeside(manifest: string): readonly string[] {
   const start = manifest.slice(0, -'manifest'.length);
+  // Redis 7 takes the single file of an earlier version as its base, under the same name.
   const isPart = (file: string): boolean =>
-    file.startsWith(start) && /^\d+\.(base|incr)\.(rdb|aof)$/.test(file.slice(start.length));
+    `${file}.` === start ||
+    (file.startsWith(start) && /^\d+\.(base|incr)\.(rdb|aof)$/.test(file.slice(start.length)));
   return filesIn(dirname(manifest)).filter(isPart);
 }
 
