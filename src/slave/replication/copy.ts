@@ -160,7 +160,7 @@ export function onAppend(
   message: PeerMessage & { kind: 'append' },
   host: Host,
 ): void {
-  const taken: { replica: Replica; seq: number; epoch: Epoch; learning: Learning | undefined }[] = [];
+  const taken: { replica: Replica; item: AppendItem; learning: Learning | undefined }[] = [];
   for (const item of message.items) {
     const replica = find(item);
     if (replica === undefined) continue;
@@ -171,18 +171,20 @@ export function onAppend(
       host.out.ack(from, { partition, epoch, seq: replica.durable, echo: message.sentAt, isGap: true });
       continue;
     }
-    taken.push({ replica, seq: item.entry.seq, epoch: item.epoch, learning: learningOf(replica) });
+    taken.push({ replica, item, learning: learningOf(replica) });
     advance(replica, Math.min(item.committed, replica.durable), host);
   }
   if (taken.length === 0) return;
   whenDurable(host, () => {
-    for (const { replica, seq, epoch, learning } of taken) {
+    for (const { replica, item, learning } of taken) {
       // It may have begun to learn anew in the meantime, from the same owner and under the same epoch. Then what it had
       // is gone.
       if (learningOf(replica) !== learning) continue;
-      if (replica.role.kind === 'learner')
-        ackAsLearner(replica, from, { seq, epoch, echo: message.sentAt }, host);
-      else ackDurable(replica, from, { seq, epoch, echo: message.sentAt }, host);
+      const durable = { seq: item.entry.seq, epoch: item.epoch, echo: message.sentAt };
+      if (replica.role.kind === 'learner') ackAsLearner(replica, from, durable, host);
+      else ackDurable(replica, from, durable, host);
+      // With `raft`, the notice of the commit may have come before the entry.
+      if (learning === undefined && item.committed >= durable.seq) applyCommitted(replica, from, item, host);
     }
   });
 }

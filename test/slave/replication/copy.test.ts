@@ -257,7 +257,6 @@ describe('a copy that is sent a write', () => {
     copy.append(entry(1, 3, 0, [put(K1, 'x')]), { committed: 1 });
     expect(copy.bench.replica.committed).to.equal(0);
     copy.bench.persist();
-    copy.bench.from('a', { kind: 'commit', items: [{ partition: P, epoch: epoch(3), committed: 1 }] });
     expect(copy.bench.replica.committed).to.equal(1);
     expect(copy.bench.replica.table.applied.seq).to.equal(1);
   });
