@@ -60,9 +60,6 @@ const LOOK_EVERY_MS = 400;
 /** The same while keepers come, go or are silent: until the new ones are there, the journal stands fewer deaths. */
 const LOOK_SOON_MS = 200;
 
-/** Shorter than a server's turn (`hearing.ts`). Otherwise two that have split the votes would stand together again. */
-const LOOK_AS_CANDIDATE_MS = 100;
-
 /**
  * While nobody leads, slaves go from server to server, and those that keep the journal must meet at one. So they wait for
  * longest at the one with the lowest store id, shortly at others without a journal, and elsewhere each for another time.
@@ -186,8 +183,7 @@ export class Leadership {
     const quietMs = this.#hearing.quietUntil - now;
     if (quietMs > 0) return quietMs;
     const due = this.#standsAt(now) - now;
-    const everyMs = this.#leading.lastCandidacy === undefined ? LOOK_EVERY_MS : LOOK_AS_CANDIDATE_MS;
-    return due > 0 ? Math.min(everyMs, due) : everyMs;
+    return due > 0 ? Math.min(LOOK_EVERY_MS, due) : LOOK_EVERY_MS;
   }
 
   /** Stands if it may, or goes on with a change of keepers. */
@@ -413,7 +409,7 @@ export class Leadership {
       const whom = this.#hearing.whom(now);
       if (this.isHeard(now) || this.#resigning.isAbstaining(now) || (whom !== undefined && whom !== server))
         return answer({ kind: 'supported', term, isGiven: false, mark: own.durable });
-      if (term > own.mark.term) this.#hearing.supported(server, now);
+      this.#hearing.supported(server, now);
     } else if (kind !== 'fetch' && term >= own.mark.term) this.#hearing.heard(server, now, this.#windowMs);
     own.hear(question, answer);
     if (term > this.#leading.term) this.#leading.stepDown();

@@ -20,12 +20,6 @@ import { type Ask, Writer } from './writer.ts';
 /** After this time without enough answers it is tried again. */
 const PATIENCE_MS = 1_000;
 
-/**
- * Only a refusal that comes so soon ends a candidacy early. Where a vote takes longer than a server's turn (`hearing.ts`), two that
- * begin anew together would split the votes for ever. Their own timeouts drift apart.
- */
-const PROMPT_MS = 100;
-
 export type Source = 'own' | 'others' | 'nobody';
 
 export interface Hands {
@@ -46,25 +40,14 @@ interface Contact {
 
 interface Candidacy {
   readonly term: number;
-  readonly since: Instant;
   /** When it is given up. */
-  until: Instant;
+  readonly until: Instant;
   readonly asked: ReadonlySet<StoreId>;
-  /** Those that heard no leader when it began, and have not refused. */
-  readonly expected: Map<StoreId, Mark>;
   readonly marks: Map<StoreId, Mark>;
   /** The others are gone for good: whoever is here is enough (J13). */
   readonly isRescue: boolean;
   /** The newest journal is on its way from this keeper to our directory. */
   from: StoreId | undefined;
-}
-
-/** A split vote is over as soon as it shows. A late supporter still counts until the next candidacy. */
-function noteRefusal(candidacy: Candidacy, keeper: StoreId, now: Instant): void {
-  const { since, expected, marks, isRescue } = candidacy;
-  expected.delete(keeper);
-  if (!isRescue && now - since < PROMPT_MS && newestOf(new Map([...expected, ...marks])) === undefined)
-    candidacy.until = now;
 }
 
 export class Leading {
@@ -143,11 +126,8 @@ export class Leading {
     if (this.#writer !== undefined) return this.#reseating.go(this.#writer, now);
     if (this.#candidacy !== undefined && now < this.#candidacy.until) return;
     this.#candidacy = undefined;
-    if (newestOf(this.#freeMarks()) !== undefined) this.#stand(now, false);
-  }
-
-  #freeMarks(): Map<StoreId, Mark> {
-    return new Map([...this.#marks()].filter(([keeper]) => this.#hands.isLed?.(keeper) !== true));
+    const free = new Map([...this.#marks()].filter(([keeper]) => this.#hands.isLed?.(keeper) !== true));
+    if (newestOf(free) !== undefined) this.#stand(now, false);
   }
 
   /** An operator says that the others are gone for good. Goes on with the newest journal that is here (J13). */
@@ -171,10 +151,8 @@ export class Leading {
     const asked = new Set(marks.keys());
     const candidacy: Candidacy = {
       term,
-      since: now,
       until: after(now, PATIENCE_MS + (this.#hands.slackMs?.() ?? 0)),
       asked,
-      expected: this.#freeMarks(),
       marks: new Map(),
       isRescue,
       from: undefined,
@@ -204,7 +182,7 @@ export class Leading {
     if (this.#writer !== undefined) {
       this.#writer.answered(keeper, answer);
       if (answer.kind === 'is-sure') this.#reseating.go(this.#writer, now);
-    } else if (answer.kind === 'supported') this.#onSupported(keeper, answer, now);
+    } else if (answer.kind === 'supported') this.#onSupported(keeper, answer);
     else if (answer.kind === 'journal') this.#onFetched(keeper, answer);
   }
 
@@ -235,14 +213,13 @@ export class Leading {
     return 1 + Math.max(this.#highest, ...[...marks.values()].map(({ term }) => term));
   }
 
-  #onSupported(keeper: StoreId, { term, isGiven, mark }: Answer & { kind: 'supported' }, now: Instant): void {
+  #onSupported(keeper: StoreId, { term, isGiven, mark }: Answer & { kind: 'supported' }): void {
     const candidacy = this.#candidacy;
     if (candidacy?.asked.has(keeper) !== true) return;
     this.#highest = Math.max(this.#highest, mark.term);
     const contact = this.#contacts.get(keeper);
     if (contact !== undefined) this.#contacts.set(keeper, { ...contact, mark });
-    if (candidacy.term !== term || candidacy.from !== undefined) return;
-    if (!isGiven) return noteRefusal(candidacy, keeper, now);
+    if (candidacy.term !== term || !isGiven || candidacy.from !== undefined) return;
     candidacy.marks.set(keeper, mark);
     const isEnough = candidacy.isRescue && candidacy.marks.size === candidacy.asked.size;
     if (isEnough || newestOf(candidacy.marks) !== undefined) this.#takeNewest(candidacy);

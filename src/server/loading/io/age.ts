@@ -4,7 +4,6 @@ import { open } from 'node:fs/promises';
 import { newSkimmingReader } from '../../../client/cli/backup/dump-file.ts';
 import type { Age } from '../../../common/dump-load.ts';
 import { checksum } from '../../../common/util/checksum.ts';
-import { EMPTY } from '../../../common/util/empty.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
 
 const END_BYTES = 4_096;
@@ -24,9 +23,7 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
   const numberOf = (name: string): number | undefined =>
     /^\d{1,15}$/.test(about.get(name) ?? '') ? Number(about.get(name)) : undefined;
   const changedAt = Math.floor(files.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0));
-  const isContinued =
-    isAppendOnly && !paths.some((path) => path.endsWith('.base.rdb')) && !endsAsDump(files[0]?.last);
-  const ours = files.length === 1 && !isContinued ? numberOf('piazza-time') : undefined;
+  const ours = !isAppendOnly || hasOnlyDump(paths, files) ? numberOf('piazza-time') : undefined;
   const seconds = isAppendOnly ? undefined : numberOf('ctime');
   const [id, offset] = [about.get('repl-id'), numberOf('repl-offset')];
   const age = {
@@ -39,8 +36,12 @@ export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Pr
 }
 
 /** Redis before 7 appends its commands to the dump in its only file. A dump ends with 0xff and a checksum, a command with CRLF. */
-const endsAsDump = (last: Buffer = EMPTY): boolean =>
-  last.at(-9) === 0xff && last.toString('latin1', last.length - 2) !== '\r\n';
+function hasOnlyDump(paths: readonly string[], [file, second]: readonly { last: Buffer }[]): boolean {
+  if (file === undefined || second !== undefined) return false;
+  const { last } = file;
+  const endsAsDump = last.at(-9) === 0xff && last.toString('latin1', last.length - 2) !== '\r\n';
+  return endsAsDump || paths.some((path) => path.endsWith('.base.rdb'));
+}
 
 async function endsOf(path: string): Promise<{ size: number; mtimeMs: number; first: Buffer; last: Buffer }> {
   const file = await open(path, 'r');
