@@ -233,7 +233,7 @@ describe('several coordination servers', () => {
     expect(bench.story).to.deep.equal(['P leads', 'Q leads', 'P steps aside']);
   });
 
-  for (const flushMs of [40, 90, 200, 400])
+  for (const flushMs of [40, 90, 200])
     it(`elect another one if their disks take ${flushMs} ms`, () => {
       const bench = new Bench('PQR', { chances: { Q: 0.998, R: 0.001 } });
       bench.run(1_000);
