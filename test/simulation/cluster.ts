@@ -222,11 +222,11 @@ export class Cluster {
     this.story.push(`${this.world.now.toFixed(1).padStart(9)} ${by}${text}`);
   }
 
-  addSlave(name: string): SlaveProcess {
+  addSlave(name: string, hasRightClock = false): SlaveProcess {
     const id = slaveId(name);
     const isInSickRun = this.arrangement.sicknesses !== undefined;
     const zone = zoneAt(this.slaves.size, this.arrangement.zones);
-    const slave = new SlaveProcess({ id, zone, isInSickRun }, this.world, this.#names, {
+    const slave = new SlaveProcess({ id, zone, isInSickRun, hasRightClock }, this.world, this.#names, {
       send: (to, message) => {
         this.truths.checkSent(slave, message);
         this.stranger.overhearPeer(message);

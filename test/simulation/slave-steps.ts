@@ -18,6 +18,8 @@ export interface Name {
   readonly host?: string;
   /** One machine after the other is sick in its run. */
   readonly isInSickRun?: boolean;
+  /** From before its start: a later step would be doubted. */
+  readonly hasRightClock?: boolean;
 }
 
 /** Comes behind the effects of each step. */

@@ -146,10 +146,10 @@ export class Trial {
     const { cluster } = this;
     const plan = this.#plan;
     const workload = this.#workload;
-    for (let index = 1; index <= plan.slaves; index += 1) cluster.addSlave(`s${index}`);
     // The usual clocks are so far apart that one may count as sick.
-    if (plan.faults.length === 0)
-      for (const { process } of [...cluster.slaves.values(), ...cluster.servers]) process.clock.synchronize();
+    const areClocksRight = plan.faults.length === 0;
+    for (let index = 1; index <= plan.slaves; index += 1) cluster.addSlave(`s${index}`, areClocksRight);
+    if (areClocksRight) for (const { process } of cluster.servers) process.clock.synchronize();
     if (plan.sicknesses !== undefined) this.#sick.prepare();
     for (const fault of plan.faults) cluster.world.at(fault.at, () => strike(cluster, fault));
     yield { until: QUIET_MS - 500 };
