@@ -3,7 +3,8 @@
  *
  *     led ──(a silent window, or the link has ended)──► free ──(its turn among the servers)──► may stand
  *
- * Whoever supports a candidate gives it some time, too. Otherwise the next server would stand against it.
+ * Whoever supports a candidate gives it some time, too. Otherwise the next server would stand against it. A vote waits for a
+ * disk, however slow, so all waits back off while term after term elects nobody.
  */
 import { after, FOREVER, type Instant, LONG_AGO, NEVER } from '../../common/time.ts';
 
@@ -17,6 +18,9 @@ const CANDIDATE_MS = 500;
 
 /** Makes another chance of the same one for each term. Otherwise two that have split the votes would do so for ever. */
 const SCATTER = 89;
+
+/** From the second term without a leader on, doubling. */
+const BACKOFF = { firstMs: 500, maxMs: 2_000 };
 
 export interface LastCandidacy {
   readonly term: number;
@@ -37,6 +41,9 @@ export class Hearing {
   #freeSince: Instant;
   /** The server that was heard last. If it has the first turn, nobody waits for that. */
   #gone: string | undefined;
+  #term: number | undefined;
+  /** How many terms have begun since there was a leader. */
+  #elections = 0;
   readonly #chance: number;
   readonly #slackMs: () => number;
 
@@ -51,6 +58,18 @@ export class Hearing {
   heard(server: string, now: Instant, windowMs: number): void {
     if (this.#heard?.server !== server || !this.#heard.isLeader) this.changedAt = now;
     this.#heard = { server, until: after(now, windowMs), isLeader: true };
+  }
+
+  /** `term`: the highest that this server has voted in. `hasLeader`: it leads, or hears who does. */
+  noteTerm(term: number, hasLeader: boolean): void {
+    if (hasLeader) this.#elections = 0;
+    else if (term > (this.#term ?? term)) this.#elections += 1;
+    this.#term = term;
+  }
+
+  /** By how much each wait of an election is longer at present. */
+  get backoffMs(): number {
+    return this.#elections < 2 ? 0 : Math.min(BACKOFF.maxMs, BACKOFF.firstMs * 2 ** (this.#elections - 2));
   }
 
   /** We have supported a server that wants to lead. */
@@ -81,7 +100,7 @@ export class Hearing {
 
   /** Until when there is nothing to do if nothing happens. */
   get quietUntil(): Instant {
-    return this.#heard === undefined ? NEVER : after(this.#heard.until, this.#slackMs());
+    return this.#heard === undefined ? NEVER : after(this.#heard.until, this.#slackMs() + this.backoffMs);
   }
 
   /** Who leads. */
@@ -93,10 +112,15 @@ export class Hearing {
   /** When this server may stand, if it hears nobody until then. `last`: its own candidacy that has not succeeded. */
   standsAt(now: Instant, { place, first }: Places, last?: LastCandidacy): Instant {
     if (this.whom(now) !== undefined) return FOREVER;
-    const turnMs = TURN_MS + (last === undefined ? 0 : this.#slackMs());
+    const turnMs = TURN_MS + this.backoffMs + (last === undefined ? 0 : this.#slackMs());
     if (last !== undefined && last.until > this.#freeSince)
-      return after(last.until, (place + ((this.#chance * last.term * SCATTER) % 1)) * turnMs);
+      return after(last.until, (place + this.#chanceIn(last.term)) * turnMs);
     const turn = place > 0 && first !== undefined && first === this.#gone ? place - 1 : place;
-    return after(this.#freeSince, LEAST_MS + (turn + this.#chance) * turnMs);
+    const chance = this.backoffMs > 0 ? this.#chanceIn(this.#term ?? 1) : this.#chance;
+    return after(this.#freeSince, LEAST_MS + (turn + chance) * turnMs);
+  }
+
+  #chanceIn(term: number): number {
+    return (this.#chance * term * SCATTER) % 1;
   }
 }

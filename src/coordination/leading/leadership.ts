@@ -150,7 +150,7 @@ export class Leadership {
     this.#leading = new Leading(own, leader, {
       ...hands,
       isLed: (keeper) => this.#callers.isLed(keeper),
-      slackMs: options.slackMs,
+      slackMs: () => (options.slackMs?.() ?? 0) + this.#hearing.backoffMs,
     });
   }
 
@@ -190,6 +190,8 @@ export class Leadership {
   #go(now: Instant): void {
     const mayStand = (): boolean => now >= this.#standsAt(now) && !this.#defers(now);
     if (this.#isLooking && (this.#leading.isLeading || mayStand())) this.#leading.tick(now);
+    const hasLeader = this.#leading.isLeading || this.#hearing.leader(now) !== undefined;
+    this.#hearing.noteTerm(this.#options.own.mark.term, hasLeader);
     const isLed = this.#hearsAny(now) || this.#hidesCluster || this.#resigning.isAbstaining(now);
     if (isLed === this.#isLed) return;
     this.#isLed = isLed;

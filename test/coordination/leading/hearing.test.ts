@@ -233,13 +233,13 @@ describe('several coordination servers', () => {
     expect(bench.story).to.deep.equal(['P leads', 'Q leads', 'P steps aside']);
   });
 
-  for (const flushMs of [40, 90, 200])
+  for (const flushMs of [40, 90, 200, 400, 800])
     it(`elect another one if their disks take ${flushMs} ms`, () => {
       const bench = new Bench('PQR', { chances: { Q: 0.998, R: 0.001 } });
       bench.run(1_000);
       bench.flushMs = flushMs;
       for (const cut of ['PQ', 'PR', 'QP', 'RP']) bench.cuts.add(cut);
-      bench.run(12_000);
+      bench.run(Math.max(12_000, 50 * flushMs));
       expect(bench.story.filter((line) => /[QR] leads/.test(line))).to.have.length(1);
     });
 
