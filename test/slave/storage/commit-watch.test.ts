@@ -32,6 +32,13 @@ describe('the watch over commits', () => {
     ]);
   });
 
+  it('does not hold against the disk how long a very large fill took to make', () => {
+    const watch = new CommitWatch(() => 512 * MIB);
+    watch.begun('log', 0, instant(0));
+    watch.begun('tables', 512 * MIB, instant(20_000));
+    expect([isHungAt(watch, 50_000), isHungAt(watch, 55_000)]).to.deep.equal([false, true]);
+  });
+
   it('allows a large commit of the log the time that it takes on the slowest disk', () => {
     const watch = new CommitWatch();
     watch.begun('log', 16 << 20, instant(0));
