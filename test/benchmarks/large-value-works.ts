@@ -128,6 +128,10 @@ export const WORKS: Readonly<Record<string, Work>> = {
   ]),
   list: giving((value) => [
     ['RPUSH', 'list', value],
+    ['LPOP', 'list'],
+  ]),
+  'list-of-two': giving((value) => [
+    ['RPUSH', 'list', value],
     ['RPUSH', 'list', value],
     ['LPOP', 'list'],
     ['BLPOP', 'list', '0'],

@@ -36,6 +36,15 @@ export interface Plan {
   readonly scrubbedTo: Uint8Array | undefined;
 }
 
+/** What is moved to the other thread and back, not copied. Each of these has its memory for itself. */
+export const buffersOf = ({ packs, others }: Plan): readonly Uint8Array[] => [
+  ...packs,
+  ...others.flatMap(({ value }) => value ?? []),
+];
+
+export const memoryOf = (plan: Plan): readonly ArrayBuffer[] =>
+  buffersOf(plan).map(({ buffer }) => buffer as ArrayBuffer);
+
 /** How much more the store has afterwards. */
 export interface Difference {
   count: number;
