@@ -22,7 +22,7 @@ export interface Watched {
 /** The time for a checkpoint of all tables, on a slow disk. */
 const DELETING_MS = 10_000;
 
-/** A deleted directory takes writes as before, and each counts as a copy on disk. To look costs one system call. */
+/** A deleted directory takes writes as before, and each counts as a copy on disk. To look costs two system calls. */
 const NAME_EVERY_MS = 1_000;
 
 export class FileWatch {

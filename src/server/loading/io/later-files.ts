@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { dirname, join } from 'node:path';
 
 import { codeOf } from '../../../common/util/thrown.ts';
+import { isPartOf, MANIFEST_ENDING } from '../aof-names.ts';
 import { ageOf, type FilesAge } from './age.ts';
 
 const LOADED = 'loaded';
@@ -39,7 +40,7 @@ const loadedIn = (home: string): string | undefined =>
 
 /** Files that may not be read are no reason to keep the store closed. */
 function ageIfReadable(path: string, isAppendOnly: boolean): Promise<FilesAge | undefined> {
-  const files = path.endsWith('.manifest') ? partsBeside(path) : [path];
+  const files = path.endsWith(MANIFEST_ENDING) ? partsBeside(path) : [path];
   return ageOf(files, isAppendOnly).catch((error: unknown) => {
     if (codeOf(error) === undefined) throw error;
     return undefined;
@@ -47,12 +48,8 @@ function ageIfReadable(path: string, isAppendOnly: boolean): Promise<FilesAge | 
 }
 
 function partsBeside(manifest: string): readonly string[] {
-  const start = manifest.slice(0, -'manifest'.length);
-  // Redis 7 takes the single file of an earlier version as its base, under the same name.
-  const isPart = (file: string): boolean =>
-    `${file}.` === start ||
-    (file.startsWith(start) && /^\d+\.(base|incr)\.(rdb|aof)$/.test(file.slice(start.length)));
-  return filesIn(dirname(manifest)).filter(isPart);
+  const start = manifest.slice(0, -MANIFEST_ENDING.length);
+  return filesIn(dirname(manifest)).filter((file) => isPartOf(start, file));
 }
 
 function filesIn(folder: string): readonly string[] {

@@ -30,6 +30,7 @@ import { dirname, join } from 'node:path';
 
 import { codeOf } from '../../../common/util/thrown.ts';
 import type { Family } from '../../../redis/rdb/opening.ts';
+import { isPartOf } from '../../loading/aof-names.ts';
 import type { Targets } from '../saver.ts';
 
 export interface Places {
@@ -130,9 +131,7 @@ export class SavedFiles {
   }
 
   #isPart(name: string): boolean {
-    const { appendfilename } = this.#places;
-    const rest = name.startsWith(appendfilename) ? name.slice(appendfilename.length) : undefined;
-    return rest !== undefined && /^(|\.manifest|\.\d+\.(base|incr)\.(rdb|aof))$/.test(rest);
+    return name === this.#manifestName || isPartOf(this.#places.appendfilename, name);
   }
 
   /** The old manifest goes first and the new one comes last, so none lists a mixture. After a crash, the next dump goes on. */

@@ -1,0 +1,9 @@
+/** The names of an append-only file with several parts, as Redis 7 gives them. */
+
+const ENDING = /^(|\.\d+\.(base|incr)\.(rdb|aof))$/;
+
+export const MANIFEST_ENDING = '.manifest';
+
+/** A base or an increment. Redis 7 takes the single file of an earlier version as its base, under the same name. */
+export const isPartOf = (appendfilename: string, name: string): boolean =>
+  name.startsWith(appendfilename) && ENDING.test(name.slice(appendfilename.length));
