@@ -235,7 +235,8 @@ export function onFetch(
   const { epoch, members } = replica.configuration;
   if (epoch !== fetch.epoch || isFenced(replica) || members[0]?.slave !== from) return;
   const { partition, log } = replica;
-  const { after } = fetch;
+  // The owner may hold more than it knows to be committed. If it does not, it finds the gap.
+  const after = Math.max(fetch.after, log.base.seq);
   const isTooOld = log.epochAt(after) === undefined;
   const entries = isTooOld ? [] : log.after(after, host.limits.levelBytes);
   const item: FetchedItem = { partition, epoch, after, entries, isTooOld };

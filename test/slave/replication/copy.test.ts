@@ -297,11 +297,11 @@ describe('a copy that is asked for its log', () => {
     expect(item.isTooOld).to.equal(false);
   });
 
-  it('says when it does not reach back so far', () => {
+  it('gives what it has if it does not reach back so far', () => {
     const copy = levelled(entries('3 3 3'));
     copy.bench.replica.log.dropUpTo(2);
     fetch(copy, 1);
-    expect(copy.bench.lastSent('fetched').item).to.deep.include({ isTooOld: true, entries: [] });
+    expect(copy.bench.lastSent('fetched').item.entries.map(({ seq }) => seq)).to.deep.equal([3]);
   });
 
   it('gives nothing to who is not its owner, or under another epoch', () => {
