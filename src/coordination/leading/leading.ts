@@ -41,13 +41,22 @@ interface Contact {
 interface Candidacy {
   readonly term: number;
   /** When it is given up. */
-  readonly until: Instant;
+  until: Instant;
   readonly asked: ReadonlySet<StoreId>;
+  /** Those of them that have not refused. */
+  readonly possible: Map<StoreId, Mark>;
   readonly marks: Map<StoreId, Mark>;
   /** The others are gone for good: whoever is here is enough (J13). */
   readonly isRescue: boolean;
   /** The newest journal is on its way from this keeper to our directory. */
   from: StoreId | undefined;
+}
+
+/** A candidacy that cannot succeed any more, as after a split vote, ends at once (J9). */
+function noteRefusal(candidacy: Candidacy, keeper: StoreId, now: Instant): void {
+  candidacy.possible.delete(keeper);
+  const isLost = !candidacy.isRescue && newestOf(candidacy.possible) === undefined;
+  if (isLost && now < candidacy.until) candidacy.until = now;
 }
 
 export class Leading {
@@ -153,6 +162,7 @@ export class Leading {
       term,
       until: after(now, PATIENCE_MS + (this.#hands.slackMs?.() ?? 0)),
       asked,
+      possible: new Map(marks),
       marks: new Map(),
       isRescue,
       from: undefined,
@@ -182,7 +192,7 @@ export class Leading {
     if (this.#writer !== undefined) {
       this.#writer.answered(keeper, answer);
       if (answer.kind === 'is-sure') this.#reseating.go(this.#writer, now);
-    } else if (answer.kind === 'supported') this.#onSupported(keeper, answer);
+    } else if (answer.kind === 'supported') this.#onSupported(keeper, answer, now);
     else if (answer.kind === 'journal') this.#onFetched(keeper, answer);
   }
 
@@ -213,13 +223,14 @@ export class Leading {
     return 1 + Math.max(this.#highest, ...[...marks.values()].map(({ term }) => term));
   }
 
-  #onSupported(keeper: StoreId, { term, isGiven, mark }: Answer & { kind: 'supported' }): void {
+  #onSupported(keeper: StoreId, { term, isGiven, mark }: Answer & { kind: 'supported' }, now: Instant): void {
     const candidacy = this.#candidacy;
     if (candidacy?.asked.has(keeper) !== true) return;
     this.#highest = Math.max(this.#highest, mark.term);
     const contact = this.#contacts.get(keeper);
     if (contact !== undefined) this.#contacts.set(keeper, { ...contact, mark });
-    if (candidacy.term !== term || !isGiven || candidacy.from !== undefined) return;
+    if (candidacy.term !== term || candidacy.from !== undefined) return;
+    if (!isGiven) return noteRefusal(candidacy, keeper, now);
     candidacy.marks.set(keeper, mark);
     const isEnough = candidacy.isRescue && candidacy.marks.size === candidacy.asked.size;
     if (isEnough || newestOf(candidacy.marks) !== undefined) this.#takeNewest(candidacy);
