@@ -9,8 +9,10 @@ import { type Configuration, hasMember, type Member, sameMember } from '../../co
 import { type FenceRound, isAlive, isAvailable, settingsOf, type State } from '../state.ts';
 import { unableToLearn } from './learners.ts';
 
-/** Machines that lose power together are back within this time of each other. */
+/** Machines that lose power together are mostly back within this time of each other. */
 const SECOND_ANSWER_MS = 15_000;
+/** With F9, the wait for one of two missing members covers a slow boot, too. One death alone never causes that wait. */
+const SLOW_BOOT_MS = 600_000;
 
 export const mustStayFenced = (state: State, round: FenceRound, result: Configuration): boolean =>
   isTooFew(state, round, result) || isInDoubt(state, round, result) || isAllDamaged(state, round, result);
@@ -48,9 +50,10 @@ export function isTooFew(state: State, round: FenceRound, result: Configuration)
 function isInDoubt(state: State, round: FenceRound, result: Configuration): boolean {
   const [only, second] = round.answers.keys();
   const session = only === undefined || second !== undefined ? undefined : state.sessions.get(only);
-  if (session?.rebootedAt === undefined || state.now >= after(session.rebootedAt, SECOND_ANSWER_MS))
-    return false;
-  return removedBy(state, round, result).length > 0;
+  if (session?.rebootedAt === undefined) return false;
+  const missing = removedBy(state, round, result).length;
+  const waitMs = missing > 1 && settingsOf(state).membersMin !== undefined ? SLOW_BOOT_MS : SECOND_ANSWER_MS;
+  return missing > 0 && state.now < after(session.rebootedAt, waitMs);
 }
 
 /** Whether only damaged members would be left, from which no other can be rebuilt, while one that is missing may be sound (F10). */

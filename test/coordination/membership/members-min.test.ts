@@ -111,6 +111,18 @@ describe('after a power failure', () => {
     expect(bench.members).to.equal(roles[0] + roles[1]);
   });
 
+  it('one of three members waits for a slow boot, although spares are back', () => {
+    const { bench: before, roles } = new SickScene('abcde');
+    const [first, second, third, ...spares] = roles;
+    const bench = before.restart();
+    for (const name of [third, ...spares]) {
+      bench.reboot(name);
+      start(bench, name, { isSameKernelBoot: false });
+    }
+    obey(bench, 60_000);
+    expect(bench.members).to.equal(first + second + third);
+  });
+
   it('it goes on alone if none comes', () => {
     const [bench] = firstBack();
     bench.wait(6_000);

@@ -19,6 +19,9 @@ const YEAR_MS = 365 * 24 * HOUR_MS;
 /** How long a machine that is started again is away. */
 const RESTART_MS = { least: 20, most: 900 };
 
+/** Without F9, a lying disk is only outvoted by machines that are back within 15 s (F10). */
+const BOOTS_MS = 14_000;
+
 export interface Case extends Pick<Sickness, 'ms' | 'sequel'> {
   readonly cluster: Cluster;
   readonly workload: Workload;
@@ -142,7 +145,8 @@ function failPower({ cluster, sick, others, ms }: Case, isKill = false): void {
   const areServersQuick = sick.server === undefined || world.chance(70);
   if (areServersQuick)
     for (const server of servers) world.in(world.between(20, 300), () => cluster.startServer(server));
-  order.forEach((machine, place) => world.in(300 + place * ms, () => machine.start()));
+  const stepMs = cluster.settings.membersMin === undefined ? Math.min(ms, BOOTS_MS / others.length) : ms;
+  order.forEach((machine, place) => world.in(300 + place * stepMs, () => machine.start()));
 }
 
 /** Returns what ends it. */
