@@ -1,5 +1,14 @@
 /** Snapshots for backups on a real store: they stay what they were, and the store reuses its pages meanwhile. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -39,6 +48,13 @@ describe('a long snapshot', () => {
 
   const begin = (isNeeded: (key: Buffer) => boolean = () => true): MovingSnapshot =>
     store.tables.longSnapshot(isNeeded) as MovingSnapshot;
+
+  function imagesPath(): string {
+    const isImages = (path: string): boolean =>
+      existsSync(path) && readlinkSync(path) === `${join(dir, 'before-images')} (deleted)`;
+    const paths = readdirSync('/proc/self/fd').map((fd) => `/proc/self/fd/${fd}`);
+    return paths.find(isImages) ?? '';
+  }
 
   beforeEach(() => {
     dir = mkdtempSync(join(tmpdir(), 'piazza-long-snapshots-'));
@@ -81,17 +97,27 @@ describe('a long snapshot', () => {
       const snapshot = begin();
       await commit(store.tables, puts(100, 'later'));
       await snapshot.settled;
-      const isImages = (path: string): boolean =>
-        existsSync(path) && readlinkSync(path) === `${join(dir, 'before-images')} (deleted)`;
-      const path =
-        readdirSync('/proc/self/fd')
-          .map((fd) => `/proc/self/fd/${fd}`)
-          .find(isImages) ?? '';
+      const path = imagesPath();
       flipAt(path, readFileSync(path).indexOf(text) + 1);
 
       expect(snapshot.attempt(() => snapshot.get(keyAt(77)))).to.equal(undefined);
       expect(snapshot.failure).to.match(/^a before-image /);
       expect(snapshot.attempt(() => snapshot.range(...EVERYTHING))).to.equal(undefined);
+      expect(store.tables.damage).to.equal(undefined);
+    });
+
+  for (const letter of ['a', 'z'])
+    it(`hides no deleted key behind an image whose key begins with "${letter}" by damage`, async () => {
+      await commit(store.tables, puts(7, 'first'));
+      const snapshot = begin();
+      await commit(store.tables, [{ kind: 'delete-range', from: keyAt(0), to: keyAt(7) }]);
+      await snapshot.settled;
+      const bytes = readFileSync(imagesPath());
+      bytes.write(letter, bytes.indexOf(nameAt(3)));
+      writeFileSync(imagesPath(), bytes, { flag: 'r+' });
+
+      expect(snapshot.attempt(() => snapshot.range(keyAt(1), keyAt(6), EVERYTHING[2]))).to.equal(undefined);
+      expect(snapshot.failure).to.match(/^a before-image /);
       expect(store.tables.damage).to.equal(undefined);
     });
 

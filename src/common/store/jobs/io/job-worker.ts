@@ -107,6 +107,8 @@ export function runJobs(program: Program): void {
       const answer = message.kind === 'read' ? jobs.read(message.plans, message.hasIndex) : jobs.write();
       port.postMessage(answer, [answer.heads.buffer as ArrayBuffer, ...(answer.garbage ?? [])]);
     } catch (error) {
+      // To open the store can fail for lack of descriptors or memory.
+      if (jobs === undefined && !(error instanceof BrokenStore)) throw error;
       port.postMessage(failureOf(error));
     }
   });

@@ -85,19 +85,31 @@ export class ImageFile {
   }
 
   get(key: Buffer): Buffer | undefined {
-    if (!this.has(key)) return undefined;
-    const bytes = this.#db.get(key);
-    if (bytes === undefined) throw new Error('a before-image is missing');
-    return unsealed(key, bytes).value;
+    return this.has(key) ? this.#read(key) : undefined;
   }
 
   range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
     if (from.compare(to) >= 0) return [];
-    const stored = this.#db.getRange({ start: startOf(from), end: to });
-    return takeStored(
-      stored.map(({ key, value }) => unsealed(key, value)),
+    const start = startOf(from);
+    const images = takeStored(
+      this.#db.getRange({ start, end: to }).map(({ key, value }) => unsealed(key, value)),
       limit,
     );
+    // A damaged key that hides a part of the range stands right before or behind what was found.
+    for (const key of this.#db.getKeys({ start, reverse: true, limit: 2 })) this.#checkKey(key);
+    for (const key of this.#db.getKeys({ start, offset: images.length, limit: 1 })) this.#checkKey(key);
+    return images;
+  }
+
+  /** An image may be large, so it is read only if the index does not know it: it is being added, or is damaged. */
+  #checkKey(key: Buffer): void {
+    if (this.#index.isDropped || !this.has(key)) this.#read(key);
+  }
+
+  #read(key: Buffer): Buffer {
+    const bytes = this.#db.get(key);
+    if (bytes === undefined) throw new Error('a before-image is missing');
+    return unsealed(key, bytes).value;
   }
 
   /** Resolves when reads see them. */
