@@ -247,6 +247,7 @@ export class FrontDesk<C extends Client> implements Surroundings {
     const client = this.#clients.get(id);
     invariant(client !== undefined, 'commands come on open connections');
     if (client.link !== undefined) return client.link.take(requests);
+    if (client.connection.user !== undefined && this.#role.awaitsDisk?.(client, requests) === true) return;
     const { names } = this.accounts;
     for (const request of requests) {
       if (this.#resting.holds(client.connection, request)) break;

@@ -3,6 +3,7 @@ import type { Reply } from '../../common/reply.ts';
 import type { Input, Output } from '../../common/wire/in-place.ts';
 import type { CommandSpec } from '../commands/registry.ts';
 import type { Ticket } from '../protocol/answer-queue.ts';
+import type { Request } from '../protocol/request.ts';
 import type { Protocol } from '../protocol/writer.ts';
 import type { User } from '../users/rights.ts';
 import type { CommandFigures } from './info/command-figures.ts';
@@ -29,6 +30,15 @@ export interface Answering {
   defer(): Ticket;
 }
 
+/** A connection that can wait for the disk. */
+export interface ColdClient {
+  readonly database: number;
+  readonly isForReads?: boolean;
+  readonly isClosing?: boolean;
+  holdBack(): void;
+  letGo(): void;
+}
+
 /** One client at the slave. Each command is answered or deferred during the call. */
 export interface LocalClient {
   command(spec: CommandSpec, args: readonly Buffer[]): void;
@@ -48,6 +58,8 @@ export interface LocalReads {
 export interface LocalSlave {
   /** Whether it owns the partition and holds its leases. `isCopyEnough`: or may read it as a copy. */
   serves(isCopyEnough: boolean): boolean;
+  /** As in `RoleCommands`. */
+  awaitsDisk?(connection: ColdClient, requests: readonly Request[]): boolean;
   clientOf(connection: Answering): LocalClient;
   readsFor(figures: CommandFigures): LocalReads;
   /** Whether clients of the gateway want to hear which keys change. */

@@ -67,6 +67,8 @@ export interface RoleCommands<C extends Client> extends Router<C> {
   databases(): number | undefined;
   /** Undefined, or left out, where it is a node of a cluster. */
   standalone?(): Standalone | undefined;
+  /** Holds the client back and returns true if keys of this batch must first come from the disk. */
+  awaitsDisk?(client: C, requests: readonly Request[]): boolean;
   /** Called after each batch of commands. */
   batchTaken(client: C): void;
   closed(client: C): void;

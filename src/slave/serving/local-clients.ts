@@ -1,13 +1,21 @@
 /** Clients of the gateway in this process, whose commands come without a connection. They are treated like the slave's own. */
 import { partition } from '../../common/ids.ts';
 import type { CommandFigures } from '../../redis/session/info/command-figures.ts';
-import type { Answering, LocalClient, LocalReads, LocalSlave } from '../../redis/session/local-slave.ts';
+import type { Request } from '../../redis/protocol/request.ts';
+import type {
+  Answering,
+  ColdClient,
+  LocalClient,
+  LocalReads,
+  LocalSlave,
+} from '../../redis/session/local-slave.ts';
 import { isAuthority } from '../replication/replica.ts';
 import { mayReadHere } from './authority.ts';
 import { Client } from './client.ts';
 import type { DataCommands, DataHost } from './data-commands.ts';
 import { PlainReads } from './fast-path/plain-reads.ts';
 import { PlainWrites } from './fast-path/plain-writes.ts';
+import type { ColdCommands } from './prefetch/cold-commands.ts';
 import { Watches } from './transaction.ts';
 import type { Transactions } from './transactions.ts';
 
@@ -17,6 +25,7 @@ interface Parts {
   readonly host: DataHost;
   readonly data: DataCommands;
   readonly transactions: Transactions;
+  readonly cold: ColdCommands;
   readonly allowFlush: boolean;
   /** Called when `wantsChanges` has changed. */
   readonly listen: () => void;
@@ -43,6 +52,14 @@ export class LocalClients implements LocalSlave {
     if (replica === undefined || host.state.host.protocol.elections !== undefined) return false;
     const now = host.now();
     return isAuthority(replica, now) || (isCopyEnough && mayReadHere(host.state, ONLY, now));
+  }
+
+  /** What is forwarded to another machine reads nothing here. */
+  awaitsDisk(connection: ColdClient, requests: readonly Request[]): boolean {
+    const { host, cold } = this.#parts;
+    const replica = host.state.replicas[ONLY];
+    const isHere = replica?.role.kind === 'owner' || connection.isForReads === true;
+    return cold.holds(connection, isHere ? requests : []);
   }
 
   clientOf(connection: Answering): LocalClient {

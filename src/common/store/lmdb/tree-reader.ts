@@ -6,7 +6,15 @@ import { noteProgress } from '../../progress.ts';
 import { BrokenStore } from '../sealed.ts';
 import type { StoredRecord } from '../ordered-store.ts';
 import type { Meta, ReadAt, Tree } from './meta.ts';
-import { checkOverflow, checkPlace, HEADER_BYTES, Page, type PageRef, type TreeKind } from './page.ts';
+import {
+  checkOverflow,
+  checkPlace,
+  HEADER_BYTES,
+  type Overflow,
+  Page,
+  type PageRef,
+  type TreeKind,
+} from './page.ts';
 
 /** So many checked branch pages are kept. Then all are forgotten. */
 const BRANCHES_MAX = 1_024;
@@ -20,6 +28,12 @@ export interface Version {
 export interface Found {
   readonly page: Page;
   readonly index: number;
+}
+
+/** A part of the file, in bytes. */
+export interface Extent {
+  readonly position: number;
+  readonly length: number;
 }
 
 interface Search {
@@ -59,6 +73,27 @@ export class TreeReader {
       .filter((at) => at >= 0 && at < page.count)
       .map((at) => ({ key: page.keyAt(at), value: valueOf(this.#version, { page, index: at }, bytesMax) }));
     return { neighbours };
+  }
+
+  /** The first pages on the way to a key's value for which `isAwaited` holds. It reads none of them. */
+  firstAwaited(key: Buffer, isAwaited: (extent: Extent) => boolean): Extent | undefined {
+    const { meta } = this.#version;
+    const awaited = (place: { readonly number: number; readonly pages: number }): Extent | undefined => {
+      checkPlace(place, meta);
+      const extent = { position: place.number * meta.pageSize, length: place.pages * meta.pageSize };
+      return isAwaited(extent) ? extent : undefined;
+    };
+    if (this.#tree.depth === 0) return undefined;
+    for (let ref = this.#root; ;) {
+      const extent = awaited({ number: ref.number, pages: 1 });
+      if (extent !== undefined || (ref.height === 1 && this.#tree.overflowPages === 0)) return extent;
+      const page = this.#page(ref);
+      if (page.isLeaf) {
+        const overflow = overflowOf(page, key);
+        return overflow && awaited(overflow);
+      }
+      ref = page.childAt(page.indexFor(key));
+    }
   }
 
   *records(search: Search): IterableIterator<StoredRecord> {
@@ -162,6 +197,11 @@ export function valueOf({ read, meta }: Version, { page, index }: Found, bytesMa
   );
   checkOverflow(bytes, { valueBytes, ...overflow }, meta);
   return bytes.subarray(HEADER_BYTES);
+}
+
+function overflowOf(leaf: Page, key: Buffer): Overflow | undefined {
+  const index = leaf.indexFor(key);
+  return index < leaf.count && leaf.compare(index, key) === 0 ? leaf.overflowAt(index) : undefined;
 }
 
 /** Undefined if damage was passed over. */

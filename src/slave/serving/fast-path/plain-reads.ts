@@ -4,7 +4,7 @@
  *     *2 $3 GET $n key ─► may we? ─► answer cache ─► output ─► next command … ─► may we still? ─► sent, or taken back
  *
  * It stops at the first command that is not plain: another one, one that has not arrived in full, one on an expired key
- * or a large value, or one that this slave may not answer right now. `data-commands.ts` takes that one and all after
+ * or a large or cold value, or one that this slave may not answer right now. `data-commands.ts` takes that one and all after
  * it. The caller makes sure that nothing else matters for this connection (`SlaveCommands.answerInPlace`).
  *
  * Invariant: an answer is the one that `data-commands.ts` would give.
@@ -27,6 +27,7 @@ import { ANSWER_BYTES_MAX, NONE } from '../../storage/answer-cache.ts';
 import { lookup } from '../../storage/tables.ts';
 import type { DataHost } from '../data-commands.ts';
 import { ownersTime } from '../committed-reads.ts';
+import { prefetch } from '../prefetch/cold-keys.ts';
 import { WordsInPlace } from './words-in-place.ts';
 import { noteBroken } from '../../replication/damage.ts';
 
@@ -210,6 +211,7 @@ export class PlainReads {
     const name = this.#words.bytes.toString('latin1', from, to) as Key; // Any bytes can be a key.
     const replica = this.#replicaFor(slotOf(name));
     if (replica === undefined) return NONE;
+    if (tables.isCold === true && prefetch(this.#state, name) !== undefined) return NONE;
     try {
       const entry = cache.keep(replica.table, name, lookup(tables, replica.table, name));
       return entry === NONE ? NONE : this.#checked(entry, replica);

@@ -1,0 +1,104 @@
+/**
+ * A client whose keys are not in memory waits for the disk by itself, and the others go on.
+ *
+ *     a batch of commands ─► all its keys are asked for at once ─► the connection is held back ─► they are there ─► it goes on
+ *
+ * To the slave that is as if the commands had come later. Whatever is still missing then is read in the main thread.
+ *
+ * Invariant: a command waits once, and for `WAIT_MS_MAX` at most.
+ */
+import type { Key } from '../../../common/ids.ts';
+import type { Clock } from '../../../common/runner.ts';
+import type { Prefetch } from '../../../common/store/ordered-store.ts';
+import { after, type Instant } from '../../../common/time.ts';
+import type { Request } from '../../../redis/protocol/request.ts';
+import type { ColdClient } from '../../../redis/session/local-slave.ts';
+import { keysReadBy } from './cold-keys.ts';
+
+/** Well below the timeout of a request, since a gateway's link may be what waits. */
+export const WAIT_MS_MAX = 1_000;
+
+/** For so long a client's keys are looked for in one turn, and so many are on their way at most. */
+const SLICE_MS = 1;
+const OPEN_KEYS_MAX = 128;
+
+/** An SSD answers sooner than the shortest timer. For so long after something has happened, each turn looks. */
+const SPIN_MS = 0.3;
+
+export interface ColdHost extends Pick<Clock, 'now' | 'after'> {
+  isCold(): boolean;
+  /** Undefined if the key can be read without the disk. */
+  prefetch(key: Key): Prefetch | undefined;
+  atTurnEnd(then: () => void): void;
+}
+
+interface Wait {
+  /** Those that were not looked for yet, the last one first. */
+  readonly keys: Key[];
+  open: Prefetch[];
+  readonly until: Instant;
+}
+
+export class ColdCommands {
+  readonly #host: ColdHost;
+  readonly #waits = new Map<ColdClient, Wait>();
+  readonly #seen = new WeakSet<Request>();
+  #spinUntil: Instant | undefined;
+  #isLookDue = false;
+
+  constructor(host: ColdHost) {
+    this.#host = host;
+  }
+
+  /** Whether these commands have to wait. If so, the client is held back. */
+  holds(client: ColdClient, requests: readonly Request[]): boolean {
+    const isHeld = this.#waits.has(client) || (this.#host.isCold() && this.#begins(client, requests));
+    if (isHeld) client.holdBack();
+    return isHeld;
+  }
+
+  #begins(client: ColdClient, requests: readonly Request[]): boolean {
+    const unseen = requests.filter((request) => !this.#seen.has(request));
+    for (const request of unseen) this.#seen.add(request);
+    const keys = unseen.flatMap(({ args }) => keysReadBy(args, client.database)).reverse();
+    const wait = { keys, open: [], until: after(this.#host.now(), WAIT_MS_MAX) };
+    if (this.#advance(wait)) return false;
+    this.#waits.set(client, wait);
+    this.#lookLater();
+    return true;
+  }
+
+  /** Returns whether all keys are there. */
+  #advance(wait: Wait): boolean {
+    const host = this.#host;
+    const open = (wait.open = wait.open.filter((one) => !one.isDone()));
+    const sliceEnd = after(host.now(), SLICE_MS);
+    while (open.length < OPEN_KEYS_MAX && host.now() < sliceEnd) {
+      const key = wait.keys.pop();
+      if (key === undefined) break;
+      const begun = host.prefetch(key);
+      if (begun !== undefined) open.push(begun);
+      this.#spinUntil = after(host.now(), SPIN_MS);
+    }
+    return wait.keys.length + open.length === 0;
+  }
+
+  #lookLater(): void {
+    if (this.#isLookDue || this.#waits.size === 0) return;
+    this.#isLookDue = true;
+    const host = this.#host;
+    if (this.#spinUntil !== undefined && host.now() < this.#spinUntil) host.atTurnEnd(() => this.#look());
+    else host.after(1, () => this.#look());
+  }
+
+  #look(): void {
+    this.#isLookDue = false;
+    const now = this.#host.now();
+    for (const [client, wait] of this.#waits) {
+      if (now < wait.until && !client.isClosing && !this.#advance(wait)) continue;
+      this.#waits.delete(client);
+      client.letGo();
+    }
+    this.#lookLater();
+  }
+}

@@ -1,0 +1,74 @@
+/** A real store whose file is out of the page cache. */
+import { mkdtempSync, rmSync, statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+
+import { native } from '../../../src/common/io/native.ts';
+import type { DiskStore } from '../../../src/common/store/io/disk-store.ts';
+import { commit, openAt, put } from '../../support/damaged-stores.ts';
+import { evictFromPageCache } from '../../support/processes/page-cache.ts';
+import { until } from '../../support/processes/program.ts';
+
+const TMPFS = 0x01_02_19_94;
+
+const nameAt = (index: number): string => `k${`${index}`.padStart(6, '0')}`;
+const textAt = (index: number): string => `${index}`.padEnd(index % 1_000 === 0 ? 300_000 : 500, 'v');
+
+describe('a store that is not in memory', () => {
+  let dir: string;
+  let store: DiskStore | undefined;
+
+  async function cold(): Promise<DiskStore['tables']> {
+    const first = openAt(dir);
+    const changes = Array.from({ length: 20_000 }, (_, at) => put(nameAt(at), textAt(at)));
+    await commit(first.tables, changes);
+    await first.close();
+    store = openAt(dir);
+    evictFromPageCache(join(dir, 'data.mdb'));
+    expect(store.tables.isCold).to.equal(false);
+    store.tables.get(Buffer.from(nameAt(1)));
+    expect(store.tables.isCold).to.equal(true);
+    // The fault has read ahead.
+    evictFromPageCache(join(dir, 'data.mdb'));
+    return store.tables;
+  }
+
+  before(function () {
+    if (native() === undefined || statfsSync(tmpdir()).type === TMPFS) this.skip();
+  });
+
+  beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'piazza-prefetch-'))));
+
+  afterEach(async () => {
+    await store?.close();
+    rmSync(dir, { recursive: true });
+  });
+
+  it('reads keys without a major page fault once they are prefetched, also large and absent ones', async () => {
+    const tables = await cold();
+    const places = Array.from({ length: 60 }, (_, at) => 10_000 + 250 * at);
+    const keys = places.map((at) => Buffer.from(nameAt(at)));
+    const open = keys.flatMap((key) => tables.prefetch(key) ?? []);
+    expect(open).to.have.length.above(30);
+    await until('read', () => open.filter((one) => !one.isDone()).length === 0);
+
+    const before = process.resourceUsage().majorPageFault;
+    const found = keys.map((key) => tables.get(key)?.subarray(4).toString());
+    // The process has other pages, too.
+    expect(process.resourceUsage().majorPageFault - before).to.be.below(5);
+    expect(found).to.deep.equal(places.map((at) => (at < 20_000 ? textAt(at) : undefined)));
+    expect(keys.flatMap((key) => tables.prefetch(key) ?? [])).to.deep.equal([]);
+  });
+
+  it('keeps nobody waiting once it is damaged or closed', async () => {
+    const tables = await cold();
+    const open = tables.prefetch(Buffer.from(nameAt(15_001)));
+    tables.noteDamage('a test');
+    expect(tables.prefetch(Buffer.from(nameAt(18_001)))).to.equal(undefined);
+    await store?.close();
+    store = undefined;
+    expect(open?.isDone()).to.equal(true);
+  });
+});
