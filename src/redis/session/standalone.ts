@@ -47,6 +47,7 @@ function replicationOf({ master, replicas }: Standalone, isForReads: boolean): r
     ...(isForReads ? ofReplica : []),
     ['connected_slaves', listed.length],
     ...listed,
+    ['master_failover_state', 'no-failover'],
     ['master_repl_offset', 0],
     ...NO_BACKLOG,
   ];

@@ -19,6 +19,7 @@ import { startSlave } from '../../slave/io/slave-start.ts';
 import { OtherSlave } from '../../slave/io/store-identity.ts';
 import { type Setup, withSavePoints } from '../config/setup.ts';
 import { DISTANCES, findingsOf, hostOf, partsOf } from '../parts.ts';
+import { noteStop } from '../loading/io/later-files.ts';
 import { findRedisFiles, redisFilesOf } from '../loading/io/redis-files.ts';
 import { Saves } from '../saving/io/saves.ts';
 import { hostsOf, refuseTakenPort } from './binding.ts';
@@ -104,12 +105,13 @@ export async function startMachine(setup: Setup, { log, ending }: Around): Promi
   });
   void loaded.then(() => signal.aborted || announceReadiness(setup, log));
   return {
-    stop: (why) => {
+    stop: async (why) => {
       slave.announceStop();
       stopping.abort();
       service.stopping();
       saves.saver.stop();
-      return stopMachine({ coordination, slave, boundMs: config.drainTimeoutMs, log, saves }, why);
+      await stopMachine({ coordination, slave, boundMs: config.drainTimeoutMs, log, saves }, why);
+      await noteStop(home, log);
     },
   };
 }

@@ -16,7 +16,13 @@ import { expect } from 'chai';
 
 import { checkAppendOnly } from '../../../src/server/loading/io/append-only.ts';
 import { SavedFiles } from '../../../src/server/saving/io/saved-files.ts';
-import { noteLoaded, printOfFiles, refuseLaterFiles } from '../../../src/server/loading/io/later-files.ts';
+import {
+  forgetStop,
+  noteLoaded,
+  noteStop,
+  printOfFiles,
+  refuseLaterFiles,
+} from '../../../src/server/loading/io/later-files.ts';
 
 const DEL = '*2\r\n$3\r\nDEL\r\n$1\r\nk\r\n';
 
@@ -105,6 +111,17 @@ describe('append-only files beside a Redis', () => {
       expect(refusal).to.include('a Redis has written');
     });
 
+    it('also in a copy of the volume, where the store looks new', async () => {
+      const [path, now] = [join(dir, 'dump.rdb'), Math.ceil(Date.now() / 1_000)];
+      await noteStop(dir, { warn: (text) => expect.fail(text) });
+      writeFileSync(path, dumpWith('ctime', `${now + 10}`));
+      utimesSync(path, now + 20, now + 20);
+      storeAt(now + 21);
+      expect(await refuseLaterFiles(path, false, dir).catch(String)).to.include('a Redis has written');
+      forgetStop(dir);
+      expect(await refuseLaterFiles(path, false, dir).catch(String)).to.equal(undefined);
+    });
+
     it('as does a dump from the last second of the store', async () => {
       const path = join(dir, 'dump.rdb');
       writeFileSync(path, dumpWith('ctime', '2000'));
@@ -131,6 +148,27 @@ describe('append-only files beside a Redis', () => {
     writeFileSync(join(dir, 'dump.rdb'), 'the backup');
     await save('the next dump');
     expect(readFileSync(join(dir, 'dump.rdb.before-piazza'), 'utf8')).to.equal('the backup');
+  });
+
+  it('share no file with the dump, over which a backup may be copied', async () => {
+    const places = { dir, home: dir, dbfilename: 'dump.rdb', appendfilename: 'a', appenddirname: 'aof' };
+    const files = new SavedFiles(places, 'store', {
+      onKept: () => undefined,
+      checkRoom: () => Promise.resolve(),
+    });
+    const dump = join(dir, 'dump.rdb');
+    writeFileSync(dump, 'the dump of Redis');
+    await files.keepDump();
+    await files.keepDump();
+    writeFileSync(dump, 'a backup');
+    await files.keepDump();
+    writeFileSync(files.temporary, 'our dump');
+    await files.publish({ dump: true, appendOnly: true });
+    writeFileSync(dump, 'another backup');
+
+    const kept = readdirSync(dir).filter((name) => name.startsWith('dump.rdb.before'));
+    const texts = [...kept, 'aof/a.1.base.rdb'].map((name) => readFileSync(join(dir, name), 'utf8'));
+    expect(texts).to.deep.equal(['the dump of Redis', 'a backup', 'our dump']);
   });
 
   it('are not loaded in part if they have grown since their check', async () => {

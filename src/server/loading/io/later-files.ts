@@ -1,12 +1,15 @@
 /** Notices that a Redis has run in the directory since this machine's store was last written. The store would bring back old data. */
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-import { codeOf } from '../../../common/util/thrown.ts';
+import type { Log } from '../../../common/io/log.ts';
+import { codeOf, messageOf } from '../../../common/util/thrown.ts';
 import { isPartOf, MANIFEST_ENDING } from '../aof-names.ts';
 import { ageOf, type FilesAge } from './age.ts';
 
 const LOADED = 'loaded';
+const STOPPED = 'stopped';
 
 /** A dump has its time in whole seconds. */
 const CTIME_STEP_MS = 1_000;
@@ -15,15 +18,17 @@ const CTIME_STEP_MS = 1_000;
 export async function refuseLaterFiles(path: string, isAppendOnly: boolean, home: string): Promise<void> {
   const found = await ageIfReadable(path, isAppendOnly);
   const stored = ['slave', 'coordination'].flatMap((part) => filesIn(join(home, part)));
-  const storedAt = Math.max(...stored.map((file) => statSync(file).mtimeMs));
+  const changedAt = Math.max(...stored.map((file) => statSync(file).mtimeMs));
+  const storedAt = Math.min(changedAt, Number(textOf(join(home, STOPPED))) || Infinity);
   if (found === undefined || found.isOurs || stored.length === 0) return;
-  if (`${found.age.print}` === loadedIn(home)) return;
+  if (`${found.age.print}` === textOf(join(home, LOADED))) return;
   // Copying a volume may renew a file's time, and the dump's own may be of a clock that is ahead.
   if (Math.min(found.age.savedAt + CTIME_STEP_MS, found.age.changedAt) <= storedAt) return;
   throw new Error(
-    `a Redis has written ${path} after the last write to ${home}, which would hide it. To load it, move that folder away ` +
-      "(of several machines, stop all, and move it on each, with the others' dumps and append-only files). To go on with " +
-      "Piazza's data, move the files of that Redis out of their directory",
+    `a Redis has written ${path} after the last write to ${home}, which would hide it. Each may have writes that the other ` +
+      "lacks, since that Redis has loaded at most Piazza's last dump. To go on with Piazza's data, move the files of that " +
+      'Redis out of their directory; "piazza-client restore --merge" adds the keys of a dump. To load only those files, move ' +
+      "that folder away, and keep it (of several machines, stop all, and move it on each, with the others' dumps and append-only files)",
   );
 }
 
@@ -35,8 +40,16 @@ export async function printOfFiles(path: string): Promise<number | undefined> {
 export const noteLoaded = (home: string, print: number): void =>
   writeFileSync(join(home, LOADED), `${print}`, { flush: true });
 
-const loadedIn = (home: string): string | undefined =>
-  existsSync(join(home, LOADED)) ? readFileSync(join(home, LOADED), 'utf8') : undefined;
+/** A copy of the volume gives the store's files a new time, too. */
+export const noteStop = (home: string, log: Pick<Log, 'warn'>): Promise<void> =>
+  writeFile(join(home, STOPPED), `${Date.now()}`).catch((error: unknown) =>
+    log.warn(`the time of the stop is not noted: ${messageOf(error)}`),
+  );
+
+export const forgetStop = (home: string): void => rmSync(join(home, STOPPED), { force: true });
+
+const textOf = (path: string): string | undefined =>
+  existsSync(path) ? readFileSync(path, 'utf8') : undefined;
 
 /** Files that may not be read are no reason to keep the store closed. */
 function ageIfReadable(path: string, isAppendOnly: boolean): Promise<FilesAge | undefined> {

@@ -11,7 +11,7 @@ import { join, resolve } from 'node:path';
 import { CommandNames } from '../../../redis/commands/command-names.ts';
 import type { Setup } from '../../config/setup.ts';
 import { appendOnlyIn, checkAppendOnly, type CheckedAof } from './append-only.ts';
-import { noteLoaded, printOfFiles, refuseLaterFiles } from './later-files.ts';
+import { forgetStop, noteLoaded, printOfFiles, refuseLaterFiles } from './later-files.ts';
 
 const MARK = 'dump-pending';
 
@@ -79,6 +79,7 @@ function check(path: string, { config, redis }: Setup): Promise<CheckedAof> {
 /** `home`: the folder of the machine, in which its parts have not started yet. */
 export function redisFilesOf(found: FoundFiles, home: string): RedisFiles {
   const mark = join(home, MARK);
+  forgetStop(home);
   if (hasNoParts(home)) {
     writeFileSync(mark, '');
     flush(home);

@@ -11,6 +11,7 @@
  *   2. A file that is not listed in `saved` has its second name on disk before it loses the first.
  *   3. A dump is listed before it gets a name. So a crash never makes it look like somebody else's.
  *   4. Servers with another `appendfilename` may share the folder. Their files stay where they are.
+ *   5. No two names share a file for long. `cp backup dump.rdb`, or a Redis that appends, would change both.
  */
 import { constants } from 'node:fs';
 import {
@@ -24,6 +25,7 @@ import {
   rename,
   rm,
   stat,
+  utimes,
   writeFile,
 } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -85,9 +87,23 @@ export class SavedFiles {
     return found && { savedAt: found.mtimeMs, isOwn: await this.#isOwn(this.#dump) };
   }
 
-  /** Gives somebody else's dump its second name early, where that takes no space. */
+  /** Copies somebody else's dump to its second name early. If that fails, it gets that name when it is replaced. */
   async keepDump(): Promise<void> {
-    if ((await this.dump())?.isOwn === false) await this.#keepByLink(this.#dump);
+    const dump = this.#dump;
+    if ((await this.dump())?.isOwn !== false || (await keptNameOf(dump)).isDone) return;
+    const copy = `${dump}${KEPT}${TEMPORARY}`;
+    try {
+      const { atime, mtime } = await stat(dump);
+      await rm(copy, { force: true });
+      await this.#copy(dump, copy);
+      await utimes(copy, atime, mtime);
+      const { kept } = await keptNameOf(dump);
+      await rename(copy, kept);
+      await flush(dirname(dump));
+      this.#onKept(dump, kept);
+    } finally {
+      await rm(copy, { force: true });
+    }
   }
 
   /** Redis and Valkey do not read each other's hashes with fields that expire. The way back leads to the one that was here. */
@@ -186,17 +202,20 @@ export class SavedFiles {
     return manifest === this.#manifest && this.#isOwn(join(this.#folder, this.#baseName));
   }
 
-  /** All names share one file, except the single append-only one: a Redis would append to that. */
+  /** The first name gets the temporary file itself. */
   async #name(path: string): Promise<void> {
     const next = `${path}${TEMPORARY}-name`;
     await rm(next, { force: true });
-    if (path === this.#single || !(await tryLink(this.temporary, next))) {
-      await this.#checkRoom((await stat(this.temporary)).size);
-      await copyFile(this.temporary, next, constants.COPYFILE_FICLONE);
-      await flush(next);
-    }
+    const isNamed = (await stat(this.temporary)).nlink > 1;
+    if (isNamed || !(await tryLink(this.temporary, next))) await this.#copy(this.temporary, next);
     await rename(next, path);
     await flush(dirname(path));
+  }
+
+  async #copy(from: string, to: string): Promise<void> {
+    await this.#checkRoom((await stat(from)).size);
+    await copyFile(from, to, constants.COPYFILE_FICLONE);
+    await flush(to);
   }
 
   /** False: the file system cannot. */
@@ -244,14 +263,21 @@ export class SavedFiles {
   }
 }
 
-/** The first name that is free, or that the file has already. */
+/** The first name that is free, or that the file or its copy has already. */
 async function keptNameOf(path: string): Promise<{ readonly kept: string; readonly isDone: boolean }> {
-  const { ino } = await lstat(path, { bigint: true });
+  const identity = await identityOf(path);
   for (let number = 1; ; number += 1) {
     const kept = `${path}${KEPT}${number === 1 ? '' : `.${number}`}`;
-    const found = await unlessAbsent(lstat(kept, { bigint: true }));
-    if (found === undefined || found.ino === ino) return { kept, isDone: found !== undefined };
+    const found = await unlessAbsent(identityOf(kept));
+    if (found === undefined || found === identity) return { kept, isDone: found !== undefined };
   }
+}
+
+/** A dump may have no checksum, so its time counts, too. */
+async function identityOf(path: string): Promise<string> {
+  const found = await lstat(path, { bigint: true });
+  const print = found.isSymbolicLink() ? undefined : await printOf(path);
+  return print === undefined ? `${found.ino}` : `${print} ${Math.round(Number(found.mtimeNs) / 1e6)}`;
 }
 
 /** Its length and its last bytes, which in a dump are the checksum. */

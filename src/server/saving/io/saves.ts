@@ -105,7 +105,7 @@ export class Saves {
   /** To be called when the cluster serves. */
   async begin({ isNew, isLoaded, wasPending, changes }: Start): Promise<void> {
     const dump = await this.#lookAround(isNew).catch((error: unknown) => {
-      this.#options.log.warn(`cannot keep the dump in ${this.#options.places.dir}: ${messageOf(error)}`);
+      this.#options.log.warn(`cannot read the dump in ${this.#options.places.dir}: ${messageOf(error)}`);
     });
     if (isLoaded) return this.saver.begin({ changes, savedAt: undefined, files: 'current' });
     const isForeign = wasPending || dump?.isOwn === false;
@@ -138,7 +138,9 @@ export class Saves {
         `${path} is not loaded over this machine's data, and is kept as ${kept}. It may be older than the cluster's data: if it is a backup that you want back, see "piazza-client restore --help"`,
       );
     const files = this.#filesOf(this.#needed, isNew ? undefined : warn);
-    await files.keepDump();
+    await files.keepDump().catch((error: unknown) => {
+      this.#options.log.warn(`the dump is kept only once it is replaced: ${messageOf(error)}`);
+    });
     return files.dump();
   }
 
