@@ -1,5 +1,6 @@
 /**
  * How fast a slave is copied to another.
+ * The aim: 100 MB/s.
  *
  *   npm run bench -- copying [--mib 512] [--partitions 16] [--value 1024] [--durability fsync]
  *

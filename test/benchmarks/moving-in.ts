@@ -1,5 +1,6 @@
 /**
  * How fast `piazza-client move-in` copies a Redis, and what that takes of processors and memory.
+ * The aim: 30,000 keys a second.
  *
  *   npm run bench -- moving-in [--keys 1000000] [--into server,ring]
  *

@@ -1,5 +1,6 @@
 /**
  * What it costs to plan a change: 200 slaves and 4,096 partitions by default.
+ * The aim: steps under 50 ms.
  *
  *   npm run bench -- planning [--slaves 200] [--partitions 4096] [--replicas 2] [--rounds 5]
  *

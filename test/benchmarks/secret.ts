@@ -1,5 +1,6 @@
 /**
  * What a cluster with a secret costs: its servers prove to each other who they are, and encrypt what they send.
+ * The aim: 90 % of the throughput without one.
  *
  *   npm run bench -- secret [--rounds 5] [--scale 1]
  *

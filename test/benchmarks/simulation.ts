@@ -1,5 +1,6 @@
 /**
  * How fast the simulated world runs, against real time, on one core: five slaves, calm and in trouble.
+ * The aim: 1,000 times real time.
  *
  *   npm run bench -- simulation [--rounds 15]
  *

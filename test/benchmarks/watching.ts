@@ -1,5 +1,6 @@
 /**
  * What the dashboard costs the coordination server: 200 slaves and 4,096 partitions by default.
+ * The aim: 1 % of a processor.
  *
  *   npm run bench -- watching [--slaves 200] [--partitions 4096] [--replicas 3] [--seconds 10] [--rounds 3]
  *

@@ -1,11 +1,11 @@
 /** Clients that wait for the disk while others go on. */
 import { expect } from 'chai';
 
-import { databaseOf, type Key, nameOf } from '../../../src/common/ids.ts';
-import { instant } from '../../../src/common/time.ts';
-import { type Request, requestOf } from '../../../src/redis/protocol/request.ts';
-import { ColdCommands, WAIT_MS_MAX } from '../../../src/slave/serving/prefetch/cold-commands.ts';
-import { keysReadBy } from '../../../src/slave/serving/prefetch/cold-keys.ts';
+import { databaseOf, type Key, nameOf } from '../../../../src/common/ids.ts';
+import { instant } from '../../../../src/common/time.ts';
+import { type Request, requestOf } from '../../../../src/redis/protocol/request.ts';
+import { ColdCommands, WAIT_MS_MAX } from '../../../../src/slave/serving/prefetch/cold-commands.ts';
+import { keysReadBy } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
 
 const wordsOf = (line: string): readonly Buffer[] => line.split(' ').map((word) => Buffer.from(word));
 const batchOf = (...lines: readonly string[]): readonly Request[] => lines.map(wordsOf).map(requestOf);

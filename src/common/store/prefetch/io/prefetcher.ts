@@ -5,8 +5,8 @@
  *
  * To look costs several times as much as a read from memory, so a store that fits there never does.
  */
-import type { Extent, TreeReader } from '../lmdb/tree-reader.ts';
-import type { Prefetch } from '../ordered-store.ts';
+import type { Extent, TreeReader } from '../../lmdb/tree-reader.ts';
+import type { Prefetch } from '../../ordered-store.ts';
 import { PageCache } from './page-cache.ts';
 
 /** No disk is faster, and few reads from memory are slower. */

@@ -4,7 +4,7 @@
  *
  * `mincore` wants a mapping. Ours allows no access, and may reach beyond the end of the file.
  */
-import { type Call, type Koffi, native } from '../../io/native.ts';
+import { type Call, type Koffi, native } from '../../../io/native.ts';
 
 const [PROT_NONE, MAP_SHARED, MADV_WILLNEED] = [0, 1, 3];
 
