@@ -1,6 +1,5 @@
 /** The `PIAZZA` commands that carry another command. */
-import { isWord } from '../parse/word.ts';
-import { piazzaSubcommandOf } from './subcommands.ts';
+import { innermostAt, piazzaSubcommandOf } from './subcommands.ts';
 
 /** The command that `PIAZZA word …` carries; undefined if that word carries none. */
 export function carriedBy(word: Buffer, args: readonly Buffer[]): readonly Buffer[] | undefined {
@@ -10,7 +9,6 @@ export function carriedBy(word: Buffer, args: readonly Buffer[]): readonly Buffe
 
 /** The innermost command. */
 export function commandIn(args: readonly Buffer[]): readonly Buffer[] {
-  const [name, word] = args;
-  const carried = name && word && isWord(name, 'piazza') ? carriedBy(word, args) : undefined;
-  return carried === undefined ? args : commandIn(carried);
+  const at = innermostAt(args);
+  return at === 0 ? args : args.slice(at);
 }

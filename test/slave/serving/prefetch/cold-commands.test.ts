@@ -134,4 +134,9 @@ describe('the keys that a command is going to read', () => {
       const found = keysReadBy(wordsOf(line), 2).map((key) => `${databaseOf(key)} ${nameOf(key)}`);
       expect(found).to.deep.equal(keys);
     });
+
+  it('are found under any number of wrappers, without recursion', () => {
+    const words = wordsOf(`${'PIAZZA TRACE '.repeat(20_000)}GET k`);
+    expect(keysReadBy(words, 0)).to.deep.equal(['k']);
+  });
 });
