@@ -10,7 +10,7 @@
  *   2. From `claimed` until `over`, clients of every machine get LOADING. So half a dump is never served.
  *   3. Keys are written only at `loading`, which begins when the cluster had none although clients were kept out.
  */
-import { integer, list, oneOf, optional, record, text } from './wire/shape.ts';
+import { flag, integer, list, oneOf, optional, record, text } from './wire/shape.ts';
 
 const LOAD_STAGES = ['claimed', 'loading', 'over'] as const;
 
@@ -22,6 +22,12 @@ export interface Age {
   readonly print: number;
   /** Only of a master with replicas, or of a replica: how far it had come. */
   readonly history?: { readonly id: string; readonly offset: number } | undefined;
+  /** Of the files; 0 if their Redis has never had a key. Left out by earlier versions. */
+  readonly bytes?: number | undefined;
+  /** Of the last commands of append-only data. It is the same at a master and its replicas. */
+  readonly tailPrint?: number | undefined;
+  /** Append-only data without a command since its rewrite. Its time says nothing about the age of its keys. */
+  readonly isRewritten?: boolean | undefined;
 }
 
 export interface Offer {
@@ -48,6 +54,9 @@ const age = record<Age>({
   changedAt: count,
   print: count,
   history: optional(record({ id: text(NAME_MAX), offset: count })),
+  bytes: optional(count),
+  tailPrint: optional(count),
+  isRewritten: optional(flag),
 });
 
 /** As it comes from another server. */
@@ -68,10 +77,26 @@ export const isLoadingAt = (load: DumpLoad | undefined, slave: string): boolean 
  */
 export function isAsNew(a: Age, b: Age): boolean {
   if (a.print === b.print) return true;
-  const ahead = a.history === undefined || b.history === undefined ? 0 : a.history.offset - b.history.offset;
+  if (isBlank(a) || isBlank(b)) return isBlank(b);
+  const { ahead, isOneHistory } = historiesOf(a, b);
   if (ahead < 0) return false;
-  if (ahead > 0 && a.history?.id === b.history?.id) return true;
-  return (a.savedAt - b.savedAt || ahead || a.changedAt - b.changedAt) >= 0;
+  if (ahead > 0 && isOneHistory) return true;
+  const isLater = (a.savedAt - b.savedAt || ahead || a.changedAt - b.changedAt) >= 0;
+  return isLater && (isOneHistory || timeDecides(a, b));
+}
+
+/** Of a Redis that was only installed, or of a replica that has never reached its master. */
+const isBlank = ({ bytes, history }: Age): boolean => bytes === 0 && history === undefined;
+
+function historiesOf({ history: a }: Age, { history: b }: Age): { ahead: number; isOneHistory: boolean } {
+  if (a === undefined || b === undefined) return { ahead: 0, isOneHistory: false };
+  return { ahead: a.offset - b.offset, isOneHistory: a.id === b.id };
+}
+
+/** Much smaller files may be of another Redis, which has only the key of a health check. */
+function timeDecides(later: Age, earlier: Age): boolean {
+  if (later.tailPrint !== undefined && later.tailPrint === earlier.tailPrint) return true;
+  return later.isRewritten !== true && (later.bytes ?? Infinity) >= (earlier.bytes ?? 0) / 2;
 }
 
 /** The machine that is to go on. Undefined if no offer is as new as all others. */

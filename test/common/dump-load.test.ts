@@ -30,6 +30,21 @@ describe('the offers of several machines', () => {
     expect(newestOf(offered({ a: aged(9, 'x', 1), b: aged(2, 'y', 5) }))).to.equal(undefined);
   });
 
+  it('never prefer the files of a Redis that has had no key, unless its master has deleted them', () => {
+    const full = { ...aged(1, 'x', 1), bytes: 100 };
+    expect(newestOf(offered({ a: { ...aged(9), bytes: 0 }, b: full }))).to.equal('b');
+    expect(newestOf(offered({ a: { ...aged(9, 'x', 2), bytes: 0 }, b: full }))).to.equal('a');
+  });
+
+  it('are undecided if the later files are much smaller or only rewritten, unless both end with the same commands', () => {
+    const earlier = { ...aged(1), bytes: 1_000, tailPrint: 7 };
+    const winner = (later: Partial<Age>) => newestOf(offered({ a: earlier, b: { ...aged(9), ...later } }));
+    expect(winner({ bytes: 500, tailPrint: 8 })).to.equal('b');
+    expect(winner({ bytes: 499, tailPrint: 8 })).to.equal(undefined);
+    expect(winner({ bytes: 499, tailPrint: 7 })).to.equal('b');
+    expect(winner({ bytes: 1_000, isRewritten: true })).to.equal(undefined);
+  });
+
   it('can be taken back until one is loaded', () => {
     const back = { by: 'b', stage: 'claimed', offers: [{ by: 'b' }] } as const;
     const load = offered({ a: aged(1), b: aged(2) });

@@ -14,6 +14,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
+import { ageOf } from '../../../src/server/loading/io/age.ts';
 import { checkAppendOnly } from '../../../src/server/loading/io/append-only.ts';
 import { SavedFiles } from '../../../src/server/saving/io/saved-files.ts';
 import {
@@ -25,6 +26,11 @@ import {
 } from '../../../src/server/loading/io/later-files.ts';
 
 const DEL = '*2\r\n$3\r\nDEL\r\n$1\r\nk\r\n';
+
+function dumpWith(field: string, time: string): Buffer {
+  const text = (one: string): string => String.fromCharCode(one.length) + one;
+  return Buffer.from(`REDIS0009\xfa${text(field)}${text(time)}\xff${'\0'.repeat(8)}`, 'latin1');
+}
 
 describe('append-only files beside a Redis', () => {
   let [dir, folder] = ['', ''];
@@ -82,12 +88,23 @@ describe('append-only files beside a Redis', () => {
     expect(await refusal()).to.equal(undefined);
   });
 
-  describe('stop the start', () => {
-    const dumpWith = (field: string, time: string): Buffer => {
-      const text = (one: string): string => String.fromCharCode(one.length) + one;
-      return Buffer.from(`REDIS0009\xfa${text(field)}${text(time)}\xff${'\0'.repeat(8)}`, 'latin1');
+  it('tell whether their Redis has had a key, and whether their time is that of a command', async () => {
+    const ageWith = async (base: string, commands: string) => {
+      const paths = [join(folder, base), join(folder, 'a.1.incr.aof')] as const;
+      writeFileSync(paths[0], dumpWith('ctime', '2000'));
+      writeFileSync(paths[1], commands);
+      return (await ageOf(paths, true)).age;
     };
+    expect(await ageWith('a.1.base.rdb', '')).to.include({ bytes: 0 });
+    expect(await ageWith('a.2.base.rdb', '')).to.include({ isRewritten: true });
+    const [master, replica] = [DEL.repeat(900), DEL.repeat(100)];
+    const { tailPrint } = await ageWith('a.1.base.rdb', master);
+    expect(await ageWith('a.2.base.rdb', replica)).to.include({ tailPrint });
+    expect(await ageWith('a.2.base.rdb', DEL)).not.to.include({ tailPrint });
+    expect((await ageOf([join(folder, 'a.2.base.rdb')], false)).age, 'a dump').to.include({ bytes: 0 });
+  });
 
+  describe('stop the start', () => {
     function storeAt(seconds: number): void {
       mkdirSync(join(dir, 'slave'), { recursive: true });
       writeFileSync(join(dir, 'slave', 'log.0'), '');

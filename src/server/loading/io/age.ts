@@ -7,6 +7,7 @@ import { checksum } from '../../../common/util/checksum.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
 
 const END_BYTES = 4_096;
+const TAIL_BYTES = 1_024;
 
 export interface FilesAge {
   readonly age: Age;
@@ -14,49 +15,79 @@ export interface FilesAge {
   readonly isOurs: boolean;
 }
 
+interface Ends {
+  readonly path: string;
+  readonly size: number;
+  readonly mtimeMs: number;
+  readonly first: Buffer;
+  readonly last: Buffer;
+}
+
 /** `paths`: a dump, or the parts of append-only data. Commands have no time but that of their file. */
 export async function ageOf(paths: readonly string[], isAppendOnly: boolean): Promise<FilesAge> {
   const all = [];
   for (const path of paths) all.push(await endsOf(path));
   const files = all.filter(({ size }) => size > 0);
-  const about = aboutIn(files[0]?.first);
-  const numberOf = (name: string): number | undefined =>
-    /^\d{1,15}$/.test(about.get(name) ?? '') ? Number(about.get(name)) : undefined;
+  const { about, hasKeys } = skim(files[0]?.first);
   const changedAt = Math.floor(files.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0));
-  const ours = !isAppendOnly || hasOnlyDump(paths, files) ? numberOf('piazza-time') : undefined;
-  const seconds = isAppendOnly ? undefined : numberOf('ctime');
-  const [id, offset] = [about.get('repl-id'), numberOf('repl-offset')];
+  const hasCommands = isAppendOnly && !hasOnlyDump(files);
+  const ours = hasCommands ? undefined : numberIn(about.get('piazza-time'));
+  const seconds = isAppendOnly ? undefined : numberIn(about.get('ctime'));
   const age = {
     savedAt: ours ?? (seconds === undefined ? changedAt : Math.min(seconds * 1_000, Number.MAX_SAFE_INTEGER)),
     changedAt,
     print: files.reduce((sum, { size, last }) => checksum(last, checksum(Buffer.from(`${size}`), sum)), 0),
-    ...(!isAppendOnly && id !== undefined && offset !== undefined && { history: { id, offset } }),
+    bytes: files.reduce((sum, { size }) => sum + size, 0),
+    ...(ours === undefined && (isAppendOnly ? ofAppendOnly(all, hasKeys) : ofDump(about, hasKeys))),
   };
   return { age, isOurs: ours !== undefined };
 }
 
-/** Redis before 7 appends its commands to the dump in its only file. A dump ends with 0xff and a checksum, a command with CRLF. */
-function hasOnlyDump(paths: readonly string[], [file, second]: readonly { last: Buffer }[]): boolean {
-  if (file === undefined || second !== undefined) return false;
-  const { last } = file;
-  const endsAsDump = last.at(-9) === 0xff && last.toString('latin1', last.length - 2) !== '\r\n';
-  return endsAsDump || paths.some((path) => path.endsWith('.base.rdb'));
+const numberIn = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) ? Number(text) : undefined);
+
+function ofDump(about: ReadonlyMap<string, string>, hasKeys: boolean): Partial<Age> {
+  const [id, offset] = [about.get('repl-id'), numberIn(about.get('repl-offset'))];
+  return {
+    ...(!hasKeys && { bytes: 0 }),
+    ...(id !== undefined && offset !== undefined && { history: { id, offset } }),
+  };
 }
 
-async function endsOf(path: string): Promise<{ size: number; mtimeMs: number; first: Buffer; last: Buffer }> {
+function ofAppendOnly(all: readonly Ends[], hasKeys: boolean): Partial<Age> {
+  const files = all.filter(({ size }) => size > 0);
+  const tail = files.at(-1);
+  if (tail !== undefined && !hasOnlyDump(files) && !isBase(tail.path))
+    return { tailPrint: checksum(tail.last.subarray(-TAIL_BYTES)) };
+  // A later base without keys may follow a FLUSHALL.
+  const isFirst = all.every(({ path }) => !isBase(path) || /\.1\.base\.\w+$/.test(path));
+  return !hasKeys && isFirst ? { bytes: 0 } : { isRewritten: true };
+}
+
+const isBase = (path: string): boolean => /\.base\.\w+$/.test(path);
+
+/** Redis before 7 appends its commands to the dump in its only file. A dump ends with 0xff and a checksum, a command with CRLF. */
+function hasOnlyDump([file, second]: readonly Ends[]): boolean {
+  if (file === undefined || second !== undefined) return false;
+  const { path, last } = file;
+  const endsAsDump = last.at(-9) === 0xff && last.toString('latin1', last.length - 2) !== '\r\n';
+  return endsAsDump || path.endsWith('.base.rdb');
+}
+
+async function endsOf(path: string): Promise<Ends> {
   const file = await open(path, 'r');
   try {
     const { size, mtimeMs } = await file.stat();
     const length = Math.min(size, END_BYTES);
     const read = async (place: number): Promise<Buffer> =>
       (await file.read(Buffer.alloc(length), 0, length, place)).buffer;
-    return { size, mtimeMs, first: await read(0), last: await read(size - length) };
+    return { path, size, mtimeMs, first: await read(0), last: await read(size - length) };
   } finally {
     await file.close();
   }
 }
 
-function aboutIn(first: Buffer | undefined): ReadonlyMap<string, string> {
+/** `hasKeys` is true if it cannot be told. */
+function skim(first: Buffer | undefined): { about: ReadonlyMap<string, string>; hasKeys: boolean } {
   const reader = newSkimmingReader();
   try {
     if (first !== undefined) reader.push(first).next();
@@ -64,5 +95,5 @@ function aboutIn(first: Buffer | undefined): ReadonlyMap<string, string> {
     // It is a file of commands, or its damage is named when it is loaded.
     if (!(error instanceof DumpError)) throw error;
   }
-  return reader.about;
+  return { about: reader.about, hasKeys: first !== undefined && reader.length === undefined };
 }

@@ -26,7 +26,7 @@ export async function refuseLaterFiles(path: string, isAppendOnly: boolean, home
   if (Math.min(found.age.savedAt + CTIME_STEP_MS, found.age.changedAt) <= storedAt) return;
   throw new Error(
     `a Redis has written ${path} after the last write to ${home}, which would hide it. Each may have writes that the other ` +
-      "lacks, since that Redis has loaded at most Piazza's last dump. To go on with Piazza's data, move the files of that " +
+      "lacks, since that Redis has loaded at most Piazza's last dump. Other machines serve Piazza's data meanwhile: stop them if it is outdated. To go on with Piazza's data, move the files of that " +
       'Redis out of their directory; "piazza-client restore --merge" adds the keys of a dump. To load only those files, move ' +
       "that folder away, and keep it (of several machines, stop all, and move it on each, with the others' dumps and append-only files)",
   );
