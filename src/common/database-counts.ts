@@ -15,10 +15,22 @@ export interface KeyCount {
 /** Each database that has keys, in order. */
 export type Keyspace = readonly (readonly [database: number, count: KeyCount])[];
 
+/** Plain data: all databases but 0, also the hidden ones. */
+export type CountsList = readonly (readonly [database: number, count: KeyCount])[];
+
 const NONE: KeyCount = { keys: 0, expiring: 0 };
 
 export class DatabaseCounts {
   readonly #counts = new Map<number, KeyCount>();
+
+  /** A database that is listed twice has the sum. */
+  constructor(list: CountsList = []) {
+    for (const [database, count] of list) this.note(database, count.keys, count.expiring);
+  }
+
+  get list(): CountsList {
+    return [...this.#counts].filter(([, { keys }]) => keys !== 0);
+  }
 
   /** `database` has so many keys more, and so many more of them expire. */
   note(database: number, keys: number, expiring: number): void {

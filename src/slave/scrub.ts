@@ -9,9 +9,11 @@
 import { after, type Instant } from '../common/time.ts';
 import { isAnyChecked } from './migration/source-check.ts';
 import { checkSources } from './migration/sender.ts';
-import { advanceScrub } from './replication/damage.ts';
+import { advanceScrub, unlessBroken } from './replication/damage.ts';
 import type { Host } from './replication/replica.ts';
 import type { State } from './state.ts';
+import type { AllCounted } from './storage/census.ts';
+import { confirmTable } from './storage/table-recovery.ts';
 import type { Table } from './storage/tables.ts';
 
 /** The rest after a slice is so many times as long as the slice, within these bounds. */
@@ -43,6 +45,7 @@ export function scrubDueAt(state: State): Instant {
 /** To be called on each tick, and when a fill is durable. So fills that follow each other closely leave room for a slice. */
 export function scrubSome(state: State): void {
   const { scrub, host, replicas } = state;
+  takeCensus(state);
   checkSources(host);
   if (host.damage?.isSurveyed === false) {
     host.damage.isSurveyed = true;
@@ -61,6 +64,13 @@ export function scrubSome(state: State): void {
     return;
   }
   end(state);
+}
+
+function takeCensus({ host, replicas }: State): void {
+  const census = host.tables.deferredCheck?.takeCensus() as AllCounted | undefined; // It is that of `StoreCensus`.
+  if (census === undefined) return;
+  for (const replica of replicas)
+    if (replica !== undefined) unlessBroken(host, replica.table, () => confirmTable(replica.table, census));
 }
 
 function begin({ scrub, host }: State): void {

@@ -4,14 +4,17 @@
  *   npm run bench -- large [--keys 20000000] [--bytes 250] [--seconds 3]
  *
  * Before each row the store's file is taken out of the page cache. Cold clients read random keys, and one more reads the same key
- * again and again. In a small store they soon meet pages that were read before: then take fewer seconds.
+ * again and again. In a small store they soon meet pages that were read before: then take fewer seconds. Last, the server is killed
+ * under writes, and started again.
  */
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { Redis } from 'ioredis';
 
-import { evictFromProcess } from '../support/processes/page-cache.ts';
+import { bytesText } from '../../src/common/text/amounts.ts';
+import { evictFromPageCache, evictFromProcess } from '../support/processes/page-cache.ts';
 import { type PiazzaServer, piazzaServers, untilHealthy } from '../support/processes/piazza-servers.ts';
 import { pause } from '../support/processes/program.ts';
 import { progress, table } from './report.ts';
@@ -39,6 +42,8 @@ const ROWS = [
 ];
 
 const nameAt = (index: number): string => `key:${index}`;
+
+const fileOf = ({ dir }: PiazzaServer): string => join(dir, 'piazza-server/slave/data.mdb');
 
 const connect = ({ host, port }: PiazzaServer): Redis =>
   new Redis({ host, port, retryStrategy: () => undefined });
@@ -76,7 +81,7 @@ async function readHot(client: Redis, until: number): Promise<readonly number[]>
 async function measure(server: PiazzaServer, row: (typeof ROWS)[number]): Promise<readonly string[]> {
   const [hot, cold] = [connect(server), Array.from({ length: row.clients }, () => connect(server))];
   await Promise.all([hot, ...cold].map((client) => client.get(nameAt(0))));
-  evictFromProcess(server.program.pid, join(server.dir, 'piazza-server/slave/data.mdb'));
+  evictFromProcess(server.program.pid, fileOf(server));
   const began = performance.now();
   const until = began + 1_000 * Number(values.seconds);
   const [times, counts] = await Promise.all([
@@ -87,6 +92,22 @@ async function measure(server: PiazzaServer, row: (typeof ROWS)[number]): Promis
   for (const client of [hot, ...cold]) client.disconnect();
   const shares = [0.5, 0.99, 1].map((share) => times[Math.ceil(share * times.length) - 1]?.toFixed(1) ?? '');
   return [`${row.clients}`, `${row.keys}`, rate.toFixed(0), ...shares];
+}
+
+/** Returns the seconds until it has answered for a key. */
+async function restart(server: PiazzaServer): Promise<number> {
+  const writer = connect(server).on('error', () => undefined);
+  for (const until = performance.now() + 1_000 * Number(values.seconds); performance.now() < until;)
+    await writer.set(nameAt(Math.floor(Math.random() * KEYS)), VALUE);
+  writer.disconnect();
+  await server.kill();
+  evictFromPageCache(fileOf(server));
+  const began = performance.now();
+  await server.start();
+  const client = connect(server);
+  if ((await client.get(nameAt(KEYS - 1))) !== VALUE) throw new Error('a wrong value');
+  client.disconnect();
+  return (performance.now() - began) / 1_000;
 }
 
 const [server] = piazzaServers(1);
@@ -103,6 +124,10 @@ try {
   ];
   for (const row of ROWS) rows.push([...(await measure(server, row))]);
   process.stdout.write(`${table(rows)}\n`);
+  const seconds = await restart(server);
+  process.stdout.write(
+    `a start on ${bytesText(statSync(fileOf(server)).size)} serves after ${seconds.toFixed(1)} s\n`,
+  );
 } finally {
   await server.kill();
   await disk.remove();

@@ -6,8 +6,9 @@ import { expect } from 'chai';
 
 import { epoch } from '../../src/common/ids.ts';
 import type { Position } from '../../src/slave/log/position.ts';
-import { isRetired } from '../../src/slave/replication/replica.ts';
+import { growOf, isRetired } from '../../src/slave/replication/replica.ts';
 import { lookup } from '../../src/slave/storage/tables.ts';
+import { MemoryBacklog } from '../support/fakes/backlog-files.ts';
 import {
   cluster,
   configuration,
@@ -17,12 +18,13 @@ import {
   K3,
   P,
   type SlaveBench,
+  wireView,
 } from '../support/fakes/slave-bench.ts';
 
 const KEEP = { logKeepBytes: 1 << 20 };
 
 /** `a` owns and `c` copies; then `c` is left out, and the world goes on without it. */
-function separated(options = KEEP): readonly [SlaveBench, SlaveBench] {
+function separated(options: Parameters<typeof cluster>[1] = KEEP): readonly [SlaveBench, SlaveBench] {
   const [a, c] = cluster(configuration(3, 'ac'), options, 'ac') as [SlaveBench, SlaveBench];
   for (const name of [K1, K2]) a.ask(`SET ${name} old`);
   exchange([a, c]);
@@ -250,5 +252,92 @@ describe('a slave that comes back to a partition', () => {
     });
     expect(most).to.be.within(1, 8);
     expectWhole(a, c);
+  });
+});
+
+describe('a slave that has missed more than the log in memory', () => {
+  let disk: MemoryBacklog;
+  let isFailing: boolean;
+
+  function setStage(owner: SlaveBench, stage: 'dead' | 'alive'): void {
+    const view = wireView(configuration(4, 'a'));
+    const slaves = view.slaves.map((record) => (record.id === 'c' ? { ...record, stage } : record));
+    owner.control({ kind: 'view', epoch: view.epoch, slaves, gone: [], configurations: [] });
+  }
+
+  function writeMore(owner: SlaveBench): void {
+    for (let count = 0; count < 70; count += 1) {
+      owner.run(`APPEND ${K1} ${count}`);
+      owner.fill();
+    }
+    owner.run(`DEL ${K1}`);
+    fillAndTrim(owner);
+  }
+
+  function away(backlogSizeBytes = 0): readonly [SlaveBench, SlaveBench] {
+    isFailing = false;
+    disk = new MemoryBacklog(() => isFailing);
+    const [a, c] = separated({ logKeepBytes: 0, backlog: { backlogFiles: disk, backlogSizeBytes } });
+    leftOut(c);
+    setStage(a, 'dead');
+    writeMore(a);
+    setStage(a, 'alive');
+    expect(a.replica.log.base.seq).to.be.above(c.replica.committed + 69);
+    return [a, c];
+  }
+
+  it('holds nothing in the memory of its owner while it is sent the backlog', () => {
+    const [a, c] = away();
+    grow(a);
+    exchange([a, c], (_, { message }) => message.kind === 'ack');
+    const { seq } = a.replica.log.end;
+    for (const value of ['newer', 'new']) a.run(`SET ${K3} ${value}`);
+    a.feed({ kind: 'snapshot', wish: { kind: 'fill', partitions: [P] } });
+    a.persist();
+    told(a);
+    expect([a.replica.log.base.seq, growOf(a.replica)?.stage]).to.deep.equal([seq + 1, 'levelling']);
+  });
+
+  it('ends with all the data', () => {
+    const [a, c] = away();
+    grow(a);
+    expect(talk(a, c)).to.equal(0);
+    expectWhole(a, c);
+    a.wait(301_000);
+    a.tick();
+    expect(disk.bytes, 'when nobody is away').to.equal(0);
+  });
+
+  for (const [what, backlogSizeBytes, trouble] of [
+    ['has overflowed', 1_000, () => expect(disk.bytes).to.be.within(500, 1_000)],
+    ['is damaged', 0, () => (isFailing = true)],
+    ['is deleted', 0, () => disk.files.clear()],
+    ['has yielded to a disk that fills', 0, () => (disk.isFull = true)],
+  ] as const)
+    it(`is copied anew if the backlog ${what}`, () => {
+      const [a, c] = away(backlogSizeBytes);
+      trouble();
+      told(a);
+      grow(a);
+      expect(talk(a, c)).to.equal(1);
+      expectWhole(a, c);
+    });
+
+  it('is copied anew if its last entry is of another history', () => {
+    const [a, c] = away();
+    grow(a);
+    exchange([a, c], (from) => from === 'c');
+    offer(a, { epoch: epoch(2), seq: c.replica.table.applied.seq });
+    expect(a.lastSent('copy-begin')).to.include({ mode: 'anew' });
+  });
+
+  it('is given up if the backlog fails on the way', () => {
+    const [a, c] = away();
+    grow(a);
+    exchange([a, c], (_, { message }) => {
+      isFailing ||= message.kind === 'ack';
+      return false;
+    });
+    expect(a.told.at(-1)).to.include({ kind: 'grow-dropped' });
   });
 });

@@ -33,6 +33,8 @@ export interface Coverage {
   steppedDown: number;
   /** Partitions that were learnt from where they had been left. */
   ledOn: number;
+  /** Those of them that needed the backlog. */
+  ledOnFromBacklog: number;
   crashesBehindAWord: number;
   coordinationCrashesBehindAWord: number;
   /** Directories that were lost with a copy of the journal, and with the coordination server's own. */
@@ -95,6 +97,7 @@ export const newCoverage = (): Coverage => ({
   drained: 0,
   steppedDown: 0,
   ledOn: 0,
+  ledOnFromBacklog: 0,
   crashesBehindAWord: 0,
   coordinationCrashesBehindAWord: 0,
   journalsLost: 0,

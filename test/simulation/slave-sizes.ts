@@ -1,6 +1,9 @@
 /** What a simulated slave is started with: each draws one of these. */
+import { checksum } from '../../src/common/util/checksum.ts';
+import { below, prng } from '../../src/common/util/prng.ts';
 import { type Limits, LIMITS } from '../../src/slave/limits.ts';
 import type { Config } from '../../src/slave/state.ts';
+import { MemoryBacklog } from '../support/fakes/backlog-files.ts';
 
 /** Of its log a slave keeps a minute, or less than what its tables lack: then only what is filled may go. */
 export const LOG_KEEP_BYTES = [1 << 11, 1 << 13, 1 << 15];
@@ -42,4 +45,11 @@ export const SCRUB_INTERVALS_MS = [1_000, 4_000, 10_000];
 export function unthrottled(limits: Limits): Limits {
   const { unsettledBytes, streamBytes, parkedRequests, stepBytes } = LIMITS;
   return limits === LIMITS ? limits : { ...limits, unsettledBytes, streamBytes, parkedRequests, stepBytes };
+}
+
+/** A backlog that overflows at once, soon or never, on a disk that fails now and then. It takes no chance from the world. */
+export function backlogFor(nonce: string): Pick<Config, 'backlogFiles' | 'backlogSizeBytes'> {
+  const random = prng(checksum(Buffer.from(`backlog ${nonce}`)));
+  const backlogSizeBytes = [1, 1 << 14, 1 << 20][below(random, 3)];
+  return { backlogSizeBytes, backlogFiles: new MemoryBacklog(() => below(random, 100) === 0) };
 }

@@ -7,6 +7,7 @@ import type { Partition, SlaveId } from '../../src/common/ids.ts';
 import { Failure, Simple } from '../../src/common/reply.ts';
 import type { View } from '../../src/common/view.ts';
 import type { PeerMessage } from '../../src/slave/peers/messages.ts';
+import { growOf } from '../../src/slave/replication/replica.ts';
 import type { Effect } from '../../src/slave/state.ts';
 import type { Coverage } from './coverage.ts';
 import type { Given } from './lease-truths.ts';
@@ -65,11 +66,20 @@ export class Witness {
       this.#coverage.versionsTold += message.items.length;
     } else if (message.kind === 'copy-begin' && message.mode === 'onward') {
       this.#coverage.ledOn += 1;
+    } else if (message.kind === 'copy-offer') {
+      this.#offered(slave, message.partition);
     } else if (message.kind === 'copy-part') {
       if (message.part.number > 0) this.#coverage.laterParts += 1;
     } else if (message.kind === 'level' || message.kind === 'fetched') {
       this.#lookAtEnds(slave);
     }
+  }
+
+  #offered(owner: SlaveProcess, partition: number): void {
+    const replica = owner.state.replicas[partition];
+    const grow = replica && growOf(replica);
+    if (grow?.mode === 'onward' && grow.begin.seq < (replica?.log.base.seq ?? 0))
+      this.#coverage.ledOnFromBacklog += 1;
   }
 
   /** A log that is shorter than it was has been cut to what is history. */

@@ -34,6 +34,7 @@ export const slowFiles = {
     'backup',
     'checkpoint-thread',
     'children',
+    'deferred-check',
     'client-cli',
     'coordination-server',
     'durability',
@@ -52,7 +53,7 @@ export const slowFiles = {
     'unread-answers',
     'wrong-clock',
   ]),
-  server: below('system/server', ['append-only', 'dump', 'large-values', 'restarts']),
+  server: below('system/server', ['append-only', 'backlog', 'dump', 'large-values', 'restarts']),
   clients: below('system/clients', [
     'bad-input',
     'databases',

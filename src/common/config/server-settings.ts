@@ -15,7 +15,8 @@ import { usersSettings } from './users-settings.ts';
 
 const { httpPort, replication, minCopies, allowFlush, rejoinGraceMs } = coordinationSettings;
 const { heartbeatMs, windowMs, promiseMs, requestTimeoutMs, scriptTimeLimitMs } = coordinationSettings;
-const { zone, copyRate, drainTimeoutMs, durability, scrubIntervalMs, salvage, logKeepBytes } = slaveSettings;
+const { zone, copyRate, drainTimeoutMs, durability, scrubIntervalMs, salvage } = slaveSettings;
+const { compact, logKeepBytes, backlogSizeBytes } = slaveSettings;
 
 export const serverSettings = {
   bind: {
@@ -109,7 +110,9 @@ export const serverSettings = {
   allowFlush: { ...allowFlush, preset: 'yes', why: 'They work, as in Redis.' },
   scrubIntervalMs,
   salvage,
+  compact,
   logKeepBytes,
+  backlogSizeBytes,
   ...socketsSettings,
   ...logSettings,
 } as const satisfies Settings;

@@ -24,6 +24,17 @@ interface Shard {
   count: number;
 }
 
+/** Plain data, which another thread may have filled. */
+export type Shards = (Shard | undefined)[];
+
+/** A key between two positions, and the head of its value. Undefined: it is deleted. */
+interface KeyHead {
+  readonly bytes: Buffer;
+  readonly from: number;
+  readonly to: number;
+  readonly head: number | undefined;
+}
+
 /** So much of each value is noted. */
 export const HEAD_BYTES = 4;
 
@@ -36,18 +47,25 @@ export function headOf(bytes: Buffer, from = 0, to = bytes.length): number {
 export class KeyIndex {
   readonly #factors: Int32Array;
   readonly #bytesMax: number;
-  #shards: (Shard | undefined)[] | undefined = [];
+  #shards: Shards | undefined;
   #bytes = SLOT_BYTES * SLOTS_MIN * 2 ** SHARD_BITS;
   /** The hash of the key that was last looked for. */
   readonly #hash = new Int32Array(LANES);
 
-  /** `random`: `FACTOR_BYTES` of them. An index that would outgrow `bytesMax` is dropped. */
-  constructor(random: Buffer, bytesMax: number) {
+  /** `random`: `FACTOR_BYTES` of them. An index that would outgrow `bytesMax` is dropped. `shards`: of one with the same `random`. */
+  constructor(random: Buffer, bytesMax: number, shards: Shards = []) {
     this.#factors = Int32Array.from({ length: FACTOR_BYTES / 4 }, (_, index) =>
       random.readInt32LE(4 * index),
     );
     this.#bytesMax = bytesMax;
+    this.#shards = shards;
+    for (const shard of shards)
+      this.#bytes += shard === undefined ? 0 : shard.slots.byteLength - SLOT_BYTES * SLOTS_MIN;
     if (this.#bytes > bytesMax) this.drop();
+  }
+
+  get shards(): Shards | undefined {
+    return this.#shards;
   }
 
   /** Then it knows nothing any more. */
@@ -70,6 +88,11 @@ export class KeyIndex {
     const { slots } = this.#shardOf(bytes, from, to);
     const at = this.#placeIn(slots);
     return slots[at + 2] === 0 ? head === undefined : slots[at + 3] === head;
+  }
+
+  note({ bytes, head, from, to }: KeyHead): void {
+    if (head === undefined) this.delete(bytes, from, to);
+    else this.set(bytes, head, from, to);
   }
 
   /** The key is between these positions. */

@@ -77,7 +77,7 @@ export class Eviction {
   #roomFor(replica: Replica): 'room' | 'later' | 'full' {
     const share = this.#share;
     if (share.excessBytes === 0) return 'room';
-    const toleratedBytes = share.maxmemory.policy === 'noeviction' ? 0 : share.backlogBytes;
+    const toleratedBytes = share.maxmemory.policy === 'noeviction' ? 0 : share.backlogSizeBytes;
     this.freeDownTo(toleratedBytes);
     if (share.excessBytes > 0 && !share.canFree) return 'full';
     if (share.excessBytes <= toleratedBytes) return 'room';
@@ -154,7 +154,7 @@ export function evictSome(state: State): void {
   const turn = new Turn(state);
   unlessBroken(state.host, undefined, () => new Eviction(state, share, turn).freeDownTo(0));
   turn.propose();
-  share.backlogBytes = Math.min(share.backlogBytes, share.excessBytes);
+  share.backlogSizeBytes = Math.min(share.backlogSizeBytes, share.excessBytes);
 }
 
 /** Whether the next tick has something to evict. */

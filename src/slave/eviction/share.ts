@@ -29,7 +29,7 @@ export class Share {
    * What was too much when the share changed, or came with one large write, and is not evicted yet. That is done by and by: a
    * write waits only until there is room for itself.
    */
-  backlogBytes = 0;
+  backlogSizeBytes = 0;
   readonly #host: Host;
   /** What was used before the last write, until that has ended. */
   #usedBefore = Infinity;
@@ -59,7 +59,7 @@ export class Share {
   /** Large writes do not add up in the backlog, so it stays below the largest. */
   endWrite(): void {
     const added = Math.min(this.usedBytes - this.#usedBefore, this.excessBytes);
-    if (added >= LARGE_WRITE_BYTES) this.backlogBytes = Math.max(this.backlogBytes, added);
+    if (added >= LARGE_WRITE_BYTES) this.backlogSizeBytes = Math.max(this.backlogSizeBytes, added);
     this.#usedBefore = Infinity;
   }
 
@@ -86,7 +86,7 @@ export class Share {
     this.tallies = new Map(tallies.map((tally) => [tally.replica.partition, tally]));
     this.bytes = bytes;
     this.usedBytes = tallies.reduce((sum, tally) => sum + tally.bytes, 0);
-    this.backlogBytes = this.excessBytes;
+    this.backlogSizeBytes = this.excessBytes;
   }
 
   /** The owner is about to write this. `stored` undefined: the key is deleted. */

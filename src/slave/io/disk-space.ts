@@ -5,7 +5,7 @@
  *     reserve ─ ─ ─╲─ ─ ─ ─ ─ ─ ─ ─ ─ ╱─ ─ ─
  *                   ╲________________╱          low: below the reserve
  *
- * The store's file never shrinks, but its unused pages are written again, so they count as free. The log cannot use them: half the
+ * The store's file does not shrink, but its unused pages are written again, so they count as free. The log cannot use them: half the
  * reserve must be free on the disk itself.
  *
  * The slave decides what follows from `low` (NOSPACE, no learner). The reserve is there so that everything already

@@ -22,6 +22,10 @@ export async function startSlave(options: SlaveOptions): Promise<RunningSlave> {
       if (started.slave === undefined) ending.fail(failureLine(options, error));
       else started.slave.fail(error);
     },
+    onChecked: (trouble) =>
+      trouble === undefined
+        ? log.info(`the tables in ${config.dir} are checked`)
+        : log.warn(`the check of the tables in ${config.dir} is left to the scrub: ${trouble}`),
     onDamage: (why) => started.slave?.onDamage(why),
     onLogDamage: (why) => {
       log.warn(`in ${config.dir}, ${why}: a checkpoint is to replace it. Check the disk`);

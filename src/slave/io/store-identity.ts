@@ -64,7 +64,7 @@ export class OtherSlave extends Error {
 
 export type StoreEvents = Pick<
   DiskStoreOptions,
-  'onFull' | 'onDamage' | 'onLogDamage' | 'onFailure' | 'isBehind'
+  'onFull' | 'onChecked' | 'onDamage' | 'onLogDamage' | 'onFailure' | 'isBehind'
 >;
 
 /** Opens the store that the settings name. Throws a `StoreFailure` if it cannot. */

@@ -8,6 +8,7 @@
  *
  *     in the store of the tables
  *     t │ u16 partition                   the table's sum: up to where it is filled, count, digest
+ *     u │ u16 partition                   in a large store, its other totals
  *     d │ u16 partition │ u16 slot │ key  a record
  *     x │ u16 partition │ f64 at │ key    an index of what expires
  *
@@ -42,6 +43,7 @@ const LETTER = {
   identity: 0x69,
   sworn: 0x63,
   sum: 0x74,
+  totals: 0x75,
   log: 0x6c,
   data: 0x64,
   expiry: 0x78,
@@ -91,6 +93,8 @@ function partitionKey(letter: number, index: Partition | number): Buffer {
 export const swornKey = (index: Partition): Buffer => partitionKey(LETTER.sworn, index);
 
 export const sumKey = (index: Partition): Buffer => partitionKey(LETTER.sum, index);
+
+export const totalsKey = (index: Partition): Buffer => partitionKey(LETTER.totals, index);
 
 export function dataKey(index: Partition, name: Key): Buffer {
   const database = databaseOf(name);
@@ -176,7 +180,7 @@ export const asStored = (name: Key): Key => keyOfData(dataKey(partition(0), name
 /** Whether this may be the partition's sum, or the record or index entry of such a key, `asStored`. It takes damaged keys, too. */
 export function mayBelongTo(bytes: Buffer, index: Partition, isMeant: (key: Key) => boolean): boolean {
   if (bytes.length < 3 || bytes.readUInt16BE(1) !== index) return false;
-  if (bytes[0] === LETTER.sum) return true;
+  if (bytes[0] === LETTER.sum || bytes[0] === LETTER.totals) return true;
   if (isDataKey(bytes)) return bytes.length >= DATA_PREFIX_BYTES && isMeant(keyOfData(bytes, EMPTY));
   const prefixBytes = EXPIRY_PREFIX_BYTES + (bytes[0] === LETTER.expiry ? 0 : DATABASE_BYTES);
   return bytes.length >= prefixBytes && isMeant(keyOfExpiry({ key: bytes, value: EMPTY }));

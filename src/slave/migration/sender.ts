@@ -16,8 +16,8 @@
  */
 import type { SlaveId } from '../../common/ids.ts';
 import type { ToSlave } from '../../common/message/control.ts';
-import { invariant } from '../../common/invariant.ts';
 import { after } from '../../common/time.ts';
+import type { Position } from '../log/position.ts';
 import type { AckItem, PeerMessage } from '../peers/messages.ts';
 import { adoptLarger, swearLarger } from '../replication/oath.ts';
 import { probe } from '../replication/owner.ts';
@@ -35,6 +35,9 @@ const HOLD_BACK_MS = 100;
 
 /** A learner that makes no progress for this many lease times is given up. */
 const STALLED_LEASES = 20;
+
+/** So much of the backlog, of all partitions, is sent even if the tables are smaller. */
+const CHEAP_BYTES = 256 << 20;
 
 type Order = ToSlave & { readonly kind: 'grow' };
 type CopyState = PeerMessage & { readonly kind: 'copy-state' };
@@ -126,12 +129,21 @@ export function onCopyOffer(
   const { log, committed } = replica;
   const isAwaited = grow?.epoch === number && grow.learner.member.slave === from;
   if (!isAwaited || grow.stage !== 'copying' || grow.part !== -1) return;
-  const leadsOn = has.seq > 0 && has.seq <= committed && log.has(has);
+  const leadsOn = has.seq > 0 && has.seq <= committed && (log.has(has) || isWorthBacklog(replica, has, host));
   // What the learner has may be the last sound copy, so it is not wiped for one that cannot be made (K5).
   if (!leadsOn && replica.table.isDamaged) return;
   grow.mode = leadsOn ? 'onward' : 'anew';
   grow.begin = leadsOn ? has : replica.table.applied;
   begin(replica, grow, host);
+}
+
+/** Whether the backlog reaches back to there, and costs less than a full sync. */
+function isWorthBacklog(replica: Replica, has: Position, { backlog, comparing }: Host): boolean {
+  if (backlog?.has(replica, has) !== true) return false;
+  const { bytes, isDamaged } = replica.table;
+  return (
+    isDamaged || backlog.bytesAfter(replica, has.seq) <= Math.max(bytes, CHEAP_BYTES / comparing.partitions)
+  );
 }
 
 /** The learner has everything before part `next` durably. 0: it is ready to begin. */
@@ -156,7 +168,8 @@ export function onCopyState(replica: Replica, from: SlaveId, state: CopyState, h
 /** Starts with the log, so that no write can fall between the log and the snapshot. */
 function startStream(replica: Replica, grow: Grow, { isOnward, base }: CopyState, host: Host): void {
   // The learner knows how it began. An offer that came twice or late may have changed `grow.begin` since then.
-  if (!replica.log.has(base)) return giveUp(replica, grow, host);
+  const isKept = replica.log.has(base) || (isOnward && host.backlog?.has(replica, base) === true);
+  if (!isKept) return giveUp(replica, grow, host);
   grow.begin = base;
   grow.learner.acked = grow.begin.seq;
   grow.part = 0;
@@ -177,9 +190,14 @@ function beginLevelling(replica: Replica, grow: Grow, host: Host): void {
  */
 function streamAfter(replica: Replica, grow: Grow, seq: number, host: Host): void {
   const { partition, committed, log } = replica;
-  invariant(seq >= log.base.seq, 'the log is kept as far back as a learner began');
+  const { streamBytes } = host.limits;
+  const isInMemory = seq >= log.base.seq;
+  const entries = isInMemory
+    ? log.after(seq, streamBytes)
+    : (host.backlog?.after(replica, seq, streamBytes) ?? []);
+  if (!isInMemory && entries.length === 0) return giveUp(replica, grow, host);
   grow.sent = seq;
-  for (const entry of log.after(seq, host.limits.streamBytes)) {
+  for (const entry of entries) {
     host.out.append(grow.learner.member.slave, host.now, { partition, epoch: grow.base, committed, entry });
     grow.sent = entry.seq;
   }
@@ -255,7 +273,8 @@ export function onLearnerAck(replica: Replica, item: AckItem, host: Host): void 
 
 /** Frames were lost on the way. Everything after `from` is sent again, at most once in a lease time. */
 function resend(replica: Replica, grow: Grow, from: number, host: Host): void {
-  if (host.now - grow.learner.probedAt < host.leaseMs || from < replica.log.base.seq) return;
+  const isLate = from < replica.log.base.seq && from < grow.learner.acked;
+  if (host.now - grow.learner.probedAt < host.leaseMs || isLate) return;
   grow.learner.probedAt = host.now;
   streamAfter(replica, grow, from, host);
 }
@@ -347,7 +366,7 @@ export function tickGrow(replica: Replica, host: Host): void {
   if (grow === undefined) return;
   // A learner that waits for its turn is not slow.
   if (grow.isWaiting) grow.progressAt = host.now;
-  const stalledMs = STALLED_LEASES * host.leaseMs + grow.partMs + entryMsOf(replica, grow);
+  const stalledMs = STALLED_LEASES * host.leaseMs + grow.partMs + entryMsOf(replica, grow, host);
   // Nor is one that waits for the check of the table here.
   const progressAt = grow.stage === 'levelling' ? Math.max(grow.progressAt, grow.checkedAt) : grow.progressAt;
   if (grow.stage !== 'adopting' && host.now - progressAt > stalledMs) return giveUp(replica, grow, host);
@@ -356,8 +375,8 @@ export function tickGrow(replica: Replica, host: Host): void {
 }
 
 /** The extra time for the next entry that the learner is to acknowledge. */
-const entryMsOf = ({ log }: Replica, { learner }: Grow): number =>
-  transferMsOf(log.entryAt(learner.acked + 1)?.length ?? 0);
+const entryMsOf = (replica: Replica, { learner: { acked } }: Grow, { backlog }: Host): number =>
+  transferMsOf(replica.log.entryAt(acked + 1)?.length ?? backlog?.nextBytes(replica, acked) ?? 0);
 
 function remindLearner(replica: Replica, grow: Grow, host: Host): void {
   if (grow.isWaiting || host.now - grow.askedAt <= host.leaseMs + grow.partMs) return;
@@ -373,7 +392,7 @@ function tickLevelling(replica: Replica, grow: Grow, host: Host): void {
   }
   // The link may have broken with appends on their way.
   const { acked, probedAt } = grow.learner;
-  const isDue = host.now - Math.max(grow.progressAt, probedAt) >= entryMsOf(replica, grow);
+  const isDue = host.now - Math.max(grow.progressAt, probedAt) >= entryMsOf(replica, grow, host);
   if (acked < replica.log.end.seq && isDue) resend(replica, grow, acked, host);
   tryToAdopt(replica, host);
 }

@@ -6,6 +6,7 @@
  * It is a function of its plan and of what is stored. So it can run in the store's thread (`io/store/checkpoint-worker.ts`), and
  * in place. Nothing is written before all that it replaces was found intact (K2).
  */
+import { DatabaseCounts } from '../../common/database-counts.ts';
 import { databaseOf, type Key, type Partition, SLOTS } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
@@ -14,17 +15,20 @@ import type { Work, WritableTree } from '../../common/store/ordered-store.ts';
 import { isLongKey } from '../../redis/commands/limits.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
 import { codeOf } from '../log/database-codes.ts';
-import { dataKey, expiryKey, restOfName, sumKey } from '../log/store-layout.ts';
+import { dataKey, expiryKey, restOfName, sumKey, totalsKey } from '../log/store-layout.ts';
 import { packedEnd, packedKey, packedRecord } from './packed-rows.ts';
 import { checkRecord, digestOf, expiryOf, sealedRecord, valueIn } from './record.ts';
 import { type Correction, noCorrection, correctIndexEntry, correctRecord } from './table-scrub.ts';
 import { encodeSum, type TableSum } from './table-sum.ts';
+import { encodeTotals, type Totals } from './table-totals.ts';
 
 /** Plain data, since it is sent to another thread. */
 export interface Plan {
   readonly partition: Partition;
   /** With the count and the digest from before. */
   readonly sum: TableSum;
+  /** From before, too. Undefined: they are not stored. */
+  readonly totals: Totals | undefined;
   readonly accounts: Uint8Array;
   /** Those of the long accounts. Without a value, the key is deleted. */
   readonly others: readonly { readonly key: Uint8Array; readonly value: Uint8Array | undefined }[];
@@ -146,7 +150,7 @@ export class Merge implements Work {
 
   /** It can be repeated. */
   write(tree: WritableTree): void {
-    const { partition, sum, accounts, others } = this.#plan;
+    const { partition, sum, totals, accounts, others } = this.#plan;
     invariant(this.isRead, 'a merge reads before it writes');
     for (const row of this.#order) this.#writeRow(tree, row);
     for (const { key, value } of others)
@@ -154,7 +158,18 @@ export class Merge implements Work {
       else tree.put(bufferOf(key), bufferOf(value));
     const count = sum.count + this.result.count;
     const digest = (sum.digest + this.result.digest) >>> 0;
-    tree.put(sumKey(partition), encodeSum({ ...sum, count, digest }, bufferOf(accounts)));
+    const record = encodeSum({ ...sum, count, digest }, bufferOf(accounts));
+    tree.put(sumKey(partition), record);
+    if (totals !== undefined) tree.put(totalsKey(partition), encodeTotals(record, this.#totalsAfter(totals)));
+  }
+
+  #totalsAfter({ expiring, bytes, elsewhere }: Totals): Totals {
+    const { result } = this;
+    return {
+      expiring: expiring + result.expiring,
+      bytes: bytes + result.bytes,
+      elsewhere: new DatabaseCounts([...elsewhere, ...result.elsewhere]).list,
+    };
   }
 
   #writeRow(tree: WritableTree, row: number): void {

@@ -2,58 +2,32 @@
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../redis/keyspace/database-map.ts';
 import type { Partition } from '../../common/ids.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
-import { weightOf } from '../../redis/keyspace/weight.ts';
-import { hasHiddenKeys, type PagedKeys } from './paged-keys.ts';
-import { decodeRecord, digestOf, keyOfRecord } from './record.ts';
+import {
+  keyAbove,
+  type OrderedStore,
+  type StoredRecord,
+  type TableStore,
+} from '../../common/store/ordered-store.ts';
+import { type AllCounted, checkSum, TableCensus } from './census.ts';
+import { decodeRecord } from './record.ts';
 import { START } from '../log/position.ts';
-import { databaseOfData, dataKey, dataSpan, type Span, sumKey } from '../log/store-layout.ts';
+import { dataKey, dataSpan, sumKey, totalsKey } from '../log/store-layout.ts';
+import { decodeTotals, type Totals } from './table-totals.ts';
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import { recoverLongAccounts } from './long-accounts.ts';
 import { decodeSum, SUM_BYTES } from './table-sum.ts';
 import { type Table, emptyTable } from './tables.ts';
 
-/**
- * Counts the records in one span of the store, and those with a time to live, and sums up the digests. Each record is
- * checked, and noted if it has pages or times.
- */
-function sumOf(
-  store: OrderedStore,
-  span: Span,
-  paged: PagedKeys,
-): Pick<Table, 'count' | 'expiring' | 'elsewhere' | 'bytes' | 'digest'> {
-  const elsewhere = new DatabaseCounts();
-  let count = 0;
-  let expiring = 0;
-  let bytes = 0;
-  let digest = 0;
-  let { from } = span;
-  for (;;) {
-    const part = store.range(from, span.to, { records: 4_096, bytes: 4 << 20 });
-    for (const record of part) {
-      const { key: storeKey, value } = record;
-      const stored = decodeRecord(storeKey, value);
-      const key = keyOfRecord(record);
-      if (stored.isCollection && hasHiddenKeys(stored.value)) paged.add(key);
-      bytes += weightOf(key, stored);
-      const hasTime = Number(stored.expiresAt > 0);
-      expiring += hasTime;
-      elsewhere.note(databaseOfData(storeKey), 1, hasTime);
-      digest = (digest + digestOf(value)) >>> 0;
-    }
-    count += part.length;
-    const last = part.at(-1)?.key;
-    if (last === undefined) return { count, expiring, elsewhere, bytes, digest };
-    from = keyAbove(last);
-  }
-}
+const PART = { records: 4_096, bytes: 4 << 20 };
+
+type Store = OrderedStore & Pick<TableStore, 'deferredCheck'>;
 
 /**
- * Reads a table back when a slave starts, and checks all of it (I5). `guard` may catch the damage of its records.
+ * Reads a table back when a slave starts, and checks all of it (I5), unless that is deferred. `guard` may catch the damage of its records.
  * @throws BrokenStore when a record or the sum does not match.
  */
 export function recoverTable(
-  store: OrderedStore,
+  store: Store,
   index: Partition,
   incarnation: number,
   guard = (_: Table, check: () => void): void => check(),
@@ -102,18 +76,50 @@ function recoverDatabaseMap(store: OrderedStore, table: Table): void {
   table.databaseMap = new DatabaseMap(Buffer.from(decodeRecord(storeKey, bytes).value));
 }
 
-function recoverRecords(store: OrderedStore, table: Table): void {
-  const { partition } = table;
+function recoverRecords(store: Store, table: Table): void {
   recoverDatabaseMap(store, table);
   recoverLongAccounts(store, table);
-  const { count, expiring, elsewhere, bytes, digest } = sumOf(store, dataSpan(partition), table.paged);
-  if (table.count !== count || table.digest !== digest) {
-    throw new BrokenStore(
-      `partition ${partition} holds ${count} records (digest ${digest}), its sum says ${table.count} (${table.digest})`,
-    );
-  }
+  const totals = store.deferredCheck && storedTotals(store, table.partition);
+  const { bytes, expiring, elsewhere } = totals ?? countRecords(store, table);
   table.bytes = bytes;
   table.expiring = expiring;
-  table.elsewhere = elsewhere;
-  table.hasPages = elsewhere.hidden.keys > 0;
+  table.elsewhere = new DatabaseCounts(elsewhere);
+  table.hasPages = table.elsewhere.hidden.keys > 0;
+  if (totals === undefined) return;
+  table.assumed = { count: table.count, digest: table.digest, bytes };
+  table.paged.isPartial = table.hasPages;
+}
+
+function storedTotals(store: OrderedStore, partition: Partition): Totals | undefined {
+  const sum = store.get(sumKey(partition));
+  return sum && decodeTotals(sum, store.get(totalsKey(partition)));
+}
+
+function countRecords(store: OrderedStore, table: Table): Totals {
+  const census = new TableCensus();
+  const span = dataSpan(table.partition);
+  for (let from: Buffer | undefined = span.from; from !== undefined;) {
+    const part: readonly StoredRecord[] = store.range(from, span.to, PART);
+    for (const record of part) census.take(record);
+    const last = part.at(-1);
+    from = last && keyAbove(last.key);
+  }
+  checkSum(table.partition, census, table);
+  table.paged.complete(census.paged.names);
+  return { bytes: census.bytes, expiring: census.expiring, elsewhere: census.elsewhere.list };
+}
+
+/**
+ * The deferred check has counted what the start had assumed (I16).
+ * @throws BrokenStore if that does not match.
+ */
+export function confirmTable(table: Table, all: AllCounted): void {
+  const { partition, assumed } = table;
+  if (assumed === undefined) return;
+  const found = all.get(partition) ?? new TableCensus().result;
+  table.assumed = undefined;
+  checkSum(partition, found, assumed);
+  // An earlier release may have weighed them differently.
+  table.bytes += found.bytes - assumed.bytes;
+  table.paged.complete(found.paged);
 }

@@ -202,11 +202,6 @@ export const grow: readonly Bug[] = [
         find: '  if (isOnward) beginLevelling',
         replace: "  if (grow.mode === 'onward') beginLevelling",
       },
-      {
-        file: 'src/slave/migration/sender.ts',
-        find: '{ isOnward, base }: CopyState',
-        replace: '{ base }: CopyState',
-      },
     ],
   },
   {
@@ -218,14 +213,23 @@ export const grow: readonly Bug[] = [
     edits: [
       {
         file: 'src/slave/migration/sender.ts',
-        find: 'has.seq > 0 && has.seq <= committed && log.has(has)',
+        find: 'has.seq > 0 && has.seq <= committed && (log.has(has) || isWorthBacklog(replica, has, host))',
         replace: 'has.seq > 0 && has.seq >= log.base.seq && has.seq <= committed',
       },
       {
         file: 'src/slave/migration/sender.ts',
-        find: '  if (!replica.log.has(base)) return giveUp(replica, grow, host);\n',
+        find: '  if (!isKept) return giveUp(replica, grow, host);\n',
         replace: '',
       },
+    ],
+  },
+  {
+    name: 'backlog-of-any-history',
+    rule: 'G6',
+    leavesOut: 'A former member is sent the backlog, although its last entry is of another epoch.',
+    test: 'test/contract/return.test.ts',
+    edits: [
+      { file: 'src/slave/log/backlog.ts', find: '?.previousEpoch === epoch', replace: ' !== undefined' },
     ],
   },
   {

@@ -29,8 +29,8 @@ export const pages: readonly Bug[] = [
     test: 'test/slave/storage/paged-keys.test.ts',
     edits: [
       {
-        file: 'src/slave/storage/table-recovery.ts',
-        find: '      if (stored.isCollection && hasHiddenKeys(stored.value)) paged.add(key);\n',
+        file: 'src/slave/storage/census.ts',
+        find: '    if (stored.isCollection && hasHiddenKeys(stored.value)) this.paged.add(key);\n',
         replace: '',
       },
     ],

@@ -90,8 +90,8 @@ export const stores: readonly Bug[] = [
     edits: [
       {
         file: RECOVERY,
-        find: '  if (table.count !== count || table.digest !== digest) {\n',
-        replace: '  if (table.count < 0) {\n',
+        find: '  checkSum(table.partition, census, table);\n',
+        replace: '',
       },
       {
         file: 'src/slave/storage/record.ts',
@@ -170,7 +170,7 @@ export const stores: readonly Bug[] = [
     worlds: { ...CRASHES, kinds: ['crash-behind', 'crash', 'stalled-tables', 'slow-disk'] },
     edits: [
       {
-        file: 'src/slave/housekeeping.ts',
+        file: 'src/slave/retention.ts',
         find: 'replica.table.filled.seq >= seq &&',
         replace: 'replica.table.applied.seq >= seq &&',
       },

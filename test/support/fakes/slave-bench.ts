@@ -25,6 +25,7 @@ import { growOf, isLevel, learningOf, type Replica } from '../../../src/slave/re
 import type { Request } from '../../../src/slave/serving/request.ts';
 import { checkInvariants, step } from '../../../src/slave/slave.ts';
 import {
+  type Config,
   type Arrival,
   type Effect,
   init,
@@ -119,6 +120,7 @@ interface Options {
   readonly boot?: number;
   readonly now?: number;
   readonly logKeepBytes?: number;
+  readonly backlog?: Pick<Config, 'backlogFiles' | 'backlogSizeBytes'>;
   readonly copyRate?: number;
   readonly settings?: ClusterSettings;
 }
@@ -155,6 +157,7 @@ export class SlaveBench {
       boot = 1,
       now = 10_000,
       logKeepBytes = 0,
+      backlog,
       copyRate = 0,
       settings = SETTINGS,
     }: Options = {},
@@ -168,6 +171,7 @@ export class SlaveBench {
       self: member(name),
       nonce: `${name}.${boot}`,
       logKeepBytes,
+      ...backlog,
       copyRate,
       scripts: interpreter(() => this.now + (this.#looks += this.lookMs)),
     };

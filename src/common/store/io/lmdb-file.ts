@@ -12,8 +12,8 @@ import { roomFor } from '../../util/short-copy.ts';
 import { SLICE_BYTES } from '../../util/slices.ts';
 import { codeOf } from '../../util/thrown.ts';
 import { FileCheck, type OnRecord } from '../lmdb/file-check.ts';
-import { damage, EMPTY_TREE, META_PAGES, pagesOf, readMeta, type Tree } from '../lmdb/meta.ts';
-import { TreeReader, type Version } from '../lmdb/tree-reader.ts';
+import { damage, EMPTY_TREE, type Meta, META_PAGES, pagesOf, readMeta, type Tree } from '../lmdb/meta.ts';
+import { type Found, TreeReader, valueOf, type Version } from '../lmdb/tree-reader.ts';
 
 export const TREE_NAMES = ['tables', 'data', 'meta'] as const;
 
@@ -32,12 +32,12 @@ export class LmdbFile {
   readonly fd: number;
   #current: Current;
 
-  /** `shared`: the descriptor of another thread, which closes it. */
-  constructor(dir: string, shared?: number) {
+  /** `shared`: the descriptor of another thread, which closes it. `meta`: of an earlier version, which that thread holds. */
+  constructor(dir: string, shared?: number, meta?: Meta) {
     this.#path = join(dir, 'data.mdb');
     this.fd = shared ?? openSync(this.#path, 'r');
     try {
-      this.#current = this.#readCurrent();
+      this.#current = this.#readCurrent(meta);
     } catch (error) {
       if (shared === undefined) this.close();
       throw error;
@@ -46,6 +46,10 @@ export class LmdbFile {
 
   get tables(): TreeReader {
     return this.#current.tables;
+  }
+
+  get meta(): Meta {
+    return this.#current.meta;
   }
 
   get transaction(): number {
@@ -91,6 +95,10 @@ export class LmdbFile {
     check.checkFreeList();
   }
 
+  valueAt(found: Found): Buffer {
+    return valueOf(this.#current, found);
+  }
+
   checkName(): void {
     if (statSync(this.#path, { throwIfNoEntry: false })?.ino !== fstatSync(this.fd).ino)
       throw damage('it was deleted or replaced');
@@ -110,9 +118,9 @@ export class LmdbFile {
     closeSync(this.fd);
   }
 
-  #readCurrent(): Current {
+  #readCurrent(meta?: Meta): Current {
     const read = (position: number, length: number): Buffer => this.#read(position, length);
-    const version = { read, meta: readMeta(read) };
+    const version = { read, meta: meta ?? readMeta(read) };
     const { size: fileBytes } = fstatSync(this.fd);
     const trees = new FileCheck(version, fileBytes).namedTrees();
     // A new file gets its trees one by one, and a later version may have more.

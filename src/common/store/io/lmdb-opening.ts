@@ -1,25 +1,43 @@
-/** Checks all of LMDB's file before LMDB maps it, so that no start ends with a signal (I12). */
+/** Checks LMDB's file before LMDB maps it, so that no start ends with a signal (I12). Large tables are left for later (I16). */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { hasCheckMark, setCheckMark } from '../deferred-check/io/check-mark.ts';
 import { headOf, type KeyIndex } from '../key-index.ts';
 import type { FileCheck } from '../lmdb/file-check.ts';
 import { BrokenStore } from '../sealed.ts';
 import { inUse } from './directory-lock.ts';
 import { LmdbFile } from './lmdb-file.ts';
 
-/**
- * Notes all keys of the tables in the index, and returns what is wrong with their pages or with the free list. LMDB can open
- * the file all the same.
- * @throws BrokenStore if it cannot.
- */
-export function checkBeforeOpening(dir: string, index: KeyIndex | undefined): string | undefined {
-  if (statSync(join(dir, 'data.mdb')).size === 0) return undefined;
+export interface OpeningCheck {
+  /** It gets all keys of the tables, or is dropped. */
+  readonly index?: KeyIndex;
+  /** Larger tables are not read. */
+  readonly checkedBytesMax?: number;
+}
+
+export interface Opening {
+  /** What is wrong with the pages of the tables or with the free list. LMDB can open the file all the same. */
+  readonly damage: string | undefined;
+  readonly isDeferred: boolean;
+}
+
+/** @throws BrokenStore if LMDB cannot open the file. */
+export function checkBeforeOpening(
+  dir: string,
+  { index, checkedBytesMax = Infinity }: OpeningCheck,
+): Opening {
+  if (statSync(join(dir, 'data.mdb')).size === 0) return { damage: undefined, isDeferred: false };
   const file = new LmdbFile(dir);
   try {
-    const why = tablesDamageIn(file, file.checkRoots(), index);
+    const check = file.checkRoots();
+    const isDeferred = file.tablesBytes > checkedBytesMax && !hasCheckMark(dir);
+    const damage = damageIn(() => (isDeferred ? check.checkFreeList() : checkTables(file, check, index)));
+    const isSound = !isDeferred && damage === undefined;
     if (file.isOutdated) throw inUse(dir);
-    return why;
+    if (isSound) setCheckMark(dir, false);
+    else index?.drop();
+    return { damage, isDeferred };
   } catch (error) {
     throw error instanceof BrokenStore && file.isOutdated ? inUse(dir) : error;
   } finally {
@@ -27,18 +45,20 @@ export function checkBeforeOpening(dir: string, index: KeyIndex | undefined): st
   }
 }
 
-function tablesDamageIn(file: LmdbFile, check: FileCheck, keys: KeyIndex | undefined): string | undefined {
+function checkTables(file: LmdbFile, check: FileCheck, keys: KeyIndex | undefined): void {
+  file.checkTables(check, (page, index, head) => {
+    const end = page.keyEnd(index);
+    const first = head === undefined ? headOf(page.bytes, end, end + page.valueBytesAt(index)) : headOf(head);
+    keys?.set(page.bytes, first, page.keyStart(index), end);
+  });
+}
+
+function damageIn(check: () => void): string | undefined {
   try {
-    file.checkTables(check, (page, index, head) => {
-      const end = page.keyEnd(index);
-      const first =
-        head === undefined ? headOf(page.bytes, end, end + page.valueBytesAt(index)) : headOf(head);
-      keys?.set(page.bytes, first, page.keyStart(index), end);
-    });
+    check();
     return undefined;
   } catch (error) {
     if (!(error instanceof BrokenStore)) throw error;
-    keys?.drop();
     return error.message;
   }
 }

@@ -3,7 +3,7 @@
  *
  *      sound, with an index     LMDB's map, held against the index (`key-index.ts`)
  *      too large for an index   LMDB's map; a miss is repeated in the file, and the records beside it are checked
- *      damaged                  only the file, since LMDB may crash
+ *      damaged, or unchecked    only the file, since LMDB may crash
  *
  * A record that is found is checked by the caller.
  */
@@ -41,8 +41,8 @@ export interface Sources {
 /** Each read throws `BrokenStore` for damage. */
 export class TableReads {
   /** Whether the map is left alone. */
-  isDamaged = false;
-  readonly #sources: Sources;
+  isSuspect = false;
+  #sources: Sources;
   /** Those of the transaction under way. A read may see them, or not yet. */
   #changes: readonly Change[] = [];
   #changed: ReadonlySet<string> | undefined;
@@ -52,10 +52,16 @@ export class TableReads {
     this.#sources = sources;
   }
 
+  /** The deferred check has found all pages sound, or was given up. */
+  trust(index = this.#sources.index): void {
+    this.isSuspect = false;
+    this.#sources = { ...this.#sources, index };
+  }
+
   get(key: Buffer): Buffer | undefined {
     const { tree, index } = this.#sources;
-    let value = this.isDamaged ? undefined : this.#mapped(tree, key);
-    if (value === undefined && (this.isDamaged || index.isDropped)) value = this.#unmapped(this.#reader, key);
+    let value = this.isSuspect ? undefined : this.#mapped(tree, key);
+    if (value === undefined && (this.isSuspect || index.isDropped)) value = this.#unmapped(this.#reader, key);
     this.#hold(key, value);
     return value;
   }
@@ -63,16 +69,28 @@ export class TableReads {
   /** Not for a key that the transaction under way changes. */
   has(key: Buffer): boolean {
     const { index } = this.#sources;
-    return this.isDamaged || index.isDropped ? this.get(key) !== undefined : !index.agrees(key, undefined);
+    return this.isSuspect || index.isDropped ? this.get(key) !== undefined : !index.agrees(key, undefined);
   }
 
   get hasIndex(): boolean {
     return !this.#sources.index.isDropped;
   }
 
-  /** In a snapshot of the map. */
+  /** In a snapshot of the map. Its old pages were checked when they were changed, and it shares the others with the file. */
   getIn(view: Pick<LmdbTree, 'get'>, key: Buffer): Buffer | undefined {
+    if (this.isSuspect) this.#reader.around(key, 0);
     return this.#mapped(view, key) ?? this.#missOfSnapshot(key);
+  }
+
+  /** Likewise. */
+  rangeIn(
+    view: Pick<LmdbTree, 'entries'>,
+    from: Buffer,
+    to: Buffer,
+    limit: RangeLimit,
+  ): readonly StoredRecord[] {
+    if (this.isSuspect) this.checkedRange(from, to, limit);
+    return mappedRange(view, { from, to }, limit, this.#reader);
   }
 
   /** In a snapshot of the file. */
@@ -81,7 +99,7 @@ export class TableReads {
   }
 
   range(from: Buffer, to: Buffer, limit: RangeLimit): readonly StoredRecord[] {
-    if (this.isDamaged) return this.checkedRange(from, to, limit);
+    if (this.isSuspect) return this.checkedRange(from, to, limit);
     const records = mappedRange(this.#sources.tree, { from, to }, limit, this.#reader);
     for (const { key, value } of records) this.#hold(key, value);
     return records;
@@ -128,10 +146,8 @@ export class TableReads {
   }
 
   /** A job has written this. */
-  noteWritten({ bytes, head, from, to }: KeyHeadReader): void {
-    const { index } = this.#sources;
-    if (head === undefined) index.delete(bytes, from, to);
-    else index.set(bytes, head, from, to);
+  noteWritten(written: KeyHeadReader): void {
+    this.#sources.index.note(written);
   }
 
   /** It is done. */

@@ -12,6 +12,7 @@ import { recover } from '../../replication/recovery.ts';
 import { type Config, init, replicasOf, type State } from '../../state.ts';
 import { interpreterFor } from '../interpreter.ts';
 import { type Taken, takeIdentity } from '../store-identity.ts';
+import { BacklogOnDisk } from './backlog-files.ts';
 
 /** No slave writes so many records of its log in a millisecond. */
 const RECORDS_A_MS = 1_000;
@@ -31,13 +32,16 @@ export async function readStore(
 ): Promise<{ readonly taken: Taken; readonly state: State }> {
   const taken = await takeIdentity(store, config, damage !== undefined);
   const { slave, store: id } = taken.identity;
-  const { logKeepBytes, copyRate, scrubIntervalMs } = config;
+  const { logKeepBytes, backlogSizeBytes, copyRate, scrubIntervalMs } = config;
+  const backlogFiles = config.storage === 'memory' ? undefined : new BacklogOnDisk(config.dir, log);
   const recovered = (from: OrderedStore): State => {
     const state = init(
       {
         self: { slave, store: id },
         nonce,
         logKeepBytes,
+        backlogFiles,
+        backlogSizeBytes,
         copyRate,
         scrubIntervalMs,
         scripts: interpreterFor(log),

@@ -6,8 +6,10 @@
  *                                      ├─► the only machine: it refuses, since nobody could fill an empty store
  *                                      └─► it sets the files aside, and joins with an empty store
  */
+import { compact, removeUnfinishedCopy } from '../../../common/store/compaction/io/compaction.ts';
 import type { DurableStore } from '../../../common/store/io/durable-store.ts';
 import { finishSettingAside, isDamage, setAside } from '../../../common/store/io/set-aside.ts';
+import { messageOf } from '../../../common/util/thrown.ts';
 import type { State } from '../../state.ts';
 import { readStore } from './read-store.ts';
 import type { SlaveOptions } from '../running-slave.ts';
@@ -41,8 +43,10 @@ export async function openOrReplace(options: SlaveOptions, opening: Opening): Pr
   const { config, log } = options;
   if (config.storage === 'memory') return open(options, opening);
   finishSettingAside(config.dir);
+  removeUnfinishedCopy(config.dir);
   try {
     checkNotFailed(config.dir);
+    await compactIfAsked(options);
     return await open(options, opening);
   } catch (error) {
     if (!isDamage(error)) throw error;
@@ -54,6 +58,16 @@ export async function openOrReplace(options: SlaveOptions, opening: Opening): Pr
     );
     return open(options, opening);
   }
+}
+
+/** Whatever is wrong with the store is found again when it is opened. */
+async function compactIfAsked({ config, log }: SlaveOptions): Promise<void> {
+  if (config.compact === 'no') return;
+  log.info(`compacting ${config.dir}`);
+  await compact(config.dir).then(
+    (said) => log.info(said),
+    (error: unknown) => log.warn(`${config.dir} is not compacted: ${messageOf(error)}`),
+  );
 }
 
 async function salvage(options: SlaveOptions, opening: Opening, why: string): Promise<Opened> {

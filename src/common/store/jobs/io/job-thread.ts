@@ -15,12 +15,19 @@ import { codeOf, messageOf } from '../../../util/thrown.ts';
 import { checksum } from '../../../util/checksum.ts';
 import { ExitGuard } from './exit-guard.ts';
 
+/** As in `table-reads.ts`. */
+export interface Trust {
+  readonly hasIndex: boolean;
+  readonly isSuspect: boolean;
+}
+
 export type ToJobWorker =
-  | { readonly kind: 'read'; readonly plans: readonly unknown[]; readonly hasIndex: boolean }
+  | ({ readonly kind: 'read'; readonly plans: readonly unknown[] } & Trust)
   | { readonly kind: 'write' }
   | { readonly kind: 'close' };
 
 export interface JobWorkerData {
+  readonly kind: 'jobs';
   readonly dir: string;
   /** Of `data.mdb`. */
   readonly fd: number;
@@ -73,10 +80,10 @@ export class JobThread {
     return !this.isOutdated;
   }
 
-  read(jobs: readonly Job[], hasIndex: boolean): Promise<JobAnswer> {
+  read(jobs: readonly Job[], { hasIndex, isSuspect }: Trust): Promise<JobAnswer> {
     const plans = jobs.map(({ plan }) => plan);
     const memory = jobs.flatMap((job) => job.memory);
-    return this.#ask({ kind: 'read', plans, hasIndex }, memory);
+    return this.#ask({ kind: 'read', plans, hasIndex, isSuspect }, memory);
   }
 
   /** If it fails, it can be repeated. */
@@ -110,7 +117,12 @@ export class JobThread {
   }
 
   #started(): Worker {
-    const workerData: JobWorkerData = { dir: this.#dir, fd: this.#fd, guard: this.#guard.cells };
+    const workerData: JobWorkerData = {
+      kind: 'jobs',
+      dir: this.#dir,
+      fd: this.#fd,
+      guard: this.#guard.cells,
+    };
     const worker = startPrompt(() => new Worker(this.#program, { name: 'checkpoints', workerData }));
     // That says nothing about the data, which a failure of the store would give up.
     const end = (why: string): void =>

@@ -6,9 +6,11 @@ import { open } from 'lmdb';
 import { invariant } from '../../../invariant.ts';
 import { messageOf } from '../../../util/thrown.ts';
 import { KeyHeads } from '../key-heads.ts';
-import type { StoredRecord, Work } from '../../ordered-store.ts';
+import type { CheckOrder } from '../../deferred-check/io/check-thread.ts';
+import { runCheck } from '../../deferred-check/io/check-worker.ts';
+import type { Census, StoredRecord, Work } from '../../ordered-store.ts';
 import { BrokenStore } from '../../sealed.ts';
-import type { JobAnswer, JobFailure, JobWorkerData, ToJobWorker } from './job-thread.ts';
+import type { JobAnswer, JobFailure, JobWorkerData, ToJobWorker, Trust } from './job-thread.ts';
 import { DATA, environmentOptions } from '../../io/lmdb-environment.ts';
 import { LmdbFile } from '../../io/lmdb-file.ts';
 import { checkedMiss, mappedGet } from '../../io/table-reads.ts';
@@ -19,6 +21,7 @@ interface Program {
   /** The memory of a plan. */
   readonly memoryOf: (plan: unknown) => readonly ArrayBuffer[];
   readonly isIntact: (record: StoredRecord) => boolean;
+  readonly newCensus: () => Census;
 }
 
 class Jobs {
@@ -29,6 +32,7 @@ class Jobs {
   readonly #file: LmdbFile;
   #plans: readonly unknown[] = [];
   #works: readonly Work[] = [];
+  #isSuspect = false;
 
   constructor({ dir, fd, guard }: JobWorkerData, program: Program) {
     this.#file = new LmdbFile(dir, fd);
@@ -40,16 +44,17 @@ class Jobs {
     this.#tree = this.#guard.during(() => this.#root.openDB<Buffer, Buffer>({ name: 'tables', ...DATA }));
   }
 
-  read(plans: readonly unknown[], hasIndex: boolean): JobAnswer {
+  read(plans: readonly unknown[], { hasIndex, isSuspect }: Trust): JobAnswer {
     const file = this.#file;
     file.refresh();
     const heads = new KeyHeads();
     const tree = { get: (key: Buffer) => this.#viewOf(key) };
     const get = (key: Buffer): Buffer | undefined => {
-      const value = mappedGet(tree, key, file.tables);
+      const value = isSuspect ? undefined : mappedGet(tree, key, file.tables);
       if (hasIndex) heads.add(key, value);
       return hasIndex ? value : (value ?? checkedMiss(file.tables, key, this.#program.isIntact));
     };
+    this.#isSuspect = isSuspect;
     this.#plans = plans;
     this.#works = plans.map(this.#program.workOf);
     try {
@@ -65,6 +70,7 @@ class Jobs {
     const heads = new KeyHeads();
     const change = (key: Buffer, value?: Buffer): void => {
       this.#guard.check();
+      if (this.#isSuspect) this.#file.tables.around(key, 0);
       if (value === undefined) this.#tree.removeSync(key);
       else this.#tree.putSync(key, value);
       heads.add(key, value);
@@ -95,16 +101,18 @@ function failureOf(error: unknown): JobFailure {
   return { failure: messageOf(error), code, isDamage };
 }
 
-/** To be called by the thread's program. */
+/** To be called by the thread's program. The deferred check has a thread with the same one. */
 export function runJobs(program: Program): void {
   const port = parentPort;
   invariant(port !== null, 'jobs run in a thread');
+  const data = workerData as JobWorkerData | CheckOrder;
+  if (data.kind === 'check') return runCheck(data, program.newCensus());
   let jobs: Jobs | undefined;
   port.on('message', (message: ToJobWorker) => {
     if (message.kind === 'close') return void Promise.resolve(jobs?.close()).then(() => port.close());
     try {
-      jobs ??= new Jobs(workerData as JobWorkerData, program);
-      const answer = message.kind === 'read' ? jobs.read(message.plans, message.hasIndex) : jobs.write();
+      jobs ??= new Jobs(data, program);
+      const answer = message.kind === 'read' ? jobs.read(message.plans, message) : jobs.write();
       port.postMessage(answer, [answer.heads.buffer as ArrayBuffer, ...(answer.garbage ?? [])]);
     } catch (error) {
       // To open the store can fail for lack of descriptors or memory.

@@ -1,0 +1,85 @@
+/** The files of the replication backlog (`log/backlog.ts`), in the directory of the store. */
+import { closeSync, openSync, readdirSync, readSync, rm, rmSync, statfsSync } from 'node:fs';
+import { join } from 'node:path';
+
+import type { Log } from '../../../common/io/log.ts';
+import { SeldomLine } from '../../../common/io/seldom-line.ts';
+import { writeAll } from '../../../common/store/io/whole-writes.ts';
+import { spaceOf } from '../../../common/store/space.ts';
+import { allocate } from '../../../common/util/large-buffers.ts';
+import { slicesOf } from '../../../common/util/slices.ts';
+import { codeOf, messageOf } from '../../../common/util/thrown.ts';
+import type { BacklogFiles } from '../../log/backlog.ts';
+import { reserveOf } from '../disk-space.ts';
+
+const NAME = /^backlog\.\d+$/;
+
+/** The slave refuses writes below its reserve, and a dump fails a little earlier. */
+const SPARE_RESERVES = 2;
+
+export class BacklogOnDisk implements BacklogFiles {
+  readonly #dir: string;
+  readonly #lines: SeldomLine;
+
+  /** It deletes those of an earlier start, so this process must have the store open. */
+  constructor(dir: string, log: Log) {
+    this.#dir = dir;
+    this.#lines = new SeldomLine(log);
+    this.#attempt(() => {
+      for (const name of readdirSync(dir)) if (NAME.test(name)) rmSync(join(dir, name));
+    });
+  }
+
+  hasRoom(): boolean {
+    const space = this.#attempt(() => spaceOf(statfsSync(this.#dir)));
+    return space !== undefined && space.freeBytes > SPARE_RESERVES * reserveOf(space.totalBytes);
+  }
+
+  write(file: number, position: number, pieces: readonly Buffer[]): boolean {
+    return (
+      this.#with(file, position === 0 ? 'w' : 'r+', (fd) => writeAll(fd, pieces, position)) !== undefined
+    );
+  }
+
+  read(file: number, position: number, length: number): Buffer | undefined {
+    return this.#with(file, 'r', (fd) => {
+      const bytes = allocate(length);
+      let done = 0;
+      for (const slice of slicesOf(bytes)) done += readSync(fd, slice, 0, slice.length, position + done);
+      return done === length ? bytes : undefined;
+    });
+  }
+
+  remove(file: number): void {
+    rm(this.#pathOf(file), { force: true }, (error) => error && this.#warn(error));
+  }
+
+  #with<Result>(file: number, flags: string, use: (fd: number) => Result): Result | undefined {
+    return this.#attempt(() => {
+      const fd = openSync(this.#pathOf(file), flags, 0o600);
+      try {
+        return use(fd);
+      } finally {
+        closeSync(fd);
+      }
+    });
+  }
+
+  #attempt<Result>(work: () => Result): Result | undefined {
+    try {
+      return work();
+    } catch (error) {
+      if (codeOf(error) === undefined) throw error;
+      this.#warn(error);
+      return undefined;
+    }
+  }
+
+  #warn(error: unknown): void {
+    this.#lines.warn(`the replication backlog has failed, so a full sync may follow: ${messageOf(error)}`);
+  }
+
+  #pathOf(file: number): string {
+    return join(this.#dir, `backlog.${file}`);
+  }
+}

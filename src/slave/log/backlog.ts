@@ -1,0 +1,196 @@
+/**
+ * The replication backlog: committed entries that have left the logs in memory, kept in files for a replica that is away (G6).
+ *
+ *     backlog.1          backlog.2          memory
+ *     │ p0 │ p1 │ p0 │   │ p1 │ p0 │   ─►   the log of p0, the log of p1
+ *
+ * Nothing depends on it: it is never flushed, a start deletes it, and what cannot be read costs a full sync. It does not know
+ * who is away.
+ *
+ * Invariant: a partition's chunks have consecutive entries, and count only while they end where its log begins.
+ */
+import type { Partition } from '../../common/ids.ts';
+import { noteProgress } from '../../common/progress.ts';
+import { Deque } from '../../common/util/deque.ts';
+import { decodeItems, type Entry, entryBytes } from './entry.ts';
+import type { PartitionLog } from './partition-log.ts';
+import { type Position, samePosition, START } from './position.ts';
+
+/** None of these throws if the disk refuses. */
+export interface BacklogFiles {
+  /** Whether the disk has more space than writes need. */
+  hasRoom(): boolean;
+  /** Returns whether all was written. */
+  write(file: number, position: number, pieces: readonly Buffer[]): boolean;
+  read(file: number, position: number, length: number): Buffer | undefined;
+  remove(file: number): void;
+}
+
+export interface Logged {
+  readonly partition: Partition;
+  readonly log: PartitionLog;
+}
+
+/** Entries of one partition that lie together. */
+interface Chunk {
+  /** The sequence number before the first. */
+  readonly after: number;
+  readonly file: number;
+  readonly position: number;
+  readonly length: number;
+}
+
+interface Kept {
+  end: Position;
+  readonly chunks: Deque<Chunk>;
+}
+
+interface BacklogFile {
+  readonly number: number;
+  bytes: number;
+  chunks: number;
+}
+
+/** The bound is kept by deleting the oldest of so many files. */
+const FILES = 32;
+/** Each takes some 80 bytes of memory. */
+const CHUNKS_MAX = 262_144;
+/** Each may cost a seek. */
+const CHUNKS_AT_ONCE = 16;
+
+export class Backlog {
+  readonly #disk: BacklogFiles;
+  readonly #chunkBytes: number;
+  readonly #kept = new Map<Partition, Kept>();
+  /** Oldest first. */
+  readonly #files: BacklogFile[] = [];
+  #lastNumber = 0;
+
+  /** `chunkBytes`: a single entry may be larger. */
+  constructor(disk: BacklogFiles, chunkBytes: number) {
+    this.#disk = disk;
+    this.#chunkBytes = chunkBytes;
+  }
+
+  get bytes(): number {
+    return this.#files.reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  /** Takes the entries of each log up to a sequence number. The logs must drop them next. */
+  add(leaving: ReadonlyMap<Logged, number>, bytesMax: number): void {
+    if (leaving.size === 0 || !this.#disk.hasRoom()) return;
+    const file = this.#fileFor(bytesMax);
+    const position = file.bytes;
+    const pieces = [...leaving].flatMap(([logged, seq]) => this.#chunksOf(logged, seq, file));
+    if (pieces.length > 0 && !this.#disk.write(file.number, position, pieces)) this.clear();
+  }
+
+  #fileFor(bytesMax: number): BacklogFile {
+    const last = this.#files.at(-1);
+    if (last !== undefined && last.bytes < bytesMax / FILES && last.chunks < CHUNKS_MAX / FILES) return last;
+    const file = { number: (this.#lastNumber += 1), bytes: 0, chunks: 0 };
+    this.#files.push(file);
+    return file;
+  }
+
+  #chunksOf(logged: Logged, last: number, file: BacklogFile): readonly Buffer[] {
+    const { partition, log } = logged;
+    const kept = this.#keptOf(logged) ?? { end: START, chunks: new Deque<Chunk>() };
+    this.#kept.set(partition, kept);
+    const pieces: Buffer[] = [];
+    for (let after = log.base.seq; after < last; after = kept.end.seq) {
+      noteProgress();
+      const entries = log.between(after, last, this.#chunkBytes);
+      const end = entries.at(-1);
+      if (end === undefined) break;
+      const bytes = entries.length === 1 ? entryBytes(end) : Buffer.concat(entries.map(entryBytes));
+      kept.chunks.push({ after, file: file.number, position: file.bytes, length: bytes.length });
+      kept.end = { epoch: end.epoch, seq: end.seq };
+      file.bytes += bytes.length;
+      file.chunks += 1;
+      pieces.push(bytes);
+    }
+    return pieces;
+  }
+
+  /** Deletes what is beyond the bound, and one more file if the disk is short of space. */
+  trim(bytesMax: number): void {
+    if (this.#files.length > 0 && !this.#disk.hasRoom()) this.#dropOldest();
+    while (this.bytes > bytesMax || this.#files.length > FILES) this.#dropOldest();
+  }
+
+  clear(): void {
+    while (this.#files.length > 0) this.#dropOldest();
+  }
+
+  #dropOldest(): void {
+    const oldest = this.#files.shift();
+    if (oldest === undefined) return;
+    for (const { chunks } of this.#kept.values()) while (chunks.at(0)?.file === oldest.number) chunks.shift();
+    this.#disk.remove(oldest.number);
+  }
+
+  /** Whether the log goes on from there, which is before its base. */
+  has(logged: Logged, { epoch, seq }: Position): boolean {
+    return this.after(logged, seq, 0)[0]?.previousEpoch === epoch;
+  }
+
+  /** About how many bytes it has after this entry. */
+  bytesAfter(logged: Logged, seq: number): number {
+    let bytes = 0;
+    for (const { length } of this.#chunksAfter(logged, seq)) bytes += length;
+    return bytes;
+  }
+
+  /** No less than those of the entry after this one; 0 if it lacks that. */
+  nextBytes(logged: Logged, seq: number): number {
+    const [chunk] = this.#chunksAfter(logged, seq);
+    return chunk?.length ?? 0;
+  }
+
+  /** The next entries, until there are `bytes` of them. None if it lacks the first. */
+  after(logged: Logged, seq: number, bytes: number): readonly Entry[] {
+    const parts: (readonly Entry[])[] = [];
+    let left = bytes;
+    for (const chunk of this.#chunksAfter(logged, seq)) {
+      const entries = this.#read(logged.partition, chunk);
+      if (entries === undefined) {
+        this.#kept.delete(logged.partition);
+        return [];
+      }
+      parts.push(entries.slice(Math.max(0, seq - chunk.after)));
+      left -= chunk.length;
+      if (left <= 0 || parts.length === CHUNKS_AT_ONCE) break;
+    }
+    return parts.flat();
+  }
+
+  #read(partition: Partition, { after, file, position, length }: Chunk): readonly Entry[] | undefined {
+    const bytes = this.#disk.read(file, position, length);
+    const items = bytes && decodeItems(bytes);
+    const entries = items?.flatMap((item) => (item.kind === 'entry' ? item.entry : []));
+    const isRight = (entry: Entry, at: number): boolean =>
+      entry.partition === partition && entry.seq === after + 1 + at;
+    return entries?.length === items?.length && entries?.every(isRight) === true ? entries : undefined;
+  }
+
+  /** From the one with the entry after `seq` on. */
+  *#chunksAfter(logged: Logged, seq: number): Generator<Chunk> {
+    const kept = this.#keptOf(logged);
+    if (kept === undefined || seq >= kept.end.seq) return;
+    const { chunks } = kept;
+    let [found, beyond] = [-1, chunks.length];
+    while (beyond - found > 1) {
+      const middle = Math.floor((found + beyond) / 2);
+      if ((chunks.at(middle)?.after ?? Infinity) <= seq) found = middle;
+      else beyond = middle;
+    }
+    if (found < 0) return;
+    for (let chunk = chunks.at(found); chunk !== undefined; chunk = chunks.at((found += 1))) yield chunk;
+  }
+
+  #keptOf({ partition, log }: Logged): Kept | undefined {
+    const kept = this.#kept.get(partition);
+    return kept !== undefined && samePosition(kept.end, log.base) ? kept : undefined;
+  }
+}

@@ -1,0 +1,79 @@
+/** Checks and counts records, in any order: at a start, or for a large store in a thread after it (I5, I16). */
+import { DatabaseCounts } from '../../common/database-counts.ts';
+import type { Key, Partition } from '../../common/ids.ts';
+import type { Census, StoredRecord } from '../../common/store/ordered-store.ts';
+import { BrokenStore } from '../../common/store/sealed.ts';
+import { weightOf } from '../../redis/keyspace/weight.ts';
+import { databaseOfData, isDataKey, partitionOfKey } from '../log/store-layout.ts';
+import { hasHiddenKeys, PagedKeys } from './paged-keys.ts';
+import { decodeRecord, digestOf, isIntactRecord, keyOfRecord } from './record.ts';
+
+/** The records of one table. */
+export class TableCensus {
+  count = 0;
+  digest = 0;
+  expiring = 0;
+  bytes = 0;
+  readonly elsewhere = new DatabaseCounts();
+  readonly paged = new PagedKeys();
+
+  /** @throws BrokenStore if it does not match its checksum. */
+  take(record: StoredRecord): void {
+    const stored = decodeRecord(record.key, record.value);
+    const key = keyOfRecord(record);
+    const hasTime = Number(stored.expiresAt > 0);
+    if (stored.isCollection && hasHiddenKeys(stored.value)) this.paged.add(key);
+    this.count += 1;
+    this.digest = (this.digest + digestOf(record.value)) >>> 0;
+    this.expiring += hasTime;
+    this.bytes += weightOf(key, stored);
+    this.elsewhere.note(databaseOfData(record.key), 1, hasTime);
+  }
+
+  get result(): Counted {
+    const { count, digest, bytes, paged } = this;
+    return { count, digest, bytes, paged: paged.names };
+  }
+}
+
+/** Plain data, since it comes from another thread. */
+export interface Counted {
+  readonly count: number;
+  readonly digest: number;
+  readonly bytes: number;
+  /** See `PagedKeys.names`. */
+  readonly paged: readonly Key[] | undefined;
+}
+
+export type AllCounted = ReadonlyMap<Partition, Counted>;
+
+/** A damaged record is left out, so its table lacks one. */
+export class StoreCensus implements Census {
+  readonly #tables = new Map<Partition, TableCensus>();
+
+  take(record: StoredRecord): boolean {
+    if (!isIntactRecord(record)) return false;
+    if (isDataKey(record.key)) this.#of(partitionOfKey(record.key)).take(record);
+    return true;
+  }
+
+  get result(): AllCounted {
+    return new Map([...this.#tables].map(([partition, { result }]) => [partition, result]));
+  }
+
+  #of(partition: Partition): TableCensus {
+    const table = this.#tables.get(partition) ?? new TableCensus();
+    this.#tables.set(partition, table);
+    return table;
+  }
+}
+
+type Sum = Pick<Counted, 'count' | 'digest'>;
+
+/** @throws BrokenStore if they differ. */
+export function checkSum(partition: Partition, found: Sum, sum: Sum): void {
+  if (found.count === sum.count && found.digest === sum.digest) return;
+  throw new BrokenStore(
+    `partition ${partition} holds ${found.count} records (digest ${found.digest}), its sum says ${sum.count} (${sum.digest})`,
+  );
+}
