@@ -35,6 +35,6 @@ export function choiceOf(load: DumpLoad, { id, machines, waitedMs }: Chooser): C
   const newest = newestOf(load);
   if (newest !== undefined) return { kind: newest === id ? 'load' : 'wait' };
   const names = holders.map((holder) => holder.by).join(', ');
-  const why = `the times, sizes and replication offsets of the files of ${names} disagree on which is the newest: move all but one away, and restart their machines`;
+  const why = `the times, sizes and replication offsets of the files of ${names} disagree on which is the newest: move all but those of the master away, and restart their machines`;
   return { kind: 'wait', why };
 }

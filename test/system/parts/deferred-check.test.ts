@@ -144,6 +144,14 @@ describe('the deferred check of a large store', () => {
     expect(await confirm().catch(String)).to.include('holds 8999 records');
   });
 
+  it('is not deferred after a damaged record was found, even if a transaction ends later', async () => {
+    await restart();
+    store.rememberDamage();
+    await write([put(nameAt(1), 'second')]);
+    await restart();
+    expect(store.tables.deferredCheck).to.equal(undefined);
+  });
+
   it('is not deferred after a crash in a transaction on unchecked tables', async () => {
     await restart();
     const stored = write([put(nameAt(1), 'second')]);

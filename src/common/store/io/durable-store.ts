@@ -13,6 +13,8 @@ export interface DurableStore extends OrderedStore {
    * tables are dropped: their `done` is never called. The log goes on.
    */
   readonly tablesDamage?: string | undefined;
+  /** Its user has found a damaged record. The next start checks all of them before it serves (I16). */
+  rememberDamage?(): void;
   /** Resolves when all earlier commits are on disk, whatever its durability is. */
   flush(): Promise<void>;
   /** Resolves when all commits are done, and the directory is free for the next process. */

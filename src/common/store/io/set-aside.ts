@@ -9,6 +9,7 @@ import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import { CHECK_MARK_FILE } from '../deferred-check/io/check-mark.ts';
 import { StoreFailure } from '../ordered-store.ts';
 import { BrokenStore } from '../sealed.ts';
 import { checkNotInUse } from './directory-lock.ts';
@@ -18,7 +19,9 @@ import { syncDirectory } from './segment-files.ts';
 /** A store that has this file is not used again. It holds the reason. */
 export const FAILED_FILE = 'FAILED';
 
-const FILES = new RegExp(`^((data|lock)\\.mdb|(log|journal)\\.\\d+|${MARK_FILE}|${FAILED_FILE})$`);
+const FILES = new RegExp(
+  `^((data|lock)\\.mdb|(log|journal)\\.\\d+|${MARK_FILE}|${CHECK_MARK_FILE}|${FAILED_FILE})$`,
+);
 const UNFINISHED = 'damaged.new';
 const FOLDER = /^damaged\.(\d+)$/;
 

@@ -57,11 +57,14 @@ function ofAppendOnly(all: readonly Ends[], hasKeys: boolean): Partial<Age> {
   const files = all.filter(({ size }) => size > 0);
   const tail = files.at(-1);
   if (tail !== undefined && !hasOnlyDump(files) && !isBase(tail.path))
-    return { tailPrint: checksum(tail.last.subarray(-TAIL_BYTES)) };
+    return isRepetitive(tail.last) ? {} : { tailPrint: checksum(tail.last.subarray(-TAIL_BYTES)) };
   // A later base without keys may follow a FLUSHALL.
   const isFirst = all.every(({ path }) => !isBase(path) || /\.1\.base\.\w+$/.test(path));
   return !hasKeys && isFirst ? { bytes: 0 } : { isRewritten: true };
 }
+
+/** The same health check writes the same commands to servers that have nothing else in common. */
+const isRepetitive = (last: Buffer): boolean => last.subarray(0, -1).includes(last.subarray(-TAIL_BYTES / 2));
 
 const isBase = (path: string): boolean => /\.base\.\w+$/.test(path);
 

@@ -51,6 +51,7 @@ export async function readStore(
       { now: now(), wall: wallNow() },
     );
     recover(state, from);
+    if (state.host.damage !== undefined) store.rememberDamage?.();
     return state;
   };
   if (damage === undefined) return { taken, state: recovered(store) };

@@ -20,11 +20,11 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 
-import { open } from 'lmdb';
-
 import { bytesText } from '../../../text/amounts.ts';
+import { hasCheckMark } from '../../deferred-check/io/check-mark.ts';
 import { checkNotInUse } from '../../io/directory-lock.ts';
-import { environmentOptions } from '../../io/lmdb-environment.ts';
+import { FullDisk } from '../../io/full-disk.ts';
+import { LmdbEnvironment } from '../../io/lmdb-environment.ts';
 import { LmdbFile } from '../../io/lmdb-file.ts';
 import { checkDirectory } from '../../io/lmdb-header.ts';
 import { MarkFile } from '../../io/mark-file.ts';
@@ -51,40 +51,42 @@ export function removeUnfinishedCopy(dir: string): void {
 
 /** Resolves with what it has done. If it rejects, the store is as it was. */
 export async function compact(dir: string): Promise<string> {
-  if (!existsSync(join(dir, DATA_FILE))) return `there is no ${DATA_FILE} yet`;
-  checkNotInUse(dir);
+  const path = join(dir, DATA_FILE);
+  if (!existsSync(path)) return `there is no ${DATA_FILE} yet`;
   checkDirectory(dir);
-  const { size } = statSync(join(dir, DATA_FILE));
-  const { tablesBytes, transaction } = reading(dir, ({ tablesBytes, transaction }) => ({
-    tablesBytes,
-    transaction,
-  }));
+  const { size } = statSync(path);
+  const tablesBytes = reading(dir, (file) => file.tablesBytes);
   const unusedBytes = size - tablesBytes;
   if (unusedBytes < Math.max(UNUSED_BYTES_MIN, tablesBytes))
     return `${DATA_FILE} is left as it is, since only ${bytesText(unusedBytes)} of ${bytesText(size)} are unused`;
-  // The copy may have the next number (I10).
-  if (transaction < (new MarkFile(dir).found?.transaction ?? 0))
-    throw new Error(`${DATA_FILE} may lack transactions`);
+  if (hasCheckMark(dir)) throw new Error('its records must be checked first: restart it once more');
   if (spaceOf(statfsSync(dir)).freeBytes < tablesBytes + SPARE_BYTES)
     throw new Error(`the copy needs ${bytesText(tablesBytes + SPARE_BYTES)} of free space`);
-  await replace(dir, countRecords(dir));
-  return `${DATA_FILE} has shrunk from ${bytesText(size)} to ${bytesText(statSync(join(dir, DATA_FILE)).size)}`;
+  // It checks all pages, and keeps other processes out.
+  const lmdb = new LmdbEnvironment(dir, new FullDisk(dir, () => undefined));
+  try {
+    await replace(dir, lmdb);
+  } finally {
+    await lmdb.close();
+  }
+  return `${DATA_FILE} has shrunk from ${bytesText(size)} to ${bytesText(statSync(path).size)}`;
 }
 
-async function replace(dir: string, records: number): Promise<void> {
+async function replace(dir: string, lmdb: LmdbEnvironment): Promise<void> {
+  if (lmdb.damage !== undefined) throw new Error(lmdb.damage);
+  // The copy may have the next number (I10).
+  if (lmdb.file.transaction < (new MarkFile(dir).found?.transaction ?? 0))
+    throw new Error(`${DATA_FILE} may lack transactions`);
   const folder = join(dir, FOLDER);
-  // Its lock keeps other processes out.
-  const root = open({ ...environmentOptions(dir), readOnly: true });
+  mkdirSync(folder, { mode: 0o700 });
   try {
-    mkdirSync(folder, { mode: 0o700 });
-    await root.backup(folder, true);
+    await lmdb.copyCompacted(folder);
     finishCopy(join(folder, DATA_FILE), statSync(join(dir, DATA_FILE)).mode);
-    if (countRecords(folder) !== records) throw new Error('the copy lacks records');
+    reading(folder, (file) => file.checkTables(file.checkRoots(), () => undefined));
     renameSync(join(folder, DATA_FILE), join(dir, DATA_FILE));
     syncDirectory(dir);
   } finally {
     rmSync(folder, { recursive: true, force: true });
-    await root.close();
   }
 }
 
@@ -103,13 +105,6 @@ function finishCopy(path: string, mode: number): void {
   } finally {
     closeSync(fd);
   }
-}
-
-/** @throws BrokenStore if a page is damaged, on which LMDB might crash. */
-function countRecords(dir: string): number {
-  let count = 0;
-  reading(dir, (file) => file.checkTables(file.checkRoots(), () => void (count += 1)));
-  return count;
 }
 
 function reading<Result>(dir: string, read: (file: LmdbFile) => Result): Result {
