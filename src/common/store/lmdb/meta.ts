@@ -91,14 +91,6 @@ export function readMeta(read: ReadAt): Meta {
   };
 }
 
-/** For a compacting copy, which has only the odd one: the same trees, as of the transaction before. */
-export function evenMetaOfCopy(read: ReadAt): Buffer {
-  const even = read(0, META_BYTES);
-  read(even.readUInt32LE(PAGE_SIZE_AT), META_BYTES).copy(even, 24, 24);
-  even.writeBigUInt64LE(even.readBigUInt64LE(152) - 1n, 152);
-  return even;
-}
-
 /** One whose keys compare as bytes. */
 export function plainTreeAt(bytes: Buffer, at: number): Tree {
   if (bytes.readUInt16LE(at + 4) !== 0) throw damage('a tree has wrong flags');

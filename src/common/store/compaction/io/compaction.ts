@@ -1,40 +1,31 @@
 /**
  * Replaces the `data.mdb` of a closed store by a copy without its unused pages.
  *
- *     checked ─► copied to compacted/ ─► flushed ─► checked ─► renamed
+ *     checked ─► copied to compacted/ ─► checked, flushed ─► renamed
  *
  * Invariant: after a crash at any point, the store opens with the same records.
  */
-import {
-  closeSync,
-  existsSync,
-  fchmodSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readSync,
-  renameSync,
-  rmSync,
-  statfsSync,
-  statSync,
-} from 'node:fs';
+import { chmodSync, existsSync, fsyncSync, mkdirSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+
+import { open } from 'lmdb';
 
 import { bytesText } from '../../../text/amounts.ts';
 import { hasCheckMark } from '../../deferred-check/io/check-mark.ts';
 import { checkNotInUse } from '../../io/directory-lock.ts';
 import { FullDisk } from '../../io/full-disk.ts';
-import { LmdbEnvironment } from '../../io/lmdb-environment.ts';
+import { DATA, environmentOptions, LmdbEnvironment } from '../../io/lmdb-environment.ts';
 import { LmdbFile } from '../../io/lmdb-file.ts';
 import { checkDirectory } from '../../io/lmdb-header.ts';
 import { MarkFile } from '../../io/mark-file.ts';
 import { syncDirectory } from '../../io/segment-files.ts';
-import { writeAll } from '../../io/whole-writes.ts';
-import { evenMetaOfCopy } from '../../lmdb/meta.ts';
 import { spaceOf } from '../../space.ts';
 
 const FOLDER = 'compacted';
 const DATA_FILE = 'data.mdb';
+
+/** Keys of the tables begin with a letter. */
+const UNUSED_KEY = Buffer.from([0xff]);
 
 /** A file is left alone unless so much of it, and half, is unused. */
 const UNUSED_BYTES_MIN = 1 << 20;
@@ -74,15 +65,15 @@ export async function compact(dir: string): Promise<string> {
 
 async function replace(dir: string, lmdb: LmdbEnvironment): Promise<void> {
   if (lmdb.damage !== undefined) throw new Error(lmdb.damage);
-  // The copy may have the next number (I10).
+  // The copy has a later number (I10).
   if (lmdb.file.transaction < (new MarkFile(dir).found?.transaction ?? 0))
     throw new Error(`${DATA_FILE} may lack transactions`);
   const folder = join(dir, FOLDER);
   mkdirSync(folder, { mode: 0o700 });
   try {
     await lmdb.copyCompacted(folder);
-    finishCopy(join(folder, DATA_FILE), statSync(join(dir, DATA_FILE)).mode);
-    reading(folder, (file) => file.checkTables(file.checkRoots(), () => undefined));
+    chmodSync(join(folder, DATA_FILE), statSync(join(dir, DATA_FILE)).mode);
+    await finishCopy(folder);
     renameSync(join(folder, DATA_FILE), join(dir, DATA_FILE));
     syncDirectory(dir);
   } finally {
@@ -90,21 +81,26 @@ async function replace(dir: string, lmdb: LmdbEnvironment): Promise<void> {
   }
 }
 
-/** LMDB leaves the first meta page of a copy empty, which a start would take for damage. */
-function finishCopy(path: string, mode: number): void {
-  const fd = openSync(path, 'r+');
+/**
+ * A copy has only one meta page, and an empty free list. On that, `mdb_page_alloc` of the pinned version crashes if a transaction
+ * frees so many pages that their list needs pages of its own. A small transaction that changes nothing mends both.
+ */
+async function finishCopy(folder: string): Promise<void> {
+  const root = open({ ...environmentOptions(folder), noMetaSync: false });
   try {
-    const read = (position: number, length: number): Buffer => {
-      const bytes = Buffer.alloc(length);
-      readSync(fd, bytes, 0, length, position);
-      return bytes;
-    };
-    writeAll(fd, [evenMetaOfCopy(read)], 0);
-    fchmodSync(fd, mode);
-    fsyncSync(fd);
+    const tables = root.openDB<Buffer, Buffer>({ name: 'tables', ...DATA });
+    root.transactionSync(() => {
+      tables.putSync(UNUSED_KEY, UNUSED_KEY);
+      tables.removeSync(UNUSED_KEY);
+    });
   } finally {
-    closeSync(fd);
+    await root.close();
   }
+  reading(folder, (file) => {
+    file.checkTables(file.checkRoots(), () => undefined);
+    if (file.meta.free.records === 0) throw new Error('the copy has no free list');
+    fsyncSync(file.fd);
+  });
 }
 
 function reading<Result>(dir: string, read: (file: LmdbFile) => Result): Result {

@@ -1,7 +1,7 @@
 /**
  * Has the pages of a key read from the disk before the main thread needs them.
  *
- *     warm: nothing is looked at ──(a read meets a major page fault)──► cold ──(no page was missing for a while)──► warm
+ *     warm: nothing is looked at ──(a read has waited for the disk)───► cold ──(no page was missing for a while)──► warm
  *
  * To look costs several times as much as a read from memory, so a store that fits there never does.
  */
@@ -19,13 +19,19 @@ interface Source {
   readonly tables: TreeReader;
 }
 
+/** It grows with each, through the map or not. */
+function diskReads(): number {
+  const { majorPageFault, fsRead } = process.resourceUsage();
+  return majorPageFault + fsRead;
+}
+
 export class Prefetcher {
   readonly #file: Source;
   /** Runs a read of the file. Undefined: the store is damaged, closed or has failed. */
   readonly #attempt: (read: () => Extent | undefined) => Extent | undefined;
   #cache: PageCache | undefined;
   #coldUntil: number | undefined;
-  #majorFaults = process.resourceUsage().majorPageFault;
+  #diskReads = diskReads();
 
   constructor(file: Source, attempt: (read: () => Extent | undefined) => Extent | undefined) {
     this.#file = file;
@@ -37,13 +43,13 @@ export class Prefetcher {
     return this.#coldUntil !== undefined;
   }
 
-  /** A read through the map has begun then, by `performance.now`, and has just ended. */
+  /** A read has begun then, by `performance.now`, and has just ended. */
   noteRead(beganAt: number): void {
     const now = performance.now();
     if (now - beganAt < FAULT_MS) return;
-    const { majorPageFault } = process.resourceUsage();
-    if (majorPageFault === this.#majorFaults) return;
-    this.#majorFaults = majorPageFault;
+    const reads = diskReads();
+    if (reads === this.#diskReads) return;
+    this.#diskReads = reads;
     this.#cache ??= PageCache.of(this.#file.fd);
     if (this.#cache !== undefined) this.#coldUntil = now + COLD_MS;
   }
