@@ -24,8 +24,10 @@ export interface Age {
   readonly history?: { readonly id: string; readonly offset: number } | undefined;
   /** Of the files; 0 if their Redis has never had a key. Left out by earlier versions. */
   readonly bytes?: number | undefined;
-  /** Of the last commands of append-only data. It is the same at a master and its replicas. */
-  readonly tailPrint?: number | undefined;
+  /** The checksums of the last commands of append-only data. */
+  readonly tail?: readonly number[] | undefined;
+  /** The prints of other offers whose tails are among its commands. */
+  readonly covers?: readonly number[] | undefined;
   /** Append-only data without a command since its rewrite. Its time says nothing about the age of its keys. */
   readonly isRewritten?: boolean | undefined;
 }
@@ -46,6 +48,7 @@ export interface DumpLoad {
 
 const NAME_MAX = 256;
 const OFFERS_MAX = 256;
+export const TAIL_COMMANDS = 16;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
@@ -55,7 +58,8 @@ const age = record<Age>({
   print: count,
   history: optional(record({ id: text(NAME_MAX), offset: count })),
   bytes: optional(count),
-  tailPrint: optional(count),
+  tail: optional(list(count, TAIL_COMMANDS)),
+  covers: optional(list(count, OFFERS_MAX)),
   isRewritten: optional(flag),
 });
 
@@ -86,24 +90,52 @@ export function isAsNew(a: Age, b: Age): boolean {
 }
 
 /** Of a Redis that was only installed, or of a replica that has never reached its master. */
-const isBlank = ({ bytes, history }: Age): boolean => bytes === 0 && history === undefined;
+export const isBlank = ({ bytes, history }: Age): boolean => bytes === 0 && history === undefined;
 
 function historiesOf({ history: a }: Age, { history: b }: Age): { ahead: number; isOneHistory: boolean } {
   if (a === undefined || b === undefined) return { ahead: 0, isOneHistory: false };
   return { ahead: a.offset - b.offset, isOneHistory: a.id === b.id };
 }
 
-/** Much smaller files may be of another Redis, which has only the key of a health check. */
+/**
+ * A deposed master goes on writing when keys expire, so later commands must continue the earlier ones. Much smaller files may be of
+ * another Redis, which has only the key of a health check.
+ */
 function timeDecides(later: Age, earlier: Age): boolean {
-  if (later.tailPrint !== undefined && later.tailPrint === earlier.tailPrint) return true;
-  return later.isRewritten !== true && (later.bytes ?? Infinity) >= (earlier.bytes ?? 0) / 2;
+  if (later.isRewritten === true) return false;
+  const isAsLarge = (later.bytes ?? Infinity) >= (earlier.bytes ?? 0) / 2;
+  const [own, theirs] = [later.tail, earlier.tail];
+  if (own === undefined || theirs === undefined) return isAsLarge;
+  const isTelling = !isPeriodic(theirs);
+  if (endAlike(own, theirs))
+    return isAsLarge || (isTelling && Math.min(own.length, theirs.length) === TAIL_COMMANDS);
+  const isCovered = isTelling && later.covers?.includes(earlier.print) === true;
+  return isCovered && (isAsLarge || theirs.length === TAIL_COMMANDS);
 }
+
+const endAlike = (a: readonly number[], b: readonly number[]): boolean =>
+  a.slice(-b.length).join() === b.slice(-a.length).join();
+
+/** A counter or a health check writes the same again and again, at any server. */
+const isPeriodic = (tail: readonly number[]): boolean =>
+  tail.length === TAIL_COMMANDS &&
+  tail.some((_, period) => period > 0 && 2 * period <= tail.length && endAlike(tail, tail.slice(0, -period)));
 
 /** The machine that is to go on. Undefined if no offer is as new as all others. */
 export function newestOf({ by, offers = [] }: DumpLoad): string | undefined {
   const ages = offers.flatMap((offer) => offer.age ?? []);
   if (ages.length === 0) return by;
-  return offers.find(({ age: own }) => own !== undefined && ages.every((other) => isAsNew(own, other)))?.by;
+  const holdersOf = ({ history }: Age): number =>
+    ages.filter((one) => one.history?.id === history?.id).length;
+  // The offset of a deposed master may go on rising, too. Its replicas have followed the new one.
+  const isFollowed = (own: Age, other: Age): boolean =>
+    own.history === undefined ||
+    other.history === undefined ||
+    own.history.id === other.history.id ||
+    holdersOf(own) > holdersOf(other);
+  const isNewest = (own: Age): boolean =>
+    ages.every((other) => isAsNew(own, other) && isFollowed(own, other));
+  return offers.find(({ age: own }) => own !== undefined && isNewest(own))?.by;
 }
 
 /** What holds after this order; undefined if it is refused. A step may be repeated, since its answer may get lost. */

@@ -26,8 +26,16 @@ describe('the offers of several machines', () => {
 
   it('go by the offset within one history, and are undecided if two histories disagree with their times', () => {
     expect(newestOf(offered({ a: aged(9, 'x', 1), b: aged(2, 'x', 5) }))).to.equal('b');
-    expect(newestOf(offered({ a: aged(1, 'x', 1), b: aged(2, 'y', 5) }))).to.equal('b');
-    expect(newestOf(offered({ a: aged(9, 'x', 1), b: aged(2, 'y', 5) }))).to.equal(undefined);
+    expect(newestOf(offered({ a: aged(1, 'x', 1), b: aged(2, 'y', 5), c: aged(2, 'y', 4) }))).to.equal('b');
+    expect(newestOf(offered({ a: aged(9, 'x', 1), b: aged(2, 'y', 5), c: aged(2, 'y', 4) }))).to.equal(
+      undefined,
+    );
+  });
+
+  it('never prefer a deposed master whose offset has gone on rising', () => {
+    expect(newestOf(offered({ a: aged(9, 'x', 9), b: aged(2, 'y', 5), c: aged(2, 'y', 5) }))).to.equal(
+      undefined,
+    );
   });
 
   it('never prefer the files of a Redis that has had no key, unless its master has deleted them', () => {
@@ -36,13 +44,25 @@ describe('the offers of several machines', () => {
     expect(newestOf(offered({ a: { ...aged(9, 'x', 2), bytes: 0 }, b: full }))).to.equal('a');
   });
 
-  it('are undecided if the later files are much smaller or only rewritten, unless both end with the same commands', () => {
-    const earlier = { ...aged(1), bytes: 1_000, tailPrint: 7 };
-    const winner = (later: Partial<Age>) => newestOf(offered({ a: earlier, b: { ...aged(9), ...later } }));
-    expect(winner({ bytes: 500, tailPrint: 8 })).to.equal('b');
-    expect(winner({ bytes: 499, tailPrint: 8 })).to.equal(undefined);
-    expect(winner({ bytes: 499, tailPrint: 7 })).to.equal('b');
-    expect(winner({ bytes: 1_000, isRewritten: true })).to.equal(undefined);
+  describe('of append-only data', () => {
+    const run = (first: number): number[] => Array.from({ length: 16 }, (_, at) => first + at);
+    const earlier = { ...aged(1), bytes: 1_000, tail: run(1) };
+    const winner = (later: Partial<Age>, tail = earlier.tail) =>
+      newestOf(offered({ a: { ...earlier, tail }, b: { ...aged(9), bytes: 100, ...later } }));
+
+    it('prefer later commands only if they continue the earlier ones', () => {
+      expect(winner({ tail: run(1) })).to.equal('b');
+      expect(winner({ tail: run(5), covers: [earlier.print] })).to.equal('b');
+      expect(winner({ tail: run(5), bytes: 2_000 })).to.equal(undefined);
+      expect(winner({ isRewritten: true, bytes: 2_000 })).to.equal(undefined);
+    });
+
+    it('take the commands of a health check for no proof', () => {
+      const probes = run(0).map((at) => at % 2);
+      expect(winner({ tail: probes }, probes)).to.equal(undefined);
+      expect(winner({ tail: probes, bytes: 500 }, probes)).to.equal('b');
+      expect(winner({ tail: run(5), bytes: 2_000, covers: [earlier.print] }, probes)).to.equal(undefined);
+    });
   });
 
   it('can be taken back until one is loaded', () => {

@@ -190,6 +190,19 @@ describe('what the coordination server is shown', () => {
     expect(b.toldOf('report')[0]).to.include({ ownKeys: 0, previousPartitions: 1, previousKeys: 2 });
   });
 
+  it('is as of the last checkpoint if a count would read many keys from the disk', () => {
+    const a = alone();
+    a.run(`SET ${K1} v`);
+    pass([a]);
+    Object.assign(a.tables, { lacksIndex: true });
+    for (let index = 0; index < 9; index += 1) a.run(`SET {${K1}}${index} v`);
+    later(a, 500);
+    expect(a.toldOf('report').at(-1)).to.include({ ownKeys: 1 });
+    pass([a]);
+    later(a, 500);
+    expect(a.toldOf('report').at(-1)).to.include({ ownKeys: 10 });
+  });
+
   it('is told to nobody while it is not registered', () => {
     const a = alone();
     a.feed({ kind: 'control-closed' });

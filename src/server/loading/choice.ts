@@ -34,7 +34,9 @@ export function choiceOf(load: DumpLoad, { id, machines, waitedMs }: Chooser): C
   }
   const newest = newestOf(load);
   if (newest !== undefined) return { kind: newest === id ? 'load' : 'wait' };
+  // A machine may still be looking for the commands of another among its own.
+  if (waitedMs < ALONE_MS) return { kind: 'wait' };
   const names = holders.map((holder) => holder.by).join(', ');
-  const why = `the times, sizes and replication offsets of the files of ${names} disagree on which is the newest: move all but those of the master away, and restart their machines`;
+  const why = `the files of ${names} disagree on which is the newest: move all but those of the master away, and restart their machines`;
   return { kind: 'wait', why };
 }

@@ -97,12 +97,7 @@ describe('append-only files beside a Redis', () => {
     };
     expect(await ageWith('a.1.base.rdb', '')).to.include({ bytes: 0 });
     expect(await ageWith('a.2.base.rdb', '')).to.include({ isRewritten: true });
-    const deletions = Array.from({ length: 900 }, (_, at) => `*2\r\n$3\r\nDEL\r\n$3\r\n${100 + at}\r\n`);
-    const [master, replica] = [deletions.join(''), deletions.slice(-100).join('')];
-    const { tailPrint } = await ageWith('a.1.base.rdb', master);
-    expect(await ageWith('a.2.base.rdb', replica)).to.include({ tailPrint });
-    expect(await ageWith('a.2.base.rdb', DEL)).not.to.include({ tailPrint });
-    expect(await ageWith('a.1.base.rdb', DEL.repeat(60)), 'a health check').not.to.have.property('tailPrint');
+    expect(await ageWith('a.2.base.rdb', DEL)).not.to.have.property('isRewritten');
     expect((await ageOf([join(folder, 'a.2.base.rdb')], false)).age, 'a dump').to.include({ bytes: 0 });
   });
 

@@ -79,6 +79,15 @@ describe('the files of a Redis in the directory', () => {
     expect(existsSync(dumpAt(late))).to.equal(true);
   });
 
+  it('stop a machine that comes when the cluster has been used without them', async () => {
+    servers = piazzaServers(3);
+    const [first, second, late] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];
+    writeFileSync(dumpAt(late), dumpOf(1, 'only here'));
+    await Promise.all([first.start(), second.start()]);
+    await until('written', async () => (await ask(first, 'SET w 1')) === '+OK');
+    expect(await late.start().catch(String)).to.include('has been in use without it');
+  });
+
   it('of a master and its replicas wait for each other, and the one that has come furthest is loaded', async () => {
     servers = piazzaServers(3);
     const [first, second, master] = servers as [PiazzaServer, PiazzaServer, PiazzaServer];

@@ -5,9 +5,9 @@ import { newSkimmingReader } from '../../../client/cli/backup/dump-file.ts';
 import type { Age } from '../../../common/dump-load.ts';
 import { checksum } from '../../../common/util/checksum.ts';
 import { DumpError } from '../../../redis/rdb/dump-error.ts';
+import { isBase } from '../aof-names.ts';
 
 const END_BYTES = 4_096;
-const TAIL_BYTES = 1_024;
 
 export interface FilesAge {
   readonly age: Age;
@@ -55,18 +55,12 @@ function ofDump(about: ReadonlyMap<string, string>, hasKeys: boolean): Partial<A
 
 function ofAppendOnly(all: readonly Ends[], hasKeys: boolean): Partial<Age> {
   const files = all.filter(({ size }) => size > 0);
-  const tail = files.at(-1);
-  if (tail !== undefined && !hasOnlyDump(files) && !isBase(tail.path))
-    return isRepetitive(tail.last) ? {} : { tailPrint: checksum(tail.last.subarray(-TAIL_BYTES)) };
+  const last = files.at(-1);
+  if (last !== undefined && !hasOnlyDump(files) && !isBase(last.path)) return {};
   // A later base without keys may follow a FLUSHALL.
   const isFirst = all.every(({ path }) => !isBase(path) || /\.1\.base\.\w+$/.test(path));
   return !hasKeys && isFirst ? { bytes: 0 } : { isRewritten: true };
 }
-
-/** The same health check writes the same commands to servers that have nothing else in common. */
-const isRepetitive = (last: Buffer): boolean => last.subarray(0, -1).includes(last.subarray(-TAIL_BYTES / 2));
-
-const isBase = (path: string): boolean => /\.base\.\w+$/.test(path);
 
 /** Redis before 7 appends its commands to the dump in its only file. A dump ends with 0xff and a checksum, a command with CRLF. */
 function hasOnlyDump([file, second]: readonly Ends[]): boolean {

@@ -7,7 +7,14 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { type Age, type DumpLoad, isAsNew, isLoadingAt, loadAfter } from '../../../common/dump-load.ts';
+import {
+  type Age,
+  type DumpLoad,
+  isAsNew,
+  isBlank,
+  isLoadingAt,
+  loadAfter,
+} from '../../../common/dump-load.ts';
 import { now } from '../../../common/io/clock.ts';
 import type { Log } from '../../../common/io/log.ts';
 import { counted } from '../../../common/text/amounts.ts';
@@ -59,9 +66,11 @@ export async function loadDump(loading: Loading): Promise<boolean> {
   return isLoaded;
 }
 
-function ageOfPending({ path, appendOnly, arePending }: RedisFiles): Promise<FilesAge> | undefined {
+async function ageOfPending({ path, appendOnly, arePending }: RedisFiles): Promise<FilesAge | undefined> {
   if (!arePending || path === undefined) return undefined;
-  return ageOf(appendOnly?.parts.map((part) => part.path) ?? [path], appendOnly !== undefined);
+  const found = await ageOf(appendOnly?.parts.map((part) => part.path) ?? [path], appendOnly !== undefined);
+  const tail = appendOnly?.history.tail ?? [];
+  return tail.length === 0 ? found : { ...found, age: { tail, ...found.age } };
 }
 
 /** The others may wait for this, now or later. */
@@ -83,9 +92,13 @@ function offerNothing(loading: Loading): void {
 function refuseNewer({ files, home, known }: Loading, { age, isOurs }: FilesAge): void {
   const load = known();
   const loaded = load?.offers?.find(({ by }) => by === load.by)?.age;
-  if (loaded === undefined || isOurs || isAsNew(loaded, age)) return;
+  if (isOurs || (loaded === undefined ? isBlank(age) : isAsNew(loaded, age))) return;
+  const why =
+    loaded === undefined
+      ? 'is not loaded, since the cluster has been in use without it'
+      : `may be newer than the files of ${load?.by}, which the cluster has taken`;
   throw new Error(
-    `${files.path} may be newer than the files of ${load?.by}, which the cluster has taken. To begin anew with it, stop all machines, remove ` +
+    `${files.path} ${why}. To begin anew with it, stop all machines, remove ` +
       `${home} on each, move the dumps and append-only files of the others away, and start them together. To join without its data, move it out of its directory`,
   );
 }
@@ -118,8 +131,9 @@ async function enter({ order, known, signal, log }: Loading, next: DumpLoad): Pr
 
 class Load {
   readonly #loading: Loading;
-  readonly #age: Age | undefined;
+  #age: Age | undefined;
   readonly #client: OwnClient;
+  readonly #compared = new Set<number>();
   #explained: string | undefined;
 
   constructor(loading: Loading, age: Age | undefined) {
@@ -134,20 +148,42 @@ class Load {
     const { id, known, machines, signal } = loading;
     // Clients of a cluster that has data must not hear LOADING, not even for a moment.
     if (known() === undefined && (await this.#client.hasData())) return false;
-    await enter(loading, {
-      by: id,
-      stage: 'claimed',
-      offers: [{ by: id, ...(this.#age && { age: this.#age }) }],
-    });
+    await this.#offer();
     for (const since = now(); ; await pause(LOOK_MS, undefined, { signal })) {
       const load = known();
-      if (load === undefined) continue;
+      if (load === undefined || (await this.#compare(load))) continue;
       const choice = choiceOf(load, { id, machines, waitedMs: now() - since });
       if (choice.kind === 'leave') return false;
       if (choice.kind === 'wait') this.#explain(choice.why);
       const isLoaded = choice.kind === 'load' ? await this.#load(load.stage === 'loading') : undefined;
       if (isLoaded !== undefined) return isLoaded;
     }
+  }
+
+  async #offer(): Promise<void> {
+    const { id: by } = this.#loading;
+    await enter(this.#loading, {
+      by,
+      stage: 'claimed',
+      offers: [{ by, ...(this.#age && { age: this.#age }) }],
+    });
+  }
+
+  /** Looks for the last commands of new offers among its own. Resolves with whether it has offered again for that. */
+  async #compare({ stage, offers = [] }: DumpLoad): Promise<boolean> {
+    const [age, history] = [this.#age, this.#loading.files.appendOnly?.history];
+    if (age === undefined || history === undefined || stage !== 'claimed') return false;
+    const others = offers
+      .flatMap((offer) => offer.age ?? [])
+      .filter(({ print }) => !this.#compared.has(print));
+    for (const { print } of others) this.#compared.add(print);
+    const covered = others.filter(
+      ({ print, tail }) => print !== age.print && tail !== undefined && history.includes(tail),
+    );
+    if (covered.length === 0) return false;
+    this.#age = { ...age, covers: [...(age.covers ?? []), ...covered.map(({ print }) => print)] };
+    await this.#offer();
+    return true;
   }
 
   #explain(why: string | undefined): void {

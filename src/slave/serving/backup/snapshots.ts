@@ -53,7 +53,8 @@ import { StoredSnapshot } from './stored-snapshot.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 
-const SNAPSHOTS_MAX = 2;
+/** The dumps of three machines, and a backup. */
+const SNAPSHOTS_MAX = 4;
 /** Nothing can take the place of one in the middle of a partition, so there must be time to read the largest one slowly. */
 const LIFE_MS = 48 * 3_600_000;
 /** A reader that has left does not always say so. */

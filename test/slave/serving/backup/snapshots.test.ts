@@ -7,6 +7,7 @@ import { ServingScene } from '../../../support/fakes/serving-scene.ts';
 
 const BACKUP = '0123456789abcdef';
 const OTHER = '0123456789abcdee';
+const OTHERS = [OTHER, '0123456789abcd01', '0123456789abcd02'];
 
 describe('a snapshot of partitions', () => {
   let scene: ServingScene;
@@ -161,18 +162,18 @@ describe('a snapshot of partitions', () => {
     expect(read(its)).to.equal('+GONE');
   });
 
-  it('is one of two at most, and one for each backup', () => {
+  it('is one of four at most, and one for each backup', () => {
     const first = begin();
     const again = begin();
     expect(read(first)).to.equal('+GONE');
-    begin(OTHER);
+    for (const backup of OTHERS) begin(backup);
     expect(begin('0123456789abcd00')).to.match(/^-ERR other backups are being made/);
     expect(say(`PIAZZA SNAPSHOT CLOSE 0 ${again}`)).to.equal('+OK');
     expect(begin('0123456789abcd00')).to.match(/^a\.1-/);
   });
 
   it('gives way to another backup when its partitions have been handed over', () => {
-    for (const backup of [BACKUP, OTHER]) read(begin(backup));
+    for (const backup of [BACKUP, ...OTHERS]) read(begin(backup));
     expect(begin('0123456789abcd00')).to.match(/^-ERR other backups are being made/);
     scene.bench.fence(9);
     scene.bench.announce(configuration(9, 'b'));

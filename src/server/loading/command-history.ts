@@ -1,0 +1,39 @@
+/** The checksums of the last commands of append-only data. They show whether another machine's commands are part of it. */
+import { TAIL_COMMANDS } from '../../common/dump-load.ts';
+import { checksum } from '../../common/util/checksum.ts';
+import { isWord } from '../../redis/commands/parse/word.ts';
+
+/** A replica that is further behind cannot be told from a stranger. */
+const KEPT_COMMANDS = 4 << 20;
+
+/** A replica's file may have others of these than its master's. */
+const FRAMING = ['select', 'multi', 'exec'];
+
+export class CommandHistory {
+  readonly #ring = new Uint32Array(KEPT_COMMANDS);
+  #count = 0;
+
+  add(args: readonly Buffer[]): void {
+    const [name, ...words] = args;
+    if (name === undefined || FRAMING.some((one) => isWord(name, one))) return;
+    const first = checksum(Buffer.from(name.toString('latin1').toLowerCase(), 'latin1'));
+    this.#ring[this.#count % KEPT_COMMANDS] = words.reduce((sum, word) => checksum(word, sum), first);
+    this.#count += 1;
+  }
+
+  get tail(): readonly number[] {
+    const length = Math.min(this.#count, TAIL_COMMANDS);
+    return Array.from({ length }, (_, at) => this.#at(this.#count - length + at));
+  }
+
+  includes(run: readonly number[]): boolean {
+    const first = Math.max(0, this.#count - KEPT_COMMANDS);
+    for (let from = this.#count - run.length; from >= first; from -= 1)
+      if (this.#at(from) === run[0] && run.every((one, at) => this.#at(from + at) === one)) return true;
+    return false;
+  }
+
+  #at(index: number): number {
+    return this.#ring[index % KEPT_COMMANDS] ?? 0;
+  }
+}

@@ -1,0 +1,23 @@
+/** Whether the commands of one append-only file are part of another. */
+import { expect } from 'chai';
+
+import { CommandHistory } from '../../../src/server/loading/command-history.ts';
+
+function historyOf(...lines: readonly string[]): CommandHistory {
+  const history = new CommandHistory();
+  for (const line of lines) history.add(line.split(' ').map((word) => Buffer.from(word)));
+  return history;
+}
+
+describe('the commands of a master', () => {
+  const shared = Array.from({ length: 40 }, (_, at) => `SET k ${at}`);
+  const master = historyOf('SELECT 0', ...shared, 'SET k new');
+
+  it('include those of a replica that has joined later and stopped earlier', () => {
+    expect(master.includes(historyOf(...shared.slice(20, 30), 'SELECT 0', 'set k 30').tail)).to.equal(true);
+  });
+
+  it('do not include those of a deposed master', () => {
+    expect(master.includes(historyOf(...shared, 'DEL expired').tail)).to.equal(false);
+  });
+});
