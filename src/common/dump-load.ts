@@ -103,7 +103,7 @@ function historiesOf({ history: a }: Age, { history: b }: Age): { ahead: number;
  */
 function timeDecides(later: Age, earlier: Age): boolean {
   if (later.isRewritten === true) return false;
-  const isAsLarge = (later.bytes ?? Infinity) >= (earlier.bytes ?? 0) / 2;
+  const isAsLarge = isHalfAsLarge(later, earlier);
   const [own, theirs] = [later.tail, earlier.tail];
   if (own === undefined || theirs === undefined) return isAsLarge;
   const isTelling = !isPeriodic(theirs);
@@ -112,6 +112,8 @@ function timeDecides(later: Age, earlier: Age): boolean {
   const isCovered = isTelling && later.covers?.includes(earlier.print) === true;
   return isCovered && (isAsLarge || theirs.length === TAIL_COMMANDS);
 }
+
+const isHalfAsLarge = (a: Age, b: Age): boolean => (a.bytes ?? Infinity) >= (b.bytes ?? 0) / 2;
 
 const endAlike = (a: readonly number[], b: readonly number[]): boolean =>
   a.slice(-b.length).join() === b.slice(-a.length).join();

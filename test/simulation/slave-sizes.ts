@@ -48,8 +48,11 @@ export function unthrottled(limits: Limits): Limits {
 }
 
 /** A backlog that overflows at once, soon or never, on a disk that fails now and then. It takes no chance from the world. */
-export function backlogFor(nonce: string): Pick<Config, 'backlogFiles' | 'backlogSizeBytes'> {
+export function retentionOf(
+  logKeepBytes: number,
+  nonce: string,
+): Pick<Config, 'logKeepBytes' | 'backlogFiles' | 'backlogSizeBytes'> {
   const random = prng(checksum(Buffer.from(`backlog ${nonce}`)));
   const backlogSizeBytes = [1, 1 << 14, 1 << 20][below(random, 3)];
-  return { backlogSizeBytes, backlogFiles: new MemoryBacklog(() => below(random, 100) === 0) };
+  return { logKeepBytes, backlogSizeBytes, backlogFiles: new MemoryBacklog(() => below(random, 100) === 0) };
 }

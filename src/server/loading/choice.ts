@@ -2,7 +2,7 @@
  * What a machine does next while a new cluster chooses among the files of its machines (protocol S3). It does not know what
  * those are, or how they are loaded.
  */
-import { type DumpLoad, newestOf } from '../../common/dump-load.ts';
+import { type DumpLoad, newestOf, type Offer } from '../../common/dump-load.ts';
 
 /** How long files that show no sign of replicas wait for the offers of other machines. */
 export const ALONE_MS = 3_000;
@@ -34,6 +34,10 @@ export function choiceOf(load: DumpLoad, { id, machines, waitedMs }: Chooser): C
   }
   const newest = newestOf(load);
   if (newest !== undefined) return { kind: newest === id ? 'load' : 'wait' };
+  return undecided(holders, waitedMs);
+}
+
+function undecided(holders: readonly Offer[], waitedMs: number): Choice {
   // A machine may still be looking for the commands of another among its own.
   if (waitedMs < ALONE_MS) return { kind: 'wait' };
   const names = holders.map((holder) => holder.by).join(', ');

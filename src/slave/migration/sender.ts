@@ -126,15 +126,19 @@ export function onCopyOffer(
   host: Host,
 ): void {
   const grow = growOf(replica);
-  const { log, committed } = replica;
   const isAwaited = grow?.epoch === number && grow.learner.member.slave === from;
   if (!isAwaited || grow.stage !== 'copying' || grow.part !== -1) return;
-  const leadsOn = has.seq > 0 && has.seq <= committed && (log.has(has) || isWorthBacklog(replica, has, host));
+  const leadsOn = canLeadOn(replica, has, host);
   // What the learner has may be the last sound copy, so it is not wiped for one that cannot be made (K5).
   if (!leadsOn && replica.table.isDamaged) return;
   grow.mode = leadsOn ? 'onward' : 'anew';
   grow.begin = leadsOn ? has : replica.table.applied;
   begin(replica, grow, host);
+}
+
+function canLeadOn(replica: Replica, has: Position, host: Host): boolean {
+  const { log, committed } = replica;
+  return has.seq > 0 && has.seq <= committed && (log.has(has) || isWorthBacklog(replica, has, host));
 }
 
 /** Whether the backlog reaches back to there, and costs less than a full sync. */
