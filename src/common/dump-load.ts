@@ -14,6 +14,13 @@ import { flag, integer, list, oneOf, optional, record, text } from './wire/shape
 
 const LOAD_STAGES = ['claimed', 'loading', 'over'] as const;
 
+export interface Commands {
+  /** The checksum of all. */
+  readonly print: number;
+  /** Those of the last ones. That of a deletion is odd. */
+  readonly tail: readonly number[];
+}
+
 export interface Age {
   /** As the dump says itself, or else `changedAt`. Both in ms since 1970. */
   readonly savedAt: number;
@@ -24,8 +31,8 @@ export interface Age {
   readonly history?: { readonly id: string; readonly offset: number } | undefined;
   /** Of the files; 0 if their Redis has never had a key. Left out by earlier versions. */
   readonly bytes?: number | undefined;
-  /** The checksums of the last commands of append-only data. */
-  readonly tail?: readonly number[] | undefined;
+  /** Of append-only data that has some behind its base. */
+  readonly commands?: Commands | undefined;
   /** The prints of other offers whose tails are among its commands. */
   readonly covers?: readonly number[] | undefined;
   /** Append-only data without a command since its rewrite. Its time says nothing about the age of its keys. */
@@ -58,7 +65,7 @@ const age = record<Age>({
   print: count,
   history: optional(record({ id: text(NAME_MAX), offset: count })),
   bytes: optional(count),
-  tail: optional(list(count, TAIL_COMMANDS)),
+  commands: optional(record({ print: count, tail: list(count, TAIL_COMMANDS) })),
   covers: optional(list(count, OFFERS_MAX)),
   isRewritten: optional(flag),
 });
@@ -77,67 +84,60 @@ export const isLoadingAt = (load: DumpLoad | undefined, slave: string): boolean 
 
 /**
  * Whether `a` has all that `b` has. A replica may save later than its master, so offsets count before times. Those of different
- * histories need not be related: then both must agree.
+ * histories prove nothing: a deposed master's go on rising.
  */
 export function isAsNew(a: Age, b: Age): boolean {
   if (a.print === b.print) return true;
   if (isBlank(a) || isBlank(b)) return isBlank(b);
-  const { ahead, isOneHistory } = historiesOf(a, b);
-  if (ahead < 0) return false;
-  if (ahead > 0 && isOneHistory) return true;
-  const isLater = (a.savedAt - b.savedAt || ahead || a.changedAt - b.changedAt) >= 0;
-  return isLater && (isOneHistory || timeDecides(a, b));
+  const later = a.savedAt - b.savedAt || a.changedAt - b.changedAt;
+  if (a.history === undefined || b.history === undefined)
+    return a.history === b.history && later >= 0 && timeDecides(a, b);
+  return a.history.id === b.history.id && (a.history.offset - b.history.offset || later) >= 0;
 }
 
 /** Of a Redis that was only installed, or of a replica that has never reached its master. */
 export const isBlank = ({ bytes, history }: Age): boolean => bytes === 0 && history === undefined;
-
-function historiesOf({ history: a }: Age, { history: b }: Age): { ahead: number; isOneHistory: boolean } {
-  if (a === undefined || b === undefined) return { ahead: 0, isOneHistory: false };
-  return { ahead: a.offset - b.offset, isOneHistory: a.id === b.id };
-}
 
 /**
  * A deposed master goes on writing when keys expire, so later commands must continue the earlier ones. Much smaller files may be of
  * another Redis, which has only the key of a health check.
  */
 function timeDecides(later: Age, earlier: Age): boolean {
-  if (later.isRewritten === true) return false;
+  if (later.isRewritten === true || earlier.isRewritten === true) return false;
   const isAsLarge = isHalfAsLarge(later, earlier);
-  const [own, theirs] = [later.tail, earlier.tail];
+  const [own, theirs] = [later.commands, earlier.commands];
   if (own === undefined || theirs === undefined) return isAsLarge;
-  const isTelling = !isPeriodic(theirs);
-  if (endAlike(own, theirs))
-    return isAsLarge || (isTelling && Math.min(own.length, theirs.length) === TAIL_COMMANDS);
-  const isCovered = isTelling && later.covers?.includes(earlier.print) === true;
-  return isCovered && (isAsLarge || theirs.length === TAIL_COMMANDS);
+  const shared = sharedTailOf(own, theirs, later.covers?.includes(earlier.print));
+  if (isPeriodic(shared)) return isAsLarge && own.print === theirs.print;
+  return shared.length === TAIL_COMMANDS || (isAsLarge && !shared.every(isDeletion));
 }
 
 const isHalfAsLarge = (a: Age, b: Age): boolean => (a.bytes ?? Infinity) >= (b.bytes ?? 0) / 2;
+
+/** The last commands of the earlier files, as far as the later ones are known to have them. */
+function sharedTailOf(
+  { tail: own }: Commands,
+  { tail: theirs }: Commands,
+  isCovered = false,
+): readonly number[] {
+  if (isCovered) return theirs;
+  return endAlike(own, theirs) ? theirs.slice(-own.length) : [];
+}
 
 const endAlike = (a: readonly number[], b: readonly number[]): boolean =>
   a.slice(-b.length).join() === b.slice(-a.length).join();
 
 /** A counter or a health check writes the same again and again, at any server. */
 const isPeriodic = (tail: readonly number[]): boolean =>
-  tail.length === TAIL_COMMANDS &&
   tail.some((_, period) => period > 0 && 2 * period <= tail.length && endAlike(tail, tail.slice(0, -period)));
+
+const isDeletion = (checksum: number): boolean => checksum % 2 === 1;
 
 /** The machine that is to go on. Undefined if no offer is as new as all others. */
 export function newestOf({ by, offers = [] }: DumpLoad): string | undefined {
   const ages = offers.flatMap((offer) => offer.age ?? []);
   if (ages.length === 0) return by;
-  const holdersOf = ({ history }: Age): number =>
-    ages.filter((one) => one.history?.id === history?.id).length;
-  // The offset of a deposed master may go on rising, too. Its replicas have followed the new one.
-  const isFollowed = (own: Age, other: Age): boolean =>
-    own.history === undefined ||
-    other.history === undefined ||
-    own.history.id === other.history.id ||
-    holdersOf(own) > holdersOf(other);
-  const isNewest = (own: Age): boolean =>
-    ages.every((other) => isAsNew(own, other) && isFollowed(own, other));
-  return offers.find(({ age: own }) => own !== undefined && isNewest(own))?.by;
+  return offers.find(({ age: own }) => own !== undefined && ages.every((other) => isAsNew(own, other)))?.by;
 }
 
 /** What holds after this order; undefined if it is refused. A step may be repeated, since its answer may get lost. */

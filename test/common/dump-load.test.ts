@@ -24,18 +24,11 @@ describe('the offers of several machines', () => {
     expect(mayLoad).to.deep.equal([undefined, 'b', undefined]);
   });
 
-  it('go by the offset within one history, and are undecided if two histories disagree with their times', () => {
+  it('go by the offset within one history, and are undecided between two, since one may be of a deposed master', () => {
     expect(newestOf(offered({ a: aged(9, 'x', 1), b: aged(2, 'x', 5) }))).to.equal('b');
-    expect(newestOf(offered({ a: aged(1, 'x', 1), b: aged(2, 'y', 5), c: aged(2, 'y', 4) }))).to.equal('b');
-    expect(newestOf(offered({ a: aged(9, 'x', 1), b: aged(2, 'y', 5), c: aged(2, 'y', 4) }))).to.equal(
-      undefined,
-    );
-  });
-
-  it('never prefer a deposed master whose offset has gone on rising', () => {
-    expect(newestOf(offered({ a: aged(9, 'x', 9), b: aged(2, 'y', 5), c: aged(2, 'y', 5) }))).to.equal(
-      undefined,
-    );
+    expect(newestOf(offered({ a: aged(9, 'x', 9), b: aged(2, 'y', 5) }))).to.equal(undefined);
+    expect(newestOf(offered({ a: aged(9), b: aged(2, 'y', 5) }))).to.equal(undefined);
+    expect(newestOf(offered({ a: aged(1), b: aged(2, 'y', 5) }))).to.equal(undefined);
   });
 
   it('never prefer the files of a Redis that has had no key, unless its master has deleted them', () => {
@@ -45,23 +38,32 @@ describe('the offers of several machines', () => {
   });
 
   describe('of append-only data', () => {
-    const run = (first: number): number[] => Array.from({ length: 16 }, (_, at) => first + at);
-    const earlier = { ...aged(1), bytes: 1_000, tail: run(1) };
-    const winner = (later: Partial<Age>, tail = earlier.tail) =>
-      newestOf(offered({ a: { ...earlier, tail }, b: { ...aged(9), bytes: 100, ...later } }));
+    const run = (first: number): number[] => Array.from({ length: 16 }, (_, at) => 2 * (first + at));
+    const ending = (tail: readonly number[], print = 0) => ({ commands: { tail, print } });
+    const covers = [aged(1).print];
+    const winner = (later: Partial<Age>, earlier: Partial<Age> = ending(run(1))) =>
+      newestOf(
+        offered({ a: { ...aged(1), bytes: 100, ...earlier }, b: { ...aged(9), bytes: 100, ...later } }),
+      );
 
     it('prefer later commands only if they continue the earlier ones', () => {
-      expect(winner({ tail: run(1) })).to.equal('b');
-      expect(winner({ tail: run(5), covers: [earlier.print] })).to.equal('b');
-      expect(winner({ tail: run(5), bytes: 2_000 })).to.equal(undefined);
-      expect(winner({ isRewritten: true, bytes: 2_000 })).to.equal(undefined);
+      expect(winner({ bytes: 10, ...ending(run(1)) })).to.equal('b');
+      expect(winner({ bytes: 10, covers, ...ending(run(5)) })).to.equal('b');
+      expect(winner(ending(run(5)))).to.equal(undefined);
+      expect(winner({ isRewritten: true })).to.equal(undefined);
+      expect(winner(ending(run(1)), { isRewritten: true })).to.equal(undefined);
     });
 
-    it('take the commands of a health check for no proof', () => {
-      const probes = run(0).map((at) => at % 2);
-      expect(winner({ tail: probes }, probes)).to.equal(undefined);
-      expect(winner({ tail: probes, bytes: 500 }, probes)).to.equal('b');
-      expect(winner({ tail: run(5), bytes: 2_000, covers: [earlier.print] }, probes)).to.equal(undefined);
+    it('take few shared commands for proof only if the sizes fit, and not all are deletions', () => {
+      expect(winner(ending([8]), ending([2, 8]))).to.equal('b');
+      expect(winner({ bytes: 49, ...ending([8]) }, ending([2, 8]))).to.equal(undefined);
+      expect(winner(ending([2, 7]), ending([7]))).to.equal(undefined);
+    });
+
+    it('take the commands of a health check for proof only if all before them are the same', () => {
+      const probes = run(0).map((one) => one % 4);
+      expect(winner(ending(probes, 1), ending(probes, 1))).to.equal('b');
+      expect(winner({ covers, ...ending(probes, 1) }, ending(probes, 2))).to.equal(undefined);
     });
   });
 

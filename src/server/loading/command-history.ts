@@ -1,5 +1,5 @@
 /** The checksums of the last commands of append-only data. They show whether another machine's commands are part of it. */
-import { TAIL_COMMANDS } from '../../common/dump-load.ts';
+import { type Commands, TAIL_COMMANDS } from '../../common/dump-load.ts';
 import { checksum } from '../../common/util/checksum.ts';
 import { isWord } from '../../redis/commands/parse/word.ts';
 
@@ -9,21 +9,30 @@ const KEPT_COMMANDS = 4 << 20;
 /** A replica's file may have others of these than its master's. */
 const FRAMING = ['select', 'multi', 'exec'];
 
+/** A master logs these by itself, when keys and fields expire. */
+const DELETIONS = ['del', 'unlink', 'hdel'];
+
 export class CommandHistory {
   readonly #ring = new Uint32Array(KEPT_COMMANDS);
   #count = 0;
+  #print = 0;
 
   add(args: readonly Buffer[]): void {
     const [name, ...words] = args;
     if (name === undefined || FRAMING.some((one) => isWord(name, one))) return;
     const first = checksum(Buffer.from(name.toString('latin1').toLowerCase(), 'latin1'));
-    this.#ring[this.#count % KEPT_COMMANDS] = words.reduce((sum, word) => checksum(word, sum), first);
+    const sum = words.reduce((seed, word) => checksum(word, seed), first);
+    const isDeletion = DELETIONS.some((one) => isWord(name, one));
+    this.#ring[this.#count % KEPT_COMMANDS] = (sum & ~1) | Number(isDeletion);
+    this.#print = (Math.imul(this.#print, 31) + sum) >>> 0;
     this.#count += 1;
   }
 
-  get tail(): readonly number[] {
+  /** Undefined if there are none. */
+  get commands(): Commands | undefined {
     const length = Math.min(this.#count, TAIL_COMMANDS);
-    return Array.from({ length }, (_, at) => this.#at(this.#count - length + at));
+    const tail = Array.from({ length }, (_, at) => this.#at(this.#count - length + at));
+    return length === 0 ? undefined : { print: this.#print, tail };
   }
 
   includes(run: readonly number[]): boolean {

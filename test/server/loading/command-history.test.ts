@@ -14,10 +14,12 @@ describe('the commands of a master', () => {
   const master = historyOf('SELECT 0', ...shared, 'SET k new');
 
   it('include those of a replica that has joined later and stopped earlier', () => {
-    expect(master.includes(historyOf(...shared.slice(20, 30), 'SELECT 0', 'set k 30').tail)).to.equal(true);
+    expect(
+      master.includes(historyOf(...shared.slice(20, 30), 'SELECT 0', 'set k 30').commands?.tail ?? []),
+    ).to.equal(true);
   });
 
   it('do not include those of a deposed master', () => {
-    expect(master.includes(historyOf(...shared, 'DEL expired').tail)).to.equal(false);
+    expect(master.includes(historyOf(...shared, 'DEL expired').commands?.tail ?? [])).to.equal(false);
   });
 });

@@ -163,6 +163,8 @@ describe('the deferred check of a large store', () => {
     await stored;
     expect(wasMarked).to.equal(true);
     await restart(() => writeFileSync(join(dir, 'unchecked'), ''));
+    expect(existsSync(join(dir, 'unchecked')), 'until the records are checked, too').to.equal(true);
+    store.confirmSound();
     expect([store.tables.deferredCheck, existsSync(join(dir, 'unchecked'))]).to.deep.equal([
       undefined,
       false,

@@ -15,6 +15,8 @@ export interface DurableStore extends OrderedStore {
   readonly tablesDamage?: string | undefined;
   /** Its user has found a damaged record. The next start checks all of them before it serves (I16). */
   rememberDamage?(): void;
+  /** The start has found none, which ends that. */
+  confirmSound?(): void;
   /** Resolves when all earlier commits are on disk, whatever its durability is. */
   flush(): Promise<void>;
   /** Resolves when all commits are done, and the directory is free for the next process. */

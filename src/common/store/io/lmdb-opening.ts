@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { hasCheckMark, setCheckMark } from '../deferred-check/io/check-mark.ts';
+import { hasCheckMark } from '../deferred-check/io/check-mark.ts';
 import { headOf, type KeyIndex } from '../key-index.ts';
 import type { FileCheck } from '../lmdb/file-check.ts';
 import { BrokenStore } from '../sealed.ts';
@@ -33,10 +33,8 @@ export function checkBeforeOpening(
     const check = file.checkRoots();
     const isDeferred = file.tablesBytes > checkedBytesMax && !hasCheckMark(dir);
     const damage = damageIn(() => (isDeferred ? check.checkFreeList() : checkTables(file, check, index)));
-    const isSound = !isDeferred && damage === undefined;
     if (file.isOutdated) throw inUse(dir);
-    if (isSound) setCheckMark(dir, false);
-    else index?.drop();
+    if (isDeferred || damage !== undefined) index?.drop();
     return { damage, isDeferred };
   } catch (error) {
     throw error instanceof BrokenStore && file.isOutdated ? inUse(dir) : error;

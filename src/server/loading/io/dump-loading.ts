@@ -69,8 +69,8 @@ export async function loadDump(loading: Loading): Promise<boolean> {
 async function ageOfPending({ path, appendOnly, arePending }: RedisFiles): Promise<FilesAge | undefined> {
   if (!arePending || path === undefined) return undefined;
   const found = await ageOf(appendOnly?.parts.map((part) => part.path) ?? [path], appendOnly !== undefined);
-  const tail = appendOnly?.history.tail ?? [];
-  return tail.length === 0 ? found : { ...found, age: { tail, ...found.age } };
+  const commands = appendOnly?.history.commands;
+  return commands === undefined ? found : { ...found, age: { commands, ...found.age } };
 }
 
 /** The others may wait for this, now or later. */
@@ -178,7 +178,8 @@ class Load {
       .filter(({ print }) => !this.#compared.has(print));
     for (const { print } of others) this.#compared.add(print);
     const covered = others.filter(
-      ({ print, tail }) => print !== age.print && tail !== undefined && history.includes(tail),
+      ({ print, commands }) =>
+        print !== age.print && commands !== undefined && history.includes(commands.tail),
     );
     if (covered.length === 0) return false;
     this.#age = { ...age, covers: [...(age.covers ?? []), ...covered.map(({ print }) => print)] };

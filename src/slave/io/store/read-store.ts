@@ -51,7 +51,8 @@ export async function readStore(
       { now: now(), wall: wallNow() },
     );
     recover(state, from);
-    if (state.host.damage !== undefined) store.rememberDamage?.();
+    if (state.host.damage === undefined) store.confirmSound?.();
+    else store.rememberDamage?.();
     return state;
   };
   if (damage === undefined) return { taken, state: recovered(store) };

@@ -5,13 +5,22 @@
  *
  * Invariant: after a crash at any point, the store opens with the same records.
  */
-import { chmodSync, existsSync, fsyncSync, mkdirSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  statSync,
+} from 'node:fs';
 import { join } from 'node:path';
 
 import { open } from 'lmdb';
 
 import { bytesText } from '../../../text/amounts.ts';
-import { hasCheckMark } from '../../deferred-check/io/check-mark.ts';
+import { hasCheckMark, setCheckMark } from '../../deferred-check/io/check-mark.ts';
 import { checkNotInUse } from '../../io/directory-lock.ts';
 import { FullDisk } from '../../io/full-disk.ts';
 import { DATA, environmentOptions, LmdbEnvironment } from '../../io/lmdb-environment.ts';
@@ -64,7 +73,10 @@ export async function compact(dir: string): Promise<string> {
 }
 
 async function replace(dir: string, lmdb: LmdbEnvironment): Promise<void> {
-  if (lmdb.damage !== undefined) throw new Error(lmdb.damage);
+  if (lmdb.damage !== undefined) {
+    setCheckMark(dir, true);
+    throw new Error(lmdb.damage);
+  }
   // The copy has a later number (I10).
   if (lmdb.file.transaction < (new MarkFile(dir).found?.transaction ?? 0))
     throw new Error(`${DATA_FILE} may lack transactions`);
