@@ -19,6 +19,8 @@ export interface Commands {
   readonly print: number;
   /** Those of the last ones. That of a deletion is odd. */
   readonly tail: readonly number[];
+  /** Whether they have come in that order before. */
+  readonly isRepeated: boolean;
 }
 
 export interface Age {
@@ -65,7 +67,7 @@ const age = record<Age>({
   print: count,
   history: optional(record({ id: text(NAME_MAX), offset: count })),
   bytes: optional(count),
-  commands: optional(record({ print: count, tail: list(count, TAIL_COMMANDS) })),
+  commands: optional(record({ print: count, tail: list(count, TAIL_COMMANDS), isRepeated: flag })),
   covers: optional(list(count, OFFERS_MAX)),
   isRewritten: optional(flag),
 });
@@ -108,8 +110,8 @@ function timeDecides(later: Age, earlier: Age): boolean {
   const [own, theirs] = [later.commands, earlier.commands];
   if (own === undefined || theirs === undefined) return isAsLarge;
   const shared = sharedTailOf(own, theirs, later.covers?.includes(earlier.print));
-  if (isPeriodic(shared)) return isAsLarge && own.print === theirs.print;
-  return shared.length === TAIL_COMMANDS || (isAsLarge && !shared.every(isDeletion));
+  if (theirs.isRepeated || !isTelling(shared)) return isAsLarge && own.print === theirs.print;
+  return isAsLarge || shared.length === TAIL_COMMANDS;
 }
 
 const isHalfAsLarge = (a: Age, b: Age): boolean => (a.bytes ?? Infinity) >= (b.bytes ?? 0) / 2;
@@ -127,11 +129,9 @@ function sharedTailOf(
 const endAlike = (a: readonly number[], b: readonly number[]): boolean =>
   a.slice(-b.length).join() === b.slice(-a.length).join();
 
-/** A counter or a health check writes the same again and again, at any server. */
-const isPeriodic = (tail: readonly number[]): boolean =>
-  tail.some((_, period) => period > 0 && 2 * period <= tail.length && endAlike(tail, tail.slice(0, -period)));
-
-const isDeletion = (checksum: number): boolean => checksum % 2 === 1;
+/** Counters and health checks write the same again and again, at any server, and the same keys expire at two masters. */
+const isTelling = (tail: readonly number[]): boolean =>
+  2 * new Set(tail).size > tail.length && tail.some((checksum) => checksum % 2 === 0);
 
 /** The machine that is to go on. Undefined if no offer is as new as all others. */
 export function newestOf({ by, offers = [] }: DumpLoad): string | undefined {

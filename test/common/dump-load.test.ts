@@ -39,7 +39,9 @@ describe('the offers of several machines', () => {
 
   describe('of append-only data', () => {
     const run = (first: number): number[] => Array.from({ length: 16 }, (_, at) => 2 * (first + at));
-    const ending = (tail: readonly number[], print = 0) => ({ commands: { tail, print } });
+    const ending = (tail: readonly number[], print = tail.length, isRepeated = false) => ({
+      commands: { tail, print, isRepeated },
+    });
     const covers = [aged(1).print];
     const winner = (later: Partial<Age>, earlier: Partial<Age> = ending(run(1))) =>
       newestOf(
@@ -49,7 +51,7 @@ describe('the offers of several machines', () => {
     it('prefer later commands only if they continue the earlier ones', () => {
       expect(winner({ bytes: 10, ...ending(run(1)) })).to.equal('b');
       expect(winner({ bytes: 10, covers, ...ending(run(5)) })).to.equal('b');
-      expect(winner(ending(run(5)))).to.equal(undefined);
+      expect(winner(ending(run(5), 1))).to.equal(undefined);
       expect(winner({ isRewritten: true })).to.equal(undefined);
       expect(winner(ending(run(1)), { isRewritten: true })).to.equal(undefined);
     });
@@ -58,6 +60,12 @@ describe('the offers of several machines', () => {
       expect(winner(ending([8]), ending([2, 8]))).to.equal('b');
       expect(winner({ bytes: 49, ...ending([8]) }, ending([2, 8]))).to.equal(undefined);
       expect(winner(ending([2, 7]), ending([7]))).to.equal(undefined);
+    });
+
+    it('take no run of deletions for proof, and none that has come before', () => {
+      const deletions = run(1).map((one) => one + 1);
+      expect(winner(ending(deletions, 1), ending(deletions, 2))).to.equal(undefined);
+      expect(winner({ covers, ...ending(run(5), 1) }, ending(run(1), 2, true))).to.equal(undefined);
     });
 
     it('take the commands of a health check for proof only if all before them are the same', () => {

@@ -33,13 +33,14 @@ export function choiceOf(load: DumpLoad, { id, machines, waitedMs }: Chooser): C
     return { kind: 'wait', why };
   }
   const newest = newestOf(load);
-  if (newest !== undefined) return { kind: newest === id ? 'load' : 'wait' };
-  return undecided(holders, waitedMs);
+  return newest === id ? { kind: 'load' } : waitingFor(newest, holders, waitedMs);
 }
 
-function undecided(holders: readonly Offer[], waitedMs: number): Choice {
+function waitingFor(newest: string | undefined, holders: readonly Offer[], waitedMs: number): Choice {
   // A machine may still be looking for the commands of another among its own.
   if (waitedMs < ALONE_MS) return { kind: 'wait' };
+  if (newest !== undefined)
+    return { kind: 'wait', why: `${newest} has the newest files: start it if it is down` };
   const names = holders.map((holder) => holder.by).join(', ');
   const why = `the files of ${names} disagree on which is the newest: move all but those of the master away, and restart their machines`;
   return { kind: 'wait', why };

@@ -32,12 +32,14 @@ export class CommandHistory {
   get commands(): Commands | undefined {
     const length = Math.min(this.#count, TAIL_COMMANDS);
     const tail = Array.from({ length }, (_, at) => this.#at(this.#count - length + at));
-    return length === 0 ? undefined : { print: this.#print, tail };
+    if (length === 0) return undefined;
+    return { print: this.#print, tail, isRepeated: this.includes(tail, this.#count - 1) };
   }
 
-  includes(run: readonly number[]): boolean {
+  /** `count`: among so many of the first commands. */
+  includes(run: readonly number[], count = this.#count): boolean {
     const first = Math.max(0, this.#count - KEPT_COMMANDS);
-    for (let from = this.#count - run.length; from >= first; from -= 1)
+    for (let from = count - run.length; from >= first; from -= 1)
       if (this.#at(from) === run[0] && run.every((one, at) => this.#at(from + at) === one)) return true;
     return false;
   }

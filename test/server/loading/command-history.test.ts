@@ -19,6 +19,11 @@ describe('the commands of a master', () => {
     ).to.equal(true);
   });
 
+  it('are known to repeat if their last ones have come before', () => {
+    const histories = [master, historyOf(...shared, ...shared)];
+    expect(histories.map(({ commands }) => commands?.isRepeated)).to.deep.equal([false, true]);
+  });
+
   it('do not include those of a deposed master', () => {
     expect(master.includes(historyOf(...shared, 'DEL expired').commands?.tail ?? [])).to.equal(false);
   });

@@ -16,7 +16,7 @@ import { scaledToMemory } from '../../../memory-limit.ts';
 import { checksum } from '../../../util/checksum.ts';
 import { takeStored } from '../../checks.ts';
 import { reasonBehind } from '../../io/full-disk.ts';
-import { DATA, startOf } from '../../io/lmdb-environment.ts';
+import { DATA, FREE_LIST, startOf } from '../../io/lmdb-environment.ts';
 import { checkSpace } from '../../io/lmdb-header.ts';
 import { FACTOR_BYTES, KeyIndex } from '../../key-index.ts';
 import type { RangeLimit, StoredRecord } from '../../ordered-store.ts';
@@ -73,6 +73,7 @@ export class ImageFile {
         noSync: true,
         overlappingSync: false,
         eventTurnBatching: false,
+        ...FREE_LIST,
         ...DATA,
       });
     } finally {
