@@ -55,7 +55,11 @@ describe('compaction', () => {
   it('leaves a file whose first transaction may free many pages', async () => {
     await change([{ kind: 'delete-range', from: keyAt(3_000), to: keyAt(10_000) }]);
     expect(await compact(dir)).to.include('has shrunk');
-    const puts = Array.from({ length: 1_000 }, (_, at): Change => ({ kind: 'put', key: keyAt(3 * at), value: valueAt(1) }));
+    const puts = Array.from({ length: 1_000 }, (_, at): Change => ({
+      kind: 'put',
+      key: keyAt(3 * at),
+      value: valueAt(1),
+    }));
     expect(await change(puts)).to.have.length(3_000);
   });
 
