@@ -90,8 +90,10 @@ export const isLoadingAt = (load: DumpLoad | undefined, slave: string): boolean 
  */
 export function isAsNew(a: Age, b: Age): boolean {
   if (a.print === b.print) return true;
-  if (isBlank(a) || isBlank(b)) return isBlank(b);
   const later = a.savedAt - b.savedAt || a.changedAt - b.changedAt;
+  // A master whose replicas are long gone has no history, and may have been emptied since.
+  if (isBlank(b)) return a.history === undefined || later >= 0;
+  if (isBlank(a)) return false;
   if (a.history === undefined || b.history === undefined)
     return a.history === b.history && later >= 0 && timeDecides(a, b);
   return a.history.id === b.history.id && (a.history.offset - b.history.offset || later) >= 0;
@@ -122,7 +124,8 @@ function sharedTailOf(
   { tail: theirs }: Commands,
   isCovered = false,
 ): readonly number[] {
-  if (isCovered) return theirs;
+  // Few commands may recur by chance, in the files of a deposed master that only its expiries have made later.
+  if (isCovered && (theirs.length === TAIL_COMMANDS || !own.slice(-1).some(isDeletion))) return theirs;
   return endAlike(own, theirs) ? theirs.slice(-own.length) : [];
 }
 
@@ -131,7 +134,9 @@ const endAlike = (a: readonly number[], b: readonly number[]): boolean =>
 
 /** Counters and health checks write the same again and again, at any server, and the same keys expire at two masters. */
 const isTelling = (tail: readonly number[]): boolean =>
-  2 * new Set(tail).size > tail.length && tail.some((checksum) => checksum % 2 === 0);
+  2 * new Set(tail).size > tail.length && !tail.every(isDeletion);
+
+const isDeletion = (checksum: number): boolean => checksum % 2 === 1;
 
 /** The machine that is to go on. Undefined if no offer is as new as all others. */
 export function newestOf({ by, offers = [] }: DumpLoad): string | undefined {

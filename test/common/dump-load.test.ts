@@ -33,7 +33,9 @@ describe('the offers of several machines', () => {
 
   it('never prefer the files of a Redis that has had no key, unless its master has deleted them', () => {
     const full = { ...aged(1, 'x', 1), bytes: 100 };
-    expect(newestOf(offered({ a: { ...aged(9), bytes: 0 }, b: full }))).to.equal('b');
+    const blank = { ...aged(9), bytes: 0 };
+    expect(newestOf(offered({ a: blank, b: { ...aged(1), bytes: 100 } }))).to.equal('b');
+    expect(newestOf(offered({ a: blank, b: full })), 'it may be the master of that').to.equal(undefined);
     expect(newestOf(offered({ a: { ...aged(9, 'x', 2), bytes: 0 }, b: full }))).to.equal('a');
   });
 
@@ -59,6 +61,8 @@ describe('the offers of several machines', () => {
     it('take few shared commands for proof only if the sizes fit, and not all are deletions', () => {
       expect(winner(ending([8]), ending([2, 8]))).to.equal('b');
       expect(winner({ bytes: 49, ...ending([8]) }, ending([2, 8]))).to.equal(undefined);
+      expect(winner({ covers, ...ending([8, 4]) }, ending([8]))).to.equal('b');
+      expect(winner({ covers, ...ending([8, 7]) }, ending([8]))).to.equal(undefined);
       expect(winner(ending([2, 7]), ending([7]))).to.equal(undefined);
     });
 
