@@ -19,6 +19,8 @@ export const TREE_NAMES = ['tables', 'data', 'meta'] as const;
 
 /** A longer free list is checked only at the start, since clients would wait for it. */
 const FREE_LIST_PAGES_MAX = 64;
+/** Its checksum is quicker. */
+const SUMMED_PAGES_MAX = 1_024;
 
 interface Current extends Version {
   readonly fileBytes: number;
@@ -31,6 +33,7 @@ export class LmdbFile {
   readonly #path: string;
   readonly fd: number;
   #current: Current;
+  #freeList: { readonly transaction: number; readonly checksum: number } | undefined;
 
   /** `shared`: the descriptor of another thread, which closes it. `meta`: of an earlier version, which that thread holds. */
   constructor(dir: string, shared?: number, meta?: Meta) {
@@ -93,6 +96,19 @@ export class LmdbFile {
   checkTables(check: FileCheck, onRecord: OnRecord): void {
     check.checkTree(this.#current.trees.get('tables'), onRecord);
     check.checkFreeList();
+  }
+
+  /**
+   * The first call after a transaction notes the checksum of the free list, and later ones compare it. LMDB believes that list, and
+   * on a damaged one it overwrites records, or never ends.
+   */
+  guardFreeList(): void {
+    const { meta, fileBytes } = this.#current;
+    if (pagesOf(meta.free) > SUMMED_PAGES_MAX) return;
+    const checksum = new FileCheck(this.#current, fileBytes).checksumOfFreeList();
+    if (this.#freeList?.transaction === meta.transaction && this.#freeList.checksum !== checksum)
+      throw damage('its free list has changed by itself');
+    this.#freeList = { transaction: meta.transaction, checksum };
   }
 
   valueAt(found: Found): Buffer {

@@ -5,6 +5,7 @@
  * A tree is read level by level, in the order of the file, so that neighbouring pages come in one read.
  */
 import { noteProgress } from '../../progress.ts';
+import { checksum } from '../../util/checksum.ts';
 import { damage, EMPTY_TREE, META_PAGES, plainTreeAt, type Tree, TREE_BYTES, u64At } from './meta.ts';
 import { checkPlace, type Overflow, Page, type PageRef, type TreeKind } from './page.ts';
 import { valueOf, type Version } from './tree-reader.ts';
@@ -19,6 +20,9 @@ const GAP_PAGES_MAX = 8;
 
 /** Pages that a transaction takes and gives back are never written, so a sound file may end before its last page. */
 const UNWRITTEN_PAGES_MAX = 1 << 20;
+
+/** A free list has empty entries, and may name a page twice. But it has fewer than so many for each page of the file. */
+const FREE_LIST_SLACK = 8;
 
 /** The value is cut to `HEAD_BYTES` if it has pages of its own, and undefined if it is behind its key. */
 export type OnRecord = (page: Page, index: number, head: Buffer | undefined) => void;
@@ -66,17 +70,37 @@ export class FileCheck {
   checkFreeList(): void {
     const { meta } = this.#version;
     const runs: Overflow[] = [];
-    this.#walk(meta.free, 'free', (page, index) => {
-      const transaction = u64At(page.bytes, page.keyStart(index));
-      if (transaction < 1 || transaction > meta.transaction) throw damage('its free list has a wrong key');
-      for (const run of freeRunsIn(valueOf(this.#version, { page, index }))) runs.push(run);
+    let pages = 0;
+    this.#walkFreeList((_, list) => {
+      for (const run of freeRunsIn(list)) {
+        checkPlace(run, meta);
+        pages += run.pages;
+        if (pages > FREE_LIST_SLACK * meta.lastPage) throw damage('its free list has too many pages');
+        runs.push(run);
+      }
     });
     for (const run of runs) {
       noteProgress();
-      checkPlace(run, meta);
       for (let number = run.number; number < run.number + run.pages; number += 1)
         if (this.#isUsed(number)) throw damage(`page ${number} is both used and free`);
     }
+  }
+
+  checksumOfFreeList(): number {
+    let sum = 0;
+    this.#walkFreeList((key, list) => (sum = checksum(list, checksum(key, sum))));
+    return sum;
+  }
+
+  #walkFreeList(take: (key: Buffer, list: Buffer) => void): void {
+    const { meta } = this.#version;
+    this.#walk(meta.free, 'free', (page, index) => {
+      const transaction = u64At(page.bytes, page.keyStart(index));
+      if (transaction < 1 || transaction > meta.transaction) throw damage('its free list has a wrong key');
+      if (page.valueBytesAt(index) > meta.pageSize + 8 * FREE_LIST_SLACK * meta.lastPage)
+        throw damage('a record of its free list is too long');
+      take(page.keyAt(index), valueOf(this.#version, { page, index }));
+    });
   }
 
   #walk(tree: Tree, kind: TreeKind, onRecord: OnRecord): void {
