@@ -42,6 +42,6 @@ function waitingFor(newest: string | undefined, holders: readonly Offer[], waite
   if (newest !== undefined)
     return { kind: 'wait', why: `${newest} has the newest files: start it if it is down` };
   const names = holders.map((holder) => holder.by).join(', ');
-  const why = `the files of ${names} disagree on which is the newest: move all but those of the master away, and restart their machines`;
+  const why = `the files of ${names} disagree on which is the newest: keep those that Redis would load at the master, or a replica's if it saves none. Move the others away, and restart their machines`;
   return { kind: 'wait', why };
 }

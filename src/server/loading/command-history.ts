@@ -33,11 +33,19 @@ export class CommandHistory {
     const length = Math.min(this.#count, TAIL_COMMANDS);
     const tail = Array.from({ length }, (_, at) => this.#at(this.#count - length + at));
     if (length === 0) return undefined;
-    return { print: this.#print, tail, isRepeated: this.includes(tail, this.#count - 1) };
+    return { print: this.#print, tail, isRepeated: this.#includes(tail, this.#count - 1) };
+  }
+
+  /** Whether these commands go on from another machine's last ones. A few may recur by chance, so they must be the first. */
+  continues(tail: readonly number[]): boolean {
+    return this.#includes(
+      tail,
+      tail.length < TAIL_COMMANDS ? Math.min(tail.length, this.#count) : this.#count,
+    );
   }
 
   /** `count`: among so many of the first commands. */
-  includes(run: readonly number[], count = this.#count): boolean {
+  #includes(run: readonly number[], count: number): boolean {
     const first = Math.max(0, this.#count - KEPT_COMMANDS);
     for (let from = count - run.length; from >= first; from -= 1)
       if (this.#at(from) === run[0] && run.every((one, at) => this.#at(from + at) === one)) return true;

@@ -15,7 +15,7 @@ describe('the commands of a master', () => {
 
   it('include those of a replica that has joined later and stopped earlier', () => {
     expect(
-      master.includes(historyOf(...shared.slice(20, 30), 'SELECT 0', 'set k 30').commands?.tail ?? []),
+      master.continues(historyOf(...shared.slice(10, 30), 'SELECT 0', 'set k 30').commands?.tail ?? []),
     ).to.equal(true);
   });
 
@@ -24,7 +24,14 @@ describe('the commands of a master', () => {
     expect(histories.map(({ commands }) => commands?.isRepeated)).to.deep.equal([false, true]);
   });
 
+  it('include few commands only at their beginning', () => {
+    const tails = [shared.slice(0, 2), shared.slice(5, 7)].map(
+      (lines) => historyOf(...lines).commands?.tail ?? [],
+    );
+    expect(tails.map((tail) => master.continues(tail))).to.deep.equal([true, false]);
+  });
+
   it('do not include those of a deposed master', () => {
-    expect(master.includes(historyOf(...shared, 'DEL expired').commands?.tail ?? [])).to.equal(false);
+    expect(master.continues(historyOf(...shared, 'DEL expired').commands?.tail ?? [])).to.equal(false);
   });
 });

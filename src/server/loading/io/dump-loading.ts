@@ -179,7 +179,7 @@ class Load {
     for (const { print } of others) this.#compared.add(print);
     const covered = others.filter(
       ({ print, commands }) =>
-        print !== age.print && commands !== undefined && history.includes(commands.tail),
+        print !== age.print && commands !== undefined && history.continues(commands.tail),
     );
     if (covered.length === 0) return false;
     this.#age = { ...age, covers: [...(age.covers ?? []), ...covered.map(({ print }) => print)] };
