@@ -21,6 +21,7 @@ export const TREE_NAMES = ['tables', 'data', 'meta'] as const;
 const FREE_LIST_PAGES_MAX = 64;
 /** Its checksum is quicker. */
 const SUMMED_PAGES_MAX = 1_024;
+const SUMMED_RECORDS_MAX = 1_024;
 
 interface Current extends Version {
   readonly fileBytes: number;
@@ -104,7 +105,7 @@ export class LmdbFile {
    */
   guardFreeList(): void {
     const { meta, fileBytes } = this.#current;
-    if (pagesOf(meta.free) > SUMMED_PAGES_MAX) return;
+    if (pagesOf(meta.free) > SUMMED_PAGES_MAX || meta.free.records > SUMMED_RECORDS_MAX) return;
     const checksum = new FileCheck(this.#current, fileBytes).checksumOfFreeList();
     if (this.#freeList?.transaction === meta.transaction && this.#freeList.checksum !== checksum)
       throw damage('its free list has changed by itself');
