@@ -59,6 +59,9 @@ const NAME_MAX = 256;
 const OFFERS_MAX = 256;
 export const TAIL_COMMANDS = 16;
 
+/** A replica logs a command within this time of its master. */
+const LAG_MS = 1_500;
+
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 const age = record<Age>({
@@ -110,8 +113,8 @@ function timeDecides(later: Age, earlier: Age): boolean {
   if (later.isRewritten === true || earlier.isRewritten === true) return false;
   const isAsLarge = isHalfAsLarge(later, earlier);
   const [own, theirs] = [later.commands, earlier.commands];
-  if (own === undefined || theirs === undefined) return isAsLarge;
-  const shared = sharedTailOf(own, theirs, later.covers?.includes(earlier.print));
+  if (own === undefined || theirs === undefined) return own === theirs && isAsLarge;
+  const shared = sharedTailOf(later, earlier);
   if (theirs.isRepeated || !isTelling(shared)) return isAsLarge && own.print === theirs.print;
   return isAsLarge || shared.length === TAIL_COMMANDS;
 }
@@ -119,15 +122,16 @@ function timeDecides(later: Age, earlier: Age): boolean {
 const isHalfAsLarge = (a: Age, b: Age): boolean => (a.bytes ?? Infinity) >= (b.bytes ?? 0) / 2;
 
 /** The last commands of the earlier files, as far as the later ones are known to have them. */
-function sharedTailOf(
-  { tail: own }: Commands,
-  { tail: theirs }: Commands,
-  isCovered = false,
-): readonly number[] {
+function sharedTailOf(later: Age, earlier: Age): readonly number[] {
+  const [own, theirs] = [tailOf(later), tailOf(earlier)];
+  const isCovered = later.covers?.includes(earlier.print) === true;
   // Few commands may recur by chance, in the files of a deposed master that only its expiries have made later.
   if (isCovered && (theirs.length === TAIL_COMMANDS || !own.slice(-1).some(isDeletion))) return theirs;
-  return endAlike(own, theirs) ? theirs.slice(-own.length) : [];
+  const shared = endAlike(own, theirs) ? theirs.slice(-own.length) : [];
+  return shared.length === TAIL_COMMANDS || later.changedAt - earlier.changedAt < LAG_MS ? shared : [];
 }
+
+const tailOf = ({ commands }: Age): readonly number[] => commands?.tail ?? [];
 
 const endAlike = (a: readonly number[], b: readonly number[]): boolean =>
   a.slice(-b.length).join() === b.slice(-a.length).join();

@@ -55,11 +55,13 @@ describe('the offers of several machines', () => {
       expect(winner({ bytes: 10, covers, ...ending(run(5)) })).to.equal('b');
       expect(winner(ending(run(5), 1))).to.equal(undefined);
       expect(winner({ isRewritten: true })).to.equal(undefined);
+      expect(winner({}), 'a dump').to.equal(undefined);
       expect(winner(ending(run(1)), { isRewritten: true })).to.equal(undefined);
     });
 
     it('take few shared commands for proof only if the sizes fit, and not all are deletions', () => {
       expect(winner(ending([8]), ending([2, 8]))).to.equal('b');
+      expect(winner({ changedAt: 5_000, ...ending([8]) }, ending([2, 8]))).to.equal(undefined);
       expect(winner({ bytes: 49, ...ending([8]) }, ending([2, 8]))).to.equal(undefined);
       expect(winner({ covers, ...ending([8, 4]) }, ending([8]))).to.equal('b');
       expect(winner({ covers, ...ending([8, 7]) }, ending([8]))).to.equal(undefined);

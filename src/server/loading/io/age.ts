@@ -58,7 +58,7 @@ function ofAppendOnly(all: readonly Ends[], hasKeys: boolean): Partial<Age> {
   const last = files.at(-1);
   if (last !== undefined && !hasOnlyDump(files) && !isBase(last.path)) return {};
   // A later base without keys may follow a FLUSHALL.
-  const isFirst = all.every(({ path }) => !isBase(path) || /\.1\.base\.\w+$/.test(path));
+  const isFirst = files.every(({ path }) => /\.1\.base\.\w+$/.test(path));
   return !hasKeys && isFirst ? { bytes: 0 } : { isRewritten: true };
 }
 
