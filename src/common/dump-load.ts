@@ -95,7 +95,7 @@ export function isAsNew(a: Age, b: Age): boolean {
   if (a.print === b.print) return true;
   const later = a.savedAt - b.savedAt || a.changedAt - b.changedAt;
   // A master whose replicas are long gone has no history, and may have been emptied since.
-  if (isBlank(b)) return a.history === undefined || later >= 0;
+  if (isBlank(b)) return a.history === undefined;
   if (isBlank(a)) return false;
   if (a.history === undefined || b.history === undefined)
     return a.history === b.history && later >= 0 && timeDecides(a, b);
@@ -125,8 +125,8 @@ const isHalfAsLarge = (a: Age, b: Age): boolean => (a.bytes ?? Infinity) >= (b.b
 function sharedTailOf(later: Age, earlier: Age): readonly number[] {
   const [own, theirs] = [tailOf(later), tailOf(earlier)];
   const isCovered = later.covers?.includes(earlier.print) === true;
-  // Few commands may recur by chance, in the files of a deposed master that only its expiries have made later.
-  if (isCovered && (theirs.length === TAIL_COMMANDS || !own.slice(-1).some(isDeletion))) return theirs;
+  // Commands may recur, in the files of a deposed master that only its expiries have made later.
+  if (isCovered && !own.slice(-1).some(isDeletion)) return theirs;
   const shared = endAlike(own, theirs) ? theirs.slice(-own.length) : [];
   return shared.length === TAIL_COMMANDS || later.changedAt - earlier.changedAt < LAG_MS ? shared : [];
 }

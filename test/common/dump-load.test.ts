@@ -35,7 +35,8 @@ describe('the offers of several machines', () => {
     const full = { ...aged(1, 'x', 1), bytes: 100 };
     const blank = { ...aged(9), bytes: 0 };
     expect(newestOf(offered({ a: blank, b: { ...aged(1), bytes: 100 } }))).to.equal('b');
-    expect(newestOf(offered({ a: blank, b: full })), 'it may be the master of that').to.equal(undefined);
+    for (const a of [blank, { ...aged(0), bytes: 0 }])
+      expect(newestOf(offered({ a, b: full })), 'it may be the master of that').to.equal(undefined);
     expect(newestOf(offered({ a: { ...aged(9, 'x', 2), bytes: 0 }, b: full }))).to.equal('a');
   });
 
@@ -54,6 +55,7 @@ describe('the offers of several machines', () => {
       expect(winner({ bytes: 10, ...ending(run(1)) })).to.equal('b');
       expect(winner({ bytes: 10, covers, ...ending(run(5)) })).to.equal('b');
       expect(winner(ending(run(5), 1))).to.equal(undefined);
+      expect(winner({ covers, ...ending([...run(5).slice(1), 7], 1) }), 'an expiry').to.equal(undefined);
       expect(winner({ isRewritten: true })).to.equal(undefined);
       expect(winner({}), 'a dump').to.equal(undefined);
       expect(winner(ending(run(1)), { isRewritten: true })).to.equal(undefined);
