@@ -35,7 +35,7 @@ class Desk {
     const tables = { keys: () => [...this.keys].map((name) => Buffer.from(name)) } as unknown as TreeReader; // As below.
     return {
       tree: this.#tree(),
-      file: { tables, refresh: () => undefined, checkRest: () => undefined },
+      file: { tables, refresh: () => undefined, checkRest: () => undefined, guardFreeList: () => undefined },
       index: new KeyIndex(Buffer.alloc(FACTOR_BYTES, 'any'), 0),
       isIntact: () => true,
     };
