@@ -31,7 +31,7 @@ export interface Age {
   readonly print: number;
   /** Only of a master with replicas, or of a replica: how far it had come. */
   readonly history?: { readonly id: string; readonly offset: number } | undefined;
-  /** Of the files; 0 if their Redis has never had a key. Left out by earlier versions. */
+  /** Of the files; 0 if their Redis has never had a key. Left out where it says nothing. */
   readonly bytes?: number | undefined;
   /** Of append-only data that has some behind its base. */
   readonly commands?: Commands | undefined;
@@ -94,13 +94,18 @@ export const isLoadingAt = (load: DumpLoad | undefined, slave: string): boolean 
 export function isAsNew(a: Age, b: Age): boolean {
   if (a.print === b.print) return true;
   const later = a.savedAt - b.savedAt || a.changedAt - b.changedAt;
-  // A master whose replicas are long gone has no history, and may have been emptied since.
-  if (isBlank(b)) return a.history === undefined;
+  if (isBlank(b)) return beatsBlank(a, b);
   if (isBlank(a)) return false;
   if (a.history === undefined || b.history === undefined)
     return a.history === b.history && later >= 0 && timeDecides(a, b);
   return a.history.id === b.history.id && (a.history.offset - b.history.offset || later) >= 0;
 }
+
+/** An empty dump may be of an emptied master whose replicas are long gone. Only a dump shows that it is no replica's. */
+const beatsBlank = (age: Age, blank: Age): boolean =>
+  age.history === undefined && (isAppendOnly(blank) || !isAppendOnly(age));
+
+export const isAppendOnly = (age: Age): boolean => age.commands !== undefined || age.isRewritten === true;
 
 /** Of a Redis that was only installed, or of a replica that has never reached its master. */
 export const isBlank = ({ bytes, history }: Age): boolean => bytes === 0 && history === undefined;

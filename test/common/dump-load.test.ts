@@ -40,6 +40,12 @@ describe('the offers of several machines', () => {
     expect(newestOf(offered({ a: { ...aged(9, 'x', 2), bytes: 0 }, b: full }))).to.equal('a');
   });
 
+  it('do not prefer append-only data to an empty dump, which may be of their emptied master', () => {
+    const stale = { ...aged(1), bytes: 100, commands: { print: 1, tail: [2], isRepeated: false } };
+    expect(newestOf(offered({ a: { ...aged(9), bytes: 0 }, b: stale }))).to.equal(undefined);
+    expect(newestOf(offered({ a: { ...aged(9), bytes: 0, isRewritten: true }, b: stale }))).to.equal('b');
+  });
+
   describe('of append-only data', () => {
     const run = (first: number): number[] => Array.from({ length: 16 }, (_, at) => 2 * (first + at));
     const ending = (tail: readonly number[], print = tail.length, isRepeated = false) => ({

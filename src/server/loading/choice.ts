@@ -2,7 +2,8 @@
  * What a machine does next while a new cluster chooses among the files of its machines (protocol S3). It does not know what
  * those are, or how they are loaded.
  */
-import { type DumpLoad, newestOf, type Offer } from '../../common/dump-load.ts';
+import { type DumpLoad, isAppendOnly, newestOf, type Offer } from '../../common/dump-load.ts';
+import { bytesText, durationText } from '../../common/text/amounts.ts';
 
 /** How long files that show no sign of replicas wait for the offers of other machines. */
 export const ALONE_MS = 3_000;
@@ -41,7 +42,21 @@ function waitingFor(newest: string | undefined, holders: readonly Offer[], waite
   if (waitedMs < ALONE_MS) return { kind: 'wait' };
   if (newest !== undefined)
     return { kind: 'wait', why: `${newest} has the newest files: start it if it is down` };
-  const names = holders.map((holder) => holder.by).join(', ');
+  const latest = Math.max(...holders.map(({ age }) => age?.savedAt ?? 0));
+  const names = holders.map((holder) => described(holder, latest)).join(', ');
   const why = `the files of ${names} disagree on which is the newest: keep those that Redis would load at the master, or a replica's if it saves none. Move the others away, and restart their machines`;
   return { kind: 'wait', why };
+}
+
+/** What an operator needs to choose. */
+function described({ by, age }: Offer, latest: number): string {
+  if (age === undefined) return by;
+  const { savedAt, bytes, history } = age;
+  const facts = [
+    isAppendOnly(age) ? 'append-only' : 'a dump',
+    savedAt === latest ? 'written last' : `written ${durationText(latest - savedAt)} earlier`,
+    ...(bytes === undefined ? [] : [bytes === 0 ? 'no keys' : bytesText(bytes)]),
+    ...(history === undefined ? [] : [`offset ${history.offset} of ${history.id.slice(0, 8)}`]),
+  ];
+  return `${by} (${facts.join(', ')})`;
 }

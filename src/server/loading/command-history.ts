@@ -6,9 +6,6 @@ import { isWord } from '../../redis/commands/parse/word.ts';
 /** A replica that is further behind cannot be told from a stranger. */
 const KEPT_COMMANDS = 4 << 20;
 
-/** A replica's file may have others of these than its master's. */
-const FRAMING = ['select', 'multi', 'exec'];
-
 /** A master logs these by itself, when keys and fields expire. */
 const DELETIONS = ['del', 'unlink', 'hdel'];
 
@@ -16,14 +13,28 @@ export class CommandHistory {
   readonly #ring = new Uint32Array(KEPT_COMMANDS);
   #count = 0;
   #print = 0;
+  /** Those of an open transaction. If the file ends within it, they are not loaded. */
+  #queued: number[] | undefined;
 
+  /** `SELECT`, `MULTI` and `EXEC` do not count: a replica's file may have others than its master's. */
   add(args: readonly Buffer[]): void {
     const [name, ...words] = args;
-    if (name === undefined || FRAMING.some((one) => isWord(name, one))) return;
+    if (name === undefined || isWord(name, 'select')) return;
+    if (isWord(name, 'multi')) return void (this.#queued ??= []);
+    if (isWord(name, 'exec')) {
+      for (const sum of this.#queued ?? []) this.#note(sum);
+      return void (this.#queued = undefined);
+    }
     const first = checksum(Buffer.from(name.toString('latin1').toLowerCase(), 'latin1'));
     const sum = words.reduce((seed, word) => checksum(word, seed), first);
     const isDeletion = DELETIONS.some((one) => isWord(name, one));
-    this.#ring[this.#count % KEPT_COMMANDS] = (sum & ~1) | Number(isDeletion);
+    const marked = (sum & ~1) | Number(isDeletion);
+    if (this.#queued === undefined) this.#note(marked);
+    else this.#queued.push(marked);
+  }
+
+  #note(sum: number): void {
+    this.#ring[this.#count % KEPT_COMMANDS] = sum;
     this.#print = (Math.imul(this.#print, 31) + sum) >>> 0;
     this.#count += 1;
   }

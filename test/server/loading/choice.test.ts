@@ -16,6 +16,19 @@ describe('a machine with files of a Redis', () => {
     expect(choices({ by: 'a', age }, { by: 'b' }, { by: 'c', age })).to.deep.equal(['load', 'load']);
   });
 
+  it('tells the operator what each machine has, if he must choose', () => {
+    const offers = [
+      { by: 'a', age: { ...age, bytes: 0 } },
+      { by: 'b', age: { ...age, print: 2, bytes: 2_048, history: { id: 'f'.repeat(40), offset: 7 } } },
+    ];
+    const { why } = choiceOf(
+      { by: 'a', stage: 'claimed', offers },
+      { id: 'a', machines: 2, waitedMs: ALONE_MS },
+    );
+    expect(why).to.include('a (a dump, written last, no keys), b (a dump, written last, 2');
+    expect(why).to.include('KiB, offset 7 of ffffffff)');
+  });
+
   it('waits only briefly for a missing machine, unless there is a sign of replicas', () => {
     const history = { id: 'x', offset: 1 };
     expect(choices({ by: 'a', age }, { by: 'b' })).to.deep.equal(['wait', 'load']);

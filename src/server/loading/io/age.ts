@@ -58,8 +58,8 @@ function ofAppendOnly(all: readonly Ends[], hasKeys: boolean): Partial<Age> {
   const last = files.at(-1);
   if (last !== undefined && !hasOnlyDump(files) && !isBase(last.path)) return {};
   // A later base without keys may follow a FLUSHALL.
-  const isFirst = files.every(({ path }) => /\.1\.base\.\w+$/.test(path));
-  return !hasKeys && isFirst ? { bytes: 0 } : { isRewritten: true };
+  const isFirst = all.some(({ path }) => /\.1\.base\.\w+$/.test(path));
+  return { isRewritten: true, bytes: !hasKeys && isFirst ? 0 : undefined };
 }
 
 /** Redis before 7 appends its commands to the dump in its only file. A dump ends with 0xff and a checksum, a command with CRLF. */
