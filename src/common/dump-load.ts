@@ -92,7 +92,7 @@ export const isLoadingAt = (load: DumpLoad | undefined, slave: string): boolean 
  * histories prove nothing: a deposed master's go on rising.
  */
 export function isAsNew(a: Age, b: Age): boolean {
-  if (a.print === b.print) return true;
+  if (areCopies(a, b)) return true;
   const later = a.savedAt - b.savedAt || a.changedAt - b.changedAt;
   if (isBlank(b)) return beatsBlank(a, b);
   if (isBlank(a)) return false;
@@ -100,6 +100,12 @@ export function isAsNew(a: Age, b: Age): boolean {
     return a.history === b.history && later >= 0 && timeDecides(a, b);
   return a.history.id === b.history.id && (a.history.offset - b.history.offset || later) >= 0;
 }
+
+/** With `rdbchecksum no`, different dumps may have the same size and end. */
+const areCopies = (a: Age, b: Age): boolean =>
+  a.print === b.print &&
+  a.history?.offset === b.history?.offset &&
+  (isAppendOnly(a) || a.savedAt === b.savedAt);
 
 /** An empty dump may be of an emptied master whose replicas are long gone. Only a dump shows that it is no replica's. */
 const beatsBlank = (age: Age, blank: Age): boolean =>

@@ -31,6 +31,12 @@ describe('the offers of several machines', () => {
     expect(newestOf(offered({ a: aged(1), b: aged(2, 'y', 5) }))).to.equal(undefined);
   });
 
+  it('go by the offset also if the dumps have the same size and end', () => {
+    expect(
+      newestOf(offered({ a: { ...aged(1, 'x', 1), print: 7 }, b: { ...aged(1, 'x', 9), print: 7 } })),
+    ).to.equal('b');
+  });
+
   it('never prefer the files of a Redis that has had no key, unless its master has deleted them', () => {
     const full = { ...aged(1, 'x', 1), bytes: 100 };
     const blank = { ...aged(9), bytes: 0 };

@@ -2,7 +2,7 @@
  * What a machine does next while a new cluster chooses among the files of its machines (protocol S3). It does not know what
  * those are, or how they are loaded.
  */
-import { type DumpLoad, isAppendOnly, newestOf, type Offer } from '../../common/dump-load.ts';
+import { type Age, type DumpLoad, isAppendOnly, newestOf, type Offer } from '../../common/dump-load.ts';
 import { bytesText, durationText } from '../../common/text/amounts.ts';
 
 /** How long files that show no sign of replicas wait for the offers of other machines. */
@@ -53,10 +53,15 @@ function described({ by, age }: Offer, latest: number): string {
   if (age === undefined) return by;
   const { savedAt, bytes, history } = age;
   const facts = [
-    isAppendOnly(age) ? 'append-only' : 'a dump',
-    savedAt === latest ? 'written last' : `written ${durationText(latest - savedAt)} earlier`,
+    kindOf(age),
+    latest - savedAt < 1_000 ? 'written last' : `written ${durationText(latest - savedAt)} earlier`,
     ...(bytes === undefined ? [] : [bytes === 0 ? 'no keys' : bytesText(bytes)]),
     ...(history === undefined ? [] : [`offset ${history.offset} of ${history.id.slice(0, 8)}`]),
   ];
   return `${by} (${facts.join(', ')})`;
+}
+
+function kindOf(age: Age): string {
+  if (age.isRewritten === true) return 'append-only, with keys of unknown age';
+  return isAppendOnly(age) ? 'append-only' : 'a dump';
 }

@@ -14,23 +14,31 @@ export class CommandHistory {
   #count = 0;
   #print = 0;
   /** Those of an open transaction. If the file ends within it, they are not loaded. */
-  #queued: number[] | undefined;
+  #queued: number[] = [];
+  #transactionAt: number | undefined;
 
-  /** `SELECT`, `MULTI` and `EXEC` do not count: a replica's file may have others than its master's. */
-  add(args: readonly Buffer[]): void {
+  /** `transactionAt`: the offset of its `MULTI`. `SELECT` does not count, since a replica's file may have others than its master's. */
+  add(args: readonly Buffer[], transactionAt?: number): void {
+    if (transactionAt !== this.#transactionAt) this.#noteQueued();
+    this.#transactionAt = transactionAt;
     const [name, ...words] = args;
     if (name === undefined || isWord(name, 'select')) return;
-    if (isWord(name, 'multi')) return void (this.#queued ??= []);
-    if (isWord(name, 'exec')) {
-      for (const sum of this.#queued ?? []) this.#note(sum);
-      return void (this.#queued = undefined);
-    }
     const first = checksum(Buffer.from(name.toString('latin1').toLowerCase(), 'latin1'));
     const sum = words.reduce((seed, word) => checksum(word, seed), first);
     const isDeletion = DELETIONS.some((one) => isWord(name, one));
     const marked = (sum & ~1) | Number(isDeletion);
-    if (this.#queued === undefined) this.#note(marked);
+    if (transactionAt === undefined) this.#note(marked);
     else this.#queued.push(marked);
+  }
+
+  /** A file is over, of which so many bytes count. */
+  endFile(bytes: number): void {
+    if (this.#transactionAt === bytes) this.#queued = [];
+    this.#noteQueued();
+  }
+
+  #noteQueued(): void {
+    for (const sum of this.#queued.splice(0)) this.#note(sum);
   }
 
   #note(sum: number): void {

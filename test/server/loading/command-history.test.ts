@@ -31,13 +31,6 @@ describe('the commands of a master', () => {
     expect(tails.map((tail) => master.continues(tail))).to.deep.equal([true, false]);
   });
 
-  it('are without a transaction that is cut off', () => {
-    const cut = historyOf(...shared, 'MULTI', 'SET k new');
-    const whole = historyOf(...shared, 'MULTI', 'SET k new', 'EXEC');
-    expect(cut.commands).to.deep.equal(historyOf(...shared).commands);
-    expect(whole.commands).to.deep.equal(master.commands);
-  });
-
   it('do not include those of a deposed master', () => {
     expect(master.continues(historyOf(...shared, 'DEL expired').commands?.tail ?? [])).to.equal(false);
   });

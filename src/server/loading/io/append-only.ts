@@ -118,7 +118,7 @@ async function checkPart(part: AofPart, { replay, databases, history }: PartChec
   const [reader, libraries, misfits] = [new AofReader(LIMITS), new DumpedLibraries(), new Misfits()];
   const check = (record: AofItem): void => {
     if ('args' in record) {
-      history?.add(record.args);
+      history?.add(record.args, reader.transactionAt);
       return void stepsAt(part, replay, record);
     }
     const why = libraries.refusalOf(record);
@@ -129,6 +129,7 @@ async function checkPart(part: AofPart, { replay, databases, history }: PartChec
   try {
     for await (const chunk of chunksOf(part)) for (const item of reader.push(chunk)) check(item);
     const bytes = reader.end();
+    history?.endFile(bytes);
     if (misfits.count > 0) throw refusal(part.path, `has what Piazza cannot hold: ${misfits.text}`);
     return bytes;
   } catch (error) {

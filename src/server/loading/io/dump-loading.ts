@@ -69,8 +69,12 @@ export async function loadDump(loading: Loading): Promise<boolean> {
 async function ageOfPending({ path, appendOnly, arePending }: RedisFiles): Promise<FilesAge | undefined> {
   if (!arePending || path === undefined) return undefined;
   const found = await ageOf(appendOnly?.parts.map((part) => part.path) ?? [path], appendOnly !== undefined);
-  const commands = appendOnly?.history.commands;
-  return commands === undefined ? found : { ...found, age: { commands, ...found.age } };
+  if (appendOnly === undefined || found.isOurs) return found;
+  const { commands } = appendOnly.history;
+  return {
+    ...found,
+    age: { ...(commands === undefined ? { isRewritten: true } : { commands }), ...found.age },
+  };
 }
 
 /** The others may wait for this, now or later. */
