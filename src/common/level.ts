@@ -10,7 +10,7 @@
 import { isFounded, type View } from './view.ts';
 
 /** What this version can. */
-export const LEVEL = 6;
+export const LEVEL = 7;
 
 /** The level that brings each feature. At level 0 one directory keeps the journal. */
 const FEATURE_LEVELS = {
@@ -69,6 +69,11 @@ const FEATURE_LEVELS = {
   'no-touch': 6,
   /** Streams remember what their producers have added. */
   'idempotent-producers': 6,
+
+  /** A flush is one log entry, and a new table is stored beside what the old one has left. */
+  'table-generations': 7,
+  /** A small change of a long string is logged as a patch. */
+  patches: 7,
 } as const;
 
 export type Feature = keyof typeof FEATURE_LEVELS;

@@ -83,8 +83,8 @@ function dueAmong(state: State, replicas: readonly Replica[]): readonly Replica[
 }
 
 /** Whether its last removal is not committed yet. Its table would name the same keys again. The log may have been cut since. */
-const isRemoving = ({ sweep }: State, { partition, committed, log }: Replica): boolean =>
-  committed < Math.min(sweep.logged.get(partition) ?? 0, log.end.seq);
+const isRemoving = ({ sweep }: State, { partition, committed, log, prepared }: Replica): boolean =>
+  prepared.hasFlush || committed < Math.min(sweep.logged.get(partition) ?? 0, log.end.seq);
 
 const inTurn = (replicas: readonly Replica[], last: number): readonly Replica[] => [
   ...replicas.filter(({ partition }) => partition > last),

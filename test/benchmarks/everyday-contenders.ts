@@ -1,4 +1,4 @@
-/** The servers that `everyday.ts` compares. All keep two copies, and flush every write to the disk. */
+/** The servers that `everyday.ts` compares. All flush every write to the disk. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -49,8 +49,10 @@ export async function startGateway(dist: string, partitions: number): Promise<Co
 }
 
 /** The master of three machines. */
-export async function startMaster(): Promise<Contender> {
-  const servers = await startPiazzaServers(3, ['--replicas', '2']);
+export async function startMaster(dist = 'dist', replicas = 2): Promise<Contender> {
+  process.env['TEST_DIST'] = dist;
+  const servers = await startPiazzaServers(3, ['--replicas', `${replicas}`]);
+  delete process.env['TEST_DIST'];
   const sentinel = ['-h', servers[0].host, '-p', `${servers[0].sentinelPort}`];
   const named = await toolOutput('redis-cli', [
     ...sentinel,

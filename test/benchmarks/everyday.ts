@@ -1,12 +1,13 @@
 /**
- * What a user measures at the port that he was given: `redis-benchmark` and a queue, beside an earlier commit and Valkey.
+ * What a user measures at the port that he was given: `redis-benchmark` and a queue, beside Valkey or an earlier commit.
  *
- *   npm run bench -- everyday [--shape server|ring] [--before 1528019] [--rounds 7] [--scale 1] [--only 'GET|Bull']
+ *   npm run bench -- everyday [--shape server|ring] [--replicas 3] [--beside dcd115b2] [--beside valkey]
+ *                             [--rounds 7] [--seconds 1] [--only 'GET|Bull']
  *
- *     server   three `piazza-server`, two copies, at the master    before: the gateway of `npm start -- --partitions 1`
- *     ring     the gateway of `npm start`                          before: the same
+ *     server   three `piazza-server`, at the master
+ *     ring     the gateway of `npm start`, with two replicas
  *
- * The three take turns in each work. The first two rounds warm up; of the others the median of each round's ratio is shown.
+ * They take turns in each work. The first two rounds warm up, and show how much fills the seconds. Of the others the median of each round's ratio is shown.
  * µs: the processor time of all servers for one command or job. The mean is the geometric one, without the queue.
  */
 import { parseArgs } from 'node:util';
@@ -19,99 +20,111 @@ import { machineFacts, progress, publish, spreadOf, table } from './report.ts';
 const { values } = parseArgs({
   options: {
     shape: { type: 'string', multiple: true, default: ['server', 'ring'] },
-    before: { type: 'string', default: '1528019' },
+    replicas: { type: 'string', default: '3' },
+    beside: { type: 'string', multiple: true, default: ['valkey'] },
     rounds: { type: 'string', default: '7' },
-    scale: { type: 'string', default: '1' },
+    seconds: { type: 'string', default: '1' },
     only: { type: 'string', default: '' },
   },
 });
 
 const WARMING_ROUNDS = 2;
 const RING_PARTITIONS = 256;
-const SIDES = ['now', 'before', 'valkey'] as const;
+const SIDES = ['now', ...values.beside];
 
 interface Figures {
   readonly rate: number;
   readonly micros: number;
+  readonly p999: number;
 }
 
-type Side = (typeof SIDES)[number];
-type Round = Record<Side, Figures>;
+/** In the order of `SIDES`. */
+type Round = readonly Figures[];
 
 const works = allWorks.filter(({ name }) => new RegExp(values.only).test(name));
 
-async function figuresOf(work: Work, at: Contender): Promise<Figures> {
-  const count = Math.ceil(work.count * Number(values.scale));
+async function figuresOf(work: Work, at: Contender, count: number): Promise<Figures> {
   const usedMs = (): number => at.pids.reduce((sum, pid) => sum + processorMsOf(pid), 0);
   const before = usedMs();
-  const rate = await work.run(at, count);
-  return { rate, micros: (1_000 * (usedMs() - before)) / count };
+  const { perSecond, p999 = NaN } = await work.run(at, count);
+  return { rate: perSecond, micros: (1_000 * (usedMs() - before)) / count, p999 };
+}
+
+/** What takes elements must find them, so it does no more than its share of what has brought them. */
+function countOf(work: Work, last: Figures | undefined, counts: ReadonlyMap<string, number>): number {
+  const count = last === undefined ? work.count : Math.ceil(last.rate * Number(values.seconds));
+  return Math.min(count, counts.get(work.takesFrom ?? '') ?? Infinity);
 }
 
 /** The rounds of each work. */
-async function measure(contenders: Record<Side, Contender>): Promise<Round[][]> {
+async function measure(contenders: readonly Contender[]): Promise<Round[][]> {
   const rounds = works.map((): Round[] => []);
+  const counts = SIDES.map(() => new Map<string, number>());
   for (let number = 0; number < Number(values.rounds); number += 1) {
     progress(`round ${number + 1}`);
     for (const [at, work] of works.entries()) {
-      const round: Partial<Round> = {};
+      const round: Figures[] = [];
       for (const place of SIDES.keys()) {
-        const side = SIDES[(place + number) % SIDES.length];
-        round[side] = await figuresOf(work, contenders[side]);
+        const side = (place + number) % SIDES.length;
+        const count = countOf(work, rounds[at].at(-1)?.[side], counts[side]);
+        counts[side].set(work.name, Math.ceil(count / 2));
+        round[side] = await figuresOf(work, contenders[side], count);
       }
-      rounds[at].push(round as Round);
+      rounds[at].push(round);
     }
   }
   return rounds;
 }
 
-const RATIOS: readonly (readonly [string, (round: Round) => number])[] = [
-  ['of before', ({ now, before }) => now.rate / before.rate],
-  ['of Valkey', ({ now, valkey }) => now.rate / valkey.rate],
+type Column = readonly [name: string, of: (round: Round) => number];
+
+const AMOUNTS: readonly Column[] = [
+  ['a second', ([now]) => now.rate],
+  ['µs', ([now]) => now.micros],
+  ['p99.9 ms', ([now]) => now.p999],
 ];
 
-const AMOUNTS: readonly (readonly [string, (round: Round) => number])[] = [
-  ['a second', ({ now }) => now.rate],
-  ['µs', ({ now }) => now.micros],
-  ['µs before', ({ before }) => before.micros],
-  ['µs Valkey', ({ valkey }) => valkey.micros],
-];
+const RATIOS = values.beside.flatMap((name, at): readonly Column[] => [
+  [`rate of ${name}`, (round) => round[0].rate / round[at + 1].rate],
+  ['time', (round) => round[0].micros / round[at + 1].micros],
+  ['p99.9', (round) => round[0].p999 / round[at + 1].p999],
+]);
+
+const textOf = (number: number, digits: number): string =>
+  Number.isNaN(number) ? '' : number.toFixed(digits);
 
 function tableOf(all: readonly Round[][]): string {
-  const median = (rounds: readonly Round[], of: (round: Round) => number): number =>
+  const median = (rounds: readonly Round[], [, of]: Column): number =>
     spreadOf(rounds.slice(WARMING_ROUNDS).map(of)).median;
-  const ratios = all.map((rounds) => [
-    ...RATIOS.map(([, of]) => median(rounds, of)),
-    RATIOS[0][1](rounds[0]),
-  ]);
-  const counted = ratios.filter((_, at) => works[at].isQueue !== true);
-  const mean = (column: number): number =>
-    Math.exp(counted.reduce((sum, row) => sum + Math.log(row[column]), 0) / counted.length);
+  const counted = all.filter((_, at) => works[at].isQueue !== true);
+  const mean = (column: Column): number =>
+    Math.exp(counted.reduce((sum, rounds) => sum + Math.log(median(rounds, column)), 0) / counted.length);
   return table([
-    ['work', ...RATIOS.map(([name]) => name), 'of before, first round', ...AMOUNTS.map(([name]) => name)],
+    ['work', ...[...AMOUNTS, ...RATIOS].map(([name]) => name)],
     ...works.map(({ name }, at) => [
       name,
-      ...ratios[at].map((ratio) => ratio.toFixed(2)),
-      ...AMOUNTS.map(([, of]) => median(all[at], of).toFixed(0)),
+      ...AMOUNTS.map((column) => textOf(median(all[at], column), 0)),
+      ...RATIOS.map((column) => textOf(median(all[at], column), 2)),
     ]),
-    ['mean', ...ratios[0].map((_, column) => mean(column).toFixed(2)), ...AMOUNTS.map(() => '')],
+    ['mean', ...AMOUNTS.map(() => ''), ...RATIOS.map((column) => textOf(mean(column), 2))],
   ]);
 }
 
-const facts = { ...machineFacts(), before: values.before };
-const before = buildOf(values.before);
+function start(shape: string, dist: string | undefined): Promise<Contender> {
+  if (dist === undefined) return startValkey();
+  return shape === 'ring' ? startGateway(dist, RING_PARTITIONS) : startMaster(dist, Number(values.replicas));
+}
+
+const facts = { ...machineFacts(), beside: values.beside.join(', ') };
+const builds = ['dist', ...values.beside.map((name) => (name === 'valkey' ? undefined : buildOf(name)))];
 const data: Record<string, Round[][]> = {};
 for (const shape of values.shape) {
-  const isRing = shape === 'ring';
-  const contenders = {
-    now: await (isRing ? startGateway('dist', RING_PARTITIONS) : startMaster()),
-    before: await startGateway(before, isRing ? RING_PARTITIONS : 1),
-    valkey: await startValkey(),
-  };
+  const contenders: Contender[] = [];
   try {
+    for (const dist of builds) contenders.push(await start(shape, dist));
     data[shape] = await measure(contenders);
   } finally {
-    await Promise.all(Object.values(contenders).map((one) => one.stop()));
+    await Promise.all(contenders.map((one) => one.stop()));
   }
 }
 const text = Object.entries(data)

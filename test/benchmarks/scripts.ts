@@ -13,7 +13,8 @@ import { parseArgs } from 'node:util';
 
 import { Redis } from 'ioredis';
 
-import { Draft, type Entry, nowhere } from '../../src/redis/keyspace/draft.ts';
+import { Draft, type Entry } from '../../src/redis/keyspace/draft.ts';
+import { nowhere } from '../../src/redis/keyspace/nowhere.ts';
 import { tuneCollector } from '../../src/common/io/garbage.ts';
 import { stamp } from '../../src/common/time.ts';
 import { EMPTY } from '../../src/common/util/empty.ts';

@@ -8,9 +8,11 @@
 import type { Key, Partition, SlaveId } from '../../src/common/ids.ts';
 import { invariant } from '../../src/common/invariant.ts';
 import { decodeRecord, keyOfRecord, type StoredValue } from '../../src/slave/storage/record.ts';
-import { effectsOf } from '../../src/slave/log/entry.ts';
+import { EMPTY } from '../../src/common/util/empty.ts';
+import { effectsOf, isFlush } from '../../src/slave/log/entry.ts';
+import { type LoggedEffect, patched } from '../../src/slave/log/patch.ts';
 import type { Replica } from '../../src/slave/replication/replica.ts';
-import { dataKey, dataSpan } from '../../src/slave/log/store-layout.ts';
+import { dataKey, dataSpan, type TableId } from '../../src/slave/log/store-layout.ts';
 import { lookup } from '../../src/slave/storage/tables.ts';
 import { checkFieldNotes, checkPages } from './page-truths.ts';
 import type { SlaveProcess } from './slave.ts';
@@ -43,7 +45,7 @@ export class ContentTruths {
     );
     contents.set(entry, content);
     if (before !== undefined || !table.hasPages) return;
-    const records = storedIn(directory, partition);
+    const records = storedIn(directory, table.id);
     checkPages(partition, records);
     checkFieldNotes(partition, records);
   }
@@ -97,10 +99,10 @@ function checkHolds(
   const { partition, committed, table } = replica;
   // What is committed and not applied yet is in both logs. A chain's tail may have filled more than its head has heard of.
   if (table.applied.seq !== committed || theirs.table.filled.seq > committed) return;
-  const logged = loggedUpTo(theirs, committed);
+  const heldAt = contentUpTo(member, theirs, committed);
   for (const name of keysOf(owner, replica)) {
     const expected = lookup(owner.directory.tables, table, name);
-    const held = logged.has(name) ? logged.get(name) : storedAt(member, theirs, name);
+    const held = heldAt(name);
     invariant(
       isSame(expected, held),
       `${member.id} is a member of partition ${partition} and holds ${textOf(held)} for ${name}, not ${textOf(expected)}`,
@@ -115,35 +117,49 @@ const isSame = (a: StoredValue | undefined, b: StoredValue | undefined): boolean
 
 const textOf = (stored: StoredValue | undefined): string => stored?.value.toString() ?? 'nothing';
 
-function keysOf({ directory }: SlaveProcess, { partition, table }: Replica): ReadonlySet<Key> {
-  const { from, to } = dataSpan(partition);
+function keysOf({ directory }: SlaveProcess, { table }: Replica): ReadonlySet<Key> {
+  const { from, to } = dataSpan(table.id);
   const stored = table.hasLeftovers ? [] : directory.tables.range(from, to, EVERYTHING);
   return new Set([...stored.map(keyOfRecord), ...[...table.memtables.values()].map(({ key }) => key)]);
 }
 
-function storedIn({ tables }: SlaveProcess['directory'], partition: Partition): Map<Key, StoredValue> {
-  const { from, to } = dataSpan(partition);
+function storedIn({ tables }: SlaveProcess['directory'], id: TableId): Map<Key, StoredValue> {
+  const { from, to } = dataSpan(id);
   const records = tables.range(from, to, EVERYTHING);
   return new Map(records.map((record) => [keyOfRecord(record), decodeRecord(record.key, record.value)]));
 }
 
-function storedAt(
-  { directory }: SlaveProcess,
-  { partition, table }: { readonly partition: Partition; readonly table: Replica['table'] },
-  name: Key,
-): StoredValue | undefined {
-  const storeKey = dataKey(partition, name);
+function storedAt({ directory }: SlaveProcess, { table }: Replica, name: Key): StoredValue | undefined {
+  const storeKey = dataKey(table.id, name);
   const bytes = table.hasLeftovers ? undefined : directory.tables.get(storeKey);
   return bytes === undefined ? undefined : decodeRecord(storeKey, bytes);
 }
 
-/** The last effect on each key behind what is filled. */
-function loggedUpTo({ log, table }: Replica, committed: number): ReadonlyMap<Key, StoredValue | undefined> {
+/** What is stored, with the effects behind what is filled. */
+function contentUpTo(
+  member: SlaveProcess,
+  replica: Replica,
+  committed: number,
+): (name: Key) => StoredValue | undefined {
   const found = new Map<Key, StoredValue | undefined>();
-  for (let seq = table.filled.seq + 1; seq <= committed; seq += 1) {
-    const entry = log.entryAt(seq);
-    for (const effect of entry === undefined ? [] : effectsOf(entry))
-      found.set(effect.key, effect.kind === 'put' ? effect : undefined);
+  let isFlushed = false;
+  const heldAt = (name: Key): StoredValue | undefined =>
+    isFlushed || found.has(name) ? found.get(name) : storedAt(member, replica, name);
+  for (let seq = replica.table.filled.seq + 1; seq <= committed; seq += 1) {
+    const entry = replica.log.entryAt(seq);
+    if (entry === undefined) continue;
+    isFlushed ||= isFlush(entry);
+    if (isFlush(entry)) found.clear();
+    for (const effect of effectsOf(entry)) found.set(effect.key, resultOf(effect, heldAt));
   }
-  return found;
+  return heldAt;
+}
+
+function resultOf(
+  effect: LoggedEffect,
+  heldAt: (name: Key) => StoredValue | undefined,
+): StoredValue | undefined {
+  if (effect.kind !== 'patch') return effect.kind === 'put' ? effect : undefined;
+  const value = patched(heldAt(effect.key)?.value ?? EMPTY, effect.value);
+  return { value, isCollection: false, expiresAt: effect.expiresAt };
 }

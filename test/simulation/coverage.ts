@@ -28,6 +28,9 @@ export interface Coverage {
   /** Times that a chain's tail said how far the log is committed, for a read of what was not settled. */
   versionsTold: number;
   leftoversCleared: number;
+  /** See `rewrites.ts`. */
+  flushes: number;
+  edits: number;
   /** Slaves that handed everything over and left. */
   drained: number;
   steppedDown: number;
@@ -94,6 +97,8 @@ export const newCoverage = (): Coverage => ({
   answersInParts: 0,
   versionsTold: 0,
   leftoversCleared: 0,
+  flushes: 0,
+  edits: 0,
   drained: 0,
   steppedDown: 0,
   ledOn: 0,

@@ -49,7 +49,7 @@ class WithinSlave implements Within {
   }
 
   local(): LocalSlave {
-    const { local } = this.#slave;
+    const { local } = this.#slave.commands;
     return {
       serves: (isCopyEnough) => local.serves(isCopyEnough),
       clientOf: (connection) => {

@@ -54,6 +54,8 @@ export interface Usage {
   readonly usedBytes?: number | undefined;
   /** Changed by committed entries, as owner or follower. */
   readonly appliedRecords?: number | undefined;
+  /** Of tables that were flushed or wiped, and are still to be deleted. */
+  readonly leftoverRecords?: number | undefined;
   readonly evictedKeys?: number | undefined;
   readonly expiredKeys?: number | undefined;
   readonly expiredFields?: number | undefined;
@@ -98,6 +100,7 @@ export const usage = record<Usage>({
   dataBytes: optional(bytes),
   usedBytes: optional(bytes),
   appliedRecords: optional(count),
+  leftoverRecords: optional(count),
   evictedKeys: optional(count),
   expiredKeys: optional(count),
   expiredFields: optional(count),

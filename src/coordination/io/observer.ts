@@ -201,7 +201,7 @@ export class Observer {
     const { maxmemory = NO_MAXMEMORY } = this.#runner.state.users.durable;
     const contacts = this.#leader.roster.contacts(this.#runner.state).slaves;
     const alive = slaves.filter((slave) => slave.state !== 'dead');
-    const sumOf = (figure: 'usedBytes' | KeyCount | 'appliedRecords'): number =>
+    const sumOf = (figure: 'usedBytes' | KeyCount | 'appliedRecords' | 'leftoverRecords'): number =>
       alive.reduce((sum, { id }) => sum + (contacts.get(slaveId(id))?.usage?.[figure] ?? 0), 0);
     return [
       [

@@ -1,7 +1,8 @@
 /** Scatter-gather commands (errands) at the gateway: turns their questions into commands for slaves, and adds FLUSHALL. */
 import { carrying } from '../../redis/commands/piazza/elsewhere.ts';
 import { flushRefusal } from '../../redis/types/generic/flush.ts';
-import { type Errand, flush, type Question } from '../../redis/commands/errand.ts';
+import { flush, type Supports } from '../../redis/types/generic/flush-errand.ts';
+import type { Errand, Question } from '../../redis/commands/errand.ts';
 import { keyBytes } from '../../common/ids.ts';
 import type { Failure } from '../../common/reply.ts';
 import { encodeCommand } from '../../redis/protocol/writer.ts';
@@ -15,13 +16,12 @@ interface Flushing {
   /** Undefined: all. */
   readonly database: number | undefined;
   readonly isAllowed: boolean;
-  readonly isSlotBySlot: boolean;
+  readonly supports: Supports;
 }
 
 /** For FLUSHALL and FLUSHDB on the whole ring. */
 export const flushOf = (args: readonly Buffer[], flushing: Flushing): Errand | Failure =>
-  flushRefusal(args, flushing.isAllowed) ??
-  flush(flushing.partitions, flushing.database, flushing.isSlotBySlot);
+  flushRefusal(args, flushing.isAllowed) ?? flush(flushing.partitions, flushing.database, flushing.supports);
 
 const aboutRing = { write: false, isForOwner: true };
 
@@ -35,6 +35,10 @@ export function commandOf(
       bytes: encodeCommand(['PIAZZA', 'DATABASES', `${partition}`, 'COUNTS']),
       ...aboutRing,
     };
+  if (question.kind === 'flush') {
+    const only = question.database === undefined ? [] : [`${question.database}`];
+    return { partition, write: true, bytes: encodeCommand(['PIAZZA', 'FLUSH', `${partition}`, ...only]) };
+  }
   const { database } = question;
   if (question.kind === 'delete')
     return { partition, write: true, bytes: carrying(database, encodeCommand(['DEL', ...question.keys])) };

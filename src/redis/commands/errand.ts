@@ -1,6 +1,6 @@
 /**
  * Scatter-gather commands (errands): those that need several questions for a single reply. These are SCAN, KEYS, RANDOMKEY
- * and FLUSHALL.
+ * and FLUSHALL (`../types/generic/flush-errand.ts`).
  *
  *     SCAN 0 ─► keys of partition 0? ─► of partition 1? ─► … ─► [cursor, keys]
  *
@@ -10,23 +10,18 @@
  *
  * A command that speaks for the whole ring fails as soon as one partition cannot answer (protocol W6).
  */
-import { supports } from '../../common/level.ts';
 import { addAll, addTo } from '../../common/util/add-to.ts';
 import { EMPTY } from '../../common/util/empty.ts';
-import { isUncertain, uncertain } from '../../common/fault.ts';
 import { type Key, key, type Partition, type Slot, SLOTS } from '../../common/ids.ts';
-import { Failure, OK, type Reply } from '../../common/reply.ts';
-import { partitionOf, partitionOfKey, slotOf, slotsOf } from '../../common/slot.ts';
-import type { View } from '../../common/view.ts';
-import { flushNotAllowed } from '../types/generic/flush.ts';
-import { noView } from './errors.ts';
-import type { CommandSpec } from './registry.ts';
+import { Failure, type Reply } from '../../common/reply.ts';
+import { partitionOf, slotOf, slotsOf } from '../../common/slot.ts';
 import type { Place, ScanBook } from './scan-book.ts';
 import { type ScanOptions, scanOptionsOf } from './parse/scan-options.ts';
 
 /**
  * `keys`: a page of a partition's keys, from a certain place on. `delete`: delete these keys, which are all in one
- * partition. `databases`: in which databases the partition has keys, and how many.
+ * partition. `databases`: in which databases the partition has keys, and how many. `flush`: empty the partition at once, which it
+ * does (1) unless another database than the named one has keys (0).
  */
 export type Question =
   | {
@@ -47,6 +42,7 @@ export type Question =
       readonly database: number;
       readonly keys: readonly Buffer[];
     }
+  | { readonly kind: 'flush'; readonly partition: Partition; readonly database: number | undefined }
   | { readonly kind: 'databases'; readonly partition: Partition };
 
 export type Errand = Generator<readonly Question[], Reply, readonly Reply[]>;
@@ -107,10 +103,10 @@ function nextPartition(slot: Slot, partitions: number): Place | undefined {
   return next < SLOTS ? { slot: next as Slot, after: undefined } : undefined; // It is below SLOTS, so it is a slot.
 }
 
-const PAGE_KEYS = 2_000;
+export const PAGE_KEYS = 2_000;
 
 /** How many partitions are asked at once. This is enough to keep all slaves busy. */
-const TOGETHER = 32;
+export const TOGETHER = 32;
 
 /** All keys that match, in no particular order. */
 function* keysOfRing(match: string, { keysMax, ...around }: Around): Errand {
@@ -144,78 +140,6 @@ function* randomKey({ random, ...around }: Around): Errand {
   return undefined;
 }
 
-/**
- * Why FLUSHALL or FLUSHDB cannot be queued in a transaction. That is said at once, so that the rest is not done without it. A slave
- * of an earlier version would leave it out.
- */
-export function refusalToQueueFlush(
-  { name }: CommandSpec,
-  view: View | undefined,
-  isAllowed: boolean,
-): Failure | undefined {
-  if (view === undefined) return noView;
-  if (view.settings.partitions > 1)
-    return new Failure(
-      `ERR '${name}' cannot be part of a transaction unless all keys are together, as with --partitions 1`,
-    );
-  if (!supports(view, 'partition-flush'))
-    return new Failure(
-      `ERR '${name}' cannot be part of a transaction until all servers of the cluster run the new version`,
-    );
-  return isAllowed ? undefined : flushNotAllowed;
-}
-
-/**
- * What a flush deletes: the selected database, or all of them (undefined). While there is only database 0 there may be servers
- * that are not asked for others.
- */
-export const flushedBy = (
-  { name }: CommandSpec,
-  selected: number,
-  databases: number | undefined = 0,
-): number | undefined => (name === 'flushall' && databases > 0 ? undefined : selected);
-
-/**
- * Deletes all keys of a database that exist when it begins, and perhaps some that are written while it runs. `database`
- * undefined: those of all databases. `isSlotBySlot`: there may be slaves that name no expired keys, and delete in one slot at a time.
- * If SWAPDB comes in between, it cannot say which keys are gone.
- */
-export function* flush(partitions: number, database: number | undefined, isSlotBySlot = false): Errand {
-  let hasDeleted = false;
-  // A refusal says that nothing was done. This is no longer true once keys have been deleted.
-  const end = (failure: Failure): Failure => (hasDeleted ? uncertain('partial') : failure);
-  const swaps = yield* swapsNow(partitions, isSlotBySlot);
-  if (swaps instanceof Failure) return swaps;
-  const left = yield* populated(partitions, database);
-  if (left instanceof Failure) return left;
-  for (const { places, ...where } of left) {
-    while (places.length > 0) {
-      const around = { partitions, hasExpired: !isSlotBySlot, ...where };
-      const round = yield* look(places.splice(0, TOGETHER), { count: PAGE_KEYS, match: '*', ...around });
-      if (round instanceof Failure) return end(round);
-      if (round.swaps !== swaps) return uncertain('partial');
-      const replies = yield deletionsOf(round.keys, around, isSlotBySlot ? SLOTS : partitions);
-      hasDeleted ||= replies.some(mayHaveDeleted);
-      const failed = replies.find((reply) => reply instanceof Failure);
-      if (failed !== undefined) return end(failed);
-      addAll(places, round.left);
-    }
-  }
-  return (yield* swapsNow(partitions, isSlotBySlot)) === swaps ? OK : uncertain('partial');
-}
-
-const mayHaveDeleted = (reply: Reply): boolean => !(reply instanceof Failure) || isUncertain(reply);
-
-/** Only the databases of a single partition can be swapped. */
-function* swapsNow(
-  partitions: number,
-  isSlotBySlot: boolean,
-): Generator<readonly Question[], Page['swaps'] | Failure, readonly Reply[]> {
-  if (partitions > 1 || isSlotBySlot) return undefined;
-  const round = yield* look(startsOf(1), { partitions, database: 0, count: 1, match: '', hasExpired: true });
-  return round instanceof Failure ? round : round.swaps;
-}
-
 interface Populated {
   readonly database: number;
   readonly places: Place[];
@@ -228,7 +152,7 @@ export function* databasesWithKeys(partitions: number): Errand {
 }
 
 /** The databases that have keys, and the beginnings of the partitions where they are. For `only` one, nobody is asked. */
-function* populated(
+export function* populated(
   partitions: number,
   only?: number,
 ): Generator<readonly Question[], readonly Populated[] | Failure, readonly Reply[]> {
@@ -253,30 +177,14 @@ function* populated(
 /** Of `[database, keys]`. Slaves of the version before name only the database. */
 const databaseOf = (one: Reply): number => Number(Array.isArray(one) ? one[0] : one);
 
-/** One for each of so many equal runs of slots that has keys. */
-function deletionsOf(
-  keys: readonly Buffer[],
-  { partitions, database }: Pick<Wanted, 'partitions' | 'database'>,
-  runs: number,
-): readonly Question[] {
-  const byRun = new Map<Partition, Buffer[]>();
-  for (const name of keys) addTo(byRun, partitionOfKey(key(name), runs), name);
-  return Array.from(byRun, ([run, theirs]) => ({
-    kind: 'delete',
-    partition: partitionOf(slotsOf(run, runs).first, partitions),
-    database,
-    keys: theirs,
-  }));
-}
-
 /** The beginning of each partition. */
-const startsOf = (partitions: number): Place[] =>
+export const startsOf = (partitions: number): Place[] =>
   Array.from({ length: partitions }, (_, index) => ({
     slot: slotsOf(index as Partition, partitions).first, // An index below the number of partitions is one.
     after: undefined,
   }));
 
-interface Wanted {
+export interface Wanted {
   readonly partitions: number;
   readonly database: number;
   readonly count: number;
@@ -296,7 +204,7 @@ interface Round {
 }
 
 /** Asks each of these partitions for one page. */
-function* look(
+export function* look(
   places: readonly Place[],
   { partitions, database, count, match, type, hasExpired, isVisible = () => true }: Wanted,
 ): Generator<readonly Question[], Round | Failure, readonly Reply[]> {
@@ -329,7 +237,7 @@ function* look(
 }
 
 /** A page: the key after which the next one begins, the number of keys that were looked at, and those that match. */
-interface Page {
+export interface Page {
   /** Undefined: this was the last page of the partition. */
   readonly next: Key | undefined;
   readonly seen: number;

@@ -14,8 +14,11 @@ import { EMPTY } from '../../common/util/empty.ts';
 
 export const DATABASE_MAP_KEY = keyElsewhere(SWAPS, key(EMPTY));
 
+/** A log entry that begins with its deletion deletes all that the partition had before. It is never stored. */
+export const FLUSH_KEY = keyElsewhere(SWAPS, key(Buffer.from('flush')));
+
 /** Any key may hold something else after this change. */
-export const isSwap = (change: Pick<KeyChange, 'key'>): boolean => change.key === DATABASE_MAP_KEY;
+export const isSwap = (change: Pick<KeyChange, 'key'>): boolean => databaseOf(change.key) === SWAPS;
 
 export class DatabaseMap {
   /** Empty if each database is stored under its own number. Then the partition has no record. */

@@ -30,7 +30,7 @@ const BYTES_A_RECORD = 4_096;
 
 /** In the order of the store, which is by a hash: so each sample has old and new keys. */
 export function* allKeysOf(store: OrderedStore, table: Table): Walk {
-  for (const span of visibleSpans(table.partition)) yield* keysWithin(store, table, span);
+  for (const span of visibleSpans(table.id)) yield* keysWithin(store, table, span);
 }
 
 function* keysWithin(
@@ -63,7 +63,7 @@ function* keysWithin(
 
 /** Only the keys that expire, the earliest first. For a table in which they are rare. */
 export function* expiringKeysOf(store: OrderedStore, table: Table): Walk {
-  for (const span of expirySpans(table.partition))
+  for (const span of expirySpans(table.id))
     for (let { from } = span; ;) {
       const records = storedRange(store, table, { from, to: span.to }, LIMIT);
       const last = records.at(-1)?.key;

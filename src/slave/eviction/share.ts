@@ -89,6 +89,13 @@ export class Share {
     this.backlogSizeBytes = this.excessBytes;
   }
 
+  noteFlush({ partition }: Replica): void {
+    const tally = this.tallies.get(partition);
+    if (tally?.isCurrent !== true) return;
+    this.usedBytes -= tally.bytes;
+    tally.noteFlush();
+  }
+
   /** The owner is about to write this. `stored` undefined: the key is deleted. */
   note({ partition, table }: Replica, key: Key, stored: StoredValue | undefined): void {
     const tally = this.tallies.get(partition);

@@ -23,10 +23,10 @@ const ABANDONED_MAX = 65_536;
 export class Tally {
   readonly replica: Replica;
   /** Hidden records count, too. */
-  bytes: number;
+  bytes = 0;
   /** Those that clients see, and how many of them expire. */
-  keys: number;
-  expiring: number;
+  keys = 0;
+  expiring = 0;
   /** The notes of pages that are still to be removed (`abandonment`). */
   readonly abandoned = new Set<Key>();
   readonly #store: OrderedStore;
@@ -35,16 +35,23 @@ export class Tally {
 
   constructor(store: OrderedStore, replica: Replica) {
     const { table, role, prepared } = replica;
-    const { count, expiring, bytes, elsewhere } = sumsOf(table);
-    const { hidden } = elsewhere;
     this.replica = replica;
     this.#store = store;
     this.#role = role;
     this.#isOpen = isOpen(replica);
+    if (!prepared.hasFlush) this.#countCommitted();
+    for (const [key, { stored }] of prepared)
+      this.#replace(key, prepared.hasFlush ? undefined : lookup(store, table, key), stored);
+  }
+
+  #countCommitted(): void {
+    const [store, { table }] = [this.#store, this.replica];
+    const { count, expiring, bytes, elsewhere } = sumsOf(table);
+    const { hidden } = elsewhere;
     this.bytes = bytes;
     this.keys = count - hidden.keys;
     this.expiring = expiring - hidden.expiring;
-    const notes = databaseSpan(table.partition, ABANDONED);
+    const notes = databaseSpan(table.id, ABANDONED);
     for (const record of storedRange(store, table, notes, { records: ABANDONED_MAX, bytes: Infinity }))
       this.abandoned.add(keyOfRecord(record));
     for (const memtable of table.memtables.unmerged)
@@ -53,7 +60,11 @@ export class Tally {
         this.#replace(key, valueBefore(store, table, memtable, key), memtable.storedAt(row));
       }
     for (const { key, isDeleted } of table.memtables.hidden()) this.#noteAbandoned(key, !isDeleted);
-    for (const [key, { stored }] of prepared) this.#replace(key, lookup(store, table, key), stored);
+  }
+
+  noteFlush(): void {
+    this.bytes = this.keys = this.expiring = 0;
+    this.abandoned.clear();
   }
 
   /** Whether it has seen all writes since it was counted. */

@@ -11,6 +11,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { below } from '../../common/util/prng.ts';
 import type { Host } from '../replication/replica.ts';
+import type { Table } from '../storage/tables.ts';
 import { allKeysOf, expiringKeysOf, type Sampled, type Walk } from './samples.ts';
 import type { Tally } from './tally.ts';
 
@@ -42,7 +43,7 @@ export class Victims {
   readonly #pooled = new KeyMap<Victim>();
   /** How many may be taken before more are sampled. */
   #due = 0;
-  #walk: { readonly tally: Tally; readonly samples: Walk } | undefined;
+  #walk: { readonly tally: Tally; readonly table: Table; readonly samples: Walk } | undefined;
   #walkedLast = -1;
 
   constructor(policy: Policy, host: Host) {
@@ -91,7 +92,7 @@ export class Victims {
   /** Goes on with the walk, once around at most. */
   #sample(tallies: ReadonlySet<Tally>, budget: Budget): void {
     const worthwhile = [...tallies].filter((tally) => this.countIn(tally) > 0);
-    if (this.#walk !== undefined && !tallies.has(this.#walk.tally)) this.#walk = undefined;
+    this.#endOutdatedWalk(tallies);
     let sampled = 0;
     for (let walks = worthwhile.length; sampled < SAMPLED_AT_ONCE && budget.left > 0;) {
       noteProgress();
@@ -109,12 +110,18 @@ export class Victims {
     this.#due = Math.max(1, Math.floor(Math.min(sampled, 2 * SAMPLED_AT_ONCE) / SAMPLED_A_VICTIM));
   }
 
+  #endOutdatedWalk(tallies: ReadonlySet<Tally>): void {
+    if (this.#walk === undefined) return;
+    const { tally, table } = this.#walk;
+    if (!tallies.has(tally) || tally.replica.table !== table) this.#walk = undefined;
+  }
+
   #walkNext(tallies: readonly Tally[]): void {
     const tally = tallies.find(({ replica }) => replica.partition > this.#walkedLast) ?? tallies[0];
     if (tally === undefined) return;
     const { partition, table } = tally.replica;
     const walk = this.countIn(tally) * RARE < tally.keys ? expiringKeysOf : allKeysOf;
-    this.#walk = { tally, samples: walk(this.#host.tables, table) };
+    this.#walk = { tally, table, samples: walk(this.#host.tables, table) };
     this.#walkedLast = partition;
   }
 

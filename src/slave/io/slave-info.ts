@@ -4,6 +4,7 @@ import { now } from '../../common/io/clock.ts';
 import type { Keyspace } from '../../common/database-counts.ts';
 import { ownedKeys } from '../serving/scan.ts';
 import type { State } from '../state.ts';
+import { leftoverRecordsOf } from '../replication/leftovers.ts';
 
 /** Each key that is not in the tables' store yet must be looked up. If they are many, a count is good for some time. */
 const UNSTORED_KEYS_MAX = 1_000;
@@ -47,10 +48,12 @@ export class SlaveInfo {
 
   /** Its own share of `maxmemory`, and what it has counted of keys. */
   get eviction(): readonly InfoSection[] {
-    const { maxmemory, share, host } = this.#state;
+    const { maxmemory, share, host, replicas } = this.#state;
     // Of one that owns nothing, 0 would say that there is no bound.
     const bytes = share === undefined || share.bytes === 0 ? maxmemory.bytes : share.bytes;
-    return evictionSections({ ...maxmemory, bytes }, share?.usedBytes, (count) => host[count]);
+    return evictionSections({ ...maxmemory, bytes }, share?.usedBytes, (count) =>
+      count === 'leftoverRecords' ? leftoverRecordsOf(replicas) : host[count],
+    );
   }
 
   #countKeys(): Keyspace {

@@ -8,6 +8,7 @@ import type { OwnFigures } from '../../gateway/io/port.ts';
 import { RecentMean } from '../control/recent-mean.ts';
 import type { ClientServer } from './client-server.ts';
 import type { MachineRunner } from './machine-runner.ts';
+import { leftoverRecordsOf } from '../replication/leftovers.ts';
 
 interface Sources {
   readonly dir: string;
@@ -45,6 +46,7 @@ export class UsageMeter {
       misses,
       evictedKeys,
       appliedRecords,
+      leftoverRecords: leftoverRecordsOf(runner.state.replicas),
       ...(share && { usedBytes: share.usedBytes }),
       writeDurations: samples.durations,
     };

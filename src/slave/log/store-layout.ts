@@ -7,21 +7,25 @@
  *     l │ u64 index                       the log, one record for each turn
  *
  *     in the store of the tables
- *     t │ u16 partition                   the table's sum: up to where it is filled, count, digest
- *     u │ u16 partition                   in a large store, its other totals
- *     d │ u16 partition │ u16 slot │ key  a record
- *     x │ u16 partition │ f64 at │ key    an index of what expires
+ *     t │ u16 table                       its sum: up to where it is filled, count, digest
+ *     u │ u16 table                       in a large store, its other totals
+ *     d │ u16 table │ u16 slot │ key  a record
+ *     x │ u16 table │ f64 at │ key    an index of what expires
  *
  *     and for other databases than 0, by their codes (`database-codes.ts`), so that each is one range
- *     d │ u16 partition │ u16 0x4000 + database │ u16 slot │ key
- *     y │ u16 partition │ f64 at │ u16 database │ key
+ *     d │ u16 table │ u16 0x4000 + database │ u16 slot │ key
+ *     y │ u16 table │ f64 at │ u16 database │ key
+ *
+ * A table's id is its partition, with its generation in the top two bits (`storage/generations.ts`).
  *
  * A key of more than 1,024 bytes stands there as its first 993 bytes and the SHA-256 of all. That is one byte more than any other key
  * has. The rest of its name is in the record (`storage/record.ts`), and is the value in the index.
  */
 import { codeOf, databaseOfCode } from './database-codes.ts';
+import { checksum } from '../../common/util/checksum.ts';
 import { EMPTY } from '../../common/util/empty.ts';
 import {
+  type Brand,
   databaseOf,
   DATABASES_MAX,
   EARLIER_DATABASES_MAX,
@@ -38,6 +42,17 @@ import { putText, roomFor } from '../../common/util/short-copy.ts';
 import { slotOf } from '../../common/slot.ts';
 import type { StoredRecord } from '../../common/store/ordered-store.ts';
 import { isLongKey, SHORT_KEY_BYTES_MAX } from '../../redis/commands/limits.ts';
+
+export type TableId = Brand<number, 'TableId'>;
+
+/** One that a start needs, the present one, and one that is being cleared. */
+const GENERATIONS = 3;
+
+/** The only one before the feature `table-generations`. */
+export const firstIdOf = (index: Partition): TableId => index as number as TableId;
+
+export const tableIdsOf = (index: Partition): readonly TableId[] =>
+  Array.from({ length: GENERATIONS }, (_, generation) => (index + generation * SLOTS) as TableId);
 
 const LETTER = {
   identity: 0x69,
@@ -83,7 +98,7 @@ function storedNameOf(name: Key): string {
 export const restOfName = (name: Key): Buffer =>
   isLongKey(name) ? Buffer.from(nameOf(name).slice(BEGINNING_BYTES), 'latin1') : EMPTY;
 
-function partitionKey(letter: number, index: Partition | number): Buffer {
+function partitionKey(letter: number, index: number): Buffer {
   const bytes = Buffer.alloc(3);
   bytes[0] = letter;
   bytes.writeUInt16BE(index, 1);
@@ -92,11 +107,11 @@ function partitionKey(letter: number, index: Partition | number): Buffer {
 
 export const swornKey = (index: Partition): Buffer => partitionKey(LETTER.sworn, index);
 
-export const sumKey = (index: Partition): Buffer => partitionKey(LETTER.sum, index);
+export const sumKey = (index: TableId): Buffer => partitionKey(LETTER.sum, index);
 
-export const totalsKey = (index: Partition): Buffer => partitionKey(LETTER.totals, index);
+export const totalsKey = (index: TableId): Buffer => partitionKey(LETTER.totals, index);
 
-export function dataKey(index: Partition, name: Key): Buffer {
+export function dataKey(index: TableId, name: Key): Buffer {
   const database = databaseOf(name);
   if (database > 0) return keyBehind(databaseSpan(index, database).from, slotOf(name), name);
   const text = storedNameOf(name);
@@ -108,7 +123,7 @@ export function dataKey(index: Partition, name: Key): Buffer {
   return bytes;
 }
 
-export function expiryKey(index: Partition, at: number, name: Key): Buffer {
+export function expiryKey(index: TableId, at: number, name: Key): Buffer {
   const database = databaseOf(name);
   if (database > 0) return keyBehind(expiryPlace(LETTER.expiryElsewhere, index, at), codeOf(database), name);
   const text = storedNameOf(name);
@@ -130,7 +145,7 @@ function keyBehind(prefix: Buffer, number: number, name: Key): Buffer {
   return bytes;
 }
 
-function expiryPlace(letter: number, index: Partition, at: number): Buffer {
+function expiryPlace(letter: number, index: TableId, at: number): Buffer {
   const bytes = Buffer.alloc(EXPIRY_PREFIX_BYTES);
   bytes[0] = letter;
   bytes.writeUInt16BE(index, 1);
@@ -175,11 +190,11 @@ function nameIn(bytes: Buffer, from: number, rest: Buffer): Key {
 }
 
 /** A key with the name that stands for it in the store. A long one stays long. */
-export const asStored = (name: Key): Key => keyOfData(dataKey(partition(0), name), EMPTY);
+export const asStored = (name: Key): Key => keyOfData(dataKey(firstIdOf(partition(0)), name), EMPTY);
 
 /** Whether this may be the partition's sum, or the record or index entry of such a key, `asStored`. It takes damaged keys, too. */
-export function mayBelongTo(bytes: Buffer, index: Partition, isMeant: (key: Key) => boolean): boolean {
-  if (bytes.length < 3 || bytes.readUInt16BE(1) !== index) return false;
+export function mayBelongTo(bytes: Buffer, index: TableId, isMeant: (key: Key) => boolean): boolean {
+  if (!isOfTable(bytes, index)) return false;
   if (bytes[0] === LETTER.sum || bytes[0] === LETTER.totals) return true;
   if (isDataKey(bytes)) return bytes.length >= DATA_PREFIX_BYTES && isMeant(keyOfData(bytes, EMPTY));
   const prefixBytes = EXPIRY_PREFIX_BYTES + (bytes[0] === LETTER.expiry ? 0 : DATABASE_BYTES);
@@ -202,46 +217,46 @@ export interface Span {
 
 const letterSpan = (letter: number): Span => ({ from: Buffer.from([letter]), to: Buffer.from([letter + 1]) });
 
-const partitionSpan = (letter: number, index: Partition): Span => ({
+const partitionSpan = (letter: number, index: TableId): Span => ({
   from: partitionKey(letter, index),
-  // The last partition of 16,384 is far below the end of a u16, so the next number always fits.
+  // There is no fourth generation, so the next number always fits.
   to: partitionKey(letter, index + 1),
 });
 
 /** All databases of the partition. */
-export const dataSpan = (index: Partition): Span => partitionSpan(LETTER.data, index);
+export const dataSpan = (index: TableId): Span => partitionSpan(LETTER.data, index);
 
-export const databaseSpan = (index: Partition, database: number): Span => ({
+export const databaseSpan = (index: TableId, database: number): Span => ({
   from: database === 0 ? partitionKey(LETTER.data, index) : placeIn(index, SLOTS + codeOf(database)),
   to: placeIn(index, SLOTS + codeOf(database) + 1),
 });
 
 /** The databases of clients. Hidden records lie between the two spans, and behind them. */
-export const visibleSpans = (index: Partition): readonly Span[] => [
+export const visibleSpans = (index: TableId): readonly Span[] => [
   { from: databaseSpan(index, 0).from, to: databaseSpan(index, EARLIER_DATABASES_MAX - 1).to },
   { from: databaseSpan(index, EARLIER_DATABASES_MAX).from, to: databaseSpan(index, DATABASES_MAX - 1).to },
 ];
 
 /** The keys of a slot in one database. */
-export function slotSpan(index: Partition, slot: Slot, database: number): Span {
+export function slotSpan(index: TableId, slot: Slot, database: number): Span {
   const at = (number: number): Buffer =>
     database === 0 ? placeIn(index, number) : placeIn(index, SLOTS + codeOf(database), number);
   return { from: at(slot), to: at(slot + 1) };
 }
 
 /** A place among the records, such as the beginning of a slot. */
-function placeIn(index: Partition, ...numbers: readonly number[]): Buffer {
+function placeIn(index: TableId, ...numbers: readonly number[]): Buffer {
   const bytes = Buffer.alloc(2 * numbers.length);
   numbers.forEach((number, at) => bytes.writeUInt16BE(number, 2 * at));
   return Buffer.concat([partitionKey(LETTER.data, index), bytes]);
 }
 
 /** What expires, in database 0 and in the others. */
-export const expirySpans = (index: Partition): readonly Span[] =>
+export const expirySpans = (index: TableId): readonly Span[] =>
   EXPIRY_LETTERS.map((letter) => partitionSpan(letter, index));
 
 /** The part of these that has expired by then. */
-export const expiredSpans = (index: Partition, now: number): readonly Span[] =>
+export const expiredSpans = (index: TableId, now: number): readonly Span[] =>
   EXPIRY_LETTERS.map((letter) => ({
     from: partitionKey(letter, index),
     to: expiryPlace(letter, index, now),
@@ -252,3 +267,23 @@ export const swornSpan = letterSpan(LETTER.sworn);
 export const logSpan = letterSpan(LETTER.log);
 
 export const partitionOfKey = (bytes: Buffer): Partition => partition(bytes.readUInt16BE(1));
+
+export const partitionOfTable = (id: TableId): Partition => partition(id % SLOTS);
+
+export const tableOfKey = (bytes: Buffer): TableId => bytes.readUInt16BE(1) as TableId;
+
+export const isOfTable = (bytes: Buffer, id: TableId): boolean =>
+  bytes.length >= 3 && tableOfKey(bytes) === id;
+
+/** The same place in another table of the partition. */
+export function placeInTable(id: TableId, place: Buffer): Buffer {
+  if (isOfTable(place, id)) return place;
+  return Buffer.concat([partitionKey(place[0] ?? 0, id), place.subarray(3)]);
+}
+
+/** The checksum of a record's key without the generation, which differs among replicas. */
+export function checksumOfKey(bytes: Buffer): number {
+  const high = bytes[1] ?? 0;
+  if (high < SLOTS >> 8) return checksum(bytes);
+  return checksum(bytes.subarray(2), checksum(Buffer.of(bytes[0] ?? 0, high % (SLOTS >> 8))));
+}

@@ -27,7 +27,7 @@ export const isSourceSound = ({ check }: Grow): boolean => check === undefined |
 export function beginCheck(replica: Replica, grow: Grow, host: Host): void {
   const { table } = replica;
   if (!table.isStored) return;
-  grow.check = table.scrub = new TableScrub(table.partition);
+  grow.check = table.scrub = new TableScrub(table.id);
   host.checked.add(replica);
   advanceCheck(replica, host);
 }

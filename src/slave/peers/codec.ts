@@ -279,6 +279,7 @@ const copyPart: Codec<Of<'copy-part'>> = {
     if (carrier === undefined) return undefined;
     const { stamp } = carrier;
     const [records, accounts] = [effectsOf(carrier), accountsIn(carrier)];
+    if (!records.every((effect) => effect.kind !== 'patch')) return undefined;
     return {
       kind: 'copy-part',
       part: { ...about, grow, number, committed, records, accounts, stamp, isLast },

@@ -66,7 +66,7 @@ export function unlessBroken<Result>(
  * the budget.
  */
 export function advanceScrub(table: Table, budget: number, host: Host): number {
-  const pass = (table.scrub ??= new TableScrub(table.partition));
+  const pass = (table.scrub ??= new TableScrub(table.id));
   const left = unlessBroken(host, table, () => pass.advance(host.tables, table, budget));
   if (left === undefined || pass.isDone) table.scrub = undefined;
   return left ?? 0;

@@ -1,5 +1,5 @@
 /**
- * Checkpoints (fills): writing memtables to their store, and clearing from it what earlier incarnations left.
+ * Checkpoints (fills): writing memtables to their store.
  *
  * No client waits for this, because everything that is written here is in the log already. A learner does wait: it
  * confirms a part of its snapshot only when that part is durable (G5). A damaged slave writes nothing to its tables (K2).
@@ -15,13 +15,20 @@ import {
   type Replica,
 } from './replica.ts';
 import { Checkpoint } from '../storage/checkpoint.ts';
-import { digestOfTable, isDirty, leftovers, type Table } from '../storage/tables.ts';
+import { digestOfTable, isDirty, type Table } from '../storage/tables.ts';
 import { noteDamage } from './damage.ts';
+import { clearLeftovers } from './leftovers.ts';
 
 /** Begins to write everything that the table holds in memory. To be called only if `mayFill`. */
 function startFill(replica: Replica, host: Host, then: Continuation = () => undefined): void {
   forgetAnswers(replica, host);
-  host.fills.push({ replica, fill: new Checkpoint(host.tables, replica.table), then });
+  // After it, no start needs the tables that were flushed before.
+  const leftovers = [...replica.table.leftovers];
+  const stored: Continuation = (later) => {
+    clearLeftovers(replica, leftovers, later);
+    then(later);
+  };
+  host.fills.push({ replica, fill: new Checkpoint(host.tables, replica.table), then: stored });
 }
 
 /** Goes on with the fills that have begun, the oldest first, for as many keys as a step may take. */
@@ -29,8 +36,8 @@ function advanceFills(host: Host): void {
   let keys = host.limits.fillKeys;
   for (let begun = host.fills.at(0); begun !== undefined && keys > 0; begun = host.fills.at(0)) {
     const { replica, fill } = begun;
-    // Nothing more may be stored of a table that was wiped.
-    const isWanted = replica.table === fill.table;
+    // Nothing more may be stored of a table that was wiped. One that was flushed is needed until the next is stored.
+    const isWanted = replica.table.incarnation === fill.table.incarnation;
     if (isWanted && host.damage === undefined) keys = fill.advance(keys);
     if (fill.damage !== undefined) noteDamage(host, fill.table, fill.damage.message);
     if (host.damage !== undefined) abandon(fill.table, fill, host.damage);
@@ -79,7 +86,7 @@ function forgetAnswers({ table, role }: Replica, host: Host): void {
 }
 
 /**
- * Whether a fill may begin: none is under way, nothing of an earlier incarnation is left, and the log has everything
+ * Whether a fill may begin: none is under way, nothing of an earlier table is in the way, and the log has everything
  * that would be filled. (With `raft`, an entry may be committed before the owner's own disk has it.)
  */
 export const mayFill = ({ table, durable }: Replica): boolean =>
@@ -124,21 +131,8 @@ export function fillNow(replica: Replica, host: Host, then: Continuation): void 
   const { table } = replica;
   replica.afterFill = (later) => {
     // If the replica was wiped in the meantime, this table no longer exists.
-    if (replica.table === table) fillNow(replica, later, then);
+    if (replica.table.incarnation === table.incarnation) fillNow(replica, later, then);
   };
-}
-
-/**
- * To be called only when the oath that names the new incarnation is durable. Otherwise a crash could bring back the old
- * incarnation with a part of its data missing.
- */
-export function clearLeftovers(replica: Replica, host: Host): void {
-  const { table } = replica;
-  if (!table.hasLeftovers || host.damage !== undefined) return;
-  host.out.writeTables(leftovers(table), (later) => {
-    table.hasLeftovers = false;
-    goOn(replica, later);
-  });
 }
 
 function goOn(replica: Replica, host: Host): void {

@@ -10,8 +10,8 @@ import { isSwap, UNSWAPPED } from '../../redis/keyspace/database-map.ts';
 import { addAll } from '../../common/util/add-to.ts';
 import { isHidden, type Partition } from '../../common/ids.ts';
 import type { KeyChange } from '../../common/key-change.ts';
-import type { Effect } from '../../redis/keyspace/draft.ts';
 import { effectsOf, type Entry } from '../log/entry.ts';
+import type { LoggedEffect } from '../log/patch.ts';
 import { type Position, samePosition } from '../log/position.ts';
 
 interface Drafted {
@@ -73,7 +73,7 @@ export function newsFor(wanted: WantedNews, before: News | undefined): News | un
   return news;
 }
 
-const changeOf = ({ key, kind }: Effect, isOwner: boolean): KeyChange => ({
+const changeOf = ({ key, kind }: LoggedEffect, isOwner: boolean): KeyChange => ({
   key,
-  events: isOwner ? [kind === 'put' ? 'set' : 'del'] : NOTHING,
+  events: isOwner ? [kind === 'delete' ? 'del' : 'set'] : NOTHING,
 });

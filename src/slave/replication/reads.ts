@@ -13,7 +13,7 @@
  * An answer about what is committed counts only for its own epoch, and only if the question was sent after the read
  * came.
  */
-import { DATABASE_MAP_KEY } from '../../redis/keyspace/database-map.ts';
+import { DATABASE_MAP_KEY, FLUSH_KEY } from '../../redis/keyspace/database-map.ts';
 import type { Key, SlaveId } from '../../common/ids.ts';
 import { after, type Instant } from '../../common/time.ts';
 import type { Configuration } from '../../common/view.ts';
@@ -100,7 +100,7 @@ function isDirty({ role, log, committed, prepared, table }: Replica, named: read
   if (log.end.seq === committed) return false;
   const map = table.databaseMap;
   if (named.length === 0 || map === undefined) return true;
-  const keys = [DATABASE_MAP_KEY, ...named.map((key) => map.storedKey(key))];
+  const keys = [DATABASE_MAP_KEY, FLUSH_KEY, ...named.map((key) => map.storedKey(key))];
   if (role.kind === 'owner') return keys.some((key) => prepared.has(key));
   let bytes = 0;
   for (let entry = log.entryAt(committed + 1); entry !== undefined; entry = log.entryAt(entry.seq + 1)) {

@@ -8,7 +8,7 @@
 import type { Partition } from '../../common/ids.ts';
 import { keyAbove, type OrderedStore } from '../../common/store/ordered-store.ts';
 import { hearStamp, type Replica } from './replica.ts';
-import { clearLeftovers } from './filling.ts';
+import { clearLeftovers } from './leftovers.ts';
 import { advance } from './history.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { noteRecord } from '../log/record-log.ts';
@@ -37,7 +37,7 @@ export function recover(state: State, store: OrderedStore): void {
       unlessBroken(host, table, check),
     );
     if (oath.learns > 0 && !replica.table.isStored) unbegun.add(replica);
-    else clearLeftovers(replica, host);
+    else clearLeftovers(replica, replica.table.leftovers, host);
     replica.log.reset(replica.table.filled);
   }
   for (const item of withoutCut(sinceReset(readLog(state, store)))) recallItem(state, item, unbegun);

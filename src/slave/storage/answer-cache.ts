@@ -9,7 +9,7 @@
  * `record-cache.ts`. This file does not know who may answer.
  *
  * Invariant: an entry says what `lookup` says. So a table forgets a key here when it changes (`tables.ts`). The entries
- * of a table that was wiped have another incarnation, and no longer count.
+ * of a table that was wiped or flushed have another tag, and no longer count.
  */
 import { copyOfPart, putBytes, putText } from '../../common/util/short-copy.ts';
 import { fnv1aOfBytes } from '../../common/util/hash.ts';
@@ -32,7 +32,7 @@ const VALUE_BYTES_MAX = 4_096;
 /** The largest answer: `$4096`, a line end, the value, and a line end. */
 export const ANSWER_BYTES_MAX = VALUE_BYTES_MAX + 9;
 
-/** `incarnation u32 │ slot u32 │ key bytes u32 │ answer bytes u32 │ expires at f64` */
+/** `table's tag u32 │ slot u32 │ key bytes u32 │ answer bytes u32 │ expires at f64` */
 const HEAD_BYTES = 24;
 
 const ENTRY_BYTES_MAX = HEAD_BYTES + SHORT_KEY_BYTES_MAX + ANSWER_BYTES_MAX;
@@ -85,8 +85,8 @@ export class AnswerCache {
     return place === NONE ? NONE : (this.#index[place + 2] as number); // Every place has four words.
   }
 
-  isOf(entry: number, { incarnation }: Table): boolean {
-    return this.#words[entry / 4] === incarnation;
+  isOf(entry: number, { cacheTag }: Table): boolean {
+    return this.#words[entry / 4] === cacheTag;
   }
 
   slotOf(entry: number): Slot {
@@ -129,13 +129,13 @@ export class AnswerCache {
   }
 
   /** Makes an entry for what `lookup` has found, and returns it. NONE: the value is too large, or no string. */
-  keep({ incarnation }: Table, name: Key, stored: StoredValue | undefined): number {
+  keep({ cacheTag }: Table, name: Key, stored: StoredValue | undefined): number {
     if (stored !== undefined && (stored.isCollection || stored.value.length > VALUE_BYTES_MAX)) return NONE;
     const entry = this.#room();
     const from = entry + HEAD_BYTES;
     const keyEnd = putText(this.#ring, from, name);
     const at = stored === undefined ? keyEnd : this.#writeAnswer(stored.value, keyEnd);
-    this.#words.set([incarnation, slotOf(name), keyEnd - from, at - keyEnd], entry / 4);
+    this.#words.set([cacheTag, slotOf(name), keyEnd - from, at - keyEnd], entry / 4);
     this.#times[entry / 8 + 2] = stored?.expiresAt ?? NEVER;
     this.#end = Math.ceil(at / ALIGNMENT) * ALIGNMENT;
     this.#note(entry, from, keyEnd);

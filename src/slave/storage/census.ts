@@ -4,7 +4,7 @@ import type { Key, Partition } from '../../common/ids.ts';
 import type { Census, StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
-import { databaseOfData, isDataKey, partitionOfKey } from '../log/store-layout.ts';
+import { databaseOfData, isDataKey, type TableId, tableOfKey } from '../log/store-layout.ts';
 import { hasHiddenKeys, PagedKeys } from './paged-keys.ts';
 import { decodeRecord, digestOf, isIntactRecord, keyOfRecord } from './record.ts';
 
@@ -45,25 +45,25 @@ export interface Counted {
   readonly paged: readonly Key[] | undefined;
 }
 
-export type AllCounted = ReadonlyMap<Partition, Counted>;
+export type AllCounted = ReadonlyMap<TableId, Counted>;
 
 /** A damaged record is left out, so its table lacks one. */
 export class StoreCensus implements Census {
-  readonly #tables = new Map<Partition, TableCensus>();
+  readonly #tables = new Map<TableId, TableCensus>();
 
   take(record: StoredRecord): boolean {
     if (!isIntactRecord(record)) return false;
-    if (isDataKey(record.key)) this.#of(partitionOfKey(record.key)).take(record);
+    if (isDataKey(record.key)) this.#of(tableOfKey(record.key)).take(record);
     return true;
   }
 
   get result(): AllCounted {
-    return new Map([...this.#tables].map(([partition, { result }]) => [partition, result]));
+    return new Map([...this.#tables].map(([id, { result }]) => [id, result]));
   }
 
-  #of(partition: Partition): TableCensus {
-    const table = this.#tables.get(partition) ?? new TableCensus();
-    this.#tables.set(partition, table);
+  #of(id: TableId): TableCensus {
+    const table = this.#tables.get(id) ?? new TableCensus();
+    this.#tables.set(id, table);
     return table;
   }
 }

@@ -5,21 +5,20 @@
  *     the key of the sum │ writer          u32 checksum │ account (`log/account-lines.ts`)
  */
 import { checksum } from '../../common/util/checksum.ts';
-import type { Partition } from '../../common/ids.ts';
 import { allocate } from '../../common/util/large-buffers.ts';
 import type { Change, OrderedStore } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import type { Stamp } from '../../common/time.ts';
 import { AccountChanges, ID_BYTES, type Lines, type WriterId } from '../log/account-lines.ts';
 import type { DoneWrites } from '../log/done-writes.ts';
-import { type Span, sumKey } from '../log/store-layout.ts';
+import { type Span, sumKey, type TableId, partitionOfTable } from '../log/store-layout.ts';
 
 /** The version of each that the store has, or gets with the fill that is under way. */
 export type StoredAccounts = ReadonlyMap<WriterId, string>;
 
 /** As much of a table as matters here. */
 interface Accounts {
-  readonly partition: Partition;
+  readonly id: TableId;
   readonly stamp: Stamp;
   readonly doneWrites: DoneWrites;
   longAccounts: StoredAccounts;
@@ -27,12 +26,12 @@ interface Accounts {
 
 const CHECKSUM_BYTES = 4;
 
-const keyOf = (partition: Partition, writer: string): Buffer =>
-  Buffer.concat([sumKey(partition), Buffer.from(writer, 'latin1')]);
+const keyOf = (id: TableId, writer: string): Buffer =>
+  Buffer.concat([sumKey(id), Buffer.from(writer, 'latin1')]);
 
-export const longAccountsSpan = (partition: Partition): Span => ({
-  from: keyOf(partition, '\x00'),
-  to: keyOf(partition, '\xff'.repeat(ID_BYTES + 1)),
+export const longAccountsSpan = (id: TableId): Span => ({
+  from: keyOf(id, '\x00'),
+  to: keyOf(id, '\xff'.repeat(ID_BYTES + 1)),
 });
 
 /** A learner may hear of earlier answers later. */
@@ -43,14 +42,14 @@ const versionsOf = (accounts: readonly Lines[]): StoredAccounts =>
 
 /** Adds to the changes of a fill. */
 export function storeLongAccounts(table: Accounts, changes: Change[]): void {
-  const { partition, longAccounts: before } = table;
+  const { id, longAccounts: before } = table;
   const accounts = table.doneWrites.longAccounts;
   table.longAccounts = versionsOf(accounts);
   for (const writer of before.keys())
-    if (!table.longAccounts.has(writer)) changes.push({ kind: 'delete', key: keyOf(partition, writer) });
+    if (!table.longAccounts.has(writer)) changes.push({ kind: 'delete', key: keyOf(id, writer) });
   for (const account of accounts)
     if (before.get(account.writer) !== versionOf(account))
-      changes.push({ kind: 'put', key: keyOf(partition, account.writer), value: recordOf(account) });
+      changes.push({ kind: 'put', key: keyOf(id, account.writer), value: recordOf(account) });
 }
 
 function recordOf(account: Lines): Buffer {
@@ -62,17 +61,19 @@ function recordOf(account: Lines): Buffer {
 }
 
 /** @throws BrokenStore when the checksum does not match. */
-export function checkLongAccount(partition: Partition, value: Buffer): void {
+export function checkLongAccount(id: TableId, value: Buffer): void {
   if (value.length < CHECKSUM_BYTES || checksum(value.subarray(CHECKSUM_BYTES)) !== value.readUInt32BE(0))
-    throw new BrokenStore(`a dedup table entry of partition ${partition} does not match its checksum`);
+    throw new BrokenStore(
+      `a dedup table entry of partition ${partitionOfTable(id)} does not match its checksum`,
+    );
 }
 
 /** @throws BrokenStore when a checksum does not match. */
 export function recoverLongAccounts(store: OrderedStore, table: Accounts): void {
-  const { from, to } = longAccountsSpan(table.partition);
+  const { from, to } = longAccountsSpan(table.id);
   // What a partition keeps is limited (`serving/kept-answers.ts`).
   for (const { value } of store.range(from, to, { records: Infinity, bytes: Infinity })) {
-    checkLongAccount(table.partition, value);
+    checkLongAccount(table.id, value);
     table.doneWrites.take(value, CHECKSUM_BYTES, value.length, table.stamp);
   }
   table.longAccounts = versionsOf(table.doneWrites.longAccounts);

@@ -4,11 +4,11 @@
  * They are grouped by database and slot when somebody asks for a range, and a group is sorted when a range reaches it. So writes
  * pay nothing for the order, and a page of a scan costs about what it shows.
  */
-import { type Partition, SLOTS } from '../../common/ids.ts';
+import { SLOTS } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { SortedMap } from '../../common/store/sorted-map.ts';
 import { codeOf } from '../log/database-codes.ts';
-import { dataKey, dataSpan, type Span } from '../log/store-layout.ts';
+import { dataKey, dataSpan, type Span, type TableId } from '../log/store-layout.ts';
 import type { Memtable } from './memtable.ts';
 
 /** So many neighbouring slots are one group. */
@@ -29,16 +29,16 @@ const groupOf = (first: number, second: number): number =>
 
 export class MemtableOrder {
   readonly #memtable: Memtable;
-  readonly #partition: Partition;
+  readonly #id: TableId;
   readonly #groups = new Map<number, Group>();
   /** Those of all groups, rising. */
   #numbers = new Float64Array(0);
   /** So many rows are in a group. */
   #grouped = 0;
 
-  constructor(memtable: Memtable, partition: Partition) {
+  constructor(memtable: Memtable, id: TableId) {
     this.#memtable = memtable;
-    this.#partition = partition;
+    this.#id = id;
   }
 
   /** Each row with its key in the store as a text. Nothing may be added meanwhile. */
@@ -72,14 +72,14 @@ export class MemtableOrder {
     const sorted = (group.sorted ??= new SortedMap());
     for (const row of group.unsorted) {
       noteProgress();
-      sorted.set(dataKey(this.#partition, this.#memtable.keyAt(row)).toString('latin1'), row);
+      sorted.set(dataKey(this.#id, this.#memtable.keyAt(row)).toString('latin1'), row);
     }
     group.unsorted = [];
     return sorted;
   }
 
   #groupAt(place: Buffer): number {
-    const all = dataSpan(this.#partition);
+    const all = dataSpan(this.#id);
     if (place.compare(all.from) <= 0) return 0;
     if (place.compare(all.to) >= 0) return Infinity;
     const numberAt = (at: number): number => ((place[at] ?? 0) << 8) | (place[at + 1] ?? 0);

@@ -3,10 +3,10 @@
  *
  *     a read ─► the active memtable ─► the frozen one, while its checkpoint is under way
  */
-import type { Key, Partition } from '../../common/ids.ts';
+import type { Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
-import type { Span } from '../log/store-layout.ts';
-import { Memtable, NO_ROW } from './memtable.ts';
+import type { Span, TableId } from '../log/store-layout.ts';
+import { LOST, Memtable, NO_ROW } from './memtable.ts';
 import { MemtableOrder } from './memtable-order.ts';
 import type { Difference } from './merge.ts';
 import type { StoredValue } from './record.ts';
@@ -34,6 +34,10 @@ export class Held {
     return this.#memtable.isDeletedAt(this.#row);
   }
 
+  get isLost(): boolean {
+    return this.#memtable.at(this.#row).buffer === LOST;
+  }
+
   /** 0: never. */
   get expiresAt(): number {
     return this.#memtable.expiryAt(this.#row);
@@ -50,12 +54,12 @@ export class Memtables {
   frozen: Memtable | undefined = undefined;
   /** What the frozen one changes in the table's sums. It is known before the store can show any of it. */
   merged: Difference | undefined = undefined;
-  readonly #partition: Partition;
+  readonly #id: TableId;
   #activeOrder: MemtableOrder | undefined;
   #frozenOrder: MemtableOrder | undefined;
 
-  constructor(partition: Partition) {
-    this.#partition = partition;
+  constructor(id: TableId) {
+    this.#id = id;
   }
 
   /** A key that both have counts twice. */
@@ -132,8 +136,8 @@ export class Memtables {
   /** In the order of the store, each with its key there as a text. Nothing may be added meanwhile. */
   *within(span: Span): IterableIterator<readonly [place: string, held: Held]> {
     const { active, frozen } = this;
-    const older = frozen && (this.#frozenOrder ??= new MemtableOrder(frozen, this.#partition)).within(span);
-    const newer = (this.#activeOrder ??= new MemtableOrder(active, this.#partition)).within(span);
+    const older = frozen && (this.#frozenOrder ??= new MemtableOrder(frozen, this.#id)).within(span);
+    const newer = (this.#activeOrder ??= new MemtableOrder(active, this.#id)).within(span);
     let next = older?.next().value;
     for (const [place, row] of newer) {
       for (; next !== undefined && next[0] <= place; next = older?.next().value)

@@ -7,15 +7,15 @@
  * in place. Nothing is written before all that it replaces was found intact (K2).
  */
 import { DatabaseCounts } from '../../common/database-counts.ts';
-import { databaseOf, type Key, type Partition, SLOTS } from '../../common/ids.ts';
+import { databaseOf, type Key, SLOTS } from '../../common/ids.ts';
 import { invariant } from '../../common/invariant.ts';
 import { noteProgress } from '../../common/progress.ts';
 import { slotOf } from '../../common/slot.ts';
-import type { Work, WritableTree } from '../../common/store/ordered-store.ts';
+import type { ReadableTree, Work, WritableTree } from '../../common/store/ordered-store.ts';
 import { isLongKey } from '../../redis/commands/limits.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
 import { codeOf } from '../log/database-codes.ts';
-import { dataKey, expiryKey, restOfName, sumKey, totalsKey } from '../log/store-layout.ts';
+import { dataKey, expiryKey, restOfName, sumKey, totalsKey, type TableId } from '../log/store-layout.ts';
 import { packedEnd, packedKey, packedRecord } from './packed-rows.ts';
 import { checkRecord, digestOf, expiryOf, sealedRecord, valueIn } from './record.ts';
 import { type Correction, noCorrection, correctIndexEntry, correctRecord } from './table-scrub.ts';
@@ -24,7 +24,7 @@ import { encodeTotals, type Totals } from './table-totals.ts';
 
 /** Plain data, since it is sent to another thread. */
 export interface Plan {
-  readonly partition: Partition;
+  readonly id: TableId;
   /** With the count and the digest from before. */
   readonly sum: TableSum;
   /** From before, too. Undefined: they are not stored. */
@@ -124,15 +124,15 @@ export class Merge implements Work {
    * Reads for about so many more keys, and returns how many it has not needed.
    * @throws BrokenStore if a record is damaged.
    */
-  read(get: (key: Buffer) => Buffer | undefined, keys = Infinity): number {
-    const { partition, isFirst } = this.#plan;
+  read(tree: Pick<ReadableTree, 'get'>, keys = Infinity): number {
+    const { id, isFirst } = this.#plan;
     let left = keys;
     for (; left > 0 && !this.isRead; this.#read += 1) {
       noteProgress();
       const row = this.#order[this.#read] as number;
       const key = this.#keys[row] as Key;
-      const storeKey = dataKey(partition, key);
-      const before = isFirst ? undefined : get(storeKey);
+      const storeKey = dataKey(id, key);
+      const before = isFirst ? undefined : tree.get(storeKey);
       if (before !== undefined) {
         checkRecord(storeKey, before);
         this.#replaced[row] = expiryOf(before);
@@ -150,7 +150,7 @@ export class Merge implements Work {
 
   /** It can be repeated. */
   write(tree: WritableTree): void {
-    const { partition, sum, totals, accounts, others } = this.#plan;
+    const { id, sum, totals, accounts, others } = this.#plan;
     invariant(this.isRead, 'a merge reads before it writes');
     for (const row of this.#order) this.#writeRow(tree, row);
     for (const { key, value } of others)
@@ -159,8 +159,8 @@ export class Merge implements Work {
     const count = sum.count + this.result.count;
     const digest = (sum.digest + this.result.digest) >>> 0;
     const record = encodeSum({ ...sum, count, digest }, bufferOf(accounts));
-    tree.put(sumKey(partition), record);
-    if (totals !== undefined) tree.put(totalsKey(partition), encodeTotals(record, this.#totalsAfter(totals)));
+    tree.put(sumKey(id), record);
+    if (totals !== undefined) tree.put(totalsKey(id), encodeTotals(record, this.#totalsAfter(totals)));
   }
 
   #totalsAfter({ expiring, bytes, elsewhere }: Totals): Totals {
@@ -174,16 +174,15 @@ export class Merge implements Work {
 
   #writeRow(tree: WritableTree, row: number): void {
     noteProgress();
-    const { partition } = this.#plan;
+    const { id } = this.#plan;
     const key = this.#keys[row] as Key;
     const replaced = this.#replaced[row] as number;
     const record = this.#recordAt(row);
     const expiresAt = record === undefined ? 0 : expiryOf(record);
-    if (replaced > 0 && replaced !== expiresAt) tree.remove(expiryKey(partition, replaced, key));
-    if (record !== undefined) tree.put(dataKey(partition, key), record);
-    else if (replaced !== NOT_STORED) tree.remove(dataKey(partition, key));
-    if (expiresAt > 0 && replaced !== expiresAt)
-      tree.put(expiryKey(partition, expiresAt, key), restOfName(key));
+    if (replaced > 0 && replaced !== expiresAt) tree.remove(expiryKey(id, replaced, key));
+    if (record !== undefined) tree.put(dataKey(id, key), record);
+    else if (replaced !== NOT_STORED) tree.remove(dataKey(id, key));
+    if (expiresAt > 0 && replaced !== expiresAt) tree.put(expiryKey(id, expiresAt, key), restOfName(key));
   }
 
   #recordAt(row: number): Buffer | undefined {
@@ -206,7 +205,7 @@ export class Merge implements Work {
     if (cursor === undefined) return;
     correctRecord(result.scrub, { key: storeKey, value: record }, more, cursor);
     if (expiresAt === 0) return;
-    const entry = { key: expiryKey(this.#plan.partition, expiresAt, key), value: restOfName(key) };
+    const entry = { key: expiryKey(this.#plan.id, expiresAt, key), value: restOfName(key) };
     correctIndexEntry(result.scrub, entry, more, cursor);
   }
 

@@ -12,7 +12,7 @@ import type { Key } from '../../common/ids.ts';
 import { putBytes, roomFor } from '../../common/util/short-copy.ts';
 import type { StoredRecord } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { isDataKey, isOfLongKey, keyOfData } from '../log/store-layout.ts';
+import { checksumOfKey, isDataKey, isOfLongKey, keyOfData } from '../log/store-layout.ts';
 
 export interface StoredValue {
   readonly value: Buffer;
@@ -48,7 +48,7 @@ export function putRecordHead(bytes: Buffer, at: number, stored: Omit<StoredValu
 /** Completes a head and a value. That is done in place, unless the rest of a long key's name must come between them. */
 export function sealedRecord(storeKey: Buffer, bytes: Buffer, rest = EMPTY): Buffer {
   if (rest.length > 0) return encodeRecord(storeKey, storedFrom(bytes, HEAD_BYTES), rest);
-  bytes.writeUInt32BE(checksum(bytes.subarray(4), checksum(storeKey)), 0);
+  bytes.writeUInt32BE(checksum(bytes.subarray(4), checksumOfKey(storeKey)), 0);
   return bytes;
 }
 
@@ -75,7 +75,8 @@ export function checkRecord(storeKey: Buffer, bytes: Buffer): void {
 const SHOWN_BYTES = 64;
 
 export const isIntact = (storeKey: Buffer, bytes: Buffer): boolean =>
-  bytes.length >= HEAD_BYTES && checksum(bytes.subarray(4), checksum(storeKey)) === bytes.readUInt32BE(0);
+  bytes.length >= HEAD_BYTES &&
+  checksum(bytes.subarray(4), checksumOfKey(storeKey)) === bytes.readUInt32BE(0);
 
 /** The same for anything in the store of the tables. */
 export const isIntactRecord = ({ key, value }: StoredRecord): boolean =>

@@ -5,10 +5,9 @@
  * keys of its own accord is not checked, since the totals would say nothing then. Where the reader's order is not that
  * of the store, it reads all the rest itself.
  */
-import type { Partition } from '../../common/ids.ts';
 import { keyAbove, type StoredRecord, type StoreSnapshot } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
-import { dataSpan, sumKey } from '../log/store-layout.ts';
+import { dataSpan, sumKey, type TableId, partitionOfTable } from '../log/store-layout.ts';
 import { checkRecord, digestOf } from './record.ts';
 import { decodeSum } from './table-sum.ts';
 
@@ -17,7 +16,7 @@ const SLICE = { records: 4_096, bytes: 4 << 20 };
 
 export class SnapshotCheck {
   readonly #store: Pick<StoreSnapshot, 'get' | 'range'>;
-  readonly #partition: Partition;
+  readonly #id: TableId;
   /** Everything up to this key is counted. */
   #last: Buffer;
   /** Neither the reader nor this check comes back to what lies before it, even if a page is asked for twice. */
@@ -29,10 +28,10 @@ export class SnapshotCheck {
   #isOver = false;
   #followsReader = true;
 
-  constructor(store: Pick<StoreSnapshot, 'get' | 'range'>, partition: Partition) {
+  constructor(store: Pick<StoreSnapshot, 'get' | 'range'>, id: TableId) {
     this.#store = store;
-    this.#partition = partition;
-    this.#last = this.#passed = this.#givenUp = dataSpan(partition).from;
+    this.#id = id;
+    this.#last = this.#passed = this.#givenUp = dataSpan(id).from;
   }
 
   /** Returns whether the snapshot may forget what this record was. */
@@ -66,7 +65,7 @@ export class SnapshotCheck {
     if (skipped === undefined) return;
     checkRecord(skipped.key, skipped.value);
     if (skipped.key.compare(next) < 0)
-      throw new BrokenStore(`partition ${this.#partition} has keys out of order`);
+      throw new BrokenStore(`partition ${partitionOfTable(this.#id)} has keys out of order`);
     this.#isOver = true;
   }
 
@@ -89,7 +88,7 @@ export class SnapshotCheck {
   finish(): boolean {
     if (this.#isOver) return true;
     const before = this.#count;
-    const records = this.#store.range(keyAbove(this.#last), dataSpan(this.#partition).to, SLICE);
+    const records = this.#store.range(keyAbove(this.#last), dataSpan(this.#id).to, SLICE);
     let bytes = 0;
     for (const record of records) {
       checkRecord(record.key, record.value);
@@ -103,11 +102,11 @@ export class SnapshotCheck {
   }
 
   #compare(): void {
-    const bytes = this.#store.get(sumKey(this.#partition));
+    const bytes = this.#store.get(sumKey(this.#id));
     const { count, digest } = bytes === undefined ? { count: 0, digest: 0 } : decodeSum(bytes);
     if (this.#count === count && this.#digest === digest) return;
     throw new BrokenStore(
-      `a backup has read ${this.#count} records of partition ${this.#partition} (digest ${this.#digest}), its sum says ${count} (${digest})`,
+      `a backup has read ${this.#count} records of partition ${partitionOfTable(this.#id)} (digest ${this.#digest}), its sum says ${count} (${digest})`,
     );
   }
 }

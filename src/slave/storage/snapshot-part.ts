@@ -10,7 +10,7 @@ import {
 } from '../../common/store/ordered-store.ts';
 import type { Memtables } from './memtables.ts';
 import { decodeRecord, keyOfRecord, type StoredValue } from './record.ts';
-import { dataSpan, type Span } from '../log/store-layout.ts';
+import { dataSpan, placeInTable, type Span } from '../log/store-layout.ts';
 import { completeRange, type Table } from './tables.ts';
 
 /** What a part of a snapshot may have. */
@@ -28,7 +28,7 @@ export interface SnapshotPart {
 }
 
 /**
- * The committed records after `after` (a store key; undefined: from the start), in the store's order, up to about
+ * The committed records after `after` (a store key of any table of the partition; undefined: from the start), in the store's order, up to about
  * `limit`.
  */
 export function snapshotPart(
@@ -37,8 +37,8 @@ export function snapshotPart(
   after: Buffer | undefined,
   limit: PartLimit,
 ): SnapshotPart {
-  const span = limit.within ?? dataSpan(table.partition);
-  const from = after === undefined ? span.from : keyAbove(after);
+  const span = limit.within ?? dataSpan(table.id);
+  const from = after === undefined ? span.from : keyAbove(placeInTable(table.id, after));
   const stored = completeRange(store, table, { from, to: span.to }, limit);
   const isWhole = stored.length < limit.records && bytesOfRecords(stored) < limit.bytes;
   const end = isWhole ? undefined : stored.at(-1)?.key;

@@ -11,11 +11,19 @@ import {
 import { type AllCounted, checkSum, TableCensus } from './census.ts';
 import { decodeRecord } from './record.ts';
 import { START } from '../log/position.ts';
-import { dataKey, dataSpan, sumKey, totalsKey } from '../log/store-layout.ts';
+import {
+  dataKey,
+  dataSpan,
+  partitionOfTable,
+  sumKey,
+  type TableId,
+  tableIdsOf,
+  totalsKey,
+} from '../log/store-layout.ts';
 import { decodeTotals, type Totals } from './table-totals.ts';
 import { DatabaseCounts } from '../../common/database-counts.ts';
 import { recoverLongAccounts } from './long-accounts.ts';
-import { decodeSum, SUM_BYTES } from './table-sum.ts';
+import { decodeSum, SUM_BYTES, type TableSum } from './table-sum.ts';
 import { type Table, emptyTable } from './tables.ts';
 
 const PART = { records: 4_096, bytes: 4 << 20 };
@@ -37,27 +45,16 @@ export function recoverTable(
   return table;
 }
 
-/**
- * A table of an earlier incarnation than the oath names is void.
- * @throws BrokenStore when the sum is damaged or missing. Then it is not known where the WAL continues the table.
- */
+/** Only the latest table of the incarnation that the hard state names counts (I17). */
 function recoverSum(store: OrderedStore, index: Partition, incarnation: number): Table {
-  const bytes = store.get(sumKey(index));
-  const table = emptyTable(index, START, incarnation);
-  if (bytes === undefined) {
-    const { from, to } = dataSpan(index);
-    if (store.range(from, to, { records: 1, bytes: 0 }).length === 0) return table;
-    throw new BrokenStore(`partition ${index} holds records, but not the record of its last checkpoint`);
-  }
-  const sum = decodeSum(bytes);
-  if (sum.incarnation > incarnation)
-    throw new BrokenStore(
-      `the table of partition ${index} belongs to a version of it that this store never recorded`,
-    );
-  if (sum.incarnation < incarnation) {
-    table.hasLeftovers = true;
-    return table;
-  }
+  const all = tableIdsOf(index).flatMap((id) => storedSum(store, id, incarnation) ?? []);
+  all.sort((a, b) => a.sum.incarnation - b.sum.incarnation || a.sum.filled.seq - b.sum.filled.seq);
+  const latest = all.at(-1)?.sum.incarnation === incarnation ? all.pop() : undefined;
+  const table = emptyTable(index, START, incarnation, latest?.id);
+  for (const { id, sum } of all) table.leftovers.push({ id, records: sum.count, isObsolete: false });
+  table.hasLeftovers = all.some(({ id }) => id === table.id);
+  if (latest === undefined) return table;
+  const { sum, bytes } = latest;
   table.isStored = true;
   table.applied = table.filled = sum.filled;
   table.stamp = sum.stamp;
@@ -67,8 +64,31 @@ function recoverSum(store: OrderedStore, index: Partition, incarnation: number):
   return table;
 }
 
+interface StoredSum {
+  readonly id: TableId;
+  readonly sum: TableSum;
+  readonly bytes: Buffer;
+}
+
+/** @throws BrokenStore when the sum is damaged or missing. Then it is not known where the WAL continues the table. */
+function storedSum(store: OrderedStore, id: TableId, incarnation: number): StoredSum | undefined {
+  const bytes = store.get(sumKey(id));
+  const index = partitionOfTable(id);
+  if (bytes === undefined) {
+    const { from, to } = dataSpan(id);
+    if (store.range(from, to, { records: 1, bytes: 0 }).length === 0) return undefined;
+    throw new BrokenStore(`partition ${index} holds records, but not the record of its last checkpoint`);
+  }
+  const sum = decodeSum(bytes);
+  if (sum.incarnation > incarnation)
+    throw new BrokenStore(
+      `the table of partition ${index} belongs to a version of it that this store never recorded`,
+    );
+  return { id, sum, bytes };
+}
+
 function recoverDatabaseMap(store: OrderedStore, table: Table): void {
-  const storeKey = dataKey(table.partition, DATABASE_MAP_KEY);
+  const storeKey = dataKey(table.id, DATABASE_MAP_KEY);
   const bytes = store.get(storeKey);
   if (bytes === undefined) return;
   // It stays unknown if the record is damaged.
@@ -79,7 +99,7 @@ function recoverDatabaseMap(store: OrderedStore, table: Table): void {
 function recoverRecords(store: Store, table: Table): void {
   recoverDatabaseMap(store, table);
   recoverLongAccounts(store, table);
-  const totals = store.deferredCheck && storedTotals(store, table.partition);
+  const totals = store.deferredCheck && storedTotals(store, table.id);
   const { bytes, expiring, elsewhere } = totals ?? countRecords(store, table);
   table.bytes = bytes;
   table.expiring = expiring;
@@ -90,14 +110,14 @@ function recoverRecords(store: Store, table: Table): void {
   table.paged.isPartial = table.hasPages;
 }
 
-function storedTotals(store: OrderedStore, partition: Partition): Totals | undefined {
-  const sum = store.get(sumKey(partition));
-  return sum && decodeTotals(sum, store.get(totalsKey(partition)));
+function storedTotals(store: OrderedStore, id: TableId): Totals | undefined {
+  const sum = store.get(sumKey(id));
+  return sum && decodeTotals(sum, store.get(totalsKey(id)));
 }
 
 function countRecords(store: OrderedStore, table: Table): Totals {
   const census = new TableCensus();
-  const span = dataSpan(table.partition);
+  const span = dataSpan(table.id);
   for (let from: Buffer | undefined = span.from; from !== undefined;) {
     const part: readonly StoredRecord[] = store.range(from, span.to, PART);
     for (const record of part) census.take(record);
@@ -116,7 +136,7 @@ function countRecords(store: OrderedStore, table: Table): Totals {
 export function confirmTable(table: Table, all: AllCounted): void {
   const { partition, assumed } = table;
   if (assumed === undefined) return;
-  const found = all.get(partition) ?? new TableCensus().result;
+  const found = all.get(table.id) ?? new TableCensus().result;
   table.assumed = undefined;
   checkSum(partition, found, assumed);
   // An earlier release may have weighed them differently.

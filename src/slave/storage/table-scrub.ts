@@ -8,7 +8,6 @@
  *
  * Invariant: while no fill is under way, the totals are those of what the store should hold before the cursor.
  */
-import type { Partition } from '../../common/ids.ts';
 import { keyAbove, type StoredRecord, type TableStore } from '../../common/store/ordered-store.ts';
 import { BrokenStore } from '../../common/store/sealed.ts';
 import { checksum } from '../../common/util/checksum.ts';
@@ -17,10 +16,12 @@ import {
   dataSpan,
   expiryKey,
   expirySpans,
-  partitionOfKey,
+  tableOfKey,
   restOfName,
   type Span,
   sumKey,
+  type TableId,
+  partitionOfTable,
 } from '../log/store-layout.ts';
 import { checkLongAccount, longAccountsSpan } from './long-accounts.ts';
 import { checkRecord, digestOf, expiryOf, keyOfRecord } from './record.ts';
@@ -57,7 +58,7 @@ function countRecord(totals: Totals, record: StoredRecord, more: number): void {
   const expiresAt = expiryOf(record.value);
   if (expiresAt === 0) return;
   const name = keyOfRecord(record);
-  const key = expiryKey(partitionOfKey(record.key), expiresAt, name);
+  const key = expiryKey(tableOfKey(record.key), expiresAt, name);
   countIndexEntry(totals, { key, value: restOfName(name) }, more);
 }
 
@@ -98,7 +99,7 @@ export function correctIndexEntry(
 }
 
 export class TableScrub {
-  readonly #partition: Partition;
+  readonly #id: TableId;
   /** What is left, in the order of the store. */
   readonly #stages: Stage[];
   /** Everything before this key was passed. */
@@ -109,13 +110,13 @@ export class TableScrub {
   #hasSum = false;
   #isDone = false;
 
-  constructor(partition: Partition) {
-    this.#partition = partition;
-    this.#cursor = dataSpan(partition).from;
+  constructor(id: TableId) {
+    this.#id = id;
+    this.#cursor = dataSpan(id).from;
     this.#stages = [
-      { kind: 'records', ...dataSpan(partition) },
-      { kind: 'sum', from: sumKey(partition), to: longAccountsSpan(partition).to },
-      ...expirySpans(partition).map((span) => ({ kind: 'index', ...span }) as const),
+      { kind: 'records', ...dataSpan(id) },
+      { kind: 'sum', from: sumKey(id), to: longAccountsSpan(id).to },
+      ...expirySpans(id).map((span) => ({ kind: 'index', ...span }) as const),
     ];
   }
 
@@ -185,8 +186,8 @@ export class TableScrub {
       checkRecord(key, value);
       countRecord(this.#passed, record, 1);
     } else if (kind === 'index') countIndexEntry(this.#passed, record, -1);
-    else if (key.equals(sumKey(this.#partition))) this.#checkSum(value, expected);
-    else checkLongAccount(this.#partition, value);
+    else if (key.equals(sumKey(this.#id))) this.#checkSum(value, expected);
+    else checkLongAccount(this.#id, value);
   }
 
   #checkSum(value: Buffer, expected: Expected): void {
@@ -207,6 +208,6 @@ export class TableScrub {
   }
 
   #broken(what: string): BrokenStore {
-    return new BrokenStore(`partition ${this.#partition} ${what}`);
+    return new BrokenStore(`partition ${partitionOfTable(this.#id)} ${what}`);
   }
 }

@@ -3,6 +3,7 @@ import type { Bug } from '../bug.ts';
 import { COPYING, CRASHES } from '../worlds.ts';
 
 const CLAIMS = 'src/common/message/claims.ts';
+const GENERATIONS = 'src/slave/storage/generations.ts';
 const RECOVERY = 'src/slave/storage/table-recovery.ts';
 const TABLES = 'src/slave/storage/tables.ts';
 
@@ -95,8 +96,8 @@ export const stores: readonly Bug[] = [
       },
       {
         file: 'src/slave/storage/record.ts',
-        find: ' && checksum(bytes.subarray(4), checksum(storeKey)) === bytes.readUInt32BE(0);',
-        replace: ';',
+        find: 'checksum(bytes.subarray(4), checksumOfKey(storeKey)) === bytes.readUInt32BE(0);',
+        replace: 'true;',
       },
       {
         file: 'src/slave/storage/table-sum.ts',
@@ -128,12 +129,8 @@ export const stores: readonly Bug[] = [
     edits: [
       {
         file: RECOVERY,
-        find: `  if (sum.incarnation < incarnation) {
-    table.hasLeftovers = true;
-    return table;
-  }
-`,
-        replace: '',
+        find: 'all.at(-1)?.sum.incarnation === incarnation ? all.pop() : undefined;',
+        replace: 'all.pop();',
       },
     ],
   },
@@ -144,9 +141,63 @@ export const stores: readonly Bug[] = [
     worlds: COPYING,
     edits: [
       {
-        file: TABLES,
-        find: '  table.hasLeftovers = isStored || hasLeftovers;\n',
-        replace: '  table.hasLeftovers = hasLeftovers;\n',
+        file: GENERATIONS,
+        find: '  if (table.isStored) leftovers.push({ id: table.id, records: table.count, isObsolete: false });\n',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'flushed-table-cleared-at-once',
+    rule: 'I17',
+    leavesOut:
+      'A flushed table is cleared before the next is stored, so a start finds nothing that its WAL continues.',
+    worlds: { ...CRASHES, partitions: 2 },
+    edits: [
+      {
+        file: 'src/slave/replication/filling.ts',
+        find: '  const leftovers = [...replica.table.leftovers];\n',
+        replace:
+          '  const leftovers = [...replica.table.leftovers];\n  clearLeftovers(replica, leftovers, host);\n',
+      },
+    ],
+  },
+  {
+    name: 'earliest-table-believed',
+    rule: 'I17',
+    leavesOut: 'A start takes the table from before a flush, which may be half cleared.',
+    worlds: { ...CRASHES, partitions: 2 },
+    edits: [
+      {
+        file: RECOVERY,
+        find: 'a.sum.filled.seq - b.sum.filled.seq',
+        replace: 'b.sum.filled.seq - a.sum.filled.seq',
+      },
+    ],
+  },
+  {
+    name: 'writes-see-what-is-flushed',
+    rule: 'I17',
+    leavesOut: 'A write behind an uncommitted flush finds the keys from before.',
+    test: 'test/slave/serving/commands/flush.test.ts',
+    edits: [
+      {
+        file: 'src/slave/log/prepared.ts',
+        find: 'return this.hasFlush ? FLUSHED : undefined;',
+        replace: 'return undefined;',
+      },
+    ],
+  },
+  {
+    name: 'patch-of-the-committed-value',
+    rule: 'G7',
+    leavesOut: 'A patch is made against what is committed, although an uncommitted write has changed that.',
+    test: 'test/slave/log/patch.test.ts',
+    edits: [
+      {
+        file: 'src/slave/serving/ground.ts',
+        find: 'unlessBroken(host, table, () => this.find(key))?.value;',
+        replace: 'lookup(host.tables, table, key)?.value;',
       },
     ],
   },

@@ -1,7 +1,8 @@
 /** Errands over a ring of a few partitions, whose keys lie in a list. */
 import { expect } from 'chai';
 
-import { type Errand, errandOf, flush, type Question } from '../../../src/redis/commands/errand.ts';
+import { type Errand, errandOf, type Question } from '../../../src/redis/commands/errand.ts';
+import { flush } from '../../../src/redis/types/generic/flush-errand.ts';
 import { matchesExactly } from '../../../src/redis/commands/glob.ts';
 import { ScanBook } from '../../../src/redis/commands/scan-book.ts';
 import { fault, uncertain } from '../../../src/common/fault.ts';
@@ -173,7 +174,7 @@ describe('RANDOMKEY', () => {
 describe('FLUSHALL', () => {
   it('deletes every key, those of one partition with one command', () => {
     const ring = new Ring([...names(300), ...names(20, '{same}')]);
-    expect(ring.run(flush(PARTITIONS, 0))).to.have.property('text', 'OK');
+    expect(ring.run(flush(PARTITIONS, 0, () => true))).to.have.property('text', 'OK');
     expect(ring.keys).to.deep.equal([]);
     expect(ring.questions).to.equal(2 * PARTITIONS);
   });
@@ -181,7 +182,7 @@ describe('FLUSHALL', () => {
   it('deletes slot by slot while there may be slaves of earlier versions', () => {
     const ring = new Ring([...names(300), ...names(20, '{same}')]);
     const slots = new Set(ring.keys.map(slotOf)).size;
-    expect(ring.run(flush(PARTITIONS, 0, true))).to.have.property('text', 'OK');
+    expect(ring.run(flush(PARTITIONS, 0, () => false))).to.have.property('text', 'OK');
     expect([ring.keys.length, ring.questions]).to.deep.equal([0, PARTITIONS + slots]);
   });
 
@@ -197,7 +198,7 @@ describe('FLUSHALL', () => {
       [undefined, 0, []],
     ];
     const endOf = (swapAt: number): unknown => {
-      const errand = flush(1, undefined);
+      const errand = flush(1, undefined, (feature) => feature === 'partition-flush');
       let step = errand.next();
       for (const [at, page] of pages.entries()) {
         const isSwapped = at >= swapAt && Array.isArray(page) && page.length === 3;
@@ -212,9 +213,9 @@ describe('FLUSHALL', () => {
   it('is refused where nothing was deleted, and uncertain where something was', () => {
     const ring = new Ring(names(300));
     ring.down.add(3);
-    expect(ring.run(flush(PARTITIONS, 0))).to.deep.equal(uncertain('partial'));
+    expect(ring.run(flush(PARTITIONS, 0, () => true))).to.deep.equal(uncertain('partial'));
     expect(ring.keys.length, 'those of one partition are left').to.be.within(1, 299);
-    expect(ring.run(flush(PARTITIONS, 0))).to.deep.equal(fault('CLUSTERDOWN'));
+    expect(ring.run(flush(PARTITIONS, 0, () => true))).to.deep.equal(fault('CLUSTERDOWN'));
   });
 });
 

@@ -3,7 +3,8 @@ import { expect } from 'chai';
 
 import { Failure, type Reply } from '../../../src/common/reply.ts';
 import { stamp } from '../../../src/common/time.ts';
-import { Draft, nowhere } from '../../../src/redis/keyspace/draft.ts';
+import { Draft } from '../../../src/redis/keyspace/draft.ts';
+import { nowhere } from '../../../src/redis/keyspace/nowhere.ts';
 import { encodeReply } from '../../../src/redis/protocol/writer.ts';
 import {
   changedLibraries,

@@ -9,7 +9,8 @@ import { stamp } from '../../../src/common/time.ts';
 import { type Once, onceOfClient } from '../../../src/slave/log/done-writes.ts';
 import { bytesOf } from '../../../src/slave/storage/commit-watch.ts';
 import { longAccountsSpan } from '../../../src/slave/storage/long-accounts.ts';
-import { emptyTable, leftovers, type Table } from '../../../src/slave/storage/tables.ts';
+import { deletionsOf } from '../../../src/slave/storage/clearing.ts';
+import { emptyTable, type Table } from '../../../src/slave/storage/tables.ts';
 import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
 import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
 import { P } from '../../support/fakes/slave-bench.ts';
@@ -70,7 +71,7 @@ describe('an account with a long answer', () => {
   });
 
   it('goes with its table', () => {
-    commit(leftovers(table));
+    commit(deletionsOf(table.id));
     expect(stored()).to.deep.equal([]);
   });
 

@@ -5,7 +5,8 @@ import { key, type Key, type Partition, partition } from '../../../src/common/id
 import { createMemoryStore } from '../../../src/common/store/memory-store.ts';
 import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
 import { RecordCache } from '../../../src/slave/storage/record-cache.ts';
-import { apply, emptyTable, nextIncarnation, type Table } from '../../../src/slave/storage/tables.ts';
+import { afterWipe } from '../../../src/slave/storage/generations.ts';
+import { apply, emptyTable, type Table } from '../../../src/slave/storage/tables.ts';
 import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
 import { entry, put } from '../../support/entries.ts';
 
@@ -47,7 +48,7 @@ describe('the cache of records', () => {
     const cache = new RecordCache(20_000);
     const read = (table: Table): string | undefined =>
       cache.read(store, table, FIRST)?.value.toString('latin1', 0, 1);
-    expect([one, other, one, nextIncarnation(one, one.applied)].map(read)).to.deep.equal([
+    expect([one, other, one, afterWipe(one, one.applied, false)].map(read)).to.deep.equal([
       '1',
       '2',
       '1',

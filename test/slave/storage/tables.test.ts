@@ -17,13 +17,13 @@ import {
   countKeys,
   emptyTable,
   isDirty,
-  leftovers,
   lookup,
-  nextIncarnation,
   type Table,
   type Taken,
   takeIn,
 } from '../../../src/slave/storage/tables.ts';
+import { afterWipe } from '../../../src/slave/storage/generations.ts';
+import { deletionsOf } from '../../../src/slave/storage/clearing.ts';
 import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
 import { snapshotPart } from '../../../src/slave/storage/snapshot-part.ts';
 import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
@@ -218,7 +218,7 @@ describe('a table', () => {
     const desk = stored();
     const other = partition(1);
     desk.commit(recordOf(other, K1, 'x'));
-    desk.commit(...leftovers(desk.table));
+    desk.commit(...deletionsOf(desk.table.id));
     expect(recoverTable(desk.store, P, 0)).to.deep.equal(emptyTable(P));
     expect(expiredKeys(desk.store, emptyTable(P), stamp(1_000), 10)).to.deep.equal([]);
     expect(desk.store.get(dataKey(other, K1))).to.not.equal(undefined);
@@ -301,10 +301,12 @@ describe('a part of a snapshot', () => {
   });
 });
 
-describe('a table that was wiped', () => {
+describe('a table that was wiped in a store without generations', () => {
+  const wiped = (table, at) => afterWipe(table, at, false);
+
   it('shows nothing of the one before, whatever of that still lies in the store', () => {
     const { store, table: before } = stored();
-    const table = nextIncarnation(before, { epoch: epoch(5), seq: 9 });
+    const table = wiped(before, { epoch: epoch(5), seq: 9 });
     expect(lookup(store, table, K1)).to.equal(undefined);
     expect(countKeys(store, table)).to.equal(0);
     expect(snapshotPart(store, table, undefined, LIMIT).records).to.deep.equal([]);
@@ -316,13 +318,13 @@ describe('a table that was wiped', () => {
 
   it('is not filled before what the one before left is cleared', () => {
     const { store, table: before } = stored();
-    const table = nextIncarnation(before, { epoch: epoch(5), seq: 9 });
+    const table = wiped(before, { epoch: epoch(5), seq: 9 });
     takeIn(table, partOf(put(K1, 'new')), new Desk().cache);
     expect(() => new Checkpoint(store, table)).to.throw(Bug);
   });
 
   it('leaves nothing to clear if nothing was ever stored', () => {
-    const table = nextIncarnation(nextIncarnation(emptyTable(P), { epoch: epoch(5), seq: 9 }), {
+    const table = wiped(wiped(emptyTable(P), { epoch: epoch(5), seq: 9 }), {
       epoch: epoch(5),
       seq: 9,
     });

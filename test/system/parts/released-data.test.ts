@@ -12,6 +12,7 @@
  *     format-8    commit 60165cd: streams with groups, fields with expiry times, strings on pages, and a `maxmemory`
  *     format-9    commit 2569b76: `format-8-server` after more writes, with flush marks and declared users
  *     format-10   commit 2f5f5d8: `format-9` with 4,096 databases, swapped ones, producers, a selector, `volatile-lrm` and a large value
+ *     format-11   commit COMMIT11: one `piazza-server` with a table of a later generation, and a flush and patches in the log
  *
  * Commit dcd115b2 has format 8, too:
  *
@@ -239,6 +240,11 @@ async function checkLevel6(redis: Redis): Promise<void> {
   expect((await redis.getBuffer('large'))?.equals(Buffer.alloc((16 << 20) + 1, 'L'))).to.equal(true);
 }
 
+async function checkPatched(redis: Redis): Promise<void> {
+  await redis.select(5);
+  expect(await redis.get('bits')).to.equal(`${'x'.repeat(9_000)}patched`.padEnd(20_000, 'x'));
+}
+
 /** What each archive has besides the strings. */
 const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)[]>> = {
   'format-4.tar.gz': [checkDatabase],
@@ -249,6 +255,7 @@ const CHECKS: Readonly<Record<string, readonly ((redis: Redis) => Promise<void>)
   'format-8-server.tar.gz': [checkLevel5, checkCollections, checkDatabase],
   'format-9.tar.gz': [checkLevel5, checkCollections, checkDatabase],
   'format-10.tar.gz': [checkLevel6, checkLevel5, checkCollections, checkDatabase],
+  'format-11.tar.gz': [checkPatched],
 };
 
 /** Answers are kept for two minutes. So the servers' clock goes on from when the cluster was killed, if the archive says that. */

@@ -147,6 +147,10 @@ const rows = {
   scanpart: internal('partition after count', 'A page of keys and values'),
   keyspart: internal('partition slot count pattern ...', 'A page of keys'),
   databases: internal('partition [COUNTS]', 'The databases in which the partition has keys'),
+  flush: internal(
+    'partition [database]',
+    'Empties the partition, unless another database than this one has keys',
+  ),
   deliver: internal('...', 'A published message'),
   blocked: internal(
     '[database key ...]',

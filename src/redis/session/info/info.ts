@@ -92,7 +92,7 @@ export type KeyCount = (typeof KEY_COUNTS)[number][0];
 export const evictionSections = (
   { bytes, policy }: Maxmemory,
   usedBytes: number | undefined,
-  countOf: (count: KeyCount) => number,
+  countOf: (count: KeyCount | 'leftoverRecords') => number,
 ): readonly InfoSection[] => [
   [
     'Memory',
@@ -102,6 +102,7 @@ export const evictionSections = (
         : [...withHuman('used_memory', usedBytes), ['used_memory_dataset', usedBytes] as const]),
       ...withHuman('maxmemory', bytes),
       ['maxmemory_policy', policy],
+      ['lazyfree_pending_objects', countOf('leftoverRecords')],
     ],
   ],
   ['Stats', KEY_COUNTS.map(([count, field]) => [field, countOf(count)])],

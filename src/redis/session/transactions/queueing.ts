@@ -2,7 +2,8 @@
 import { databaseFrom } from '../../commands/database.ts';
 import type { Key } from '../../../common/ids.ts';
 import { Failure, type Reply } from '../../../common/reply.ts';
-import { Draft, nowhere } from '../../keyspace/draft.ts';
+import { Draft } from '../../keyspace/draft.ts';
+import { nowhere } from '../../keyspace/nowhere.ts';
 import { withMessagesInOrder } from '../../pubsub/transactions.ts';
 import { isScript } from '../../scripting/script-words.ts';
 import type { Audience } from '../../pubsub/audience.ts';

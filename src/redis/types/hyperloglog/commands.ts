@@ -37,7 +37,7 @@ const pfadd: Write = (args, draft) => {
   const before = existing?.value ?? EMPTY_HYPERLOGLOG;
   const raised = (isDense(before) ? denseWith : sparseWith)(before, args.slice(2));
   if (raised === undefined && existing !== undefined) return 0;
-  draft.set(key(name), raised ?? staleCopyOf(before), existing?.expiresAt);
+  draft.edit(key(name), raised ?? staleCopyOf(before), existing?.expiresAt);
   return 1;
 };
 
@@ -91,7 +91,7 @@ const pfmerge: Write = (args, draft) => {
   const { registers, isSparse } = unionOf(args.slice(1), draft);
   const name = key(argument(args, 1));
   const existing = draft.get(name);
-  draft.set(name, encoded(existing?.value ?? EMPTY_HYPERLOGLOG, registers, isSparse), existing?.expiresAt);
+  draft.edit(name, encoded(existing?.value ?? EMPTY_HYPERLOGLOG, registers, isSparse), existing?.expiresAt);
   return OK;
 };
 

@@ -50,7 +50,7 @@ export function editString<Result>(
   const result = edit(string);
   if (!string.isChanged) return result;
   const expiresAt = found?.expiresAt ?? NEVER;
-  if (string instanceof PlainString) draft.set(name, string.value, expiresAt);
+  if (string instanceof PlainString) draft.edit(name, string.value, expiresAt);
   else draft.putLarge(name, string.large, expiresAt);
   return result;
 }

@@ -60,7 +60,7 @@ export class Salvage {
     for (const [place, held] of this.#table.memtables.within(span)) {
       const key = Buffer.from(place, 'latin1');
       for (; next !== undefined && next.key.compare(key) < 0; next = stored.next().value) yield next;
-      const { stored: value } = held;
+      const value = held.isLost ? undefined : held.stored;
       if (value !== undefined) yield { key, value: encodeRecord(key, value, restOfName(held.key)) };
     }
     for (; next !== undefined; next = stored.next().value) yield next;
@@ -102,7 +102,7 @@ export class Salvage {
   }
 
   #readAll(entry: Entry): boolean {
-    const source = { store: this, partition: this.#table.partition };
+    const source = { store: this, id: this.#table.id };
     let from = 0;
     do {
       const part = partOfEntry(entry, { from, bytes: SLICE.bytes }, (page) => storedPageAt(source, page));

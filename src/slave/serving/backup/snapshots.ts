@@ -48,8 +48,8 @@ import { unlessBroken } from '../../replication/damage.ts';
 import type { Answering } from '../../../redis/session/local-slave.ts';
 import { isHeldNow, TOO_SHORT } from './pause.ts';
 import { Rests } from './rests.ts';
-import { badPlace, GONE, storedPageOf, type StoredPart, type StoredPlace, WAIT } from '../scan.ts';
-import { StoredSnapshot } from './stored-snapshot.ts';
+import { badPlace, GONE, storedPageOf, type StoredPlace, WAIT } from '../scan.ts';
+import { type Asked, StoredSnapshot } from './stored-snapshot.ts';
 import { StoredDatabases } from './stored-databases.ts';
 import { Salvage } from './salvage.ts';
 
@@ -240,7 +240,7 @@ export class Snapshots {
     const isHeld = isHeldNow(this.#host.state, name, now) && this.#host.isAwake();
     if (isHeld) {
       snapshot.stored?.store.close();
-      snapshot.stored = new StoredSnapshot(this.#host.state.host.tables, snapshot.parts.keys());
+      snapshot.stored = new StoredSnapshot(this.#host.state.host.tables, snapshot.parts.values());
       snapshot.isExact = true;
       snapshot.usedAt = now;
     }
@@ -315,7 +315,7 @@ export class Snapshots {
     return this.#host.isAwake() ? parts : new Map<Partition, Part>();
   }
 
-  #read(place: Pick<StoredPart, 'partition' | 'database'>, name: string, rest: readonly Buffer[]): Reply {
+  #read(place: Omit<Asked, 'time'>, name: string, rest: readonly Buffer[]): Reply {
     const { partition } = place;
     const from = placeIn(rest, partition, this.#partitions);
     if (from === undefined) return badPlace;
@@ -325,7 +325,7 @@ export class Snapshots {
     if (snapshot.parts === undefined) return WAIT;
     const { host } = this.#host.state;
     if (snapshot.stored === undefined && this.#fillUp(snapshot.parts))
-      snapshot.stored = new StoredSnapshot(host.tables, snapshot.parts.keys());
+      snapshot.stored = new StoredSnapshot(host.tables, snapshot.parts.values());
     const part = snapshot.parts.get(partition);
     if (part === undefined) return GONE;
     const asked = { time: part.time, ...place };
@@ -345,20 +345,12 @@ export class Snapshots {
     return isNeeded ? SALVAGED : OK;
   }
 
-  #salvagedPage(
-    part: Part,
-    asked: Pick<StoredPart, 'partition' | 'database' | 'time'>,
-    from: StoredPlace,
-  ): Reply {
+  #salvagedPage(part: Part, asked: Asked, from: StoredPlace): Reply {
     if (part.replica.table !== part.table) return GONE;
     if (part.table.applied.seq < part.seq) return WAIT;
     const store = (part.salvage ??= new Salvage(this.#host.state.host.tables, part.table));
-    const databases = (part.databases ??= new StoredDatabases(
-      store,
-      asked.partition,
-      part.table.databaseMap,
-    ));
-    return storedPageOf({ store, check: undefined, databases, ...asked }, from);
+    const databases = (part.databases ??= new StoredDatabases(store, part.table.id, part.table.databaseMap));
+    return storedPageOf({ store, id: part.table.id, check: undefined, databases, ...asked }, from);
   }
 
   /** Of a damaged slave. After GONE, the reader begins again at the next owner, or salvages. */

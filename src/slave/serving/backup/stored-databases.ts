@@ -1,9 +1,15 @@
 /** Which databases of a partition have keys in a snapshot, and where they were stored at its moment. */
 import { DATABASE_MAP_KEY, DatabaseMap } from '../../../redis/keyspace/database-map.ts';
-import type { Partition } from '../../../common/ids.ts';
 import { noteProgress } from '../../../common/progress.ts';
 import type { StoreSnapshot } from '../../../common/store/ordered-store.ts';
-import { databaseOfData, databaseSpan, dataKey, type Span, visibleSpans } from '../../log/store-layout.ts';
+import {
+  databaseOfData,
+  databaseSpan,
+  dataKey,
+  type Span,
+  visibleSpans,
+  type TableId,
+} from '../../log/store-layout.ts';
 import { checkRecord, decodeRecord } from '../../storage/record.ts';
 
 type Store = Pick<StoreSnapshot, 'get' | 'range'>;
@@ -11,19 +17,19 @@ type Store = Pick<StoreSnapshot, 'get' | 'range'>;
 export class StoredDatabases {
   readonly map: DatabaseMap;
   readonly #store: Store;
-  readonly #partition: Partition;
+  readonly #id: TableId;
   #withKeys: readonly number[] | undefined;
 
   /** `map`: if it is known otherwise. */
-  constructor(store: Store, partition: Partition, map = mapIn(store, partition)) {
+  constructor(store: Store, id: TableId, map = mapIn(store, id)) {
     this.#store = store;
-    this.#partition = partition;
+    this.#id = id;
     this.map = map;
   }
 
   /** Those above this one that have keys, in order, as clients select them. */
   above(database: number): readonly number[] {
-    this.#withKeys ??= visibleSpans(this.#partition)
+    this.#withKeys ??= visibleSpans(this.#id)
       .flatMap((span) => this.#within(span))
       .map((stored) => this.map.selected(stored))
       .sort((a, b) => a - b);
@@ -39,14 +45,14 @@ export class StoredDatabases {
       // A damaged key would make the reader pass over a database.
       checkRecord(record.key, record.value);
       found.push(databaseOfData(record.key));
-      from = databaseSpan(this.#partition, databaseOfData(record.key)).to;
+      from = databaseSpan(this.#id, databaseOfData(record.key)).to;
     }
     return found;
   }
 }
 
-function mapIn(store: Store, partition: Partition): DatabaseMap {
-  const storeKey = dataKey(partition, DATABASE_MAP_KEY);
+function mapIn(store: Store, id: TableId): DatabaseMap {
+  const storeKey = dataKey(id, DATABASE_MAP_KEY);
   const bytes = store.get(storeKey);
   return new DatabaseMap(bytes && Buffer.from(decodeRecord(storeKey, bytes).value));
 }

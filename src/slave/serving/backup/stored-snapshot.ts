@@ -3,42 +3,51 @@ import type { Partition } from '../../../common/ids.ts';
 import { type Reply, Simple } from '../../../common/reply.ts';
 import type { LongSnapshot, TableStore } from '../../../common/store/ordered-store.ts';
 import { echoing } from '../../../redis/commands/errors.ts';
-import { isDataKey, partitionOfKey, sumKey } from '../../log/store-layout.ts';
+import { isDataKey, sumKey, type TableId, tableOfKey } from '../../log/store-layout.ts';
+import type { Replica } from '../../replication/replica.ts';
 import { SnapshotCheck } from '../../storage/snapshot-check.ts';
-import { storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
+import { GONE, storedPageOf, type StoredPart, type StoredPlace } from '../scan.ts';
 import { StoredDatabases } from './stored-databases.ts';
 
 /** Some of the page is made. It is to be asked for again without a pause, or writers could add keys faster than it passes them. */
 const AGAIN = new Simple('AGAIN');
 
+export interface Asked extends Pick<StoredPart, 'database' | 'time'> {
+  readonly partition: Partition;
+}
+
 export class StoredSnapshot {
   readonly store: LongSnapshot;
-  readonly #checks: ReadonlyMap<Partition, SnapshotCheck>;
-  readonly #databases = new Map<Partition, StoredDatabases>();
+  readonly #checks: ReadonlyMap<TableId, SnapshotCheck>;
+  readonly #databases = new Map<TableId, StoredDatabases>();
+  /** Those of the tables at its moment. */
+  readonly #ids: ReadonlyMap<Partition, TableId>;
 
-  constructor(tables: TableStore, partitions: Iterable<Partition>) {
+  constructor(tables: TableStore, parts: Iterable<{ readonly replica: Replica }>) {
+    this.#ids = new Map(Array.from(parts, ({ replica }) => [replica.partition, replica.table.id]));
     const store = tables.longSnapshot?.((key) => this.#isNeeded(key)) ?? lasting(tables);
     this.store = store;
-    this.#checks = new Map(Array.from(partitions, (one) => [one, new SnapshotCheck(store, one)]));
+    this.#checks = new Map(Array.from(this.#ids.values(), (one) => [one, new SnapshotCheck(store, one)]));
   }
 
-  pageOf(asked: Pick<StoredPart, 'partition' | 'database' | 'time'>, from: StoredPlace): Reply {
+  pageOf({ partition, ...asked }: Asked, from: StoredPlace): Reply {
     const { store } = this;
-    const { partition } = asked;
+    const id = this.#ids.get(partition);
+    if (id === undefined) return GONE;
     if (store.failure !== undefined)
       return echoing(`ERR a slave could not keep its snapshot: ${store.failure}`);
     const read = (): Reply => {
-      const databases = this.#databases.get(partition) ?? new StoredDatabases(store, partition);
-      this.#databases.set(partition, databases);
-      return storedPageOf({ store, check: this.#checks.get(partition), databases, ...asked }, from);
+      const databases = this.#databases.get(id) ?? new StoredDatabases(store, id);
+      this.#databases.set(id, databases);
+      return storedPageOf({ store, id, check: this.#checks.get(id), databases, ...asked }, from);
     };
     return store.attempt(read) ?? AGAIN;
   }
 
   #isNeeded(key: Buffer): boolean {
-    const partition = partitionOfKey(key);
-    const check = this.#checks.get(partition);
-    return check !== undefined && (isDataKey(key) ? !check.giveUp(key) : key.equals(sumKey(partition)));
+    const id = tableOfKey(key);
+    const check = this.#checks.get(id);
+    return check !== undefined && (isDataKey(key) ? !check.giveUp(key) : key.equals(sumKey(id)));
   }
 }
 

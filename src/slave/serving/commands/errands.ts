@@ -3,7 +3,8 @@
  * answers their questions itself, for the partitions that it owns. A look is answered at once. A deletion goes the way of
  * every write, and takes as long.
  */
-import { flush, type Errand, type Question } from '../../../redis/commands/errand.ts';
+import { flush } from '../../../redis/types/generic/flush-errand.ts';
+import type { Errand, Question } from '../../../redis/commands/errand.ts';
 import { commandOf, runOf } from '../../../redis/commands/registry.ts';
 import { key, keyIn } from '../../../common/ids.ts';
 import { invariant } from '../../../common/invariant.ts';
@@ -16,6 +17,8 @@ import { unlessDamaged } from '../damage.ts';
 import type { DataCommands } from '../data-commands.ts';
 import { CLUSTERDOWN } from '../../replication/history.ts';
 import { clockOf } from '../../replication/replica.ts';
+import type { Wanted } from '../request.ts';
+import { flushWrite } from './flush.ts';
 import { databasesIn, keysPageOf } from '../scan.ts';
 import type { State } from '../../state.ts';
 
@@ -36,7 +39,7 @@ function answerOf(state: State, question: Question, now: Instant, since: Instant
   const replica = state.replicas[question.partition];
   const isOurs = state.view?.configurations[question.partition]?.members[0]?.slave === state.host.self.slave;
   const isElsewhere = !isOurs && replica?.role.kind !== 'owner';
-  if (question.kind === 'delete' || isElsewhere)
+  if (question.kind === 'delete' || question.kind === 'flush' || isElsewhere)
     return question.kind === 'databases' ? [] : [undefined, 0, []];
   if (replica === undefined || !isOwnerNow(replica, now, since)) return CLUSTERDOWN;
   return unlessDamaged(state, replica, () =>
@@ -60,7 +63,7 @@ export function flushOwned(
   { partitions, database }: { readonly partitions: number; readonly database: number | undefined },
   then: (reply: Reply) => void,
 ): void {
-  const errand = flush(partitions, database);
+  const errand = flush(partitions, database, () => true);
   const goOn = (replies: readonly Reply[]): void => {
     const { done, value } = errand.next(replies);
     if (done === true) {
@@ -81,18 +84,34 @@ export function flushOwned(
 }
 
 function ask(around: Around, question: Question, hear: (reply: Reply) => void): void {
-  if (question.kind !== 'delete') return hear(answerOf(around.state, question, around.now(), around.since));
-  const { partition, database, keys } = question;
-  const [first] = keys;
-  invariant(first !== undefined, 'a deletion names a key');
+  const { state, data } = around;
+  if (question.kind !== 'delete' && question.kind !== 'flush')
+    return hear(answerOf(state, question, around.now(), around.since));
   // If another slave owns the partition by now, there is nothing left to delete here.
   const answer = (reply: Reply): void => hear(isMoved(reply) ? 0 : reply);
   const client = new Client({ ...nobody, reply: answer, defer: () => ({ ...nobody.defer(), answer }) });
+  data.write(
+    client,
+    question.kind === 'flush'
+      ? flushWrite(state, question.partition, question.database)
+      : deletionOf(question),
+  );
+}
+
+function deletionOf({ partition, database, keys }: Question & { readonly kind: 'delete' }): Wanted {
+  const [first] = keys;
   const run = spec && runOf(spec);
-  invariant(run !== undefined, 'keys can be deleted');
+  invariant(first !== undefined && run !== undefined, 'a deletion names a key');
   const names = keys.map((name) => keyIn(database, key(name)));
-  const place = { partition, slot: slotOf(key(first)), keys: names };
-  around.data.write(client, { args: [DEL, ...keys], database, run, grows: false, ...place });
+  return {
+    args: [DEL, ...keys],
+    database,
+    run,
+    grows: false,
+    partition,
+    slot: slotOf(key(first)),
+    keys: names,
+  };
 }
 
 const isMoved = (reply: Reply): boolean => reply instanceof Failure && reply.text.startsWith('MOVED ');

@@ -66,6 +66,7 @@ export function clearSome(
 function* keysOf(state: State, replica: Replica, only: number | undefined): Iterable<Key> {
   for (const [key] of replica.prepared)
     if (only === undefined ? !isHidden(key) : databaseOf(key) === only) yield key;
+  if (replica.prepared.hasFlush) return;
   const committed = committedOf(state, replica);
   for (const database of only === undefined ? committed.databases() : [only])
     for (const [key] of committed.entriesIn(database, 0)) yield key;

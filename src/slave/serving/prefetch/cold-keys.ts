@@ -42,5 +42,5 @@ export function prefetch({ view, replicas, host }: State, selected: Key): Prefet
   const table = view && replicas[partitionOf(slotOf(selected), view.settings.partitions)]?.table;
   const key = table?.databaseMap?.storedKey(selected);
   if (table === undefined || key === undefined || table.memtables.has(key)) return undefined;
-  return host.tables.prefetch?.(dataKey(table.partition, key));
+  return host.tables.prefetch?.(dataKey(table.id, key));
 }

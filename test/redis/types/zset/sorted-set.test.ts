@@ -4,7 +4,8 @@ import fc from 'fast-check';
 
 import { isOutgrown } from '../../../../src/redis/keyspace/record.ts';
 import { stamp } from '../../../../src/common/time.ts';
-import { Draft, nowhere } from '../../../../src/redis/keyspace/draft.ts';
+import { Draft } from '../../../../src/redis/keyspace/draft.ts';
+import { nowhere } from '../../../../src/redis/keyspace/nowhere.ts';
 import { Held } from '../../../../src/redis/keyspace/held.ts';
 import { type Scored, SortedSet } from '../../../../src/redis/types/zset/sorted-set.ts';
 

@@ -58,7 +58,7 @@ class Jobs {
     this.#plans = plans;
     this.#works = plans.map(this.#program.workOf);
     try {
-      for (const work of this.#works) work.read(get);
+      for (const work of this.#works) work.read({ get, keys: (from, to) => file.tables.keys(from, to) });
     } finally {
       // An open transaction keeps pages from being used again, and would not show later commits.
       this.#root.resetReadTxn();

@@ -1,0 +1,173 @@
+/** FLUSHALL and FLUSHDB by themselves: errands that delete a few keys, and give a partition with more an empty table. */
+import { isUncertain, uncertain } from '../../../common/fault.ts';
+import { key, type Partition, SLOTS } from '../../../common/ids.ts';
+import { type Feature, supports } from '../../../common/level.ts';
+import { Failure, OK, type Reply } from '../../../common/reply.ts';
+import { partitionOf, partitionOfKey, slotsOf } from '../../../common/slot.ts';
+import { addAll, addTo } from '../../../common/util/add-to.ts';
+import type { View } from '../../../common/view.ts';
+import {
+  type Errand,
+  look,
+  type Page,
+  PAGE_KEYS,
+  populated,
+  type Question,
+  startsOf,
+  TOGETHER,
+  type Wanted,
+} from '../../commands/errand.ts';
+import { noView } from '../../commands/errors.ts';
+import type { CommandSpec } from '../../commands/registry.ts';
+import type { Place } from '../../commands/scan-book.ts';
+import { flushNotAllowed } from './flush.ts';
+
+/**
+ * Why FLUSHALL or FLUSHDB cannot be queued in a transaction. That is said at once, so that the rest is not done without it. A slave
+ * of an earlier version would leave it out.
+ */
+export function refusalToQueueFlush(
+  { name }: CommandSpec,
+  view: View | undefined,
+  isAllowed: boolean,
+): Failure | undefined {
+  if (view === undefined) return noView;
+  if (view.settings.partitions > 1)
+    return new Failure(
+      `ERR '${name}' cannot be part of a transaction unless all keys are together, as with --partitions 1`,
+    );
+  if (!supports(view, 'partition-flush'))
+    return new Failure(
+      `ERR '${name}' cannot be part of a transaction until all servers of the cluster run the new version`,
+    );
+  return isAllowed ? undefined : flushNotAllowed;
+}
+
+/**
+ * What a flush deletes: the selected database, or all of them (undefined). While there is only database 0 there may be servers
+ * that are not asked for others.
+ */
+export const flushedBy = (
+  { name }: CommandSpec,
+  selected: number,
+  databases: number | undefined = 0,
+): number | undefined => (name === 'flushall' && databases > 0 ? undefined : selected);
+
+/** Whether all slaves know a feature. */
+export type Supports = (feature: Feature) => boolean;
+
+/** A partition with no more keys than this, or than its share of a page, is not worth a new table. */
+const FEW_KEYS = 32;
+
+/**
+ * Deletes all keys of a database that exist when it begins, and perhaps some that are written while it runs. `database`
+ * undefined: those of all databases. If SWAPDB comes in between, it cannot say which keys are gone.
+ */
+export function* flush(partitions: number, database: number | undefined, has: Supports): Errand {
+  // There may be slaves that name no expired keys, and delete in one slot at a time.
+  const isSlotBySlot = !has('partition-flush');
+  const swaps = yield* swapsNow(partitions, isSlotBySlot);
+  if (swaps instanceof Failure) return swaps;
+  const left = yield* populated(partitions, database);
+  if (left instanceof Failure) return left;
+  const flushing = { partitions, isSlotBySlot, swaps, database, hasDeleted: false };
+  for (const { places, database: one } of left) {
+    const rest = has('table-generations') ? yield* flushAtOnce(flushing, one, places) : places;
+    const failure = rest instanceof Failure ? rest : yield* flushKeyByKey(flushing, one, rest);
+    // A refusal says that nothing was done. This is no longer true once keys have been deleted.
+    if (failure !== undefined) return flushing.hasDeleted ? uncertain('partial') : failure;
+  }
+  return (yield* swapsNow(partitions, isSlotBySlot)) === swaps ? OK : uncertain('partial');
+}
+
+interface Flushing {
+  readonly partitions: number;
+  readonly isSlotBySlot: boolean;
+  readonly swaps: Page['swaps'];
+  /** Undefined: all. */
+  readonly database: number | undefined;
+  hasDeleted: boolean;
+}
+
+type Asking<Result> = Generator<readonly Question[], Result | Failure, readonly Reply[]>;
+
+/** Returns where keys are left. */
+function* flushAtOnce(flushing: Flushing, database: number, places: Place[]): Asking<Place[]> {
+  const { partitions } = flushing;
+  const count = Math.max(FEW_KEYS, Math.floor(PAGE_KEYS / partitions));
+  const left: Place[] = [];
+  while (places.length > 0) {
+    const large = yield* deletePages(flushing, { database, count }, places.splice(0, TOGETHER));
+    if (large instanceof Failure) return large;
+    if (large.length === 0) continue;
+    const replies = yield large.map(({ slot }) => ({
+      kind: 'flush',
+      partition: partitionOf(slot, partitions),
+      database: flushing.database,
+    }));
+    const failure = failureAmong(replies, flushing);
+    if (failure !== undefined) return failure;
+    addAll(
+      left,
+      large.filter((_, index) => replies[index] !== 1),
+    );
+  }
+  return left;
+}
+
+function* flushKeyByKey(flushing: Flushing, database: number, places: Place[]): Asking<undefined> {
+  while (places.length > 0) {
+    const left = yield* deletePages(flushing, { database, count: PAGE_KEYS }, places.splice(0, TOGETHER));
+    if (left instanceof Failure) return left;
+    addAll(places, left);
+  }
+  return undefined;
+}
+
+/** Deletes one page from each of these places on. Returns where more keys follow. */
+function* deletePages(
+  flushing: Flushing,
+  page: Pick<Wanted, 'database' | 'count'>,
+  places: readonly Place[],
+): Asking<readonly Place[]> {
+  const { partitions, isSlotBySlot } = flushing;
+  const around = { partitions, hasExpired: !isSlotBySlot, match: '*', ...page };
+  const round = yield* look(places, around);
+  if (round instanceof Failure) return round;
+  if (round.swaps !== flushing.swaps) return uncertain('partial');
+  const replies = yield deletionsOf(round.keys, around, isSlotBySlot ? SLOTS : partitions);
+  return failureAmong(replies, flushing) ?? round.left;
+}
+
+function failureAmong(replies: readonly Reply[], flushing: Flushing): Failure | undefined {
+  flushing.hasDeleted ||= replies.some(mayHaveDeleted);
+  return replies.find((reply) => reply instanceof Failure);
+}
+
+const mayHaveDeleted = (reply: Reply): boolean => !(reply instanceof Failure) || isUncertain(reply);
+
+/** Only the databases of a single partition can be swapped. */
+function* swapsNow(
+  partitions: number,
+  isSlotBySlot: boolean,
+): Generator<readonly Question[], Page['swaps'] | Failure, readonly Reply[]> {
+  if (partitions > 1 || isSlotBySlot) return undefined;
+  const round = yield* look(startsOf(1), { partitions, database: 0, count: 1, match: '', hasExpired: true });
+  return round instanceof Failure ? round : round.swaps;
+}
+
+/** One for each of so many equal runs of slots that has keys. */
+function deletionsOf(
+  keys: readonly Buffer[],
+  { partitions, database }: Pick<Wanted, 'partitions' | 'database'>,
+  runs: number,
+): readonly Question[] {
+  const byRun = new Map<Partition, Buffer[]>();
+  for (const name of keys) addTo(byRun, partitionOfKey(key(name), runs), name);
+  return Array.from(byRun, ([run, theirs]) => ({
+    kind: 'delete',
+    partition: partitionOf(slotsOf(run, runs).first, partitions),
+    database,
+    keys: theirs,
+  }));
+}

@@ -1,0 +1,57 @@
+/**
+ * Frees the space of tables that were wiped or flushed (`storage/generations.ts`). One commit is under way at a time, so checkpoints
+ * get their turn in between. A damaged slave deletes nothing (K2).
+ */
+import { clearingJob, deletionsOf, type Slice } from '../storage/clearing.ts';
+import type { Leftovers } from '../storage/tables.ts';
+import type { Continuation, Host, Replica } from './replica.ts';
+
+/** A smaller store is not worth a thread. */
+const IN_PLACE_BYTES = 4 << 20;
+
+/** To be called when no start would need these any more. Otherwise a crash could bring back a table with a part of its data missing. */
+export function clearLeftovers(replica: Replica, leftovers: readonly Leftovers[], host: Host): void {
+  for (const one of leftovers) {
+    if (one.isObsolete) continue;
+    one.isObsolete = true;
+    host.obsolete.push({ replica, leftovers: one });
+    if (host.obsolete.length === 1) clearNext(host);
+  }
+}
+
+/** For monitoring. A table counts as one at least. */
+export const leftoverRecordsOf = (replicas: readonly (Replica | undefined)[]): number =>
+  replicas
+    .flatMap((replica) => replica?.table.leftovers ?? [])
+    .reduce((sum, { records }) => sum + Math.max(1, records), 0);
+
+function clearNext(host: Host): void {
+  const { obsolete, tables, out } = host;
+  // Checkpoints wait for one that is in the place of its partition's table.
+  const next = obsolete.find(({ replica, leftovers }) => replica.table.id === leftovers.id) ?? obsolete[0];
+  if (next === undefined || host.damage !== undefined) return;
+  const { replica, leftovers } = next;
+  let isLast = true;
+  const then: Continuation = (later) => {
+    if (isLast) remove(obsolete, next);
+    clearNext(later);
+    if (isLast) noteCleared(replica, leftovers, later);
+  };
+  const onResult = (slice: Slice): void => {
+    ({ isLast } = slice);
+    leftovers.records -= slice.records;
+  };
+  const isForThread = (tables.bytes ?? 0) > IN_PLACE_BYTES && tables.startJobs?.() === true;
+  out.writeTables(isForThread ? [clearingJob(leftovers.id, onResult)] : deletionsOf(leftovers.id), then);
+}
+
+function noteCleared(replica: Replica, leftovers: Leftovers, host: Host): void {
+  const { table, afterFill } = replica;
+  remove(table.leftovers, leftovers);
+  if (table.id !== leftovers.id) return;
+  table.hasLeftovers = false;
+  replica.afterFill = undefined;
+  afterFill?.(host);
+}
+
+const remove = <Item>(list: Item[], item: Item): void => void list.splice(list.indexOf(item), 1);

@@ -1,0 +1,77 @@
+/**
+ * Writes that no client can notice, for log entries which the judges of single keys could not follow:
+ *
+ *     a flush that keeps every record    the partition goes on in a new table, and the old one is cleared
+ *     an edit of a long hidden record    it is logged as a patch
+ *
+ * What they break shows in the histories, and in the digests of the replicas (`content-truths.ts`).
+ */
+import { key, keyElsewhere, MARKS } from '../../src/common/ids.ts';
+import { OK } from '../../src/common/reply.ts';
+import { slotsOf } from '../../src/common/slot.ts';
+import type { Draft, Effect } from '../../src/redis/keyspace/draft.ts';
+import { isOpen, type Replica } from '../../src/slave/replication/replica.ts';
+import { Client, nobody } from '../../src/slave/serving/client.ts';
+import { snapshotPart } from '../../src/slave/storage/snapshot-part.ts';
+import type { Cluster } from './cluster.ts';
+import type { SlaveProcess } from './slave.ts';
+import type { Workload } from './workload.ts';
+import type { World } from './world.ts';
+
+const EVERYTHING = { records: 1_000_000, bytes: 1 << 30 };
+
+const EDITED = keyElsewhere(MARKS, key(Buffer.from('edited')));
+
+/** Few partitions, so that each is rewritten again before its last table is stored or cleared. */
+const PARTITIONS = 2;
+
+export function startRewrites(workload: Workload, cluster: Cluster): void {
+  const { world } = cluster;
+  const flushPercent = world.pick([2, 10, 40]);
+  const next = (): void => {
+    if (workload.isOver) return;
+    const partition = world.between(0, PARTITIONS - 1);
+    for (const slave of cluster.slaves.values()) {
+      const replica = slave.state.replicas[partition];
+      if (!slave.isUp || replica === undefined || !isOpen(replica)) continue;
+      const isFlush = world.chance(flushPercent);
+      cluster.coverage[isFlush ? 'flushes' : 'edits'] += 1;
+      send(slave, replica, (draft) => (isFlush ? flush(slave, replica, draft) : edit(world, draft)));
+    }
+    world.in(world.between(5, 300), next);
+  };
+  next();
+}
+
+function send(slave: SlaveProcess, { partition }: Replica, change: (draft: Draft) => void): void {
+  const slot = slotsOf(partition, slave.state.view?.settings.partitions ?? 1).first;
+  const write = (_: unknown, draft: Draft): typeof OK => (change(draft), OK);
+  const wanted = {
+    partition,
+    slot,
+    keys: [],
+    args: [],
+    run: { kind: 'write', write },
+    grows: false,
+  } as const;
+  slave.process.to(() => slave.commands.data.write(new Client(nobody), wanted));
+}
+
+function flush({ state }: SlaveProcess, { table, prepared }: Replica, draft: Draft): void {
+  const committed = prepared.hasFlush
+    ? []
+    : snapshotPart(state.host.tables, table, undefined, EVERYTHING).records;
+  const latest = new Map(committed.map(({ key: name, stored }) => [name, stored]));
+  for (const [name, { stored }] of prepared)
+    if (stored === undefined) latest.delete(name);
+    else latest.set(name, stored);
+  draft.flush(Array.from(latest, ([name, stored]): Effect => ({ ...stored, kind: 'put', key: name })));
+}
+
+function edit(world: World, draft: Draft): void {
+  if (world.chance(3)) return void draft.delete(EDITED);
+  const value = Buffer.alloc(world.between(600, 640), world.between(0, 255));
+  draft.entry(EDITED)?.value.copy(value);
+  value[world.between(0, value.length - 1)] = world.between(0, 255);
+  draft.edit(EDITED, value);
+}

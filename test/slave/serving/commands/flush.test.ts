@@ -1,0 +1,112 @@
+/** A flush of many keys: one log entry, and a new table beside the old one. */
+import { expect } from 'chai';
+
+import { LEVEL } from '../../../../src/common/level.ts';
+import { flushWrite } from '../../../../src/slave/serving/commands/flush.ts';
+import { dataSpan, tableIdsOf } from '../../../../src/slave/log/store-layout.ts';
+import { configuration, FILL_MS, P, SlaveBench } from '../../../support/fakes/slave-bench.ts';
+import { SlaveDesk } from '../../../support/fakes/slave-desk.ts';
+
+const KEYS = 2_500;
+
+const MANY = `MSET ${Array.from({ length: KEYS }, (_, at) => `k${at} ${at}`).join(' ')}`;
+
+/** In each generation. */
+const recordsOf = ({ tables }: SlaveBench): readonly number[] =>
+  tableIdsOf(P)
+    .map(dataSpan)
+    .map(({ from, to }) => tables.range(from, to, { records: 1e6, bytes: 1e9 }).length);
+
+function filled(level = LEVEL): SlaveDesk {
+  const desk = new SlaveDesk({ level });
+  desk.say(MANY);
+  desk.bench.fill();
+  return desk;
+}
+
+describe('FLUSHALL of more than a page of keys', () => {
+  it('answers before the records are deleted, which follows the next checkpoint', () => {
+    const desk = filled();
+    desk.say('GET k1', 'FLUSHALL', 'SET k2 new');
+    expect(desk.say('DBSIZE', 'EXISTS k1 k2 k2400')).to.deep.equal([':1', ':1']);
+    expect(recordsOf(desk.bench)).to.deep.equal([KEYS, 0, 0]);
+    desk.bench.fill();
+    expect(recordsOf(desk.bench)).to.deep.equal([0, 1, 0]);
+  });
+
+  it('deletes key by key while there may be servers of the version before', () => {
+    const desk = filled(LEVEL - 1);
+    desk.say('FLUSHALL', 'SET k2 new');
+    desk.bench.fill();
+    expect(recordsOf(desk.bench)).to.deep.equal([1, 0, 0]);
+  });
+
+  it('keeps swapped databases swapped, so that it can say OK', () => {
+    const desk = filled();
+    expect(desk.say('SWAPDB 0 1', 'FLUSHALL', 'SELECT 1', 'DBSIZE')).to.deep.equal([
+      '+OK',
+      '+OK',
+      '+OK',
+      ':0',
+    ]);
+    expect(desk.bench.replica.table.id).not.to.equal(P);
+  });
+});
+
+describe('FLUSHDB of more than a page of keys', () => {
+  it('leaves the other databases alone', () => {
+    const desk = filled();
+    desk.say('SELECT 1', 'SET k1 other', 'SELECT 0', 'FLUSHDB');
+    expect(desk.say('DBSIZE', 'SELECT 1', 'DBSIZE')).to.deep.equal([':0', '+OK', ':1']);
+  });
+
+  it('takes a new table if there are no others', () => {
+    const desk = filled();
+    expect(desk.say('FLUSHDB', 'DBSIZE')).to.deep.equal(['+OK', ':0']);
+    expect(desk.bench.replica.table.id).not.to.equal(P);
+  });
+});
+
+describe('a flush at the owner', () => {
+  function owner(): SlaveBench {
+    const bench = new SlaveBench('a');
+    bench.register(configuration(3, 'a'));
+    bench.run('SET f old');
+    bench.fill();
+    return bench;
+  }
+
+  const flushOf = (bench: SlaveBench) => bench.request('DEL f', flushWrite(bench.state, P, undefined));
+
+  it('is seen by the writes behind it before it is committed, and takes those before it', () => {
+    const bench = owner();
+    const requests = [
+      bench.request('SET g 5'),
+      flushOf(bench),
+      bench.request('INCR g'),
+      bench.request('APPEND f !'),
+    ];
+    bench.feed({ kind: 'requests', requests });
+    bench.persist();
+    expect(requests.map(({ ticket }) => bench.answers.get(ticket))).to.deep.equal(['OK', '1', '1', '1']);
+  });
+
+  it('holds after a crash at any point, however many follow each other', () => {
+    for (let commits = 0; commits < 12; commits += 1) {
+      let bench = owner();
+      for (let round = 0; round < 4; round += 1) {
+        bench.feed({ kind: 'requests', requests: [flushOf(bench), bench.request(`SET g ${round}`)] });
+        while (bench.disk.pending > 0) bench.disk.completeNext();
+        bench.wait(FILL_MS);
+        bench.tick();
+      }
+      for (let done = 0; done < commits && bench.tables.pending > 0; done += 1) bench.tables.completeNext();
+      bench = bench.restart();
+      bench.register(configuration(4, 'a', 'a.2'));
+      bench.fill();
+      bench.fill();
+      expect([bench.run('GET f'), bench.run('GET g')]).to.deep.equal(['(absent)', '3']);
+      expect(recordsOf(bench).toSorted()).to.deep.equal([0, 0, 1]);
+    }
+  });
+});
