@@ -12,7 +12,7 @@
  *     format-8    commit 60165cd: streams with groups, fields with expiry times, strings on pages, and a `maxmemory`
  *     format-9    commit 2569b76: `format-8-server` after more writes, with flush marks and declared users
  *     format-10   commit 2f5f5d8: `format-9` with 4,096 databases, swapped ones, producers, a selector, `volatile-lrm` and a large value
- *     format-11   commit COMMIT11: one `piazza-server` with a table of a later generation, and a flush and patches in the log
+ *     format-11   commit 08b132f: one `piazza-server` with a table of a later generation, and a flush and patches in the log
  *
  * Commit dcd115b2 has format 8, too:
  *
