@@ -4,9 +4,11 @@
  * One budget serves all partitions of a slave, in turn. While a sweep uses it up the next one follows soon, so a single partition
  * keeps up with its writers, and clients are served in between. A removal is a write like any other (W4).
  */
-import { ABANDONED, databaseOf, isFieldNote, type Key } from '../common/ids.ts';
+import { ABANDONED, databaseOf, hashOfNote, isFieldNote, type Key, keyIn, nameOf } from '../common/ids.ts';
 import { noteProgress } from '../common/progress.ts';
 import { keepsExpired } from '../common/move.ts';
+import type { TableStore } from '../common/store/ordered-store.ts';
+import { prefetchRecord, type Table } from './storage/tables.ts';
 import { stamp, type Stamp } from '../common/time.ts';
 import { Draft } from '../redis/keyspace/draft.ts';
 import { isHeldBack } from './migration/sender.ts';
@@ -17,7 +19,7 @@ import { removeFields } from './serving/field-notes.ts';
 import { Turn } from './serving/turn.ts';
 import { type State, URGENT_TICK_MS } from './state.ts';
 import { costOfKey, expiredKeys, nextExpiryOf } from './storage/expired.ts';
-import { LONG_AGO } from '../redis/keyspace/pages/draft-pages.ts';
+import { LONG_AGO, pageKey } from '../redis/keyspace/pages/draft-pages.ts';
 
 /** The most keys that one sweep removes. That takes some milliseconds. */
 const BUDGET = 2_048;
@@ -25,6 +27,9 @@ const BUDGET = 2_048;
 /** What it costs to search a partition, and to remove a page, counted in keys. */
 const SEARCH_COST = 8;
 const PAGE_COST = 2;
+
+/** So many records are read from the disk at once. */
+const AWAITED_MAX = 128;
 
 /** How often keys are looked for while the sweep keeps up. */
 const SWEEP_EVERY_MS = 80;
@@ -95,13 +100,17 @@ const inTurn = (replicas: readonly Replica[], last: number): readonly Replica[] 
 function removeFrom(state: State, turn: Turn, replica: Replica, budget: number): number {
   const { host, sweep } = state;
   const due = expiredKeys(host.tables, replica.table, dueBefore(state, stampNow(replica, host)), budget);
-  const keys = removesPagesOnly(state) ? due.filter(isAbandoned) : due;
-  if (keys.length === 0) return 0;
+  const all = removesPagesOnly(state) ? due.filter(isAbandoned) : due;
+  const keys = inMemory(host.tables, replica.table, all);
+  // The next sweep follows soon, and takes those that have arrived by then.
+  const awaitedCost = keys.length < all.length ? budget : 0;
+  if (keys.length === 0) return awaitedCost;
   const growing = turn.growing(replica);
   const draft = new Draft(growing.ground);
+  const wasCold = host.tables.isCold;
   let cost = 0;
   for (const key of keys) {
-    if (cost >= budget) break;
+    if (cost >= budget || host.tables.isCold !== wasCold) break;
     noteProgress();
     if (isFieldNote(key)) continue;
     if (!isAbandoned(key)) draft.find(key);
@@ -115,5 +124,22 @@ function removeFrom(state: State, turn: Turn, replica: Replica, budget: number):
     turn.add(growing, part, []);
   }
   sweep.logged.set(replica.partition, turn.seqOf(growing));
-  return cost;
+  return Math.max(cost, awaitedCost);
+}
+
+/** Those that can be removed without the disk. It begins to read some of the others. */
+function inMemory(store: TableStore, table: Table, keys: readonly Key[]): readonly Key[] {
+  if (store.isCold !== true) return keys;
+  const found: Key[] = [];
+  let awaited = 0;
+  for (const key of keys) {
+    const record = isAbandoned(key)
+      ? pageKey(nameOf(key))
+      : isFieldNote(key)
+        ? keyIn(0, hashOfNote(key))
+        : key;
+    if (prefetchRecord(store, table, record) === undefined) found.push(key);
+    else if ((awaited += 1) === AWAITED_MAX) break;
+  }
+  return found;
 }

@@ -62,6 +62,17 @@ describe('a store that is not in memory', () => {
     expect(keys.flatMap((key) => tables.prefetch(key) ?? [])).to.deep.equal([]);
   });
 
+  it('reads a range without a major page fault, also its large values', async () => {
+    const tables = await cold();
+    const before = process.resourceUsage().majorPageFault;
+    const limit = { records: 3_000, bytes: Infinity };
+    const found = tables.range(Buffer.from(nameAt(12_500)), Buffer.from('l'), limit);
+    // Values on pages of their own may still be on their way.
+    expect(process.resourceUsage().majorPageFault - before).to.be.below(20);
+    expect(found.at(-1)?.value.subarray(4).toString()).to.equal(textAt(15_499));
+    expect(tables.prefetch(Buffer.from(nameAt(19_500))), 'what lies far behind it').not.to.equal(undefined);
+  });
+
   it('keeps nobody waiting once it is damaged or closed', async () => {
     const tables = await cold();
     const open = tables.prefetch(Buffer.from(nameAt(15_001)));

@@ -4,7 +4,7 @@
  */
 import { noteProgress } from '../../progress.ts';
 import { BrokenStore } from '../sealed.ts';
-import type { StoredRecord } from '../ordered-store.ts';
+import type { RangeLimit, StoredRecord } from '../ordered-store.ts';
 import type { Meta, ReadAt, Tree } from './meta.ts';
 import {
   checkOverflow,
@@ -15,6 +15,7 @@ import {
   type PageRef,
   type TreeKind,
 } from './page.ts';
+import { ReadAhead } from './read-ahead.ts';
 
 /** So many checked branch pages are kept. Then all are forgotten. */
 const BRANCHES_MAX = 1_024;
@@ -77,10 +78,8 @@ export class TreeReader {
 
   /** The first pages on the way to a key's value for which `isAwaited` holds. It reads none of them. */
   firstAwaited(key: Buffer, isAwaited: (extent: Extent) => boolean): Extent | undefined {
-    const { meta } = this.#version;
-    const awaited = (place: { readonly number: number; readonly pages: number }): Extent | undefined => {
-      checkPlace(place, meta);
-      const extent = { position: place.number * meta.pageSize, length: place.pages * meta.pageSize };
+    const awaited = (place: Overflow): Extent | undefined => {
+      const extent = this.#extentOf(place);
       return isAwaited(extent) ? extent : undefined;
     };
     if (this.#tree.depth === 0) return undefined;
@@ -94,6 +93,22 @@ export class TreeReader {
       }
       ref = page.childAt(page.indexFor(key));
     }
+  }
+
+  /** Asks for the pages that a read of this range will need (`read-ahead.ts`). */
+  readAhead(search: Search, limit: RangeLimit, request: (extent: Extent) => void): void {
+    if (this.#tree.depth === 0) return;
+    const tree = {
+      page: (ref: PageRef) => this.#page(ref),
+      request: (place: Overflow) => request(this.#extentOf(place)),
+    };
+    new ReadAhead(tree, search, limit).visit(this.#root);
+  }
+
+  #extentOf(place: Overflow): Extent {
+    const { meta } = this.#version;
+    checkPlace(place, meta);
+    return { position: place.number * meta.pageSize, length: place.pages * meta.pageSize };
   }
 
   *records(search: Search): IterableIterator<StoredRecord> {

@@ -13,7 +13,7 @@ import type { Prefetch } from '../../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../../common/time.ts';
 import type { Request } from '../../../redis/protocol/request.ts';
 import type { ColdClient } from '../../../redis/session/local-slave.ts';
-import { keysReadBy } from './cold-keys.ts';
+import { type ReadingCommand, readingCommandOf } from './cold-keys.ts';
 
 /** Well below the timeout of a request, since a gateway's link may be what waits. */
 export const WAIT_MS_MAX = 1_000;
@@ -29,12 +29,16 @@ export interface ColdHost extends Pick<Clock, 'now' | 'after'> {
   isCold(): boolean;
   /** Undefined if the key can be read without the disk. */
   prefetch(key: Key): Prefetch | undefined;
+  /** The same for the pages of its collections. */
+  prefetchPages(command: ReadingCommand): Prefetch | undefined;
+  /** Whether there is a `maxmemory`. */
+  isCache(): boolean;
   atTurnEnd(then: () => void): void;
 }
 
 interface Wait {
   /** Those that were not looked for yet, the last one first. */
-  readonly keys: Key[];
+  readonly keys: (Key | ReadingCommand)[];
   open: Prefetch[];
   readonly until: Instant;
 }
@@ -60,7 +64,10 @@ export class ColdCommands {
   #begins(client: ColdClient, requests: readonly Request[]): boolean {
     const unseen = requests.filter((request) => !this.#seen.has(request));
     for (const request of unseen) this.#seen.add(request);
-    const keys = unseen.flatMap(({ args }) => keysReadBy(args, client.database)).reverse();
+    const commands = unseen.flatMap(
+      ({ args }) => readingCommandOf(args, client.database, this.#host.isCache()) ?? [],
+    );
+    const keys = commands.flatMap((command) => [...command.keys, command]).reverse();
     const wait = { keys, open: [], until: after(this.#host.now(), WAIT_MS_MAX) };
     if (this.#advance(wait)) return false;
     this.#waits.set(client, wait);
@@ -76,7 +83,7 @@ export class ColdCommands {
     while (open.length < OPEN_KEYS_MAX && host.now() < sliceEnd) {
       const key = wait.keys.pop();
       if (key === undefined) break;
-      const begun = host.prefetch(key);
+      const begun = typeof key === 'string' ? host.prefetch(key) : host.prefetchPages(key);
       if (begun !== undefined) open.push(begun);
       this.#spinUntil = after(host.now(), SPIN_MS);
     }

@@ -9,7 +9,7 @@ import { isWord } from '../../../redis/commands/parse/word.ts';
 import { commandIn } from '../../../redis/commands/piazza/carried.ts';
 import { carriedIn } from '../../../redis/commands/piazza/elsewhere.ts';
 import type { CommandSpec } from '../../../redis/commands/registry.ts';
-import { dataKey } from '../../log/store-layout.ts';
+import { prefetchRecord } from '../../storage/tables.ts';
 import type { State } from '../../state.ts';
 
 const OVERWRITING: ReadonlySet<string> = new Set(['mset', 'setex', 'psetex']);
@@ -21,26 +21,35 @@ function overwrites({ name }: CommandSpec, args: readonly Buffer[]): boolean {
   return args.length === 3 || (args.length === 5 && (isWord(option, 'ex') || isWord(option, 'px')));
 }
 
-/** `selected`: the database of the connection. */
-export function keysReadBy(words: readonly Buffer[], selected: number): readonly Key[] {
-  const [name = EMPTY, word = EMPTY] = words;
-  const carried = isWord(name, 'piazza') && isWord(word, 'in') ? carriedIn(words, DATABASES_MAX) : undefined;
-  if (carried instanceof Failure) return [];
-  return keysIn(carried?.database ?? selected, namesReadBy(commandIn(carried?.args ?? words)));
+export interface ReadingCommand {
+  readonly spec: CommandSpec;
+  readonly args: readonly Buffer[];
+  readonly database: number;
+  readonly keys: readonly Key[];
 }
 
-function namesReadBy(args: readonly Buffer[]): ReturnType<typeof keysOf> {
+/** `selected`: the database of the connection. `isCache`: under `maxmemory`, the owner reads what any write replaces. */
+export function readingCommandOf(
+  words: readonly Buffer[],
+  selected: number,
+  isCache = false,
+): ReadingCommand | undefined {
+  const carried = isCarried(words) ? carriedIn(words, DATABASES_MAX) : { database: selected, args: words };
+  if (carried instanceof Failure) return undefined;
+  const [{ database }, args] = [carried, commandIn(carried.args)];
   const checked = checkCommand(args);
-  if (checked instanceof Failure) return [];
+  if (checked instanceof Failure) return undefined;
   const { spec } = checked;
-  const isOnKeys = spec.kind === 'read' || spec.kind === 'write';
-  return isOnKeys && !overwrites(spec, args) ? keysOf(spec, args) : [];
+  const isReading = (spec.kind === 'read' || spec.kind === 'write') && (isCache || !overwrites(spec, args));
+  return isReading ? { spec, args, database, keys: keysIn(database, keysOf(spec, args)) } : undefined;
 }
+
+const isCarried = ([name = EMPTY, word = EMPTY]: readonly Buffer[]): boolean =>
+  isWord(name, 'piazza') && isWord(word, 'in');
 
 /** Undefined if the key can be read without the disk. */
 export function prefetch({ view, replicas, host }: State, selected: Key): Prefetch | undefined {
   const table = view && replicas[partitionOf(slotOf(selected), view.settings.partitions)]?.table;
   const key = table?.databaseMap?.storedKey(selected);
-  if (table === undefined || key === undefined || table.memtables.has(key)) return undefined;
-  return host.tables.prefetch?.(dataKey(table.id, key));
+  return table === undefined || key === undefined ? undefined : prefetchRecord(host.tables, table, key);
 }

@@ -5,10 +5,13 @@ import { databaseOf, type Key, nameOf } from '../../../../src/common/ids.ts';
 import { instant } from '../../../../src/common/time.ts';
 import { type Request, requestOf } from '../../../../src/redis/protocol/request.ts';
 import { ColdCommands, WAIT_MS_MAX } from '../../../../src/slave/serving/prefetch/cold-commands.ts';
-import { keysReadBy } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
+import { readingCommandOf } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
 
 const wordsOf = (line: string): readonly Buffer[] => line.split(' ').map((word) => Buffer.from(word));
 const batchOf = (...lines: readonly string[]): readonly Request[] => lines.map(wordsOf).map(requestOf);
+
+const keysReadBy = (words, selected, isCache = false) =>
+  readingCommandOf(words, selected, isCache)?.keys ?? [];
 
 class Client {
   readonly database = 0;
@@ -39,6 +42,8 @@ class Bench {
       this.now += this.askingMs;
       return key.startsWith('cold') ? { isDone: () => this.arrived.has(key) } : undefined;
     },
+    prefetchPages: () => undefined,
+    isCache: () => false,
     now: () => instant(this.now),
     after: (_, then) => {
       this.due.push(then);
@@ -54,6 +59,13 @@ class Bench {
 }
 
 describe('commands on keys that are not in memory', () => {
+  it('include a plain SET only under maxmemory', () => {
+    expect([false, true].map((isCache) => keysReadBy(wordsOf('SET k v'), 0, isCache))).to.deep.equal([
+      [],
+      ['k'],
+    ]);
+  });
+
   it('are all asked of the disk at once, and hold back only their own client', () => {
     const [bench, cold, hot] = [new Bench(), new Client(), new Client()];
     const batch = batchOf('GET cold1', 'MGET hot cold2');

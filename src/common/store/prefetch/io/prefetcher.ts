@@ -1,12 +1,13 @@
 /**
  * Has the pages of a key read from the disk before the main thread needs them.
  *
- *     warm: nothing is looked at ──(a read has waited for the disk)───► cold ──(no page was missing for a while)──► warm
+ *     warm: nothing is looked at ──(a slow read, and a sample lacks a page)──► cold ──(no page was missing for a while)──► warm
  *
  * To look costs several times as much as a read from memory, so a store that fits there never does.
  */
 import type { Extent, TreeReader } from '../../lmdb/tree-reader.ts';
-import type { Prefetch } from '../../ordered-store.ts';
+import type { Meta } from '../../lmdb/meta.ts';
+import type { Prefetch, RangeLimit } from '../../ordered-store.ts';
 import { PageCache } from './page-cache.ts';
 
 /** No disk is faster, and few reads from memory are slower. */
@@ -14,9 +15,13 @@ const FAULT_MS = 0.04;
 
 const COLD_MS = 5_000;
 
+/** A busy processor makes a read slow, too, and the process reads other files. So some pages are looked at. */
+const SAMPLED_PAGES = 16;
+
 interface Source {
   readonly fd: number;
   readonly tables: TreeReader;
+  readonly meta: Meta;
 }
 
 /** It grows with each, through the map or not. */
@@ -51,7 +56,18 @@ export class Prefetcher {
     if (reads === this.#diskReads) return;
     this.#diskReads = reads;
     this.#cache ??= PageCache.of(this.#file.fd);
-    if (this.#cache !== undefined) this.#coldUntil = now + COLD_MS;
+    const { pageSize, lastPage } = this.#file.meta;
+    for (let count = 0; count < SAMPLED_PAGES && !this.isCold; count += 1)
+      this.#isAwaited({ position: Math.floor(Math.random() * lastPage) * pageSize, length: pageSize });
+  }
+
+  /** To be called before a range is read. */
+  readAhead(from: Buffer, to: Buffer, limit: RangeLimit): void {
+    if (!this.isCold) return;
+    this.#attempt(() => {
+      this.#file.tables.readAhead({ from, to }, limit, this.#isAwaited);
+      return undefined;
+    });
   }
 
   start(key: Buffer): Prefetch | undefined {

@@ -1,0 +1,76 @@
+/**
+ * Finds out which pages of a collection a command is going to read: by a dry run, which stops at each page that is not in memory.
+ * Its draft is dropped, so it changes nothing.
+ */
+import type { Key } from '../../../common/ids.ts';
+import { Failure } from '../../../common/reply.ts';
+import { partitionOf, slotOf } from '../../../common/slot.ts';
+import type { Prefetch } from '../../../common/store/ordered-store.ts';
+import type { Prng } from '../../../common/util/prng.ts';
+import { type Run, runOf } from '../../../redis/commands/registry.ts';
+import { Draft } from '../../../redis/keyspace/draft.ts';
+import { Refusal } from '../../../redis/keyspace/refusal.ts';
+import { timeOf } from '../../../redis/keyspace/time.ts';
+import { unlessBroken } from '../../replication/damage.ts';
+import { clockOf, type Replica } from '../../replication/replica.ts';
+import type { State } from '../../state.ts';
+import { prefetchRecord } from '../../storage/tables.ts';
+import { PartitionGround } from '../ground.ts';
+import { runInPart } from '../long-answers.ts';
+import type { ReadingCommand } from './cold-keys.ts';
+
+/** A dry run is repeated for each page that it waits for. So it takes no long command, and reads only so many records. */
+const WORDS_MAX = 256;
+const RECORDS_MAX = 128;
+
+const STOP = new Refusal(new Failure('ERR the dry run is over'));
+
+/** The real run would choose other elements, and other ids for new pages. */
+const NO_CHANCE: Prng = {
+  next() {
+    throw STOP;
+  },
+};
+
+/** Undefined if it has no pages to wait for, or is a script. */
+export function prefetchPages(state: State, command: ReadingCommand): Prefetch | undefined {
+  const { spec, args, keys } = command;
+  const [run, first] = [runOf(spec), keys[0]];
+  if (run === undefined || first === undefined || spec.group === 'scripting' || args.length > WORDS_MAX)
+    return undefined;
+  const replica = state.view && state.replicas[partitionOf(slotOf(first), state.view.settings.partitions)];
+  if (replica === undefined || !keys.some((key) => mayHavePages(replica, key))) return undefined;
+  let awaited = dryRun(state, replica, command, run);
+  return (
+    awaited && {
+      isDone() {
+        if (awaited?.isDone() === true) awaited = dryRun(state, replica, command, run);
+        return awaited === undefined;
+      },
+    }
+  );
+}
+
+const mayHavePages = ({ table: { hasPages, paged, databaseMap } }: Replica, key: Key): boolean =>
+  hasPages && databaseMap !== undefined && paged.mayHave(databaseMap.storedKey(key));
+
+function dryRun(
+  state: State,
+  replica: Replica,
+  { args, keys, database }: ReadingCommand,
+  run: Run,
+): Prefetch | undefined {
+  const { partition, table } = replica;
+  const { now, wall, tables } = state.host;
+  const ground = new PartitionGround(state, replica, timeOf(clockOf(replica, now), wall), 'committed');
+  let awaited: Prefetch | undefined;
+  let left = RECORDS_MAX;
+  const beforeFind = (key: Key): void => {
+    awaited ??= prefetchRecord(tables, table, key);
+    if (awaited !== undefined || (left -= 1) < 0) throw STOP;
+  };
+  ground.dryRun = { random: NO_CHANCE, beforeFind };
+  const reading = { partition, slot: slotOf(keys[0] as Key), keys, args, run }; // It has a key.
+  unlessBroken(state.host, table, () => runInPart(state, new Draft(ground, database), reading));
+  return awaited;
+}

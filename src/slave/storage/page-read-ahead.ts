@@ -1,0 +1,34 @@
+/** The pages of a collection lie anywhere on disk. When a command reads two neighbours, their further siblings are fetched together. */
+import { databaseOf, type Key, nameOf, PAGES } from '../../common/ids.ts';
+import type { TableStore } from '../../common/store/ordered-store.ts';
+import { pageKey } from '../../redis/keyspace/pages/draft-pages.ts';
+import { heightOf, idsBelow, type PageId } from '../../redis/keyspace/pages/page.ts';
+import type { StoredValue } from './record.ts';
+import { prefetchRecord, type Table } from './tables.ts';
+
+const NOWHERE = -2;
+
+export class PageReadAhead {
+  readonly #store: TableStore;
+  /** The leaves below the last page of height 1 that was read, until they are fetched. */
+  #siblings: readonly PageId[] = [];
+  #last = NOWHERE;
+
+  constructor(store: TableStore) {
+    this.#store = store;
+  }
+
+  /** To be told of each record that is read. */
+  note(table: Table, key: Key, stored: StoredValue | undefined): void {
+    if (stored === undefined || databaseOf(key) !== PAGES || this.#store.isCold !== true) return;
+    if (heightOf(stored.value) === 1) [this.#siblings, this.#last] = [idsBelow(stored.value), NOWHERE];
+    const at = this.#siblings.indexOf(nameOf(key));
+    if (at < 0) return;
+    const step = at - this.#last;
+    this.#last = at;
+    if (Math.abs(step) !== 1) return;
+    for (const id of step > 0 ? this.#siblings.slice(at + 1) : this.#siblings.slice(0, at))
+      prefetchRecord(this.#store, table, pageKey(id));
+    this.#siblings = [];
+  }
+}

@@ -1,0 +1,73 @@
+/** What waits for the pages of a store that is not in memory, beside the keys of commands. */
+import { expect } from 'chai';
+
+import { readingCommandOf } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
+import { prefetchPages } from '../../../../src/slave/serving/prefetch/cold-pages.ts';
+import { SlaveDesk } from '../../../support/fakes/slave-desk.ts';
+
+/** A record arrives with the next `deliver` after it was asked for. A read of any other counts as a page fault. */
+function coldDesk(...lines: readonly string[]) {
+  const desk = new SlaveDesk();
+  desk.say(...lines);
+  desk.bench.fill();
+  const { tables } = desk.bench;
+  const [asked, arrived] = [new Set<string>(), new Set<string>()];
+  const disk = { desk, faults: 0, deliver: () => asked.forEach((name) => arrived.add(name)) };
+  const get = tables.get.bind(tables);
+  Object.assign(tables, {
+    isCold: true,
+    prefetch(key: Buffer) {
+      const name = key.toString('latin1');
+      asked.add(name);
+      return arrived.has(name) ? undefined : { isDone: () => arrived.has(name) };
+    },
+    get(key: Buffer) {
+      if (!asked.has(key.toString('latin1'))) disk.faults += 1;
+      return get(key);
+    },
+  });
+  return disk;
+}
+
+const LIST = `RPUSH list ${Array.from({ length: 3_000 }, (_, at) => `${at}`.padEnd(100, 'x')).join(' ')}`;
+
+describe('a collection that is not in memory', () => {
+  it('has the pages of a command fetched before it runs, which changes nothing', () => {
+    const disk = coldDesk(LIST);
+    const { bench } = disk.desk;
+    const { seq } = bench.replica.log.end;
+    const command = readingCommandOf(
+      'LSET list 1500 new'.split(' ').map((word) => Buffer.from(word)),
+      0,
+    );
+    const awaited = prefetchPages(bench.state, command);
+    let rounds = 0;
+    for (; !awaited.isDone() && rounds < 50; rounds += 1) disk.deliver();
+    expect([rounds > 2 && rounds < 10, bench.replica.log.end.seq]).to.deep.equal([true, seq]);
+    expect(disk.desk.say('LSET list 1500 new')).to.deep.equal(['+OK']);
+    expect(disk.faults).to.equal(0);
+  });
+
+  it('is read ahead when a command goes through it', () => {
+    const disk = coldDesk(LIST);
+    expect(disk.desk.bench.run('LPOS list missing')).to.equal('(absent)');
+    expect(disk.faults).to.be.within(1, 60);
+  });
+});
+
+describe('expired keys that are not in memory', () => {
+  it('are swept when their records have arrived', () => {
+    const disk = coldDesk(...Array.from({ length: 200 }, (_, at) => `SET k${at} v PX 20000`));
+    const { bench } = disk.desk;
+    const removed = [1, 2, 3].map(() => {
+      bench.wait(20_000);
+      bench.tick();
+      const { faults } = disk;
+      bench.persist();
+      disk.deliver();
+      return [bench.state.host.expiredKeys, faults];
+    });
+    expect(removed.map(([keys]) => keys)).to.deep.equal([0, 128, 200]);
+    expect(removed[0][1]).to.equal(0);
+  });
+});
