@@ -1,8 +1,6 @@
 /** The part of `large.ts` with three machines under writes: a backup, a machine that is away, and last a FLUSHALL. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
 
 import type { Redis } from 'ioredis';
 
@@ -17,14 +15,6 @@ const LOOK_MS = 500;
 /** Until the log and the free pages are what these writes need. */
 const STEADY_MS = 20_000;
 
-function bytesIn({ dir }: PiazzaServer): number {
-  const files = readdirSync(dir, { recursive: true, encoding: 'utf8' });
-  return files.reduce(
-    (sum, name) => sum + (statSync(join(dir, name), { throwIfNoEntry: false })?.size ?? 0),
-    0,
-  );
-}
-
 /** Resolves with the seconds that it has taken. */
 async function secondsUntil(isOver: () => Promise<boolean> | boolean): Promise<string> {
   const began = performance.now();
@@ -34,7 +24,7 @@ async function secondsUntil(isOver: () => Promise<boolean> | boolean): Promise<s
 
 async function backUp(master: PiazzaServer): Promise<string> {
   await pause(STEADY_MS);
-  const before = bytesIn(master);
+  const before = master.diskBytes;
   const words = ['backup', '-', '--connect', `${master.host}:${master.port}`];
   const backup = spawn(process.execPath, ['dist/client/main.js', ...words], {
     stdio: ['ignore', 'ignore', 'inherit'],
@@ -42,10 +32,10 @@ async function backUp(master: PiazzaServer): Promise<string> {
   const ended = once(backup, 'exit');
   let most = before;
   const seconds = await secondsUntil(
-    () => ((most = Math.max(most, bytesIn(master))), backup.exitCode !== null),
+    () => ((most = Math.max(most, master.diskBytes)), backup.exitCode !== null),
   );
   if ((await ended)[0] !== 0) throw new Error('the backup has failed');
-  const shares = [most, bytesIn(master)].map((bytes) => (bytes / before).toFixed(3));
+  const shares = [most, master.diskBytes].map((bytes) => (bytes / before).toFixed(3));
   return `a backup takes ${seconds} s; the directory of ${bytesText(before)} is at most ${shares[0]} times as large, and ${shares[1]} after it`;
 }
 

@@ -1,6 +1,7 @@
 /**
  * Which keys the tables have, in memory: for each a hash of 96 bits, and the first four bytes of its value, which are a
  * record's checksum. Reads from LMDB are held against it, so a damaged page can neither hide a key nor bring one back (I13).
+ * The scrub would find that too late: meanwhile a write spreads the miss to sound replicas.
  *
  *      slot   │ hash │ hash │ hash, never 0 │ head of the value │        open addressing, with linear probing
  *

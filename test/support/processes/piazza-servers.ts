@@ -2,7 +2,7 @@
  * Machines of `piazza-server` as real processes. Each has a loopback address of its own, so that all can have the same ports,
  * and so can tests that run at the same time.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -36,6 +36,15 @@ export class PiazzaServer {
   get program(): Program {
     if (this.#program === undefined) throw new Error(`${this.host} was never started`);
     return this.#program;
+  }
+
+  /** Of all files in its directory. */
+  get diskBytes(): number {
+    const files = readdirSync(this.dir, { recursive: true, encoding: 'utf8' });
+    return files.reduce(
+      (sum, name) => sum + (statSync(join(this.dir, name), { throwIfNoEntry: false })?.size ?? 0),
+      0,
+    );
   }
 
   /** Resolves with its ready line. */

@@ -42,7 +42,7 @@ export const ring: readonly Row[] = [
     'flushdb',
     flushdb,
     'Remove all keys of the selected database; refused unless --allow-flush says yes',
-    'as `FLUSHALL`, in one database',
+    'as `FLUSHALL`, but key by key if other databases have keys',
   ),
   write('swapdb', swapdb, 'Swap two databases', {
     remark: 'needs `--partitions 1`; empties client-side caches',
