@@ -32,6 +32,7 @@ export interface Answering {
 
 /** A connection that can wait for the disk. */
 export interface ColdClient {
+  readonly user?: User | undefined;
   readonly database: number;
   readonly isForReads?: boolean;
   readonly isClosing?: boolean;

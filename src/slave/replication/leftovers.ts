@@ -27,7 +27,8 @@ export const leftoverRecordsOf = (replicas: readonly (Replica | undefined)[]): n
 
 function clearNext(host: Host): void {
   const { obsolete, tables, out } = host;
-  // Checkpoints wait for one that is in the place of its partition's table.
+  // Checkpoints wait for one that is in the place of its partition's table. Else the smallest goes first, so that its id is free.
+  obsolete.sort((a, b) => a.leftovers.records - b.leftovers.records);
   const next = obsolete.find(({ replica, leftovers }) => replica.table.id === leftovers.id) ?? obsolete[0];
   if (next === undefined || host.damage !== undefined) return;
   const { replica, leftovers } = next;

@@ -52,6 +52,7 @@ export const clearingJob = (id: TableId, onResult: (slice: Slice) => void): Job 
   memory: [],
   keys: SLICE.keys,
   bytes: 0,
+  isAlone: true,
   mayChange: (key) => isOfTable(key, id),
   onResult: (result) => onResult(result as Slice), // It is that of `Clearing`.
 });

@@ -35,8 +35,8 @@ function successorOf(table: Table, hasGenerations: boolean): Table {
 
 const hasLeftovers = ({ leftovers }: Table, id: TableId): boolean => leftovers.some((one) => one.id === id);
 
-/** One without records, or else the one that is cleared first. */
+/** One without records, or else the one that is cleared soonest. The last one is needed until the next is stored. */
 function bestIdOf(table: Table): TableId {
   const free = tableIdsOf(table.partition).find((id) => !hasLeftovers(table, id));
-  return free ?? table.leftovers[0]?.id ?? table.id;
+  return free ?? table.leftovers.slice(0, -1).sort((a, b) => a.records - b.records)[0]?.id ?? table.id;
 }

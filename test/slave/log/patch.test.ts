@@ -4,7 +4,8 @@ import { expect } from 'chai';
 import { LEVEL } from '../../../src/common/level.ts';
 import { below, type Prng, prng } from '../../../src/common/util/prng.ts';
 import { isPatch, patched, patchOf } from '../../../src/slave/log/patch.ts';
-import { cluster, configuration, exchange, K1 } from '../../support/fakes/slave-bench.ts';
+import { cluster, configuration, exchange, K1, K2, P, SlaveBench } from '../../support/fakes/slave-bench.ts';
+import { spoil } from '../../support/fakes/table-damage.ts';
 import { SlaveDesk } from '../../support/fakes/slave-desk.ts';
 import { lookup } from '../../../src/slave/storage/tables.ts';
 
@@ -69,6 +70,19 @@ describe('a small change of a long value', () => {
       expect(loggedBytes(one, LEVEL), one[1]).to.be.below(250);
       expect(loggedBytes(one, LEVEL - 1), one[1]).to.be.above(4_000);
     }
+  });
+
+  it('is read at the last replica after damage, unless that has hit its own record', () => {
+    const before = new SlaveBench('a');
+    before.register(configuration(3, 'a'));
+    for (const name of [K1, K2]) before.run(`SET ${name} ${'x'.repeat(1_000)}`);
+    before.fill();
+    for (const name of [K1, K2]) before.run(`SETRANGE ${name} 1 Y`);
+    spoil(before, K2);
+    const bench = before.restart();
+    bench.register(configuration(4, 'a', 'a.2'));
+    bench.control({ kind: 'irreplaceable', partitions: [P] });
+    expect([K1, K2].map((name) => bench.run(`GETRANGE ${name} 0 2`))).to.deep.equal(['xYx', 'DAMAGED']);
   });
 
   it('gives a follower the same value, behind an uncommitted change and after a checkpoint', () => {

@@ -20,6 +20,7 @@ import { GONE } from '../../../src/slave/serving/scan.ts';
 import type { Effect } from '../../../src/redis/keyspace/draft.ts';
 import { AnswerCache } from '../../../src/slave/storage/answer-cache.ts';
 import { Checkpoint } from '../../../src/slave/storage/checkpoint.ts';
+import { clearingJob } from '../../../src/slave/storage/clearing.ts';
 import { isIntactRecord } from '../../../src/slave/storage/record.ts';
 import { snapshotPart } from '../../../src/slave/storage/snapshot-part.ts';
 import { recoverTable } from '../../../src/slave/storage/table-recovery.ts';
@@ -85,6 +86,27 @@ describe('a checkpoint in the thread of the store', () => {
     rmSync(dir, { recursive: true });
   });
 
+  it('is cleared with the rest of its table, also if both wait for the same transaction', async () => {
+    open();
+    write(NAMES.slice(0, 3_000).map((name) => put(name, 'old')));
+    begin();
+    await stored();
+    write([put(key(Buffer.from('late')), 'v')]);
+    const checkpoint = new Checkpoint(
+      { get: () => undefined, runsJobs: false, startJobs: () => true },
+      table,
+    );
+    checkpoint.advance();
+    store.tables.commit(checkpoint.changes, () => undefined);
+    for (let isLast = false; !isLast;) {
+      const job = clearingJob(table.id, (slice) => ({ isLast } = slice));
+      await new Promise((resolve) => store.tables.commit([job], resolve));
+    }
+    expect(store.tables.range(Buffer.from('a'), Buffer.from('z'), { records: 5, bytes: 100 })).to.deep.equal(
+      [],
+    );
+  });
+
   it('excuses no miss of a long key that it does not change', () => {
     open();
     const changed = NAMES.slice(0, 3_000);
@@ -139,7 +161,7 @@ describe('a checkpoint in the thread of the store', () => {
     it(`changes no page of a backup that is under way, even if that is asked for again: ${how}`, async () => {
       open(options);
       await fill('first');
-      const snapshot = new StoredSnapshot(store.tables, [P]);
+      const snapshot = new StoredSnapshot(store.tables, [{ replica: { partition: P, table } }]);
       const pageAt = (database: number, after: Key | undefined): Reply =>
         snapshot.pageOf(
           { partition: P, database, time: timeOf(stamp(0), stamp(0)) },

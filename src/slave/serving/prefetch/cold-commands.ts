@@ -13,6 +13,7 @@ import type { Prefetch } from '../../../common/store/ordered-store.ts';
 import { after, type Instant } from '../../../common/time.ts';
 import type { Request } from '../../../redis/protocol/request.ts';
 import type { ColdClient } from '../../../redis/session/local-slave.ts';
+import { denialOf } from '../../../redis/users/permission.ts';
 import { type ReadingCommand, readingCommandOf } from './cold-keys.ts';
 
 /** Well below the timeout of a request, since a gateway's link may be what waits. */
@@ -43,6 +44,9 @@ interface Wait {
   readonly until: Instant;
 }
 
+const isAllowed = ({ user }: ColdClient, { spec, args }: ReadingCommand): boolean =>
+  user === undefined || user.mayDoAll || denialOf(user, spec, args) === undefined;
+
 export class ColdCommands {
   readonly #host: ColdHost;
   readonly #waits = new Map<ColdClient, Wait>();
@@ -67,7 +71,10 @@ export class ColdCommands {
     const commands = unseen.flatMap(
       ({ args }) => readingCommandOf(args, client.database, this.#host.isCache()) ?? [],
     );
-    const keys = commands.flatMap((command) => [...command.keys, command]).reverse();
+    const keys = commands
+      .filter((command) => isAllowed(client, command))
+      .flatMap((command) => [...command.keys, command])
+      .reverse();
     const wait = { keys, open: [], until: after(this.#host.now(), WAIT_MS_MAX) };
     if (this.#advance(wait)) return false;
     this.#waits.set(client, wait);
