@@ -1,5 +1,5 @@
 /** The memory and the disk of this process, as it reports them. */
-import { statfsSync } from 'node:fs';
+import { readFileSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 
 import type { Usage } from '../message/usage.ts';
@@ -23,11 +23,24 @@ export function residentBytes(): number {
   return lastResidentBytes;
 }
 
+let lastAnonymousBytes: number | undefined;
+
+/** What counts against the limit. Resident memory also has the mapped pages of the store, which Linux drops when it needs room. */
+function anonymousBytes(): number {
+  try {
+    const [, kibibytes] = /^RssAnon:\s*(\d+) kB$/m.exec(readFileSync('/proc/self/status', 'latin1')) ?? [];
+    if (kibibytes !== undefined) lastAnonymousBytes = Number(kibibytes) * 1_024;
+  } catch {
+    // Not Linux, or no descriptor is left.
+  }
+  return lastAnonymousBytes ?? residentBytes();
+}
+
 /** `dir`: undefined if it keeps nothing on disk. */
 export const resourcesOf = (
   dir: string | undefined,
 ): Pick<Usage, 'memoryBytes' | 'memoryLimitBytes' | 'disk'> => ({
-  memoryBytes: residentBytes(),
+  memoryBytes: anonymousBytes(),
   memoryLimitBytes,
   disk: dir === undefined ? undefined : spaceAt(dir),
 });

@@ -32,7 +32,7 @@ export interface Guards {
 
 /** Counts are since the start of the process. CONFIG RESETSTAT resets those of errors and unknown commands. */
 export interface Usage {
-  /** Resident. */
+  /** Resident; on Linux without the mapped pages of files. */
   readonly memoryBytes: number;
   /** The limit of its container, or the memory of its machine. */
   readonly memoryLimitBytes: number;

@@ -15,7 +15,7 @@ export interface Process {
 type Read = Metric<readonly Process[]>['read'];
 
 /** They are shown from 0 on, since Prometheus sees no increase in the first value of a series. */
-const ALERTED_CODES = ['CLUSTERDOWN', 'CROSSSLOT', 'NOSPACE', 'UNCERTAIN'];
+export const ALERTED_CODES = ['CLUSTERDOWN', 'CROSSSLOT', 'NOSPACE', 'UNCERTAIN'];
 
 const each =
   (read: (usage: Usage) => Series[1]): Read =>
@@ -34,7 +34,11 @@ export const processTable: Table<readonly Process[]> = {
     help: 'Always 1; the label has the version of Piazza',
     read: (processes) => processes.map(({ slave, version }) => [{ slave, version }, 1]),
   },
-  memory_bytes: { kind: 'gauge', help: 'Resident memory', read: each(({ memoryBytes }) => memoryBytes) },
+  memory_bytes: {
+    kind: 'gauge',
+    help: 'Resident memory, without the cached pages of files, which the system can drop',
+    read: each(({ memoryBytes }) => memoryBytes),
+  },
   memory_limit_bytes: {
     kind: 'gauge',
     help: 'Memory limit of the container, or the memory of the machine',
