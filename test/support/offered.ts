@@ -1,15 +1,19 @@
-/** Lists what programs can use of the package: its exports with their members, and the options and commands of its programs. */
+/** Lists what programs can use of the package: its exports with their members, the options and commands of its programs, and the metrics. */
 import ts from 'typescript';
 
 import { commandNames } from '../../src/client/cli/commands/index.ts';
 import { programs } from '../../src/common/config/schema.ts';
 import { namesOf } from '../../src/common/config/setting.ts';
+import { clusterTable } from '../../src/coordination/io/metrics/cluster-metrics.ts';
+import { processTable } from '../../src/coordination/io/metrics/process-metrics.ts';
+import { createMetrics } from '../../src/coordination/io/metrics/registry.ts';
+import { gatewayTable, serverTable } from '../../src/coordination/io/metrics/server-metrics.ts';
 import { mapCluster, stringWorld, told } from '../client/cli/string-world.ts';
 
 const INDEX = 'src/client/index.ts';
 
 export const offered = async (): Promise<readonly string[]> =>
-  [...new Set([...exported(), ...serverOptions(), ...(await clientWords())])].sort();
+  [...new Set([...exported(), ...serverOptions(), ...(await clientWords()), ...(await metrics())])].sort();
 
 function exported(): readonly string[] {
   const options = { strict: true, allowImportingTsExtensions: true, types: [] };
@@ -50,6 +54,20 @@ const serverOptions = (): readonly string[] =>
       return namesOf(setting).flatMap((option) => ['', ...values].map((one) => `${name} --${option}${one}`));
     }),
   );
+
+/** prom-client has these only on Linux. */
+const OF_LINUX = ['heap_bytes', 'max_fds', 'open_fds', 'virtual_memory_bytes'];
+
+/** Each with its type. */
+async function metrics(): Promise<readonly string[]> {
+  const ours = Object.entries({ ...serverTable, ...clusterTable, ...processTable, ...gatewayTable });
+  const ofNode = (await createMetrics(async () => '').text()).match(/(?<=^# TYPE ).*/gm) ?? [];
+  return [
+    ...ours.map(([name, { kind }]) => `piazza_${name} ${kind}`),
+    ...(process.platform === 'linux' ? [] : OF_LINUX.map((name) => `piazza_process_${name} gauge`)),
+    ...ofNode,
+  ].map((line) => `metric ${line}`);
+}
 
 /** The commands of `piazza-client`, and the options that each has besides those of all, as its help shows them. */
 async function clientWords(): Promise<readonly string[]> {

@@ -29,8 +29,11 @@ const grafanaQueries: readonly string[] = JSON.parse(
     expr.replaceAll('$namespace', '.*').replaceAll('$job', 'piazza').replaceAll('$__rate_interval', '1m'),
   );
 
-const checkMetrics = (input: string): Promise<string> =>
-  toolOutput('promtool', ['check', 'metrics'], { input });
+/** Three gauges of prom-client are named like counters. Dashboards for Node.js know them by these names. */
+const checkMetrics = (page: string): Promise<string> =>
+  toolOutput('promtool', ['check', 'metrics'], {
+    input: page.replaceAll(/^(# \w+ )?piazza_nodejs_active_\w+_total .*\n/gm, ''),
+  });
 
 async function write(redis: Redis): Promise<void> {
   for (let number = 0; number < KEYS; number += 1) await redis.set(`key:${number}`, 'x'.repeat(1_000));

@@ -8,7 +8,7 @@ import { expect } from 'chai';
 
 import { offered } from '../../support/offered.ts';
 
-describe('exports, options and commands', () => {
+describe('exports, options, commands and metrics', () => {
   const listed = readFileSync('test/offered.txt', 'utf8').trimEnd().split('\n');
   let today: readonly string[];
 

@@ -1,8 +1,9 @@
 /** The metrics of the whole cluster. Only the leader exports them, and only while a majority hears it. */
-import type { SlaveState, Status } from '../../../common/message/admin.ts';
+import { uncertainCauses } from '../../../common/fault.ts';
+import type { SlaveState, SlaveStatus, Status } from '../../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../../common/message/process-reports.ts';
 import { zonesIn } from '../../../common/text/machines-text.ts';
-import type { Labels, Series, Table } from './registry.ts';
+import { fromZero, type Labels, type Series, type Table } from './registry.ts';
 
 const STAGES: readonly SlaveState[] = ['joining', 'alive', 'suspect', 'dead', 'draining'];
 
@@ -22,6 +23,13 @@ function machinesOf(status: Status): readonly Series[] {
     [{ state: 'alive' }, alive.size],
     [{ state: 'down' }, all.size - alive.size],
   ];
+}
+
+/** Nothing is known of a slave that has not reported its `commands` yet. */
+function uncertainOf({ id: slave, commands, uncertain = [] }: SlaveStatus): readonly Series[] {
+  const expected = commands === undefined ? [] : Object.keys(uncertainCauses);
+  const counts = uncertain.map(({ cause, count }) => [cause, count] as const);
+  return fromZero(expected, counts).map(([cause, count]) => [{ slave, cause }, count]);
 }
 
 export const clusterTable: Table<Status> = {
@@ -113,10 +121,7 @@ export const clusterTable: Table<Status> = {
   slave_uncertain_total: {
     kind: 'counter',
     help: 'Writes of unknown outcome (UNCERTAIN) that a slave reported to its clients, by cause',
-    read: ({ slaves }) =>
-      slaves.flatMap(({ id, uncertain = [] }) =>
-        uncertain.map(({ cause, count }): Series => [{ slave: id, cause }, count]),
-      ),
+    read: ({ slaves }) => slaves.flatMap(uncertainOf),
   },
   writes_measured_total: {
     kind: 'counter',

@@ -48,7 +48,7 @@ export function createMetrics(collect: () => Promise<string>): Metrics {
   const render = async (): Promise<string> => {
     firstLook ??= watchProcess(registry);
     await firstLook;
-    const ofNode = withoutFalseTypes(await registry.metrics());
+    const ofNode = await registry.metrics();
     return (await collect()) + ofNode;
   };
   return {
@@ -64,9 +64,13 @@ async function watchProcess(register: Registry): Promise<void> {
   for (let turn = 0; turn < FIRST_TURNS; turn += 1) await pause(MEASURED_EVERY_MS);
 }
 
-/** prom-client has gauges that are named like counters. Without a type they keep their names, and pass promtool. */
-const withoutFalseTypes = (text: string): string =>
-  text.replaceAll(/^(# TYPE \w+_total) gauge$/gm, '$1 untyped');
+/** With 0 for those of `expected` that have not happened, since Prometheus sees no increase in the first value of a series. */
+export const fromZero = (
+  expected: readonly string[],
+  counts: Iterable<readonly [string, number]>,
+): readonly (readonly [string, number])[] => [
+  ...new Map([...expected.map((name) => [name, 0] as const), ...counts]),
+];
 
 /** Under `piazza_` and their names in the table. */
 export const textOf = <Sample>(table: Table<Sample>, sample: Sample): string =>

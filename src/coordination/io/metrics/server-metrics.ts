@@ -5,6 +5,7 @@
  *
  * Events are counted from the machine's effects. An order that is sent again after a reconnection is counted once.
  */
+import { uncertainCauses } from '../../../common/fault.ts';
 import type { Epoch, Partition, SlaveId } from '../../../common/ids.ts';
 import { packageVersion } from '../../../common/io/version.ts';
 import type { Status } from '../../../common/message/admin.ts';
@@ -14,8 +15,8 @@ import type { View } from '../../../common/view.ts';
 import type { GatewayCounters, OwnFigures } from '../../../gateway/io/port.ts';
 import type { LinkCounters } from '../control-links.ts';
 import { clusterTable } from './cluster-metrics.ts';
-import { type Process, processTable } from './process-metrics.ts';
-import { createMetrics, type Metrics, type Table, textOf } from './registry.ts';
+import { ALERTED_CODES, type Process, processTable } from './process-metrics.ts';
+import { createMetrics, fromZero, type Metrics, type Table, textOf } from './registry.ts';
 
 /** What has happened since the start. */
 export class Happenings {
@@ -92,7 +93,7 @@ const separateSlavesOf = (status: Status): readonly Process[] =>
     server === undefined && usage !== undefined ? [{ slave: slave?.id, version, usage }] : [],
   );
 
-const serverTable: Table<Sources> = {
+export const serverTable: Table<Sources> = {
   leader: {
     kind: 'gauge',
     help: '1 if this server is the leader and has a quorum',
@@ -156,7 +157,12 @@ const serverTable: Table<Sources> = {
   },
 };
 
-const gatewayTable: Table<GatewayCounters> = {
+const EXPECTED_ERRORS = [
+  ...ALERTED_CODES.filter((code) => code !== 'UNCERTAIN'),
+  ...Object.keys(uncertainCauses).map((cause) => `UNCERTAIN ${cause}`),
+];
+
+export const gatewayTable: Table<GatewayCounters> = {
   clients: {
     kind: 'gauge',
     help: "Connections to this server's port for clients",
@@ -186,7 +192,7 @@ const gatewayTable: Table<GatewayCounters> = {
     kind: 'counter',
     help: 'Errors of forwarded commands, by code; UNCERTAIN also by cause',
     read: ({ errors }) =>
-      Array.from(errors, ([error, count]) => {
+      fromZero(EXPECTED_ERRORS, errors).map(([error, count]) => {
         const [code, cause] = error.split(' ');
         return [{ code, cause }, count];
       }),

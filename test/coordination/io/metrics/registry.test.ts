@@ -44,7 +44,10 @@ describe('metrics', () => {
   it('of the process come along', async () => {
     const fresh = await createMetrics(async () => '').text();
     expect(fresh).to.include('piazza_process_cpu_seconds_total');
-    expect(fresh).to.include('# TYPE piazza_nodejs_active_handles_total untyped');
+    for (const what of ['handles', 'requests', 'resources'])
+      expect(fresh).to.match(
+        new RegExp(`^# TYPE (piazza_nodejs_active_${what}_total) gauge\\n\\1 \\d+$`, 'm'),
+      );
     const lagSeconds = Number(/^piazza_nodejs_eventloop_lag_min_seconds (\S+)$/m.exec(fresh)?.[1]);
     expect(lagSeconds, 'measured before it is told').to.be.below(10);
   });

@@ -70,7 +70,7 @@ describe("the coordination server's metrics", () => {
     const { text } = metricsOf(status, errors);
     await text();
     errors.set('UNCERTAIN copy-slow', 5).set('UNCERTAIN disk-slow', 1);
-    const lines = (await text()).split('\n').filter((line) => line.startsWith('piazza_errors_total'));
+    const lines = (await text()).split('\n').filter((line) => /^piazza_errors_total.* [1-9]/.test(line));
     expect(lines).to.deep.equal([
       'piazza_errors_total{code="CLUSTERDOWN"} 2',
       'piazza_errors_total{code="UNCERTAIN",cause="copy-slow"} 5',
@@ -86,6 +86,18 @@ describe("the coordination server's metrics", () => {
     expect((await text()).split('\n')).to.include(
       'piazza_slave_uncertain_total{slave="a",cause="changed-hands"} 3',
     );
+  });
+
+  it('have the counters of errors at 0 before the first, so that a rate sees it', async () => {
+    const status = statusOf(founded('ab').bench.state);
+    const slaves = status.slaves.map((slave) => ({ ...slave, commands: slave.id === 'a' ? 0 : undefined }));
+    const text = await metricsOf({ ...status, slaves }).text();
+    expect(text.split('\n')).to.include.members([
+      'piazza_errors_total{code="CLUSTERDOWN"} 0',
+      'piazza_errors_total{code="UNCERTAIN",cause="copy-slow"} 0',
+      'piazza_slave_uncertain_total{slave="a",cause="disk-slow"} 0',
+    ]);
+    expect(text, 'a slave that has not reported').not.to.include('uncertain_total{slave="b"');
   });
 
   it('say how long writes take, as the slaves have measured it', async () => {
