@@ -25,6 +25,43 @@ tests:
         eval_time: 5m
         exp_alerts: []
 
+  - name: PiazzaAbsent fires for the cluster whose pods are all gone
+    interval: 1m
+    input_series:
+      - { series: 'up{job="piazza", namespace="shop", instance="a:6459"}', values: 1 1 stale }
+      - { series: 'up{job="piazza", namespace="blog", instance="b:6459"}', values: 1x10 }
+    alert_rule_test:
+      - alertname: PiazzaAbsent
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { job: piazza, namespace: shop, severity: critical }
+            exp_annotations:
+              summary: Prometheus knows no server of piazza
+              description: Look for pods that are pending or gone, and check the scrape job. For a cluster that was removed, this ends after a day.
+
+  - name: PiazzaAbsent fires if there never was a server
+    interval: 1m
+    input_series:
+      - { series: 'up{job="node", instance="a:9100"}', values: 1x10 }
+    alert_rule_test:
+      - alertname: PiazzaAbsent
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: Prometheus knows no server of Piazza
+              description: Look for pods that are pending or gone, and check the scrape job. For a cluster that was removed, this ends after a day.
+
+  - name: PiazzaAbsent is quiet if a pod has a new address, even one that does not answer
+    interval: 1m
+    input_series:
+      - { series: 'up{job="piazza", instance="a:6459"}', values: 1 1 stale }
+      - { series: 'up{job="piazza", instance="b:6459"}', values: _ _ _ 0x7 }
+    alert_rule_test:
+      - alertname: PiazzaAbsent
+        eval_time: 5m
+        exp_alerts: []
+
   - name: PiazzaNoLeader fires
     interval: 1m
     input_series:

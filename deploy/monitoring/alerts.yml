@@ -11,6 +11,17 @@ groups:
           summary: Prometheus reaches no server of {{ $labels.job }}
           description: Check that the servers run, and that the scrape job has their HTTP port, by address or by a name in --http-name.
 
+      # A pod that is pending has no address, and so no `up`.
+      - alert: PiazzaAbsent
+        expr: >-
+          group by (namespace, job) (last_over_time(up{job=~".*piazza.*"}[1d])) unless group by (namespace, job) (up)
+          or absent_over_time(up{job=~".*piazza.*"}[1d])
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: Prometheus knows no server of {{ or $labels.job "Piazza" }}
+          description: Look for pods that are pending or gone, and check the scrape job. For a cluster that was removed, this ends after a day.
+
       - alert: PiazzaNoLeader
         expr: max by (namespace, job) (piazza_has_leader) == 0
         for: 1m
