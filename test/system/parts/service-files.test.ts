@@ -1,5 +1,5 @@
 /** The service files in deploy/systemd: the programs take their options, and systemd takes the files. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -61,6 +61,22 @@ describe('service files in deploy/systemd', () => {
   it('give a new cluster a password, without which it would turn away the clients of other machines', () => {
     const [coordination] = servers.filter(({ program }) => serverOf(program) === 'coordination-server');
     expect(coordination?.args).to.include('--password-file');
+  });
+
+  it("start piazza-server only if Debian's Redis is masked, and never stop it for that Redis", async () => {
+    const [file] = servers.filter(({ name }) => name === 'piazza-server.service');
+    expect(valuesOf(file, 'Conflicts')).to.deep.equal([]);
+    const dir = mkdtempSync(join(tmpdir(), 'piazza-service-'));
+    const check = () =>
+      runTool('sh', ['-c', valuesOf(file, 'ExecStartPre')[0].replace('/etc/systemd/system', dir)]);
+    try {
+      const { status, err } = await check();
+      expect([status, err.includes('systemctl mask redis-server')]).to.deep.equal([1, true]);
+      symlinkSync('/dev/null', join(dir, 'redis-server.service'));
+      expect(await check()).to.include({ status: 0 });
+    } finally {
+      rmSync(dir, { recursive: true, force: true });
+    }
   });
 
   for (const file of servers) {
