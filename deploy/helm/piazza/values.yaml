@@ -9,6 +9,13 @@ image:
 # Pods: 1, or 3 and more. With one partition, three of them hold the data.
 machines: 3
 
+# Further pods, which still run but are no longer in the others' --servers. From five machines to three: machines=3,leaving=2, then
+# leaving=1, then leaving=0.
+leaving: 0
+
+# OnDelete: an upgrade stops no pod, and a pod gets the new settings when you delete it. For mending one that is down.
+updateStrategy: RollingUpdate
+
 # 1: one Redis. 256: the ring, for applications made for Redis Cluster. Fixed when the cluster is created.
 partitions: 1
 
@@ -41,6 +48,14 @@ safeWaitSeconds: 600
 # required: each pod on a node of its own. preferred: also on fewer nodes, where the loss of one may stop the cluster.
 antiAffinity: required
 topologyKey: kubernetes.io/hostname
+
+zones:
+  # preferred, required or none. With required, a pod whose volume is bound to a crowded zone cannot start.
+  spread: preferred
+  # Tells each server its zone, so that replicas and votes are spread, too. Set it with more than three machines. It needs Kubernetes
+  # 1.35, which copies the label topology.kubernetes.io/zone from the node to the pod: without that, the server does not start.
+  fromNode: false
+
 nodeSelector: {}
 tolerations: []
 priorityClassName: ''
@@ -59,9 +74,15 @@ service:
 backup:
   enabled: false
   schedule: 0 3 * * *
+  # At most. The oldest also go when the volume has no room for the next, but never the newest.
   keep: 14
+  # Room for two dumps at least.
   size: 50Gi
   storageClass: ''
+  # A claim of yours, in place of one with that size and class.
+  existingClaim: ''
+  # A backup that takes longer is ended, since no other starts meanwhile.
+  deadlineSeconds: 21600
 
 monitoring:
   # Needs the Prometheus Operator, as the alerts do.

@@ -53,10 +53,38 @@ describe('the Helm chart', () => {
     expect(one).to.have.length.at.most(52).and.not.equal(other);
   });
 
-  it('refuses two machines, of which neither could be lost', async () => {
-    expect((await runTool('helm', ['template', CHART, IMAGE, '--set=machines=2'])).err).to.include(
-      'machines',
+  for (const [values, why] of [
+    ['machines=2', 'set machines to 1, or to 3 or more'],
+    ['machines=1,leaving=2', 'restore a backup into a new release'],
+    ['leaving=1,options.replicas=1', 'raise that first'],
+    ['options.min-replicas=4', 'lower it first'],
+    ['options.dir=/data/../dev/shm', 'outside the volume'],
+    ['options.port=7000', 'leave ports and addresses to the chart'],
+  ])
+    it(`refuses ${values}, and says what to do`, async () => {
+      expect((await runTool('helm', ['template', CHART, IMAGE, `--set=${values}`])).err).to.include(why);
+    });
+
+  it('changes only the number of pods with `leaving`, so that no other pod restarts', async () => {
+    const [two, one] = await Promise.all(
+      [2, 1].map((count) => rendered('a', `--set=leaving=${count},auth.existingSecret=s`)),
     );
+    expect(two.replace('replicas: 5', 'replicas: 4')).to.equal(one);
+  });
+
+  it('spreads pods over zones, also with the values of a release that knew none', async () => {
+    const ruleWith = async (values: string) =>
+      /whenUnsatisfiable: (\w+)/.exec(await rendered('a', `--set=${values}`))?.[1];
+    const earlier =
+      'zones=null,leaving=null,updateStrategy=null,backup.enabled=true,backup.deadlineSeconds=null';
+    const rules = await Promise.all([earlier, 'zones.spread=required', 'zones.spread=none'].map(ruleWith));
+    expect(rules).to.deep.equal(['ScheduleAnyway', 'DoNotSchedule', undefined]);
+  });
+
+  it('makes no claim for backups if there is one', async () => {
+    expect(await rendered('a', '--set=backup.enabled=true,backup.existingClaim=mine'))
+      .to.include('claimName: "mine"')
+      .and.not.match(/^kind: (PersistentVolumeClaim|Job)$/m);
   });
 });
 

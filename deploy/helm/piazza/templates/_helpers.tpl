@@ -15,6 +15,10 @@
 {{ include "piazza.name" . }}.{{ include "piazza.domain" . }}
 {{- end -}}
 
+{{- define "piazza.podCount" -}}
+{{ add .Values.machines (.Values.leaving | default 0) }}
+{{- end -}}
+
 {{- define "piazza.secretName" -}}
 {{ .Values.auth.existingSecret | default (include "piazza.name" .) }}
 {{- end -}}

@@ -1,6 +1,8 @@
 {{- if .Values.backup.enabled }}
 {{- $name := printf "%s-backup" (include "piazza.name" .) }}
 {{- $hasCa := and .Values.tls.existingSecret .Values.tls.caKey }}
+{{- $claim := .Values.backup.existingClaim | default $name }}
+{{- if not .Values.backup.existingClaim }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -8,6 +10,34 @@ metadata:
   labels: {{- include "piazza.labels" . | nindent 4 }}
   annotations: { helm.sh/resource-policy: keep }
 spec: {{- include "piazza.claim" .Values.backup | nindent 2 }}
+{{- if ne (dig "status" "phase" "" (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $name)) "Bound" }}
+{{- $pod := include "piazza.pod" . }}
+{{- $container := include "piazza.container" . }}
+---
+# Most classes of storage bind a claim only when a pod uses it, and `helm install --wait` waits for that.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  # The pod of a Job cannot be changed.
+  name: {{ $name }}-{{ print $pod $container | sha256sum | trunc 8 }}
+  labels: {{- include "piazza.labels" . | nindent 4 }}
+spec:
+  template:
+    spec:
+      {{- $pod | nindent 6 }}
+      restartPolicy: Never
+      containers:
+        - name: bind
+          {{- $container | nindent 10 }}
+          command: ['true']
+          resources:
+            requests: { cpu: 10m, memory: 16Mi }
+          volumeMounts: [{ name: backups, mountPath: /data }]
+      volumes:
+        - name: backups
+          persistentVolumeClaim: { claimName: {{ $name }} }
+{{- end }}
+{{- end }}
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -20,6 +50,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 3
+      activeDeadlineSeconds: {{ .Values.backup.deadlineSeconds | default 21600 | int64 }}
       template:
         metadata:
           labels:
@@ -31,15 +62,14 @@ spec:
           containers:
             - name: backup
               {{- include "piazza.container" . | nindent 14 }}
-              # A step that fails ends the job, so no backup is removed before the new one is whole.
               command:
                 - sh
                 - -ec
+                {{- /* In a command, Kubernetes replaces $(NAME), and makes $ of $$. */}}
                 - |
-                  piazza-client backup new.rdb
-                  piazza-client restore --check new.rdb
-                  mv new.rdb "`date -u +%Y-%m-%dT%H%M%SZ`.rdb"
-                  ls -r 20*.rdb | tail -n +{{ add1 .Values.backup.keep }} | xargs -r rm --
+                  {{- .Files.Get "files/backup.sh" | replace "$(" "$$(" | trim | nindent 18 }}
+                - sh
+                - {{ int64 .Values.backup.keep | quote }}
               env:
                 - { name: PIAZZA_CONNECT, value: '{{ include "piazza.host" . }}:6379' }
                 - { name: PIAZZA_PASSWORD_FILE, value: /etc/piazza/auth/password }
@@ -59,7 +89,7 @@ spec:
                 {{- end }}
           volumes:
             - name: backups
-              persistentVolumeClaim: { claimName: {{ $name }} }
+              persistentVolumeClaim: { claimName: {{ quote $claim }} }
             - name: auth
               secret:
                 secretName: {{ include "piazza.secretName" . | quote }}

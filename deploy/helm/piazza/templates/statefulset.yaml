@@ -1,109 +1,28 @@
 {{- $name := include "piazza.name" . }}
-{{- $pods := printf "%s-pods.%s" $name (include "piazza.domain" .) }}
-{{- $servers := list }}
-{{- range until (int .Values.machines) }}
-{{- $servers = append $servers (printf "%s-%d.%s" $name . $pods) }}
-{{- end }}
-{{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.tls.existingSecret) }}
-{{- $safeWait := ternary (int .Values.safeWaitSeconds) 0 (gt (len $servers) 1) }}
+{{- $pod := include "piazza.serverPod" . | trim }}
+{{- include "piazza.refuseValues" . }}
+{{- include "piazza.refuseChange" (dict "root" . "checksum" (sha256sum $pod)) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "piazza.labels" . | nindent 4 }}
+  annotations: { checksum/pod: {{ sha256sum $pod | quote }} }
 spec:
   serviceName: {{ $name }}-pods
-  replicas: {{ len $servers }}
-  # No pod is ready before a majority runs. Updates still go one by one.
+  replicas: {{ include "piazza.podCount" . }}
+  # No pod is ready before a majority runs. But so the controller deletes all surplus pods at once, and an update waits only for pods
+  # with higher ordinals: see _refusals.tpl.
   podManagementPolicy: Parallel
+  {{- if eq (.Values.updateStrategy | toString) "OnDelete" }}
+  updateStrategy: { type: OnDelete, rollingUpdate: null }
+  {{- else }}
+  updateStrategy: { type: RollingUpdate, rollingUpdate: { partition: 0 } }
+  {{- end }}
   minReadySeconds: 5
   selector:
     matchLabels: {{- include "piazza.servers" . | nindent 6 }}
-  template:
-    metadata:
-      labels: {{- include "piazza.servers" . | nindent 8 }}
-      annotations: {{ toJson .Values.podAnnotations }}
-    spec:
-      {{- include "piazza.pod" . | nindent 6 }}
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ quote . }}
-      {{- end }}
-      terminationGracePeriodSeconds: {{ add $safeWait 30 }}
-      affinity:
-        podAntiAffinity:
-          {{- $term := dict "topologyKey" .Values.topologyKey "labelSelector" (dict "matchLabels" (include "piazza.servers" . | fromYaml)) }}
-          {{- if eq .Values.antiAffinity "required" }}
-          requiredDuringSchedulingIgnoredDuringExecution: [{{ toJson $term }}]
-          {{- else }}
-          preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: {{ toJson $term }} }]
-          {{- end }}
-      containers:
-        - name: piazza
-          {{- include "piazza.container" . | nindent 10 }}
-          args:
-            - --servers={{ join "," $servers }}
-            - --advertise=$(POD_NAME).{{ $pods }}
-            - --partitions={{ int .Values.partitions }}
-            - --http-name={{ $name }}.{{ .Release.Namespace }}
-            - --http-name={{ $name }}.{{ .Release.Namespace }}.svc
-            - --http-name={{ include "piazza.host" . }}
-            {{- range $option, $value := .Values.options }}
-            - {{ printf "--%s=%s" $option (include "piazza.optionValue" $value) | quote }}
-            {{- end }}
-          env:
-            - name: POD_NAME
-              valueFrom:
-                fieldRef: { fieldPath: metadata.name }
-            - { name: PIAZZA_SECRET_FILE, value: /etc/piazza/auth/secret }
-            - { name: PIAZZA_PASSWORD_FILE, value: /etc/piazza/auth/password }
-            {{- if .Values.tls.existingSecret }}
-            - { name: PIAZZA_TLS_CERT, value: /etc/piazza/tls/tls.crt }
-            - { name: PIAZZA_TLS_KEY, value: /etc/piazza/tls/tls.key }
-            {{- end }}
-          ports:
-            - { name: redis, containerPort: 6379 }
-            - { name: http, containerPort: 6459 }
-            - { name: sentinel, containerPort: 26379 }
-            - { name: reads, containerPort: 16381 }
-            - { name: coordination, containerPort: 16379 }
-            - { name: heartbeats, containerPort: 16379, protocol: UDP }
-            - { name: replication, containerPort: 16380 }
-          startupProbe:
-            httpGet: { path: /healthz, port: http, scheme: {{ $scheme }} }
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 150
-          livenessProbe:
-            httpGet: { path: /healthz, port: http, scheme: {{ $scheme }} }
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          # Not /safez: that fails at every pod while one is down, and would empty the Service.
-          readinessProbe:
-            httpGet: { path: /readyz, port: http, scheme: {{ $scheme }} }
-            periodSeconds: 2
-            timeoutSeconds: 2
-            failureThreshold: 3
-          # A pod stops when the others can do without it, and when the Service sends it no new clients.
-          lifecycle:
-            preStop:
-              exec:
-                command: [sh, -c, 'piazza-probe /safez {{ $safeWait }}; sleep 5']
-          resources: {{ toJson .Values.resources }}
-          volumeMounts:
-            - { name: data, mountPath: /data }
-            - { name: auth, mountPath: /etc/piazza/auth, readOnly: true }
-            {{- if .Values.tls.existingSecret }}
-            - { name: tls, mountPath: /etc/piazza/tls, readOnly: true }
-            {{- end }}
-      # Mode 0440: a server refuses a secret that everybody can read.
-      volumes:
-        - name: auth
-          secret: { secretName: {{ include "piazza.secretName" . | quote }}, defaultMode: 288 }
-        {{- with .Values.tls.existingSecret }}
-        - name: tls
-          secret: { secretName: {{ quote . }}, defaultMode: 288 }
-        {{- end }}
+  template: {{- $pod | nindent 4 }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -1,0 +1,22 @@
+# Adds a backup to this folder, and keeps the newest $1. Older ones go earlier only to make room, and the newest never does.
+set -e
+keep=$1
+
+remove_oldest() {
+  set -- 20*.rdb
+  [ $# -gt 1 ] && rm -- "$1" && echo "removed $1 to make room: enlarge the volume to keep $keep backups"
+}
+
+rm -f new.rdb new.rdb.tmp
+for newest in 20*.rdb; do :; done
+if [ -f "$newest" ]; then
+  while [ $(($(stat -f -c '%a * %S' .))) -lt "$(stat -c %s "$newest")" ] && remove_oldest; do :; done
+fi
+until said=$(piazza-client backup new.rdb 2>&1); do
+  echo "$said"
+  case $said in *ENOSPC* | *'no space left'*) remove_oldest || exit 1 ;; *) exit 1 ;; esac
+done
+echo "$said"
+piazza-client restore --check new.rdb
+mv new.rdb "$(date -u +%Y-%m-%dT%H%M%SZ).rdb"
+ls -r 20*.rdb | tail -n +$((keep + 1)) | xargs -r rm --

@@ -1,0 +1,128 @@
+{{/* Values with which the cluster cannot work. */}}
+{{- define "piazza.refuseValues" -}}
+{{- $machines := int .Values.machines -}}
+{{- $options := .Values.options | default dict -}}
+{{- if eq $machines 2 -}}
+  {{- fail "machines=2 would stop with the loss of either machine: set machines to 1, or to 3 or more" -}}
+{{- end -}}
+{{- range list "servers" "advertise" "port" "http-port" -}}
+  {{- if and (hasKey $options .) (not (has (printf "%s=%v" . (get $options .)) (list "port=6379" "http-port=6459"))) -}}
+    {{- fail (printf "with options.%s, the pods would not be reached: remove it, and leave ports and addresses to the chart" .) -}}
+  {{- end -}}
+{{- end -}}
+{{- $dir := $options.dir | default "/data" | toString -}}
+{{- if not (hasPrefix "/data/" (print (clean (ternary $dir (print "/data/" $dir) (isAbs $dir))) "/")) -}}
+  {{- fail "options.dir is outside the volume, so a restart would lose the data: remove it" -}}
+{{- end -}}
+{{- range list "min-replicas" "min-copies" "min-replicas-to-write" -}}
+  {{- if gt (add (get $options . | default 0) (ternary 1 0 (eq . "min-replicas-to-write"))) $machines -}}
+    {{- fail (printf "with options.%s, %d machines would refuse every write: lower it first, or raise machines" . $machines) -}}
+  {{- end -}}
+{{- end -}}
+{{- if .Values.leaving -}}
+  {{- if eq $machines 1 -}}
+    {{- fail (include "piazza.notToOne" .) -}}
+  {{- end -}}
+  {{- if eq (toString $options.replicas) "1" -}}
+    {{- fail "with options.replicas=1, a pod that leaves has the only replica of its keys: raise that first, and wait for /safez" -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "piazza.notToOne" -}}
+one machine of several has no quorum, so machines cannot be lowered to 1: keep 3, or restore a backup into a new release
+{{- end -}}
+
+{{/*
+Changes that the running cluster would not survive. `lookup` finds nothing under `helm template`, and a rollback renders nothing.
+Then only the hook before a stop protects the cluster, for safeWaitSeconds.
+*/}}
+{{- define "piazza.refuseChange" -}}
+{{- $root := .root -}}
+{{- $name := include "piazza.name" $root -}}
+{{- $live := lookup "apps/v1" "StatefulSet" $root.Release.Namespace $name -}}
+{{- $count := int (include "piazza.podCount" $root) -}}
+{{- if $live -}}
+  {{- $pods := list -}}
+  {{- range until (int $live.spec.replicas) -}}
+    {{- $pods = append $pods (lookup "v1" "Pod" $root.Release.Namespace (printf "%s-%d" $name .)) -}}
+  {{- end -}}
+  {{- $change := dict "root" $root "name" $name "live" $live "pods" $pods "count" $count -}}
+  {{- $_ := set $change "args" (first $live.spec.template.spec.containers).args -}}
+  {{- $_ = set $change "isNewPod" (ne .checksum (dig "metadata" "annotations" "checksum/pod" "" $live)) -}}
+  {{- include "piazza.refuseFixed" $change -}}
+  {{- include "piazza.refuseFewer" $change -}}
+  {{- include "piazza.refuseWhileDown" $change -}}
+{{- else if lookup "v1" "PersistentVolumeClaim" $root.Release.Namespace (printf "data-%s-%d" $name $count) -}}
+  {{- fail (printf "the claim data-%s-%d is left of a cluster with more than %d machines: install as many as that had. If the machine had left it, delete the claim" $name $count $count) -}}
+{{- end -}}
+{{- end -}}
+
+{{/* What is fixed when a cluster is created. A pod that has never been ready may have a value that the server does not take. */}}
+{{- define "piazza.refuseFixed" -}}
+{{- $was := dict "replication" "" "dir" "/data" -}}
+{{- range .args -}}
+  {{- $parts := splitn "=" 2 (trimPrefix "--" .) -}}
+  {{- $_ := set $was $parts._0 $parts._1 -}}
+{{- end -}}
+{{- $now := merge (dict) (.root.Values.options | default dict) (dict "partitions" (int .root.Values.partitions) "replication" "" "dir" "/data") -}}
+{{- $status := .live.status -}}
+{{- if and $status.readyReplicas (eq (toString $status.currentRevision) (toString $status.updateRevision)) -}}
+  {{- range list "partitions" "replication" "dir" -}}
+    {{- if ne (get $was .) (include "piazza.optionValue" (get $now .)) -}}
+      {{- fail (printf "%s cannot change once the cluster has data: leave it %s, or restore a backup into a new release" . (get $was . | default "unset")) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A pod may go if no other lists it, and if no other stops meanwhile. */}}
+{{- define "piazza.refuseFewer" -}}
+{{- $machines := int .root.Values.machines -}}
+{{- $pods := int .live.spec.replicas -}}
+{{- $status := .live.status -}}
+{{- if and (lt .count $pods) (not (include "piazza.isSurplusPending" .)) -}}
+  {{- if eq $machines 1 -}}
+    {{- fail (include "piazza.notToOne" .) -}}
+  {{- end -}}
+  {{- if or .isNewPod (lt .count (sub $pods 1)) -}}
+    {{- fail (printf "going from %d pods to %d would stop several at once. To lower machines, upgrade with machines=%d,leaving=%d. Then lower leaving by one at a time, change nothing else, and wait for /safez in between" $pods .count $machines (sub $pods $machines)) -}}
+  {{- end -}}
+  {{- $isRolledOut := and (eq (int $status.observedGeneration) (int .live.metadata.generation)) (eq (int $status.replicas) $pods) (eq (int $status.updatedReplicas) $pods) -}}
+  {{- if not $isRolledOut -}}
+    {{- fail (printf "the last change is still under way, and two pods could stop at once: wait until all %d pods are updated, no other is left, and /safez answers ok" $pods) -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* As after a raise for which there were no nodes. The first pod is updated last, so it still has the short list. */}}
+{{- define "piazza.isSurplusPending" -}}
+{{- $isPending := false -}}
+{{- with (first .pods).spec -}}
+  {{- $isPending = le (len (splitList "," (first (first .containers).args))) $.count -}}
+{{- end -}}
+{{- range slice .pods .count -}}
+  {{- $isPending = and $isPending (eq (dig "status" "phase" "Pending" .) "Pending") -}}
+{{- end -}}
+{{- ternary "yes" "" $isPending -}}
+{{- end -}}
+
+{{/* The controller stops pods from the highest ordinal down, whatever the state of the lower ones. */}}
+{{- define "piazza.refuseWhileDown" -}}
+{{- $isRolling := ne (toString .root.Values.updateStrategy) "OnDelete" -}}
+{{- $isUpdate := and $isRolling (or .isNewPod (eq .live.spec.updateStrategy.type "OnDelete")) -}}
+{{- if or $isUpdate (lt .count (len .pods)) -}}
+  {{- $down := "" -}}
+  {{- range $ordinal, $pod := .pods -}}
+    {{- $isReady := false -}}
+    {{- range dig "status" "conditions" list $pod -}}
+      {{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp)) -}}
+    {{- end -}}
+    {{- if not $isReady -}}
+      {{- $down = printf "%s-%d" $.name $ordinal -}}
+    {{- else if $down -}}
+      {{- fail (printf "%s is not ready, and this upgrade would stop another pod: wait until all are ready. If it takes new values to mend it, upgrade with updateStrategy=OnDelete, delete that pod, and return to RollingUpdate when it is ready" $down) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
