@@ -10,30 +10,46 @@ import { get as getHttps } from 'node:https';
 import { join } from 'node:path';
 
 import { toolOutput } from '../support/processes/tools.ts';
+import { api } from './control-plane.ts';
 
-interface Probe {
+export interface Probe {
   readonly httpGet: { path: string; port: string; scheme: string };
   readonly periodSeconds: number;
   readonly timeoutSeconds: number;
   readonly failureThreshold: number;
+  readonly terminationGracePeriodSeconds?: number;
 }
 
 interface Container extends Partial<Record<'startupProbe' | 'livenessProbe' | 'readinessProbe', Probe>> {
   readonly command?: string[];
   readonly args?: string[];
-  readonly env: { name: string; value?: string }[];
+  readonly env?: { name: string; value?: string; valueFrom?: { fieldRef: { fieldPath: string } } }[];
   readonly ports?: { name: string; containerPort: number }[];
   readonly volumeMounts: { name: string; mountPath: string }[];
   readonly lifecycle?: { preStop: { exec: { command: string[] } } };
 }
 
-export interface PodSpec {
+interface PodSpec {
+  readonly nodeName?: string;
+  readonly subdomain?: string;
+  readonly terminationGracePeriodSeconds: number;
   readonly containers: [Container];
   readonly securityContext: { runAsUser: number; fsGroup: number };
   readonly volumes: {
     name: string;
+    persistentVolumeClaim?: { claimName: string };
     secret?: { secretName: string; defaultMode: number; items?: { key: string; path: string }[] };
   }[];
+}
+
+export interface PodObject {
+  readonly metadata: {
+    name: string;
+    uid: string;
+    labels: Record<string, string>;
+    deletionGracePeriodSeconds?: number;
+  };
+  readonly spec: PodSpec;
 }
 
 /** What all pods share. */
@@ -41,11 +57,20 @@ export interface Node {
   /** It has the file `hosts`, which stands for the DNS. */
   readonly dir: string;
   readonly image: { root: string; Entrypoint: string[]; Env: string[]; WorkingDir: string };
-  /** The data of each Secret, in base64. */
-  readonly secrets: Record<string, Record<string, string>>;
 }
 
 const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
+
+export async function folderOf(claim: string, { dir }: Node): Promise<string> {
+  return join(
+    dir,
+    (await api<{ spec: { volumeName: string } }>(`persistentvolumeclaims/${claim}`)).spec.volumeName,
+  );
+}
+
+/** In base64. */
+export const secretOf = async (name: string): Promise<Record<string, string>> =>
+  (await api<{ data: Record<string, string> }>(`secrets/${name}`)).data;
 
 let pods = 1;
 
@@ -55,16 +80,25 @@ export class Pod {
   readonly name: string;
   readonly container: Container;
   readonly #spec: PodSpec;
+  readonly #env: ReadonlyMap<string, string>;
   readonly #node: Node;
   #child: ChildProcess | undefined;
   /** With its exit status. */
   ended: Promise<number | null> | undefined;
 
-  constructor(name: string, spec: PodSpec, node: Node) {
-    this.name = name;
+  constructor({ metadata, spec }: PodObject, node: Node) {
+    this.name = metadata.name;
     [this.container] = spec.containers;
     this.#spec = spec;
     this.#node = node;
+    const fieldOf = (path = ''): string =>
+      ({ 'metadata.name': this.name, 'status.podIP': this.address })[path] ??
+      metadata.labels[path.split("'")[1]] ??
+      '';
+    const { env = [] } = this.container;
+    this.#env = new Map(
+      env.map(({ name, value, valueFrom }) => [name, value ?? fieldOf(valueFrom?.fieldRef.fieldPath)]),
+    );
   }
 
   async start(): Promise<void> {
@@ -74,8 +108,12 @@ export class Pod {
       ip -n ${net} link set eth0 up; ip -n ${net} link set lo up`;
     await toolOutput('sh', ['-ec', wiring]);
     const { command = image.Entrypoint, args = [], volumeMounts } = this.container;
-    const words = [...command, ...args].map((word) => word.replaceAll('$(POD_NAME)', this.name));
-    const mounts = volumeMounts.map(({ name, mountPath }) => [this.#volume(name), mountPath]);
+    const expanded = (all: string, name?: string): string =>
+      name === undefined ? '$' : (this.#env.get(name) ?? all);
+    const words = [...command, ...args].map((word) => word.replaceAll(/\$\$|\$\((\w+)\)/g, expanded));
+    const mounts = await Promise.all(
+      volumeMounts.map(async ({ name, mountPath }) => [await this.#volume(name), mountPath]),
+    );
     const script = [
       `hostname ${this.name}; mount --bind ${image.root} ${image.root}; cd ${image.root}`,
       ...mounts.map(([from, to]) => `mkdir -p .${to}; mount --bind ${from} .${to}`),
@@ -98,14 +136,12 @@ export class Pod {
     });
   }
 
-  /** With `SIGKILL` it vanishes without a word, as with its node. */
-  async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<number | null | undefined> {
-    const unplug = () => toolOutput('ip', ['link', 'delete', `pod${this.number}`]);
-    if (signal === 'SIGKILL') await unplug();
+  signal(signal: NodeJS.Signals): void {
     process.kill(this.#pid, signal);
-    const status = await this.ended;
-    if (signal === 'SIGTERM') await unplug();
-    return status;
+  }
+
+  async unplug(): Promise<void> {
+    await toolOutput('ip', ['link', 'set', `pod${this.number}`, 'down']);
   }
 
   async passes({ httpGet: { path, port: name, scheme }, timeoutSeconds }: Probe): Promise<boolean> {
@@ -119,6 +155,10 @@ export class Pod {
     );
   }
 
+  get graceSeconds(): number {
+    return this.#spec.terminationGracePeriodSeconds;
+  }
+
   get #pid(): number {
     const pid = this.#child?.pid;
     const child = Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'));
@@ -129,22 +169,25 @@ export class Pod {
   #inside(words: readonly string[]): readonly string[] {
     const { root, Env, WorkingDir } = this.#node.image;
     const { runAsUser, fsGroup } = this.#spec.securityContext;
-    const env = this.container.env.map(({ name, value = this.name }) => `${name}=${value}`);
+    const env = [...this.#env].map(([name, value]) => `${name}=${value}`);
     const user = `--userspec=${runAsUser}:${fsGroup}`;
     return ['chroot', user, root, 'env', '-i', '-C', WorkingDir, ...Env, ...env, ...words];
   }
 
   /** It belongs to root and to the `fsGroup`. A claim outlives its pod. */
-  #volume(name: string): string {
-    const folder = join(this.#node.dir, `${name}-${this.name}`);
+  async #volume(name: string): Promise<string> {
+    const { secret, persistentVolumeClaim: claim } =
+      this.#spec.volumes.find((volume) => volume.name === name) ?? {};
+    const folder = claim
+      ? await folderOf(claim.claimName, this.#node)
+      : join(this.#node.dir, `${name}-${this.name}`);
     const { fsGroup } = this.#spec.securityContext;
-    const secret = this.#spec.volumes.find((volume) => volume.name === name)?.secret;
     const mask = process.umask(0);
     mkdirSync(folder, { recursive: true, mode: 0o770 });
     process.umask(mask);
     chownSync(folder, 0, fsGroup);
     if (secret === undefined) return folder;
-    const data = this.#node.secrets[secret.secretName];
+    const data = await secretOf(secret.secretName);
     for (const { key, path } of secret.items ?? Object.keys(data).map((one) => ({ key: one, path: one }))) {
       writeFileSync(join(folder, path), data[key], { encoding: 'base64', mode: secret.defaultMode });
       chownSync(join(folder, path), 0, fsGroup);
