@@ -17,13 +17,12 @@ import { parseArgs } from 'node:util';
 import { expect } from 'chai';
 
 import { inRoom } from '../nemesis/room.ts';
-import { pause } from '../support/processes/program.ts';
 import { toolOutput } from '../support/processes/tools.ts';
 import { kubectl, startControlPlane } from './control-plane.ts';
 import { SERVICE_ADDRESS, SERVICE_HOST } from './kubelet.ts';
 import { type Node, secretOf } from './pod.ts';
 import { Release } from './release.ts';
-import { scenarios } from './scenarios.ts';
+import { growFromOne, scenarios } from './scenarios.ts';
 
 const { values, positionals } = parseArgs({
   options: {
@@ -47,7 +46,7 @@ async function trial(dir: string, image: Node['image']): Promise<void> {
   await kubectl(`create secret generic tls --from-file=tls.key=${dir}/k,tls.crt=${dir}/c,ca.crt=${dir}/c`);
   const release = new Release({ dir, image }, values.tls === true);
   await release.install([...(values.set ?? []), `machines=${values['from-one'] ? 1 : 3}`]);
-  if (values['from-one']) await pause(3_000).then(() => release.upgrade('machines=3'));
+  if (values['from-one']) await growFromOne(release);
   await release.check('three machines', {});
   const zones = (await release.status()).slaves.map(({ zone }) => zone);
   expect(zones, 'the zones that the servers know').to.have.members(['a', 'b', 'c']);

@@ -13,6 +13,13 @@ import { type Release, say, slowly } from './release.ts';
 /** Longer than a hook takes if it finds no reason to wait. */
 const HOOK_MS = 25_000;
 
+export async function growFromOne(release: Release): Promise<void> {
+  await release.refuses('machines=3', /single replica.*machines=1,options.replicas=3/);
+  await release.upgrade('options.replicas=3');
+  await kubectl('rollout status statefulset/piazza');
+  await release.upgrade('machines=3');
+}
+
 async function updateWhileDown(release: Release): Promise<void> {
   const change = 'options.log-keep=100000000';
   const startNode = await release.kubelet.loseNodeOf('piazza-0');

@@ -51,6 +51,7 @@ Then only the hook before a stop protects the cluster, for safeWaitSeconds.
   {{- $_ := set $change "args" (first $live.spec.template.spec.containers).args -}}
   {{- $_ = set $change "isNewPod" (ne .checksum (dig "metadata" "annotations" "checksum/pod" "" $live)) -}}
   {{- include "piazza.refuseFixed" $change -}}
+  {{- include "piazza.refuseMore" $change -}}
   {{- include "piazza.refuseFewer" $change -}}
   {{- include "piazza.refuseWhileDown" $change -}}
 {{- else if lookup "v1" "PersistentVolumeClaim" $root.Release.Namespace (printf "data-%s-%d" $name $count) -}}
@@ -72,6 +73,16 @@ Then only the hook before a stop protects the cluster, for safeWaitSeconds.
     {{- if ne (get $was .) (include "piazza.optionValue" (get $now .)) -}}
       {{- fail (printf "%s cannot change once the cluster has data: leave it %s, or restore a backup into a new release" . (get $was . | default "unset")) -}}
     {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The cluster keeps the number of replicas that the first pod gave it: a new pod takes the lead when that one restarts. */}}
+{{- define "piazza.refuseMore" -}}
+{{- if and (eq (len .pods) 1) (gt .count 1) -}}
+  {{- $args := (first (dig "spec" "containers" (list dict) (first .pods))).args | default list -}}
+  {{- if not (regexMatch "--replicas=[1-9]|--replication=(raft|two-phase)" (join " " $args)) -}}
+    {{- fail "each key would keep a single replica: first upgrade with machines=1,options.replicas=3, and raise machines when the pod has restarted" -}}
   {{- end -}}
 {{- end -}}
 {{- end -}}
