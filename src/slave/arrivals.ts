@@ -23,10 +23,11 @@ export class Arrivals {
     this.#host = host;
   }
 
-  /** `take` is called when the step begins. It returns undefined if there is nothing left. */
-  add(take: () => Arrival | undefined): void {
-    if (this.#waiting.length === 0) this.#host.atTurnEnd(() => this.flush());
+  /** `take` is called when the step begins. It returns undefined if there is nothing left. `isDue`: the turn is not waited for. */
+  add(take: () => Arrival | undefined, isDue = false): void {
+    if (this.#waiting.length === 0 && !isDue) this.#host.atTurnEnd(() => this.flush());
     this.#waiting.push(take);
+    if (isDue) this.flush();
   }
 
   flush(): void {

@@ -36,3 +36,10 @@ int fdatasync(int fd) {
   wait_for_disk();
   return syscall(SYS_fdatasync, fd);
 }
+
+ssize_t pwrite64(int fd, const void *bytes, size_t length, off64_t at) {
+  if (fcntl(fd, F_GETFL) & O_DIRECT) wait_for_disk();
+  return syscall(SYS_pwrite64, fd, bytes, length, at);
+}
+
+ssize_t pwrite(int fd, const void *bytes, size_t length, off_t at) { return pwrite64(fd, bytes, length, at); }

@@ -118,6 +118,7 @@ async function live({ random, disk, dir, durability, next }: Life, die: () => vo
   const store = openDiskStore({
     dir,
     durability,
+    isDirect: below(random, 2) === 0,
     logLetter: 'k',
     segmentBytes: pick(SEGMENT_BYTES),
     onFailure: (error) => failures.push(error),

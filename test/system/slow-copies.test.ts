@@ -8,7 +8,7 @@ import { encodeCommand } from '../../src/redis/protocol/writer.ts';
 import { ClusterProcesses, HOST, type SlaveSeat } from '../support/processes/cluster-processes.ts';
 import { memoryOf } from '../support/processes/memory.ts';
 import { pause, until } from '../support/processes/program.ts';
-import { canTrace } from '../support/processes/tools.ts';
+import { changingFlushes, canTrace } from '../support/processes/tools.ts';
 
 const MIB = 1 << 20;
 const CLIENTS = 16;
@@ -84,7 +84,7 @@ describe('writes that wait', function () {
   (canTrace() ? it : it.skip)('for a slow disk, too', async () => {
     const { owner } = await cluster.where('key');
     const before = ownBytes(owner.id);
-    const slowly = ['-f', '-qq', '-o', '/dev/null', '-e', 'inject=fdatasync,fsync,msync:delay_enter=300000'];
+    const slowly = changingFlushes([cluster.seat(owner.id).dir], 'delay_enter=300000');
     const strace: ChildProcess = spawn('strace', [...slowly, '-p', `${cluster.slave(owner.id).pid}`], {
       stdio: 'ignore',
     });

@@ -14,6 +14,7 @@ export interface Koffi {
   pointer(type: unknown): unknown;
   register(callback: () => void, type: unknown): bigint;
   errno(): number;
+  address(bytes: Uint8Array): bigint;
 }
 
 interface Found {

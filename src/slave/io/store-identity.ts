@@ -78,6 +78,7 @@ export function openStore(
     dir,
     durability,
     logLetter: LOG_LETTER,
+    isDirect: true,
     isIntact: isIntactRecord,
     jobProgram: new URL('./store/checkpoint-worker.js', import.meta.url),
     checkEveryMs: scrubIntervalMs,

@@ -11,11 +11,19 @@ import { join } from 'node:path';
 
 import { hasSetAside } from '../../../src/common/store/io/set-aside.ts';
 import { pause } from '../../support/processes/program.ts';
+import { changingFlushes } from '../../support/processes/tools.ts';
 import { type Fault, missing, startAgain, victimOf, type World } from '../fault.ts';
 import { RespClient } from '../resp-client.ts';
 import type { Server } from '../server.ts';
 
-const CALLS = 'fdatasync,fsync,msync';
+/** Where a server may have a log. */
+const FOLDERS = [
+  '',
+  'journal',
+  'piazza-server/slave',
+  'piazza-server/slave/journal',
+  'piazza-server/coordination',
+];
 
 const DELAY_MIN_MS = 20;
 const DELAY_MAX_MS = 400;
@@ -58,15 +66,11 @@ async function attached(server: Server, rule: string): Promise<ChildProcess> {
   const tracer = spawn(
     'strace',
     [
-      '-f',
-      '-qq',
-      '-o',
-      '/dev/null',
+      ...changingFlushes(
+        FOLDERS.map((folder) => join(server.seat.dir, folder)),
+        rule,
+      ),
       ...server.pids.flatMap((pid) => ['-p', `${pid}`]),
-      '-e',
-      `trace=${CALLS}`,
-      '-e',
-      `inject=${CALLS}:${rule}`,
     ],
     { stdio: 'ignore' },
   );

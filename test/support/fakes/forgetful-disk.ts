@@ -30,6 +30,8 @@ interface File {
   readonly known: Map<number, Buffer>;
 }
 
+type DirectWrite = [fd: number, bytes: Buffer, from: number, length: number, position: number];
+
 const real = { ...fs };
 const realPause = timers.setTimeout;
 
@@ -43,6 +45,7 @@ export class ForgetfulDisk {
   readonly #random: Prng;
   readonly #files = new Map<string, File>();
   readonly #paths = new Map<number, string>();
+  readonly #direct = new Set<number>();
 
   constructor(random: Prng) {
     this.#random = random;
@@ -52,13 +55,31 @@ export class ForgetfulDisk {
   begin(): void {
     Object.assign(fs, {
       openSync: (path: string, ...rest: [number]) => {
+        const again = /^\/proc\/self\/fd\/(\d+)$/.exec(path)?.[1];
+        if (again !== undefined) return this.#openDirect(Number(again));
         const fd = real.openSync(path, ...rest);
+        this.#direct.delete(fd);
         this.#paths.set(fd, path);
         if (isOurs(basename(path)) && !this.#files.has(path)) this.#files.set(path, fileAt(path, fd));
         return fd;
       },
       writevSync: (fd: number, pieces: readonly Buffer[], position: number) =>
         this.#write(fd, pieces, position),
+      write: (...call: [...DirectWrite, (error: unknown, bytes?: number) => void]) => {
+        if (!this.#direct.has(call[0])) return real.write(...call);
+        setImmediate(() => {
+          const done = call[5];
+          let written: number;
+          try {
+            written = this.#writeDirect(call);
+          } catch (error) {
+            return done(error);
+          }
+          done(null, written);
+        });
+      },
+      writeSync: (...call: DirectWrite) =>
+        this.#direct.has(call[0]) ? this.#writeDirect(call) : real.writeSync(...call),
       fdatasync: (fd: number, done: (error: Error | null) => void) => {
         const flush = this.#flush(fd);
         setImmediate(() => done(flush()));
@@ -75,8 +96,8 @@ export class ForgetfulDisk {
   }
 
   end(): void {
-    const { openSync, writevSync, fdatasync, fdatasyncSync } = real;
-    Object.assign(fs, { openSync, writevSync, fdatasync, fdatasyncSync });
+    const { openSync, write, writeSync, writevSync, fdatasync, fdatasyncSync } = real;
+    Object.assign(fs, { openSync, write, writeSync, writevSync, fdatasync, fdatasyncSync });
     Object.assign(timers, { setTimeout: realPause });
     syncBuiltinESMExports();
   }
@@ -105,6 +126,28 @@ export class ForgetfulDisk {
       now.fill(0);
       file.durable.get(page)?.copy(now);
     }
+  }
+
+  #openDirect(first: number): number {
+    const { path } = this.#fileOf(first);
+    const fd = real.openSync(path, 'r+');
+    this.#paths.set(fd, path);
+    this.#direct.add(fd);
+    return fd;
+  }
+
+  /** It flushes its own pages, and no others. */
+  #writeDirect([fd, bytes, from, length, position]: readonly [...DirectWrite, ...unknown[]]): number {
+    const { dirty } = this.#fileOf(fd);
+    const others = [...dirty].filter(
+      (page) => page < position / PAGE_BYTES || page >= (position + length) / PAGE_BYTES,
+    );
+    const written = this.#write(fd, [bytes.subarray(from, from + length)], position);
+    for (const page of others) dirty.delete(page);
+    const error = this.#flush(fd)();
+    for (const page of others) dirty.add(page);
+    if (error !== null) throw error;
+    return written;
   }
 
   #isFull(): boolean {

@@ -48,3 +48,18 @@ export async function toolOutput(name: string, args: readonly string[], run: Too
     throw new Error(`${name} ${args.join(' ')} ended with ${status ?? 'a signal'}: ${out}${err}`);
   return out;
 }
+
+/** For strace: changes each flush of the logs in these directories. A slave flushes with a write, so other files are left alone. */
+export function changingFlushes(dirs: readonly string[], how: string): readonly string[] {
+  const paths = dirs.flatMap((dir) =>
+    Array.from({ length: 16 }, (_, number) => `--trace-path=${dir}/log.${number}`),
+  );
+  return [
+    '-f',
+    '-qq',
+    '--output=/dev/null',
+    '--trace=fdatasync,pwrite64',
+    `--inject=fdatasync,pwrite64:${how}`,
+    ...paths,
+  ];
+}

@@ -15,7 +15,7 @@ import { laterRelease } from '../../support/processes/other-releases.ts';
 import { PiazzaServer, removeAll } from '../../support/processes/piazza-servers.ts';
 import { programFile, until } from '../../support/processes/program.ts';
 import { SmallDisk } from '../../support/processes/small-disk.ts';
-import { canTrace, hasTool, runTool, toolOutput } from '../../support/processes/tools.ts';
+import { changingFlushes, canTrace, hasTool, runTool, toolOutput } from '../../support/processes/tools.ts';
 
 const HOSTS = ['127.0.0.2', '127.0.0.3', '127.0.0.4'];
 
@@ -120,8 +120,8 @@ describe('the doctor', function () {
     await run('redis-cli', ...first(), 'mset', 'a', '1', 'b', '2');
     await run('redis-cli', ...first(), 'ft.search', 'index');
     await run('redis-cli', ...first(), '-r', '100', 'lpush', 'a', '1');
-    const slowly = ['-f', '-qq', '-o', '/dev/null', '-e', 'inject=fdatasync:delay_enter=250000'];
-    tracer = spawn('strace', [...slowly, '-e', 'trace=fdatasync', '-p', `${b.program.pid}`]);
+    const slowly = changingFlushes([join(b.dir, 'piazza-server/slave')], 'delay_enter=250000');
+    tracer = spawn('strace', [...slowly, '-p', `${b.program.pid}`]);
     await run('redis-cli', ...first(), '-r', '10', '-i', '0.1', 'incr', 'a');
     await untilFound(
       /^warning udp: machine 127.0.0.3:1379 answers .* not by UDP/,

@@ -91,13 +91,13 @@ describe('what a store on disk calls done', () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  for (const durability of ['fsync', 'os'] as const) {
+  for (const durability of ['fsync', 'direct', 'os'] as const) {
     it(`is there after a kill -9, to the last number that was printed (${durability})`, async () => {
       for (const most of [50, 200]) {
         const running = start(process.execPath, node(dir, durability, 'count'), 'inherit');
         const { length } = await linesOf(running, most);
         expect(length).to.be.at.least(most);
-        await expectAllThere(dir, durability, length);
+        await expectAllThere(dir, durability === 'os' ? 'os' : 'fsync', length);
       }
     }).timeout(20_000);
   }
@@ -120,6 +120,12 @@ describe('what a store on disk calls done', () => {
       expect(lines.slice(numbers.length)).to.deep.equal(['failed StoreFailure', 'read StoreFailure']);
       expect(failing.exitCode).to.equal(3);
       await expectAllThere(dir, 'fsync', numbers.length);
+    }).timeout(20_000);
+
+    it('is never said after a failed direct write', async () => {
+      const lines = await linesOf(traced('pwrite64:error=EIO:when=5+', 'log.0', 'direct', 'count'));
+      expect(lines.slice(-2)).to.deep.equal(['failed StoreFailure', 'read StoreFailure']);
+      await expectAllThere(dir, 'fsync', lines.length - 2);
     }).timeout(20_000);
 
     it('ends too when the disk fails behind os', async () => {

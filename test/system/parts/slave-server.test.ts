@@ -332,7 +332,16 @@ describe('a slave server', function () {
       expect(await client.ask('SET a 1')).to.deep.equal(['+OK\r\n']);
       const { store } = scene.coordination.registration('s1');
       const broken = join(scene.folder, 's1', 'log.0');
-      const rule = ['-f', '-qq', '-o', '/dev/null', '-P', broken, '-e', 'inject=fdatasync:error=EIO'];
+      const rule = [
+        '-f',
+        '-qq',
+        '-o',
+        '/dev/null',
+        '-P',
+        broken,
+        '-e',
+        'inject=fdatasync,pwrite64:error=EIO',
+      ];
       // A write is followed by one probe of the disk, which is over two reports later. Then the slave stands still until
       // the next write has come, so that no commit of its own is the first to fail.
       const reports = scene.coordination.heard.filter(({ message }) => message.kind === 'health').length;

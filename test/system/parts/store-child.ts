@@ -1,9 +1,9 @@
 /**
  * A process with a store, for tests that kill it or spoil its disk.
  *
- *      store-child.ts DIR fsync|os hold        puts held=yes, says "ready", waits
- *      store-child.ts DIR fsync|os count       commits 0, 1, 2, …; prints each number when it is done
- *      store-child.ts DIR fsync|os time         prints the shortest and the longest of some commits, in milliseconds
+ *      store-child.ts DIR fsync|direct|os hold        puts held=yes, says "ready", waits
+ *      store-child.ts DIR fsync|direct|os count       commits 0, 1, 2, …; prints each number when it is done
+ *      store-child.ts DIR fsync|direct|os time         prints the shortest and the longest of some commits, in milliseconds
  *
  * A failure of the store is printed as a line that begins with "failed", and reads are tried after it.
  */
@@ -41,7 +41,8 @@ const put = (key: string, value: Buffer | string): Change => ({
 
 const store: DiskStore = openDiskStore({
   dir,
-  durability: durability === 'fsync' ? 'fsync' : 'os',
+  durability: durability === 'os' ? 'os' : 'fsync',
+  isDirect: durability === 'direct',
   drainBytes: 256 * 1_024,
   onFailure: (error) => {
     // A line for the operator that names no reason is no help.
