@@ -19,9 +19,12 @@ import { type ReadingCommand, readingCommandOf } from './cold-keys.ts';
 /** Well below the timeout of a request, since a gateway's link may be what waits. */
 export const WAIT_MS_MAX = 1_000;
 
-/** For so long a client's keys are looked for in one turn, and so many are on their way at most. */
+/** For so long keys are looked for in one turn, and so many of a client are on their way at most. */
 const SLICE_MS = 1;
 const OPEN_KEYS_MAX = 128;
+
+/** So many clients go on in one turn, and the others in the next: a client whose keys are in memory waits for all of them. */
+const RELEASED_MAX = 4;
 
 /** An SSD answers sooner than the shortest timer. For so long after something has happened, each turn looks. */
 const SPIN_MS = 0.3;
@@ -107,11 +110,20 @@ export class ColdCommands {
 
   #look(): void {
     this.#isLookDue = false;
-    const now = this.#host.now();
-    for (const [client, wait] of this.#waits) {
-      if (now < wait.until && !client.isClosing && !this.#advance(wait)) continue;
+    const host = this.#host;
+    const now = host.now();
+    let released = 0;
+    for (const [client, wait] of [...this.#waits]) {
+      if (released === RELEASED_MAX || host.now() - now >= SLICE_MS) {
+        this.#spinUntil = after(host.now(), SPIN_MS);
+        break;
+      }
       this.#waits.delete(client);
-      client.letGo();
+      if (now < wait.until && !client.isClosing && !this.#advance(wait)) this.#waits.set(client, wait);
+      else {
+        released += 1;
+        client.letGo();
+      }
     }
     this.#lookLater();
   }
