@@ -128,7 +128,8 @@ export class PartitionLog {
     const count = Math.min(seq, this.#end.seq) - this.#base.seq;
     if (count <= 0) return;
     this.#base = this.#positionAt(this.#base.seq + count);
-    if (this.#base.seq === this.#end.seq) this.#last = undefined;
+    // The end may be an entry, which keeps its slab.
+    if (this.#base.seq === this.#end.seq) [this.#end, this.#last] = [this.#base, undefined];
     for (let dropped = 0; dropped < count; dropped += 1) {
       this.#buffers.shift();
       this.#offsets.shift();

@@ -142,11 +142,13 @@ describe('the peer codec', () => {
     });
 
     it('copies the entries of a frame together, once, and keeps no chunk alive', () => {
-      const decoded = decodePeer(inChunk(frameOf(message)));
+      const frame = inChunk(frameOf(message));
+      const decoded = decodePeer(frame);
       const entries = decoded?.kind === 'append' ? decoded.items.map(({ entry }) => entry) : [];
       expect(entries).to.have.length(2);
       expect(entries[0]?.buffer).to.equal(entries[1]?.buffer);
-      expect(entries[0]?.buffer.buffer.byteLength).to.equal(first.length + second.length);
+      expect(entries[0]?.buffer.length).to.equal(first.length + second.length);
+      expect(entries[0]?.buffer.buffer).not.to.equal(frame.buffer);
     });
 
     it('copies nothing where the frame has its memory for itself', () => {

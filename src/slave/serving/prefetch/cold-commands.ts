@@ -5,7 +5,7 @@
  *
  * To the slave that is as if the commands had come later. Whatever is still missing then is read in the main thread.
  *
- * Invariant: a command waits once, and for `WAIT_MS_MAX` at most.
+ * Invariant: a command waits once, and for its keys `WAIT_MS_MAX` at most.
  */
 import type { Key } from '../../../common/ids.ts';
 import type { Clock } from '../../../common/runner.ts';

@@ -25,6 +25,8 @@ const GROWTH_BYTES = 256 << 10;
 
 const STAGED_BYTES_MAX = 1 << 20;
 
+const PASSING: readonly unknown[] = ['EMFILE', 'ENFILE', 'ENOMEM'];
+
 const roundedUp = (bytes: number, unit: number): number => Math.ceil(bytes / unit) * unit;
 
 interface Target {
@@ -61,9 +63,10 @@ export class DirectLog implements LogWriter {
     invariant(!this.#isFlushing, 'a log that is written directly is flushed after each append');
     const end = position + bytesIn(pieces);
     const isNext = this.#target?.file === file && position === this.#end;
-    if (!isNext || end - this.#start > STAGED_BYTES_MAX) this.#spill();
     const isShort = end - position <= STAGED_BYTES_MAX - BLOCK_BYTES;
+    if (!isNext || !isShort || end - this.#start > STAGED_BYTES_MAX) this.#spill();
     if (!isShort || this.#buffered.has(file) || !this.#aimAt(file, position)) {
+      invariant(this.#target === undefined, 'no padding of a direct write covers an ordinary one');
       this.#buffered.add(file);
       return writePieces(file, pieces, position);
     }
@@ -167,7 +170,7 @@ export class DirectLog implements LogWriter {
       return openSync(`/proc/self/fd/${fd}`, constants.O_WRONLY | constants.O_DIRECT | constants.O_DSYNC);
     } catch (error) {
       if (codeOf(error) === undefined) throw error;
-      this.#isRefused = codeOf(error) !== 'EMFILE';
+      this.#isRefused = !PASSING.includes(codeOf(error));
       return undefined;
     }
   }
