@@ -100,11 +100,13 @@ describe('a cluster of several versions', function () {
     for (const id of cluster.ids) await restartSlave(cluster, id);
     expect(await cluster.status()).to.deep.include({ level: LEVEL - 1, upgrading: [] });
     const client = await PiazzaClient.connect({ addresses: [`${HOST}:${cluster.ports.port}`] });
-    const add = ['XADD', 'events', 'IDMP', 'producer', '1', '*', 'field', 'value'];
-    expect(await client.command(add).catch(String)).to.include('upgrade');
-    expect(await client.command(['EXISTS', 'events'])).to.equal(0);
+    // Only the second change is logged as a patch.
+    const long = 'x'.repeat(2_000);
+    await client.command(['SET', 'long', long]);
+    await client.command(['APPEND', 'long', 'a']);
     await client.finishUpgrade();
-    expect(String(await client.command(add))).to.equal(String(await client.command(add)));
+    await client.command(['APPEND', 'long', 'b']);
+    expect(String(await client.command(['GET', 'long']))).to.equal(`${long}ab`);
     await client.close();
     expect(await cluster.status())
       .to.include({ level: LEVEL })

@@ -28,17 +28,19 @@ describe('commands at a gateway in a slave', () => {
   /** Until then the owner has leases, so that its clients' commands are direct. */
   const renewLeases = (): void => void redis.clientAt(owner).say('SET warm up');
 
-  const untilLeasesLapse = (): void => redis.until(() => !owner.local.serves(false));
+  const untilLeasesLapse = (): void => redis.until(() => !owner.commands.local.serves(false));
 
   function failOver(): void {
     redis.cluster.crashSlave(owner);
-    redis.until(() => redis.members.some(({ local }) => local.serves(false)) && redis.members[0] !== owner);
+    redis.until(
+      () => redis.members.some(({ commands }) => commands.local.serves(false)) && redis.members[0] !== owner,
+    );
   }
 
   /** A replica dies. The owner is handed the commands just before the fence, but its machine gets them behind it. */
   function sendIntoFence(client: Talker, ...lines: readonly string[]): void {
     const [feed, feedSoon] = [owner.feed.bind(owner), owner.feedSoon.bind(owner)];
-    const serves = owner.local.serves.bind(owner.local);
+    const serves = owner.commands.local.serves.bind(owner.commands.local);
     let isSent = false;
     owner.feed = (happening) => {
       if (isSent || happening.kind !== 'control' || happening.message.kind !== 'fence')
@@ -46,9 +48,9 @@ describe('commands at a gateway in a slave', () => {
       isSent = true;
       const takes: Parameters<typeof feedSoon>[0][] = [];
       owner.feedSoon = (take) => void takes.push(take);
-      owner.local.serves = () => true;
+      owner.commands.local.serves = () => true;
       client.send(...lines);
-      [owner.feedSoon, owner.local.serves] = [feedSoon, serves];
+      [owner.feedSoon, owner.commands.local.serves] = [feedSoon, serves];
       feed(happening);
       for (const take of takes) feedSoon(take);
     };
@@ -200,7 +202,7 @@ describe('commands at a gateway in a slave', () => {
       redis.clientAt(owner).say('SET k old');
       // A copy hears with the next write that one is committed.
       renewLeases();
-      redis.until(() => other.local.serves(true));
+      redis.until(() => other.commands.local.serves(true));
       return client;
     }
 
