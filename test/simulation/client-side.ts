@@ -154,7 +154,8 @@ export function watch(cluster: Cluster, { server, connection, first, giveUp }: W
     // No request times out while a slave is busy (B2), or while it is held back behind earlier ones (E12).
     const takenAt = isStandalone(server) ? Math.max(sent.at, connection.letGoAt) : sent.at;
     const since = Math.max(takenAt, ...Array.from(cluster.slaves.values(), ({ saidBusyAt }) => saidBusyAt));
-    if (!isBroken && world.now - since < PATIENCE_MS) return world.in(LOOK_MS, look);
+    const waitedMs = Math.min(world.now - since, isSlave(server) ? Infinity : server.sinceLeaderChangeMs);
+    if (!isBroken && waitedMs < PATIENCE_MS) return world.in(LOOK_MS, look);
     giveUp(!isBroken && !sent.isToPaused && process.pauses === sent.pauses && !connection.isStuck);
   };
   world.in(LOOK_MS, look);
