@@ -2,12 +2,10 @@
  * Frees the space of tables that were wiped or flushed (`storage/generations.ts`). One commit is under way at a time, so checkpoints
  * get their turn in between. A damaged slave deletes nothing (K2).
  */
+import { IN_PLACE } from '../storage/checkpoint.ts';
 import { clearingJob, deletionsOf, type Slice } from '../storage/clearing.ts';
 import type { Leftovers } from '../storage/tables.ts';
 import type { Continuation, Host, Replica } from './replica.ts';
-
-/** A smaller store is not worth a thread. */
-const IN_PLACE_BYTES = 4 << 20;
 
 /** To be called when no start would need these any more. Otherwise a crash could bring back a table with a part of its data missing. */
 export function clearLeftovers(replica: Replica, leftovers: readonly Leftovers[], host: Host): void {
@@ -42,7 +40,7 @@ function clearNext(host: Host): void {
     ({ isLast } = slice);
     leftovers.records -= slice.records;
   };
-  const isForThread = (tables.bytes ?? 0) > IN_PLACE_BYTES && tables.startJobs?.() === true;
+  const isForThread = (tables.bytes ?? 0) > IN_PLACE.bytes && tables.startJobs?.() === true;
   out.writeTables(isForThread ? [clearingJob(leftovers.id, onResult)] : deletionsOf(leftovers.id), then);
 }
 

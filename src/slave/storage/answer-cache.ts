@@ -32,7 +32,7 @@ const VALUE_BYTES_MAX = 4_096;
 /** The largest answer: `$4096`, a line end, the value, and a line end. */
 export const ANSWER_BYTES_MAX = VALUE_BYTES_MAX + 9;
 
-/** `table's tag u32 │ slot u32 │ key bytes u32 │ answer bytes u32 │ expires at f64` */
+/** `table's tag u32 │ partition << 16 | slot u32 │ key bytes u32 │ answer bytes u32 │ expires at f64` */
 const HEAD_BYTES = 24;
 
 const ENTRY_BYTES_MAX = HEAD_BYTES + SHORT_KEY_BYTES_MAX + ANSWER_BYTES_MAX;
@@ -85,12 +85,13 @@ export class AnswerCache {
     return place === NONE ? NONE : (this.#index[place + 2] as number); // Every place has four words.
   }
 
-  isOf(entry: number, { cacheTag }: Table): boolean {
-    return this.#words[entry / 4] === cacheTag;
+  /** A key that one table does not have may be in another. */
+  isOf(entry: number, { cacheTag, partition }: Table): boolean {
+    return this.#words[entry / 4] === cacheTag && this.#homeOf(entry) >>> 16 === partition;
   }
 
   slotOf(entry: number): Slot {
-    return this.#words[entry / 4 + 1] as Slot; // It was written as one.
+    return (this.#homeOf(entry) & 0xffff) as Slot; // It was written as one.
   }
 
   /** The stamp at which the value expires; 0: never. */
@@ -129,13 +130,13 @@ export class AnswerCache {
   }
 
   /** Makes an entry for what `lookup` has found, and returns it. NONE: the value is too large, or no string. */
-  keep({ cacheTag }: Table, name: Key, stored: StoredValue | undefined): number {
+  keep({ cacheTag, partition }: Table, name: Key, stored: StoredValue | undefined): number {
     if (stored !== undefined && (stored.isCollection || stored.value.length > VALUE_BYTES_MAX)) return NONE;
     const entry = this.#room();
     const from = entry + HEAD_BYTES;
     const keyEnd = putText(this.#ring, from, name);
     const at = stored === undefined ? keyEnd : this.#writeAnswer(stored.value, keyEnd);
-    this.#words.set([cacheTag, slotOf(name), keyEnd - from, at - keyEnd], entry / 4);
+    this.#words.set([cacheTag, (partition << 16) | slotOf(name), keyEnd - from, at - keyEnd], entry / 4);
     this.#times[entry / 8 + 2] = stored?.expiresAt ?? NEVER;
     this.#end = Math.ceil(at / ALIGNMENT) * ALIGNMENT;
     this.#note(entry, from, keyEnd);
@@ -227,8 +228,12 @@ export class AnswerCache {
     return { value, isCollection: false, expiresAt: this.expiryOf(entry) };
   }
 
+  #homeOf(entry: number): number {
+    return this.#words[entry / 4 + 1] as number; // Every entry has a head.
+  }
+
   #keyBytes(entry: number): number {
-    return this.#words[entry / 4 + 2] as number; // Every entry has a head.
+    return this.#words[entry / 4 + 2] as number; // As above.
   }
 
   #answerBytes(entry: number): number {

@@ -12,7 +12,7 @@ import type { Request } from '../request.ts';
 const HELD_MAX = 128;
 
 /** Where a commit takes longer, as between regions, several entries should be under way. */
-export const HELD_MS_MAX = 4;
+const HELD_MS_MAX = 4;
 
 type Take = () => { readonly kind: 'requests'; readonly requests: readonly Request[] } | undefined;
 

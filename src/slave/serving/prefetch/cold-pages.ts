@@ -7,6 +7,7 @@ import { Failure } from '../../../common/reply.ts';
 import { partitionOf, slotOf } from '../../../common/slot.ts';
 import type { Prefetch } from '../../../common/store/ordered-store.ts';
 import type { Prng } from '../../../common/util/prng.ts';
+import { slotOfKeys } from '../../../redis/commands/check.ts';
 import { type Run, runOf } from '../../../redis/commands/registry.ts';
 import { Draft } from '../../../redis/keyspace/draft.ts';
 import { Refusal } from '../../../redis/keyspace/refusal.ts';
@@ -40,6 +41,8 @@ export function prefetchPages(state: State, command: ReadingCommand): Prefetch |
     return undefined;
   const replica = state.view && state.replicas[partitionOf(slotOf(first), state.view.settings.partitions)];
   if (replica === undefined || !keys.some((key) => mayHavePages(replica, key))) return undefined;
+  // It will be refused with CROSSSLOT.
+  if (slotOfKeys(keys, state.view?.settings.partitions ?? 1) instanceof Failure) return undefined;
   let awaited = dryRun(state, replica, command, run);
   return (
     awaited && {

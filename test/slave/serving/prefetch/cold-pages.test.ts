@@ -1,8 +1,10 @@
 /** What waits for the pages of a store that is not in memory, beside the keys of commands. */
 import { expect } from 'chai';
 
+import { LEVEL } from '../../../../src/common/level.ts';
 import { readingCommandOf } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
 import { prefetchPages } from '../../../../src/slave/serving/prefetch/cold-pages.ts';
+import { configuration, wireView } from '../../../support/fakes/slave-bench.ts';
 import { SlaveDesk } from '../../../support/fakes/slave-desk.ts';
 
 /** A record arrives with the next `deliver` after it was asked for. A read of any other counts as a page fault. */
@@ -52,6 +54,24 @@ describe('a collection that is not in memory', () => {
     const disk = coldDesk(LIST);
     expect(disk.desk.bench.run('LPOS list missing')).to.equal('(absent)');
     expect(disk.faults).to.be.within(1, 60);
+  });
+
+  it('hides no key of another partition that a refused command names beside it', () => {
+    const desk = new SlaveDesk({ partitions: 2 });
+    const { bench } = desk;
+    const view = wireView(configuration(3, 'a'), bench.settings);
+    const configurations = view.configurations.map(() => view.configurations[0]);
+    bench.control({
+      kind: 'registered',
+      clusterId: 'c'.repeat(32),
+      view: { ...view, configurations, level: LEVEL },
+    });
+    bench.persist();
+    desk.say(LIST.replace('list', 'big0'), 'SET n2 1000');
+    bench.fill();
+    Object.assign(bench.tables, { isCold: true, prefetch: () => undefined });
+    expect(desk.say('EXISTS big0 n2')[0]).to.include('CROSSSLOT');
+    expect(desk.say('INCR n2')).to.deep.equal([':1001']);
   });
 });
 
