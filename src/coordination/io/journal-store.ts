@@ -138,7 +138,10 @@ export function journalOfStart(
   const users = isForced ? beyondAllVersions(kept) : kept;
   const heartbeatSecret = known?.heartbeatSecret ?? randomBytes(SECRET_BYTES).toString('hex');
   const isMet = keepsMembersMin(known, isForced);
-  const settings = withMembersMin(current.settings, { wanted: config.membersMin, isMet });
+  // A single machine has been joined by others, and one of those leads first (J14).
+  const hasGrown = current.settings.replicas === 1 && config.membersMin !== undefined;
+  const replicas = hasGrown ? wanted.replicas : current.settings.replicas;
+  const settings = withMembersMin({ ...current.settings, replicas }, { wanted: config.membersMin, isMet });
   return { ...startedAt(current, wallNow()), settings, heartbeatSecret, ...(users && { users }) };
 }
 

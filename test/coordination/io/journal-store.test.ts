@@ -1,0 +1,25 @@
+import { expect } from 'chai';
+
+import { resolve } from '../../../src/common/config/resolve.ts';
+import { journalOfStart } from '../../../src/coordination/io/journal-store.ts';
+
+const { config } = resolve('coordination-server', { commandLine: {}, env: {} });
+const TAKEOVER = { areOptionsNew: false, isForced: false, warn: expect.fail };
+
+const settingsAfter = (replicas: number, options: object) =>
+  journalOfStart(
+    journalOfStart(undefined, { ...config, replicas }, TAKEOVER),
+    { ...config, ...options },
+    TAKEOVER,
+  ).settings;
+
+describe('a server that takes over', () => {
+  it('gives a single machine that has grown to three its replicas', () => {
+    expect(settingsAfter(1, { replicas: 3, membersMin: 2 })).to.include({ replicas: 3, membersMinDue: 2 });
+  });
+
+  it('changes no other number of replicas', () => {
+    expect(settingsAfter(2, { replicas: 3, membersMin: 2 }).replicas).to.equal(2);
+    expect(settingsAfter(1, { replicas: 3 }).replicas).to.equal(1);
+  });
+});
