@@ -7,7 +7,7 @@ import type { Redis } from 'ioredis';
 import { bytesText } from '../../src/common/text/amounts.ts';
 import { type PiazzaServer, removeAll, startPiazzaServers } from '../support/processes/piazza-servers.ts';
 import { pause } from '../support/processes/program.ts';
-import { connect, type LargeStore } from './large-store.ts';
+import { connect, type LargeStore, lastWordsOf } from './large-store.ts';
 
 const WRITES_A_SECOND = 2_000;
 const LOOK_MS = 500;
@@ -91,6 +91,9 @@ export async function measureAway(
       const rate = await store.writeDuring(writer, WRITES_A_SECOND, work);
       say(`under ${rate.toFixed(0)} writes a second, ${await work}`);
     }
+  } catch (error) {
+    say(await lastWordsOf(servers));
+    throw error;
   } finally {
     for (const one of [client, writer]) one.disconnect();
     await removeAll(servers);

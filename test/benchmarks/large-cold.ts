@@ -16,7 +16,7 @@ import { bytesText } from '../../src/common/text/amounts.ts';
 import { evictFromPageCache, evictFromProcess } from '../support/processes/page-cache.ts';
 import { type PiazzaServer, piazzaServers, untilHealthy } from '../support/processes/piazza-servers.ts';
 import { pause } from '../support/processes/program.ts';
-import { connect, type LargeStore } from './large-store.ts';
+import { connect, type LargeStore, lastWordsOf } from './large-store.ts';
 import { table } from './report.ts';
 import { mountSlowDisk } from './slow-disk.ts';
 
@@ -143,6 +143,9 @@ export async function measureCold(
     say(table(rows));
     const tookSeconds = await restart(server, store);
     say(`a start on ${bytesText(statSync(fileOf(server)).size)} serves after ${tookSeconds.toFixed(1)} s`);
+  } catch (error) {
+    say(await lastWordsOf([server]));
+    throw error;
   } finally {
     await server.kill();
     await disk.remove();

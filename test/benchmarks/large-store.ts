@@ -25,6 +25,12 @@ for (let [number, found] = [0, 0]; found < SLOTS; number += 1) {
 export const connect = ({ host, port }: PiazzaServer): Redis =>
   new Redis({ host, port, retryStrategy: () => undefined });
 
+/** A client may hear of a server's end before its output is read. */
+export async function lastWordsOf(servers: readonly PiazzaServer[]): Promise<string> {
+  await pause(1_000);
+  return servers.map(({ program }) => program.tail).join('\n');
+}
+
 export class LargeStore {
   readonly keys: number;
   readonly value: string;
@@ -49,7 +55,8 @@ export class LargeStore {
         this.nameAt(first + at),
       );
       const next = client.mset(names.flatMap((name) => [name, this.value]));
-      await last;
+      // If the server ends, both fail.
+      await Promise.race([last, next.then(() => last)]);
       last = next;
       if (first % 2_000_000 === 0) progress(`${first} keys`);
     }
