@@ -5,6 +5,7 @@
  *     most are not heard at all                  it may receive nothing, and then steps down (J10)
  *     most have not found this server yet        it has just begun to lead, on machines that are starved
  *     most disks hang                            they share a storage, and none is better off than another
+ *     the only slave's disk hangs                nobody could take over, and its clients would lose their connections
  *
  * The first three are waited for only for a while, since no other server may be there to take over.
  */
@@ -14,6 +15,7 @@ import type { Configuration, SlaveRecord } from '../../common/view.ts';
 import type { Heartbeat } from '../../common/wire/datagram.ts';
 import { settingsOf, type State, traitsOf } from '../state.ts';
 import { signsOf } from './signs.ts';
+import { declareSick } from './verdicts.ts';
 
 /** Another server has taken over by then, if one can. */
 const RESIGNING_MS = 3_000;
@@ -54,6 +56,10 @@ export function isSpared(state: State, slave: SlaveId): boolean {
     return says && state.now < after(beatAt, settingsOf(state).windowMs);
   };
   if (record === undefined) return false;
+  if (isHung(record) && state.view.slaves.size === 1) {
+    declareSick(state, slave, 'disk-hung');
+    return true;
+  }
   if (isHung(record)) return areMost(state, isHung) || holdsUpNobody(state, record);
   if (!state.sessions.has(slave)) return areMostMissing(state);
   if (areMost(state, ({ id }) => isHeardByTcpOnly(state, id))) return resign(state) < RESIGNING_MS;

@@ -112,3 +112,15 @@ describe('answers to heartbeats that are missing', () => {
     expect([scene.sick, scene.bench.of('resign').length > 0]).to.deep.equal(['', true]);
   });
 });
+
+describe('the only slave', () => {
+  it('is sick but not dead while its disk hangs', () => {
+    const scene = new SickScene('a', { ...SETTINGS, replicas: 1 });
+    scene.faults.set('a', { beat: { commitHung: true } });
+    scene.pass(20_000);
+    expect([scene.bench.stageOf('a'), scene.sick]).to.deep.equal(['alive', 'a:disk-hung']);
+    scene.faults.clear();
+    scene.pass(10_000);
+    expect(scene.sick).to.equal('');
+  });
+});
