@@ -52,12 +52,20 @@ function scans(): Row['read'] {
   };
 }
 
+const counts: Row['read'] = async (client, store) => {
+  for (let left = 30; left > 0; left -= 1)
+    await client.mset(Array.from({ length: 100 }, () => [store.anyName(), store.value]).flat());
+  if ((await client.dbsize()) !== store.keys + 1) throw new Error('a wrong count');
+  return 3_000;
+};
+
 const ROWS: readonly Row[] = [
   { name: 'GET', clients: 1, read: gets(1) },
   { name: 'GET', clients: 50, read: gets(1) },
   { name: 'MGET of 1,000', clients: 1, read: gets(1_000) },
   { name: 'HGET in one large hash', clients: 50, read: hget },
   { name: 'SCAN of 500', clients: 1, read: scans() },
+  { name: 'DBSIZE behind 3,000 writes', clients: 1, read: counts },
 ];
 
 const fileOf = ({ dir }: PiazzaServer): string => join(dir, 'piazza-server/slave/data.mdb');

@@ -16,6 +16,7 @@ import { type Call, native } from './native.ts';
 
 /** About ten times the weight of a process with 0. */
 const NICE = -10;
+const LOWEST = 19;
 
 export function raisePriority(): void {
   if (getPriority() > 0) return;
@@ -30,6 +31,11 @@ export function raisePriority(): void {
   } catch {
     // Not root, or not Linux: the share stays as it is.
   }
+}
+
+/** For long work that no client waits for. Only on Linux has a thread a priority of its own. */
+export function lowerThreadPriority(): void {
+  if (process.platform === 'linux') setPriority(Math.min(LOWEST, getPriority() - NICE));
 }
 
 /**

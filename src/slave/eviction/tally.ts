@@ -9,11 +9,12 @@
  */
 import { ABANDONED, databaseOf, isHidden, type Key } from '../../common/ids.ts';
 import { noteProgress } from '../../common/progress.ts';
-import type { OrderedStore } from '../../common/store/ordered-store.ts';
+import type { TableStore } from '../../common/store/ordered-store.ts';
 import { weightOf } from '../../redis/keyspace/weight.ts';
 import { databaseSpan } from '../log/store-layout.ts';
 import { isOpen, type Replica } from '../replication/replica.ts';
 import type { Role } from '../replication/role.ts';
+import { readAhead, READS_AT_ONCE } from '../storage/read-ahead.ts';
 import { keyOfRecord, type StoredValue } from '../storage/record.ts';
 import { lookup, storedRange, sumsOf, valueBefore } from '../storage/tables.ts';
 
@@ -29,11 +30,11 @@ export class Tally {
   expiring = 0;
   /** The notes of pages that are still to be removed (`abandonment`). */
   readonly abandoned = new Set<Key>();
-  readonly #store: OrderedStore;
+  readonly #store: TableStore;
   readonly #role: Role;
   readonly #isOpen: boolean;
 
-  constructor(store: OrderedStore, replica: Replica) {
+  constructor(store: TableStore, replica: Replica) {
     const { table, role, prepared } = replica;
     this.replica = replica;
     this.#store = store;
@@ -56,6 +57,8 @@ export class Tally {
       this.abandoned.add(keyOfRecord(record));
     for (const memtable of table.memtables.unmerged)
       for (let row = 0; row < memtable.size; row += 1) {
+        if (row % READS_AT_ONCE === 0 && store.isCold === true)
+          readAhead(store, table.id, memtable.keysFrom(row, READS_AT_ONCE));
         const key = memtable.keyAt(row);
         this.#replace(key, valueBefore(store, table, memtable, key), memtable.storedAt(row));
       }

@@ -11,7 +11,7 @@ import { noteProgress } from '../../common/progress.ts';
 import { KeyMap } from '../../common/util/key-map.ts';
 import { below } from '../../common/util/prng.ts';
 import type { Host } from '../replication/replica.ts';
-import type { Table } from '../storage/tables.ts';
+import { prefetchRecord, type Table } from '../storage/tables.ts';
 import { allKeysOf, expiringKeysOf, type Sampled, type Walk } from './samples.ts';
 import type { Tally } from './tally.ts';
 
@@ -21,6 +21,9 @@ const POOL_MAX = 1_024;
 
 /** If fewer keys than one in so many expire, they are found by the index. */
 const RARE = 16;
+
+/** To wait for the disk takes as long as to read so many records in memory. */
+const DISK_COST = 2_048;
 
 export interface Victim {
   readonly tally: Tally;
@@ -70,11 +73,18 @@ export class Victims {
       const victim = this.#pool.pop();
       if (victim === undefined) continue;
       this.#pooled.delete(victim.key);
-      if (!tallies.has(victim.tally) || !this.#isStillFit(victim)) continue;
+      if (!tallies.has(victim.tally)) continue;
+      if (this.#isOnDisk(victim)) budget.left -= DISK_COST;
+      if (!this.#isStillFit(victim)) continue;
       this.#due -= 1;
       return victim;
     }
     return undefined;
+  }
+
+  #isOnDisk({ tally, key }: Victim): boolean {
+    const { tables } = this.#host;
+    return tables.isCold === true && prefetchRecord(tables, tally.replica.table, key) !== undefined;
   }
 
   #isStillFit({ tally, key, rank }: Victim): boolean {
@@ -102,7 +112,7 @@ export class Victims {
       if (done === true) this.#walk = undefined;
       else {
         sampled += this.#consider(this.#walk.tally, sample.keys);
-        budget.left -= sample.cost;
+        budget.left -= sample.cost + (this.#host.tables.isCold === true ? DISK_COST : 0);
       }
     }
     this.#pool.sort((a, b) => b.rank - a.rank);

@@ -2,14 +2,14 @@
  * `PIAZZA FLUSH partition [database]`: empties a partition with one log entry, however many keys it has. The reply is 1, or 0 if the
  * keys must be deleted one by one, because another database than the named one has some.
  */
-import { databaseOf, DATABASES_MAX, isHidden, MARKS, type Partition } from '../../../common/ids.ts';
+import { databaseOf, DATABASES_MAX, isHidden, type Partition } from '../../../common/ids.ts';
 import { supports } from '../../../common/level.ts';
 import { Failure } from '../../../common/reply.ts';
 import { slotsOf } from '../../../common/slot.ts';
 import { databaseFrom } from '../../../redis/commands/database.ts';
 import { partitionIn } from '../../../redis/commands/parse/place-words.ts';
 import { DATABASE_MAP_KEY } from '../../../redis/keyspace/database-map.ts';
-import type { Draft, Effect } from '../../../redis/keyspace/draft.ts';
+import type { Draft } from '../../../redis/keyspace/draft.ts';
 import { KeyMap } from '../../../common/util/key-map.ts';
 import type { Changed } from '../../../redis/keyspace/entry.ts';
 import type { State } from '../../state.ts';
@@ -40,20 +40,14 @@ function flush(state: State, partition: Partition, draft: Draft, database: numbe
   const { view, replicas } = state;
   const replica = replicas[partition];
   if (replica === undefined || view === undefined || !supports(view, 'table-generations')) return false;
-  const changed: Changed = new KeyMap();
-  const committed = latestOf(state, replica, changed);
-  const written = [...changed].map(([key]) => key);
   if (database !== undefined) {
+    const changed: Changed = new KeyMap();
+    const committed = latestOf(state, replica, changed);
+    const written = [...changed].map(([key]) => key);
     const used = [...committed.databases(), ...written.filter((key) => !isHidden(key)).map(databaseOf)];
     if (used.some((one) => one !== draft.databaseMap.stored(database))) return false;
   }
-  const marks = [...Array.from(committed.entriesIn(MARKS, 0), ([key]) => key), ...written];
-  const kept = new Set([DATABASE_MAP_KEY, ...marks.filter((key) => databaseOf(key) === MARKS)]);
-  draft.flush(
-    [...kept].flatMap((key): readonly Effect[] => {
-      const entry = draft.find(key);
-      return entry === undefined ? [] : [{ ...entry, kind: 'put', key }];
-    }),
-  );
+  const map = draft.find(DATABASE_MAP_KEY);
+  draft.flush(map === undefined ? [] : [{ ...map, kind: 'put', key: DATABASE_MAP_KEY }]);
   return true;
 }

@@ -14,6 +14,7 @@ import { after, type Instant } from '../../../common/time.ts';
 import type { Request } from '../../../redis/protocol/request.ts';
 import type { ColdClient } from '../../../redis/session/local-slave.ts';
 import { denialOf } from '../../../redis/users/permission.ts';
+import { isCounting } from './cold-counts.ts';
 import { type ReadingCommand, readingCommandOf } from './cold-keys.ts';
 
 /** Well below the timeout of a request, since a gateway's link may be what waits. */
@@ -35,6 +36,8 @@ export interface ColdHost extends Pick<Clock, 'now' | 'after'> {
   prefetch(key: Key): Prefetch | undefined;
   /** The same for the pages of its collections. */
   prefetchPages(command: ReadingCommand): Prefetch | undefined;
+  /** The same for what a count of keys looks up. */
+  prefetchCounts(): Prefetch | undefined;
   /** Whether there is a `maxmemory`. */
   isCache(): boolean;
   atTurnEnd(then: () => void): void;
@@ -78,7 +81,12 @@ export class ColdCommands {
       .filter((command) => isAllowed(client, command))
       .flatMap((command) => [...command.keys, command])
       .reverse();
-    const wait = { keys, open: [], until: after(this.#host.now(), WAIT_MS_MAX) };
+    const counts = unseen.some(({ args }) => isCounting(args)) ? this.#host.prefetchCounts() : undefined;
+    const wait = {
+      keys,
+      open: counts === undefined ? [] : [counts],
+      until: after(this.#host.now(), WAIT_MS_MAX),
+    };
     if (this.#advance(wait)) return false;
     this.#waits.set(client, wait);
     this.#lookLater();

@@ -2,8 +2,10 @@
 import { expect } from 'chai';
 
 import { LEVEL } from '../../../../src/common/level.ts';
+import { prefetchCounts } from '../../../../src/slave/serving/prefetch/cold-counts.ts';
 import { readingCommandOf } from '../../../../src/slave/serving/prefetch/cold-keys.ts';
 import { prefetchPages } from '../../../../src/slave/serving/prefetch/cold-pages.ts';
+import { countKeys } from '../../../../src/slave/storage/tables.ts';
 import { configuration, wireView } from '../../../support/fakes/slave-bench.ts';
 import { SlaveDesk } from '../../../support/fakes/slave-desk.ts';
 
@@ -72,6 +74,32 @@ describe('a collection that is not in memory', () => {
     Object.assign(bench.tables, { isCold: true, prefetch: () => undefined });
     expect(desk.say('EXISTS big0 n2')[0]).to.include('CROSSSLOT');
     expect(desk.say('INCR n2')).to.deep.equal([':1001']);
+  });
+});
+
+describe('a count of keys without an index', () => {
+  function afterWrites() {
+    const disk = coldDesk(...Array.from({ length: 100 }, (_, at) => `SET k${at} old`));
+    Object.assign(disk.desk.bench.tables, { isCold: false, lacksIndex: true });
+    disk.desk.say(...Array.from({ length: 200 }, (_, at) => `SET k${at} new`));
+    return Object.assign(disk, { faults: 0 });
+  }
+
+  it('is prepared a slice at a time, when its records have arrived', () => {
+    const disk = afterWrites();
+    const { state, replica } = disk.desk.bench;
+    const awaited = prefetchCounts(state);
+    const uncounted = [];
+    for (; !awaited.isDone(); disk.deliver()) uncounted.push(replica.table.memtables.uncounted);
+    expect([uncounted, disk.faults]).to.deep.equal([[200, 136, 72], 0]);
+    expect(countKeys(state.host.tables, replica.table)).to.equal(200);
+  });
+
+  it('asks for many records together if it cannot wait', () => {
+    const disk = afterWrites();
+    const { tables, replica } = disk.desk.bench;
+    Object.assign(tables, { isCold: true });
+    expect([countKeys(tables, replica.table), disk.faults]).to.deep.equal([200, 0]);
   });
 });
 

@@ -1,6 +1,7 @@
 /** The other end of `check-thread.ts`. It reads the file without LMDB, so it may be stopped at any moment. */
 import { parentPort } from 'node:worker_threads';
 
+import { lowerThreadPriority } from '../../../io/priority.ts';
 import { LmdbFile } from '../../io/lmdb-file.ts';
 import { headOf, KeyIndex } from '../../key-index.ts';
 import type { Census } from '../../ordered-store.ts';
@@ -8,6 +9,7 @@ import { BrokenStore } from '../../sealed.ts';
 import type { CheckAnswer, CheckOrder } from './check-thread.ts';
 
 export function runCheck({ dir, fd, meta, random, indexBytesMax }: CheckOrder, census: Census): void {
+  lowerThreadPriority();
   const index = new KeyIndex(Buffer.from(random), indexBytesMax);
   try {
     const file = new LmdbFile(dir, fd, meta);
