@@ -5,7 +5,7 @@
  */
 import type { Reply } from '../../common/reply.ts';
 import type { ConnectOptions, PiazzaClient } from '../client.ts';
-import type { Probe, Reach } from '../doctor/observations.ts';
+import type { Probe, Reach } from '../../common/diagnosis/observations.ts';
 import type { Dial } from '../io/replies.ts';
 import type { Words } from '../words.ts';
 

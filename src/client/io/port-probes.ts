@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { probePort } from '../../common/io/link.ts';
 import { openUdp } from '../../common/io/udp.ts';
 import { ECHO_REPLY, ECHO_REQUEST } from '../../common/wire/echo.ts';
-import type { Probe, Reach } from '../doctor/observations.ts';
+import type { Probe, Reach } from '../../common/diagnosis/observations.ts';
 
 /** Long enough for TCP to repeat a first packet that was lost. */
 const ANSWER_MS_MAX = 1_500;

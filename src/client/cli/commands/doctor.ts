@@ -1,8 +1,8 @@
-/** doctor: observes the cluster, and prints what `doctor/diagnosis.ts` makes of it. It changes nothing. */
+/** doctor: observes the cluster, and prints what `common/diagnosis` makes of it. It changes nothing. */
 import { hostIn, isLoopback } from '../../../common/address.ts';
 import type { Status } from '../../../common/message/admin.ts';
-import { diagnose, isStarting } from '../../doctor/diagnosis.ts';
-import { type Observations, probeName, probesOf } from '../../doctor/observations.ts';
+import { diagnose, isStarting } from '../../../common/diagnosis/diagnosis.ts';
+import { type Observations, probeName, probesOf } from '../../../common/diagnosis/observations.ts';
 import { findingsText } from '../format/findings-text.ts';
 import { painter } from '../format/paint.ts';
 import { exit } from '../world.ts';

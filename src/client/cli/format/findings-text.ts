@@ -7,7 +7,7 @@
  *     1 error, 0 warnings
  */
 import { counted } from '../../../common/text/amounts.ts';
-import type { Finding, Level } from '../../doctor/finding.ts';
+import type { Finding, Level } from '../../../common/diagnosis/finding.ts';
 import { type Color, type Paint, printable } from './paint.ts';
 
 const COLORS: Readonly<Record<Level, Color>> = { error: 'red', warning: 'yellow', note: 'dim' };

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import type { Status } from '../../../../src/common/message/admin.ts';
-import { fsyncs, NOW, statusOf } from '../../doctor/scenes.ts';
+import { fsyncs, NOW, statusOf } from '../../../common/diagnosis/scenes.ts';
 import { mapCluster, stringWorld, told } from '../string-world.ts';
 
 /** The last status stays. */

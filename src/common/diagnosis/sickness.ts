@@ -1,7 +1,7 @@
 /** Findings about machines that the cluster has found to be sick. Damaged data and a full disk have their own. */
-import type { Sickness } from '../../common/message/health.ts';
-import { processReportsOf } from '../../common/message/process-reports.ts';
-import { sicknessText } from '../../common/text/sickness-text.ts';
+import type { Sickness } from '../message/health.ts';
+import { processReportsOf } from '../message/process-reports.ts';
+import { sicknessText } from '../text/sickness-text.ts';
 import type { Check, Finding } from './finding.ts';
 import { nameOf, type Observations } from './observations.ts';
 

@@ -1,7 +1,7 @@
 /** What `piazza-client doctor` has seen of a cluster, and which ports it tries for that. */
-import { type Address, isLoopback, parseRedisAddress } from '../../common/address.ts';
-import type { ClusterEvent, Status } from '../../common/message/admin.ts';
-import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
+import { type Address, isLoopback, parseRedisAddress } from '../address.ts';
+import type { ClusterEvent, Status } from '../message/admin.ts';
+import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
 
 export type Protocol = 'tcp' | 'udp';
 

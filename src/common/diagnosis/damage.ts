@@ -1,5 +1,5 @@
 /** Findings about data that is not what was written. */
-import type { SlaveStatus, Status } from '../../common/message/admin.ts';
+import type { SlaveStatus, Status } from '../message/admin.ts';
 import { type Finding, listed } from './finding.ts';
 import type { Observations } from './observations.ts';
 

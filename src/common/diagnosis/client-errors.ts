@@ -1,7 +1,7 @@
 /** Findings about the errors that clients get. Servers count them from their start, or from CONFIG RESETSTAT. */
-import { processReportsOf } from '../../common/message/process-reports.ts';
-import type { NamedCount } from '../../common/message/usage.ts';
-import { counted } from '../../common/text/amounts.ts';
+import { processReportsOf } from '../message/process-reports.ts';
+import type { NamedCount } from '../message/usage.ts';
+import { counted } from '../text/amounts.ts';
 import { type Finding, listed } from './finding.ts';
 import type { Observations } from './observations.ts';
 

@@ -4,7 +4,7 @@
  * A firewall may rightly hide ports from here, and so may a proxy or a container. So a port is only held against a server if
  * the same kind of port can be reached elsewhere, or the same port by TCP.
  */
-import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
+import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations, probeName, type Protocol, type Reach } from './observations.ts';
 

@@ -1,7 +1,7 @@
 /** From observations to findings. Nothing here asks a server or a clock. */
-import { processReportsOf } from '../../common/message/process-reports.ts';
-import type { Status } from '../../common/message/admin.ts';
-import { zonesIn } from '../../common/text/machines-text.ts';
+import { processReportsOf } from '../message/process-reports.ts';
+import type { Status } from '../message/admin.ts';
+import { zonesIn } from '../text/machines-text.ts';
 import { availabilityFindings } from './availability.ts';
 import { errorFindings } from './client-errors.ts';
 import { damageFindings } from './damage.ts';

@@ -1,7 +1,7 @@
 /** Findings about zones, in a cluster that names any. */
-import type { Status } from '../../common/message/admin.ts';
-import { processReportsOf } from '../../common/message/process-reports.ts';
-import { zoneSafetyText, zonesIn } from '../../common/text/machines-text.ts';
+import type { Status } from '../message/admin.ts';
+import { processReportsOf } from '../message/process-reports.ts';
+import { zoneSafetyText, zonesIn } from '../text/machines-text.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations } from './observations.ts';
 

@@ -1,9 +1,9 @@
 /** Findings about what an operator has left undone: upgrades, moves and backups. */
-import type { Status } from '../../common/message/admin.ts';
-import { processReportsOf } from '../../common/message/process-reports.ts';
-import { durationText } from '../../common/text/amounts.ts';
-import { upgradeText } from '../../common/text/upgrade-text.ts';
-import { readOnlyText } from '../../common/move.ts';
+import type { Status } from '../message/admin.ts';
+import { processReportsOf } from '../message/process-reports.ts';
+import { durationText } from '../text/amounts.ts';
+import { upgradeText } from '../text/upgrade-text.ts';
+import { readOnlyText } from '../move.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations } from './observations.ts';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { diagnose } from '../../../src/client/doctor/diagnosis.ts';
+import { diagnose } from '../../../src/common/diagnosis/diagnosis.ts';
 import type { Guards } from '../../../src/common/message/usage.ts';
 import { fsyncs, GIB, GUARDS, HOUR_MS, NOW, observationsOf, type Scene } from './scenes.ts';
 

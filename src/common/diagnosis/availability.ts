@@ -1,7 +1,7 @@
 /** Findings about who is missing, and what that means for the data: quorum, machines and replicas. */
-import type { ClusterEvent, Status } from '../../common/message/admin.ts';
-import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
-import { counted } from '../../common/text/amounts.ts';
+import type { ClusterEvent, Status } from '../message/admin.ts';
+import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
+import { counted } from '../text/amounts.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations, probeName, type Reach } from './observations.ts';
 

@@ -1,6 +1,6 @@
 /** Findings about what keeps strangers out: the password, and certificates. */
-import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
-import { counted } from '../../common/text/amounts.ts';
+import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
+import { counted } from '../text/amounts.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations } from './observations.ts';
 

@@ -1,5 +1,5 @@
 /** Findings about configurations whose users differ from each other, or from those in force. */
-import { differingText, overriddenText } from '../../common/text/users-text.ts';
+import { differingText, overriddenText } from '../text/users-text.ts';
 import type { Finding } from './finding.ts';
 import type { Observations } from './observations.ts';
 

@@ -1,7 +1,7 @@
 /** Findings about what each process reports of its machine: disk, fsync, memory and clock. */
-import { BOUNDS_MS } from '../../common/histogram.ts';
-import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
-import { bytesText, durationText } from '../../common/text/amounts.ts';
+import { BOUNDS_MS } from '../histogram.ts';
+import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
+import { bytesText, durationText } from '../text/amounts.ts';
 import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations } from './observations.ts';
 

@@ -4,7 +4,7 @@ import {
   probeName,
   probesOf,
   type Reach,
-} from '../../../src/client/doctor/observations.ts';
+} from '../../../src/common/diagnosis/observations.ts';
 import { emptyHistogram, observe } from '../../../src/common/histogram.ts';
 import type { ClusterEvent, ServerStatus, SlaveStatus, Status } from '../../../src/common/message/admin.ts';
 import type { Usage } from '../../../src/common/message/usage.ts';
