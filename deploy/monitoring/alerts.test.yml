@@ -260,25 +260,54 @@ tests:
         eval_time: 6m
         exp_alerts: []
 
+  - name: PiazzaDoctorError fires
+    interval: 1m
+    input_series:
+      - {
+          series: 'piazza_findings{job="piazza", check="damage", level="error", machine="a:6379"}',
+          values: 1x20,
+        }
+    alert_rule_test:
+      - alertname: PiazzaDoctorError
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: piazza, check: damage, machine: 'a:6379', severity: warning }
+            exp_annotations:
+              summary: The check "damage" fails at a:6379
+              description: piazza-client doctor says what clients notice, why, and what to do.
+
+  - name: PiazzaDoctorError is quiet about a machine that is down
+    interval: 1m
+    input_series:
+      - {
+          series: 'piazza_findings{job="piazza", check="machines", level="error", machine="a:6379"}',
+          values: 1x20,
+        }
+    alert_rule_test:
+      - alertname: PiazzaDoctorError
+        eval_time: 15m
+        exp_alerts: []
+
   - name: PiazzaDiskLow fires
     interval: 1m
     input_series:
-      - { series: 'piazza_disk_free_bytes{job="piazza", instance="a:6459"}', values: 9x20 }
-      - { series: 'piazza_disk_size_bytes{job="piazza", instance="a:6459"}', values: 100x20 }
+      - {
+          series: 'piazza_findings{job="piazza", check="disk", level="warning", machine="a:6379"}',
+          values: 1x20,
+        }
     alert_rule_test:
       - alertname: PiazzaDiskLow
         eval_time: 15m
         exp_alerts:
-          - exp_labels: { job: piazza, instance: 'a:6459', severity: warning }
+          - exp_labels: { job: piazza, machine: 'a:6379', severity: warning }
             exp_annotations:
-              summary: Less than 10% of the disk of a:6459 is free
+              summary: The disk of a:6379 is filling up
               description: Enlarge the volume or delete keys before writes are refused with NOSPACE.
 
-  - name: PiazzaDiskLow is quiet if 11% are free
+  - name: PiazzaDiskLow is quiet without a finding
     interval: 1m
     input_series:
-      - { series: 'piazza_disk_free_bytes{job="piazza", instance="a:6459"}', values: 11x20 }
-      - { series: 'piazza_disk_size_bytes{job="piazza", instance="a:6459"}', values: 100x20 }
+      - { series: 'piazza_findings{job="piazza", check="disk", level="warning"}', values: 0x20 }
     alert_rule_test:
       - alertname: PiazzaDiskLow
         eval_time: 15m
@@ -486,8 +515,8 @@ tests:
     interval: 1m
     input_series:
       - {
-          series: 'piazza_clock_offset_seconds{job="piazza", instance="a:6459", machine="c:6379"}',
-          values: -2x20,
+          series: 'piazza_findings{job="piazza", check="clocks", level="warning", machine="c:6379"}',
+          values: 1x20,
         }
     alert_rule_test:
       - alertname: PiazzaClockSkew
@@ -495,16 +524,13 @@ tests:
         exp_alerts:
           - exp_labels: { job: piazza, machine: 'c:6379', severity: warning }
             exp_annotations:
-              summary: The clock of c:6379 differs from the leader's by more than a second
+              summary: The clock of c:6379 differs from the others by more than a second
               description: Run NTP on all machines, or keys expire early or late after a failover.
 
-  - name: PiazzaClockSkew is quiet if clocks differ by 100 ms
+  - name: PiazzaClockSkew is quiet without a finding
     interval: 1m
     input_series:
-      - {
-          series: 'piazza_clock_offset_seconds{job="piazza", instance="a:6459", machine="c:6379"}',
-          values: -0.1x20,
-        }
+      - { series: 'piazza_findings{job="piazza", check="clocks", level="warning"}', values: 0x20 }
     alert_rule_test:
       - alertname: PiazzaClockSkew
         eval_time: 15m

@@ -85,12 +85,21 @@ groups:
           summary: The leader of {{ $labels.job }} keeps changing
           description: Look for packet loss, slow disks or CPU throttling at the servers.
 
+      # Such as damaged data, a sick machine, or OOM. What is down has the alerts above.
+      - alert: PiazzaDoctorError
+        expr: max by (namespace, job, check, machine) (piazza_findings{level="error", check!="machines"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The check "{{ $labels.check }}" fails at {{ or $labels.machine $labels.job }}
+          description: piazza-client doctor says what clients notice, why, and what to do.
+
       - alert: PiazzaDiskLow
-        expr: piazza_disk_free_bytes / piazza_disk_size_bytes < 0.1
+        expr: max by (namespace, job, machine) (piazza_findings{level="warning", check="disk"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: Less than 10% of the disk of {{ $labels.instance }}{{ with $labels.slave }} ({{ . }}){{ end }} is free
+          summary: The disk of {{ $labels.machine }} is filling up
           description: Enlarge the volume or delete keys before writes are refused with NOSPACE.
 
       - alert: PiazzaOutOfSpace
@@ -141,11 +150,11 @@ groups:
           description: 'piazza-client events names the client: give its keys a common hash tag, or use one partition.'
 
       - alert: PiazzaClockSkew
-        expr: max by (namespace, job, machine) (abs(piazza_clock_offset_seconds)) > 1
+        expr: max by (namespace, job, machine) (piazza_findings{level="warning", check="clocks"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: The clock of {{ $labels.machine }} differs from the leader's by more than a second
+          summary: The clock of {{ or $labels.machine "a machine" }} differs from the others by more than a second
           description: Run NTP on all machines, or keys expire early or late after a failover.
 
       - alert: PiazzaMixedVersions

@@ -4,7 +4,7 @@ import ts from 'typescript';
 import { commandNames } from '../../src/client/cli/commands/index.ts';
 import { programs } from '../../src/common/config/schema.ts';
 import { namesOf } from '../../src/common/config/setting.ts';
-import { clusterTable } from '../../src/coordination/io/metrics/cluster-metrics.ts';
+import { clusterTable, findingsTable } from '../../src/coordination/io/metrics/cluster-metrics.ts';
 import { processTable } from '../../src/coordination/io/metrics/process-metrics.ts';
 import { createMetrics } from '../../src/coordination/io/metrics/registry.ts';
 import { gatewayTable, serverTable } from '../../src/coordination/io/metrics/server-metrics.ts';
@@ -60,7 +60,13 @@ const OF_LINUX = ['heap_bytes', 'max_fds', 'open_fds', 'virtual_memory_bytes'];
 
 /** Each with its type. */
 async function metrics(): Promise<readonly string[]> {
-  const ours = Object.entries({ ...serverTable, ...clusterTable, ...processTable, ...gatewayTable });
+  const ours = Object.entries({
+    ...serverTable,
+    ...clusterTable,
+    ...findingsTable,
+    ...processTable,
+    ...gatewayTable,
+  });
   const ofNode = (await createMetrics(async () => '').text()).match(/(?<=^# TYPE ).*/gm) ?? [];
   return [
     ...ours.map(([name, { kind }]) => `piazza_${name} ${kind}`),

@@ -1,136 +1,82 @@
-/** Findings about who is missing, and what that means for the data: quorum, machines and replicas. */
-import type { ClusterEvent, Status } from '../message/admin.ts';
-import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
+/** Findings about what absences mean for the data: replicas that are missing, and machines that must not be lost. */
+import type { Status } from '../message/admin.ts';
+import { isSlowing } from '../message/health.ts';
+import { processReportsOf } from '../message/process-reports.ts';
 import { counted } from '../text/amounts.ts';
+import { absenceFindings, flappingFindings } from './absences.ts';
 import { type Finding, listed } from './finding.ts';
-import { nameOf, type Observations, probeName, type Reach } from './observations.ts';
-
-const HOUR_MS = 3_600_000;
-
-/** So many deaths of one slave in an hour are no restart and no accident. */
-const FLAPPING_DEATHS = 3;
+import { isOneRedis } from './machines.ts';
+import { nameOf, type Observations } from './observations.ts';
+import { STARTING } from './quorum.ts';
 
 /** With fewer, the loss of one leaves no majority. */
 const MACHINES_MIN = 3;
 
-/** The events that say whether a slave is in the cluster. */
-const MEMBERSHIP = ['registered', 'returned', 'refused', 'declared-dead', 'forgotten', 'drained'];
-
 export function availabilityFindings(seen: Observations): readonly Finding[] {
   const { status } = seen;
-  const trouble = status.journal?.trouble;
-  // Without a leader, nobody knows who is alive.
-  if (trouble !== undefined) return [noQuorum(trouble, seen)];
-  const latest = latestEvents(seen.events);
-  const down = processReportsOf(status).filter(({ isAlive }) => !isAlive);
-  const found = [
-    ...down.map((report) => missing(report, latest.get(report.slave?.id ?? ''), seen)),
-    ...refused(latest, seen),
-    ...stalled(seen),
-    ...replicas(status),
-  ];
+  const found = [...absenceFindings(seen), ...stalled(seen), ...(unavailable(status) ?? replicas(status))];
   // Whatever was found so far is the reason why no machine may be lost.
-  return [...found, ...(found.length === 0 ? safety(status) : []), ...flapping(seen)];
+  return [...found, ...(found.length === 0 ? safety(status) : []), ...flappingFindings(seen)];
 }
 
-function noQuorum(trouble: string, { status, reaches }: Observations): Finding {
-  const silent = processReportsOf(status).filter((report) => (reachOf(report, reaches) ?? 'open') !== 'open');
-  return {
-    level: 'error',
-    check: 'quorum',
-    text: silent.length === 0 ? trouble : `${trouble} (no answer from ${listed(silent.map(nameOf))})`,
-    advice:
-      'start the machines that are down, and let them reach each other. If they are gone for good, see piazza-client force-quorum --help',
-  };
+/** Whether there is nowhere to build the missing replicas. */
+export function lacksSlaves({ slaves, replicas: wanted }: Status): boolean {
+  const usable = slaves.filter(({ state, sick }) => state !== 'dead' && !isSlowing(sick));
+  return usable.length < (wanted === 'all' ? slaves.length : wanted);
 }
-
-const reachOf = ({ server, slave }: ProcessReport, reaches: Observations['reaches']): Reach | undefined =>
-  reaches.get(probeName('tcp', slave?.address ?? server?.address ?? ''));
 
 /** Slaves that cannot reach each other are separated, and then cannot be given each other's partitions. */
 function stalled({ status, events }: Observations): readonly Finding[] {
   const last = events.findLast(({ kind }) => ['not-copied', 'copied', 'healthy'].includes(kind));
   if (status.state !== 'healing' || last?.kind !== 'not-copied') return [];
   const ports = status.slaves.flatMap(({ state, peerAddress }) => (state === 'dead' ? [] : peerAddress));
-  const advice = `see that the slaves have free space, and reach each other by TCP at ${listed(ports)}`;
+  const advice = `see that the servers have free space, and reach each other by TCP at ${listed(ports)}`;
   return [{ level: 'error', check: 'replicas', text: last.text, advice }];
 }
 
-const latestEvents = (events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterEvent> =>
-  new Map(
-    events.flatMap((event) =>
-      event.slave !== undefined && MEMBERSHIP.includes(event.kind) ? [[event.slave, event] as const] : [],
-    ),
-  );
-
-/** `last`: the latest news of its slave. */
-function missing(report: ProcessReport, last: ClusterEvent | undefined, { reaches }: Observations): Finding {
-  const { server, slave } = report;
-  const reach = reachOf(report, reaches);
-  const why = slave?.state === 'dead' && last?.level === 'warn' ? ` (${last.text})` : '';
-  const name = nameOf(report);
-  if (reach === 'open' || (server && server.state !== 'down')) return excluded(name, why);
-  const start =
-    reach === 'refused' ? 'nothing listens at its port: start it' : 'start it, or mend its network';
-  const forget = slave === undefined ? '' : `. If it is gone for good: piazza-client forget ${slave.id}`;
-  return { level: 'error', check: 'machines', text: `${name} is down${why}`, advice: `${start}${forget}` };
-}
-
-function excluded(name: string, why: string): Finding {
-  const isUdp = /heartbeats? (do not|has) arrive/.test(why);
-  return {
-    level: 'error',
-    check: isUdp ? 'udp' : 'machines',
-    text: `${name} runs, but is not part of the cluster${why}`,
-    advice: isUdp
-      ? 'allow UDP in both directions between it and the ports of the coordination servers'
-      : 'read its log: it is refused, stuck, or cut off from the others',
-  };
-}
-
-/** Those that never got in, and so are not in the status. They may have given up since. */
-function refused(
-  latest: ReadonlyMap<string, ClusterEvent>,
-  { status, now }: Observations,
-): readonly Finding[] {
-  const known = new Set(status.slaves.map(({ id }) => id));
-  return [...latest]
-    .filter(([id, { kind, at }]) => kind === 'refused' && !known.has(id) && now - at < HOUR_MS)
-    .map(([, { text }]) => ({
-      level: 'warning',
-      check: text.includes('UDP') ? 'udp' : 'machines',
-      text: `within the last hour, ${text}`,
-      advice: 'mend that, and start it again',
-    }));
-}
-
-function replicas({ state, lost = [], healing, replicas: wanted, slaves }: Status): readonly Finding[] {
-  const one = (level: Finding['level'], text: string, advice: string): readonly Finding[] => [
-    { level, check: 'replicas', text, advice },
+function unavailable(status: Status): readonly Finding[] | undefined {
+  const { state, lost = [], partitions } = status;
+  if (state !== 'unavailable') return undefined;
+  const error = { level: 'error', check: 'replicas' } as const;
+  if (lost.length === 0) {
+    const advice = isOneRedis(status) ? 'start all machines' : 'start its slaves';
+    const text = 'the cluster serves no keys yet';
+    return [{ ...error, text, advice: `${advice}, and read their logs`, impact: STARTING }];
+  }
+  const holders = listed([...new Set(lost.flatMap((partition) => partition.slaves))]);
+  const where = partitions === 1 ? '' : ` in ${lost.length} of ${partitions} partitions`;
+  return [
+    {
+      ...error,
+      text: isOneRedis(status)
+        ? 'no live machine has all the data'
+        : `no live slave has the keys of ${counted(lost.length, 'partition', 'partitions')}`,
+      advice: `start one of those that had them: ${holders}. If they are gone for good: piazza-client forfeit, and restore a backup`,
+      impact: { condition: 'unavailable', effect: `reads and writes fail with CLUSTERDOWN${where}` },
+    },
   ];
-  if (lost.length > 0)
-    return one(
-      'error',
-      `no live slave has the keys of ${counted(lost.length, 'partition', 'partitions')}`,
-      `start one of those that had them: ${listed([...new Set(lost.flatMap((partition) => partition.slaves))])}. ` +
-        'If they are gone for good: piazza-client forfeit, and restore a backup',
-    );
-  if (state === 'unavailable')
-    return one('error', 'the cluster serves no keys yet', 'start its slaves, and read their logs');
-  if (state === 'healthy') return [];
-  const isShort = state === 'degraded' || slaves.some((slave) => slave.state === 'dead');
-  if (isShort)
-    return one(
-      'warning',
-      `some keys have fewer replicas than they should (--replicas ${wanted})`,
-      'bring back the machines that are down or full, or add one; stop no other meanwhile',
-    );
-  return one(
-    'warning',
-    `${counted(healing.partitions, 'partition is', 'partitions are')} being copied or changing owner`,
-    'stop no machine until piazza-client status --watch says healthy',
-  );
 }
+
+function replicas(status: Status): readonly Finding[] {
+  const { state, healing, replicas: wanted } = status;
+  if (state === 'healthy') return [];
+  const warning = { level: 'warning', check: 'replicas' } as const;
+  if (state === 'degraded' || lacksSlaves(status)) {
+    const text = `some keys have fewer replicas than they should (--replicas ${wanted})`;
+    const advice = 'bring back the machines that are down, sick or full, or add one; stop no other meanwhile';
+    return [{ ...warning, text, advice }];
+  }
+  const text = isOneRedis(status)
+    ? 'a replica is missing or catching up, or the master is changing'
+    : `${counted(healing.partitions, 'partition is', 'partitions are')} ${changeText(status)}`;
+  return [{ ...warning, text, advice: 'stop no machine until piazza-client status --watch says healthy' }];
+}
+
+/** Within its rejoin grace, a dead slave is waited for. */
+const changeText = ({ slaves, healing }: Status): string =>
+  slaves.some(({ state }) => state === 'dead') && (healing.copiedBytes ?? 0) === 0
+    ? 'short of a replica'
+    : 'being copied or changing owner';
 
 function safety(status: Status): readonly Finding[] {
   const { safety: said, machines = [] } = status;
@@ -149,20 +95,4 @@ function safetyAdvice(status: Status): string {
   if (ailing.length > 0) return `mend or replace ${listed(ailing.map(nameOf))}, and stop no other meanwhile`;
   if (wanted === 1) return 'to survive that, keep each key on several machines: see --replicas';
   return 'stop no machine until /safez answers ok. If that does not come, mend or add what is named here';
-}
-
-function flapping({ events, now, status }: Observations): readonly Finding[] {
-  const deaths = events.filter(
-    ({ kind, level, at }) => kind === 'declared-dead' && level === 'warn' && now - at < HOUR_MS,
-  );
-  return status.slaves.flatMap(({ id }) => {
-    const own = deaths.filter(({ slave }) => slave === id);
-    if (own.length < FLAPPING_DEATHS) return [];
-    return {
-      level: 'warning',
-      check: 'machines',
-      text: `slave ${id} was declared dead ${own.length} times within an hour, last: ${own.at(-1)?.why ?? ''}`,
-      advice: 'read its log. If it only stalls or loses UDP datagrams, mend that or raise --failure-timeout',
-    };
-  });
 }

@@ -10,7 +10,7 @@ const FREQUENT_COUNT = 100;
 const FREQUENT_SHARE = 0.01;
 
 /** Clients expect these, and go on by themselves. */
-const ROUTINE = ['MOVED', 'ASK', 'NOSCRIPT', 'BUSYGROUP', 'NOPROTO'];
+export const ROUTINE = ['MOVED', 'ASK', 'NOSCRIPT', 'BUSYGROUP', 'NOPROTO'];
 
 const LOG_IN = 'a client lacks the right password: ACL LOG and CLIENT LIST show which';
 const FAILOVER = 'piazza-client events shows when and why partitions had no owner';

@@ -1,33 +1,46 @@
-/** What `piazza-client doctor` says. Programs read `level` and `check`, so these words must not change. */
+/** What a diagnosis consists of. Programs read `level` and `check`, so these words must not change. */
+import type { ClusterState } from '../message/admin.ts';
 
 /** `error`: it is wrong now. `warning`: it is about to be, or applications suffer. A `note` is worth knowing, and no fault. */
 export const levels = ['error', 'warning', 'note'] as const;
 
 export type Level = (typeof levels)[number];
 
-export type Check =
-  | 'quorum'
-  | 'machines'
-  | 'replicas'
-  | 'zones'
-  | 'ports'
-  | 'udp'
-  | 'network'
-  | 'password'
-  | 'certificates'
-  | 'versions'
-  | 'clocks'
-  | 'disk'
-  | 'damage'
-  | 'fsync'
-  | 'memory'
-  | 'backups'
-  | 'move'
-  | 'users'
-  | 'crossslot'
-  | 'unknown-commands'
-  | 'errors'
-  | 'reports';
+export const checks = [
+  'quorum',
+  'machines',
+  'replicas',
+  'zones',
+  'ports',
+  'udp',
+  'network',
+  'password',
+  'certificates',
+  'versions',
+  'clocks',
+  'disk',
+  'damage',
+  'fsync',
+  'memory',
+  'maxmemory',
+  'backups',
+  'move',
+  'users',
+  'crossslot',
+  'unknown-commands',
+  'errors',
+  'reports',
+] as const;
+
+export type Check = (typeof checks)[number];
+
+export type Condition = ClusterState | 'read-only' | 'starting' | 'unknown';
+
+/** What clients notice, in a word and in a sentence. */
+export interface Impact {
+  readonly condition: Condition;
+  readonly effect: string;
+}
 
 export interface Finding {
   readonly level: Level;
@@ -36,7 +49,13 @@ export interface Finding {
   readonly text: string;
   /** What to do. */
   readonly advice: string;
+  /** The one that is to blame, as in `Status.machines`. */
+  readonly machine?: string;
+  /** Left out unless commands fail because of it. */
+  readonly impact?: Impact;
 }
+
+export const isProblem = ({ level }: Finding): boolean => level !== 'note';
 
 const LISTED_MAX = 5;
 

@@ -1,13 +1,15 @@
 /** Findings about what keeps strangers out: the password, and certificates. */
 import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
 import { counted } from '../text/amounts.ts';
-import { type Finding, listed } from './finding.ts';
+import { type Finding, type Impact, listed } from './finding.ts';
 import { nameOf, type Observations } from './observations.ts';
 
 const DAY_MS = 86_400_000;
 
 /** Enough to order another certificate, also where that takes a person. */
 const NOTICE_MS = 30 * DAY_MS;
+
+const EXPIRED: Impact = { condition: 'degraded', effect: 'clients that check certificates cannot connect' };
 
 const SET_PASSWORD = 'start the servers with --password-file (or requirepass) and a --secret-file';
 
@@ -48,6 +50,8 @@ function certificate(report: ProcessReport, now: number): readonly Finding[] {
       text: `the certificate of ${nameOf(report)} ${when}`,
       advice:
         'replace the files of its certificate and key, or clients refuse to connect. It needs no restart',
+      machine: report.machine,
+      ...(isOver && { impact: EXPIRED }),
     },
   ];
 }

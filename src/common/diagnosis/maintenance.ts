@@ -47,7 +47,8 @@ function moves({ move }: Status): readonly Finding[] {
     move.stage === 'out'
       ? 'switch the applications to the other server; to write here again, run piazza-client move-out --give-up'
       : 'finish it with piazza-client move-in --dir SPOOL --cut-over, or delete what it has copied with piazza-client move-in --give-up';
-  return [{ level: 'warning', check: 'move', text: readOnlyText(move), advice }];
+  const impact = { condition: 'read-only', effect: 'writes fail with READONLY; reads go on' } as const;
+  return [{ level: 'warning', check: 'move', text: readOnlyText(move), advice, impact }];
 }
 
 function backups({ status, events, now }: Observations): readonly Finding[] {

@@ -9,10 +9,9 @@ import { type Finding, listed } from './finding.ts';
 import { nameOf, type Observations, probeName, type Protocol, type Reach } from './observations.ts';
 
 export function networkFindings({ status, reaches }: Observations): readonly Finding[] {
-  if (status.journal?.trouble !== undefined) return [];
   const living = processReportsOf(status).filter(({ isAlive }) => isAlive);
   const reachOf = (protocol: Protocol, address: string): Reach | undefined =>
-    reaches.get(probeName(protocol, address));
+    reaches?.get(probeName(protocol, address));
   const portsOf = (addressOf: (report: ProcessReport) => string | undefined): readonly Port[] =>
     living.flatMap((report) => {
       const address = addressOf(report) ?? '';

@@ -1,7 +1,13 @@
-/** What `piazza-client doctor` has seen of a cluster, and which ports it tries for that. */
+/** What is known of a cluster, and which ports `piazza-client doctor` tries to know more. */
 import { type Address, isLoopback, parseRedisAddress } from '../address.ts';
 import type { ClusterEvent, Status } from '../message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
+import { durationText } from '../text/amounts.ts';
+
+const HOUR_MS = 3_600_000;
+
+/** Of anything older, the time of day would leave the day open. */
+const TIME_OF_DAY_MS_MAX = 12 * HOUR_MS;
 
 export type Protocol = 'tcp' | 'udp';
 
@@ -16,13 +22,26 @@ export type Reach = 'open' | 'refused' | 'silent';
 
 export interface Observations {
   readonly status: Status;
-  /** Oldest first. */
+  /** Oldest first. None for a user who may not read them. */
   readonly events: readonly ClusterEvent[];
-  /** By `probeName`. */
-  readonly reaches: ReadonlyMap<string, Reach>;
+  /** By `probeName`. Only `doctor` tries ports. */
+  readonly reaches?: ReadonlyMap<string, Reach> | undefined;
   /** Milliseconds since 1970. */
   readonly now: number;
+  /** In the reader's time zone. */
+  readonly timeOfDay: (at: number) => string;
 }
+
+/** Those of the last hour. */
+export const recentEvents = ({ events, now }: Observations): readonly ClusterEvent[] =>
+  events.filter(({ at }) => now - at < HOUR_MS);
+
+export const whenText = (at: number, { now, timeOfDay }: Observations): string =>
+  now - at < TIME_OF_DAY_MS_MAX ? `at ${timeOfDay(at)}` : `${durationText(now - at)} ago`;
+
+/** Undefined if its port was not tried. */
+export const reachOf = ({ server, slave }: ProcessReport, { reaches }: Observations): Reach | undefined =>
+  reaches?.get(probeName('tcp', slave?.address ?? server?.address ?? ''));
 
 export const probeName = (protocol: Protocol, address: string): string => `${protocol} ${address}`;
 

@@ -1,8 +1,9 @@
-/** Findings about what each process reports of its machine: disk, fsync, memory and clock. */
+/** Findings about what each process reports of its machine: disk, fsync, memory, `maxmemory` and clock. */
 import { BOUNDS_MS } from '../histogram.ts';
+import type { Status } from '../message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
 import { bytesText, durationText } from '../text/amounts.ts';
-import { type Finding, listed } from './finding.ts';
+import { type Finding, type Impact, listed } from './finding.ts';
 import { nameOf, type Observations } from './observations.ts';
 
 const MIB = 1_048_576;
@@ -24,23 +25,38 @@ const MEMORY_SHARE_MAX = 0.9;
 const CLOCK_OFFSET_MS_MAX = 1_000;
 
 export function resourceFindings({ status }: Observations): readonly Finding[] {
-  if (status.journal?.trouble !== undefined) return [];
   const living = processReportsOf(status).filter(({ isAlive }) => isAlive);
   return [
-    ...living.flatMap((report) => [disk(report), fsync(report), memory(report)].flatMap((one) => one ?? [])),
+    ...living.flatMap((report) =>
+      [disk, fsync, memory, maxmemory]
+        .flatMap((findingOf) => findingOf(report, status) ?? [])
+        .map((finding) => ({ ...finding, machine: report.machine })),
+    ),
     ...clocks(living),
     ...unreported(living),
   ];
 }
 
-function disk(report: ProcessReport): Finding | undefined {
+const refusing = (code: string, { partitions }: Status): Impact => ({
+  condition: 'read-only',
+  effect: `${partitions === 1 ? 'writes' : 'some writes'} fail with ${code}; reads and deletes go on`,
+});
+
+function disk(report: ProcessReport, status: Status): Finding | undefined {
   const { disk: space, dataBytes = 0 } = report.usage ?? {};
   const free = space && `${bytesText(space.freeBytes)} of ${bytesText(space.totalBytes)} free`;
   const advice = 'free space on that disk, enlarge it, or delete keys';
   if (report.slave?.space === 'low') {
-    const effect = report.slave.own.partitions > 0 ? 'refuses writes with NOSPACE' : 'cannot be a master';
+    const isOwner = report.slave.own.partitions > 0;
+    const effect = isOwner ? 'refuses writes with NOSPACE' : 'cannot be a master';
     const text = `${nameOf(report)} ${effect}: its disk ${free ? `has ${free}` : 'is almost full'}`;
-    return { level: 'error', check: 'disk', text, advice };
+    return {
+      level: 'error',
+      check: 'disk',
+      text,
+      advice,
+      ...(isOwner && { impact: refusing('NOSPACE', status) }),
+    };
   }
   if (space === undefined) return undefined;
   const wanted = Math.min(FREE_SHARE_MIN * space.totalBytes, Math.max(PLENTY_BYTES, dataBytes));
@@ -73,6 +89,18 @@ function memory(report: ProcessReport): Finding | undefined {
   };
 }
 
+function maxmemory(report: ProcessReport, status: Status): Finding | undefined {
+  const { isOutOfMemory = false, usedBytes = 0 } = report.usage ?? {};
+  if (!isOutOfMemory || report.slave?.own.partitions === 0) return undefined;
+  return {
+    level: 'error',
+    check: 'maxmemory',
+    text: `${nameOf(report)} has reached maxmemory with ${bytesText(usedBytes)}, and no key may be evicted`,
+    advice: 'raise it with CONFIG SET maxmemory, delete keys, or choose a maxmemory-policy that evicts',
+    impact: refusing('OOM', status),
+  };
+}
+
 /** Offsets are from the leader's clock, which may be the wrong one. So each is compared with the median. */
 function clocks(living: readonly ProcessReport[]): readonly Finding[] {
   const offsetOf = ({ server, usage }: ProcessReport): number | undefined =>
@@ -92,7 +120,8 @@ function clocks(living: readonly ProcessReport[]): readonly Finding[] {
     const aheadMs = (offsetOf(report) ?? median) - median;
     if (Math.abs(aheadMs) < CLOCK_OFFSET_MS_MAX) return [];
     const side = aheadMs > 0 ? 'ahead of' : 'behind';
-    return clockFinding(`the clock of ${nameOf(report)} is ${offsetText(aheadMs)} ${side} the others`);
+    const text = `the clock of ${nameOf(report)} is ${offsetText(aheadMs)} ${side} the others`;
+    return { ...clockFinding(text), machine: report.machine };
   });
 }
 

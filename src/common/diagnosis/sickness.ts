@@ -16,11 +16,16 @@ const ADVICE: Readonly<Record<Exclude<Sickness, 'damaged' | 'disk-full'>, readon
 };
 
 export function sicknessFindings({ status }: Observations): readonly Finding[] {
-  if (status.journal?.trouble !== undefined) return [];
   return processReportsOf(status).flatMap((report) => {
     const sick = report.slave?.sick;
     if (sick === undefined || sick === 'damaged' || sick === 'disk-full') return [];
     const [check, advice] = ADVICE[sick];
-    return { level: 'error', check, text: sicknessText(nameOf(report), sick), advice };
+    return {
+      level: 'error',
+      check,
+      text: sicknessText(nameOf(report), sick),
+      advice,
+      machine: report.machine,
+    };
   });
 }

@@ -297,6 +297,8 @@ export interface ClusterEvent {
   readonly until?: number;
   /** If it is about partitions: how many for each slave. */
   readonly shares?: Shares;
+  /** If a single partition has a new owner: the one before. Left out by earlier versions. */
+  readonly previousOwner?: string;
 }
 
 export type Shares = Readonly<Record<string, number>>;
@@ -459,6 +461,7 @@ const event = record<ClusterEvent>({
   since: optional(count),
   until: optional(count),
   shares: optional(shares),
+  previousOwner: optional(phrase),
 });
 
 export const decodeStatus = decoderOf(status);

@@ -11,6 +11,7 @@
  *     0 s1,s2               open, s1 is the owner, s2 has a copy, and that is as it should be
  *     2 s1,s2 s1,s3 s3      unavailable; s1 and s3 should hold it, and it is being copied to s3
  */
+import type { Condition } from '../diagnosis/finding.ts';
 import type { ClusterEvent, ClusterState } from './admin.ts';
 
 export interface Picture {
@@ -76,10 +77,24 @@ export interface PictureChange {
   readonly traffic?: Traffic;
 }
 
+/** Over the last seconds. What is left out is not known. */
+export interface Trend {
+  /** Error replies per second, without those that clients expect, such as MOVED. */
+  readonly errors?: number | undefined;
+  /** Keys per second. */
+  readonly evictions?: number | undefined;
+  /** Of the process that uses most. */
+  readonly memoryMib?: number | undefined;
+  /** Of the writes that owners have sampled, 99 % took at most so long. */
+  readonly writeP99Ms?: number | undefined;
+}
+
 /** Sent when it has changed, every second at most. */
-export interface Traffic {
-  /** Commands per second, answered by all slaves together. */
-  readonly commands: number;
+export interface Traffic extends Trend {
+  /** Commands per second, answered by all slaves together. Left out while there is no leader. */
+  readonly commands?: number | undefined;
+  /** As the diagnosis has it. Left out by the laboratory. */
+  readonly condition?: Condition | undefined;
   /** How long commands through the gateway took. Left out if there were none. */
   readonly latency?: { readonly medianMs: number; readonly p99Ms: number } | undefined;
   /** In its place where clients connect to slaves: the mean time until a write was committed. */

@@ -52,6 +52,8 @@ export interface Usage {
   readonly dataBytes?: number | undefined;
   /** What its own partitions count against `maxmemory`. Left out if there is no bound. */
   readonly usedBytes?: number | undefined;
+  /** Whether that is above its share, with nothing to evict: writes get OOM. Left out by earlier versions. */
+  readonly isOutOfMemory?: boolean | undefined;
   /** Changed by committed entries, as owner or follower. */
   readonly appliedRecords?: number | undefined;
   /** Of tables that were flushed or wiped, and are still to be deleted. */
@@ -99,6 +101,7 @@ export const usage = record<Usage>({
   disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes })),
   dataBytes: optional(bytes),
   usedBytes: optional(bytes),
+  isOutOfMemory: optional(flag),
   appliedRecords: optional(count),
   leftoverRecords: optional(count),
   evictedKeys: optional(count),

@@ -11,6 +11,3 @@ export const overriddenText = ({ isOverridden }: UsersStatus): string | undefine
   isOverridden
     ? 'users or passwords were changed at run time: the configuration applies again once every server has restarted'
     : undefined;
-
-export const usersLines = (users: UsersStatus | undefined): readonly string[] =>
-  users === undefined ? [] : [differingText(users), overriddenText(users)].flatMap((line) => line ?? []);

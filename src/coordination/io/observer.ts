@@ -28,13 +28,15 @@ import { packageVersion } from '../../common/io/version.ts';
 import type { View } from '../../common/view.ts';
 import { NO_MAXMEMORY } from '../../common/maxmemory.ts';
 import { moveChangeIn } from '../../common/move.ts';
+import { diagnose, type Diagnosis } from '../../common/diagnosis/diagnosis.ts';
+import { unpainted } from '../../common/text/paint.ts';
+import { statusText } from '../../common/text/status-text.ts';
 import { fault } from '../../common/fault.ts';
 import { eventsSince } from '../reporting/event-log.ts';
 import { orderOf } from '../membership/order-words.ts';
 import type { Order } from '../membership/order.ts';
 import { machinesOf, machineStatusOf, zonesAt } from '../reporting/machines.ts';
 import { whyNotSafe, whyNotZoneSafe } from '../reporting/probes.ts';
-import { statusPage } from '../reporting/status-page.ts';
 import { ringPictureOf, statusOf, waitingOf, whereOf } from '../reporting/status.ts';
 import type { CoordinatorRunner } from './coordinator-runner.ts';
 import { CROSS_SLOT, TRANSFER } from './errands.ts';
@@ -105,8 +107,15 @@ export class Observer {
     return this.#leader.keeping;
   }
 
-  page(): string {
-    return statusPage(this.status());
+  /** `hasEvents`: whether the reader may see what they say. */
+  diagnosis(status: Status, hasEvents: boolean): Diagnosis {
+    const events = hasEvents ? eventsSince(this.#runner.state.chronicle, 0) : [];
+    return diagnose({ status, events, now: Date.now(), timeOfDay: utcTimeOf });
+  }
+
+  page(hasEvents: boolean): string {
+    const status = this.status();
+    return statusText(status, this.diagnosis(status, hasEvents), unpainted);
   }
 
   /** Why the probe fails; undefined if it succeeds. */
@@ -234,6 +243,8 @@ function keyspaceOf(slaves: readonly SlaveStatus[]): Keyspace {
 /** For commands without arguments. */
 const alone = (args: readonly Buffer[], answer: () => Buffer): Reply =>
   args.length === 2 ? answer() : wrongArity(`piazza|${textOf(args[1]).toLowerCase()}`);
+
+const utcTimeOf = (at: number): string => new Date(at).toISOString().replace(/.*T(\d+:\d+).*/, '$1 UTC');
 
 const jsonOf = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
 

@@ -25,7 +25,7 @@ import {
   type SlaveRecord,
   type View,
 } from '../../common/view.ts';
-import { type Waiting, waitingText } from '../../common/text/waiting-text.ts';
+import type { Waiting } from '../../common/text/waiting-text.ts';
 import { isUnderWay } from '../../common/move.ts';
 import { compareNames } from './machines.ts';
 import { isRead } from './outages.ts';
@@ -38,23 +38,16 @@ import { usersStatusOf } from '../membership/declarers.ts';
 
 const MEANING: Readonly<Record<ClusterState, string>> = {
   healthy: 'every partition has all its replicas',
-  healing: 'all data is available; missing replicas are being rebuilt',
+  healing: 'all data is available; replicas are missing, or are being moved',
   degraded: 'all data is available, but there are too few slaves for all replicas',
   unavailable: 'some partitions have no live, complete replica',
 };
 
-/** What the state means for clients now. */
-export function meaningOf({ state, waiting, partitions }: Meant): string {
-  return (state === 'healing' ? waitingText(waiting, partitions) : undefined) ?? MEANING[state];
-}
-
-/** The same for the event of a change of state. It will be read later, so it says what began then. */
+/** For the event of a change of state. It will be read later, so it says what began then. */
 export function newsOf({ closed, view }: State, state: ClusterState): string {
   if (state !== 'healing' || closed.size === 0) return MEANING[state];
   return `${closed.size} of ${view.settings.partitions} partitions take no writes for now`;
 }
-
-type Meant = Pick<Status, 'state' | 'waiting' | 'partitions'>;
 
 export function healthOf(state: State): ClusterState {
   const { view, target, lost } = state;

@@ -24,15 +24,17 @@ interface Addend {
   readonly partitions?: number;
   readonly slave?: SlaveId | undefined;
   readonly why?: string;
+  readonly previousOwner?: SlaveId;
 }
 
-function addTo(state: State, { kind, partitions = 1, slave, why = '' }: Addend): void {
+function addTo(state: State, { kind, partitions = 1, slave, why = '', previousOwner }: Addend): void {
   const { sums } = state.sums;
   const { now } = state;
   const sum = sums.get(kind) ?? newSum(kind, now);
   sum.lastAt = now;
   sum.partitions += partitions;
   sum.why = why;
+  sum.previousOwner ??= previousOwner;
   if (slave !== undefined) sum.bySlave.set(slave, (sum.bySlave.get(slave) ?? 0) + partitions);
   sums.set(kind, sum);
 }
@@ -74,6 +76,7 @@ export function sumResults(state: State, results: ReadonlyMap<Partition, Configu
       addTo(state, {
         kind: hasAnswered(state, partition, before) ? 'handed-over' : 'promoted',
         slave: owner,
+        previousOwner: before,
       });
     for (const member of members) {
       const copying = old.some((one) => sameMember(one, member))
@@ -118,12 +121,13 @@ export function tellSums(state: State, isSettled: boolean): void {
 }
 
 function tellSum(state: State, sum: Sum): void {
-  const { kind, since, lastAt, bySlave } = sum;
+  const { kind, since, lastAt, bySlave, partitions, previousOwner } = sum;
   note(state, kind, textOf(sum), {
     level: kind === 'not-copied' ? 'warn' : 'info',
     since: wallAt(state, since),
     until: wallAt(state, lastAt),
     ...(bySlave.size === 0 ? {} : { shares: Object.fromEntries(bySlave) }),
+    ...(partitions === 1 && previousOwner !== undefined && { previousOwner }),
   });
 }
 

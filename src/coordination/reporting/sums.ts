@@ -13,6 +13,8 @@ export interface Sum {
   readonly bySlave: Map<SlaveId, number>;
   /** The newest reason, if there is one. */
   why: string;
+  /** The owner that the first partition had before. */
+  previousOwner?: SlaveId | undefined;
 }
 
 /** What has been copied to one learner, from its first grow until no more follow. */

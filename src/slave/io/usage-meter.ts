@@ -47,7 +47,7 @@ export class UsageMeter {
       evictedKeys,
       appliedRecords,
       leftoverRecords: leftoverRecordsOf(runner.state.replicas),
-      ...(share && { usedBytes: share.usedBytes }),
+      ...(share && { usedBytes: share.usedBytes, isOutOfMemory: share.excessBytes > 0 && !share.canFree }),
       writeDurations: samples.durations,
     };
     const { tablesBytes } = store;

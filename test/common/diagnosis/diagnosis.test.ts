@@ -2,14 +2,13 @@ import { expect } from 'chai';
 
 import { diagnose } from '../../../src/common/diagnosis/diagnosis.ts';
 import type { Guards } from '../../../src/common/message/usage.ts';
-import { fsyncs, GIB, GUARDS, HOUR_MS, NOW, observationsOf, type Scene } from './scenes.ts';
+import { DOWN, fsyncs, GIB, GUARDS, HOUR_MS, NOW, observationsOf, type Scene } from './scenes.ts';
 
 const linesOf = (scene: Scene): readonly string[] =>
-  diagnose(observationsOf(scene)).map(
+  diagnose(observationsOf(scene)).findings.map(
     ({ level, check, text, advice }) => `${level} ${check}: ${text} → ${advice}`,
   );
 
-const DOWN = { slave: { state: 'dead', usage: undefined }, server: { state: 'down' } } as const;
 const unsafe = (why: string) => ({ safety: { isSafe: false, why } });
 const disk = (totalGib: number, freeGib: number) => ({
   totalBytes: totalGib * GIB,
@@ -18,7 +17,9 @@ const disk = (totalGib: number, freeGib: number) => ({
 const errors = (name: string, count: number) => ({ usage: { errors: [{ name, count }] } });
 const guarded = (guards: Partial<Guards>) => ({ usage: { guards: { ...GUARDS, ...guards } } });
 const expiringIn = (days: number) => guarded({ certificateExpiresAt: NOW + days * 24 * HOUR_MS });
-const death = { kind: 'declared-dead', slave: 'b', why: 'its process has exited' };
+const death = { kind: 'declared-dead', slave: 'b-6379', why: 'its process has exited' };
+const promotion = (previousOwner: string) => ({ kind: 'promoted', shares: { 'a-6379': 1 }, previousOwner });
+const B_IS_GONE = { b: DOWN, reaches: { 'tcp b:6379': 'refused' } } as const;
 const everyPort = (protocol: string, port: number) =>
   Object.fromEntries(['a', 'b', 'c'].map((host) => [`${protocol} ${host}:${port}`, 'silent' as const]));
 
@@ -64,11 +65,11 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
       status: { journal: { keepers: [], away: 2, critical: [], trouble: '1 of 3 votes' } },
       reaches: { 'tcp b:6379': 'refused' },
     },
-    /^error quorum: 1 of 3 votes \(no answer from machine b:6379\) → .*force-quorum/,
+    /^error quorum: there is no quorum \(no answer from machine b:6379\) → .*force-quorum/,
   ],
   'a machine that is down': [
     { b: DOWN, status: { state: 'degraded', ...unsafe('…') }, reaches: { 'tcp b:6379': 'refused' } },
-    /^error machines: machine b:6379 is down → nothing listens.*forget b$/,
+    /^error machines: machine b:6379 is down → start machine b:6379 again.*replace it/,
     /^warning replicas: some keys have fewer replicas/,
   ],
   'a machine without a zone': [
@@ -81,6 +82,30 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'a single zone': [{ ...inZones('x', 'x', 'x'), status: ZONE_UNSAFE }, /^note zones: /],
   'a machine that is silent': [{ b: DOWN, reaches: { 'tcp b:6379': 'silent' } }, /is down → .*network/],
+  'a master that has died, and who took over': [
+    { ...B_IS_GONE, events: [death, promotion('b-6379')] },
+    /^error machines: the master b:6379 died at 14:02, and a:6379 took over → start machine b:6379 again\. /,
+  ],
+  'a replica that has died long ago, and no later failover as its own': [
+    { ...B_IS_GONE, events: [{ ...death, at: NOW - 30 * HOUR_MS }, promotion('c-6379')] },
+    /^error machines: machine b:6379 died 30 h 0 min ago → /,
+  ],
+  'a machine that was stopped': [
+    { ...B_IS_GONE, events: [{ kind: 'stepped-down', level: 'info', slave: 'b-6379' }] },
+    /^error machines: machine b:6379 was stopped at 14:02 → /,
+  ],
+  'a dead machine of a ring, in the words of the ring': [
+    { ...B_IS_GONE, status: { partitions: 4 } },
+    /^error machines: .*piazza-client forget b-6379$/,
+  ],
+  'damage that was repaired': [
+    { events: [{ kind: 'rebuilding', slave: 'b-6379' }] },
+    /^warning damage: machine b:6379 found damaged data at 14:02, and was rebuilt .* → check its disk/,
+  ],
+  'maxmemory at the master, and not at one that was': [
+    { a: { usage: { isOutOfMemory: true } }, b: { usage: { isOutOfMemory: true } } },
+    /^error maxmemory: machine a:6379 has reached maxmemory/,
+  ],
   'a machine that runs, but is cut off': [
     { b: DOWN },
     /^error machines: machine b:6379 runs, but.* → read its log/,
@@ -98,15 +123,21 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
   ],
   'a slave that dies again and again': [
     { events: [death, death, death] },
-    /^warning machines: slave b was declared dead 3 times.*process has exited/,
+    /^warning machines: machine b:6379 was declared dead 3 times.*process has exited/,
   ],
   'lost partitions': [
-    { status: { state: 'unavailable', lost: [0, 1].map((partition) => ({ partition, slaves: ['b'] })) } },
+    {
+      status: {
+        partitions: 4,
+        state: 'unavailable',
+        lost: [0, 1].map((partition) => ({ partition, slaves: ['b'] })),
+      },
+    },
     /^error replicas: no live slave has the keys of 2 partitions → start one of those that had them: b\./,
   ],
   'a cluster that has not begun': [{ status: { state: 'unavailable' } }, /^error replicas: .*no keys yet/],
   'copies that are being made': [
-    { status: { state: 'healing', healing: { partitions: 1 } } },
+    { status: { partitions: 4, state: 'healing', healing: { partitions: 1 } } },
     /^warning replicas: 1 partition is being copied/,
   ],
   'machines of which none may be lost': [
@@ -145,7 +176,7 @@ const faults: Readonly<Record<string, readonly [Scene, ...RegExp[]]>> = {
       events: [{ kind: 'healthy' }, { kind: 'not-copied', text: 'b makes no progress' }],
     },
     /^error replicas: b makes no progress → .*by TCP at a:16380, b:16380, c:16380/,
-    /^warning replicas: 1 partition is being copied/,
+    /^warning replicas: a replica is missing or catching up/,
   ],
   'a closed port for other slaves': [
     { reaches: { 'tcp c:16380': 'silent' } },

@@ -42,7 +42,7 @@ interface MachineChange {
   readonly server?: Partial<ServerStatus>;
 }
 
-/** The machine `a` leads. */
+/** The machine `a` leads, and is the master. */
 export interface Scene {
   readonly a?: MachineChange;
   readonly b?: MachineChange;
@@ -55,6 +55,11 @@ export interface Scene {
 
 const NAMES = ['a', 'b', 'c'] as const;
 
+export const DOWN = { slave: { state: 'dead', usage: undefined }, server: { state: 'down' } } as const;
+
+const ALL = { partitions: 1, keys: 5 };
+const NOTHING = { partitions: 0, keys: 0 };
+
 export const statusOf = (scene: Scene = {}): Status => ({
   epoch: 4,
   replication: 'successor',
@@ -62,23 +67,29 @@ export const statusOf = (scene: Scene = {}): Status => ({
   partitions: 1,
   state: 'healthy',
   slaves: NAMES.map((id) => ({
-    id,
+    id: `${id}-6379`,
     pid: 1,
     address: `${id}:6379`,
     peerAddress: `${id}:16380`,
     state: 'alive',
     version: '1.0.0',
-    own: { partitions: 1, keys: 5 },
-    previous: { partitions: 0, keys: 0 },
+    commands: 9,
+    own: id === 'a' ? ALL : NOTHING,
+    previous: id === 'a' ? NOTHING : ALL,
     usage: { ...USAGE, ...scene[id]?.usage },
     ...scene[id]?.slave,
   })),
   machines: NAMES.map((id) => ({
     address: `${id}:6379`,
     servers: [
-      { address: `${id}:16379`, state: id === 'a' ? 'leads' : 'standby', slave: id, ...scene[id]?.server },
+      {
+        address: `${id}:16379`,
+        state: id === 'a' ? 'leads' : 'standby',
+        slave: `${id}-6379`,
+        ...scene[id]?.server,
+      },
     ],
-    slaves: [id],
+    slaves: [`${id}-6379`],
   })),
   healing: { partitions: 0 },
   coordination: { pid: 1, uptimeMs: HOUR_MS, version: '1.0.0' },
@@ -96,5 +107,6 @@ export function observationsOf(scene: Scene): Observations {
     events: (scene.events ?? []).map((one, at) => ({ number: at + 1, ...event, ...one })),
     reaches: new Map(names.map((name) => [name, scene.reaches?.[name] ?? 'open'])),
     now: NOW,
+    timeOfDay: () => '14:02',
   };
 }

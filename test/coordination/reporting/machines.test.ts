@@ -1,13 +1,11 @@
 import { expect } from 'chai';
 
 import { slaveId } from '../../../src/common/ids.ts';
-import { machineRows } from '../../../src/common/text/machines-text.ts';
 import {
   machinesOf,
   machineStatusOf,
   type ServerContact,
 } from '../../../src/coordination/reporting/machines.ts';
-import { statusOf } from '../../../src/coordination/reporting/status.ts';
 import { founded } from '../../support/fakes/coordinator-bench.ts';
 
 const HEARD = { keeper: undefined, isHeard: true, isUpToDate: true };
@@ -20,7 +18,7 @@ const server = (host: string, state: ServerContact['state'], beside?: string): S
   beside: beside === undefined ? undefined : slaveId(beside),
 });
 
-/** The rows of the table, with the owner called `o` and its copy `c`. `hosts`: of these two. */
+/** A line for each machine, with the owner called `o` and its copy `c`. `hosts`: of these two. */
 function table(
   serversOf: (owner: string, copy: string) => readonly ServerContact[],
   hosts: readonly string[],
@@ -29,17 +27,18 @@ function table(
   const slaves = new Map(roles.map((name, at) => [slaveId(name), { host: hosts[at], ...HEARD }]));
   const contacts = { servers: serversOf(roles[0], roles[1]), slaves, lists: [] };
   const machines = machinesOf(bench.state.view, contacts).map(machineStatusOf);
-  return machineRows({ ...statusOf(bench.state), machines })
-    .slice(1)
-    .map((row) => row.join(' | ').replace(`${roles[0]} alive`, 'o').replace(`${roles[1]} alive`, 'c'));
+  return machines.map(({ address, servers, slaves: ids }) => {
+    const names = ids.map((id) => (id === roles[0] ? 'o' : 'c')).sort();
+    return [address, servers.map(({ state }) => state).join() || '-', names.join() || '-'].join(' | ');
+  });
 }
 
 describe('the machines of a cluster', () => {
   it('are the addresses of separate programs', () => {
     expect(table(() => [server('h10', 'down'), server('h2', 'leads')], ['h2', 'h3'])).to.deep.equal([
-      'h2 | leads | o | master',
-      'h3 | - | c | replica',
-      'h10 | down | - | -',
+      'h2 | leads | o',
+      'h3 | - | c',
+      'h10 | down | -',
     ]);
   });
 
@@ -48,12 +47,11 @@ describe('the machines of a cluster', () => {
       (owner, copy) => [server('h', 'leads', copy), server('h', 'standby', owner)],
       ['h', 'h'],
     );
-    expect(rows).to.deep.equal(['host:7000 | leads | c | replica', 'host:7000 | standby | o | master']);
+    expect(rows).to.deep.equal(['host:7000 | leads | c', 'host:7000 | standby | o']);
   });
 
   it('count a separate slave to the piazza-server on its host', () => {
     const rows = table((owner) => [server('h', 'leads', owner)], ['h', 'h']);
-    expect(rows).to.have.length(1);
-    expect(rows[0]).to.contain('master').and.contain('replica');
+    expect(rows).to.deep.equal(['host:7000 | leads | c,o']);
   });
 });

@@ -5,7 +5,6 @@ import { slaveId } from '../../../src/common/ids.ts';
 import { NO_WRITES } from '../../../src/common/message/trace.ts';
 import {
   healthOf,
-  meaningOf,
   ringPictureOf,
   statusOf,
   waitingOf,
@@ -99,7 +98,6 @@ describe('the health of a cluster', () => {
     const { bench } = founded('ab');
     bench.wait(500);
     expect(bench.of('event').filter(({ text }) => text.includes('the cluster is'))).to.deep.equal([]);
-    expect(meaningOf(statusOf(bench.state))).to.include('all its replicas');
   });
 });
 
@@ -127,12 +125,10 @@ describe('the partitions that answer nobody', () => {
     bench.kill(owner);
     bench.wait(150);
     expect(waitingOf(bench.state)).to.deep.equal({ partitions: 1, readOnly: 0, sinceMs: 150 });
-    expect(meaningOf(statusOf(bench.state))).to.contain('1 of 1 partitions has been unavailable');
     bench.answers(copy);
     bench.wait(600);
     bench.serves(copy);
     expect(waitingOf(bench.state)).to.deep.equal(NONE);
-    expect(meaningOf(statusOf(bench.state))).to.contain('all data is available');
   });
 
   it('are not those whose copy died: their owner answers reads until it is open again', () => {

@@ -140,7 +140,7 @@ describe('the doctor', function () {
   it('finds a machine that is down, and the copies that are missing', async () => {
     await servers[2].kill();
     await untilFound(
-      /^error machines: machine 127.0.0.4:1379 is down.* → nothing listens/,
+      /^error machines: machine 127.0.0.4:1379 (died|was declared dead) at .* → start/,
       /^warning replicas: some keys have fewer replicas/,
     );
   });

@@ -12,7 +12,7 @@ import type { Moment } from '../../../src/common/message/picture.ts';
 import { Program } from '../../support/processes/program.ts';
 
 /** The page of a cluster must open at once, also far away from it. */
-const DASHBOARD_BYTES_MAX = 40 * 1024;
+const DASHBOARD_BYTES_MAX = 56 * 1024;
 
 describe('the pages of the dashboard', () => {
   let dir: string;
@@ -55,7 +55,7 @@ describe('the pages of the dashboard', () => {
   it('are for browsers; programs get the status as text', async () => {
     const page = await fetch(`${address}/`, html);
     expect(await page.text()).to.match(/^<!doctype html>/);
-    expect(await (await fetch(`${address}/`)).text()).to.match(/^unavailable: /);
+    expect(await (await fetch(`${address}/`)).text()).to.match(/^starting {2}/);
   });
 
   it('load nothing from anywhere else, and all that they name is there', async () => {

@@ -5,7 +5,6 @@ import { Redis } from 'ioredis';
 import { PiazzaClient } from '../../../src/client/client.ts';
 import { withServer } from '../../../src/client/cli/default-server.ts';
 import { settingsOf } from '../../../src/client/cli/settings.ts';
-import { statusText } from '../../../src/client/cli/format/status-text.ts';
 import { repliesTo } from '../../../src/client/io/replies.ts';
 import type { Status } from '../../../src/common/message/admin.ts';
 import { mapCluster, stringWorld } from '../../client/cli/string-world.ts';
@@ -43,8 +42,8 @@ describe('three machines with a ring', () => {
 
   it('are ready and safe, the leader like the standbys, and the status says the same', async () => {
     expect(await codesOf('/readyz', servers)).to.deep.equal([200, 200, 200]);
-    const text = statusText(await statusAt(standbys[0]), (plain) => plain);
-    expect(text.split('\n')[2]).to.equal('safe to lose any one machine');
+    const { text } = await standbys[0].get('/');
+    expect(text.split('\n')).to.include('safe to lose any one machine');
     expect(text.match(/^[\d.:]+ +(leads|standby) +\S+ alive$/gm)).to.have.length(3);
   });
 
@@ -125,8 +124,8 @@ describe('three machines with a ring', () => {
       503, 503,
     ]);
     await until('unavailable', async () => (await statusAt(last)).state === 'unavailable');
-    const text = statusText(await statusAt(last), (plain) => plain);
-    expect(text).to.match(/^unavailable {2}the metadata log has no quorum/);
+    const { text } = await last.get('/');
+    expect(text).to.match(/^unavailable {2}commands fail.*\nerror +quorum: the metadata log has no quorum/);
     expect(text.match(/^[\d.:]+ +down /gm)).to.have.length(2);
   });
 });

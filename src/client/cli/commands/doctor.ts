@@ -1,9 +1,11 @@
 /** doctor: observes the cluster, and prints what `common/diagnosis` makes of it. It changes nothing. */
 import { hostIn, isLoopback } from '../../../common/address.ts';
 import type { Status } from '../../../common/message/admin.ts';
-import { diagnose, isStarting } from '../../../common/diagnosis/diagnosis.ts';
+import { isStarting } from '../../../common/diagnosis/diagnosis.ts';
+import { isProblem } from '../../../common/diagnosis/finding.ts';
 import { type Observations, probeName, probesOf } from '../../../common/diagnosis/observations.ts';
-import { findingsText } from '../format/findings-text.ts';
+import { findingsText } from '../../../common/text/findings-text.ts';
+import { Diagnostician } from '../diagnostician.ts';
 import { painter } from '../format/paint.ts';
 import { exit } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';
@@ -20,23 +22,22 @@ export const doctor: Command = (parser, run) =>
     (global) =>
       run(global, async (context) => {
         const { world } = context;
-        const findings = diagnose(await observe(context));
-        const ok = findings.every(({ level }) => level === 'note');
-        if (context.json) await printJson(context, { ok, findings });
-        else await world.out(findingsText(findings, painter(world.terminal.color && world.terminal.out)));
+        const status = await settledStatus(context);
+        const reaches = await reachesOf(status, context);
+        const diagnosis = await new Diagnostician(context).diagnose(status, { reaches });
+        const ok = !diagnosis.findings.some(isProblem);
+        if (context.json) await printJson(context, { ok, ...diagnosis });
+        else await world.out(findingsText(diagnosis, painter(world.terminal.color && world.terminal.out)));
         return ok ? exit.done : exit.refused;
       }),
   );
 
-async function observe(context: Context): Promise<Observations> {
-  const { world, cluster, call, target } = context;
-  const status = await settledStatus(context);
+async function reachesOf(status: Status, { world, target }: Context): Promise<Observations['reaches']> {
   const isLocal = target.addresses.every((address) => isLoopback(hostIn(address)));
   const reaches = probesOf(status, isLocal).map(
     async (probe) => [probeName(probe.protocol, probe.address), await world.reach(probe)] as const,
   );
-  const events = await cluster.events(call);
-  return { status, events, reaches: new Map(await Promise.all(reaches)), now: world.wallMs() };
+  return new Map(await Promise.all(reaches));
 }
 
 async function settledStatus({ world, cluster, call }: Context): Promise<Status> {

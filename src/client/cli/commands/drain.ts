@@ -8,7 +8,7 @@
 import { PiazzaError } from '../../errors.ts';
 import { DrainText } from '../format/drain-text.ts';
 import { Progress } from '../format/progress.ts';
-import { plainWord } from '../shield.ts';
+import { SLAVE_NAME, slaveNamed } from '../slave-names.ts';
 import { exit, type ExitStatus } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';
 
@@ -22,10 +22,10 @@ export const drain: Command = (parser, run) =>
   parser.command(
     'drain <id>',
     'Move all data off a slave and remove it from the cluster; waits until that is done',
-    (args) => args.positional('id', { type: 'string', demandOption: true, describe: "the slave's id" }),
+    (args) => args.positional('id', SLAVE_NAME),
     ({ id, ...global }) =>
       run(global, async (context) => {
-        const slave = plainWord(id);
+        const slave = await slaveNamed(id, context);
         await context.cluster.drain(slave, context.call);
         return new Drain(context, slave).run();
       }),

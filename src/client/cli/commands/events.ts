@@ -5,7 +5,9 @@
  * most. Each request includes the last event that was shown, so that a log that has started again is noticed.
  */
 import type { ClusterEvent } from '../../../common/message/admin.ts';
+import { wordedEvents } from '../../../common/text/machine-words.ts';
 import { PiazzaError, UsageError } from '../../errors.ts';
+import { ifAllowed } from '../diagnostician.ts';
 import { eventText } from '../format/event-text.ts';
 import { painter } from '../format/paint.ts';
 import { exit, type ExitStatus } from '../world.ts';
@@ -37,10 +39,14 @@ function sinceOf(text: string | undefined): number {
   return Number(text);
 }
 
-async function print({ world, json }: Context, told: readonly ClusterEvent[]): Promise<void> {
+async function print(context: Context, told: readonly ClusterEvent[]): Promise<void> {
+  if (told.length === 0) return;
+  const { world, json, cluster, call } = context;
   const paint = painter(world.terminal.color && world.terminal.out);
-  const lines = told.map((event) => (json ? JSON.stringify(event) : eventText(event, paint)));
-  if (lines.length > 0) await world.out(`${lines.join('\n')}\n`);
+  const lines = json
+    ? told.map((event) => JSON.stringify(event))
+    : wordedEvents(told, await ifAllowed(cluster.status(call))).map((event) => eventText(event, paint));
+  await world.out(`${lines.join('\n')}\n`);
 }
 
 class Follower {

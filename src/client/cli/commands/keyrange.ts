@@ -1,6 +1,6 @@
 /** keyrange: which slave owns which slots. keyrange-read: which slaves may be read for which slots. */
 import type { KeyRange } from '../../../common/message/admin.ts';
-import { columns } from '../format/table.ts';
+import { columns } from '../../../common/text/table.ts';
 import { exit } from '../world.ts';
 import { type Command, type Context, printJson } from './command.ts';
 

@@ -4,11 +4,13 @@
  * Watching redraws the page on a terminal, and writes a line for each change into a pipe. It goes on while the cluster
  * cannot be reached, since that is when it is needed most. When interrupted it ends with status 0.
  */
+import type { Status } from '../../../common/message/admin.ts';
+import { statusLine, statusText } from '../../../common/text/status-text.ts';
 import { PiazzaError } from '../../errors.ts';
+import { Diagnostician } from '../diagnostician.ts';
 import { healingText } from '../format/healing-text.ts';
 import { Pace } from '../format/pace.ts';
 import { painter } from '../format/paint.ts';
-import { statusLine, statusText } from '../format/status-text.ts';
 import { exit, type ExitStatus } from '../world.ts';
 import { Screen } from '../format/screen.ts';
 import { type Command, type Context, printJson } from './command.ts';
@@ -21,7 +23,7 @@ const LOOK_MS_MAX = 1_500;
 export const status: Command = (parser, run) =>
   parser.command(
     'status',
-    'Show the state of the cluster and its slaves',
+    'Show what clients notice, why, and the state of each machine',
     (args) => args.option('watch', { type: 'boolean', describe: 'refresh twice a second until interrupted' }),
     ({ watch: watching, ...global }) =>
       run(global, async (context) => (watching === true ? watch(context) : printOnce(context))),
@@ -33,7 +35,8 @@ async function printOnce(context: Context): Promise<ExitStatus> {
   if (context.json) await printJson(context, answer);
   else {
     const paint = painter(world.terminal.color && world.terminal.out);
-    await world.out(statusText(answer, paint, healingText(answer)));
+    const diagnosis = await new Diagnostician(context).diagnose(answer);
+    await world.out(statusText(answer, diagnosis, paint, healingText(answer)));
   }
   return exit.done;
 }
@@ -60,11 +63,11 @@ interface Show {
 /** The text for an answer, or the error. */
 async function textOf(
   context: Context,
-  text: (answer: Awaited<ReturnType<Context['cluster']['status']>>) => string,
+  text: (answer: Status, call: Context['call']) => string | Promise<string>,
 ): Promise<string> {
   try {
-    const timeoutMs = Math.min(LOOK_MS_MAX, context.call.timeoutMs);
-    return text(await context.cluster.status({ ...context.call, timeoutMs }));
+    const call = { ...context.call, timeoutMs: Math.min(LOOK_MS_MAX, context.call.timeoutMs) };
+    return await text(await context.cluster.status(call), call);
   } catch (error) {
     if (!(error instanceof PiazzaError)) throw error;
     return `${error.code} ${error.message}\n`;
@@ -76,12 +79,14 @@ function onScreen(context: Context): Show {
   const screen = new Screen(world);
   const paint = painter(world.terminal.color);
   const pace = new Pace();
+  const diagnostician = new Diagnostician(context);
   let last = '';
   return {
     look: async () => {
-      const page = await textOf(context, (answer) => {
+      const page = await textOf(context, async (answer, look) => {
         pace.add(world.monotonicMs(), answer.healing.partitions);
-        return statusText(answer, paint, healingText(answer, pace));
+        const diagnosis = await diagnostician.diagnose(answer, { call: look });
+        return statusText(answer, diagnosis, paint, healingText(answer, pace));
       });
       if (call.signal.aborted) return;
       last = page;

@@ -1,5 +1,5 @@
 /** veto ID on|off: makes a slave vote against all writes, for instance while a backup is made. */
-import { plainWord } from '../shield.ts';
+import { SLAVE_NAME, slaveNamed } from '../slave-names.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';
 
@@ -9,11 +9,11 @@ export const veto: Command = (parser, run) =>
     'Make a slave refuse writes to the keys that it holds, or allow them again (two-phase)',
     (args) =>
       args
-        .positional('id', { type: 'string', demandOption: true, describe: "the slave's id" })
+        .positional('id', SLAVE_NAME)
         .positional('state', { choices: ['on', 'off'] as const, demandOption: true, describe: 'on or off' }),
     ({ id, state, ...global }) =>
       run(global, async (context) => {
-        const slave = plainWord(id);
+        const slave = await slaveNamed(id, context);
         await context.cluster.veto(slave, state === 'on', context.call);
         if (context.json) await printJson(context, { slave, veto: state === 'on' });
         else

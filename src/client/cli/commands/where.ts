@@ -1,6 +1,6 @@
 /** where KEY: its slot, its partition, its owner and its copies. */
 import { plainWord } from '../shield.ts';
-import { columns } from '../format/table.ts';
+import { columns } from '../../../common/text/table.ts';
 import { exit } from '../world.ts';
 import { type Command, printJson } from './command.ts';
 

@@ -4,7 +4,7 @@
  *     12  2026-03-01 14:02:11.250  warn  s2 declared dead: its process has exited
  */
 import type { ClusterEvent } from '../../../common/message/admin.ts';
-import { type Paint, printable } from './paint.ts';
+import { type Paint, printable } from '../../../common/text/paint.ts';
 
 const NUMBER_WIDTH = 6;
 

@@ -5,20 +5,24 @@
  *
  * The remaining time can only be estimated from several looks, which `pace` holds.
  */
+import { lacksSlaves } from '../../../common/diagnosis/availability.ts';
+import { isLed } from '../../../common/diagnosis/machines.ts';
 import { bytesText, durationText } from '../../../common/text/amounts.ts';
 import type { Status } from '../../../common/message/admin.ts';
 import type { Pace } from './pace.ts';
 import { barText } from './progress.ts';
 
-/** Undefined if nothing is healing, or if no partition has an owner yet. */
+/** Undefined if nothing is healing or can be, or if no partition has an owner yet. */
 export function healingText(status: Status, pace?: Pace): string | undefined {
   const { healing, partitions, state, lost } = status;
   if (healing.partitions === 0 || (state === 'unavailable' && lost === undefined)) return undefined;
+  if (!isLed(status) || (lacksSlaves(status) && (healing.copiedBytes ?? 0) === 0)) return undefined;
   const settled = Math.max(0, partitions - healing.partitions);
   const { copiedBytes, bytesPerSecond } = healing;
   return [
-    barText(settled / Math.max(1, partitions)),
-    `${settled} of ${partitions} partitions settled`,
+    ...(partitions === 1
+      ? []
+      : [barText(settled / partitions), `${settled} of ${partitions} partitions settled`]),
     ...(copiedBytes === undefined ? [] : [`${bytesText(copiedBytes)} copied`]),
     ...(bytesPerSecond === undefined ? [] : [`${bytesText(bytesPerSecond)}/s`]),
     ...(pace?.leftMs === undefined ? [] : [`about ${durationText(pace.leftMs)}`]),

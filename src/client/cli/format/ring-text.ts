@@ -14,8 +14,8 @@
 import { counted } from '../../../common/text/amounts.ts';
 import { SLOTS } from '../../../common/ids.ts';
 import type { RingPicture } from '../../../common/message/admin.ts';
-import type { Paint } from './paint.ts';
-import { columns } from './table.ts';
+import type { Paint } from '../../../common/text/paint.ts';
+import { columns } from '../../../common/text/table.ts';
 
 const ROWS = 21;
 /** Characters on a terminal are about twice as high as wide. */

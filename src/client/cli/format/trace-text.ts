@@ -10,7 +10,7 @@
  * around it.
  */
 import type { Span } from '../../../common/message/trace.ts';
-import { columns } from './table.ts';
+import { columns } from '../../../common/text/table.ts';
 
 const WIDTH = 48;
 

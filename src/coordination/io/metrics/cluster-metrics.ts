@@ -1,4 +1,5 @@
 /** The metrics of the whole cluster. Only the leader exports them, and only while a majority hears it. */
+import { checks, type Finding, isProblem } from '../../../common/diagnosis/finding.ts';
 import { uncertainCauses } from '../../../common/fault.ts';
 import type { SlaveState, SlaveStatus, Status } from '../../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../../common/message/process-reports.ts';
@@ -31,6 +32,28 @@ function uncertainOf({ id: slave, commands, uncertain = [] }: SlaveStatus): read
   const counts = uncertain.map(({ cause, count }) => [cause, count] as const);
   return fromZero(expected, counts).map(([cause, count]) => [{ slave, cause }, count]);
 }
+
+function problemsOf(findings: readonly Finding[]): readonly Series[] {
+  const counts = new Map(
+    checks.flatMap((check) => [`${check} error`, `${check} warning`]).map((key) => [key, 0]),
+  );
+  for (const { check, level, machine } of findings.filter(isProblem)) {
+    const key = [check, level, ...(machine === undefined ? [] : [machine])].join(' ');
+    counts.set(key, (counts.get(key) ?? 0) + 1);
+  }
+  return Array.from(counts, ([key, count]) => {
+    const [check, level, machine] = key.split(' ');
+    return [{ check, level, machine }, count];
+  });
+}
+
+export const findingsTable: Table<readonly Finding[]> = {
+  findings: {
+    kind: 'gauge',
+    help: 'Errors and warnings as piazza-client doctor has them, by check, and by machine if one is to blame',
+    read: problemsOf,
+  },
+};
 
 export const clusterTable: Table<Status> = {
   healthy: {

@@ -6,6 +6,7 @@
  * Events are counted from the machine's effects. An order that is sent again after a reconnection is counted once.
  */
 import { uncertainCauses } from '../../../common/fault.ts';
+import type { Finding } from '../../../common/diagnosis/finding.ts';
 import type { Epoch, Partition, SlaveId } from '../../../common/ids.ts';
 import { packageVersion } from '../../../common/io/version.ts';
 import type { Status } from '../../../common/message/admin.ts';
@@ -14,7 +15,7 @@ import { processReportsOf } from '../../../common/message/process-reports.ts';
 import type { View } from '../../../common/view.ts';
 import type { GatewayCounters, OwnFigures } from '../../../gateway/io/port.ts';
 import type { LinkCounters } from '../control-links.ts';
-import { clusterTable } from './cluster-metrics.ts';
+import { clusterTable, findingsTable } from './cluster-metrics.ts';
 import { ALERTED_CODES, type Process, processTable } from './process-metrics.ts';
 import { createMetrics, fromZero, type Metrics, type Table, textOf } from './registry.ts';
 
@@ -65,6 +66,7 @@ export interface Sources {
   /** Which server leads and is heard by a majority, as far as this one knows. */
   readonly leader: () => 'here' | 'elsewhere' | 'none';
   readonly status: () => Status;
+  readonly findings: (status: Status) => readonly Finding[];
   /** Undefined if they cannot be had in time. */
   readonly own: () => Promise<OwnFigures | undefined>;
   readonly links: () => LinkCounters;
@@ -82,6 +84,7 @@ export function serverMetrics(sources: Sources): Metrics {
     return [
       textOf(serverTable, sources),
       status && textOf(clusterTable, status),
+      status && textOf(findingsTable, sources.findings(status)),
       textOf(processTable, processes),
       own?.gateway && textOf(gatewayTable, own.gateway),
     ].join('');

@@ -7,6 +7,8 @@
  *
  * Only its own pages are answered (`origin.ts`).
  */
+import type { IncomingMessage } from 'node:http';
+
 import { isFromOtherPage } from './origin.ts';
 import { commandsRoute } from './commands.ts';
 import { type ConsoleOptions, consoleRoute, serversRoute } from './console.ts';
@@ -17,7 +19,7 @@ import { type HttpOptions, type Route, sendText } from './server.ts';
 export interface DashboardOptions extends ConsoleOptions {
   readonly live: Live;
   /** What other programs than browsers get at `/`. */
-  readonly text: () => string;
+  readonly text: (request: IncomingMessage) => string;
 }
 
 /** Where `npm run build` puts the files, as seen from this one when it is built. */
@@ -42,7 +44,7 @@ export function dashboardRoutes(options: DashboardOptions): Required<Pick<HttpOp
     );
   return {
     pages: new Map([
-      ...dashboardFiles(FOLDER, (_, response) => sendText(response, 200, text())),
+      ...dashboardFiles(FOLDER, (request, response) => sendText(response, 200, text(request))),
       ['/live', own(live.stream)],
       ['/recording', own(live.recording)],
     ]),

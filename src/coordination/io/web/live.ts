@@ -8,11 +8,16 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 
+import type { Condition } from '../../../common/diagnosis/finding.ts';
+import { isLed } from '../../../common/diagnosis/machines.ts';
 import type { Latencies } from '../../../common/latencies.ts';
+import type { Status } from '../../../common/message/admin.ts';
 import type { Traffic } from '../../../common/message/picture.ts';
+import { USAGE_EVERY_MS } from '../../../common/message/usage.ts';
 import { PictureChanges, pictureOf } from '../../reporting/picture.ts';
 import { type Edition, type Message, messageOf, Recording } from '../../reporting/recording.ts';
 import { perSecond } from '../../reporting/reported-sum.ts';
+import { Trends } from '../../reporting/trends.ts';
 import { WriteLatency } from '../../reporting/write-latency.ts';
 import type { State } from '../../state.ts';
 import { JSON_TYPE, type Route, send, sendText } from './server.ts';
@@ -20,6 +25,9 @@ import { JSON_TYPE, type Route, send, sendText } from './server.ts';
 const LOOK_MS = 100;
 /** The traffic is shown every second. */
 const LOOKS_PER_TRAFFIC = 10;
+
+/** The status of a large cluster is long, and is looked at less often. */
+const STATUS_MS_PER_SLAVE = 50;
 
 const STREAMS_MAX = 32;
 /** A page that is this far behind is cut off. It connects again, and gets a new picture. */
@@ -36,14 +44,25 @@ export interface Watched {
   readonly latencies: (() => Latencies) | undefined;
   /** Who leads and keeps the journal, in words. */
   journal(): string;
+  status(): Status;
+  conditionOf(status: Status): Condition;
   mayReadEvents(request: IncomingMessage): boolean;
+}
+
+/** What the last look at the status has shown. */
+interface Seen {
+  readonly atMs: number;
+  readonly isLed: boolean;
+  readonly figures: Traffic;
 }
 
 export class Live {
   readonly #watched: Watched;
-  readonly #recording = new Recording();
   readonly #writes = new WriteLatency();
+  readonly #trends = new Trends();
   readonly #streams = new Map<ServerResponse, Edition>();
+  #recording = new Recording();
+  #seen: Seen | undefined;
   #timer: NodeJS.Timeout | undefined;
   #changes = new PictureChanges();
   #state: State | undefined;
@@ -58,8 +77,11 @@ export class Live {
     this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref();
   }
 
-  /** Nothing changes any more, or another server shows it. */
+  /** Nothing changes any more, or another server shows it. What was recorded would later pass for the time between. */
   rest(): void {
+    if (this.#timer === undefined) return;
+    this.#recording = new Recording();
+    this.#traffic = '';
     clearInterval(this.#timer);
     this.#timer = undefined;
   }
@@ -95,13 +117,18 @@ export class Live {
   #look(): void {
     const state = this.#watched.state();
     const at = Date.now();
-    if (state !== this.#state) this.#changes = new PictureChanges();
+    if (state !== this.#state) [this.#changes, this.#seen] = [new PictureChanges(), undefined];
     this.#state = state;
     this.#looks += 1;
-    const traffic = this.#looks % LOOKS_PER_TRAFFIC === 0 ? this.#newTraffic(state) : undefined;
+    const isSecond = this.#looks % LOOKS_PER_TRAFFIC === 0;
+    const traffic = isSecond ? this.#newTraffic(state) : undefined;
     const change = this.#changes.look(state, at);
     if (this.#recording.needsPicture(at)) this.#recording.begin(this.#picture(at), at);
-    if (change === undefined && traffic === undefined) return;
+    if (change === undefined && traffic === undefined) {
+      // Without a leader nothing changes, and a page would take the silence for ours.
+      if (isSecond && this.#seen?.isLed === false) this.#broadcast(messageOf({ kind: 'change', at }));
+      return;
+    }
     const message = messageOf({
       kind: 'change',
       at,
@@ -124,8 +151,10 @@ export class Live {
   #newTraffic(state: State): Traffic | undefined {
     const latencies = this.#watched.latencies?.();
     const writeMs = latencies === undefined ? this.#writes.meanMs(state.sessions) : undefined;
+    const seen = this.#lookAtStatus(state);
     const traffic = {
-      commands: perSecond(state.answered, state.now),
+      ...seen.figures,
+      commands: seen.isLed ? perSecond(state.answered, state.now) : undefined,
       journal: this.#watched.journal(),
       latency: latencies && latencyOf(latencies),
       writeMs: writeMs && rounded(writeMs),
@@ -135,6 +164,20 @@ export class Live {
     if (text === this.#traffic) return undefined;
     this.#traffic = text;
     return traffic;
+  }
+
+  #lookAtStatus({ view }: State): Seen {
+    const atMs = performance.now();
+    const everyMs = Math.max(USAGE_EVERY_MS, STATUS_MS_PER_SLAVE * view.slaves.size);
+    if (this.#seen !== undefined && atMs - this.#seen.atMs < everyMs) return this.#seen;
+    const status = this.#watched.status();
+    const trend = isLed(status) ? this.#trends.look(status, atMs) : {};
+    this.#seen = {
+      atMs,
+      isLed: isLed(status),
+      figures: { ...trend, condition: this.#watched.conditionOf(status) },
+    };
+    return this.#seen;
   }
 
   #broadcast(message: Message): void {

@@ -1,4 +1,6 @@
 /** Opens the HTTP port of a coordination server, with all its pages. */
+import type { IncomingMessage } from 'node:http';
+
 import { type Address, dialHost, isLoopback } from '../../../common/address.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
@@ -66,6 +68,7 @@ export async function bindPages(
     happenings,
     leader: () => observer.leader,
     status: () => observer.status(),
+    findings: (status) => observer.diagnosis(status, true).findings,
     links,
     heartbeatsMalformed: () => listener.malformed(),
     heartbeatsForged: () => listener.forged(),
@@ -76,11 +79,14 @@ export async function bindPages(
     peerPort: listener.port,
     latencies: sources.beside === undefined ? () => gateway().latencies : undefined,
     journal: () => keepingText(observer.keeping),
+    status: () => observer.status(),
+    conditionOf: (status) => observer.diagnosis(status, false).headline.condition,
     mayReadEvents: (request) => mayReadEvents(accounts, request),
   });
+  const text = (request: IncomingMessage): string => observer.page(mayReadEvents(accounts, request));
   const status = statusPages({
     status: () => observer.status(),
-    text: () => observer.page(),
+    text,
     ready: () => observer.whyNot('ready'),
     safe: () => observer.whyNot('safe'),
     metrics,
@@ -88,7 +94,7 @@ export async function bindPages(
   const { pages, orders } = dashboardRoutes({
     live,
     secret,
-    text: () => observer.page(),
+    text,
     at: () => clientPortOf(sources, host),
     servers: () => serversOf(sources, config.advertise),
     names: accounts.names,

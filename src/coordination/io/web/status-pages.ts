@@ -7,6 +7,8 @@
  *
  * They only read.
  */
+import type { IncomingMessage } from 'node:http';
+
 import { inTime } from '../in-time.ts';
 import { JSON_TYPE, type Route, send, sendText } from './server.ts';
 
@@ -17,7 +19,7 @@ export interface StatusSources {
   /** The content of `/status`, as a value for JSON. */
   readonly status: () => unknown;
   /** The content of `/`. */
-  readonly text: () => string;
+  readonly text: (request: IncomingMessage) => string;
   /** Why the server is not ready; undefined if it is. */
   readonly ready: () => Promise<string | undefined>;
   /** Why it is not safe to lose a machine; undefined if it is. */
@@ -33,7 +35,7 @@ export const statusPages = ({
   metrics,
 }: StatusSources): ReadonlyMap<string, Route> =>
   new Map<string, Route>([
-    ['/', (_, response) => sendText(response, 200, text())],
+    ['/', (request, response) => sendText(response, 200, text(request))],
     [
       '/status',
       (_, response) => send(response, 200, JSON_TYPE, `${JSON.stringify(status(), undefined, 2)}\n`),

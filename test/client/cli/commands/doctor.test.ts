@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { RefusedError } from '../../../../src/client/errors.ts';
 import type { Status } from '../../../../src/common/message/admin.ts';
 import { fsyncs, NOW, statusOf } from '../../../common/diagnosis/scenes.ts';
 import { mapCluster, stringWorld, told } from '../string-world.ts';
@@ -23,13 +24,17 @@ const SLOW = { b: { usage: fsyncs(9, 300) } };
 describe('doctor', () => {
   it('ends with 0 if there are only notes', async () => {
     const { status, out } = await doctor([statusOf({ status: { lastBackupAt: 0 } })]);
-    expect(out).to.match(/^note {5}backups: no backup.*\n {9}→ .*\n\nno problems found\n$/);
+    expect(out).to.match(
+      /^healthy {2}every key.*\nnote {5}backups: no backup.*\n {9}→ .*\n\nno problems found\n$/,
+    );
     expect(status).to.equal(0);
   });
 
   it('ends with 1 if it finds something', async () => {
     const { status, out } = await doctor([statusOf(SLOW)]);
-    expect(out).to.match(/^warning {2}fsync: .*\n\n0 errors, 1 warning\n$/s);
+    expect(out).to.match(
+      /^healthy {2}reads and writes go on\nwarning {2}fsync: .*\n\n0 errors, 1 warning\n$/s,
+    );
     expect(status).to.equal(1);
   });
 
@@ -46,6 +51,13 @@ describe('doctor', () => {
     const unknownCommands = [{ name: '\x1b[2J\nerror', count: 1 }];
     const { out } = await doctor([statusOf({ a: { usage: { unknownCommands } } })]);
     expect(out).to.include(':  [2J error (1)');
+  });
+
+  it('does without events for a user who may not read them', async () => {
+    const events = () => Promise.reject(new RefusedError('NOPERM', 'no'));
+    const cluster = mapCluster({ events, status: () => Promise.resolve(statusOf(SLOW)) });
+    const world = stringWorld(cluster, { wallMs: () => NOW, reach: () => Promise.resolve('open') });
+    expect((await told(world, 'doctor')).out).to.include('fsync takes 300 ms');
   });
 
   it('gives a cluster that has just started a moment, but not for ever', async () => {

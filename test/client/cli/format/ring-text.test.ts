@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { painter } from '../../../../src/client/cli/format/paint.ts';
 import { ringText } from '../../../../src/client/cli/format/ring-text.ts';
-import { widthOf } from '../../../../src/client/cli/format/table.ts';
+import { widthOf } from '../../../../src/common/text/table.ts';
 import { ringPicture } from '../string-world.ts';
 
 const plain = painter(false);

@@ -21,6 +21,7 @@ const metricsOf = (
     happenings: new Happenings(),
     leader: () => 'here',
     status: () => status,
+    findings: () => [],
     links: () => ({ open: 0, unregistered: 0, turnedAway: 0, malformed: 0 }),
     heartbeatsMalformed: () => 0,
     heartbeatsForged: () => 0,
@@ -45,6 +46,17 @@ describe("the coordination server's metrics", () => {
         'piazza_connected_clients 2',
       ]);
     });
+
+  it('count the findings of the diagnosis from 0 on, without notes', async () => {
+    const found = { level: 'error', check: 'damage', text: '', advice: '', machine: 'a:6379' } as const;
+    const findings = () => [found, found, { ...found, level: 'note' as const }];
+    const text = await metricsOf(statusOf(founded('ab').bench.state), undefined, { findings }).text();
+    expect(text.match(/^piazza_findings.*damage.*/gm)).to.deep.equal([
+      'piazza_findings{check="damage",level="error"} 0',
+      'piazza_findings{check="damage",level="warning"} 0',
+      'piazza_findings{check="damage",level="error",machine="a:6379"} 2',
+    ]);
+  });
 
   it('have the usage of separate slaves, but not of other piazza-servers', async () => {
     const status = statusOf(founded('ab').bench.state);

@@ -1,8 +1,7 @@
 /** Formats rows as columns, each as wide as its longest cell. */
-import { stripVTControlCharacters } from 'node:util';
 
 /** The width of a text on a terminal. Colour codes do not count; wide letters are counted as narrow ones. */
-export const widthOf = (text: string): number => stripVTControlCharacters(text).length;
+export const widthOf = (text: string): number => text.replaceAll(/\x1b\[[\d;]*m/g, '').length;
 
 const padded = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - widthOf(text)));
 

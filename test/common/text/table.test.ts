@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { painter } from '../../../../src/client/cli/format/paint.ts';
-import { columns } from '../../../../src/client/cli/format/table.ts';
+import { painter } from '../../../src/client/cli/format/paint.ts';
+import { columns } from '../../../src/common/text/table.ts';
 
 describe('columns', () => {
   it('are as wide as their widest cell, colours not counted', () => {

@@ -1,0 +1,122 @@
+/** Findings about servers that are down, refused, or keep dying. */
+import type { ClusterEvent } from '../message/admin.ts';
+import { type ProcessReport, processReportsOf } from '../message/process-reports.ts';
+import type { Finding } from './finding.ts';
+import { isOneRedis } from './machines.ts';
+import { nameOf, type Observations, reachOf, recentEvents, whenText } from './observations.ts';
+
+/** So many deaths of one slave in an hour are no restart and no accident. */
+const FLAPPING_DEATHS = 3;
+
+/** The events that say whether a slave is in the cluster. */
+const MEMBERSHIP = [
+  'registered',
+  'returned',
+  'refused',
+  'declared-dead',
+  'stepped-down',
+  'forgotten',
+  'drained',
+];
+
+export function absenceFindings(seen: Observations): readonly Finding[] {
+  const latest = latestOf(seen.events);
+  const down = processReportsOf(seen.status).filter((report) => !report.isAlive && !isOnlySick(report));
+  return [
+    ...down.map((report) => missing(report, latest.get(report.slave?.id ?? ''), seen)),
+    ...refused(seen),
+  ];
+}
+
+/** A sick network may cut off its coordination server, while its slave is heard. That has a finding of its own. */
+const isOnlySick = ({ slave }: ProcessReport): boolean => slave?.sick === 'network' && slave.state !== 'dead';
+
+const latestOf = (events: readonly ClusterEvent[]): ReadonlyMap<string, ClusterEvent> =>
+  new Map(
+    events.flatMap((event) =>
+      event.slave !== undefined && MEMBERSHIP.includes(event.kind) ? [[event.slave, event] as const] : [],
+    ),
+  );
+
+/** `latest`: the last news of its slave. */
+function missing(report: ProcessReport, latest: ClusterEvent | undefined, seen: Observations): Finding {
+  const { server, slave } = report;
+  const last = slave?.state === 'dead' ? latest : undefined;
+  if (reachOf(report, seen) === 'open' || (server && server.state !== 'down')) return excluded(report, last);
+  const successor = last && successorAfter(last, seen);
+  const who = successor === undefined ? nameOf(report) : `the master ${report.machine}`;
+  return {
+    level: 'error',
+    check: 'machines',
+    text: `${who} ${endText(last, seen)}${successor === undefined ? '' : `, and ${successor} took over`}`,
+    advice: `start ${nameOf(report)} again${hasEnded(last) ? '' : ', or mend its network'}${goneAdvice(report, seen)}`,
+    machine: report.machine,
+  };
+}
+
+/** Otherwise it may only be cut off. */
+const hasEnded = (last: ClusterEvent | undefined): boolean =>
+  last?.kind === 'stepped-down' || last?.why?.includes('exited') === true;
+
+function endText(last: ClusterEvent | undefined, seen: Observations): string {
+  if (last?.kind === 'stepped-down') return `was stopped ${whenText(last.at, seen)}`;
+  if (last?.kind !== 'declared-dead') return last?.level === 'warn' ? `is down (${last.text})` : 'is down';
+  const when = whenText(last.since ?? last.at, seen);
+  return hasEnded(last) ? `died ${when}` : `was declared dead ${when} (${last.why ?? last.text})`;
+}
+
+/** The slave that became the master of one Redis because of this death. */
+function successorAfter(death: ClusterEvent, { events, status }: Observations): string | undefined {
+  if (!isOneRedis(status)) return undefined;
+  const promotion = events.find(({ number, kind }) => number > death.number && kind === 'promoted');
+  return promotion?.previousOwner === death.slave ? Object.keys(promotion?.shares ?? {})[0] : undefined;
+}
+
+function goneAdvice({ server, slave }: ProcessReport, { status }: Observations): string {
+  if (slave === undefined) return '';
+  return server !== undefined && isOneRedis(status)
+    ? '. If it is gone for good, replace it (docs/operating.md)'
+    : `. If it is gone for good: piazza-client forget ${slave.id}`;
+}
+
+function excluded(report: ProcessReport, last: ClusterEvent | undefined): Finding {
+  const why = last?.level === 'warn' ? ` (${last.text})` : '';
+  const isUdp = /heartbeats? (do not|has) arrive/.test(why);
+  return {
+    level: 'error',
+    check: isUdp ? 'udp' : 'machines',
+    text: `${nameOf(report)} runs, but is not part of the cluster${why}`,
+    advice: isUdp
+      ? 'allow UDP in both directions between it and the ports of the coordination servers'
+      : 'read its log: it is refused, stuck, or cut off from the others',
+    machine: report.machine,
+  };
+}
+
+/** Those that never got in, and so are not in the status. They may have given up since. */
+function refused(seen: Observations): readonly Finding[] {
+  const known = new Set(seen.status.slaves.map(({ id }) => id));
+  return [...latestOf(recentEvents(seen))]
+    .filter(([id, { kind }]) => kind === 'refused' && !known.has(id))
+    .map(([, { text }]) => ({
+      level: 'warning',
+      check: text.includes('UDP') ? 'udp' : 'machines',
+      text: `within the last hour, ${text}`,
+      advice: 'mend that, and start it again',
+    }));
+}
+
+export function flappingFindings(seen: Observations): readonly Finding[] {
+  const deaths = recentEvents(seen).filter(({ kind, level }) => kind === 'declared-dead' && level === 'warn');
+  return processReportsOf(seen.status).flatMap((report) => {
+    const own = deaths.filter(({ slave }) => slave === report.slave?.id);
+    if (own.length < FLAPPING_DEATHS) return [];
+    return {
+      level: 'warning',
+      check: 'machines',
+      text: `${nameOf(report)} was declared dead ${own.length} times within an hour, last: ${own.at(-1)?.why ?? ''}`,
+      advice: 'read its log. If it only stalls or loses UDP datagrams, mend that or raise --failure-timeout',
+      machine: report.machine,
+    };
+  });
+}
