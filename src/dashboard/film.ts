@@ -8,6 +8,7 @@
  * about a millisecond even with thousands of partitions.
  */
 import { addAll } from '../common/util/add-to.ts';
+import type { Condition } from '../common/diagnosis/finding.ts';
 import type { ClusterEvent } from '../common/message/admin.ts';
 import {
   type Head,
@@ -39,18 +40,46 @@ interface Window extends Timed {
 export interface Sample extends Timed, Traffic {}
 
 export class Film {
-  readonly #reels: Reel[] = [];
+  #reels: Reel[] = [];
   #windows: Window[] = [];
   #samples: Sample[] = [];
   #events: ClusterEvent[] = [];
   #latest: Scene | undefined;
+  #heardAt = 0;
 
   take(moment: Moment): void {
+    this.#heardAt = moment.at;
     if (moment.kind === 'picture') {
       this.#latest = sceneOf(moment);
       this.#begin(this.#latest);
       this.#note(moment.events);
     } else if (this.#latest !== undefined) this.#change(moment, this.#latest);
+  }
+
+  /** Nothing is known from the last moment on, until there are figures again. */
+  interrupt(): void {
+    if (this.#latest !== undefined && this.#samples.at(-1)?.condition !== 'unknown')
+      this.#samples.push({ at: this.#heardAt, condition: 'unknown' });
+  }
+
+  /** Takes a server's recording. What is older stays: a new leader has recorded nothing of the time before. */
+  resume(moments: readonly Moment[]): void {
+    const since = moments[0]?.at ?? Infinity;
+    if (since > this.#heardAt) this.interrupt();
+    const isOlder = ({ at }: Timed): boolean => at < since;
+    this.#reels = this.#reels
+      .filter(({ first }) => isOlder(first))
+      .map(({ first, changes }) => ({ first, changes: changes.filter(isOlder) }));
+    this.#windows = this.#windows.filter(isOlder);
+    this.#samples = this.#samples.filter(isOlder);
+    // Each picture has the newest, and those of another cluster have other numbers.
+    this.#events = [];
+    for (const moment of moments) this.take(moment);
+  }
+
+  /** The time of the last moment. */
+  get heardAt(): number {
+    return this.#heardAt;
   }
 
   /** Undefined until there is a picture. */
@@ -91,14 +120,16 @@ export class Film {
 
   /** The state of the cluster over time: when each one began. */
   states(): readonly (Timed & { readonly state: string })[] {
+    const moments = this.#reels.flatMap(({ first, changes }) => [first, ...changes]);
+    const heads = moments.flatMap(({ at, head }) => (head === undefined ? [] : { at, head }));
     const all: (Timed & { readonly state: string })[] = [];
-    const add = (at: number, head: Head | undefined): void => {
-      const state = head?.isStarting === true ? 'starting' : head?.state;
-      if (state !== undefined && state !== all.at(-1)?.state) all.push({ at, state });
-    };
-    for (const { first, changes } of this.#reels) {
-      add(first.at, first.head);
-      for (const { at, head } of changes) add(at, head);
+    let head: Head | undefined;
+    let condition: Condition | undefined;
+    for (const one of [...heads, ...this.#samples].sort((a, b) => a.at - b.at)) {
+      if ('head' in one) head = one.head;
+      else condition = one.condition;
+      const state = stateOf(head, condition);
+      if (state !== all.at(-1)?.state) all.push({ at: one.at, state });
     }
     return all;
   }
@@ -139,4 +170,10 @@ export class Film {
     );
     if (this.#events.length > EVENTS_MAX) this.#events = this.#events.slice(-EVENTS_MAX);
   }
+}
+
+/** The head is the more exact in time, but knows nothing of a lost quorum, refused writes, or a gap in the film. */
+function stateOf(head: Head | undefined, condition: Condition | undefined): string {
+  if (condition === 'unavailable' || condition === 'read-only' || condition === 'unknown') return condition;
+  return head === undefined || head.isStarting ? 'starting' : head.state;
 }

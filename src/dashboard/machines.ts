@@ -1,7 +1,7 @@
 /** What the status says about machines, in the dashboard's words. */
+import { roleOf } from '../common/diagnosis/machines.ts';
 import type { ServerState, SlaveStatus, Status } from '../common/message/admin.ts';
 import type { ProcessReport } from '../common/message/process-reports.ts';
-import { amount } from './words.ts';
 
 export function keysByDatabase(slaves: readonly SlaveStatus[]): ReadonlyMap<number, number> {
   const counts = new Map<number, number>();
@@ -23,28 +23,15 @@ export const SERVER_ROLES: Readonly<Record<ServerState, string>> = {
   down: 'down',
 };
 
-/** What a slave does for the data. */
-export function roleOf({ state, own, previous }: SlaveStatus, partitions: number): string {
-  if (state === 'dead') return 'dead';
-  if (own.partitions + previous.partitions === 0) return 'spare';
-  if (partitions === 1) return own.partitions > 0 ? 'master' : 'replica';
-  return `owner of ${own.partitions}, replica of ${previous.partitions}`;
+/** What a process does for the data. Undefined for a coordination server. */
+export function roleText(report: ProcessReport, status: Status): string | undefined {
+  const { slave } = report;
+  if (slave === undefined) return undefined;
+  const role = roleOf(report, status);
+  const isShared = status.partitions > 1 && (role === 'master' || role === 'replica');
+  return isShared ? `owner of ${slave.own.partitions}, replica of ${slave.previous.partitions}` : role;
 }
 
 /** A `piazza-server` is known by its address for clients. */
 export const addressOf = ({ slave, server, machine }: ProcessReport): string =>
   slave?.address ?? server?.address ?? machine;
-
-/** Undefined if no coordination server is down. The data may be healthy all the same, so nothing else would say it. */
-export function downText({ machines = [] }: Status): string | undefined {
-  const states = machines.flatMap(({ servers }) => servers.map(({ state }) => state));
-  // Only a leader knows who is there.
-  if (states.length > 1 && !states.includes('leads')) return 'No coordination server leads.';
-  const down = machines.flatMap(({ address, servers }) =>
-    servers
-      .filter(({ state }) => state === 'down')
-      .map((server) => (server.slave === undefined ? server.address : address)),
-  );
-  if (down.length === 0) return undefined;
-  return `${amount(down.length, 'coordination server is', 'coordination servers are')} down: ${down.join(', ')}.`;
-}

@@ -62,6 +62,10 @@ function withRows(
   return after;
 }
 
+/** Whether enough slaves are alive for all replicas. */
+export const canRebuild = ({ slaves, settings }: Scene): boolean =>
+  slaves.filter(({ state }) => state !== 'dead').length >= settings.replicas;
+
 /** Whether the owner takes writes. */
 export const isOpen = (phase: Phase): boolean => phase === 'open' || phase === 'assumed';
 

@@ -2,7 +2,7 @@
 import { bytesText, counted, durationText } from '../common/text/amounts.ts';
 import { SLOTS } from '../common/ids.ts';
 import type { ConsoleServer } from '../common/message/console.ts';
-import { type Counts, isOpen, type Scene } from './scene.ts';
+import { canRebuild, type Counts, isOpen, type Scene } from './scene.ts';
 
 export const grouped = (count: number): string => count.toLocaleString('en-US');
 
@@ -12,6 +12,10 @@ export const amount = (count: number, one: string, many: string): string =>
 
 export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
+/** A name at its beginning, such as a host's, keeps its letters. */
+export const sentence = (text: string): string =>
+  `${/^[a-z]+[,:]? /.test(text) ? capitalized(text) : text}${text.endsWith('.') ? '' : '.'}`;
+
 /** The id of a `piazza-server` may be made of its address, and then tells nothing beside it. */
 export const isNamedAfter = (id: string, address: string): boolean => id === address.replace(':', '-');
 
@@ -20,19 +24,24 @@ export const serverText = ({ address, slave = 'gateway' }: ConsoleServer): strin
 
 const MEANING = {
   healthy: 'Every key has all its replicas.',
-  healing: 'Every key is available. Replicas are being built.',
-  degraded: 'Every key is available, but there are too few slaves for all replicas. Start another one.',
+  healing: 'Reads and writes go on. Replicas are missing, or are being moved.',
+  degraded: 'Reads and writes go on, but there is nowhere to build the missing replicas.',
   unavailable: 'Some keys cannot be read or written.',
 };
 
 export type StateWord = 'starting' | Scene['head']['state'];
 
 /** The word in the middle of the ring. The server notices a moment later that its state has changed. */
-export function stateWord({ head }: Scene, { unavailable, readOnly, lost }: Counts): StateWord {
+export function stateWord(scene: Scene, { unavailable, readOnly, lost }: Counts): StateWord {
+  const { head } = scene;
   if (head.isStarting) return 'starting';
   if (lost > 0) return 'unavailable';
-  return head.state === 'healthy' && unavailable + readOnly > 0 ? 'healing' : head.state;
+  if (unavailable + readOnly > 0) return head.state === 'healthy' ? 'healing' : head.state;
+  return lastingState(scene);
 }
+
+const lastingState = (scene: Scene): Scene['head']['state'] =>
+  scene.head.state === 'healing' && !canRebuild(scene) ? 'degraded' : scene.head.state;
 
 /** What the state means for clients. `lostWith`: the dead slaves that could bring lost partitions back. */
 export function meaningOf(scene: Scene, counts: Counts, lostWith: readonly string[]): string {
@@ -40,7 +49,7 @@ export function meaningOf(scene: Scene, counts: Counts, lostWith: readonly strin
   if (head.isStarting) return 'Waiting for the slaves to register.';
   if (counts.lost > 0) return `Some keys cannot be read or written. Bring back ${listed(lostWith, 'or')}.`;
   const closed = closedText(counts, settings.promiseMs);
-  return closed ?? MEANING[head.state];
+  return closed ?? MEANING[lastingState(scene)];
 }
 
 function closedText({ unavailable, readOnly }: Counts, promiseMs: number): string | undefined {

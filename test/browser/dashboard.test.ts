@@ -172,10 +172,11 @@ describe('the dashboard', function () {
     await page.getByRole('link', { name: 'Overview' }).click();
     const complaints = [...watched.complaints];
     await cluster.killCoordination();
-    await page.getByRole('alert').filter({ hasText: 'Can’t reach the coordination server' }).waitFor();
+    await page.getByRole('alert').filter({ hasText: 'The server of this page does not answer' }).waitFor();
+    await reach('unknown');
     expect(await page.locator('.slaves li').count()).to.equal(2);
     await cluster.startCoordination();
-    await page.getByRole('alert').waitFor({ state: 'detached' });
+    await page.getByText('The server of this page does not answer').waitFor({ state: 'detached' });
     expect(complaints).to.deep.equal([]);
   });
 });

@@ -77,16 +77,16 @@ describe('the dashboard of three machines', function () {
     const row = page.locator('tr', { hasText: addressOf(standbys[1]) });
     await row.getByText('free').waitFor();
     expect((await row.locator('td').allInnerTexts()).slice(1).join('|')).to.match(
-      /^(master|replica|spare)\|standby\|\d+\|[\d.]+ \w+ free.*\|[\d.]+ MiB of .*\|\d+\|\d+\.\d+\.\d+/s,
+      /^(master|replica|spare)\s*\|standby\|\d+\|[\d.]+ \w+ free.*\|[\d.]+ MiB of .*\|\d+\|\d+\.\d+\.\d+/s,
     );
     await standbys[1].kill();
-    await row.getByText('down').waitFor();
-    expect(await row.getByText('down').evaluate((cell) => getComputedStyle(cell).color)).to.equal(
-      'rgb(201, 36, 58)',
-    );
-    expect(await page.getByRole('alert').innerText()).to.equal(
-      `1 coordination server is down: ${addressOf(standbys[1])}.`,
-    );
+    const role = row.getByText('down').first();
+    await role.waitFor();
+    expect(await role.evaluate((cell) => getComputedStyle(cell).color)).to.equal('rgb(201, 36, 58)');
+    await page
+      .getByRole('alert')
+      .getByText(`Start machine ${addressOf(standbys[1])} again`)
+      .waitFor();
   });
 
   for (const colorScheme of ['light', 'dark'] as const)
@@ -94,7 +94,7 @@ describe('the dashboard of three machines', function () {
       await page.setViewportSize({ width: 390, height: 844 });
       await page.emulateMedia({ colorScheme });
       for (const [name, part] of [
-        ['Overview', '.machine.dead'],
+        ['Overview', '.machine.down'],
         ['Machines', 'tr.down'],
         ['Data', '.keys table'],
         ['Slow log', 'td.key'],

@@ -46,6 +46,37 @@ describe('a film', () => {
     expect(film.windowsUntil(4_000, 1)[0]?.heard.has('s2'), 'not expected any more').to.equal(false);
   });
 
+  it('keeps its past when a new leader has recorded less, and knows nothing of the time between', () => {
+    const film = filmOf(
+      shown(),
+      change(2_000, { traffic: { commands: 7, condition: 'healthy' } }),
+      change(3_000, {}),
+    );
+    film.resume([
+      shown({ state: 'degraded' }, 8_000),
+      change(9_000, { traffic: { commands: 1, condition: 'degraded' } }),
+    ]);
+    expect(film.states().map(({ at, state }) => `${at} ${state}`)).to.deep.equal([
+      '1000 healthy',
+      '3000 unknown',
+      '9000 degraded',
+    ]);
+    expect(film.samplesIn(0, 9_000).map(({ commands }) => commands)).to.deep.equal([7, undefined, 1, 1]);
+  });
+
+  it('has no gap after a recording that covers it', () => {
+    const moments = [shown(), change(2_000, { traffic: { commands: 7 } })];
+    const film = filmOf(...moments);
+    film.interrupt();
+    film.resume([...moments, change(9_000, {})]);
+    expect(film.states()).to.deep.equal([{ at: 1_000, state: 'healthy' }]);
+  });
+
+  it('is not healthy while the diagnosis says that commands fail', () => {
+    const film = filmOf(shown(), change(2_000, { traffic: { condition: 'unavailable' } }));
+    expect(film.states().at(-1)).to.deep.equal({ at: 2_000, state: 'unavailable' });
+  });
+
   it('tells each event once, though every picture repeats the newest', () => {
     const events = [event(1, 'started'), event(2, 'founded')];
     const picture = { ...shown(), events } as Moment;

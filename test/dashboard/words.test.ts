@@ -12,7 +12,7 @@ const meaning = (scene: Scene): string => {
 describe('what the dashboard says', () => {
   it('is what the state means for clients', () => {
     expect(meaning(sceneWith())).to.equal('healthy: Every key has all its replicas.');
-    expect(meaning(sceneWith({ state: 'degraded' }))).to.match(/^degraded: .* too few slaves/);
+    expect(meaning(sceneWith({ state: 'degraded' }))).to.match(/^degraded: .* nowhere to build/);
   });
 
   it('is the number of partitions that clients cannot use, before anything else', () => {

@@ -6,23 +6,27 @@
  */
 import type { Moment } from '../../common/message/picture.ts';
 import { Film } from '../film.ts';
+import { sentence } from '../words.ts';
 
 /** Something comes at least once in each heartbeat window. */
 const SILENT_MS = 3_000;
 const SILENT_WINDOWS = 3;
 const RETRY_MS = 1_000;
+/** A recording has megabytes, and the link may be slow. No other attempt begins meanwhile. */
+const RECORDING_MS_MAX = 30_000;
 const FRAME_MS = 16;
 
-const UNREACHABLE = 'Can’t reach the coordination server.';
+const UNREACHABLE = 'The server of this page does not answer.';
 
 export class Live {
-  film = new Film();
+  readonly film = new Film();
   /** By how much the clock of the server is ahead of this one's. */
   #aheadMs = 0;
   /** Why nothing is heard of the cluster; undefined: it is heard. */
   trouble: string | undefined;
   #stream: EventSource | undefined;
-  #attempts = 0;
+  /** Of the recording, while it is on its way. */
+  #loading: AbortController | undefined;
   #heardAt = performance.now();
   #isTold = false;
   readonly #listeners = new Set<() => void>();
@@ -49,28 +53,23 @@ export class Live {
 
   async #open(): Promise<void> {
     this.#close();
-    const attempt = (this.#attempts += 1);
-    const film = new Film();
-    let trouble: string | undefined = UNREACHABLE;
-    try {
-      const response = await fetch('recording');
-      trouble = response.ok ? undefined : await response.text();
-      const moments = response.ok ? ((await response.json()) as readonly Moment[]) : []; // From our own server.
-      for (const moment of moments) film.take(moment);
-    } catch {
-      // Another attempt will follow.
-    }
-    if (attempt !== this.#attempts) return;
-    if (trouble !== undefined) return this.#lose(trouble);
-    this.film = film;
+    const loading = (this.#loading = new AbortController());
+    const timer = setTimeout(() => loading.abort(), RECORDING_MS_MAX);
+    const recording = await recordingOf(loading.signal);
+    clearTimeout(timer);
+    if (loading !== this.#loading) return;
+    this.#loading = undefined;
+    if (typeof recording === 'string') return this.#lose(recording);
+    this.film.resume(recording);
     const stream = new EventSource('live');
-    stream.onmessage = ({ data }) => this.#take(JSON.parse(String(data)) as Moment); // As above.
+    stream.onmessage = ({ data }) => this.#take(JSON.parse(String(data)) as Moment); // From our own server.
     this.#stream = stream;
     this.#heardAt = performance.now();
   }
 
   #close(): void {
-    this.#attempts += 1;
+    this.#loading?.abort();
+    this.#loading = undefined;
     this.#stream?.close();
     this.#stream = undefined;
   }
@@ -88,12 +87,14 @@ export class Live {
     const windowMs = this.film.latest?.settings.windowMs ?? 0;
     const silentMs = performance.now() - this.#heardAt;
     if (silentMs < Math.max(SILENT_MS, SILENT_WINDOWS * windowMs)) return;
-    this.#lose(UNREACHABLE);
+    if (this.#loading !== undefined) return;
+    this.#lose(this.trouble ?? UNREACHABLE);
     void this.#open();
   }
 
   #lose(why: string): void {
     this.trouble = why;
+    this.film.interrupt();
     this.#tell();
   }
 
@@ -104,5 +105,16 @@ export class Live {
       this.#isTold = false;
       for (const listener of this.#listeners) listener();
     }, FRAME_MS);
+  }
+}
+
+/** A string says why there is none. */
+async function recordingOf(signal: AbortSignal): Promise<readonly Moment[] | string> {
+  try {
+    const response = await fetch('recording', { signal });
+    if (!response.ok) return sentence((await response.text()).trim());
+    return (await response.json()) as readonly Moment[]; // From our own server.
+  } catch {
+    return UNREACHABLE;
   }
 }

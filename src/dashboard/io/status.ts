@@ -9,22 +9,30 @@ const EVERY_MS = 1_000;
 const MS_PER_SLAVE = 50;
 const ANSWER_MS_MAX = 5_000;
 
-/** Undefined at first, and while the server does not answer: old figures would pass for present ones. */
-export function useStatus(): Status | undefined {
+/**
+ * Undefined at first, and while the server does not answer: old figures would pass for present ones. It is asked for at once when
+ * one of `news` changes.
+ */
+export function useStatus(news: readonly unknown[]): Status | undefined {
   const [status, set] = useState<Status>();
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout>;
+    let isWanted = true;
     const look = async (): Promise<void> => {
       const signal = AbortSignal.timeout(ANSWER_MS_MAX);
       // The live picture says why it has failed.
       const next = document.hidden
         ? undefined
         : await fetchJson<Status>('status', { signal }).catch(() => undefined);
+      if (!isWanted) return;
       set(next);
       timer = setTimeout(() => void look(), Math.max(EVERY_MS, MS_PER_SLAVE * (next?.slaves.length ?? 0)));
     };
     void look();
-    return () => clearTimeout(timer);
-  }, []);
+    return () => {
+      isWanted = false;
+      clearTimeout(timer);
+    };
+  }, news);
   return status;
 }

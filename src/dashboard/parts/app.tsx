@@ -1,37 +1,28 @@
 /** The dashboard: the overview of the cluster, and the pages beside it. */
 import { useEffect, useState } from 'preact/hooks';
 
-import type { Status } from '../../common/message/admin.ts';
+import { partitionOfKey } from '../../common/slot.ts';
 import { Data } from '../data/parts/data.tsx';
-import type { Film } from '../film.ts';
-import { timeOfDay } from '../io/clock.ts';
+import { type Present, usePresent } from '../io/diagnosis.ts';
 import type { Live } from '../io/live.ts';
 import { useNews } from '../io/news.ts';
-import { type Playing, usePlaying } from '../io/playing.ts';
-import { useStatus } from '../io/status.ts';
+import { usePlaying } from '../io/playing.ts';
 import { useTheme } from '../io/theme.ts';
-import { partitionOfKey } from '../../common/slot.ts';
 import { bytesOf } from '../keys.ts';
-import { downText } from '../machines.ts';
-import { countsOf, type Scene } from '../scene.ts';
-import { capitalized } from '../words.ts';
-import { Charts } from './charts.tsx';
 import { CommandLine } from './command-line.tsx';
-import { EventLog, Incidents } from './events.tsx';
+import { Banner } from './findings.tsx';
 import { Header, type Page, PAGES } from './header.tsx';
 import { Machines } from './machines.tsx';
-import { Replication } from './replication.tsx';
-import { Ring, type RingProps } from './ring.tsx';
-import { Slaves } from './slaves.tsx';
+import { Overview } from './overview.tsx';
+import type { RingProps } from './ring.tsx';
 import { SlowLog } from './slow-log.tsx';
-import { Timeline } from './timeline.tsx';
 import { DatabaseChoice } from './widgets.tsx';
 
 export function App({ live }: { readonly live: Live }) {
   useNews(live);
   const playing = usePlaying(live);
   const page = usePage();
-  const status = useStatus();
+  const present = usePresent(live);
   const [theme, onScheme] = useTheme();
   const [key, look] = useState('');
   const { film, trouble } = live;
@@ -50,42 +41,23 @@ export function App({ live }: { readonly live: Live }) {
       <Header page={page} onScheme={onScheme}>
         {page === 'ring' && partitions > 1 ? <Lookup onLook={look} /> : undefined}
       </Header>
-      <Notice trouble={trouble} at={scene.at} status={status} />
+      <Banner diagnosis={present.diagnosis} hasWarnings={page === 'ring'} />
       {page === 'ring' ? (
-        <Overview scene={scene} film={film} theme={theme} playing={playing} found={found} status={status} />
+        <Overview scene={scene} film={film} theme={theme} playing={playing} found={found} present={present} />
       ) : undefined}
-      <Tools page={page} scene={film.latest ?? scene} theme={theme} status={status} />
+      <Tools page={page} scene={film.latest ?? scene} theme={theme} present={present} />
     </>
-  );
-}
-
-interface NoticeProps {
-  readonly trouble: string | undefined;
-  readonly at: number;
-  readonly status: Status | undefined;
-}
-
-function Notice({ trouble, at, status }: NoticeProps) {
-  const text =
-    trouble === undefined
-      ? status && downText(status)
-      : `${trouble} Slaves keep serving. This picture is from ${timeOfDay(at)}.`;
-  return (
-    text && (
-      <p class="notice" role="alert">
-        {text}
-      </p>
-    )
   );
 }
 
 interface ToolsProps extends Pick<RingProps, 'scene' | 'theme'> {
   readonly page: Page;
-  readonly status: Status | undefined;
+  readonly present: Present;
 }
 
 /** The pages that show only the present. */
-function Tools({ page, scene, theme, status }: ToolsProps) {
+function Tools({ page, scene, theme, present }: ToolsProps) {
+  const { status, diagnosis } = present;
   const [database, select] = useState(0);
   const choice = (
     <DatabaseChoice
@@ -97,7 +69,9 @@ function Tools({ page, scene, theme, status }: ToolsProps) {
   );
   return (
     <>
-      {page === 'machines' ? <Machines status={status} scene={scene} theme={theme} /> : undefined}
+      {page === 'machines' ? (
+        <Machines status={status} findings={diagnosis.findings} scene={scene} theme={theme} />
+      ) : undefined}
       {page === 'data' ? (
         <Data scene={scene} theme={theme} database={database}>
           {choice}
@@ -121,74 +95,6 @@ const Lookup = ({ onLook }: { readonly onLook: (key: string) => void }) => (
     />
   </form>
 );
-
-interface OverviewProps extends Pick<RingProps, 'scene' | 'theme' | 'found'> {
-  readonly film: Film;
-  readonly playing: Playing;
-  readonly status: Status | undefined;
-}
-
-function Overview({ scene, film, theme, playing, found, status }: OverviewProps) {
-  const [chosen, onChoose] = useState<string>();
-  const [opened, open] = useState<string>();
-  const onOpen = (slave: string): void => open(slave === opened ? undefined : slave);
-  const { at, now, span, isLive } = playing;
-  if (isLive && scene.slaves.length === 0) return <NoSlaves peerPort={scene.settings.peerPort} />;
-  const from = now - span;
-  const events = film.eventsUntil(at);
-  const isRing = scene.settings.partitions > 1;
-  const journal = isRing ? film.samplesIn(0, at).at(-1)?.journal : undefined;
-  const picture = { scene, theme, chosen, onChoose, onOpen, leftMs: leftMsOf(film, scene, at) };
-  return (
-    <main>
-      {isRing ? (
-        <Ring {...picture} found={found} />
-      ) : (
-        <Replication {...picture} status={isLive ? status : undefined} />
-      )}
-      <aside>
-        <Incidents scene={scene} events={events} start={film.start} onReplay={playing.play} />
-        {journal === undefined ? undefined : <p class="soft">{capitalized(journal)}.</p>}
-        <Slaves
-          scene={scene}
-          film={film}
-          at={at}
-          theme={theme}
-          chosen={chosen}
-          onChoose={onChoose}
-          opened={opened}
-          onOpen={onOpen}
-          isLive={isLive}
-        />
-        <EventLog events={events} />
-      </aside>
-      <footer>
-        <Charts samples={film.samplesIn(from, at)} from={from} to={now} />
-        <Timeline film={film} playing={playing} />
-      </footer>
-    </main>
-  );
-}
-
-const NoSlaves = ({ peerPort = 17_000 }: { readonly peerPort: number | undefined }) => (
-  <div class="empty">
-    <p>No slaves yet. Start one:</p>
-    <code>
-      slave-server --id a --coordination {location.hostname}:{peerPort}
-    </code>
-  </div>
-);
-
-const PACE_MS = 4_000;
-
-/** How long healing will take if it goes on as in the last seconds. */
-function leftMsOf(film: Film, scene: Scene, at: number): number | undefined {
-  if (scene.head.state !== 'healing') return undefined;
-  const before = film.sceneAt(at - PACE_MS);
-  const done = countsOf(scene).done;
-  const gained = before === undefined ? 0 : done - countsOf(before).done;
-  return gained <= 0 ? undefined : (PACE_MS * (scene.settings.partitions - done)) / gained;
-}
 
 function usePage(): Page {
   const pageNow = (): Page => PAGES.find(({ address }) => address === `./${location.hash}`)?.page ?? 'ring';

@@ -25,7 +25,7 @@ export function Charts(props: ChartsProps) {
   return (
     <div class="charts">
       <Chart {...props} label="commands per second" least={LEAST.commands} series={COMMANDS}>
-        Commands per second <b>{grouped(last?.commands ?? 0)}</b>
+        Commands per second <b>{last?.commands === undefined ? '–' : grouped(last.commands)}</b>
       </Chart>
       <Chart {...props} label="latency in ms" least={LEAST.latencyMs} series={latencies}>
         <LatencyTitle last={last} isOfWrites={isOfWrites} />
@@ -43,11 +43,12 @@ function LatencyTitle({
   readonly last: Sample | undefined;
   readonly isOfWrites: boolean;
 }) {
+  if (last?.commands === undefined) return <>Latency in ms: not known</>;
   if (isOfWrites)
     return (
       <>
         Write latency in ms:{' '}
-        {last?.writeMs === undefined ? (
+        {last.writeMs === undefined ? (
           'no writes'
         ) : (
           <>
@@ -56,7 +57,7 @@ function LatencyTitle({
         )}
       </>
     );
-  if (last?.latency === undefined) return <>Latency in ms: nothing measured</>;
+  if (last.latency === undefined) return <>Latency in ms: nothing measured</>;
   return (
     <>
       Latency at the gateway in ms: median <b>{last.latency.medianMs}</b> · p99 <b>{last.latency.p99Ms}</b>
@@ -76,6 +77,15 @@ interface ChartProps extends ChartsProps {
   readonly children: preact.ComponentChildren;
 }
 
+/** A sample in the plot. It holds until the next one. */
+interface Step {
+  readonly from: number;
+  readonly to: number;
+  readonly y: string;
+  /** Nothing is known of the time before it, so no line leads there. */
+  readonly isFirst: boolean;
+}
+
 /** A time that is nearer to an edge than this, in percent, would be cut off. */
 const EDGE = 6;
 
@@ -85,11 +95,18 @@ function Chart({ samples, from, to, label, least, series, children }: ChartProps
     Math.max(least, ...series.flatMap(({ valueOf }) => samples.map((one) => valueOf(one) ?? 0))),
   );
   const x = (at: number): number => Number(((100 * (at - from)) / (to - from)).toFixed(2));
-  // A sample holds until the next one.
-  const pathOf = ({ valueOf }: Series): string =>
-    `M${x(samples[0]?.at ?? from)} 100` +
+  const pathOf = ({ valueOf }: Series, draw: (step: Step) => string): string =>
     samples
-      .map((sample) => `H${x(sample.at)}V${(100 - (100 * (valueOf(sample) ?? 0)) / top).toFixed(1)}`)
+      .map((sample, index) => {
+        const [value, before] = [valueOf(sample), samples[index - 1]];
+        if (value === undefined) return '';
+        return draw({
+          from: x(sample.at),
+          to: x((samples[index + 1] ?? sample).at),
+          y: (100 - (100 * value) / top).toFixed(1),
+          isFirst: before === undefined || valueOf(before) === undefined,
+        });
+      })
       .join('');
   return (
     <div class="chart">
@@ -103,8 +120,13 @@ function Chart({ samples, from, to, label, least, series, children }: ChartProps
         <path class="grid" d="M0 0H100M0 50H100M0 100H100" />
         {series.map((one) => (
           <g key={one.name}>
-            {one.name === 'filled' ? <path class="area" d={`${pathOf(one)}V100`} /> : undefined}
-            <path class={one.name} d={pathOf(one)} />
+            {one.name === 'filled' && (
+              <path class="area" d={pathOf(one, (step) => `M${step.from} 100V${step.y}H${step.to}V100`)} />
+            )}
+            <path
+              class={one.name}
+              d={pathOf(one, (step) => `${step.isFirst ? 'M' : 'L'}${step.from} ${step.y}H${step.to}`)}
+            />
           </g>
         ))}
       </svg>

@@ -1,8 +1,10 @@
 /** What happened and why: a card for each death of the last minutes with all that followed, and the log of events. */
 import type { ClusterEvent, Shares } from '../../common/message/admin.ts';
+import { counted } from '../../common/text/amounts.ts';
+import type { Wording } from '../../common/text/machine-words.ts';
 import { timeOfDay } from '../io/clock.ts';
 import { type Incident, incidentsOf } from '../incidents.ts';
-import type { Scene } from '../scene.ts';
+import { canRebuild, isOpen, type Scene } from '../scene.ts';
 import { listed, seconds } from '../words.ts';
 
 interface EventsProps {
@@ -18,6 +20,7 @@ export interface IncidentsProps extends EventsProps {
   readonly start: number;
   /** Shows the cluster from this time on. */
   readonly onReplay: (from: number) => void;
+  readonly worded?: Wording;
 }
 
 const CARDS = 2;
@@ -27,7 +30,14 @@ const LINES = 60;
 const LEAD_MS = 1_000;
 
 /** Nothing if no slave has died while the film was taken. */
-export function Incidents({ events, scene, start, onReplay, clock = timeOfDay }: IncidentsProps) {
+export function Incidents({
+  events,
+  scene,
+  start,
+  onReplay,
+  clock = timeOfDay,
+  worded = String,
+}: IncidentsProps) {
   const incidents = incidentsOf(events).filter(({ since }) => since >= start);
   if (incidents.length === 0) return undefined;
   return (
@@ -37,7 +47,8 @@ export function Incidents({ events, scene, start, onReplay, clock = timeOfDay }:
           key={incident.number}
           incident={incident}
           clock={clock}
-          isCalm={scene.head.state === 'healthy'}
+          scene={scene}
+          worded={worded}
           onReplay={() => onReplay(Math.max(start, incident.since - LEAD_MS))}
         />
       ))}
@@ -63,20 +74,21 @@ export function EventLog({ events, clock = timeOfDay }: EventsProps) {
 
 interface CardProps {
   readonly incident: Incident;
-  /** The cluster is healthy, so nothing more will follow. */
-  readonly isCalm: boolean;
+  readonly scene: Scene;
+  readonly worded: Wording;
   readonly onReplay: () => void;
   readonly clock: (at: number) => string;
 }
 
-function Card({ incident, clock, isCalm, onReplay }: CardProps) {
+function Card({ incident, clock, scene, worded, onReplay }: CardProps) {
   const { since, deaths, newOwners, end } = incident;
   const names = listed(
-    deaths.map(({ slave }) => slave),
+    deaths.map(({ slave }) => worded(slave)),
     'and',
   );
   const causes = [...new Set(deaths.map(({ why }) => why))];
-  const isOver = end !== undefined || isCalm;
+  const isOver = end !== undefined || scene.head.state === 'healthy';
+  const isServing = scene.rows.every(({ phase }) => isOpen(phase));
   return (
     <article>
       <header>
@@ -85,22 +97,31 @@ function Card({ incident, clock, isCalm, onReplay }: CardProps) {
       </header>
       <p>{causes.join('; ')}</p>
       <ol>
-        {newOwners === undefined && isOver ? undefined : (
+        {newOwners === undefined && (isOver || isServing) ? undefined : (
           <Step after={newOwners && newOwners.at - since}>
             {newOwners === undefined ? 'Failover in progress' : 'Failover done'}
-            {newOwners === undefined ? undefined : <small>{sharesText(newOwners.shares)}</small>}
+            {newOwners === undefined ? undefined : (
+              <small>{worded(sharesText(newOwners.shares, scene))}</small>
+            )}
           </Step>
         )}
-        <Step after={end ? end.at - since : isOver ? 0 : undefined}>{endText(end, isOver)}</Step>
+        <Step after={end ? end.at - since : isOver ? 0 : undefined}>
+          {isOver ? endText(end) : waitText(scene)}
+        </Step>
       </ol>
       <button onClick={onReplay}>Replay</button>
     </article>
   );
 }
 
-function endText(end: Incident['end'], isOver: boolean): string {
-  if (end === undefined) return isOver ? 'No key was affected' : 'Missing replicas are being built';
-  return end.hasAllCopies ? 'All replicas restored' : 'Too few slaves are left for all replicas';
+function waitText(scene: Scene): string {
+  if (scene.rows.some(({ learner }) => learner !== undefined)) return 'Missing replicas are being built';
+  return canRebuild(scene) ? 'Replicas are missing' : 'Replicas are missing until it is back';
+}
+
+function endText(end: Incident['end']): string {
+  if (end === undefined) return 'No key was affected';
+  return end.hasAllCopies ? 'All replicas restored' : 'Too few are left for all replicas';
 }
 
 /** `after`: how long it took; undefined while it goes on. */
@@ -120,11 +141,15 @@ function Step({
 
 const SHARES_SHOWN = 6;
 
-function sharesText(shares: Shares): string {
+function sharesText(shares: Shares, { settings }: Scene): string {
+  if (settings.partitions === 1) return `${Object.keys(shares).join(', then ')} took over`;
   const all = Object.entries(shares).sort(([, a], [, b]) => b - a);
   const shown = all
     .slice(0, SHARES_SHOWN)
-    .map(([slave, count], index) => `${slave} ${index === 0 ? `took over ${count} partitions` : count}`);
+    .map(
+      ([slave, count], index) =>
+        `${slave} ${index === 0 ? `took over ${counted(count, 'partition', 'partitions')}` : count}`,
+    );
   const more = all.length - shown.length;
   return `${shown.join(', ')}${more > 0 ? `, ${more} others the rest` : ''}`;
 }

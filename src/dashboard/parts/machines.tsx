@@ -1,36 +1,39 @@
 /** The table of machines: a row for each process, with its roles and what it uses. */
-import type { Status } from '../../common/message/admin.ts';
+import type { Finding } from '../../common/diagnosis/finding.ts';
+import { hasCounted, isLed, isOneRedis, roleOf } from '../../common/diagnosis/machines.ts';
+import type { SlaveStatus, Status } from '../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import type { Usage } from '../../common/message/usage.ts';
 import { bytesText } from '../../common/text/amounts.ts';
 import { keepingText } from '../../common/text/keeping-text.ts';
+import { wordingOf } from '../../common/text/machine-words.ts';
 import { safetyText, zoneSafetyText } from '../../common/text/machines-text.ts';
 import { hueOf, type Theme } from '../hues.ts';
-import { addressOf, roleOf, SERVER_ROLES } from '../machines.ts';
+import { addressOf, roleText, SERVER_ROLES } from '../machines.ts';
 import type { Scene } from '../scene.ts';
-import { capitalized, grouped, isNamedAfter } from '../words.ts';
+import { grouped, isNamedAfter, sentence } from '../words.ts';
+import { Findings } from './findings.tsx';
 import { Headings } from './widgets.tsx';
 
 interface MachinesProps {
   readonly status: Status | undefined;
+  readonly findings: readonly Finding[];
   readonly scene: Scene;
   readonly theme: Theme;
 }
 
 const HEADINGS = ['Address', 'Role', 'Coordination', 'Keys', 'Disk', 'Memory', 'Clients', 'Version'];
 
-export function Machines({ status, scene, theme }: MachinesProps) {
+export function Machines({ status, findings, scene, theme }: MachinesProps) {
   if (status === undefined) return <p class="empty">Waiting for the status…</p>;
   const reports = processReportsOf(status);
   const alive = reports.filter(({ isAlive }) => isAlive).length;
+  const count = `${alive} of ${reports.length} ${isOneRedis(status) ? 'alive' : 'processes alive'}`;
   return (
     <main class="page machines">
       <header class="tools">
         <h2>
-          Machines{' '}
-          <small>
-            {alive} of {reports.length} processes alive
-          </small>
+          Machines <small>{isLed(status) ? count : 'without a leader, little is known'}</small>
         </h2>
         <span class="gap" />
         <Safety status={status} />
@@ -43,21 +46,23 @@ export function Machines({ status, scene, theme }: MachinesProps) {
               <Process
                 key={report.slave?.id ?? addressOf(report)}
                 report={report}
-                partitions={status.partitions}
+                status={status}
                 hue={hueOf(scene, theme, report.slave?.id)}
               />
             ))}
           </tbody>
         </table>
       </div>
-      {status.journal && <p class="soft">{capitalized(keepingText(status.journal))}.</p>}
+      {status.journal && <p class="soft">{sentence(wordingOf(status)(keepingText(status.journal)))}</p>}
+      <Findings findings={findings} />
     </main>
   );
 }
 
 export function Safety({ status }: { readonly status: Status }) {
+  if (!isLed(status)) return undefined;
   const line = (text: string | undefined, safety: Status['safety']) =>
-    text && <p class={safety?.isSafe === true ? 'safe' : 'unsafe'}>{capitalized(text)}.</p>;
+    text && <p class={safety?.isSafe === true ? 'safe' : 'unsafe'}>{sentence(wordingOf(status)(text))}</p>;
   return (
     <>
       {line(safetyText(status), status.safety)}
@@ -68,14 +73,15 @@ export function Safety({ status }: { readonly status: Status }) {
 
 interface ProcessProps {
   readonly report: ProcessReport;
-  readonly partitions: number;
+  readonly status: Status;
   readonly hue: string;
 }
 
 const NONE = '–';
 
-function Process({ report, partitions, hue }: ProcessProps) {
-  const { slave, server, isAlive, usage, version = NONE } = report;
+function Process({ report, status, hue }: ProcessProps) {
+  const { slave, server, usage, version = NONE } = report;
+  const isAlive = roleOf(report, status) !== 'down';
   return (
     <tr class={isAlive ? '' : 'down'}>
       <td>
@@ -84,18 +90,22 @@ function Process({ report, partitions, hue }: ProcessProps) {
         <small>{nameOf(report)}</small>
       </td>
       <td>
-        {slave === undefined ? NONE : roleOf(slave, partitions)}
-        {slave !== undefined && !['alive', 'dead'].includes(slave.state) ? (
-          <small>{slave.state}</small>
-        ) : undefined}
+        {roleText(report, status) ?? NONE}
+        {slave !== undefined && isLed(status) && <small>{noteOn(slave)}</small>}
       </td>
       <td>{server === undefined ? NONE : SERVER_ROLES[server.state]}</td>
-      <td>{slave === undefined || !isAlive ? NONE : grouped(slave.own.keys + slave.previous.keys)}</td>
+      <td>{slave && hasCounted(slave, status) ? grouped(slave.own.keys + slave.previous.keys) : NONE}</td>
       <Figures usage={usage} />
       <td>{version}</td>
     </tr>
   );
 }
+
+const noteOn = ({ state, sick }: SlaveStatus): string =>
+  [
+    ...(state === 'alive' || state === 'dead' ? [] : [state]),
+    ...(sick === undefined ? [] : [`sick: ${sick}`]),
+  ].join(', ');
 
 function nameOf({ slave, server }: ProcessReport): string {
   const named = (slave ?? server)?.zone;

@@ -1,16 +1,34 @@
 /** The state of the cluster in the middle of the ring: one word, what it means for clients, and how far healing has got. */
+import type { Headline } from '../../common/diagnosis/headline.ts';
 import { countsOf, type Scene } from '../scene.ts';
-import { copiesText, doneText, grouped, lostWith, meaningOf, paceText, stateWord } from '../words.ts';
+import {
+  amount,
+  copiesText,
+  doneText,
+  lostWith,
+  meaningOf,
+  paceText,
+  sentence,
+  stateWord,
+} from '../words.ts';
 
-export function Middle({ scene, leftMs }: { readonly scene: Scene; readonly leftMs: number | undefined }) {
+interface MiddleProps {
+  readonly scene: Scene;
+  readonly leftMs: number | undefined;
+  /** Of the present. The past and the laboratory have only their scenes. */
+  readonly headline?: Headline | undefined;
+}
+
+export function Middle({ scene, leftMs, headline }: MiddleProps) {
   const { settings, slaves } = scene;
   const counts = countsOf(scene);
-  const state = stateWord(scene, counts);
+  const state = headline?.condition ?? stateWord(scene, counts);
   const keys = slaves.reduce((sum, { ownKeys }) => sum + ownKeys, 0);
+  const isCounted = keys > 0 && state !== 'unavailable' && state !== 'unknown';
   return (
-    <div class={`middle ${state}`}>
+    <div class={`middle ${state} ${headline?.tone ?? ''}`}>
       <strong>{state}</strong>
-      <p role="status">{meaningOf(scene, counts, lostWith(scene))}</p>
+      <p role="status">{headline ? sentence(headline.effect) : meaningOf(scene, counts, lostWith(scene))}</p>
       {state === 'healing' ? (
         <>
           {settings.partitions === 1 ? undefined : (
@@ -23,8 +41,10 @@ export function Middle({ scene, leftMs }: { readonly scene: Scene; readonly left
         </>
       ) : (
         <p class="number">
-          {keys > 0 ? `${grouped(keys)} keys · ` : ''}
-          {copiesText(settings)}
+          {[
+            ...(isCounted ? [amount(keys, 'key', 'keys')] : []),
+            ...(state === 'healthy' ? [copiesText(settings)] : []),
+          ].join(' · ')}
         </p>
       )}
     </div>

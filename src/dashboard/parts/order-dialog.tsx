@@ -1,6 +1,7 @@
 /** Asks before a slave is drained or forgotten, and says what will happen. */
 import { useEffect, useRef, useState } from 'preact/hooks';
 
+import { counted } from '../../common/text/amounts.ts';
 import { messageOf } from '../../common/util/thrown.ts';
 import { runOne } from '../io/commands.ts';
 import { heldOf, type Scene } from '../scene.ts';
@@ -9,6 +10,8 @@ import { grouped } from '../words.ts';
 export interface Order {
   readonly kind: 'drain' | 'forget';
   readonly slave: string;
+  /** As the page shows it. */
+  readonly name: string;
 }
 
 export interface OrderDialogProps {
@@ -17,7 +20,7 @@ export interface OrderDialogProps {
   readonly onClose: () => void;
 }
 
-export function OrderDialog({ order: { kind, slave }, scene, onClose }: OrderDialogProps) {
+export function OrderDialog({ order: { kind, slave, name }, scene, onClose }: OrderDialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [typed, type] = useState('');
   const [refusal, refuse] = useState<string>();
@@ -38,8 +41,8 @@ export function OrderDialog({ order: { kind, slave }, scene, onClose }: OrderDia
   return (
     <dialog ref={dialog} aria-labelledby="order" onClose={onClose}>
       <form onSubmit={(event) => void give(event)}>
-        <h2 id="order">{isForgetting ? `Forget ${slave}?` : `Drain ${slave}?`}</h2>
-        <p>{isForgetting ? forgetText(slave) : drainText(scene, slave)}</p>
+        <h2 id="order">{isForgetting ? `Forget ${name}?` : `Drain ${name}?`}</h2>
+        <p>{isForgetting ? forgetText(name) : drainText(scene, slave)}</p>
         {isForgetting ? (
           <label>
             Type its name to confirm:{' '}
@@ -55,7 +58,7 @@ export function OrderDialog({ order: { kind, slave }, scene, onClose }: OrderDia
           <button type="button" onClick={() => dialog.current?.close()}>
             Cancel
           </button>
-          <button class="main" disabled={isSent || (isForgetting && typed !== slave)}>
+          <button class="main" disabled={isSent || (isForgetting && typed !== name)}>
             {isForgetting ? 'Forget' : 'Drain'}
           </button>
         </footer>
@@ -65,7 +68,7 @@ export function OrderDialog({ order: { kind, slave }, scene, onClose }: OrderDia
 }
 
 const forgetText = (slave: string): string =>
-  `${slave} is dead. If it will not return, it can be removed from the list. If partitions are lost with it, the cluster refuses.`;
+  `${slave} is dead. If it will not return, it can be removed from the list. If keys are lost with it, the cluster refuses.`;
 
 export function drainText(scene: Scene, slave: string): string {
   const { slaves, settings } = scene;
@@ -74,10 +77,13 @@ export function drainText(scene: Scene, slave: string): string {
   const partitions = (held?.own ?? 0) + (held?.copies ?? 0);
   const all = (keys?.ownKeys ?? 0) + (keys?.previousKeys ?? 0);
   const left = slaves.filter(({ id, state }) => id !== slave && state === 'alive').length;
-  const remain = left === 1 ? '1 slave remains' : `${left} slaves remain`;
+  const isRing = settings.partitions > 1;
+  const kind = isRing ? 'slave' : 'machine';
+  const remain = counted(left, `${kind} remains`, `${kind}s remain`);
+  const what = isRing ? counted(partitions, 'partition', 'partitions') : 'its data';
   const isEnough = left >= Math.max(1, settings.replicas);
   return (
-    `It hands over ${partitions} partitions (${grouped(all)} keys), leaves the cluster and stops. ${remain}` +
+    `It hands over ${what} (${grouped(all)} keys), leaves the cluster and stops. ${remain}` +
     (isEnough ? '.' : `, too few for ${settings.replicas} replicas of each key.`)
   );
 }

@@ -1,10 +1,11 @@
 /** A cluster with one partition, in place of the ring: its state, its master, and the replicas that it sends writes to. */
+import { hasCounted } from '../../common/diagnosis/machines.ts';
 import type { Status } from '../../common/message/admin.ts';
 import type { PictureSlave, Row } from '../../common/message/picture.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import { bytesText } from '../../common/text/amounts.ts';
+import { SICKNESS_TEXTS } from '../../common/text/sickness-text.ts';
 import { hueOf } from '../hues.ts';
-import { SERVER_ROLES } from '../machines.ts';
 import { amount } from '../words.ts';
 import { Safety } from './machines.tsx';
 import { Middle } from './middle.tsx';
@@ -13,31 +14,34 @@ import type { RingProps } from './ring.tsx';
 interface ReplicationProps extends Omit<RingProps, 'found'> {
   /** Undefined while the past is shown. */
   readonly status: Status | undefined;
+  /** Whether the scene is what a leader sees. */
+  readonly isKnown: boolean;
 }
 
 export function Replication(props: ReplicationProps) {
-  const { scene, status, leftMs } = props;
+  const { scene, status, leftMs, headline, isKnown } = props;
   const [row] = scene.rows;
   const reports = status === undefined ? [] : processReportsOf(status);
   const master = scene.slaves.find(({ id }) => id === row?.members[0]);
   const others = scene.slaves.filter((slave) => slave !== master);
+  const reportOf = ({ id }: PictureSlave): ProcessReport | undefined =>
+    reports.find(({ slave }) => slave?.id === id);
+  const roleOf = (slave: PictureSlave): Role => {
+    if (isKnown) return roleIn(row, slave);
+    return reportOf(slave)?.server?.state === 'down' ? 'down' : 'unknown';
+  };
   const card = (slave: PictureSlave): preact.JSX.Element => (
-    <Machine
-      {...props}
-      slave={slave}
-      role={roleIn(row, slave)}
-      report={reports.find((report) => report.slave?.id === slave.id)}
-    />
+    <Machine {...props} slave={slave} role={roleOf(slave)} report={reportOf(slave)} />
   );
   return (
     <section class="replication" aria-label="Replication">
-      <Middle scene={scene} leftMs={leftMs} />
+      <Middle scene={scene} leftMs={leftMs} headline={headline} />
       <div class="topology">
         {master && card(master)}
         {others.length === 0 ? undefined : (
           <ul>
             {others.map((slave) => (
-              <li key={slave.id} class={roleIn(row, slave)}>
+              <li key={slave.id} class={roleOf(slave)}>
                 {card(slave)}
               </li>
             ))}
@@ -52,15 +56,16 @@ export function Replication(props: ReplicationProps) {
 type Role = keyof typeof MEANINGS;
 
 const MEANINGS = {
-  master: 'takes the writes',
+  master: 'serves the clients',
   replica: 'gets every write',
   syncing: 'is getting a full copy',
   spare: 'holds no data',
-  dead: 'does not answer',
+  down: 'does not answer',
+  unknown: 'without a leader',
 };
 
 function roleIn(row: Row | undefined, { id, state }: PictureSlave): Role {
-  if (state === 'dead') return 'dead';
+  if (state === 'dead') return 'down';
   const place = row?.members.indexOf(id) ?? -1;
   if (place !== -1) return place === 0 ? 'master' : 'replica';
   return row?.learner === id ? 'syncing' : 'spare';
@@ -72,9 +77,12 @@ interface MachineProps extends ReplicationProps {
   readonly report: ProcessReport | undefined;
 }
 
-function Machine({ scene, theme, slave, role, report, chosen, onChoose, onOpen }: MachineProps) {
+function Machine(props: MachineProps) {
+  const { scene, theme, slave, role, report, chosen, onChoose, onOpen } = props;
   const { id, address, state } = slave;
   const hue = hueOf(scene, theme, id);
+  const isAbsent = role === 'down' || role === 'unknown';
+  const sick = isAbsent ? undefined : report?.slave?.sick;
   return (
     <button
       class={`card machine ${role} ${chosen === id ? 'chosen' : ''}`}
@@ -83,25 +91,19 @@ function Machine({ scene, theme, slave, role, report, chosen, onChoose, onOpen }
       onMouseLeave={() => onChoose(undefined)}
     >
       <span>
-        <i class="dot" style={role === 'dead' ? {} : { background: hue, borderColor: hue }} /> <b>{role}</b>{' '}
-        <small>{state === 'alive' || state === 'dead' ? MEANINGS[role] : state}</small>
+        <i class="dot" style={role === 'down' ? {} : { background: hue, borderColor: hue }} /> <b>{role}</b>{' '}
+        <small>{state === 'alive' || isAbsent ? MEANINGS[role] : state}</small>
       </span>
       <span class="key">{address}</span>
-      {role === 'dead' ? undefined : <small>{figuresOf(slave, report).join(' · ')}</small>}
-      {report?.server && (
-        <small class={report.server.state === 'down' ? 'refusal' : ''}>
-          coordination: {SERVER_ROLES[report.server.state]}
-        </small>
-      )}
+      {isAbsent ? undefined : <small>{figuresOf(props).join(' · ')}</small>}
+      {sick && <small class="refusal">sick: {SICKNESS_TEXTS[sick]}</small>}
     </button>
   );
 }
 
-function figuresOf(
-  { ownKeys, previousKeys }: PictureSlave,
-  report: ProcessReport | undefined,
-): readonly string[] {
-  const keys = amount(ownKeys + previousKeys, 'key', 'keys');
-  if (report?.usage === undefined) return [keys];
-  return [keys, amount(report.usage.clients, 'client', 'clients'), bytesText(report.usage.memoryBytes)];
+function figuresOf({ slave: { ownKeys, previousKeys }, report, status }: MachineProps): readonly string[] {
+  const isCounted = status === undefined || hasCounted(report?.slave, status);
+  const keys = isCounted ? [amount(ownKeys + previousKeys, 'key', 'keys')] : [];
+  if (report?.usage === undefined) return keys;
+  return [...keys, amount(report.usage.clients, 'client', 'clients'), bytesText(report.usage.memoryBytes)];
 }

@@ -5,6 +5,7 @@
  */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 
+import type { Headline } from '../../common/diagnosis/headline.ts';
 import { Painter, FINE_PX } from '../io/painter.ts';
 import { bandsOf, innerRadius } from '../io/drawing.ts';
 import { isCalm } from '../io/theme.ts';
@@ -19,6 +20,8 @@ export interface RingProps {
   readonly theme: Theme;
   /** How long healing will take at the present pace, if that is known. */
   readonly leftMs?: number | undefined;
+  /** Left out where the present is not shown. */
+  readonly headline?: Headline | undefined;
   readonly chosen: string | undefined;
   readonly onChoose: (slave: string | undefined) => void;
   /** Shows more about a slave. */
@@ -32,7 +35,7 @@ const NUMBERED_MAX = 14;
 /** With more than this, only slaves in trouble have their names on the ring. */
 const NAMED_MAX = 40;
 
-export function Ring({ scene, theme, leftMs, chosen, onChoose, onOpen, found }: RingProps) {
+export function Ring({ scene, theme, leftMs, headline, chosen, onChoose, onOpen, found }: RingProps) {
   const box = useRef<HTMLDivElement>(null);
   const size = useSize(box);
   const layout = useMemo(() => layoutOf(scene), [scene]);
@@ -65,7 +68,7 @@ export function Ring({ scene, theme, leftMs, chosen, onChoose, onOpen, found }: 
                 onOpen={onOpen}
               />
             ))}
-          <Middle scene={scene} leftMs={leftMs} />
+          <Middle scene={scene} leftMs={leftMs} headline={headline} />
         </div>
       </div>
       <p class="legend" aria-live={found === undefined ? 'off' : 'polite'}>

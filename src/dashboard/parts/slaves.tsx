@@ -27,28 +27,31 @@ export interface SlavesProps {
   readonly onOpen: (slave: string) => void;
   /** Orders can only be given in the present. */
   readonly isLive: boolean;
+  /** Whether the scene is what a leader sees. */
+  readonly isKnown: boolean;
+  /** For one Redis: each is named by its address. */
+  readonly areMachines: boolean;
 }
 
 /** In a longer list each slave has one line, and those in trouble come first. */
 const TALL_MAX = 6;
 
 export function Slaves(props: SlavesProps) {
-  const { scene, film, at, isLive } = props;
+  const { scene, film, at, isLive, isKnown, areMachines } = props;
   const { slaves, settings } = scene;
   const held = useMemo(() => heldOf(scene), [scene]);
   const [order, give] = useState<Order>();
   const isLong = slaves.length > TALL_MAX;
   const shown = isLong ? slaves.toSorted((a, b) => calmness(a) - calmness(b)) : slaves;
   const most = Math.max(1, ...[...held.values()].map(({ own, copies }) => own + copies));
-  const windows = film.windowsUntil(at, WINDOWS);
+  const windows = isKnown ? film.windowsUntil(at, WINDOWS) : [];
+  const alive = slaves.filter(({ state }) => state !== 'dead').length;
   const usual = Math.max(1, Math.floor(settings.windowMs / settings.heartbeatMs));
   return (
     <section class={`slaves ${isLong ? 'long' : ''} ${settings.partitions === 1 ? 'single' : ''}`}>
       <h2>
-        Slaves{' '}
-        <small>
-          {slaves.filter(({ state }) => state !== 'dead').length} of {slaves.length} alive
-        </small>
+        {areMachines ? 'Machines' : 'Slaves'}{' '}
+        <small>{isKnown ? `${alive} of ${slaves.length} alive` : 'not known who is alive'}</small>
       </h2>
       <ul>
         {shown.map((slave) => (
@@ -102,8 +105,8 @@ function Slave(props: SlaveProps) {
         onBlur={() => onChoose(undefined)}
       >
         <i class="dot" style={isDead ? {} : { background: hue, borderColor: hue }} />
-        <b>{slave.id}</b>
-        <em>{noteOn(slave, props.at)}</em>
+        <b>{nameOf(props)}</b>
+        <em>{props.isKnown ? noteOn(props) : 'unknown'}</em>
       </button>
       {heartbeats}
       <div class="tables" aria-hidden="true">
@@ -118,18 +121,26 @@ function Slave(props: SlaveProps) {
   );
 }
 
-function noteOn({ id, state, address, backAt, isLowOnSpace }: PictureSlave, at: number): string {
+const nameOf = ({ slave, areMachines }: SlaveProps): string => (areMachines ? slave.address : slave.id);
+
+function noteOn({ slave, at, areMachines }: SlaveProps): string {
+  const { id, state, address, backAt, isLowOnSpace } = slave;
+  if (state === 'dead' && areMachines) return 'down';
   if (state === 'suspect') return 'silent';
   if (state !== 'alive') return state;
   if (isLowOnSpace === true) return 'its disk is almost full';
   const backIn = Math.ceil(((backAt ?? at) - at) / 1_000);
   if (backIn > 0) return `owner again in ${backIn} s`;
-  return isNamedAfter(id, address) ? '' : address;
+  return areMachines || isNamedAfter(id, address) ? '' : address;
 }
 
-function Details({ slave, film, at, onOrder }: SlaveProps) {
+function Details(props: SlaveProps) {
+  const { slave, film, at, onOrder, areMachines, isKnown } = props;
   const { id, state, address, pid, zone, ownKeys, previousKeys } = slave;
   const isDead = state === 'dead';
+  const keys = areMachines
+    ? grouped(ownKeys + previousKeys)
+    : `${grouped(ownKeys)} as owner, ${grouped(previousKeys)} as replica`;
   const death = isDead
     ? film.eventsUntil(at).find((event) => event.kind === 'declared-dead' && event.slave === id)
     : undefined;
@@ -142,12 +153,8 @@ function Details({ slave, film, at, onOrder }: SlaveProps) {
         <dd>{pid}</dd>
         {zone === undefined ? undefined : <dt>Zone</dt>}
         {zone === undefined ? undefined : <dd>{zone}</dd>}
-        {isDead ? undefined : <dt>Keys</dt>}
-        {isDead ? undefined : (
-          <dd>
-            {grouped(ownKeys)} as owner, {grouped(previousKeys)} as replica
-          </dd>
-        )}
+        <dt>Keys</dt>
+        <dd>{isDead || !isKnown ? '–' : keys}</dd>
       </dl>
       {death === undefined ? undefined : (
         <p>
@@ -156,7 +163,9 @@ function Details({ slave, film, at, onOrder }: SlaveProps) {
         </p>
       )}
       {onOrder === undefined ? undefined : (
-        <button onClick={() => onOrder({ kind: isDead ? 'forget' : 'drain', slave: id })}>
+        <button
+          onClick={() => onOrder({ kind: isDead ? 'forget' : 'drain', slave: id, name: nameOf(props) })}
+        >
           {isDead ? 'Forget…' : 'Drain…'}
         </button>
       )}

@@ -1,6 +1,7 @@
 /** The timeline: how the cluster was, when slaves died, and a handle that goes back in time. */
 import type { ClusterEvent } from '../../common/message/admin.ts';
 import { durationText } from '../../common/text/amounts.ts';
+import type { Wording } from '../../common/text/machine-words.ts';
 import type { Film } from '../film.ts';
 import { type Playing, SPANS } from '../io/playing.ts';
 import { seconds } from '../words.ts';
@@ -8,6 +9,7 @@ import { seconds } from '../words.ts';
 export interface TimelineProps {
   readonly film: Film;
   readonly playing: Playing;
+  readonly worded: Wording;
 }
 
 const STEP_MS = 50;
@@ -16,7 +18,7 @@ const APART = 0.08;
 /** A name that begins behind this part would be cut off at the end. */
 const LATE = 0.92;
 
-export function Timeline({ film, playing }: TimelineProps) {
+export function Timeline({ film, playing, worded }: TimelineProps) {
   const { at, now, span, isLive, isSlow } = playing;
   const from = now - span;
   const part = (time: number): number => Math.min(1, Math.max(0, (time - from) / span));
@@ -42,7 +44,7 @@ export function Timeline({ film, playing }: TimelineProps) {
             class={part(death.at) > LATE ? 'late' : ''}
             style={{ left: percent(death.at) }}
           >
-            {isCrowded(deaths, index, span) ? '' : `${death.slave ?? ''} died`}
+            {isCrowded(deaths, index, span) ? '' : `${worded(death.slave ?? '')} died`}
           </b>
         ))}
       </div>

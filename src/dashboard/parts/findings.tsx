@@ -1,0 +1,47 @@
+/** The diagnosis: what clients notice, the cause, and what to do. */
+import type { Diagnosis } from '../../common/diagnosis/diagnosis.ts';
+import { type Finding, isProblem } from '../../common/diagnosis/finding.ts';
+import { amount, sentence } from '../words.ts';
+
+interface BannerProps {
+  readonly diagnosis: Diagnosis;
+  /** A warning may stand for weeks, so only the overview has it. */
+  readonly hasWarnings: boolean;
+}
+
+/** The most urgent problem; nothing if there is none. */
+export function Banner({ diagnosis: { headline, findings }, hasWarnings }: BannerProps) {
+  const [first, ...others] = findings.filter(isProblem);
+  if (first === undefined) return undefined;
+  if (first.level !== 'error' && first.impact === undefined && !hasWarnings) return undefined;
+  return (
+    <section class={`notice banner ${headline.tone}`} role="alert">
+      <b>{sentence(headline.effect)}</b>
+      <p>{sentence(first.text)}</p>
+      <p>
+        {sentence(first.advice)}{' '}
+        {others.length > 0 && (
+          <a href="./#machines">{amount(others.length, 'more finding', 'more findings')}</a>
+        )}
+      </p>
+    </section>
+  );
+}
+
+export const Findings = ({ findings }: { readonly findings: readonly Finding[] }) => (
+  <section class="findings" aria-label="Findings">
+    <h2>
+      Findings <small>piazza-client doctor also tries the ports</small>
+    </h2>
+    {findings.length === 0 && <p class="soft">No problems found.</p>}
+    <ul>
+      {findings.map(({ level, text, advice }) => (
+        <li key={text} class={level}>
+          <b>{level}</b>
+          <p>{sentence(text)}</p>
+          <p class="soft">{sentence(advice)}</p>
+        </li>
+      ))}
+    </ul>
+  </section>
+);

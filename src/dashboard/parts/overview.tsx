@@ -1,0 +1,107 @@
+/** The overview: the ring or the master with its replicas, what has happened, and the last minutes. */
+import { useState } from 'preact/hooks';
+
+import { isLed, isOneRedis } from '../../common/diagnosis/machines.ts';
+import { wordedEvents, wordingOf } from '../../common/text/machine-words.ts';
+import type { Film } from '../film.ts';
+import type { Present } from '../io/diagnosis.ts';
+import type { Playing } from '../io/playing.ts';
+import { countsOf, type Scene } from '../scene.ts';
+import { sentence } from '../words.ts';
+import { Charts } from './charts.tsx';
+import { EventLog, Incidents } from './events.tsx';
+import { Replication } from './replication.tsx';
+import { Ring, type RingProps } from './ring.tsx';
+import { Slaves } from './slaves.tsx';
+import { Timeline } from './timeline.tsx';
+
+interface OverviewProps extends Pick<RingProps, 'scene' | 'theme' | 'found'> {
+  readonly film: Film;
+  readonly playing: Playing;
+  readonly present: Present;
+}
+
+export function Overview({ scene, film, theme, playing, found, present }: OverviewProps) {
+  const [chosen, onChoose] = useState<string>();
+  const [opened, open] = useState<string>();
+  const onOpen = (slave: string): void => open(slave === opened ? undefined : slave);
+  const { at, now, span, isLive } = playing;
+  const { lastStatus } = present;
+  const areMachines = lastStatus !== undefined && isOneRedis(lastStatus);
+  if (isLive && scene.slaves.length === 0 && !areMachines)
+    return <NoSlaves peerPort={scene.settings.peerPort} />;
+  const { status, headline, isKnown } = shownAt(playing, present, film);
+  const from = now - span;
+  const events = film.eventsUntil(at);
+  const worded = wordingOf(lastStatus);
+  const picture = { scene, theme, chosen, onChoose, onOpen, headline, leftMs: leftMsOf(film, scene, at) };
+  const list = { scene, film, at, theme, chosen, onChoose, opened, onOpen, isLive, isKnown, areMachines };
+  const isRing = scene.settings.partitions > 1;
+  return (
+    <main class={isKnown ? '' : 'stale'}>
+      {isRing ? (
+        <Ring {...picture} found={found} />
+      ) : (
+        <Replication {...picture} status={status} isKnown={isKnown} />
+      )}
+      <aside>
+        {isKnown && (
+          <Incidents
+            scene={scene}
+            events={events}
+            start={film.start}
+            onReplay={playing.play}
+            worded={worded}
+          />
+        )}
+        {isRing && <Voters film={film} at={at} />}
+        {(isKnown || isRing) && <Slaves {...list} />}
+        {!isKnown && <p class="soft">The events below end when a leader was last heard.</p>}
+        <EventLog events={wordedEvents(events, lastStatus)} />
+      </aside>
+      <footer>
+        <Charts samples={film.samplesIn(from, at)} from={from} to={now} />
+        <Timeline film={film} playing={playing} worded={worded} />
+      </footer>
+    </main>
+  );
+}
+
+/** Of the past there is no status, only the film. `isKnown`: whether the scene is what a leader has seen. */
+function shownAt({ isLive, at }: Playing, { status, diagnosis }: Present, film: Film) {
+  if (isLive) return { status, headline: diagnosis.headline, isKnown: status !== undefined && isLed(status) };
+  const sample = film.samplesIn(at, at).at(-1);
+  const isKnown = sample === undefined || sample.commands !== undefined;
+  return { status: undefined, headline: isKnown ? undefined : NOT_RECORDED, isKnown };
+}
+
+const NOT_RECORDED = {
+  condition: 'unknown',
+  effect: 'no leader was heard at this time',
+  tone: 'unknown',
+} as const;
+
+function Voters({ film, at }: { readonly film: Film; readonly at: number }) {
+  const journal = film.samplesIn(0, at).at(-1)?.journal;
+  return journal === undefined ? undefined : <p class="soft">{sentence(journal)}</p>;
+}
+
+const NoSlaves = ({ peerPort = 17_000 }: { readonly peerPort: number | undefined }) => (
+  <div class="empty">
+    <p>No slaves yet. Start one:</p>
+    <code>
+      slave-server --id a --coordination {location.hostname}:{peerPort}
+    </code>
+  </div>
+);
+
+const PACE_MS = 4_000;
+
+/** How long healing will take if it goes on as in the last seconds. */
+function leftMsOf(film: Film, scene: Scene, at: number): number | undefined {
+  if (scene.head.state !== 'healing') return undefined;
+  const before = film.sceneAt(at - PACE_MS);
+  const done = countsOf(scene).done;
+  const gained = before === undefined ? 0 : done - countsOf(before).done;
+  return gained <= 0 ? undefined : (PACE_MS * (scene.settings.partitions - done)) / gained;
+}
