@@ -92,7 +92,7 @@ export const slowFiles = {
     'upgrade',
     'zones',
   ]),
-  browser: below('browser', ['data', 'lab', 'machines', 'million']),
+  browser: below('browser', ['data', 'lab', 'machines', 'million', 'on-call']),
   alone: below('system/alone', ['busy-machine']),
 } as const;
 
@@ -125,6 +125,7 @@ export const releaseTitles: readonly string[] = [
   '^on several machines started as the manual says',
   '^reads from copies',
   '^scripts of packages',
+  '^somebody on call',
   '^the judge of linearizability, as a law',
   '^the laboratory',
 ];

@@ -1,0 +1,29 @@
+/** Each situation of `nemesis/trials/situations.ts`, at three machines in a network of their own. */
+import { existsSync } from 'node:fs';
+
+import { expect } from 'chai';
+
+import { needs } from '../nemesis/faults/clock.ts';
+import { noRoomReason } from '../nemesis/room.ts';
+import { SITUATION_NAMES } from '../nemesis/trials/situations.ts';
+import { CHROMIUM } from '../support/browser.ts';
+import { hasTool, runTool } from '../support/processes/tools.ts';
+
+const BOUND_MS = 120_000;
+
+describe('somebody on call', function () {
+  this.timeout(BOUND_MS + 10_000);
+
+  before(function () {
+    const lacking = noRoomReason() ?? needs({ hasFile: existsSync });
+    if (lacking !== undefined || ![CHROMIUM, 'iptables', 'cc'].every(hasTool)) this.skip();
+  });
+
+  for (const name of SITUATION_NAMES)
+    it(`is told the same by dashboard, status and doctor: ${name}`, async () => {
+      const words = ['--import', 'tsx', 'test/nemesis/trials/console.ts', '--situations', name];
+      const { status, out, err } = await runTool(process.execPath, words, { withinMs: BOUND_MS });
+      expect(status, out + err).to.equal(0);
+      expect(out).to.include('1 of 1 situations are right');
+    });
+});
