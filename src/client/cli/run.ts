@@ -16,6 +16,7 @@ import { commandNames, commands } from './commands/index.ts';
 import { COMPLETIONS_OPTION } from './commands/completion.ts';
 import type { Run } from './commands/command.ts';
 import { withServer } from './default-server.ts';
+import { groupedByTask } from './help.ts';
 import { clusterOf } from './log-in.ts';
 import { converse } from './repl/prompt.ts';
 import { runRedisCommand } from './repl/redis-command.ts';
@@ -105,7 +106,7 @@ export async function runCommand(
   } catch (error) {
     status = explain(error, world);
   }
-  if (printed !== '') await world.out(`${withoutWords(plainText(printed))}\n`);
+  if (printed !== '') await world.out(`${groupedByTask(withoutWords(plainText(printed)))}\n`);
   return status;
 }
 

@@ -5,7 +5,7 @@ export const dashboardSettings = {
   httpWrites: {
     kind: 'choice',
     option: 'http-writes',
-    group: 'Network',
+    group: 'Security',
     choices: ['auto', 'yes', 'no'],
     preset: 'auto',
     what: 'whether the dashboard may change values and drain slaves; auto: only with a password, or on a loopback address',
@@ -15,7 +15,7 @@ export const dashboardSettings = {
     kind: 'hosts',
     isOptional: true,
     option: 'http-name',
-    group: 'Network',
+    group: 'Security',
     max: 16,
     what: 'host name with a dot at which browsers and Prometheus reach the HTTP port; may be repeated',
     why: 'Other names with a dot are refused, against DNS rebinding.',

@@ -8,6 +8,7 @@ import type { Address } from '../address.ts';
 
 export const groups = [
   'Network',
+  'Security',
   'Replication',
   'Liveness',
   'Storage',

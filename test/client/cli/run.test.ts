@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { OK } from '../../../src/common/reply.ts';
 import { RefusedError, TimeoutError, UncertainError, UnreachableError } from '../../../src/client/errors.ts';
+import { commandNames } from '../../../src/client/cli/commands/index.ts';
 import { mapCluster, stringWorld, told } from './string-world.ts';
 
 const run = (...argv: readonly string[]) => told(stringWorld(mapCluster()), ...argv);
@@ -223,6 +224,16 @@ describe('piazza-client', () => {
     const { status, out } = await run('--help');
     expect(status).to.equal(0);
     expect(out).to.contain('keyrange-read').and.contain('--connect').and.not.contain('words');
+  });
+
+  it('lists its commands by task, each once, with the last resorts behind the others', async () => {
+    const { out } = await run('--help');
+    expect(out).to.match(
+      /^Find out what is wrong:\n +piazza-client status .*^Last resorts.*:\n +piazza-client forfeit/ms,
+    );
+    expect(out.match(/(?<=^ {2}piazza-client )\S+/gm)).to.have.members(
+      commandNames.filter((name) => !['rescue', 'bench'].includes(name)),
+    );
   });
 
   it('says of what is not available yet that it is not', async () => {

@@ -171,8 +171,9 @@ function parser(program: Program, { usage, epilogue }: Wording): ReturnType<type
     describe: 'a JSON file of settings: { "port": 7000 }',
     group: 'General',
   });
-  for (const [command, what] of program.examples) parsing = parsing.example(command, what);
-  return parsing.epilogue(epilogue);
+  // Those of yargs have two columns, and a long command would wrap into the second.
+  const examples = program.examples.map(([command, what]) => `  # ${what}\n  ${command}\n`);
+  return parsing.epilogue(`Examples:\n${examples.join('')}\n${epilogue}`);
 }
 
 const yargsOption = (setting: Setting): Options => ({
