@@ -208,6 +208,11 @@ describe('a script', () => {
     expect(answer('EVAL', "return redis.pcall('get')")).to.match(/^ERR Wrong number of args/);
   });
 
+  it('that is read-only does not reset the slow log', () => {
+    const answer = new Model().answer(words('EVAL_RO', "return redis.pcall('slowlog', 'RESET')", '0'));
+    expect(textOf(answer)).to.equal('ERR Write commands are not allowed from read-only scripts.');
+  });
+
   it('may say in its first line that it only reads', () => {
     const model = new Model();
     const answer = (name: string, head: string): string =>

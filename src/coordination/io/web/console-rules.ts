@@ -55,6 +55,10 @@ const ONLY_IN_PIPELINES: Refused = [
 /** These change nothing, though Redis does not flag them `readonly`. */
 const ASKING = [
   ...namesIn('info ping echo time role command slowlog|get slowlog|len config|get client|list acl|whoami'),
+  ...namesIn(
+    'client|info client|id function|list function|stats script|exists lastsave latency|latest latency|history',
+  ),
+  ...namesIn('channels numsub numpat shardchannels shardnumsub').map((word) => `pubsub|${word}`),
   ...namesIn('status where events ring keyrange keyrange_read help').map((word) => `piazza|${word}`),
 ];
 
@@ -66,7 +70,7 @@ export function refusalOf(commands: readonly Args[], rules: Rules): string | und
   for (const args of commands) {
     const refusal = misuseOf(args, rules) ?? (isQueued ? undefined : blockingOf(args, rules));
     if (refusal !== undefined) return refusal;
-    if (!rules.mayWrite && !isAmong(ASKING, args) && !isReadOnly(args)) return READ_ONLY;
+    if (!rules.mayWrite && !isAsking(args) && !isReadOnly(args)) return READ_ONLY;
     // Nothing blocks in a transaction.
     if (isAmong(['multi', 'exec', 'discard'], args)) isQueued = isAmong(['multi'], args);
   }
@@ -108,6 +112,9 @@ function nameOf(args: Args): string {
   const words = args.slice(0, isAmong(['client', 'piazza'], args) ? 2 : 1);
   return words.map(lowerCase).join(' ').toUpperCase();
 }
+
+const isAsking = (args: Args): boolean =>
+  isAmong(ASKING, args) || (isAmong(['acl|log'], args) && lowerCase(args[2] ?? EMPTY) !== 'reset');
 
 function isReadOnly(args: Args): boolean {
   const command = commandOf(args[0] ?? EMPTY);
