@@ -2,6 +2,7 @@
 import { roleOf } from '../common/diagnosis/machines.ts';
 import type { ServerState, SlaveStatus, Status } from '../common/message/admin.ts';
 import type { ProcessReport } from '../common/message/process-reports.ts';
+import { bytesText } from '../common/text/amounts.ts';
 
 export function keysByDatabase(slaves: readonly SlaveStatus[]): ReadonlyMap<number, number> {
   const counts = new Map<number, number>();
@@ -35,3 +36,12 @@ export function roleText(report: ProcessReport, status: Status): string | undefi
 /** A `piazza-server` is known by its address for clients. */
 export const addressOf = ({ slave, server, machine }: ProcessReport): string =>
   slave?.address ?? server?.address ?? machine;
+
+export function maxmemoryText({ maxmemory, slaves }: Status): string {
+  if (maxmemory === undefined) return 'not set';
+  const used = slaves.flatMap(({ own, usage }) => (own.partitions > 0 ? [usage?.usedBytes] : []));
+  const known = used.filter((bytes) => bytes !== undefined);
+  const isKnown = used.length > 0 && known.length === used.length;
+  const use = isKnown ? `, ${bytesText(known.reduce((sum, bytes) => sum + bytes, 0))} used` : '';
+  return `${bytesText(maxmemory.bytes)}, ${maxmemory.policy}${use}`;
+}

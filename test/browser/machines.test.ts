@@ -97,6 +97,8 @@ describe('the dashboard of three machines', function () {
         ['Overview', '.machine.down'],
         ['Machines', 'tr.down'],
         ['Data', '.keys table'],
+        ['Clients', 'tbody tr'],
+        ['Statistics', '.counts td'],
         ['Slow log', 'td.key'],
         ['Command line', '.terminal'],
       ]) {

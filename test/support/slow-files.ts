@@ -92,7 +92,7 @@ export const slowFiles = {
     'upgrade',
     'zones',
   ]),
-  browser: below('browser', ['data', 'lab', 'machines', 'million', 'on-call']),
+  browser: below('browser', ['data', 'lab', 'machines', 'million', 'on-call', 'pages']),
   alone: below('system/alone', ['busy-machine']),
 } as const;
 
@@ -128,6 +128,7 @@ export const releaseTitles: readonly string[] = [
   '^somebody on call',
   '^the judge of linearizability, as a law',
   '^the laboratory',
+  '^the reports in the dashboard',
 ];
 
 /** The unit tests that `npm run quick` leaves out as well, to answer within a minute. */

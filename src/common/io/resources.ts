@@ -1,4 +1,4 @@
-/** The memory and the disk of this process, as it reports them. */
+/** The memory, the uptime and the disk of this process, as it reports them. */
 import { readFileSync, statfsSync } from 'node:fs';
 import { totalmem } from 'node:os';
 
@@ -39,9 +39,10 @@ function anonymousBytes(): number {
 /** `dir`: undefined if it keeps nothing on disk. */
 export const resourcesOf = (
   dir: string | undefined,
-): Pick<Usage, 'memoryBytes' | 'memoryLimitBytes' | 'disk'> => ({
+): Pick<Usage, 'memoryBytes' | 'memoryLimitBytes' | 'uptimeMs' | 'disk'> => ({
   memoryBytes: anonymousBytes(),
   memoryLimitBytes,
+  uptimeMs: Math.round(1_000 * process.uptime()),
   disk: dir === undefined ? undefined : spaceAt(dir),
 });
 

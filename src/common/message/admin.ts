@@ -37,6 +37,7 @@
  */
 import type { Waiting } from '../text/waiting-text.ts';
 import { flag, list, number, oneOf, optional, record, REFUSED, type Shape, text } from '../wire/shape.ts';
+import { type Maxmemory, maxmemory } from '../maxmemory.ts';
 import { type Move, move } from '../move.ts';
 import { decoderOf } from './json.ts';
 import { type WriteTimes, writeTimes } from './trace.ts';
@@ -208,6 +209,8 @@ export interface Status {
   readonly keys?: number | undefined;
   /** When the last complete backup finished, in milliseconds since 1970 by the leader's clock; 0: never. Left out by earlier versions. */
   readonly lastBackupAt?: number;
+  /** Left out if there is no bound, and by earlier versions. */
+  readonly maxmemory?: Maxmemory;
   /** Only while a move is under way. Clients may not write then. */
   readonly move?: Move;
   /** Left out while the users are those that all configurations declare. */
@@ -423,6 +426,7 @@ const status = record<Status>({
   zoneSafety: optional(safety),
   keys: optional(count),
   lastBackupAt: optional(count),
+  maxmemory: optional(maxmemory),
   move: optional(move),
   users: optional(record<UsersStatus>({ groups: all(all(phrase)), isOverridden: flag })),
 });

@@ -3,6 +3,7 @@
  *
  *     POST /console   ConsoleRequest ──► Answer[], one for each command
  *     POST /servers   ──► ConsoleServer[]
+ *     POST /visitor   ──► Visitor
  *
  * Keys and values are bytes, so each character of a string stands for one byte.
  */
@@ -57,3 +58,14 @@ export interface ConsoleServer {
   /** Left out for the gateway of a coordination server. */
   readonly slave?: string;
 }
+
+export interface Visitor {
+  readonly user: string;
+  /** Whether the browser has sent a login, and so can log out. */
+  readonly hasLogin: boolean;
+  /** The address for clients of the server that answers. Left out until it has joined. */
+  readonly server?: string | undefined;
+}
+
+/** The user of a login that stands for none. No real user has a space in the name. */
+export const LOGGED_OUT = 'logged out';

@@ -36,6 +36,8 @@ export interface Usage {
   readonly memoryBytes: number;
   /** The limit of its container, or the memory of its machine. */
   readonly memoryLimitBytes: number;
+  /** Left out by servers of earlier versions. */
+  readonly uptimeMs?: number | undefined;
   /** Connected now. Other servers do not count. */
   readonly clients: number;
   /** As `total_commands_processed` in INFO: at a slave also those that gateways have forwarded. */
@@ -93,6 +95,7 @@ const guards = record<Guards>({
 export const usage = record<Usage>({
   memoryBytes: bytes,
   memoryLimitBytes: bytes,
+  uptimeMs: optional(count),
   clients: count,
   commands: count,
   errors: namedCounts,

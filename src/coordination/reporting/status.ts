@@ -109,7 +109,7 @@ export function statusOf(state: State): Status {
   const { view, lost } = state;
   const { replication, replicas, partitions } = settingsOf(state);
   const held = heldOf(view);
-  const { move, declarers } = state.users.durable;
+  const { move, maxmemory, declarers } = state.users.durable;
   const users = usersStatusOf(declarers);
   return {
     epoch: view.epoch,
@@ -123,6 +123,7 @@ export function statusOf(state: State): Status {
     level: levelOf(view),
     keys: keysOf(state, held),
     lastBackupAt: state.lastBackupAt,
+    ...(maxmemory !== undefined && maxmemory.bytes > 0 && { maxmemory }),
     ...(isUnderWay(move) && { move }),
     ...(users && { users }),
     ...(levelOf(view) < LEVEL && isFounded(view) && { upgrading: laggardsOf(state) }),

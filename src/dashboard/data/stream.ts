@@ -28,6 +28,10 @@ export const stream: Kind = {
   remove: (key, { row }) => ({ checks: [], writes: [['XDEL', key, row.id ?? '']] }),
 };
 
+/** The time in an id that the server has made. Undefined for other ids, such as 1-0: they would all be of 1970. */
+export const timeInId = (id: string): number | undefined =>
+  /^\d{13}-\d+$/.test(id) ? Number.parseInt(id) : undefined;
+
 /** A group or a consumer, by the names of XINFO. Nil, such as a lag that is not known, is undefined. */
 export type Info = ReadonlyMap<string, Text | undefined>;
 

@@ -1,35 +1,55 @@
-/** The servers that clients connect to, and their slow logs. */
-import type { ConsoleServer } from '../../common/message/console.ts';
-import { listOf, startOf, textsOf, wordOf } from '../answers.ts';
+/** Asks the servers that clients connect to. */
+import { useEffect, useState } from 'preact/hooks';
+
+import type { Answer, Command, ConsoleServer } from '../../common/message/console.ts';
+import { messageOf } from '../../common/util/thrown.ts';
+import { serverText } from '../words.ts';
+import { useAsked, useRefresh } from './asking.ts';
 import { fetchJson, POST, runOne } from './commands.ts';
 
 export const findServers = (): Promise<readonly ConsoleServer[]> => fetchJson('servers', POST);
 
-export interface Slow {
-  readonly server: ConsoleServer;
-  readonly id: string;
-  /** Milliseconds since 1970, by the clock of that server. */
-  readonly at: number;
-  readonly tookMs: number;
-  readonly words: readonly string[];
-  /** Its address and its name. */
-  readonly client: readonly string[];
+export interface Answers {
+  /** Of those that have answered so far. A silent one holds up no other. */
+  readonly answers: readonly { readonly server: ConsoleServer; readonly answer: Answer }[];
+  readonly failures: readonly string[];
+  /** How many are asked. Undefined until one has answered or failed. */
+  readonly asked: number | undefined;
+  readonly reload: () => void;
 }
 
-/** All that a server keeps. */
-const ENTRIES = '128';
+type Outcome = Answers['answers'][number] | string;
 
-export async function slowLogOf(server: ConsoleServer): Promise<readonly Slow[]> {
-  const entries = await runOne(['SLOWLOG', 'GET', ENTRIES], { server: server.address });
-  return listOf(entries).map((entry) => {
-    const [id, seconds, micros, words, ...client] = listOf(entry);
-    return {
-      server,
-      id: wordOf(id),
-      at: Number(wordOf(seconds)) * 1_000,
-      tookMs: Number(wordOf(micros)) / 1_000,
-      words: textsOf(words).map(startOf),
-      client: client.map(wordOf),
+/** `choose`: those to ask. It is called when the servers are known, and again when `choice` changes. */
+export function useAnswers(
+  command: Command,
+  choose = (servers: readonly ConsoleServer[]) => servers,
+  choice?: unknown,
+): Answers & { readonly servers: readonly ConsoleServer[] } {
+  const [loads, reload] = useRefresh();
+  const { value: servers, error } = useAsked(findServers, [loads]);
+  const [outcomes, set] = useState<readonly Outcome[]>([]);
+  const chosen = choose(servers ?? []);
+  useEffect(() => {
+    let isWanted = true;
+    set([]);
+    for (const server of chosen)
+      void runOne(command, { server: server.address })
+        .then(
+          (answer): Outcome => ({ server, answer }),
+          (thrown: unknown) => `${serverText(server)}: ${messageOf(thrown)}`,
+        )
+        .then((outcome) => isWanted && set((before) => [...before, outcome]));
+    return () => {
+      isWanted = false;
     };
-  });
+  }, [servers, choice]);
+  const answers = outcomes.filter((outcome) => typeof outcome !== 'string');
+  const failures = [
+    ...outcomes.filter((outcome) => typeof outcome === 'string'),
+    ...(error === undefined ? [] : [error]),
+  ];
+  const isWaiting =
+    error === undefined && (servers === undefined || (chosen.length > 0 && outcomes.length === 0));
+  return { answers, failures, asked: isWaiting ? undefined : chosen.length, reload, servers: servers ?? [] };
 }

@@ -1,6 +1,7 @@
 /** The dashboard: the overview of the cluster, and the pages beside it. */
 import { useEffect, useState } from 'preact/hooks';
 
+import { isOneRedis } from '../../common/diagnosis/machines.ts';
 import { partitionOfKey } from '../../common/slot.ts';
 import { Data } from '../data/parts/data.tsx';
 import { type Present, usePresent } from '../io/diagnosis.ts';
@@ -9,6 +10,7 @@ import { useNews } from '../io/news.ts';
 import { usePlaying } from '../io/playing.ts';
 import { useTheme } from '../io/theme.ts';
 import { bytesOf } from '../keys.ts';
+import { Clients } from './clients.tsx';
 import { CommandLine } from './command-line.tsx';
 import { Banner } from './findings.tsx';
 import { Header, type Page, PAGES } from './header.tsx';
@@ -16,6 +18,8 @@ import { Machines } from './machines.tsx';
 import { Overview } from './overview.tsx';
 import type { RingProps } from './ring.tsx';
 import { SlowLog } from './slow-log.tsx';
+import { Statistics } from './statistics.tsx';
+import { VisitorNote } from './visitor.tsx';
 import { DatabaseChoice } from './widgets.tsx';
 
 export function App({ live }: { readonly live: Live }) {
@@ -39,12 +43,14 @@ export function App({ live }: { readonly live: Live }) {
   return (
     <>
       <Header page={page} onScheme={onScheme}>
+        <VisitorNote isReached={trouble === undefined} />
         {page === 'ring' && partitions > 1 ? <Lookup onLook={look} /> : undefined}
       </Header>
       <Banner diagnosis={present.diagnosis} hasWarnings={page === 'ring'} />
       {page === 'ring' ? (
         <Overview scene={scene} film={film} theme={theme} playing={playing} found={found} present={present} />
       ) : undefined}
+      {page === 'statistics' ? <Statistics live={live} /> : undefined}
       <Tools page={page} scene={film.latest ?? scene} theme={theme} present={present} />
     </>
   );
@@ -57,7 +63,7 @@ interface ToolsProps extends Pick<RingProps, 'scene' | 'theme'> {
 
 /** The pages that show only the present. */
 function Tools({ page, scene, theme, present }: ToolsProps) {
-  const { status, diagnosis } = present;
+  const { status, lastStatus, diagnosis } = present;
   const [database, select] = useState(0);
   const choice = (
     <DatabaseChoice
@@ -77,6 +83,7 @@ function Tools({ page, scene, theme, present }: ToolsProps) {
           {choice}
         </Data>
       ) : undefined}
+      {page === 'clients' && lastStatus ? <Clients isOneList={isOneRedis(lastStatus)} /> : undefined}
       {page === 'slowlog' ? <SlowLog /> : undefined}
       <CommandLine scene={scene} isShown={page === 'cli'} database={database} onSelect={select}>
         {choice}

@@ -90,7 +90,7 @@ interface Step {
 const EDGE = 6;
 
 /** The plot is 100 by 100, and is stretched. Its marks are not in it, so that they keep their shape. */
-function Chart({ samples, from, to, label, least, series, children }: ChartProps) {
+export function Chart({ samples, from, to, label, least, series, children }: ChartProps) {
   const top = topOf(
     Math.max(least, ...series.flatMap(({ valueOf }) => samples.map((one) => valueOf(one) ?? 0))),
   );

@@ -4,12 +4,13 @@ import { hasCounted, isLed, isOneRedis, roleOf } from '../../common/diagnosis/ma
 import type { SlaveStatus, Status } from '../../common/message/admin.ts';
 import { type ProcessReport, processReportsOf } from '../../common/message/process-reports.ts';
 import type { Usage } from '../../common/message/usage.ts';
-import { bytesText } from '../../common/text/amounts.ts';
+import { bytesText, durationText } from '../../common/text/amounts.ts';
 import { keepingText } from '../../common/text/keeping-text.ts';
 import { wordingOf } from '../../common/text/machine-words.ts';
 import { safetyText, zoneSafetyText } from '../../common/text/machines-text.ts';
 import { hueOf, type Theme } from '../hues.ts';
-import { addressOf, roleText, SERVER_ROLES } from '../machines.ts';
+import { dateAndTime } from '../io/clock.ts';
+import { addressOf, maxmemoryText, roleText, SERVER_ROLES } from '../machines.ts';
 import type { Scene } from '../scene.ts';
 import { grouped, isNamedAfter, sentence } from '../words.ts';
 import { Findings } from './findings.tsx';
@@ -22,7 +23,18 @@ interface MachinesProps {
   readonly theme: Theme;
 }
 
-const HEADINGS = ['Address', 'Role', 'Coordination', 'Keys', 'Disk', 'Memory', 'Clients', 'Version'];
+const HEADINGS = [
+  'Address',
+  'Role',
+  'Coordination',
+  'Keys',
+  'Disk',
+  'Memory',
+  'Clients',
+  'Version',
+  'Up',
+  'Last scrub',
+];
 
 export function Machines({ status, findings, scene, theme }: MachinesProps) {
   if (status === undefined) return <p class="empty">Waiting for the status…</p>;
@@ -54,8 +66,24 @@ export function Machines({ status, findings, scene, theme }: MachinesProps) {
         </table>
       </div>
       {status.journal && <p class="soft">{sentence(wordingOf(status)(keepingText(status.journal)))}</p>}
+      <Facts status={status} />
       <Findings findings={findings} />
     </main>
+  );
+}
+
+function Facts({ status }: { readonly status: Status }) {
+  const { keys, lastBackupAt } = status;
+  const backup = lastBackupAt === 0 ? 'never' : lastBackupAt && dateAndTime(lastBackupAt);
+  return (
+    <dl aria-label="Cluster">
+      <dt>Keys</dt>
+      <dd>{keys === undefined || !isLed(status) ? NONE : grouped(keys)}</dd>
+      <dt>maxmemory</dt>
+      <dd>{maxmemoryText(status)}</dd>
+      <dt>Last backup</dt>
+      <dd>{backup ?? NONE}</dd>
+    </dl>
   );
 }
 
@@ -97,6 +125,8 @@ function Process({ report, status, hue }: ProcessProps) {
       <td>{slave && hasCounted(slave, status) ? grouped(slave.own.keys + slave.previous.keys) : NONE}</td>
       <Figures usage={usage} />
       <td>{version}</td>
+      <td>{usage?.uptimeMs === undefined ? NONE : durationText(usage.uptimeMs)}</td>
+      <td>{slave?.scrubbedAt === undefined ? NONE : dateAndTime(slave.scrubbedAt)}</td>
     </tr>
   );
 }

@@ -1,104 +1,109 @@
 /** The slow commands of all servers in one table. Each server logs those of its own clients, so none is there twice. */
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 
-import type { ConsoleServer } from '../../common/message/console.ts';
-import { messageOf } from '../../common/util/thrown.ts';
 import { typedText } from '../answers.ts';
-import { useAsked, useRefresh } from '../io/asking.ts';
-import { findServers, type Slow, slowLogOf } from '../io/servers.ts';
+import { dateAndTime } from '../io/clock.ts';
+import { useAnswers } from '../io/servers.ts';
 import { shown } from '../keys.ts';
+import { briefOf, groupsOf, type Slow, slowLogIn } from '../server-reports.ts';
 import { amount, grouped, serverText } from '../words.ts';
-import { Headings, Refusal } from './widgets.tsx';
+import { Filter, ReportPage, Table } from './report-page.tsx';
 
+/** All that a server keeps. */
+const ENTRIES = '128';
 const SHOWN = 200;
 
-const ORDERS = {
-  newest: (a: Slow, b: Slow) => b.at - a.at || Number(b.id) - Number(a.id),
-  slowest: (a: Slow, b: Slow) => b.tookMs - a.tookMs,
-};
+interface Entry extends Slow {
+  readonly server: string;
+}
+
+const newest = (a: Slow, b: Slow): number => b.at - a.at || Number(b.id) - Number(a.id);
+const slowest = (a: Slow, b: Slow): number => b.tookMs - a.tookMs;
+
+const msText = (ms: number): string => `${grouped(Math.round(ms))} ms`;
+
+const textOf = ({ words, client, server }: Entry): string =>
+  [briefOf(words), ...client.map(shown), server].join(' ').toLowerCase();
 
 export function SlowLog() {
-  const [loads, load] = useRefresh();
-  const [order, setOrder] = useState<keyof typeof ORDERS>('newest');
-  const { value: servers, error } = useAsked(findServers, [loads]);
-  const logs = useLogs(servers);
-  const entries = logs.flatMap((log) => (typeof log === 'string' ? [] : log)).sort(ORDERS[order]);
-  const failures = logs.filter((log) => typeof log === 'string');
+  const [order, setOrder] = useState('newest');
+  const [filter, setFilter] = useState('');
+  const answers = useAnswers(['SLOWLOG', 'GET', ENTRIES]);
+  const entries = answers.answers
+    .flatMap(({ server, answer }) =>
+      slowLogIn(answer).map((slow) => ({ ...slow, server: serverText(server) })),
+    )
+    .filter((entry) => textOf(entry).includes(filter))
+    .sort(order === 'newest' ? newest : slowest);
+  const tools = (
+    <>
+      <Filter onChange={setFilter} />
+      <select aria-label="Order" onChange={({ currentTarget }) => setOrder(currentTarget.value)}>
+        <option value="newest">Newest first</option>
+        <option value="slowest">Slowest first</option>
+        <option value="grouped">By command or script</option>
+      </select>
+    </>
+  );
   return (
-    <main class="page slow-log">
-      <header class="tools">
-        <h2>
-          Slow log{' '}
-          <small role="status">
-            {amount(entries.length, 'command', 'commands')} from {logs.length - failures.length} of{' '}
-            {amount(servers?.length ?? 0, 'server', 'servers')}
-            {entries.length > SHOWN ? `; the ${order} ${SHOWN} are shown` : ''}
-          </small>
-        </h2>
-        <span class="gap" />
-        <select
-          aria-label="Order"
-          onChange={({ currentTarget }) => setOrder(currentTarget.value === 'slowest' ? 'slowest' : 'newest')}
-        >
-          <option value="newest">Newest first</option>
-          <option value="slowest">Slowest first</option>
-        </select>
-        <button onClick={load}>Reload</button>
-      </header>
-      {[error, ...failures].map((text) => (
-        <Refusal key={text} text={text} />
-      ))}
-      <div class="card rows">
-        <table aria-label="Slow commands">
-          <Headings names={['Time', 'Duration', 'Command', 'Client', 'Server']} />
-          <tbody>
-            {entries.slice(0, SHOWN).map((entry) => (
-              <Entry key={`${entry.server.address} ${entry.id}`} entry={entry} />
-            ))}
-          </tbody>
-        </table>
-      </div>
+    <ReportPage
+      title="Slow log"
+      found={amount(entries.length, 'command', 'commands')}
+      answers={answers}
+      tools={tools}
+    >
+      {order === 'grouped' ? (
+        <Groups entries={entries} />
+      ) : (
+        <Table label="Slow commands" headings={['Time', 'Duration', 'Command', 'Client', 'Server']}>
+          {entries.slice(0, SHOWN).map((entry) => (
+            <Line key={`${entry.server} ${entry.id}`} entry={entry} />
+          ))}
+        </Table>
+      )}
       <p class="soft">
+        {order !== 'grouped' && entries.length > SHOWN && `The ${order} ${SHOWN} are shown. `}
         The time counts from the arrival of a command to its reply, without the time that it was blocked.
       </p>
-    </main>
+    </ReportPage>
   );
 }
 
-/** For each server that has answered so far, its entries or an error. A silent one holds up no other. */
-function useLogs(servers: readonly ConsoleServer[] | undefined): readonly (readonly Slow[] | string)[] {
-  const [logs, set] = useState<readonly (readonly Slow[] | string)[]>([]);
-  useEffect(() => {
-    let isWanted = true;
-    set([]);
-    for (const server of servers ?? [])
-      void slowLogOf(server)
-        .catch((thrown: unknown) => `${serverText(server)}: ${messageOf(thrown)}`)
-        .then((log) => isWanted && set((before) => [...before, log]));
-    return () => {
-      isWanted = false;
-    };
-  }, [servers]);
-  return logs;
-}
+const Groups = ({ entries }: { readonly entries: readonly Slow[] }) => (
+  <Table label="Slow commands by name" headings={['Command', 'Count', 'Total', 'Longest']}>
+    {groupsOf(entries).map(({ name, count, totalMs, longestMs }) => (
+      <tr key={name}>
+        <td class="key wide">
+          <bdi>{name}</bdi>
+        </td>
+        <td>{grouped(count)}</td>
+        <td>
+          <b>{msText(totalMs)}</b>
+        </td>
+        <td>{msText(longestMs)}</td>
+      </tr>
+    ))}
+  </Table>
+);
 
-const when = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
-
-function Entry({ entry: { at, tookMs, words, client, server } }: { readonly entry: Slow }) {
+function Line({ entry: { at, tookMs, words, client, server } }: { readonly entry: Entry }) {
+  const [isOpen, open] = useState(false);
   const [address = '', name = ''] = client;
   return (
     <tr>
-      <td>{when.format(at)}</td>
+      <td>{dateAndTime(at)}</td>
       <td>
-        <b>{grouped(Math.round(tookMs))} ms</b>
+        <b>{msText(tookMs)}</b>
       </td>
-      <td class="key">
-        <bdi>{words.map(typedText).join(' ')}</bdi>
+      <td class="key wide">
+        <button aria-expanded={isOpen} onClick={() => open(!isOpen)}>
+          <bdi>{isOpen ? words.map(typedText).join(' ') : briefOf(words)}</bdi>
+        </button>
       </td>
       <td>
-        {address} <small>{shown(name)}</small>
+        {address} <bdi class="soft">{shown(name)}</bdi>
       </td>
-      <td>{serverText(server)}</td>
+      <td>{server}</td>
     </tr>
   );
 }

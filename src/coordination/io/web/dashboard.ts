@@ -4,6 +4,7 @@
  *    /, /lab, …   the pages             /live        what changes
  *    /commands    see `commands.ts`     /recording   the last minutes
  *    /console, /servers   see `console.ts`
+ *    /visitor, /logout    see `visitor-routes.ts`
  *
  * Only its own pages are answered (`origin.ts`).
  */
@@ -15,9 +16,12 @@ import { type ConsoleOptions, consoleRoute, serversRoute } from './console.ts';
 import { dashboardFiles } from './dashboard-files.ts';
 import type { Live } from './live.ts';
 import { type HttpOptions, type Route, sendText } from './server.ts';
+import { logoutRoute, visitorRoute } from './visitor-routes.ts';
 
 export interface DashboardOptions extends ConsoleOptions {
   readonly live: Live;
+  /** The address of this server for clients. */
+  readonly ownAddress: () => string | undefined;
   /** What other programs than browsers get at `/`. */
   readonly text: (request: IncomingMessage) => string;
 }
@@ -52,6 +56,8 @@ export function dashboardRoutes(options: DashboardOptions): Required<Pick<HttpOp
       ['/commands', order(commandsRoute(options))],
       ['/console', order(consoleRoute(options))],
       ['/servers', order(serversRoute(options))],
+      ['/visitor', order(visitorRoute(options.ownAddress))],
+      ['/logout', order(logoutRoute)],
     ]),
   };
 }

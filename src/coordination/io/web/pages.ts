@@ -1,7 +1,7 @@
 /** Opens the HTTP port of a coordination server, with all its pages. */
 import type { IncomingMessage } from 'node:http';
 
-import { type Address, dialHost, isLoopback } from '../../../common/address.ts';
+import { type Address, dialHost, formatAddress, isLoopback } from '../../../common/address.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
 import type { SlaveId } from '../../../common/ids.ts';
@@ -97,6 +97,10 @@ export async function bindPages(
     text,
     at: () => clientPortOf(sources, host),
     servers: () => serversOf(sources, config.advertise),
+    ownAddress: () => {
+      const own = serversOf(sources, config.advertise).find(({ slave }) => slave === sources.beside);
+      return own && formatAddress(own);
+    },
     names: accounts.names,
     mayWrite: () => httpWrites === 'yes' || (httpWrites === 'auto' && (isLoopback(host) || !accounts.isOpen)),
   });

@@ -93,8 +93,8 @@ function serverWith({ certify, isMutual = false }: HttpOptions): Server {
 /** Whoever probes may use any name, since the answer tells nothing of keys or values. */
 const PROBES: readonly string[] = ['/healthz', '/readyz', '/safez'];
 
-/** Collectors of metrics often cannot log in, and metrics contain neither keys nor values. */
-const FOR_ALL: readonly string[] = [...PROBES, '/metrics'];
+/** Collectors of metrics often cannot log in, and metrics contain neither keys nor values. Logging out tells nothing. */
+const FOR_ALL: readonly string[] = [...PROBES, '/metrics', '/logout'];
 
 const NO_CERTIFICATE: Refused = {
   status: 403,
@@ -126,10 +126,14 @@ export const routeAmong =
   (request, response) =>
     routeAt(pathOf(request), request.method, { pages })(request, response);
 
+export function askForLogin(response: ServerResponse): void {
+  response.setHeader('www-authenticate', 'Basic realm="Piazza", charset="UTF-8"');
+}
+
 const turnAway =
   ({ status, why }: Refused): Route =>
   (_, response) => {
-    if (status === 401) response.setHeader('www-authenticate', 'Basic realm="Piazza", charset="UTF-8"');
+    if (status === 401) askForLogin(response);
     // What the request brings is not read.
     response.setHeader('connection', 'close');
     sendText(response, status, why);

@@ -13,6 +13,7 @@ import type { Accounts, Guest } from '../../../redis/users/accounts.ts';
 import { DEFAULT_USER } from '../../../redis/users/user.ts';
 import { hostIn, formatAddress } from '../../../common/address.ts';
 import type { Login } from '../../../redis/protocol/io/client-connection.ts';
+import { LOGGED_OUT } from '../../../common/message/console.ts';
 import { mayRun } from '../../../redis/users/rights.ts';
 
 export interface Refused {
@@ -78,8 +79,13 @@ function guestOf({ socket }: IncomingMessage): Guest {
   };
 }
 
+export const isLoggedOut = (request: IncomingMessage): boolean => basicLoginOf(request)?.user === LOGGED_OUT;
+
+export const loginOf = (request: IncomingMessage): Login | undefined =>
+  isLoggedOut(request) ? undefined : basicLoginOf(request);
+
 /** With a password alone, the user is `default`, as for AUTH. */
-export function loginOf({ headers: { authorization = '' } }: IncomingMessage): Login | undefined {
+function basicLoginOf({ headers: { authorization = '' } }: IncomingMessage): Login | undefined {
   const [, encoded] = /^basic +([a-z0-9+/=]+)$/i.exec(authorization) ?? [];
   if (encoded === undefined) return undefined;
   const [user = '', ...rest] = Buffer.from(encoded, 'base64').toString('latin1').split(':');

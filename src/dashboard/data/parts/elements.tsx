@@ -5,6 +5,7 @@ import { bytesText } from '../../../common/text/amounts.ts';
 import { inGroupsOf, isCut, shownText, type Text } from '../../answers.ts';
 import { useAction, useAsked } from '../../io/asking.ts';
 import { bytesOf } from '../../keys.ts';
+import { dateAndTime } from '../../io/clock.ts';
 import { Form, Refusal } from '../../parts/widgets.tsx';
 import { grouped } from '../../words.ts';
 import { markOf } from '../edit.ts';
@@ -12,6 +13,7 @@ import { readPage, type ReadRow, wholeRow, withExpiries } from '../io/elements.t
 import type { Facts, Located } from '../io/keyspace.ts';
 import { type Chosen, type Kind, type Page, PAGE_ROWS, type Reader } from '../kind.ts';
 import { cellOf } from '../kinds.ts';
+import { timeInId } from '../stream.ts';
 import { ElementDialog } from './element-dialog.tsx';
 
 interface ElementsProps {
@@ -120,7 +122,7 @@ function Table({ kind: { id, columns, hasPairs }, rows, onOpen }: TableProps) {
       <tbody>
         {rows.map((row) => (
           <tr key={`${row.id ?? ''} ${markOf(row.cells[0])}`} onClick={() => onOpen(row)}>
-            {hasIds ? <td class="key soft">{row.id}</td> : undefined}
+            {hasIds ? <Id id={row.id} /> : undefined}
             {hasPairs ? (
               <Pairs cells={row.cells} />
             ) : (
@@ -205,4 +207,14 @@ function pageText({ rows, from, next, manner, place }: Shown, size: number): str
     return next === undefined ? 'Nothing found.' : 'Nothing found so far. Next scans further.';
   if (manner !== 'indexed') return `Page ${place.trail.length + 1} · ${rows.length} shown`;
   return `${grouped(Number(from) + 1)}–${grouped(Number(from) + rows.length)} of ${grouped(size)}`;
+}
+
+function Id({ id = '' }: { readonly id: string | undefined }) {
+  const at = timeInId(id);
+  return (
+    <td class="key soft">
+      {id}
+      {at !== undefined && <time>{dateAndTime(at)}</time>}
+    </td>
+  );
 }

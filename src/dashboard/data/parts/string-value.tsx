@@ -1,10 +1,11 @@
 /** The value of a string, to be read and changed. */
 import { useMemo, useState } from 'preact/hooks';
 
-import { isCut, scalarOf, type Text } from '../../answers.ts';
+import { isCut, scalarOf, startOf, type Text, wordOf } from '../../answers.ts';
 import { useAction, useAsked } from '../../io/asking.ts';
 import { runOne } from '../../io/commands.ts';
 import { Form, Refusal } from '../../parts/widgets.tsx';
+import { amount } from '../../words.ts';
 import { unchanged } from '../edit.ts';
 import { apply } from '../io/elements.ts';
 import type { Facts, Located } from '../io/keyspace.ts';
@@ -52,6 +53,7 @@ export function StringValue({ located, facts, onChanged }: StringValueProps) {
         onChange={isCut(stored) ? undefined : (changed) => type({ over: stored, draft: changed })}
       />
       <div class="tools">
+        {startOf(stored).startsWith('HYLL') && <Estimate located={located} stored={stored} />}
         <Refusal text={error} />
         {saved === stored && !isChanged ? <output>Saved.</output> : undefined}
         <span class="gap" />
@@ -61,4 +63,17 @@ export function StringValue({ located, facts, onChanged }: StringValueProps) {
       </div>
     </Form>
   );
+}
+
+/** Of a string that begins like a HyperLogLog. */
+function Estimate({
+  located: { database, key },
+  stored,
+}: {
+  readonly located: Located;
+  readonly stored: Text;
+}) {
+  const { value, error } = useAsked(() => runOne(['PFCOUNT', key], { database }), [stored]);
+  if (value === undefined) return <Refusal text={error} />;
+  return <p>A HyperLogLog of about {amount(Number(wordOf(value)), 'element', 'elements')}.</p>;
 }

@@ -1,0 +1,25 @@
+/** Tells the dashboard who its visitor is, and lets the visitor log out. */
+import type { Visitor } from '../../../common/message/console.ts';
+import { DEFAULT_USER } from '../../../redis/users/user.ts';
+import { askForLogin, JSON_TYPE, type Route, send, sendText } from './server.ts';
+import { isLoggedOut, loginOf } from './visitors.ts';
+
+/** `own`: the address of this server for clients. A POST, because a standby passes every GET on to the leader. */
+export const visitorRoute =
+  (own: () => string | undefined): Route =>
+  (request, response) => {
+    const login = loginOf(request);
+    const visitor: Visitor = {
+      user: login?.user ?? DEFAULT_USER,
+      hasLogin: login !== undefined,
+      server: own(),
+    };
+    send(response, 200, JSON_TYPE, JSON.stringify(visitor));
+  };
+
+/** Refuses every login but the one that stands for none. So the browser keeps that in place of the real one. */
+export const logoutRoute: Route = (request, response) => {
+  if (isLoggedOut(request)) return sendText(response, 200, 'logged out');
+  askForLogin(response);
+  sendText(response, 401, 'only the dashboard logs out here');
+};

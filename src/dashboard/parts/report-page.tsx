@@ -1,0 +1,63 @@
+/** The frame of a page that shows what servers have answered. */
+import type { Answers } from '../io/servers.ts';
+import { amount } from '../words.ts';
+import { Headings, Refusal } from './widgets.tsx';
+
+type Children = preact.ComponentChildren;
+
+interface ReportPageProps {
+  readonly title: string;
+  /** What was found. It is shown once a server has answered. */
+  readonly found: string;
+  readonly answers: Answers;
+  readonly tools: Children;
+  readonly children: Children;
+}
+
+export const ReportPage = ({ title, found, answers, tools, children }: ReportPageProps) => (
+  <main class="page report">
+    <header class="tools">
+      <h2>
+        {title} <small role="status">{progressText(found, answers)}</small>
+      </h2>
+      <span class="gap" />
+      {tools}
+      <button onClick={answers.reload}>Reload</button>
+    </header>
+    {answers.failures.map((text) => (
+      <Refusal key={text} text={text} />
+    ))}
+    {children}
+  </main>
+);
+
+function progressText(found: string, { answers, asked }: Answers): string {
+  if (asked === undefined) return 'loading…';
+  if (answers.length === 0) return 'no server has answered';
+  return asked === 1 ? found : `${found} from ${answers.length} of ${amount(asked, 'server', 'servers')}`;
+}
+
+interface TableProps {
+  readonly label: string;
+  readonly headings: readonly string[];
+  readonly children: Children;
+}
+
+export const Table = ({ label, headings, children }: TableProps) => (
+  <div class="card rows">
+    <table aria-label={label}>
+      <Headings names={headings} />
+      <tbody>{children}</tbody>
+    </table>
+  </div>
+);
+
+/** Gives what is typed in lower case. */
+export const Filter = ({ onChange }: { readonly onChange: (text: string) => void }) => (
+  <input
+    type="search"
+    placeholder="Filter"
+    aria-label="Filter"
+    onInput={({ currentTarget }) => onChange(currentTarget.value.toLowerCase())}
+  />
+);

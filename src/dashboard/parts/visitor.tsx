@@ -1,0 +1,39 @@
+/** Who is logged in and at which server, and the way out. */
+import { LOGGED_OUT, type Visitor } from '../../common/message/console.ts';
+import { useAction, useAsked } from '../io/asking.ts';
+import { fetchJson, POST } from '../io/commands.ts';
+import { shown } from '../keys.ts';
+import { Refusal } from './widgets.tsx';
+
+/** `isReached`: whether the server answers. It is asked again when that changes. */
+export function VisitorNote({ isReached }: { readonly isReached: boolean }) {
+  const { value: visitor } = useAsked(() => fetchJson<Visitor>('visitor', POST), [isReached]);
+  const { start, error } = useAction();
+  // The banner says why the server does not answer.
+  if (visitor === undefined) return undefined;
+  return (
+    <p class="visitor">
+      <small>
+        <bdi>{shown(visitor.user)}</bdi>
+        {visitor.server === undefined ? '' : ` at ${visitor.server}`}
+      </small>
+      {visitor.hasLogin && <button onClick={() => start(logOut)}>Log out</button>}
+      <Refusal text={error} />
+    </p>
+  );
+}
+
+/** A browser forgets a Basic login only for another one, and only an XMLHttpRequest can give it that. */
+async function logOut(): Promise<void> {
+  const request = new XMLHttpRequest();
+  request.open('POST', 'logout', true, LOGGED_OUT, 'none');
+  request.setRequestHeader('content-type', POST.headers['content-type']);
+  await new Promise((resolve) => {
+    request.onloadend = resolve;
+    request.send();
+  });
+  if (request.status !== 200) throw new Error('You may still be logged in: close the browser.');
+  // The data leaves the screen, also if the next login is cancelled.
+  document.body.replaceChildren('Logged out.');
+  location.reload();
+}

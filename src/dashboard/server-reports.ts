@@ -1,0 +1,93 @@
+/** What a server says of its clients and commands: the replies to SLOWLOG GET, CLIENT LIST and INFO, taken apart. */
+import type { Answer } from '../common/message/console.ts';
+import { bytesText } from '../common/text/amounts.ts';
+import { isCut, listOf, readableOf, scalarOf, startOf, textsOf, typedText, wordOf } from './answers.ts';
+
+export interface Slow {
+  readonly id: string;
+  /** Milliseconds since 1970, by the clock of that server. */
+  readonly at: number;
+  readonly tookMs: number;
+  readonly words: readonly string[];
+  /** Its address and its name. */
+  readonly client: readonly string[];
+}
+
+export const slowLogIn = (answer: Answer): readonly Slow[] =>
+  listOf(answer).map((entry) => {
+    const [id, seconds, micros, words, ...client] = listOf(entry);
+    return {
+      id: wordOf(id),
+      at: Number(wordOf(seconds)) * 1_000,
+      tookMs: Number(wordOf(micros)) / 1_000,
+      words: textsOf(words).map(startOf),
+      client: client.map(wordOf),
+    };
+  });
+
+/** Binary arguments, such as those of BullMQ, are only counted. */
+export const briefOf = (words: readonly string[]): string =>
+  words
+    .map((word) => (readableOf(word) === undefined ? `(${bytesText(word.length)})` : typedText(word)))
+    .join(' ');
+
+/** Their second word is the script. */
+const SCRIPTS = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
+
+export interface SlowGroup {
+  /** The command, with its script if it runs one. */
+  readonly name: string;
+  readonly count: number;
+  readonly totalMs: number;
+  readonly longestMs: number;
+}
+
+/** What took most time in all is first. */
+export function groupsOf(entries: readonly Slow[]): readonly SlowGroup[] {
+  const groups = new Map<string, SlowGroup>();
+  for (const { words, tookMs } of entries) {
+    const command = (words[0] ?? '').replaceAll(/[a-z]/g, (letter) => letter.toUpperCase());
+    const name = briefOf([command, ...words.slice(1, SCRIPTS.test(command) ? 2 : 1)]);
+    const { count = 0, totalMs = 0, longestMs = 0 } = groups.get(name) ?? {};
+    groups.set(name, {
+      name,
+      count: count + 1,
+      totalMs: totalMs + tookMs,
+      longestMs: Math.max(longestMs, tookMs),
+    });
+  }
+  return [...groups.values()].sort((a, b) => b.totalMs - a.totalMs);
+}
+
+/** The `name=value` pairs of one line. */
+export type Fields = ReadonlyMap<string, string>;
+
+const fieldsIn = (line: string, separator: string): Fields =>
+  new Map(
+    line.split(separator).map((pair) => {
+      const [name = '', ...value] = pair.split('=');
+      return [name, value.join('=')];
+    }),
+  );
+
+export interface ClientList {
+  readonly clients: readonly Fields[];
+  /** There are more, but the reply was too long. */
+  readonly isCut: boolean;
+}
+
+export function clientsIn(answer: Answer): ClientList {
+  // What follows the last line's end is nothing, or half a line.
+  const lines = wordOf(answer).split('\n').slice(0, -1);
+  return { clients: lines.map((line) => fieldsIn(line, ' ')), isCut: isCut(scalarOf(answer)) };
+}
+
+/** The lines of INFO that begin with `prefix`, by the rest of their names. */
+export const statisticsIn = (info: Answer, prefix: string): readonly (readonly [string, Fields])[] =>
+  wordOf(info)
+    .split('\r\n')
+    .filter((line) => line.startsWith(prefix))
+    .map((line) => {
+      const colon = line.lastIndexOf(':');
+      return [line.slice(prefix.length, colon), fieldsIn(line.slice(colon + 1), ',')];
+    });
