@@ -12,19 +12,27 @@ import type { Status } from '../../../common/message/admin.ts';
 import type { Pace } from './pace.ts';
 import { barText } from './progress.ts';
 
-/** Undefined if nothing is healing or can be, or if no partition has an owner yet. */
+/** Undefined if there is no progress to tell. */
 export function healingText(status: Status, pace?: Pace): string | undefined {
-  const { healing, partitions, state, lost } = status;
-  if (healing.partitions === 0 || (state === 'unavailable' && lost === undefined)) return undefined;
-  if (!isLed(status) || (lacksSlaves(status) && (healing.copiedBytes ?? 0) === 0)) return undefined;
+  if (!isHealing(status)) return undefined;
+  const { healing, partitions } = status;
   const settled = Math.max(0, partitions - healing.partitions);
   const { copiedBytes, bytesPerSecond } = healing;
-  return [
+  const parts = [
     ...(partitions === 1
       ? []
       : [barText(settled / partitions), `${settled} of ${partitions} partitions settled`]),
     ...(copiedBytes === undefined ? [] : [`${bytesText(copiedBytes)} copied`]),
     ...(bytesPerSecond === undefined ? [] : [`${bytesText(bytesPerSecond)}/s`]),
     ...(pace?.leftMs === undefined ? [] : [`about ${durationText(pace.leftMs)}`]),
-  ].join('  ');
+  ];
+  return parts.join('  ') || undefined;
+}
+
+/** Not before partitions have owners, and not while there is nowhere to copy them. */
+function isHealing(status: Status): boolean {
+  const { healing, state, lost } = status;
+  if (healing.partitions === 0 || !isLed(status) || (state === 'unavailable' && lost === undefined))
+    return false;
+  return !lacksSlaves(status) || (healing.copiedBytes ?? 0) > 0;
 }

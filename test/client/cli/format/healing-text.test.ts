@@ -17,6 +17,10 @@ describe('how far the healing is', () => {
     expect(healingText({ ...healing(256), state: 'unavailable' })).to.equal(undefined);
   });
 
+  it('is nothing while no slave is left for the missing replicas', () => {
+    expect(healingText({ ...healing(64), replicas: 3 })).to.equal(undefined);
+  });
+
   it('is a bar with what is settled, copied, and how fast', () => {
     expect(healingText(healing(64, { copiedBytes: 13 << 20, bytesPerSecond: 4_300_000 }))).to.equal(
       '[#######################.......]   75%  192 of 256 partitions settled  13.0 MiB copied  4.1 MiB/s',
