@@ -82,12 +82,23 @@ export function clientsIn(answer: Answer): ClientList {
   return { clients: lines.map((line) => fieldsIn(line, ' ')), isCut: isCut(scalarOf(answer)) };
 }
 
-/** The lines of INFO that begin with `prefix`, by the rest of their names. */
-export const statisticsIn = (info: Answer, prefix: string): readonly (readonly [string, Fields])[] =>
-  wordOf(info)
-    .split('\r\n')
-    .filter((line) => line.startsWith(prefix))
-    .map((line) => {
-      const colon = line.lastIndexOf(':');
-      return [line.slice(prefix.length, colon), fieldsIn(line.slice(colon + 1), ',')];
-    });
+/** A line of INFO, such as that of one command, at all servers. */
+export interface Statistic {
+  readonly name: string;
+  readonly sumOf: (field: string) => number;
+}
+
+/** The lines that begin with `prefix`, named by the rest of their names. */
+export function statisticsIn(infos: readonly Answer[], prefix: string): readonly Statistic[] {
+  const lines = infos.flatMap((info) => wordOf(info).split('\r\n')).filter((line) => line.startsWith(prefix));
+  const byName = new Map<string, readonly Fields[]>();
+  for (const line of lines) {
+    const colon = line.lastIndexOf(':');
+    const name = line.slice(prefix.length, colon);
+    byName.set(name, [...(byName.get(name) ?? []), fieldsIn(line.slice(colon + 1), ',')]);
+  }
+  return Array.from(byName, ([name, all]) => ({
+    name,
+    sumOf: (field) => all.reduce((sum, fields) => sum + Number(fields.get(field) ?? 0), 0),
+  }));
+}

@@ -159,13 +159,18 @@ describe('the dashboard', function () {
     }
   });
 
-  it('lists the coordination server and the slaves, and reads the slow log of each', async () => {
+  it('lists the coordination server and the slaves, and reads the slow log and statistics of each', async () => {
     await page.getByRole('link', { name: 'Machines' }).click();
     await page.getByText('3 of 3 processes alive').waitFor();
     const roles = await page.locator('tbody td:nth-child(2)').allInnerTexts();
     expect(roles.filter((role) => /^owner of \d+, replica of \d+$/.test(role))).to.have.length(2);
     await page.getByRole('link', { name: 'Slow log' }).click();
     await page.getByText('from 3 of 3 servers').waitFor();
+    await gateway.append('counted', 'a');
+    await page.getByRole('link', { name: 'Statistics' }).click();
+    await page.getByText('commands and errors from 3 of 3 servers').waitFor();
+    const calls = page.locator('tr', { hasText: 'append' }).locator('td:nth-child(2)');
+    expect(await calls.allInnerTexts(), 'at the gateway, and at the slaves').to.deep.equal(['1', '1']);
   });
 
   it('keeps its picture when the coordination server is gone, and goes on when it is back', async () => {

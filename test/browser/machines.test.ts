@@ -72,6 +72,16 @@ describe('the dashboard of three machines', function () {
     }
   });
 
+  it('counts each command once, whichever machine got it', async () => {
+    for (const { host, port } of servers) {
+      const redis = new Redis({ host, port });
+      await redis.append('counted', 'a').finally(() => redis.disconnect());
+    }
+    await go('Statistics');
+    await page.getByText('commands and errors from 3 of 3 servers').waitFor();
+    expect(await page.locator('tr', { hasText: 'append' }).innerText()).to.match(/^append\t3\t/);
+  });
+
   it('has a row for each machine, which turns red when it dies', async () => {
     await go('Machines');
     const row = page.locator('tr', { hasText: addressOf(standbys[1]) });

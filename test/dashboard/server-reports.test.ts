@@ -25,9 +25,9 @@ describe('the reports of a server', () => {
       .and.have.nested.property('clients.length', 2);
   });
 
-  it('have the statistics of one section of INFO', () => {
+  it('add up one section of INFO over all servers', () => {
     const info = '# Commandstats\r\ncmdstat_client|list:calls=2,usec=7\r\n\r\nerrorstat_OOM:count=3\r\n';
-    const rows = statisticsIn(info, 'cmdstat_').map(([name, fields]) => [name, Object.fromEntries(fields)]);
-    expect(rows).to.deep.equal([['client|list', { calls: '2', usec: '7' }]]);
+    const rows = statisticsIn([info, info], 'cmdstat_').map(({ name, sumOf }) => [name, sumOf('usec')]);
+    expect(rows).to.deep.equal([['client|list', 14]]);
   });
 });

@@ -76,10 +76,17 @@ const everywhere = (outcomes: string): Guard => ({
   certificates: [outcomes],
 });
 
+/** It refuses every real login. */
+const logout: Guard = {
+  ...everywhere('401 401 401 401 401 closed'),
+  none: ['401 401 401 401 401 401'],
+  password: ['401 401 401 401 401 401'],
+};
+
 /** Only the secret opens it. */
 const peers = everywhere('closed closed closed closed closed closed');
 
-export const GUARDS = { data, encrypted, unix, anybody, sentinel, probe, page, command, peers };
+export const GUARDS = { data, encrypted, unix, anybody, sentinel, probe, page, command, logout, peers };
 export type GuardName = keyof typeof GUARDS;
 
 /** In protected mode Valkey hangs up on other machines, even if a user has a password. */
@@ -148,10 +155,11 @@ const each = <Value>(names: string, value: Value): readonly (readonly [string, V
 export const ROUTES: ReadonlyMap<string, GuardName> = new Map([
   ...each<GuardName>('/healthz /readyz /safez /metrics', 'probe'),
   ...each<GuardName>(
-    '/ /status /live /recording /servers /lab /style.css /ring.js /lab.js /world.js',
+    '/ /status /live /recording /servers /visitor /lab /style.css /ring.js /lab.js /world.js',
     'page',
   ),
   ...each<GuardName>('/commands /console', 'command'),
+  ['/logout', 'logout'],
 ]);
 
 /**

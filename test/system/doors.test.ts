@@ -52,6 +52,8 @@ const SOME_ROUTES = ['/healthz', '/status', '/console'];
 
 const BODIES: Readonly<Record<string, unknown>> = {
   '/servers': {},
+  '/visitor': {},
+  '/logout': {},
   '/commands': [['GET', KEY]],
   '/console': { commands: [GET] },
 };

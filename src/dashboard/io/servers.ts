@@ -20,16 +20,12 @@ export interface Answers {
 
 type Outcome = Answers['answers'][number] | string;
 
-/** `choose`: those to ask. It is called when the servers are known, and again when `choice` changes. */
-export function useAnswers(
-  command: Command,
-  choose = (servers: readonly ConsoleServer[]) => servers,
-  choice?: unknown,
-): Answers & { readonly servers: readonly ConsoleServer[] } {
+/** `most`: how many of the servers are asked. */
+export function useAnswers(command: Command, most = Infinity): Answers {
   const [loads, reload] = useRefresh();
   const { value: servers, error } = useAsked(findServers, [loads]);
   const [outcomes, set] = useState<readonly Outcome[]>([]);
-  const chosen = choose(servers ?? []);
+  const chosen = (servers ?? []).slice(0, most);
   useEffect(() => {
     let isWanted = true;
     set([]);
@@ -43,7 +39,7 @@ export function useAnswers(
     return () => {
       isWanted = false;
     };
-  }, [servers, choice]);
+  }, [servers, most]);
   const answers = outcomes.filter((outcome) => typeof outcome !== 'string');
   const failures = [
     ...outcomes.filter((outcome) => typeof outcome === 'string'),
@@ -51,5 +47,5 @@ export function useAnswers(
   ];
   const isWaiting =
     error === undefined && (servers === undefined || (chosen.length > 0 && outcomes.length === 0));
-  return { answers, failures, asked: isWaiting ? undefined : chosen.length, reload, servers: servers ?? [] };
+  return { answers, failures, asked: isWaiting ? undefined : chosen.length, reload };
 }

@@ -41,11 +41,7 @@ const cellsOf = (client: Fields): readonly string[] =>
 export function Clients({ isOneList }: { readonly isOneList: boolean }) {
   const [order, setOrder] = useState<string>('age');
   const [filter, setFilter] = useState('');
-  const answers = useAnswers(
-    ['CLIENT', 'LIST'],
-    (servers) => (isOneList ? servers.slice(0, 1) : servers),
-    isOneList,
-  );
+  const answers = useAnswers(['CLIENT', 'LIST'], isOneList ? 1 : Infinity);
   const lists = answers.answers.map(({ answer }) => clientsIn(answer));
   const rows = lists
     .flatMap(({ clients }) => clients)

@@ -65,7 +65,7 @@ export function Machines({ status, findings, scene, theme }: MachinesProps) {
           </tbody>
         </table>
       </div>
-      {status.journal && <p class="soft">{sentence(wordingOf(status)(keepingText(status.journal)))}</p>}
+      {status.journal && !isOneRedis(status) && <p class="soft">{sentence(keepingText(status.journal))}</p>}
       <Facts status={status} />
       <Findings findings={findings} />
     </main>
@@ -125,11 +125,17 @@ function Process({ report, status, hue }: ProcessProps) {
       <td>{slave && hasCounted(slave, status) ? grouped(slave.own.keys + slave.previous.keys) : NONE}</td>
       <Figures usage={usage} />
       <td>{version}</td>
-      <td>{usage?.uptimeMs === undefined ? NONE : durationText(usage.uptimeMs)}</td>
-      <td>{slave?.scrubbedAt === undefined ? NONE : dateAndTime(slave.scrubbedAt)}</td>
+      <Times report={report} />
     </tr>
   );
 }
+
+const Times = ({ report: { usage, slave } }: Pick<ProcessProps, 'report'>) => (
+  <>
+    <td>{usage?.uptimeMs === undefined ? NONE : durationText(usage.uptimeMs)}</td>
+    <td>{slave?.scrubbedAt === undefined ? NONE : dateAndTime(slave.scrubbedAt)}</td>
+  </>
+);
 
 const noteOn = ({ state, sick }: SlaveStatus): string =>
   [

@@ -10,7 +10,7 @@ interface ReportPageProps {
   /** What was found. It is shown once a server has answered. */
   readonly found: string;
   readonly answers: Answers;
-  readonly tools: Children;
+  readonly tools?: Children;
   readonly children: Children;
 }
 

@@ -1,14 +1,12 @@
-/** Charts of the cluster's last minutes, and what one server has counted of commands and errors. */
-import { useState } from 'preact/hooks';
-
-import type { Answer, ConsoleServer } from '../../common/message/console.ts';
+/** Charts of the cluster's last minutes, and what its servers have counted of commands and errors. */
+import type { Answer } from '../../common/message/console.ts';
 import type { Trend } from '../../common/message/picture.ts';
 import { FILM_MS } from '../film.ts';
 import type { Live } from '../io/live.ts';
 import { useAnswers } from '../io/servers.ts';
 import { shown } from '../keys.ts';
-import { type Fields, statisticsIn } from '../server-reports.ts';
-import { grouped, serverText } from '../words.ts';
+import { type Statistic, statisticsIn } from '../server-reports.ts';
+import { grouped } from '../words.ts';
 import { Chart } from './charts.tsx';
 import { ReportPage, Table } from './report-page.tsx';
 
@@ -24,41 +22,25 @@ const CHARTS: readonly (readonly [label: string, figure: keyof Trend, least: num
 const SPAN_MS_MIN = 120_000;
 
 export function Statistics({ live }: { readonly live: Live }) {
-  const { settings, rows = [] } = live.film.latest ?? {};
-  const master = settings?.partitions === 1 ? rows[0]?.members[0] : undefined;
-  const [address, choose] = useState<string>();
-  // Nearly all commands reach the master, or in a ring the gateway, which is first.
-  const chosenIn = (servers: readonly ConsoleServer[]): readonly ConsoleServer[] =>
-    [
-      ...servers.filter((one) => one.address === address),
-      ...servers.filter(({ slave }) => slave === master),
-      ...servers,
-    ].slice(0, 1);
-  const answers = useAnswers(['INFO', 'commandstats', 'errorstats'], chosenIn, address);
-  const [first] = answers.answers;
-  const tools = (
-    <select
-      aria-label="Server"
-      value={chosenIn(answers.servers)[0]?.address}
-      onChange={({ currentTarget }) => choose(currentTarget.value)}
-    >
-      {answers.servers.map((server) => (
-        <option key={server.address} value={server.address}>
-          {serverText(server)}
-          {master !== undefined && server.slave === master ? ' (master)' : ''}
-        </option>
-      ))}
-    </select>
-  );
+  const answers = useAnswers(['INFO', 'commandstats', 'errorstats']);
+  const infosOf = (isSlave: boolean): readonly Answer[] =>
+    answers.answers.flatMap(({ server, answer }) =>
+      (server.slave !== undefined) === isSlave ? [answer] : [],
+    );
+  // Behind a separate gateway, a slave counts its commands again.
+  const [gateways, slaves] = [infosOf(false), infosOf(true)];
   return (
-    <ReportPage
-      title="Statistics"
-      found="charts of the cluster, tables of one server"
-      answers={answers}
-      tools={tools}
-    >
+    <ReportPage title="Statistics" found="commands and errors" answers={answers}>
       <Trends live={live} />
-      {first && <Counts info={first.answer} />}
+      {gateways.length > 0 && (
+        <>
+          <p>At the gateways:</p>
+          <Counts infos={gateways} />
+          <p>At the slaves, with what gateways have forwarded:</p>
+        </>
+      )}
+      {slaves.length > 0 && <Counts infos={slaves} />}
+      <p class="soft">Each server counts since its start, or since CONFIG RESETSTAT.</p>
     </ReportPage>
   );
 }
@@ -90,39 +72,32 @@ function Trends({ live }: { readonly live: Live }) {
   );
 }
 
-const countIn = (fields: Fields, name: string): number => Number(fields.get(name) ?? 0);
+const sortedBy = (field: string, rows: readonly Statistic[]): readonly Statistic[] =>
+  rows.toSorted((a, b) => b.sumOf(field) - a.sumOf(field));
 
-const sortedBy = (name: string, rows: ReturnType<typeof statisticsIn>) =>
-  rows.toSorted(([, a], [, b]) => countIn(b, name) - countIn(a, name));
-
-const Counts = ({ info }: { readonly info: Answer }) => (
-  <>
-    <div class="counts">
-      <Table label="Commands" headings={['Command', 'Calls', 'Total ms', 'Mean ms', 'Rejected', 'Failed']}>
-        {sortedBy('usec', statisticsIn(info, 'cmdstat_')).map(([name, fields]) => (
-          <tr key={name}>
-            <td class="key">{shown(name)}</td>
-            <td>{grouped(countIn(fields, 'calls'))}</td>
-            <td>{grouped(Math.round(countIn(fields, 'usec') / 1_000))}</td>
-            <td>{(countIn(fields, 'usec_per_call') / 1_000).toFixed(3)}</td>
-            <td>{grouped(countIn(fields, 'rejected_calls'))}</td>
-            <td>{grouped(countIn(fields, 'failed_calls'))}</td>
-          </tr>
-        ))}
-      </Table>
-      <Table label="Errors" headings={['Error', 'Count']}>
-        {sortedBy('count', statisticsIn(info, 'errorstat_')).map(([name, fields]) => (
-          <tr key={name}>
-            <td class="key">
-              <bdi>{shown(name)}</bdi>
-            </td>
-            <td>{grouped(countIn(fields, 'count'))}</td>
-          </tr>
-        ))}
-      </Table>
-    </div>
-    <p class="soft">
-      A server counts since its start or CONFIG RESETSTAT, with the commands that others have forwarded to it.
-    </p>
-  </>
+const Counts = ({ infos }: { readonly infos: readonly Answer[] }) => (
+  <div class="counts">
+    <Table label="Commands" headings={['Command', 'Calls', 'Total ms', 'Mean ms', 'Rejected', 'Failed']}>
+      {sortedBy('usec', statisticsIn(infos, 'cmdstat_')).map(({ name, sumOf }) => (
+        <tr key={name}>
+          <td class="key">{shown(name)}</td>
+          <td>{grouped(sumOf('calls'))}</td>
+          <td>{grouped(Math.round(sumOf('usec') / 1_000))}</td>
+          <td>{sumOf('calls') === 0 ? '–' : (sumOf('usec') / sumOf('calls') / 1_000).toFixed(3)}</td>
+          <td>{grouped(sumOf('rejected_calls'))}</td>
+          <td>{grouped(sumOf('failed_calls'))}</td>
+        </tr>
+      ))}
+    </Table>
+    <Table label="Errors" headings={['Error', 'Count']}>
+      {sortedBy('count', statisticsIn(infos, 'errorstat_')).map(({ name, sumOf }) => (
+        <tr key={name}>
+          <td class="key">
+            <bdi>{shown(name)}</bdi>
+          </td>
+          <td>{grouped(sumOf('count'))}</td>
+        </tr>
+      ))}
+    </Table>
+  </div>
 );

@@ -28,7 +28,9 @@ describe('four machines in three zones', function () {
     await Promise.all(servers.map((server) => server.start()));
     const isSafe = async (): Promise<boolean> => {
       const status = decodeStatus((await last.get('/status')).text);
-      return status?.slaves.length === ZONES.length && status.zoneSafety?.isSafe === true;
+      // It can be safe for a moment while a replica is still on its way to the last zone.
+      const isSettled = status?.slaves.length === ZONES.length && status.state === 'healthy';
+      return isSettled && status.zoneSafety?.isSafe === true;
     };
     await until('safe to lose a zone', isSafe, { now });
   });
