@@ -73,5 +73,5 @@ function textOf({ kind, text, slave = '', shares = {}, previousOwner = 'the mast
   if (kind === 'copied') return text.replace(' copied ', ' was copied ');
   // Its address is its name already.
   if (kind === 'registered' || kind === 'returned') return text.replace(/\(\S+, pid/, '(pid');
-  return kind === 'copying' ? `a full sync of ${slave} has begun` : (TEXTS.get(kind) ?? text);
+  return kind === 'copying' ? `a sync of ${slave} has begun` : (TEXTS.get(kind) ?? text);
 }

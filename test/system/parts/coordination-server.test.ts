@@ -216,7 +216,7 @@ describe('the coordination server', function () {
     await slave('s1').join(peerPort);
     await until(isHealthy(status));
     expect((await page('/readyz')).status).to.equal(200);
-    expect((await page('/')).text).to.match(/^healthy {2}every key has all its replicas\n/);
+    expect((await page('/')).text).to.match(/^healthy {2}reads and writes go on\nwarning +versions: /);
     expect((await status()).coordination?.pid).to.be.a('number');
     const { text } = await page('/metrics');
     expect(text).to.match(/piazza_slaves\{stage="alive"\} 1\n/);
