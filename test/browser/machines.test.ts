@@ -72,21 +72,31 @@ describe('the dashboard of three machines', function () {
     }
   });
 
+  it('counts each command once, whichever machine got it', async () => {
+    for (const { host, port } of servers) {
+      const redis = new Redis({ host, port });
+      await redis.append('counted', 'a').finally(() => redis.disconnect());
+    }
+    await go('Statistics');
+    await page.getByText('commands and errors from 3 of 3 servers').waitFor();
+    expect(await page.locator('tr', { hasText: 'append' }).innerText()).to.match(/^append\t3\t/);
+  });
+
   it('has a row for each machine, which turns red when it dies', async () => {
     await go('Machines');
     const row = page.locator('tr', { hasText: addressOf(standbys[1]) });
     await row.getByText('free').waitFor();
     expect((await row.locator('td').allInnerTexts()).slice(1).join('|')).to.match(
-      /^(master|replica|spare)\|standby\|\d+\|[\d.]+ \w+ free.*\|[\d.]+ MiB of .*\|\d+\|\d+\.\d+\.\d+/s,
+      /^(master|replica|spare)\s*\|standby\|\d+\|[\d.]+ \w+ free.*\|[\d.]+ MiB of .*\|\d+\|\d+\.\d+\.\d+/s,
     );
     await standbys[1].kill();
-    await row.getByText('down').waitFor();
-    expect(await row.getByText('down').evaluate((cell) => getComputedStyle(cell).color)).to.equal(
-      'rgb(201, 36, 58)',
-    );
-    expect(await page.getByRole('alert').innerText()).to.equal(
-      `1 coordination server is down: ${addressOf(standbys[1])}.`,
-    );
+    const role = row.getByText('down').first();
+    await role.waitFor();
+    expect(await role.evaluate((cell) => getComputedStyle(cell).color)).to.equal('rgb(201, 36, 58)');
+    await page
+      .getByRole('alert')
+      .getByText(`Start machine ${addressOf(standbys[1])} again`)
+      .waitFor();
   });
 
   for (const colorScheme of ['light', 'dark'] as const)
@@ -94,9 +104,11 @@ describe('the dashboard of three machines', function () {
       await page.setViewportSize({ width: 390, height: 844 });
       await page.emulateMedia({ colorScheme });
       for (const [name, part] of [
-        ['Overview', '.machine.dead'],
+        ['Overview', '.machine.down'],
         ['Machines', 'tr.down'],
         ['Data', '.keys table'],
+        ['Clients', 'tbody tr'],
+        ['Statistics', '.counts td'],
         ['Slow log', 'td.key'],
         ['Command line', '.terminal'],
       ]) {

@@ -36,6 +36,8 @@ export interface Usage {
   readonly memoryBytes: number;
   /** The limit of its container, or the memory of its machine. */
   readonly memoryLimitBytes: number;
+  /** Left out by servers of earlier versions. */
+  readonly uptimeMs?: number | undefined;
   /** Connected now. Other servers do not count. */
   readonly clients: number;
   /** As `total_commands_processed` in INFO: at a slave also those that gateways have forwarded. */
@@ -52,6 +54,8 @@ export interface Usage {
   readonly dataBytes?: number | undefined;
   /** What its own partitions count against `maxmemory`. Left out if there is no bound. */
   readonly usedBytes?: number | undefined;
+  /** Whether that is above its share, with nothing to evict: writes get OOM. Left out by earlier versions. */
+  readonly isOutOfMemory?: boolean | undefined;
   /** Changed by committed entries, as owner or follower. */
   readonly appliedRecords?: number | undefined;
   /** Of tables that were flushed or wiped, and are still to be deleted. */
@@ -91,6 +95,7 @@ const guards = record<Guards>({
 export const usage = record<Usage>({
   memoryBytes: bytes,
   memoryLimitBytes: bytes,
+  uptimeMs: optional(count),
   clients: count,
   commands: count,
   errors: namedCounts,
@@ -99,6 +104,7 @@ export const usage = record<Usage>({
   disk: optional(record<Space>({ totalBytes: bytes, freeBytes: bytes })),
   dataBytes: optional(bytes),
   usedBytes: optional(bytes),
+  isOutOfMemory: optional(flag),
   appliedRecords: optional(count),
   leftoverRecords: optional(count),
   evictedKeys: optional(count),

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import type { Finding } from '../../../src/client/doctor/finding.ts';
+import type { Finding } from '../../../src/common/diagnosis/finding.ts';
 import { decodeStatus } from '../../../src/common/message/admin.ts';
 import { jumpingClock, needs, says } from '../../nemesis/faults/clock.ts';
 import { noRoomReason } from '../../nemesis/room.ts';
@@ -140,7 +140,7 @@ describe('the doctor', function () {
   it('finds a machine that is down, and the copies that are missing', async () => {
     await servers[2].kill();
     await untilFound(
-      /^error machines: machine 127.0.0.4:1379 is down.* → nothing listens/,
+      /^error machines: machine 127.0.0.4:1379 (died|was declared dead) at .* → start/,
       /^warning replicas: some keys have fewer replicas/,
     );
   });

@@ -4,20 +4,26 @@
  *    /, /lab, …   the pages             /live        what changes
  *    /commands    see `commands.ts`     /recording   the last minutes
  *    /console, /servers   see `console.ts`
+ *    /visitor, /logout    see `visitor-routes.ts`
  *
  * Only its own pages are answered (`origin.ts`).
  */
+import type { IncomingMessage } from 'node:http';
+
 import { isFromOtherPage } from './origin.ts';
 import { commandsRoute } from './commands.ts';
 import { type ConsoleOptions, consoleRoute, serversRoute } from './console.ts';
 import { dashboardFiles } from './dashboard-files.ts';
 import type { Live } from './live.ts';
 import { type HttpOptions, type Route, sendText } from './server.ts';
+import { logoutRoute, visitorRoute } from './visitor-routes.ts';
 
 export interface DashboardOptions extends ConsoleOptions {
   readonly live: Live;
+  /** The address of this server for clients. */
+  readonly ownAddress: () => string | undefined;
   /** What other programs than browsers get at `/`. */
-  readonly text: () => string;
+  readonly text: (request: IncomingMessage) => string;
 }
 
 /** Where `npm run build` puts the files, as seen from this one when it is built. */
@@ -42,7 +48,7 @@ export function dashboardRoutes(options: DashboardOptions): Required<Pick<HttpOp
     );
   return {
     pages: new Map([
-      ...dashboardFiles(FOLDER, (_, response) => sendText(response, 200, text())),
+      ...dashboardFiles(FOLDER, (request, response) => sendText(response, 200, text(request))),
       ['/live', own(live.stream)],
       ['/recording', own(live.recording)],
     ]),
@@ -50,6 +56,8 @@ export function dashboardRoutes(options: DashboardOptions): Required<Pick<HttpOp
       ['/commands', order(commandsRoute(options))],
       ['/console', order(consoleRoute(options))],
       ['/servers', order(serversRoute(options))],
+      ['/visitor', order(visitorRoute(options.ownAddress))],
+      ['/logout', order(logoutRoute)],
     ]),
   };
 }

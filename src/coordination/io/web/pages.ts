@@ -1,5 +1,7 @@
 /** Opens the HTTP port of a coordination server, with all its pages. */
-import { type Address, dialHost, isLoopback } from '../../../common/address.ts';
+import type { IncomingMessage } from 'node:http';
+
+import { type Address, dialHost, formatAddress, isLoopback } from '../../../common/address.ts';
 import type { CoordinationConfig } from '../../../common/config/schema.ts';
 import type { TlsRules } from '../../../common/config/tls-settings.ts';
 import type { SlaveId } from '../../../common/ids.ts';
@@ -66,6 +68,7 @@ export async function bindPages(
     happenings,
     leader: () => observer.leader,
     status: () => observer.status(),
+    findings: (status) => observer.diagnosis(status, true).findings,
     links,
     heartbeatsMalformed: () => listener.malformed(),
     heartbeatsForged: () => listener.forged(),
@@ -76,11 +79,14 @@ export async function bindPages(
     peerPort: listener.port,
     latencies: sources.beside === undefined ? () => gateway().latencies : undefined,
     journal: () => keepingText(observer.keeping),
+    status: () => observer.status(),
+    conditionOf: (status) => observer.diagnosis(status, false).headline.condition,
     mayReadEvents: (request) => mayReadEvents(accounts, request),
   });
+  const text = (request: IncomingMessage): string => observer.page(mayReadEvents(accounts, request));
   const status = statusPages({
     status: () => observer.status(),
-    text: () => observer.page(),
+    text,
     ready: () => observer.whyNot('ready'),
     safe: () => observer.whyNot('safe'),
     metrics,
@@ -88,9 +94,13 @@ export async function bindPages(
   const { pages, orders } = dashboardRoutes({
     live,
     secret,
-    text: () => observer.page(),
+    text,
     at: () => clientPortOf(sources, host),
     servers: () => serversOf(sources, config.advertise),
+    ownAddress: () => {
+      const own = serversOf(sources, config.advertise).find(({ slave }) => slave === sources.beside);
+      return own && formatAddress(own);
+    },
     names: accounts.names,
     mayWrite: () => httpWrites === 'yes' || (httpWrites === 'auto' && (isLoopback(host) || !accounts.isOpen)),
   });

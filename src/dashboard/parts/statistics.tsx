@@ -1,0 +1,103 @@
+/** Charts of the cluster's last minutes, and what its servers have counted of commands and errors. */
+import type { Answer } from '../../common/message/console.ts';
+import type { Trend } from '../../common/message/picture.ts';
+import { FILM_MS } from '../film.ts';
+import type { Live } from '../io/live.ts';
+import { useAnswers } from '../io/servers.ts';
+import { shown } from '../keys.ts';
+import { type Statistic, statisticsIn } from '../server-reports.ts';
+import { grouped } from '../words.ts';
+import { Chart } from './charts.tsx';
+import { ReportPage, Table } from './report-page.tsx';
+
+/** Each reaches at least so high. */
+const CHARTS: readonly (readonly [label: string, figure: keyof Trend, least: number])[] = [
+  ['Errors per second', 'errors', 2],
+  ['p99 of writes in ms, at most', 'writeP99Ms', 10],
+  ['Memory of the largest process in MiB', 'memoryMib', 100],
+  ['Evictions per second', 'evictions', 10],
+];
+
+/** The charts of a young film show at least so long. */
+const SPAN_MS_MIN = 120_000;
+
+export function Statistics({ live }: { readonly live: Live }) {
+  const answers = useAnswers(['INFO', 'commandstats', 'errorstats']);
+  const infosOf = (isSlave: boolean): readonly Answer[] =>
+    answers.answers.flatMap(({ server, answer }) =>
+      (server.slave !== undefined) === isSlave ? [answer] : [],
+    );
+  // Behind a separate gateway, a slave counts its commands again.
+  const [gateways, slaves] = [infosOf(false), infosOf(true)];
+  return (
+    <ReportPage title="Statistics" found="commands and errors" answers={answers}>
+      <Trends live={live} />
+      {gateways.length > 0 && (
+        <>
+          <p>At the gateways:</p>
+          <Counts infos={gateways} />
+          <p>At the slaves, with what gateways have forwarded:</p>
+        </>
+      )}
+      {slaves.length > 0 && <Counts infos={slaves} />}
+      <p class="soft">Each server counts since its start, or since CONFIG RESETSTAT.</p>
+    </ReportPage>
+  );
+}
+
+function Trends({ live }: { readonly live: Live }) {
+  const to = live.now();
+  const from = Math.max(to - FILM_MS, Math.min(live.film.start, to - SPAN_MS_MIN));
+  const samples = live.film.samplesIn(from, to);
+  return (
+    <div class="charts">
+      {CHARTS.map(([label, figure, least]) => {
+        const value = samples.at(-1)?.[figure];
+        const series = [{ name: 'filled', valueOf: (trend: Trend) => trend[figure] }] as const;
+        return (
+          <Chart
+            key={figure}
+            samples={samples}
+            from={from}
+            to={to}
+            label={label}
+            least={least}
+            series={series}
+          >
+            {label} <b>{value === undefined ? '–' : grouped(value)}</b>
+          </Chart>
+        );
+      })}
+    </div>
+  );
+}
+
+const sortedBy = (field: string, rows: readonly Statistic[]): readonly Statistic[] =>
+  rows.toSorted((a, b) => b.sumOf(field) - a.sumOf(field));
+
+const Counts = ({ infos }: { readonly infos: readonly Answer[] }) => (
+  <div class="counts">
+    <Table label="Commands" headings={['Command', 'Calls', 'Total ms', 'Mean ms', 'Rejected', 'Failed']}>
+      {sortedBy('usec', statisticsIn(infos, 'cmdstat_')).map(({ name, sumOf }) => (
+        <tr key={name}>
+          <td class="key">{shown(name)}</td>
+          <td>{grouped(sumOf('calls'))}</td>
+          <td>{grouped(Math.round(sumOf('usec') / 1_000))}</td>
+          <td>{sumOf('calls') === 0 ? '–' : (sumOf('usec') / sumOf('calls') / 1_000).toFixed(3)}</td>
+          <td>{grouped(sumOf('rejected_calls'))}</td>
+          <td>{grouped(sumOf('failed_calls'))}</td>
+        </tr>
+      ))}
+    </Table>
+    <Table label="Errors" headings={['Error', 'Count']}>
+      {sortedBy('count', statisticsIn(infos, 'errorstat_')).map(({ name, sumOf }) => (
+        <tr key={name}>
+          <td class="key">
+            <bdi>{shown(name)}</bdi>
+          </td>
+          <td>{grouped(sumOf('count'))}</td>
+        </tr>
+      ))}
+    </Table>
+  </div>
+);
