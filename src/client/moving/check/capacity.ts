@@ -1,7 +1,7 @@
 /** Findings about the disk, the memory and the time that a move takes. All are estimates from what the sources hold in memory. */
 import type { SlaveStatus } from '../../../common/message/admin.ts';
 import { bytesText, counted, durationText } from '../../../common/text/amounts.ts';
-import { type CheckFinding, type ClusterFacts, keyCountsOf, type SourceFacts, sumOf } from './finding.ts';
+import { type CheckFinding, type ClusterFacts, type SourceFacts, sumOf } from './finding.ts';
 
 /** Cautious guesses. `npm run bench -- moving-in` measures the first. */
 const KEYS_PER_SECOND = 12_000;
@@ -20,9 +20,11 @@ export function capacityFindings(
   cluster: ClusterFacts,
   spoolFreeBytes: number | undefined,
 ): readonly CheckFinding[] {
-  const keys = sources
-    .flatMap((one) => [...keyCountsOf(one).values()])
-    .reduce((sum, count) => sum + count, 0);
+  const keys = sources.flatMap((one) => [...one.keyCounts.values()]).reduce((sum, count) => sum + count, 0);
+  if (!sources.every(({ info }) => info.has('used_memory'))) {
+    const text = `${counted(keys, 'key', 'keys')}: time and disk are not estimated, since INFO does not tell their memory`;
+    return [{ severity: 'note', text }, ...otherFindings(sources, cluster)];
+  }
   const bytes = sumOf(sources, 'used_memory');
   const seconds = Math.ceil(Math.max(keys / KEYS_PER_SECOND, bytes / BYTES_PER_SECOND));
   const spoolBytes = bytes + seconds * inputRateOf(sources);
@@ -36,10 +38,14 @@ export function capacityFindings(
     { severity: 'note', text: `${size}: the copy takes about ${durationText(1_000 * seconds)}, ${disk}` },
     ...shortDisk('the spool', spoolFreeBytes, spoolBytes),
     ...slaves.flatMap((slave) => shortDisk(slave.id, freeBytesOf(slave), slaveBytes)),
-    ...maxmemoryFindings(sources, cluster.maxmemory),
-    ...sources.flatMap(backlogFindings),
+    ...otherFindings(sources, cluster),
   ];
 }
+
+const otherFindings = (sources: readonly SourceFacts[], cluster: ClusterFacts): readonly CheckFinding[] => [
+  ...maxmemoryFindings(sources, cluster.maxmemory),
+  ...sources.flatMap(backlogFindings),
+];
 
 /** In bytes a second. Reads count, too, so the replication stream is rarely faster. */
 const inputRateOf = (sources: readonly SourceFacts[]): number =>

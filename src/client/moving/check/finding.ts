@@ -17,6 +17,8 @@ export interface SourceFacts {
   readonly name: string;
   /** The fields of INFO, with `commandstats`. */
   readonly info: ReadonlyMap<string, string>;
+  /** The number of keys by database, of those that have any. */
+  readonly keyCounts: ReadonlyMap<number, number>;
   readonly modules: readonly string[];
   /** Whether it replicates scripts instead of their effects. */
   readonly sendsScripts: boolean;
@@ -32,11 +34,3 @@ export interface ClusterFacts {
 /** Of a field of INFO in all sources. */
 export const sumOf = (sources: readonly SourceFacts[], field: string): number =>
   sources.reduce((sum, { info }) => sum + (Number(info.get(field)) || 0), 0);
-
-/** The number of keys by database, of those that have any. */
-export function keyCountsOf({ info }: SourceFacts): ReadonlyMap<number, number> {
-  const lines = [...info].filter(([field]) => /^db\d+$/.test(field));
-  return new Map(
-    lines.map(([field, value]) => [Number(field.slice(2)), Number(/keys=(\d+)/.exec(value)?.[1] ?? 0)]),
-  );
-}

@@ -1,6 +1,6 @@
 /** Findings about how one source is set up. */
 import { VERBATIM_SCRIPTS } from '../apply/stream-reader.ts';
-import { type CheckFinding, keyCountsOf, type SourceFacts } from './finding.ts';
+import type { CheckFinding, SourceFacts } from './finding.ts';
 
 /** `databases`: how many the cluster has. */
 export function sourceFindings(source: SourceFacts, databases: number): CheckFinding[] {
@@ -8,7 +8,7 @@ export function sourceFindings(source: SourceFacts, databases: number): CheckFin
   const findings: CheckFinding[] = [];
   if (info.has('piazza_version'))
     findings.push({ severity: 'obstacle', text: `${name} is a Piazza: run move-out there instead` });
-  const highest = Math.max(0, ...keyCountsOf(source).keys());
+  const highest = Math.max(0, ...source.keyCounts.keys());
   if (highest >= databases) {
     const text = `${name} has keys in database ${highest}, and Piazza has only 0 to ${databases - 1}: raise --databases`;
     findings.push({ severity: 'warning', text });
@@ -19,5 +19,15 @@ export function sourceFindings(source: SourceFacts, databases: number): CheckFin
     const text = `${name} has modules, whose commands and keys Piazza lacks: ${modules.join(', ')}`;
     findings.push({ severity: 'note', text });
   }
-  return findings;
+  return [...findings, ...statisticsFindings(source)];
+}
+
+function statisticsFindings({ name, info }: SourceFacts): readonly CheckFinding[] {
+  if (![...info.keys()].some((field) => field.startsWith('cmdstat_'))) {
+    const text = `${name} has no commandstats in INFO: its commands were not checked, and a move by scan would miss a SWAPDB`;
+    return [{ severity: 'warning', text }];
+  }
+  if (!info.has('cmdstat_wait') && !info.has('cmdstat_waitaof')) return [];
+  const what = `${name} counts the move as a replica, so a WAIT for all replicas times out until the move has caught up`;
+  return [{ severity: 'warning', text: `${what}: --by scan avoids that` }];
 }

@@ -21,8 +21,10 @@ export interface OutFacts {
   readonly missingDatabases: readonly number[];
   /** Its `maxmemory-policy`, if it evicts. */
   readonly evictsBy: string | undefined;
-  /** Of its clock before that of the source, at least. */
-  readonly aheadMs: number;
+  /** Whether its INFO tells if it has evicted keys. */
+  readonly countsEvictions: boolean;
+  /** Of its clock before that of the source, at least. Undefined: it does not tell the time. */
+  readonly aheadMs: number | undefined;
   /** Commands that the source has been sent. */
   readonly lacking: Calls;
   /** Whether the source is known to have fields that expire, which this cannot hold. */
@@ -40,7 +42,7 @@ export function outFindings(facts: OutFacts): readonly CheckFinding[] {
     .map(([, severity, text]) => ({ severity, text: `${facts.name} ${text}` }));
 }
 
-function obstaclesOf({ keys, libraries, version, isReplica, aheadMs }: OutFacts): readonly Rule[] {
+function obstaclesOf({ keys, libraries, version, isReplica, aheadMs = 0 }: OutFacts): readonly Rule[] {
   const empty = 'a move needs an empty target';
   return [
     [keys > 0, 'obstacle', `has ${counted(keys, 'key', 'keys')}: ${empty}`],
@@ -75,11 +77,15 @@ function misfitsOf({ missingDatabases, lacksFieldTimes, skips }: OutFacts): read
   ];
 }
 
-function warningsOf({ lacking, evictsBy, dividesKeys, isPiazza }: OutFacts): readonly Rule[] {
+function warningsOf(facts: OutFacts): readonly Rule[] {
+  const { lacking, evictsBy, dividesKeys, isPiazza, countsEvictions, aheadMs, version } = facts;
   const part = isPiazza ? 'partition' : 'slot';
   return [
     [lacking.length > 0, 'warning', `lacks ${callsText(lacking)}`],
     [evictsBy !== undefined, 'warning', `evicts keys (${evictsBy}): the move stops if it does`],
+    [!countsEvictions, 'warning', 'does not tell whether it evicts keys: run compare before the cut-over'],
+    [aheadMs === undefined, 'warning', 'does not tell the time: if its clock is ahead, keys expire early'],
+    [version === '', 'warning', `does not tell its version: a move needs ${VERSION_MIN}.0 or later`],
     [
       dividesKeys,
       'warning',

@@ -12,6 +12,7 @@ const FIT: OutFacts = {
   libraries: 0,
   missingDatabases: [],
   evictsBy: undefined,
+  countsEvictions: true,
   aheadMs: 900,
   lacking: [],
   lacksFieldTimes: false,
@@ -27,6 +28,9 @@ describe('the check of a move out', () => {
   });
 
   const cases: readonly (readonly [Partial<OutFacts>, string])[] = [
+    [{ countsEvictions: false }, 'warning: new:6379 does not tell whether it evicts keys'],
+    [{ aheadMs: undefined }, 'warning: new:6379 does not tell the time'],
+    [{ version: '' }, 'warning: new:6379 does not tell its version'],
     [{ keys: 1 }, 'obstacle: new:6379 has 1 key'],
     [{ libraries: 2 }, 'obstacle: new:6379 has functions'],
     [{ version: '6.2.6' }, 'obstacle: new:6379 is Redis 6.2.6'],

@@ -12,8 +12,9 @@ import { numberSetting } from '../../apply/io/number-setting.ts';
 import { NOT_EMPTY, Target } from '../../io/target.ts';
 import { skipping } from '../../skipped-keys.ts';
 import type { Server } from '../../source/io/server.ts';
+import { keyspaceOf } from '../../store/io/keyspace.ts';
 import { capacityFindings } from '../capacity.ts';
-import { type CheckFinding, type ClusterFacts, keyCountsOf, type SourceFacts } from '../finding.ts';
+import { type CheckFinding, type ClusterFacts, type SourceFacts } from '../finding.ts';
 import { sourceFindings } from '../source-findings.ts';
 import { commandFindings } from '../used-commands.ts';
 import { sampleKeys, type Sampling } from './key-sample.ts';
@@ -75,7 +76,7 @@ async function checkSource(server: CheckedSource, sampling: Omit<Sampling, 'used
   try {
     facts = await sourceFacts(server);
     findings = sourceFindings(facts, sampling.databases);
-    if (!(await sampleKeys(server, { ...sampling, used: [...keyCountsOf(facts).keys()] })))
+    if (!(await sampleKeys(server, { ...sampling, used: [...facts.keyCounts.keys()] })))
       findings.push({
         severity: 'note',
         text: `only some keys of ${server.name} were looked at: the move itself checks all`,
@@ -93,8 +94,10 @@ async function sourceFacts(server: CheckedSource): Promise<SourceFacts> {
   const [, effects] = listIn(await server.ask(['CONFIG', 'GET', 'lua-replicate-commands']));
   const major = Number.parseInt(info.get('redis_version') ?? '', 10);
   const sendsScripts = major < 5 || (major < 7 && textOf(effects) === 'no');
+  const keyCounts = new Map(Array.from(await keyspaceOf(server), ([number, { keys }]) => [number, keys]));
   // Valkey has its scripts in a module.
-  return { name: server.name, info, modules: modules.filter((name) => name !== 'lua'), sendsScripts };
+  const others = modules.filter((name) => name !== 'lua');
+  return { name: server.name, info, keyCounts, modules: others, sendsScripts };
 }
 
 const listIn = (reply: Reply): readonly Reply[] => (isList(reply) ? reply : []);

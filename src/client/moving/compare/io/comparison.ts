@@ -50,8 +50,9 @@ export class Comparison {
     const { here, there } = this.#wish;
     const counts = (await Promise.all([here.counts(), there.counts()])).flatMap((side) => [...side]);
     this.#inAll = counts.reduce((sum, [, { keys }]) => sum + keys, 0);
-    for (const number of [...new Set(counts.map(([number]) => number))].sort((one, other) => one - other))
-      await this.#compare(number);
+    // Whatever the counts say, database 0 is looked at.
+    const numbers = new Set([0, ...counts.map(([number]) => number)]);
+    for (const number of [...numbers].sort((one, other) => one - other)) await this.#compare(number);
     return { ...this.#found, libraries: await this.#sides.libraries() };
   }
 

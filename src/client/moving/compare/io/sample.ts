@@ -10,7 +10,8 @@ import { skipping } from '../../skipped-keys.ts';
 import type { Endpoint } from '../../source/io/server.ts';
 import { type Database, pageIn } from '../../store/io/database.ts';
 import { inScope } from '../../run/io/tasks.ts';
-import { type KeyCount, ownEndpoints, Store } from '../../store/io/store.ts';
+import { keysInAll, type Keyspace } from '../../store/io/keyspace.ts';
+import { ownEndpoints, Store } from '../../store/io/store.ts';
 import { sizesOf } from '../../store/io/values.ts';
 import { keyText } from '../../store/key-text.ts';
 import { countDifference } from '../counts.ts';
@@ -36,8 +37,6 @@ export interface SampleWish {
   readonly mayKeepExpired?: boolean;
 }
 
-type Keyspace = ReadonlyMap<number, KeyCount>;
-
 /** One line for each difference, and none if all is well. Writers must stand still. `context.call.signal` ends it. */
 export function sampleDifferences(context: Context, wish: SampleWish): Promise<readonly string[]> {
   return inScope(context.call.signal, async (signal) => {
@@ -55,7 +54,7 @@ export function sampleDifferences(context: Context, wish: SampleWish): Promise<r
     });
     const counts = await source.counts();
     const lines = [...(await countDifferences(source, target, counts, wish))];
-    const inAll = [...counts.values()].reduce((sum, { keys }) => sum + keys, 0);
+    const inAll = keysInAll(counts);
     for (const [number, { keys }] of counts) {
       const sample = await sampleOf(source, number, { share: keys / inAll, inAll }, wish);
       const { differences, changing } = await sides.verdict(number, await sides.suspects(number, sample));

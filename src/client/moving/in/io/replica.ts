@@ -14,12 +14,14 @@ import type { Mover } from '../../run/io/plan.ts';
 import { firstOf, unlessAborted } from '../../run/io/tasks.ts';
 import type { MoveProgress } from '../../run/progress.ts';
 import { Link } from '../../source/io/link.ts';
+import type { Server } from '../../source/io/server.ts';
 import { replicationOf, type Source, type Sources, withoutAnswer } from '../../source/io/sources.ts';
 import { Lag } from '../../source/lag.ts';
 import { RestartError } from '../../source/restart.ts';
 import { SourceSpool } from '../../spool/io/source-spool.ts';
 import type { Spool } from '../../spool/io/spool.ts';
 import type { MoveRecord } from '../../spool/records.ts';
+import { keysInAll, keyspaceOf } from '../../store/io/keyspace.ts';
 
 /** How often a source is asked for its offset. The lag is too large by as much. */
 const SAMPLE_MS = 200;
@@ -58,6 +60,8 @@ export class Replica implements Mover {
     const { context, sources, spool, say } = means;
     const [{ world }, target] = [context, await Target.open(context)];
     const feedOf = async (source: Source, index: number): Promise<Feed> => {
+      const server = await source.server();
+      await expectOffset(server);
       const folder = spool.folderOf(record.id, index);
       const kept = await SourceSpool.open(folder, source.name);
       if (kept === undefined && !isNew)
@@ -70,7 +74,7 @@ export class Replica implements Mover {
         link,
         lag: new Lag(world.monotonicMs()),
         isBegun: marks.some((mark) => mark > 0),
-        keysInAll: await keysAt(source),
+        keysInAll: keysInAll(await keyspaceOf(server)),
       };
     };
     return new Replica(means, record, await Promise.all(sources.all.map(feedOf)));
@@ -92,7 +96,7 @@ export class Replica implements Mover {
     return {
       phase,
       keys: sum((feed) => (phaseOf(feed) === phase ? (feed.applier?.progress.keys ?? 0) : feed.keysInAll)),
-      keysInAll: sum(({ keysInAll }) => keysInAll),
+      keysInAll: sum((feed) => feed.keysInAll),
       lagMs: phase === 'following' ? Math.max(...lags) : undefined,
     };
   }
@@ -189,7 +193,8 @@ export async function offsetOf({ source, link }: Feed): Promise<number> {
   return offset;
 }
 
-async function keysAt(source: Source): Promise<number> {
-  const databases = await (await source.server()).info('keyspace');
-  return [...databases.values()].reduce((sum, text) => sum + Number(/keys=(\d+)/.exec(text)?.[1] ?? 0), 0);
+/** Without its offset, nobody can tell when all is copied. */
+async function expectOffset(server: Server): Promise<void> {
+  if (!(await server.info('replication')).has('master_repl_offset'))
+    throw new RestartError(`${server.name} does not tell its replication offset`, true);
 }

@@ -6,6 +6,7 @@ import { type Calls, callsAt } from '../../check/used-commands.ts';
 import { Target } from '../../io/target.ts';
 import type { Endpoint, Server } from '../../source/io/server.ts';
 import { inScope } from '../../run/io/tasks.ts';
+import { keysInAll } from '../../store/io/keyspace.ts';
 import { ownEndpoints, Store } from '../../store/io/store.ts';
 import { outFindings } from '../findings.ts';
 
@@ -28,10 +29,11 @@ export function checkMoveOut(
       version: other.version,
       isReplica: (await first.info('replication')).get('role') === 'slave',
       dividesKeys: partitions === 1 && (await first.info('cluster')).get('cluster_enabled') === '1',
-      keys: [...(await other.counts()).values()].reduce((sum, { keys }) => sum + keys, 0),
+      keys: keysInAll(await other.counts()),
       libraries: (await other.libraries())?.length ?? 0,
       missingDatabases: await missingDatabases(own, other),
       evictsBy: mayEvict ? policy : undefined,
+      countsEvictions: other.isPiazza || (await other.sumOf('stats', 'evicted_keys')) !== undefined,
       aheadMs: await aheadMsOf(own, other),
       lacking: await lackingCommands(own.main.first, first),
       lacksFieldTimes: !abilities.hasFieldTimes && keyspace.some((text) => text.includes('volatile_items')),
@@ -48,10 +50,11 @@ async function missingDatabases(own: Store, other: Store): Promise<readonly numb
 }
 
 /** The source is asked last, so that the time between the questions cannot make a clock seem ahead. */
-async function aheadMsOf(own: Store, other: Store): Promise<number> {
+async function aheadMsOf(own: Store, other: Store): Promise<number | undefined> {
   const theirs = await Promise.all(other.main.servers.map(wallMsAt));
   const ours = await wallMsAt(own.main.first);
-  return Math.max(0, ...theirs.map((ms) => (ms === undefined || ours === undefined ? 0 : ms - ours)));
+  if (ours === undefined || !theirs.every((ms) => ms !== undefined)) return undefined;
+  return Math.max(0, ...theirs.map((ms) => ms - ours));
 }
 
 async function wallMsAt(server: Server): Promise<number | undefined> {

@@ -1,6 +1,6 @@
 /** What the scan mover needs of its source and its target. It knows neither their kind nor the direction of the move. */
 import type { Key } from '../../../../common/ids.ts';
-import type { KeyCount } from '../../store/io/store.ts';
+import type { Keyspace } from '../../store/io/keyspace.ts';
 import type { Listener } from '../../store/io/tracking.ts';
 import type { Found } from '../../store/io/values.ts';
 
@@ -8,7 +8,7 @@ export type Pages = AsyncIterable<readonly Key[]>;
 
 interface End {
   /** Each database that has keys. */
-  counts(): Promise<ReadonlyMap<number, KeyCount>>;
+  counts(): Promise<Keyspace>;
   /** Every key that is there all the time, perhaps twice. */
   scan(database: number, type?: 'stream'): Pages;
 }

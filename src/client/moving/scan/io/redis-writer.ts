@@ -11,8 +11,8 @@ export class RedisWriter implements Writer {
   /** Of the connections that write. */
   readonly #name: string;
   readonly #named = new WeakSet<Server>();
-  /** How many keys it had evicted at first. */
-  readonly #evicted: number;
+  /** How many keys it had evicted at first. Undefined: it does not say; the check warns of that. */
+  readonly #evicted: number | undefined;
 
   /** It closes the connections of earlier writers of this move, whose last commands may still be on their way. */
   static async open(store: Store, id: string): Promise<RedisWriter> {
@@ -21,7 +21,7 @@ export class RedisWriter implements Writer {
     return new RedisWriter(store, name, await evictedAt(store));
   }
 
-  private constructor(store: Store, name: string, evicted: number) {
+  private constructor(store: Store, name: string, evicted: number | undefined) {
     this.#store = store;
     this.#name = name;
     this.#evicted = evicted;
@@ -49,7 +49,8 @@ export class RedisWriter implements Writer {
   }
 
   async check(): Promise<void> {
-    if ((await evictedAt(this.#store)) > this.#evicted)
+    const evicted = await evictedAt(this.#store);
+    if (evicted !== undefined && evicted > (this.#evicted ?? evicted))
       throw new RefusedError(
         'OOM',
         `${this.#store.name} has evicted keys: raise its maxmemory, and run this again`,
@@ -57,7 +58,7 @@ export class RedisWriter implements Writer {
   }
 }
 
-const evictedAt = (store: Store): Promise<number> => store.sumOf('stats', 'evicted_keys');
+const evictedAt = (store: Store): Promise<number | undefined> => store.sumOf('stats', 'evicted_keys');
 
 /** Where CLIENT is forbidden, a late write is found only by `compare`. */
 async function closeNamed(server: Server, name: string): Promise<void> {

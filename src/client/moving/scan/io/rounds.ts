@@ -8,6 +8,7 @@ import { contentOf } from '../../../../redis/rdb/payload.ts';
 import { WriteWindow } from '../../../cli/backup/window.ts';
 import type { IsSkipped } from '../../skipped-keys.ts';
 import { batchesOf } from '../../store/io/database.ts';
+import { keysInAll } from '../../store/io/keyspace.ts';
 import type { Found } from '../../store/io/values.ts';
 import { isStream } from '../../store/parts.ts';
 import { type Backlog, weightOf } from '../backlog.ts';
@@ -35,8 +36,8 @@ export class Rounds {
   readonly #ends: Ends;
   readonly #setting: Setting;
   readonly #window = new WriteWindow();
-  /** All in which either side has had keys. */
-  readonly #databases = new Set<number>();
+  /** Database 0, and all in which either side has had keys. */
+  readonly #databases = new Set([0]);
   #streams = new KnownStreams();
   /** As they were last copied. */
   #libraries: string | undefined;
@@ -56,12 +57,13 @@ export class Rounds {
     const [ours, theirs] = [await source.counts(), await target.counts()];
     for (const database of [...ours.keys(), ...theirs.keys()]) this.#databases.add(database);
     tally.keys = 0;
-    tally.keysInAll = [...ours.values()].reduce((sum, { keys }) => sum + keys, 0);
+    tally.keysInAll = keysInAll(ours);
     tally.hasRescanned ||= theirs.size > 0;
     await this.#copyLibraries();
     for (const database of theirs.keys())
       await this.#scanOne(target.scan(database), (keys) => this.#prune(database, keys));
-    for (const database of ours.keys())
+    // Whatever the counts say, database 0 is looked at.
+    for (const database of new Set([0, ...ours.keys()]))
       await this.#scanOne(source.scan(database), async (keys) => {
         await this.#copy(database, keys);
         tally.keys += keys.length;

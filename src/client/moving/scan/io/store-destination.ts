@@ -4,7 +4,8 @@ import { dumpOf } from '../../../../redis/scripting/library-dump.ts';
 import { RefusedError } from '../../../errors.ts';
 import { codeOf, detailOf } from '../../../retry.ts';
 import type { Words } from '../../../words.ts';
-import type { KeyCount, Store } from '../../store/io/store.ts';
+import type { Keyspace } from '../../store/io/keyspace.ts';
+import type { Store } from '../../store/io/store.ts';
 import type { Found } from '../../store/io/values.ts';
 import { keyText } from '../../store/key-text.ts';
 import type { Destination, Pages } from './ends.ts';
@@ -34,7 +35,7 @@ export class StoreDestination implements Destination {
     this.#writer = writer;
   }
 
-  counts(): Promise<ReadonlyMap<number, KeyCount>> {
+  counts(): Promise<Keyspace> {
     return this.#store.counts();
   }
 

@@ -1,6 +1,7 @@
 /** A store as the source of a move by scan. */
 import type { Key } from '../../../../common/ids.ts';
-import type { KeyCount, Store } from '../../store/io/store.ts';
+import type { Keyspace } from '../../store/io/keyspace.ts';
+import type { Store } from '../../store/io/store.ts';
 import { type Listener, Tracking } from '../../store/io/tracking.ts';
 import { type Found, valuesOf } from '../../store/io/values.ts';
 import type { Pages, Source } from './ends.ts';
@@ -18,7 +19,7 @@ export class StoreSource implements Source {
   readonly reports: Source['reports'];
   readonly #wish: SourceWish;
   readonly #tracking: Tracking | undefined;
-  /** How often SWAPDB was called there, which Redis does not report. */
+  /** How often SWAPDB was called there, which Redis does not report. Undefined: it does not say; the check warns of that. */
   #swaps: number | undefined;
 
   static async open(wish: SourceWish): Promise<StoreSource> {
@@ -36,12 +37,12 @@ export class StoreSource implements Source {
     if (isLast) await awaitLastReports?.();
     await Promise.all([this.#tracking?.flush(), store.check()]);
     if (store.isPiazza) return;
-    const swaps = await store.sumOf('commandstats', 'cmdstat_swapdb');
-    if (swaps > (this.#swaps ?? swaps)) listener.missed();
+    const swaps = await store.sumOf('commandstats', 'cmdstat_swapdb', 0);
+    if (swaps !== undefined && swaps > (this.#swaps ?? swaps)) listener.missed();
     this.#swaps = swaps;
   }
 
-  counts(): Promise<ReadonlyMap<number, KeyCount>> {
+  counts(): Promise<Keyspace> {
     return this.#wish.store.counts();
   }
 

@@ -203,11 +203,21 @@ export interface Master {
   readonly replicas: readonly Address[];
 }
 
+/** A node that passed for a single server would give only its own keys. So if INFO does not say, CLUSTER must. */
+async function isInCluster(server: Server): Promise<boolean> {
+  const enabled = (await server.info('cluster')).get('cluster_enabled');
+  if (enabled !== undefined) return enabled === '1';
+  const about = await server.info('server');
+  const mode = about.get('redis_mode') ?? about.get('server_mode');
+  if (mode !== undefined) return mode === 'cluster';
+  const reply = await server.ask(['CLUSTER', 'SLOTS']);
+  return !(reply instanceof Failure && reply.text.startsWith('ERR'));
+}
+
 /** The masters of the Redis Cluster that the server is part of, in the order of their slots; or else the server itself. */
 export async function mastersOf(server: Server): Promise<readonly Master[]> {
   const { endpoint } = server;
-  if ((await server.info('cluster')).get('cluster_enabled') !== '1')
-    return [{ endpoint, slots: undefined, replicas: [] }];
+  if (!(await isInCluster(server))) return [{ endpoint, slots: undefined, replicas: [] }];
   const shards = shardsIn(await server.demand(['CLUSTER', 'SLOTS']), endpoint.host);
   if (shards === undefined) throw moveError(`${server.name} does not answer CLUSTER SLOTS as Redis does`);
   if (shards.length === 0) throw new RefusedError('CLUSTERDOWN', `${server.name} knows no master with slots`);

@@ -19,18 +19,10 @@ import {
   Server,
 } from '../../source/io/server.ts';
 import { type Abilities, Database, NO_KEY } from './database.ts';
+import { COUNTED_TOGETHER, type KeyCount, type Keyspace, keyspaceOf, sumOfKeyspaces } from './keyspace.ts';
 
 /** A gateway answers late during a failover. */
 const SILENCE_MS_MIN = 30_000;
-
-/** So many databases of a Piazza are counted together: as many as it has by default, and one more. */
-const COUNTED_TOGETHER = 17;
-
-export interface KeyCount {
-  readonly keys: number;
-  /** How many of them can expire. Undefined: the server does not say. */
-  readonly expiring: number | undefined;
-}
 
 /** Those of the cluster that the command line names. */
 export function ownEndpoints({ target }: Pick<Context, 'target'>): readonly Endpoint[] {
@@ -77,6 +69,8 @@ export class Store {
   readonly #abilities: Abilities;
   readonly #signal: AbortSignal;
   readonly #databases = new Map<number, Promise<Database | undefined>>();
+  /** Those that had keys when they were counted. So they exist, whatever SELECT says. */
+  readonly #counted = new Set<number>();
 
   /** `endpoints` are tried in turn. Only the signal closes it, also if this fails. */
   static async open(endpoints: readonly Endpoint[], signal: AbortSignal): Promise<Store> {
@@ -123,14 +117,22 @@ export class Store {
   }
 
   /** Each database that has keys. */
-  counts(): Promise<ReadonlyMap<number, KeyCount>> {
+  counts(): Promise<Keyspace> {
     return this.isPiazza ? this.#countsOfPiazza() : this.#countsOfRedis();
   }
 
-  /** The sum of a number in a section of INFO, over all masters. A field may go on behind its number, as in `calls=3,…`. */
-  async sumOf(section: string, field: string): Promise<number> {
-    const infos = await Promise.all(this.main.servers.map((server) => server.info(section)));
-    return infos.reduce((sum, info) => sum + Number(/\d+/.exec(info.get(field) ?? '')?.[0] ?? 0), 0);
+  /**
+   * The sum of a number in a section of INFO, over all masters. A field may go on behind its number, as in `calls=3,…`.
+   * Undefined: one leaves it out. `absent`: what it means if a section has only other fields.
+   */
+  async sumOf(section: string, field: string, absent?: number): Promise<number | undefined> {
+    let sum = 0;
+    for (const info of await Promise.all(this.main.servers.map((server) => server.info(section)))) {
+      const figure = /\d+/.exec(info.get(field) ?? '')?.[0] ?? (info.size > 0 ? absent : undefined);
+      if (figure === undefined) return undefined;
+      sum += Number(figure);
+    }
+    return sum;
   }
 
   /** The texts of its function libraries, sorted. Undefined: this user may not see them. */
@@ -167,27 +169,20 @@ export class Store {
       const reply = await server.ask(['SELECT', `${number}`]);
       if (!(reply instanceof Failure)) continue;
       for (const one of servers) one.close();
-      if (reply.text.startsWith('ERR')) return undefined;
+      if (reply.text.startsWith('ERR') && !this.#counted.has(number)) return undefined;
       throw refusalOf(server.endpoint, 'SELECT', reply.text);
     }
     return new Database(number, servers, { masters: this.masters, abilities: this.#abilities });
   }
 
-  async #countsOfRedis(): Promise<ReadonlyMap<number, KeyCount>> {
-    const counts = new Map<number, KeyCount>();
-    const infos = await Promise.all(this.main.servers.map((server) => server.info('keyspace')));
-    for (const [name, text] of infos.flatMap((info) => [...info])) {
-      const figure = (field: string): number => Number(new RegExp(`\\b${field}=(\\d+)`).exec(text)?.[1] ?? 0);
-      const number = Number(name.slice('db'.length));
-      const { keys = 0, expiring = 0 } = counts.get(number) ?? {};
-      const timed = figure('expires') + figure('subexpiry') + figure('keys_with_volatile_items');
-      if (figure('keys') > 0) counts.set(number, { keys: keys + figure('keys'), expiring: expiring + timed });
-    }
+  async #countsOfRedis(): Promise<Keyspace> {
+    const counts = sumOfKeyspaces(await Promise.all(this.main.servers.map(keyspaceOf)));
+    for (const number of counts.keys()) this.#counted.add(number);
     return counts;
   }
 
   /** The INFO of a gateway has only what the slaves last reported. */
-  async #countsOfPiazza(): Promise<ReadonlyMap<number, KeyCount>> {
+  async #countsOfPiazza(): Promise<Keyspace> {
     const { first } = this.main;
     const counts = new Map<number, KeyCount>();
     for await (const numbers of databasesOf(first)) {

@@ -15,6 +15,8 @@ interface Sides {
   readonly keys?: Readonly<Record<string, string>>;
   readonly cursor?: string;
   readonly forbidden?: string;
+  /** A field that INFO leaves out. */
+  readonly hidden?: string;
   readonly status?: object;
   /** What DBSIZE says of each database of the cluster. */
   readonly held?: readonly number[];
@@ -24,7 +26,7 @@ interface Sides {
   readonly spoolFreeBytes?: number;
 }
 
-function sourceOf({ info = {}, keys = {}, cursor = '0', forbidden }: Sides): CheckedSource {
+function sourceOf({ info = {}, keys = {}, cursor = '0', forbidden, hidden }: Sides): CheckedSource {
   const demand = ([name, word]: Words): Promise<Reply> => {
     if (name === forbidden) return Promise.reject(new RefusedError('NOPERM', `old refuses ${forbidden}`));
     if (name === 'SCAN')
@@ -32,11 +34,15 @@ function sourceOf({ info = {}, keys = {}, cursor = '0', forbidden }: Sides): Che
     expect(name).to.be.oneOf(['TYPE', 'SELECT']);
     return Promise.resolve(name === 'TYPE' ? new Simple(keys[String(word)] ?? 'none') : OK);
   };
-  const fields = new Map(Object.entries(info).map(([field, value]) => [field, `${value}`]));
+  const all = { used_memory: 0, cmdstat_info: 'calls=1', ...info };
+  const fields = new Map(
+    Object.entries(all).flatMap(([field, value]) => (field === hidden ? [] : [[field, `${value}`]])),
+  );
   return {
     name: 'old',
     demand,
-    ask: () => Promise.resolve(new Failure('ERR unknown command')),
+    ask: ([name]) =>
+      Promise.resolve(name === 'DBSIZE' ? Object.keys(keys).length : new Failure('ERR unknown command')),
     info: () => Promise.resolve(fields),
   };
 }
@@ -72,6 +78,19 @@ const used = (...names: readonly string[]): Record<string, string> =>
   Object.fromEntries(names.map((name, at) => [`cmdstat_${name}`, `calls=${at + 1},usec=5`]));
 
 describe('the check of a move', () => {
+  it('says what it cannot tell because INFO leaves it out', async () => {
+    expect(await allLinesOf({ hidden: 'used_memory', keys: { a: 'string' } })).to.deep.equal([
+      'note: 1 key: time and disk are not estimated, since INFO does not tell their memory',
+    ]);
+    expect((await linesOf({ hidden: 'cmdstat_info' })).join()).to.match(/^warning: old has no commandstats/);
+  });
+
+  it('warns that WAIT times out while the move copies', async () => {
+    expect((await linesOf({ info: used('wait') })).join()).to.match(
+      /^warning: .* WAIT .*--by scan avoids that$/,
+    );
+  });
+
   it('names the commands that Piazza lacks, with its advice, and not those of replicas', async () => {
     const info = {
       ...used('debug', 'JSON.SET', 'json.get', 'get', 'client|id', 'psync', 'replconf'),
