@@ -1,6 +1,7 @@
 /** The options that name a Redis which is not this cluster: `--from URL`, `--from-password-file`, `--from-tls-ca` and so on. */
+import { isIP } from 'node:net';
 import { resolve } from 'node:path';
-import { createSecureContext } from 'node:tls';
+import { checkServerIdentity, createSecureContext, type PeerCertificate } from 'node:tls';
 
 import { formatAddress, parseRedisAddress } from '../../../../common/address.ts';
 import { secretLinesIn } from '../../../../common/io/secret-lines.ts';
@@ -50,7 +51,7 @@ export async function endpointOf(
   const { user, password = passwordIn(await read('password-file')) } = options;
   if (known?.hasPassword === true && password === undefined)
     throw new UsageError(`a password in a URL is not kept: give --${name} again, or --${name}-password-file`);
-  const tls = await tlsIn(name, read, options['tls'] !== undefined);
+  const tls = await tlsIn(name, read, address.host, options['tls'] !== undefined);
   const timeoutMs = Math.max(SILENCE_MS_MIN, call.timeoutMs);
   const hasPassword = password !== undefined;
   return {
@@ -75,7 +76,7 @@ function urlOf({ user, tls, ...address }: Omit<Endpoint, 'password' | 'timeoutMs
   return `${tls === undefined ? 'redis' : 'rediss'}://${login}${formatAddress(address)}`;
 }
 
-async function tlsIn(name: string, read: Read, isWanted: boolean): Promise<Endpoint['tls']> {
+async function tlsIn(name: string, read: Read, host: string, isWanted: boolean): Promise<Endpoint['tls']> {
   const [ca, cert, key] = [await read('tls-ca'), await read('tls-cert'), await read('tls-key')];
   if ((cert === undefined) !== (key === undefined))
     throw new UsageError(`--${name}-tls-cert and --${name}-tls-key are needed together`);
@@ -84,8 +85,18 @@ async function tlsIn(name: string, read: Read, isWanted: boolean): Promise<Endpo
   } catch (error) {
     throw new UsageError(`--${name}-tls-cert and --${name}-tls-key cannot be used: ${messageOf(error)}`);
   }
-  return isWanted || (ca ?? cert) !== undefined ? { ca, cert, key } : undefined;
+  return isWanted || (ca ?? cert) !== undefined
+    ? { ca, cert, key, checkServerIdentity: identityCheckFor(host) }
+    : undefined;
 }
+
+/** Nodes announce IP addresses, while hosted clusters have one certificate for their name. So such a node may show that of `named`. */
+const identityCheckFor =
+  (named: string) =>
+  (host: string, certificate: PeerCertificate): Error | undefined => {
+    const error = checkServerIdentity(host, certificate);
+    return isIP(host) !== 0 && checkServerIdentity(named, certificate) === undefined ? undefined : error;
+  };
 
 function filesOf(
   name: string,
