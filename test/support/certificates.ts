@@ -19,10 +19,11 @@ export class Authority {
     this.files = this.#make(name);
   }
 
-  /** Replaces the files if they exist. `days`: how long it is valid. */
-  sign(name: string, days = 100): CertificateFiles {
+  /** Replaces the files if they exist. `days`: how long it is valid. `host`: the only name that it is valid for. */
+  sign(name: string, days = 100, host?: string): CertificateFiles {
     const { cert, key } = this.files;
-    return this.#make(name, ['-CA', cert, '-CAkey', key, '-addext', NAMES, '-days', `${days}`]);
+    const names = host === undefined ? NAMES : `subjectAltName=DNS:${host}`;
+    return this.#make(name, ['-CA', cert, '-CAkey', key, '-addext', names, '-days', `${days}`]);
   }
 
   #make(name: string, options: readonly string[] = []): CertificateFiles {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { Cluster, Redis, type RedisOptions } from 'ioredis';
 
-import { Authority } from '../certificates.ts';
+import { Authority, type CertificateFiles } from '../certificates.ts';
 import { HOST } from '../processes/cluster-processes.ts';
 import { freePort } from '../processes/free-port.ts';
 import { until } from '../processes/program.ts';
@@ -82,6 +82,12 @@ export class OldRedis {
       : new Redis({ port, ...redisOptions });
     this.#clients.push(client);
     return client;
+  }
+
+  /** Another certificate for its servers, which is valid for this name alone. */
+  signServer(host: string): CertificateFiles {
+    if (this.#authority === undefined) throw new Error('it has no TLS');
+    return this.#authority.sign(host, 1, host);
   }
 
   stop(): void {

@@ -124,11 +124,12 @@ export class Target {
     await this.begin(id);
   }
 
-  /** Cuts a move in over, or lifts a fence: clients write again, and keys expire. */
-  async end(id: string): Promise<void> {
+  /** Cuts a move in over, or lifts a fence: clients write again, and keys expire. Before `onSend`, a failure has changed nothing. */
+  async end(id: string, onSend?: () => void): Promise<void> {
     const last = await this.state();
     const isGivenUp = last?.id === id && (last.stage === 'giving-up' || last.stage === 'given-up');
     if (isGivenUp) throw new RefusedError('ERR', `the move ${id} was given up`);
+    onSend?.();
     await this.#order({ step: 'end', id });
   }
 

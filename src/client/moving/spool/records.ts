@@ -26,10 +26,11 @@ export interface Access {
   readonly 'tls-key'?: string;
 }
 
-/** The settings of a master before its writers were fenced. */
+/** The settings of a server before its writers were fenced. */
 export interface FenceRecord extends Address {
   readonly minReplicas: number;
   readonly maxLag: number;
+  readonly isReplica?: boolean | undefined;
 }
 
 export interface MoveRecord {
@@ -49,6 +50,8 @@ export interface MoveRecord {
   readonly hadFunctions: boolean;
   /** Written before a setting is changed, and removed after it is put back. */
   readonly fences: readonly FenceRecord[];
+  /** The servers whose fence the last cut-over has not seen to hold. */
+  readonly unfenced?: readonly string[] | undefined;
 }
 
 /** It exists from when the dump is whole. */
@@ -87,9 +90,16 @@ const moveShape = record<MoveRecord>({
   slots: list(anyText, MASTERS_MAX),
   hadFunctions: flag,
   fences: list(
-    record<FenceRecord>({ host: anyText, port: integer(1, PORT_MAX), minReplicas: count, maxLag: count }),
+    record<FenceRecord>({
+      host: anyText,
+      port: integer(1, PORT_MAX),
+      minReplicas: count,
+      maxLag: count,
+      isReplica: optional(flag),
+    }),
     MASTERS_MAX,
   ),
+  unfenced: optional(list(anyText, MASTERS_MAX)),
 });
 
 const sourceShape = record<SourceRecord>({

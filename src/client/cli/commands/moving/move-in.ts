@@ -32,6 +32,10 @@ const OPTIONS = {
   },
   ...SKIP_OPTION,
   ...ORDER_OPTIONS,
+  unverified: {
+    type: 'boolean',
+    describe: 'with --writers-stopped: go on although the source does not show whether they stand still',
+  },
   listen: {
     type: 'string',
     requiresArg: true,

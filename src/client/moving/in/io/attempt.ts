@@ -2,8 +2,8 @@
 import { counted } from '../../../../common/text/amounts.ts';
 import { AbortedError, PiazzaError } from '../../../errors.ts';
 import { sampleDifferences, type SampleWish } from '../../compare/io/sample.ts';
-import { Target } from '../../io/target.ts';
 import { moveError } from '../../move-error.ts';
+import { endMove } from '../../run/io/commit.ts';
 import type { Mover, Plan } from '../../run/io/plan.ts';
 import { type Outcome, supervise, type Surroundings } from '../../run/io/supervisor.ts';
 import { firstOf, unlessAborted, withSignal } from '../../run/io/tasks.ts';
@@ -116,27 +116,26 @@ export class Attempt {
   }
 
   async #supervise(way: Way, signal: AbortSignal): Promise<Outcome> {
-    const { spool, reporter, orders } = this.#means;
-    const outcome = await supervise(this.#planOf(way), this.#means, signal).finally(() => {
+    const { context, endpoint, spool, reporter, orders } = this.#means;
+    const fence = new SourceFence(
+      { endpoint, spool, world: context.world, say: reporter.say },
+      () => way.masters(),
+      way.witness,
+    );
+    const outcome = await supervise(this.#planOf(way, fence), this.#means, signal).finally(() => {
       this.hasFollowed = way.mover.progress.phase === 'following';
     });
     if (outcome !== 'cut-over') return outcome;
     this.#isCutOver = true;
     for (const line of [...way.notes(), ...wayBackOf(spool.record)]) reporter.say(line);
     await spool.update({ stage: 'done' }).finally(() => orders.end());
-    await this.#listen(way.witness, signal);
+    await this.#listen(fence, signal);
     return outcome;
   }
 
-  #planOf(way: Way): Plan {
-    const { context, endpoint, spool, reporter } = this.#means;
+  #planOf({ mover }: Way, fence: SourceFence): Plan {
+    const { context, endpoint, spool } = this.#means;
     const { id, skip } = spool.record;
-    const { mover, witness } = way;
-    const fence = new SourceFence(
-      { endpoint, spool, world: context.world, say: reporter.say },
-      () => way.masters(),
-      witness,
-    );
     return {
       mover,
       fence,
@@ -152,27 +151,25 @@ export class Attempt {
         });
       },
       commit: async () => {
-        try {
-          await (await Target.open(withSignal(context, AbortSignal.timeout(COMMIT_MS_MAX)))).end(id);
-        } catch (error) {
-          throw error instanceof AbortedError
-            ? moveError('the cluster has not confirmed the end of the move in time')
-            : error;
-        }
+        await fence.recordOutcome();
+        await endMove(context, id, COMMIT_MS_MAX);
       },
     };
   }
 
-  async #listen(witness: Witness, signal: AbortSignal): Promise<void> {
+  async #listen(fence: SourceFence, signal: AbortSignal): Promise<void> {
     const { context, reporter, listenMs } = this.#means;
     const { world } = context;
+    const doubts = new Set<string>();
     if (listenMs > 0)
       reporter.say(`listening for ${listenMs / 1_000} s whether the source takes more writes`);
     for (const endMs = world.monotonicMs() + listenMs; world.monotonicMs() < endMs;) {
       await world.sleep(LISTEN_STEP_MS, signal);
-      const writes = await unlessAborted(witness.writes(signal), signal);
-      for (const write of writes) reporter.say(`after the cut-over, ${write}`);
-      this.#lateWrites += writes.length;
+      for (const { line, isWrite } of await unlessAborted(fence.lateWrites(signal), signal)) {
+        if (!doubts.has(line)) reporter.say(`after the cut-over, ${line}`);
+        if (isWrite) this.#lateWrites += 1;
+        else doubts.add(line);
+      }
     }
   }
 }

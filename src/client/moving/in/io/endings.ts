@@ -1,17 +1,25 @@
 /** How a move in ends other than by a cut-over, and what is said after one. */
+import { formatAddress } from '../../../../common/address.ts';
 import { isUnderWay, moveText } from '../../../../common/move.ts';
 import type { Context } from '../../../cli/commands/command.ts';
 import { Target } from '../../io/target.ts';
 import { moveError } from '../../move-error.ts';
 import type { Spool } from '../../spool/io/spool.ts';
 import type { MoveRecord } from '../../spool/records.ts';
-import { liftingOf } from './source-fence.ts';
+import { liftingOf } from './fence-settings.ts';
 
 type Say = (line: string) => void;
 
-export function wayBackOf({ fences }: MoveRecord): readonly string[] {
-  if (fences.length === 0) return ['the source is not fenced: what it takes from now on is not copied'];
-  return fences.map((fence) => `the source stays fenced; to let it take writes again: ${liftingOf(fence)}`);
+export function wayBackOf({ fences, unfenced = [] }: MoveRecord): readonly string[] {
+  const open = (name: string): string => `${name} is not fenced: what it takes from now on is not copied`;
+  if (fences.length === 0) return [open('the source')];
+  const lines = fences.map((fence) => {
+    const who = fence.isReplica === true ? 'its replica' : 'the source';
+    return unfenced.includes(formatAddress(fence))
+      ? `to put the setting of ${formatAddress(fence)} back: ${liftingOf(fence)}`
+      : `${who} stays fenced until it restarts; to let it take writes again: ${liftingOf(fence)}`;
+  });
+  return [...unfenced.map(open), ...lines];
 }
 
 export const notInMove = ({ dir }: Spool): Error =>

@@ -20,7 +20,7 @@ import { type Access, FORMAT, type MoveRecord } from '../../spool/records.ts';
 import { Attempt } from './attempt.ts';
 import { findingsAbout } from './check.ts';
 import { giveUp, notInMove, wayBackOf } from './endings.ts';
-import { areFenced, liftFences } from './source-fence.ts';
+import { areFenced, liftFences } from './fence-settings.ts';
 
 /** Each costs the source a dump. After so many in a row that did not get to the stream, the next would not either. */
 const RESTARTS_MAX = 3;

@@ -15,7 +15,7 @@ import { firstOf, unlessAborted } from '../../run/io/tasks.ts';
 import type { MoveProgress } from '../../run/progress.ts';
 import { Link } from '../../source/io/link.ts';
 import type { Server } from '../../source/io/server.ts';
-import { replicationOf, type Source, type Sources, withoutAnswer } from '../../source/io/sources.ts';
+import { replicationIn, type Source, type Sources, withoutAnswer } from '../../source/io/sources.ts';
 import { Lag } from '../../source/lag.ts';
 import { RestartError } from '../../source/restart.ts';
 import { SourceSpool } from '../../spool/io/source-spool.ts';
@@ -186,9 +186,12 @@ function phaseOf({ link, applier }: Feed): (typeof PHASES)[number] {
   return link.spool?.hasWholeDump === true ? (applier?.progress.phase ?? 'checking') : 'receiving';
 }
 
-/** The present replication offset of the source. It means nothing unless the spool has the same history. */
-export async function offsetOf({ source, link }: Feed): Promise<number> {
-  const { id, offset } = await replicationOf(await source.server());
+const offsetOf = async (feed: Feed): Promise<number> =>
+  offsetIn(await (await feed.source.server()).info('replication'), feed);
+
+/** The replication offset in the source's INFO. It means nothing unless the spool has the same history. */
+export function offsetIn(info: ReadonlyMap<string, string>, { source, link }: Feed): number {
+  const { id, offset } = replicationIn(info, source.name);
   if (id !== link.spool?.replicationId) throw moveError(`the move is not linked to ${source.name}`);
   return offset;
 }

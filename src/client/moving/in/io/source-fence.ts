@@ -1,48 +1,47 @@
 /**
  * Keeps writers from the masters of a source: with `min-replicas-to-write` too high they get `NOREPLICAS`, and readers go on.
- * `CLIENT PAUSE` would end by itself, and release writes that nobody copies.
+ * `CLIENT PAUSE` would end by itself, and release writes that nobody copies. Replicas get the same setting, for a later failover.
  *
- * Invariant: a master's own settings are in the spool before they are changed, and until they are put back.
+ * Invariants
+ *   1. A server's own settings are in the spool before they are changed, and until they are put back.
+ *   2. From the commit on, the spool names each server whose fence was not seen to hold.
  */
 import { formatAddress } from '../../../../common/address.ts';
-import { isList } from '../../../../common/reply.ts';
-import type { World } from '../../../cli/world.ts';
-import { PiazzaError } from '../../../errors.ts';
+import type { PiazzaError } from '../../../errors.ts';
 import { moveError } from '../../move-error.ts';
 import type { CutOverWish } from '../../run/io/orders.ts';
 import type { Fence } from '../../run/io/plan.ts';
 import { unlessAborted } from '../../run/io/tasks.ts';
-import { type Endpoint, Server } from '../../source/io/server.ts';
-import type { Spool } from '../../spool/io/spool.ts';
+import type { Server } from '../../source/io/server.ts';
+import { withoutAnswer } from '../../source/io/sources.ts';
 import type { FenceRecord } from '../../spool/records.ts';
-import type { Witness } from './witnesses.ts';
-
-const MIN_REPLICAS = 'min-replicas-to-write';
-/** With 0, the setting above has no effect. */
-const MAX_LAG = 'min-replicas-max-lag';
-const FENCED = { minReplicas: 1_000, maxLag: 10 };
+import {
+  change,
+  FENCED,
+  type FenceMeans,
+  liftFences,
+  MIN_REPLICAS,
+  refusesWrites,
+  settingsOf,
+} from './fence-settings.ts';
+import { replicasOf, type SourceReplica } from './source-replicas.ts';
+import type { Observation, Witness } from './witnesses.ts';
 
 /** Without a fence, the source must have taken no write for so long. */
 const STILL_MS = 1_000;
 
-/** The connection may have broken with the cut-over, or the source may be busy with a script. */
-const LIFT_TRIES_MAX = 4;
-const LIFT_PAUSE_MS = 500;
-
-export interface FenceMeans {
-  /** For the log-in. */
-  readonly endpoint: Endpoint;
-  readonly spool: Pick<Spool, 'record' | 'update'>;
-  readonly world: Pick<World, 'sleep'>;
-  readonly say: (line: string) => void;
-}
+/** `unknown`: the setting may be changed, but nothing shows that it works. */
+type Raising = 'fenced' | 'unchanged' | 'unknown';
 
 export class SourceFence implements Fence {
   readonly #means: FenceMeans;
   readonly #find: () => Promise<readonly Server[]>;
   readonly #witness: Witness;
   #masters: readonly Server[] = [];
-  #areWritersStopped = false;
+  #replicas: readonly SourceReplica[] = [];
+  #wish: CutOverWish | undefined;
+  /** By the name of each master and replica. */
+  #raisings = new Map<string, Raising>();
   #isFenced = false;
   /** Resolves when a source without a fence was watched long enough. The rest is copied meanwhile. */
   #watched = Promise.resolve();
@@ -59,26 +58,37 @@ export class SourceFence implements Fence {
     return this.#masters;
   }
 
-  async prepare({ areWritersStopped }: CutOverWish, signal: AbortSignal): Promise<void> {
+  async prepare(wish: CutOverWish, signal: AbortSignal): Promise<void> {
     const { spool, say } = this.#means;
-    this.#areWritersStopped = areWritersStopped;
+    this.#wish = wish;
     this.#masters = await unlessAborted(this.#find(), signal);
     const unknown = this.#masters.filter((server) => this.#recordOf(server) === undefined);
     const found = await unlessAborted(Promise.all(unknown.map(settingsOf)), signal);
-    if (found.includes(undefined) && !areWritersStopped) throw cannotFence(unknown[found.indexOf(undefined)]);
-    if (!areWritersStopped)
+    if (found.includes(undefined) && !wish.areWritersStopped)
+      throw cannotFence(unknown[found.indexOf(undefined)]);
+    const finding = Promise.all(this.#masters.map((master) => replicasOf(master, signal)));
+    this.#replicas = (await unlessAborted(finding, signal)).flat();
+    const ofReplicas = this.#replicas
+      .filter((one) => this.#recordOf(one) === undefined)
+      .map(({ own }) => own);
+    if (!wish.areWritersStopped)
       say('fencing the writers of the source; if this process dies now, run it again at once');
     await spool.update({
-      fences: [...spool.record.fences, ...found.filter((record) => record !== undefined)],
+      fences: [...spool.record.fences, ...found, ...ofReplicas].filter((record) => record !== undefined),
     });
   }
 
   async raise(signal: AbortSignal): Promise<void> {
-    const held = await Promise.all(this.#masters.map((server) => this.#raiseAt(server)));
-    this.#isFenced = !held.includes(false);
-    if (!this.#isFenced && !this.#areWritersStopped) throw cannotFence(this.#masters[held.indexOf(false)]);
+    const raisings = await Promise.all([
+      ...this.#masters.map(async (server) => [server.name, await this.#raiseAt(server, true)] as const),
+      ...this.#replicas.map(async (replica) => [replica.name, await this.#raiseAtReplica(replica)] as const),
+    ]);
+    this.#raisings = new Map(raisings);
+    const open = this.#masters.find(({ name }) => this.#raisings.get(name) !== 'fenced');
+    this.#isFenced = open === undefined;
+    if (open !== undefined && this.#wish?.areWritersStopped !== true) throw cannotFence(open);
     if (signal.aborted) return;
-    await this.#witness.begin(this.#masters, this.#isFenced);
+    await this.#witness.begin(this.#masters);
     if (!this.#isFenced) this.#watched = this.#means.world.sleep(STILL_MS, signal);
   }
 
@@ -86,128 +96,74 @@ export class SourceFence implements Fence {
     await this.#watched;
     const now = await this.#find();
     const isSame = now.map(({ name }) => name).join() === this.#masters.map(({ name }) => name).join();
-    if (!isSame || (this.#isFenced && (await Promise.all(now.map(refusesWrites))).includes(false)))
+    if (!isSame || (this.#isFenced && !(await refuseWrites(now))))
       throw moveError('the source has had a failover meanwhile, or its fence was lifted');
-    await this.#expectNoWrites(signal);
+    this.#expectNoWrites(await this.#witness.observe(this.#isFenced, signal));
+  }
+
+  /** To be called between `verify` and the commit. */
+  async recordOutcome(): Promise<void> {
+    const { spool } = this.#means;
+    const fences = spool.record.fences.filter(
+      (own) => this.#raisings.get(formatAddress(own)) !== 'unchanged',
+    );
+    const unfenced = [...this.#raisings].filter(([, raising]) => raising !== 'fenced').map(([name]) => name);
+    if (unfenced.length + (spool.record.unfenced?.length ?? 0) > 0) await spool.update({ fences, unfenced });
+  }
+
+  /** After the cut-over: what the source has taken since the last call. */
+  async lateWrites(signal: AbortSignal): Promise<readonly Observation[]> {
+    this.#isFenced &&= await refuseWrites(await this.#find());
+    return this.#witness.observe(this.#isFenced, signal);
   }
 
   async lift(): Promise<void> {
     this.#witness.end();
-    await liftFences(this.#means, this.#masters);
+    await liftFences(this.#means, [
+      ...this.#masters,
+      ...this.#replicas.flatMap(({ server }) => server ?? []),
+    ]);
   }
 
   /** It sends before it waits, so that a `lift` on the same connection comes later. */
-  async #raiseAt(server: Server): Promise<boolean> {
+  async #raiseAt(server: Server, isMaster: boolean): Promise<Raising> {
     const own = this.#recordOf(server);
-    if (own === undefined) return false;
+    if (own === undefined) return 'unchanged';
     await change(server, own, FENCED);
-    return refusesWrites(server);
+    if (isMaster && (await refusesWrites(server))) return 'fenced';
+    const now = await settingsOf(server);
+    if (!isMaster && now?.minReplicas === FENCED.minReplicas && now.maxLag > 0) return 'fenced';
+    return now?.minReplicas === own.minReplicas && now.maxLag === own.maxLag ? 'unchanged' : 'unknown';
   }
 
-  async #expectNoWrites(signal: AbortSignal): Promise<void> {
-    const [write] = await this.#witness.writes(signal);
-    if (write === undefined) return;
+  /** It takes no writes now, so it keeps no cut-over from going on. */
+  async #raiseAtReplica({ server }: SourceReplica): Promise<Raising> {
+    return (server && (await this.#raiseAt(server, false).catch(withoutAnswer))) ?? 'unknown';
+  }
+
+  #expectNoWrites(observations: readonly Observation[]): void {
+    const write = observations.find(({ isWrite }) => isWrite);
     const advice = this.#isFenced ? '; scripts pass the fence before Redis 7: stop the writers yourself' : '';
-    throw moveError(`the writers do not stand still: ${write}${advice}`);
+    if (write !== undefined) throw moveError(`the writers do not stand still: ${write.line}${advice}`);
+    const [doubt] = observations;
+    if (doubt === undefined) return;
+    const unwatched = `the writers cannot be watched: ${doubt.line}`;
+    if (this.#wish?.isUnverified !== true)
+      throw moveError(
+        `${unwatched}; if you are sure that they stand still, say --writers-stopped --unverified`,
+      );
+    this.#means.say(unwatched);
   }
 
-  #recordOf({ name }: Server): FenceRecord | undefined {
+  #recordOf({ name }: { readonly name: string }): FenceRecord | undefined {
     return this.#means.spool.record.fences.find((record) => formatAddress(record) === name);
   }
 }
 
-/** Puts back all settings that are kept, over these connections if they are open. What it cannot put back stays kept, and is said. */
-export async function liftFences(means: FenceMeans, open: readonly Server[] = []): Promise<void> {
-  const { spool, say } = means;
-  const lift = async (own: FenceRecord): Promise<readonly FenceRecord[]> => {
-    const known = open.find(({ name }) => name === formatAddress(own));
-    try {
-      await putBack(own, known, means);
-      return [];
-    } catch (error) {
-      if (!(error instanceof PiazzaError)) throw error;
-      say(
-        `${formatAddress(own)} may still refuse writes (${error.message}); to lift that: ${liftingOf(own)}`,
-      );
-      return [own];
-    }
-  };
-  const { fences } = spool.record;
-  if (fences.length === 0) return;
-  const left = (await Promise.all(fences.map(lift))).flat();
-  await spool.update({ fences: left }).catch((error: unknown) => {
-    if (!(error instanceof PiazzaError)) throw error;
-    say(error.message);
-  });
-}
-
-async function putBack(
-  own: FenceRecord,
-  known: Server | undefined,
-  { endpoint, world }: FenceMeans,
-): Promise<void> {
-  // No interrupt ends this.
-  const { signal } = new AbortController();
-  for (let tries = 1, server = known; ; tries += 1, server = undefined) {
-    try {
-      server ??= await Server.open({ ...endpoint, host: own.host, port: own.port }, { signal });
-      await change(server, own, own);
-      if ((await settingsOf(server))?.minReplicas === own.minReplicas) return;
-      throw moveError('it refuses CONFIG');
-    } catch (error) {
-      if (tries >= LIFT_TRIES_MAX || !(error instanceof PiazzaError)) throw error;
-      await world.sleep((tries - 1) * LIFT_PAUSE_MS, signal);
-    } finally {
-      if (server !== known) server?.close();
-    }
-  }
-}
-
-/** Whether all these masters still refuse writes. `endpoint` is for the log-in. */
-export async function areFenced(
-  fences: readonly FenceRecord[],
-  endpoint: Endpoint,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const isFenced = async ({ host, port }: FenceRecord): Promise<boolean> => {
-    const server = await Server.open({ ...endpoint, host, port }, { signal });
-    return refusesWrites(server).finally(() => server.close());
-  };
-  return !(await Promise.all(fences.map(isFenced))).includes(false);
-}
-
-/** The command that lifts it by hand. */
-export const liftingOf = ({ host, port, minReplicas }: FenceRecord): string =>
-  `redis-cli -h ${host} -p ${port} CONFIG SET ${MIN_REPLICAS} ${minReplicas}`;
-
-/** Whether it has worked is seen afterwards. Redis 6.2 takes one setting at a time. */
-async function change(server: Server, own: FenceRecord, to: typeof FENCED): Promise<void> {
-  const set = (name: string, value: number) => server.ask(['CONFIG', 'SET', name, `${value}`]);
-  await Promise.all([own.maxLag === 0 && set(MAX_LAG, to.maxLag), set(MIN_REPLICAS, to.minReplicas)]);
-}
-
-/** Undefined if it does not tell them. */
-async function settingsOf(server: Server): Promise<FenceRecord | undefined> {
-  const get = async (name: string): Promise<number> => {
-    const reply = await server.ask(['CONFIG', 'GET', name]);
-    const [, value] = isList(reply) ? reply : [];
-    return value instanceof Buffer ? Number.parseInt(value.toString(), 10) : NaN;
-  };
-  const [minReplicas, maxLag] = await Promise.all([get(MIN_REPLICAS), get(MAX_LAG)]);
-  const { host, port } = server.endpoint;
-  return minReplicas >= 0 && maxLag >= 0 ? { host, port, minReplicas, maxLag } : undefined;
-}
-
-async function refusesWrites(server: Server): Promise<boolean> {
-  const [info, settings] = await Promise.all([server.info('replication'), settingsOf(server)]);
-  return (
-    info.get('role') === 'master' &&
-    info.has('min_slaves_good_slaves') &&
-    settings?.minReplicas === FENCED.minReplicas
-  );
-}
+const refuseWrites = async (masters: readonly Server[]): Promise<boolean> =>
+  !(await Promise.all(masters.map(refusesWrites))).includes(false);
 
 const cannotFence = (server: Server | undefined): PiazzaError =>
   moveError(
-    `${server?.name ?? 'the source'} does not allow CONFIG SET ${MIN_REPLICAS}: stop the writers, and run this again with --writers-stopped`,
+    `${server?.name ?? 'the source'} does not allow CONFIG SET ${MIN_REPLICAS}, or INFO does not show its effect: stop the writers, and run this again with --writers-stopped`,
   );

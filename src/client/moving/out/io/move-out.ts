@@ -13,6 +13,7 @@ import { findingText, hasObstacle } from '../../check/finding.ts';
 import { sampleDifferences } from '../../compare/io/sample.ts';
 import { newMoveId, Target } from '../../io/target.ts';
 import { moveError } from '../../move-error.ts';
+import { endMove } from '../../run/io/commit.ts';
 import type { Wish } from '../../run/io/orders.ts';
 import { type Outcome, supervise, type Surroundings } from '../../run/io/supervisor.ts';
 import { withSignal } from '../../run/io/tasks.ts';
@@ -150,10 +151,8 @@ export class MoveOut {
         catchUp: () => (piazza === undefined ? mover.catchUp() : mover.finish()),
         mayKeepExpired: piazza === undefined || mover.mayKeepExpired,
       });
-    const commit = async (): Promise<void> => {
-      if (piazza === undefined) return directory.update({ isCutOver: true });
-      await (await Target.open(withSignal(piazza, AbortSignal.timeout(COMMIT_MS_MAX)))).end(id);
-    };
+    const commit = (): Promise<void> =>
+      piazza === undefined ? directory.update({ isCutOver: true }) : endMove(piazza, id, COMMIT_MS_MAX);
     const outcome = await supervise({ mover, fence, differences, commit }, this.#around, context.call.signal);
     if (outcome === 'cut-over' && piazza !== undefined) await directory.update({ isCutOver: true });
     return outcome;

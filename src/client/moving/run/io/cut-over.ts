@@ -1,7 +1,7 @@
 /**
  * Ends a move: waits until the lag is small, fences the writers of the source, copies the rest, compares, and commits.
  *
- * Invariant: when this has ended, the move is committed or the fence is lifted.
+ * Invariant: when this has ended, the move is known to be committed, or the fence is lifted.
  */
 import type { World } from '../../../cli/world.ts';
 import { AbortedError, type PiazzaError } from '../../../errors.ts';

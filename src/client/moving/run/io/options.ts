@@ -37,6 +37,7 @@ interface Words {
   readonly 'cut-over'?: boolean | undefined;
   readonly pause?: string | undefined;
   readonly 'writers-stopped'?: boolean | undefined;
+  readonly unverified?: boolean | undefined;
   readonly 'give-up'?: boolean | undefined;
 }
 
@@ -45,13 +46,17 @@ export function orderOf(words: Words): Wish | undefined {
     'cut-over': isCutOver = false,
     'give-up': isGiveUp = false,
     'writers-stopped': areWritersStopped = false,
+    unverified: isUnverified,
     pause,
   } = words;
+  if (isUnverified === true && !areWritersStopped)
+    throw new Misuse('--unverified belongs to --writers-stopped');
   if (isCutOver && isGiveUp) throw new Misuse('--cut-over and --give-up cannot be given together');
   if (isCutOver)
     return {
       kind: 'cut-over',
       areWritersStopped,
+      isUnverified,
       pauseMs: Math.max(1, millisecondsOf('pause', pause ?? `${PAUSE_SECONDS}`)),
     };
   if (areWritersStopped || pause !== undefined)

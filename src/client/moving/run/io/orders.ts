@@ -16,6 +16,8 @@ export interface CutOverWish {
   readonly kind: 'cut-over';
   /** The operator has stopped the writers, so it needs no fence, and may take any time. */
   readonly areWritersStopped: boolean;
+  /** The operator vouches for that, where the source does not show it. */
+  readonly isUnverified?: boolean | undefined;
   /** How long writers may be held. */
   readonly pauseMs: number;
 }
@@ -38,7 +40,7 @@ interface Answer {
 }
 
 const wishShape = union<Wish>({
-  'cut-over': { areWritersStopped: flag, pauseMs: integer(1, 2 ** 31 - 1) },
+  'cut-over': { areWritersStopped: flag, isUnverified: optional(flag), pauseMs: integer(1, 2 ** 31 - 1) },
   'give-up': {},
 });
 
@@ -100,6 +102,7 @@ export async function sendOrder(
   try {
     for await (const received of holder.destroyed ? [] : linesFrom(holder)) {
       const { line = '', isDone, code } = parsed(received, answerShape) ?? {};
+      if (code === 'UNCERTAIN') throw new PiazzaError(code, line, false);
       if (code !== undefined) throw new RefusedError(code, line);
       if (isDone === true) return;
       say(line);

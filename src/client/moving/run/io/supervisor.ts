@@ -3,6 +3,7 @@ import type { Context } from '../../../cli/commands/command.ts';
 import { PiazzaError } from '../../../errors.ts';
 import { serveBarriers } from '../../compare/io/barrier.ts';
 import { secondsText } from '../progress.ts';
+import { UnknownCommitError } from './commit.ts';
 import { cutOver, notCutOver } from './cut-over.ts';
 import type { Orders } from './orders.ts';
 import type { Plan } from './plan.ts';
@@ -18,10 +19,13 @@ export interface Surroundings {
 /** After `cut-over` and `give-up`, the caller does the rest, and then ends the order. */
 export type Outcome = 'cut-over' | 'give-up' | 'interrupted';
 
-/** Rejects if the mover cannot go on, or a cut-over fails that this process was started for. The mover has stopped by then. */
+/**
+ * Rejects if the mover cannot go on, the outcome of a cut-over is unknown, or one fails that this process was started for. The mover
+ * has stopped by then.
+ */
 export async function supervise(plan: Plan, around: Surroundings, signal: AbortSignal): Promise<Outcome> {
   const { mover } = plan;
-  const end: { outcome: Outcome } = { outcome: 'interrupted' };
+  const end: { outcome: Outcome | UnknownCommitError } = { outcome: 'interrupted' };
   try {
     await firstOf(signal, [
       (stop) => mover.run(stop),
@@ -31,8 +35,10 @@ export async function supervise(plan: Plan, around: Surroundings, signal: AbortS
     ]);
   } catch (error) {
     // What the mover sends after the commit is refused.
-    if (end.outcome !== 'cut-over' || !(error instanceof PiazzaError)) throw error;
+    const mayBeCommitted = end.outcome === 'cut-over' || end.outcome instanceof UnknownCommitError;
+    if (!mayBeCommitted || !(error instanceof PiazzaError)) throw error;
   }
+  if (end.outcome instanceof UnknownCommitError) throw end.outcome;
   return end.outcome;
 }
 
@@ -41,7 +47,7 @@ async function serveOrders(
   plan: Plan,
   { context, reporter, orders }: Surroundings,
   signal: AbortSignal,
-): Promise<Outcome> {
+): Promise<Outcome | UnknownCommitError> {
   const { say } = reporter;
   for (let order = await orders.next(signal); order !== undefined; order = await orders.next(signal)) {
     if (order.wish.kind === 'give-up') return 'give-up';
@@ -52,6 +58,7 @@ async function serveOrders(
       return 'cut-over';
     } catch (error) {
       if (!(error instanceof PiazzaError)) throw error;
+      if (error instanceof UnknownCommitError) return error;
       if (signal.aborted) break;
       if (order.isOwn) throw notCutOver(error);
       orders.end(notCutOver(error));

@@ -121,9 +121,9 @@ export class Server {
     return reply;
   }
 
-  /** The fields of a section of `INFO`. */
-  async info(section: string): Promise<ReadonlyMap<string, string>> {
-    const reply = await this.demand(['INFO', section]);
+  /** The fields of a section of `INFO`, or of the usual ones. */
+  async info(section?: string): Promise<ReadonlyMap<string, string>> {
+    const reply = await this.demand(section === undefined ? ['INFO'] : ['INFO', section]);
     if (!(reply instanceof Buffer)) throw moveError(`${this.name} does not answer INFO as Redis does`);
     const fields = reply.toString().matchAll(/^([^#:\r\n]+):(.*)$/gm);
     return new Map(Array.from(fields, ([, name = '', value = '']) => [name, value]));

@@ -20,11 +20,13 @@ export interface Replication {
   readonly master: Address | undefined;
 }
 
-export async function replicationOf(server: Server): Promise<Replication> {
-  const info = await server.info('replication');
+const replicationOf = async (server: Server): Promise<Replication> =>
+  replicationIn(await server.info('replication'), server.name);
+
+export function replicationIn(info: ReadonlyMap<string, string>, name: string): Replication {
   const [id, offset] = [info.get('master_replid'), Number(info.get('master_repl_offset'))];
   if (id === undefined || !Number.isSafeInteger(offset))
-    throw moveError(`${server.name} does not tell its replication offset`);
+    throw moveError(`${name} does not tell its replication offset`);
   const host = info.get('master_host');
   return {
     id,

@@ -1,0 +1,71 @@
+/** An empty ring for each test of a suite, with the commands of a move into it. Whatever a test has started ends with it. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { Redis } from 'ioredis';
+
+import { ClusterProcesses, HOST } from '../processes/cluster-processes.ts';
+import type { Program } from '../processes/program.ts';
+import type { ToolEnd } from '../processes/tools.ts';
+import { OldRedis, type OldRedisWish } from './old-redis.ts';
+import { runClient, startClient } from './trial.ts';
+
+export class MoveFixture {
+  cluster!: ClusterProcesses;
+  piazza!: Redis;
+  #ends: (() => unknown)[] = [];
+
+  /** To be called within `describe`. */
+  constructor(partitions: number) {
+    before(async () => {
+      const coordination = ['--partitions', `${partitions}`, '--allow-flush', 'yes'];
+      this.cluster = await ClusterProcesses.start({ slaves: 2, coordination });
+      this.piazza = new Redis({ host: HOST, port: this.cluster.ports.port });
+    });
+    afterEach(async () => {
+      for (const end of this.#ends.splice(0).toReversed()) await end();
+      await this.run('move-in', '--give-up');
+      rmSync(this.spool, { recursive: true, force: true });
+      await this.piazza.flushall();
+    });
+    after(async () => {
+      this.piazza.disconnect();
+      await this.cluster.end();
+    });
+  }
+
+  atEnd(end: () => unknown): void {
+    this.#ends.push(end);
+  }
+
+  async startOld(wish: OldRedisWish): Promise<OldRedis> {
+    const old = await OldRedis.start(wish);
+    this.atEnd(() => old.stop());
+    return old;
+  }
+
+  start(...args: readonly string[]): Program {
+    const program = startClient(this.cluster.ports.port, 'move-in', '--dir', this.spool, ...args);
+    this.atEnd(() => program.kill());
+    return program;
+  }
+
+  async follow(...args: readonly string[]): Promise<Program> {
+    const program = this.start(...args);
+    await program.line('caught up');
+    return program;
+  }
+
+  /** Another suite may share the processors, so it allows a long pause. */
+  cutOver(...args: readonly string[]): Promise<ToolEnd> {
+    return this.run('move-in', '--dir', this.spool, '--cut-over', '--pause', '20', ...args);
+  }
+
+  run(...args: readonly string[]): Promise<ToolEnd> {
+    return runClient(this.cluster.ports.port, ...args);
+  }
+
+  get spool(): string {
+    return join(this.cluster.dir, 'spool');
+  }
+}
