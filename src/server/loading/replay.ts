@@ -92,7 +92,9 @@ export class Replay {
     if (this.#options.partitions === 1) return [{ kind: 'write', partition: 0, command }];
     if (keysOf(spec, args).length === 0)
       throw new ApplyError(`${spec.name.toUpperCase()} without keys needs --partitions 1`);
-    return routesOf(command, this.#routing).map(([partition, part]) => ({
+    const routes = routesOf(command, this.#routing);
+    if (typeof routes === 'string') throw new ApplyError(routes);
+    return routes.map(([partition, part]) => ({
       kind: 'write',
       partition,
       command: part,

@@ -7,7 +7,7 @@
  * batch, by an earlier attempt whose answer was lost, or by a late batch of an earlier start.
  *
  * Invariants (protocol T5)
- *   1. A queue has exactly the commands of its partition that end behind its mark, up to the position that was read.
+ *   1. A queue has the commands of its partition that end behind its mark, up to the position that was read, unless they are withdrawn.
  *   2. A batch has all commands of its partition between `from` and `to`. So those of one MULTI, which end together, stay together.
  *   3. A partition has at most one batch on its way.
  */
@@ -177,6 +177,30 @@ export class PartitionQueues {
     [queue.isBusy, queue.commandsMax] = [false, commands.length >> 1];
     this.#busy -= 1;
     return true;
+  }
+
+  /** The position at which a command of a batch that is on its way begins, or its transaction. */
+  startOf({ partition }: Batch, index: number): number {
+    return this.#queueOf(partition).commands.at(index)?.start ?? 0;
+  }
+
+  /** Nothing of the batch was done. From this command on, `isLeftOut` is asked in their order which of its partition shall go. */
+  withdraw({ partition }: Batch, index: number, isLeftOut: (command: Packed) => boolean): void {
+    const queue = this.#queueOf(partition);
+    const rest = [...queue.commands].slice(index);
+    queue.commands.truncate(index);
+    for (const queued of rest) if (!isLeftOut(queued.command)) queue.commands.push(queued);
+    this.#open = this.#open.filter((queued) => queued.partition !== partition || !isLeftOut(queued.command));
+    queue.isBusy = false;
+    this.#busy -= 1;
+    this.#oldest = this.#longestWaiting(true)?.commands.at(0);
+  }
+
+  /** Whether the partition's mark has reached a position that was read. If not, it does not wait until it has more to write. */
+  advanceTo(partition: number, position: number): boolean {
+    const queue = this.#queueOf(partition);
+    if (queue.mark < position) queue.sentAtMs = -Infinity;
+    return queue.mark >= position;
   }
 
   #longestWaiting(mayBeBusy: boolean): Queue | undefined {

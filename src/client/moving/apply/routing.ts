@@ -5,18 +5,17 @@
  * application sends it to Piazza itself.
  */
 import { isSwapdb } from '../../../redis/types/generic/swap.ts';
-import { key } from '../../../common/ids.ts';
+import { type Key, key } from '../../../common/ids.ts';
 import { partitionOfKey } from '../../../common/slot.ts';
 import { addAll } from '../../../common/util/add-to.ts';
 import { foundBy, keysOf } from '../../../redis/commands/check.ts';
 import type { Part } from '../../../redis/commands/part.ts';
 import { specIn } from '../../../redis/commands/registry.ts';
-import type { IsSkipped } from '../skipped-keys.ts';
 import { ApplyError, commandText } from './apply-error.ts';
 
 export interface Routing {
   readonly partitions: number;
-  readonly isSkipped: IsSkipped;
+  readonly isSkipped: (key: Key) => boolean;
 }
 
 /** By partition. It is empty if the command is skipped. */
@@ -32,8 +31,8 @@ const DIVISIBLE: ReadonlyMap<string, { readonly width: number; readonly isCounte
 
 export const ACROSS_PARTITIONS = 'move into a piazza-server, or give such keys the same {tag}';
 
-/** @throws ApplyError if it can neither be applied nor be left out. */
-export function routesOf(command: Part, routing: Routing): Routes {
+/** If it can neither be applied nor be left out: why. @throws ApplyError if it names no key. */
+export function routesOf(command: Part, routing: Routing): Routes | string {
   const { partitions, isSkipped } = routing;
   if (isSwapdb(command.spec)) return [[0, command]];
   const keys = keysOf(command.spec, command.args);
@@ -44,14 +43,14 @@ export function routesOf(command: Part, routing: Routing): Routes {
   const isTogether = keys.length === 1 || keys.every((one) => partitionOfKey(one, partitions) === partition);
   const hasSkipped = keys.some(isSkipped);
   if (isTogether && !hasSkipped) return [[partition, command]];
-  if (DIVISIBLE.has(command.spec.name)) return divided(command, keys.length, routing);
-  if (!hasSkipped)
-    throw new ApplyError(`${commandText(command)} has keys in several partitions: ${ACROSS_PARTITIONS}`);
-  if (writtenKeysOf(command).every(isSkipped)) return [];
-  throw new ApplyError(`${commandText(command)} has skipped keys and others: skip all of them, or none`);
+  if (isDivisible(command)) return divided(command, keys.length, routing);
+  if (!hasSkipped) return `${commandText(command)} has keys in several partitions: ${ACROSS_PARTITIONS}`;
+  return writtenKeysOf(command).every(isSkipped) ? [] : `${commandText(command)} has skipped keys and others`;
 }
 
-const writtenKeysOf = ({ spec, args }: Part): readonly string[] =>
+export const isDivisible = ({ spec }: Part): boolean => DIVISIBLE.has(spec.name);
+
+export const writtenKeysOf = ({ spec, args }: Part): readonly Key[] =>
   specIn(spec, args)
     .keys.filter(({ flags }) => !flags.includes('RO'))
     .flatMap((search) => foundBy(search, args).map(key));

@@ -172,7 +172,7 @@ export class Target {
    * over what came after it. A partition may have one such call under way.
    */
   async write(
-    batch: Pick<Batch, 'id' | 'partition' | 'commands'>,
+    batch: Pick<Batch, 'id' | 'partition' | 'commands'> & Partial<Pick<Batch, 'source'>>,
   ): Promise<{ readonly kind: 'done' } | Undone> {
     for (;;) {
       const [from, to] = [this.#marks.get(batch.partition) ?? 0, randomInt(1, RANDOM_MARKS)];

@@ -1,5 +1,6 @@
 /** What a spool says about its move and about each source, as JSON. No password is in it. */
 import { type Address, PORT_MAX } from '../../../common/address.ts';
+import { type Key, key } from '../../../common/ids.ts';
 import {
   flag,
   integer,
@@ -111,6 +112,10 @@ const sourceShape = record<SourceRecord>({
 
 export const moveRecordIn = (json: string): MoveRecord | undefined => parsed(json, moveShape);
 export const sourceRecordIn = (json: string): SourceRecord | undefined => parsed(json, sourceShape);
+
+/** Each byte of a name is a character. */
+export const staleKeysIn = (json: string): readonly Key[] | undefined =>
+  parsed(json, list(anyText, TEXT_MAX))?.map((name) => key(Buffer.from(name, 'latin1')));
 
 /** Undefined if it is no JSON, or has another shape. */
 export function parsed<Value>(json: string, shape: Shape<Value>): Value | undefined {

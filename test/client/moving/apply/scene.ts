@@ -6,10 +6,12 @@ import type { SpoolReader } from '../../../../src/client/moving/apply/io/spool-r
 import type { ResumePoint } from '../../../../src/client/moving/apply/positions.ts';
 import type { ApplyEnd } from '../../../../src/client/moving/apply/progress.ts';
 import type { Words } from '../../../../src/client/words.ts';
+import { type Key, key } from '../../../../src/common/ids.ts';
 import type { KeyRecord } from '../../../../src/common/key-record.ts';
 import { LEVEL } from '../../../../src/common/level.ts';
 import { failedInBatch } from '../../../../src/common/move.ts';
 import { OK, type Reply } from '../../../../src/common/reply.ts';
+import { EMPTY } from '../../../../src/common/util/empty.ts';
 import { below, type Prng, prng } from '../../../../src/common/util/prng.ts';
 import { encodeCommand } from '../../../../src/redis/protocol/writer.ts';
 import { DumpWriter } from '../../../../src/redis/rdb/writer.ts';
@@ -42,6 +44,10 @@ export interface Setting {
   /** A batch with more commands is too large. */
   readonly commandsMax?: number;
   readonly chunkBytesMax?: number;
+  /** Is told of each command that is done, as its line. */
+  readonly onDone?: (line: string) => void;
+  /** Copies keys from the source, and returns its offset. By default they are only noted. */
+  readonly copy?: (keys: readonly string[]) => Promise<number>;
 }
 
 export class Scene implements SpoolReader {
@@ -52,14 +58,22 @@ export class Scene implements SpoolReader {
   /** Each batch that was done, as lines like `0 SET a 1`, which begin with the database. */
   readonly batches: { readonly partition: number; readonly lines: readonly string[] }[] = [];
   readonly functions: string[] = [];
+  readonly replicationId = 'f00d';
+  /** The keys that were copied from the source, and what was said about it. */
+  readonly copied = new Set<string>();
+  readonly refusals: string[] = [];
+  #staleKeys: readonly Key[] = [];
   /** How much of the stream was read by the latest start. */
   readBytes = 0;
+  /** How far any start has read it. */
+  readOffset = DUMP_OFFSET;
   /** No batch arrives meanwhile. */
   isDown = false;
   applier: Applier | undefined;
   readonly #setting: Required<Setting>;
   readonly #random: Prng;
   readonly #events: (() => void)[] = [];
+  readonly #stopped = new Set<Applier | undefined>();
   #nowMs = 0;
 
   constructor(setting: Setting) {
@@ -69,6 +83,8 @@ export class Scene implements SpoolReader {
       errorOf: () => undefined,
       commandsMax: Infinity,
       chunkBytesMax: 200,
+      onDone: () => undefined,
+      copy: () => Promise.resolve(this.endOffset),
       ...setting,
     };
     this.#random = prng(this.#setting.seed);
@@ -83,6 +99,11 @@ export class Scene implements SpoolReader {
     return DUMP_OFFSET + this.#setting.stream.length;
   }
 
+  get isDone(): boolean {
+    const offsets = [this.resumePoint?.offset, this.applier?.progress.offset];
+    return offsets.every((offset) => offset === this.endOffset) && this.#staleKeys.length === 0;
+  }
+
   /** One start. It is stopped after so many events, or when the whole spool may be deleted. What is on its way then still arrives. */
   async run(options: Partial<ApplyOptions> = {}, eventsMax = 100_000): Promise<ApplyEnd> {
     const stop = new AbortController();
@@ -91,13 +112,23 @@ export class Scene implements SpoolReader {
       source: 0,
       sources: 1,
       skip: [],
+      copier: {
+        // The source knows this command alone.
+        keysOf: ([name, first = EMPTY]) => Promise.resolve(String(name) === 'XNACK' ? [key(first)] : []),
+        copy: (keys) => {
+          for (const name of keys) this.copied.add(name);
+          return this.#setting.copy(keys);
+        },
+      },
+      onRefusal: (_, why) => void this.refusals.push(why),
       ...options,
     });
+    stop.signal.addEventListener('abort', () => this.#stopped.add(this.applier));
     const running = { end: this.applier.run(stop.signal), isOver: false };
     const onEnd = (): void => void (running.isOver = true);
     running.end.then(onEnd, onEnd);
     for (let count = 0; !running.isOver; count += 1) {
-      if (count >= eventsMax || this.resumePoint?.offset === this.endOffset) stop.abort();
+      if (count >= eventsMax || this.isDone) stop.abort();
       for (let turns = 0; turns < 4; turns += 1) await Promise.resolve();
       this.#nowMs += 5;
       this.#events.splice(below(this.#random, Math.max(1, this.#events.length)), 1)[0]?.();
@@ -115,26 +146,38 @@ export class Scene implements SpoolReader {
     this.readBytes = 0;
     for await (const chunk of this.#chunksOf(this.#setting.stream.subarray(offset - DUMP_OFFSET))) {
       this.readBytes += chunk.length;
+      this.readOffset = Math.max(this.readOffset, offset + this.readBytes);
       yield chunk;
     }
-    while (!signal.aborted) await this.#later();
+    while (!signal.aborted) await this.later();
+  }
+
+  staleKeys(): Promise<readonly Key[]> {
+    return Promise.resolve(this.#staleKeys);
+  }
+
+  async keepStaleKeys(keys: readonly Key[]): Promise<void> {
+    const { applier } = this;
+    await this.later();
+    // A start that was killed writes no more.
+    if (!this.#stopped.has(applier)) this.#staleKeys = keys;
   }
 
   async release(point: ResumePoint): Promise<void> {
-    await this.#later();
+    await this.later();
     this.resumePoint = point;
   }
 
   async *#chunksOf(bytes: Buffer): AsyncIterable<Buffer> {
     for (let at = 0; at < bytes.length;) {
-      await this.#later();
+      await this.later();
       const chunk = bytes.subarray(at, at + 1 + below(this.#random, this.#setting.chunkBytesMax));
       at += chunk.length;
       yield chunk;
     }
   }
 
-  #later(): Promise<void> {
+  later(): Promise<void> {
     return new Promise((resolve) => this.#events.push(resolve));
   }
 
@@ -144,7 +187,7 @@ export class Scene implements SpoolReader {
       this.#command(words, signal);
     return {
       call: { timeoutMs: 1_000 },
-      world: { monotonicMs: () => this.#nowMs, sleep: () => this.#later() },
+      world: { monotonicMs: () => this.#nowMs, sleep: () => this.later() },
       cluster: { status: () => Promise.resolve(status), command },
     } as unknown as Context; // An applier uses no more.
   }
@@ -154,12 +197,12 @@ export class Scene implements SpoolReader {
     if (words[0] === 'CONFIG') return [Buffer.from('databases'), Buffer.from('16')];
     if (words[1] === 'MOVE') return this.#changeFunctions(words.slice(4).join(' '));
     const fate = Math.floor(below(this.#random, 100) / this.#setting.faults);
-    await this.#later();
+    await this.later();
     const isBatch = words.length > 7;
     if (fate === 0 || (this.isDown && isBatch)) throw new TimeoutError('the batch is lost');
     if (fate === 1) return this.#delay(words);
     const answer = this.#apply(words);
-    await this.#later();
+    await this.later();
     if (fate === 2) throw new TimeoutError('the answer is lost');
     if (answer instanceof RefusedError) throw answer;
     return answer;
@@ -176,7 +219,7 @@ export class Scene implements SpoolReader {
     const error = this.#setting.errorOf(line);
     if (error !== undefined) throw new RefusedError('ERR', error);
     this.functions.push(line);
-    await this.#later();
+    await this.later();
     return OK;
   }
 
@@ -193,6 +236,7 @@ export class Scene implements SpoolReader {
     for (const [index, error] of lines.map(this.#setting.errorOf).entries())
       if (error !== undefined)
         return new RefusedError('ERR', failedInBatch(index, error).text.slice('ERR '.length));
+    for (const line of lines) this.#setting.onDone(line);
     if (lines.length > 0) this.batches.push({ partition, lines });
     return (this.marks[partition] = to);
   }

@@ -22,11 +22,13 @@ import { limitsFor, PartitionQueues, type QueueLimits } from '../partition-queue
 import { offsetAt, positionInStream, type ResumePoint } from '../positions.ts';
 import type { ApplyEnd, ApplyProgress } from '../progress.ts';
 import { sweepBytesFor } from '../slot-order.ts';
-import { StreamReader } from '../stream-reader.ts';
+import { StaleKeys } from '../stale-keys.ts';
+import { type Pause, type StreamMeans, StreamReader } from '../stream-reader.ts';
 import { BatchSender } from './batch-sender.ts';
 import { type DumpMeans, DumpPass } from './dump-passes.ts';
 import { numberSetting } from './number-setting.ts';
 import type { SpoolReader } from './spool-reader.ts';
+import { type KeyCopier, StaleRounds } from './stale-rounds.ts';
 
 export interface ApplyOptions {
   readonly moveId: string;
@@ -35,6 +37,8 @@ export interface ApplyOptions {
   readonly sources: number;
   /** Patterns of keys to leave out, as in KEYS. */
   readonly skip: readonly string[];
+  readonly copier: KeyCopier;
+  readonly onRefusal: StreamMeans['onRefusal'];
   /** Called when `progress.offset` has grown. */
   readonly onCommit?: () => void;
   /** By default they follow from the numbers of partitions and sources. */
@@ -60,6 +64,8 @@ export class Applier {
   readonly #isSkipped: IsSkipped;
   /** Its reason is the first failure. */
   readonly #halt = new AbortController();
+  readonly #stale = new StaleKeys();
+  readonly #rounds: StaleRounds;
   #isChecked: boolean;
   #dump: DumpPass | undefined;
   #stream: StreamReader | undefined;
@@ -74,6 +80,8 @@ export class Applier {
     this.#options = options;
     this.#isSkipped = skipping(options.skip);
     this.#isChecked = spool.resumePoint !== undefined;
+    const { copier } = options;
+    this.#rounds = new StaleRounds({ stale: this.#stale, spool, copier, world: context.world, signal });
   }
 
   get progress(): ApplyProgress {
@@ -103,8 +111,20 @@ export class Applier {
     const { resumePoint } = this.#spool;
     const sender = await this.#senderTo(target, resumePoint);
     const from = resumePoint ?? (await this.#copyDump(target, sender));
-    const stream = (this.#stream = new StreamReader(from, sender.queues, this.#isSkipped, target.canSwap));
-    const tasks = [this.#follow(target, sender, stream), this.#keepHouse(sender, stream)];
+    this.#stale.add(await this.#spool.staleKeys(), from.offset, from.offset);
+    const stream = (this.#stream = new StreamReader(from, {
+      queues: sender.queues,
+      stale: this.#stale,
+      isSkipped: this.#isSkipped,
+      canSwap: target.canSwap,
+      onRefusal: this.#options.onRefusal,
+    }));
+    const tasks = [
+      this.#follow(target, sender, stream),
+      this.#keepHouse(sender, stream),
+      this.#rounds.keep(sender),
+      this.#rounds.copy(sender, stream, () => this.#noteCommitted(sender.queues)),
+    ];
     await Promise.all(tasks.map((task) => task.catch((error: unknown) => this.#halt.abort(error))));
   }
 
@@ -119,7 +139,9 @@ export class Applier {
       source,
       signal: this.#halt.signal,
       nowMs: () => this.#context.world.monotonicMs(),
+      isHeld: () => !this.#rounds.isDurable,
       onAnswer: () => this.#noteCommitted(queues),
+      onRefused: (batch, index, error) => this.#stream?.onRefused(batch, index, error) === true,
       onFailure: (error) => this.#halt.abort(error),
     });
   }
@@ -154,15 +176,23 @@ export class Applier {
     for await (const chunk of this.#spool.readStream(stream.point.offset, signal)) {
       signal.throwIfAborted();
       stream.push(chunk);
-      for (let pause = stream.read(); pause.kind !== 'hungry'; pause = stream.read()) {
-        if (pause.kind === 'flushed') throw new Ended(pause);
-        if (pause.kind === 'functions') await this.#onFunctions(target, sender, pause.commands);
-        else await sender.untilRoom();
-      }
+      for (let pause = stream.read(); pause.kind !== 'hungry'; pause = stream.read())
+        await this.#onPause(pause, target, sender);
+      await this.#rounds.untilDurable();
       sender.sendDue();
       this.#noteCommitted(sender.queues);
     }
     this.#halt.abort(new ApplyError('its spool has ended'));
+  }
+
+  async #onPause(pause: Pause, target: Target, sender: BatchSender): Promise<void> {
+    if (pause.kind === 'flushed') throw new Ended(pause);
+    if (pause.kind === 'unknown')
+      return pause.onKeys(await this.#options.copier.keysOf(pause.args, this.#halt.signal));
+    await this.#rounds.untilDurable();
+    await (pause.kind === 'functions'
+      ? this.#onFunctions(target, sender, pause.commands)
+      : sender.untilRoom());
   }
 
   /** Advances the marks of idle partitions, and lets the spool delete what lies below all marks. */
@@ -173,7 +203,8 @@ export class Applier {
       sender.sendDue();
       if (next.offset === released?.offset) next = stream.point;
       const isDue = next.offset !== released?.offset && world.monotonicMs() >= releasedAtMs + RELEASE_MS;
-      if (!isDue || sender.queues.markMin < positionInStream(next.offset)) continue;
+      if (!isDue || !this.#rounds.isDurable || sender.queues.markMin < positionInStream(next.offset))
+        continue;
       await this.#spool.release(next);
       [released, releasedAtMs] = [next, world.monotonicMs()];
     }
@@ -201,7 +232,9 @@ export class Applier {
   }
 
   #noteCommitted({ committed }: PartitionQueues): void {
-    const offset = offsetAt(committed);
+    this.#rounds.notify();
+    const applied = offsetAt(committed);
+    const offset = applied === undefined ? undefined : Math.min(applied, this.#stale.since);
     if (offset === this.#offset) return;
     this.#offset = offset;
     this.#options.onCommit?.();

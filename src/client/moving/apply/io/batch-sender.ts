@@ -11,7 +11,11 @@ export interface Sending {
   readonly source: string;
   readonly signal: AbortSignal;
   nowMs(): number;
+  /** While this holds, no batch is sent. */
+  isHeld(): boolean;
   onAnswer(): void;
+  /** Takes a command that has undone its batch out of the queues. False: the move cannot do without it. */
+  onRefused(batch: Batch, index: number, error: string): boolean;
   /** It must abort the signal. */
   onFailure(error: unknown): void;
 }
@@ -28,7 +32,7 @@ export class BatchSender {
 
   sendDue(): void {
     const sending = this.#sending;
-    while (!sending.signal.aborted) {
+    while (!sending.signal.aborted && !sending.isHeld()) {
       const batch = this.queues.take(sending.nowMs());
       if (batch === undefined) return;
       this.#send(batch).catch((error: unknown) => sending.onFailure(error));
@@ -37,16 +41,16 @@ export class BatchSender {
 
   /** Resolves when more may be added to the queues. */
   untilRoom(): Promise<void> {
-    return this.#until(() => !this.queues.isFull);
+    return this.until(() => !this.queues.isFull);
   }
 
   /** Resolves when all marks have reached what was read. */
   untilSettled(): Promise<void> {
-    return this.#until(() => this.queues.isSettled);
+    return this.until(() => this.queues.isSettled);
   }
 
-  /** It throws when the signal aborts. */
-  async #until(isReached: () => boolean): Promise<void> {
+  /** It looks at each answer, and throws when the signal aborts. */
+  async until(isReached: () => boolean): Promise<void> {
     const { signal } = this.#sending;
     this.sendDue();
     await this.#answers.until(isReached, signal);
@@ -65,10 +69,11 @@ export class BatchSender {
         this.queues.onMark(partition, answer.mark);
         break;
       case 'too-large':
-        if (!this.queues.onTooLarge(batch)) throw refused(batch, 0, answer.error);
+        if (!this.queues.onTooLarge(batch)) this.#leaveOut(batch, 0, answer.error);
         break;
       case 'failed':
-        throw refused(batch, answer.index, answer.error);
+        this.#leaveOut(batch, answer.index, answer.error);
+        break;
       default:
         return unreachable(answer);
     }
@@ -76,6 +81,10 @@ export class BatchSender {
     this.sendDue();
     this.#sending.onAnswer();
     this.#answers.notify();
+  }
+
+  #leaveOut(batch: Batch, index: number, error: string): void {
+    if (!this.#sending.onRefused(batch, index, error)) throw refused(batch, index, error);
   }
 }
 

@@ -1,4 +1,5 @@
 /** What the applier needs of the spool of one source. It does not know how a spool is kept. */
+import type { Key } from '../../../../common/ids.ts';
 import type { ResumePoint } from '../positions.ts';
 
 /** Chunks are never written over, and have about a MiB at most. Their borders may be anywhere. */
@@ -9,6 +10,12 @@ export interface SpoolReader {
   readonly dumpOffset: number;
   /** What was last given to `release`, also by an earlier start. Undefined: the dump is still there. */
   readonly resumePoint: ResumePoint | undefined;
+  /** It changes with a failover of the source. */
+  readonly replicationId: string;
+  /** What was last given to `keepStaleKeys`, also by an earlier start. */
+  staleKeys(): Promise<readonly Key[]>;
+  /** Resolves when they are durable. One call at a time. */
+  keepStaleKeys(keys: readonly Key[]): Promise<void>;
   /** The dump from its start, without `$…` or an end mark. It waits for what is missing, and ends when that is whole, or at the signal. */
   readDump(signal: AbortSignal): AsyncIterable<Buffer>;
   /** The stream behind this offset. It waits for more, and ends only at the signal. */

@@ -176,9 +176,11 @@ export class Attempt {
 
 const namesOf = ({ all }: Sources): string => all.map(({ name }) => name).join();
 
-function notesAbout({ divided }: Replica): readonly string[] {
-  if (divided === 0) return [];
+function notesAbout({ divided, refusals }: Replica): readonly string[] {
+  const warnings = refusals.map((why) => `warning: ${why}`);
+  if (divided === 0) return warnings;
   return [
+    ...warnings,
     `${counted(divided, 'command or transaction', 'commands or transactions')} had keys in several partitions`,
   ];
 }

@@ -22,10 +22,14 @@ import { SourceSpool } from '../../spool/io/source-spool.ts';
 import type { Spool } from '../../spool/io/spool.ts';
 import type { MoveRecord } from '../../spool/records.ts';
 import { keysInAll, keyspaceOf } from '../../store/io/keyspace.ts';
+import { SourceCopier } from './source-copier.ts';
 
 /** How often a source is asked for its offset. The lag is too large by as much. */
 const SAMPLE_MS = 200;
 const SAMPLES_PER_SLOT_CHECK = 5;
+
+/** Further commands that Piazza refuses are not named. */
+const REFUSALS_MAX = 32;
 
 const PHASES = ['receiving', 'checking', 'copying', 'following'] as const;
 
@@ -52,6 +56,8 @@ export class Replica implements Mover {
   readonly #means: ReplicaMeans;
   readonly #record: MoveRecord;
   readonly #commits = new Changes();
+  /** Why Piazza has refused a command, by its name. */
+  readonly #refusals = new Map<string, string>();
   #running = AbortSignal.abort();
   #hasBadDump = false;
 
@@ -111,6 +117,11 @@ export class Replica implements Mover {
     return this.feeds.reduce((all, { applier }) => all + (applier?.progress.divided ?? 0), 0);
   }
 
+  /** A line for each command whose keys were copied since this start, and which applications may send again. */
+  get refusals(): readonly string[] {
+    return [...this.#refusals.values()];
+  }
+
   receive(signal: AbortSignal): Promise<void> {
     const links = this.feeds.map(
       ({ link }) =>
@@ -148,9 +159,15 @@ export class Replica implements Mover {
     const { link } = feed;
     const spool = await link.untilSpool(signal);
     if (spool === undefined) return;
-    const applier = new Applier(this.#means.context, spool, {
-      moveId: this.#record.id,
-      source: this.feeds.indexOf(feed),
+    const { context, say } = this.#means;
+    const moveId = this.#record.id;
+    const index = this.feeds.indexOf(feed);
+    const replicationId = (): string => spool.replicationId;
+    const applier = new Applier(context, spool, {
+      moveId,
+      source: index,
+      copier: new SourceCopier({ context, source: feed.source, moveId, index, replicationId, say }),
+      onRefusal: (name, why) => this.#onRefusal(name, why),
       sources: this.feeds.length,
       skip: this.#record.skip,
       onCommit: () => {
@@ -164,6 +181,12 @@ export class Replica implements Mover {
     if (end.kind !== 'failed') return;
     this.#hasBadDump = !feed.isBegun && applier.progress.phase === 'checking';
     throw moveError(end.why);
+  }
+
+  #onRefusal(name: string, why: string): void {
+    if (this.#refusals.has(name) || this.#refusals.size >= REFUSALS_MAX) return;
+    this.#refusals.set(name, why);
+    this.#means.say(`copying keys from the source, since ${why}`);
   }
 
   async #watch(feed: Feed, signal: AbortSignal): Promise<void> {

@@ -186,7 +186,7 @@ export class ScanMover implements Mover {
   }
 }
 
-function isPassing(error: unknown): error is PiazzaError {
+export function isPassing(error: unknown): error is PiazzaError {
   if (!(error instanceof RefusedError))
     return error instanceof PiazzaError && ['UNREACHABLE', 'TIMEOUT', 'UNCERTAIN'].includes(error.code);
   return PASSING.includes(error.code) || judge({ kind: 'refused', text: error.code }, 'read') === 'again';

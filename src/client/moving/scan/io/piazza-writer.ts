@@ -10,19 +10,21 @@ export class PiazzaWriter implements Writer {
   readonly dialect = 'piazza';
   readonly #target: Target;
   readonly #id: string;
+  readonly #source: string;
   /** The last batch of each partition. The mover bounds how many wait. */
   readonly #last = new Map<number, Promise<void>>();
 
-  /** Afterwards no batch of an earlier writer can be done, since each partition has a new mark. */
-  static async open(target: Target, id: string): Promise<PiazzaWriter> {
+  /** Afterwards no batch of an earlier writer can be done, since each partition has a new mark. Writers beside it need another `source`. */
+  static async open(target: Target, id: string, source = ''): Promise<PiazzaWriter> {
     const partitions = Array.from({ length: target.partitions }, (_, partition) => partition);
-    await Promise.all(partitions.map((partition) => target.write({ id, partition, commands: [] })));
-    return new PiazzaWriter(target, id);
+    await Promise.all(partitions.map((partition) => target.write({ id, source, partition, commands: [] })));
+    return new PiazzaWriter(target, id, source);
   }
 
-  private constructor(target: Target, id: string) {
+  private constructor(target: Target, id: string, source: string) {
     this.#target = target;
     this.#id = id;
+    this.#source = source;
   }
 
   async send(database: number, commands: readonly KeyCommand[]): Promise<void> {
@@ -58,7 +60,12 @@ export class PiazzaWriter implements Writer {
 
   async #sendBatch(database: number, partition: number, commands: readonly KeyCommand[]): Promise<void> {
     const batch = commands.map(({ words }) => ({ database, words }));
-    const written = await this.#target.write({ id: this.#id, partition, commands: batch });
+    const written = await this.#target.write({
+      id: this.#id,
+      source: this.#source,
+      partition,
+      commands: batch,
+    });
     if (written.kind === 'done') return;
     const culprit = commands[written.kind === 'failed' ? written.index : 0];
     invariant(culprit, 'a batch fails at one of its commands');

@@ -1,5 +1,5 @@
 /**
- * The folder of one source in a spool: its dump, its stream, and a record. The link writes it, and the applier reads it.
+ * The folder of one source in a spool: its dump, its stream, its stale keys, and a record. The link writes it, and the applier reads it.
  *
  * Invariants
  *   1. The record appears when the whole dump is durable, and only then does a reader get the end of the dump. So without a record,
@@ -10,11 +10,12 @@
 import { type FileHandle, mkdir, open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
+import type { Key } from '../../../../common/ids.ts';
 import { invariant } from '../../../../common/invariant.ts';
 import type { SpoolReader } from '../../apply/io/spool-reader.ts';
 import type { ResumePoint } from '../../apply/positions.ts';
 import { Changes } from '../../run/io/changes.ts';
-import { type SourceRecord, sourceRecordIn } from '../records.ts';
+import { type SourceRecord, sourceRecordIn, staleKeysIn } from '../records.ts';
 import {
   damaged,
   FILE_MODE,
@@ -29,6 +30,7 @@ import {
 import { StreamFiles } from './stream-files.ts';
 
 const RECORD_FILE = 'source.json';
+const STALE_FILE = 'stale-keys.json';
 const DUMP_FILE = 'dump.rdb';
 
 /** The record is overwritten in place, within one sector: that is atomic, and works on a full disk, where it makes room. */
@@ -168,6 +170,19 @@ export class SourceSpool implements SpoolReader {
     } finally {
       await chunks.return(undefined);
     }
+  }
+
+  staleKeys(): Promise<readonly Key[]> {
+    return this.#work(async () => {
+      const path = join(this.#dir, STALE_FILE);
+      const keys = staleKeysIn((await textIfThere(path)) ?? '[]');
+      if (keys === undefined) throw damaged(path);
+      return keys;
+    });
+  }
+
+  keepStaleKeys(keys: readonly Key[]): Promise<void> {
+    return this.#work(() => replaceFile(join(this.#dir, STALE_FILE), JSON.stringify(keys)));
   }
 
   async release(resumePoint: ResumePoint): Promise<void> {

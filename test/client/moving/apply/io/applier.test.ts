@@ -140,19 +140,22 @@ describe('the applier', () => {
     expect(await whyOf(scene)).to.match(/^partition 3 has lost what was copied to it/);
   });
 
-  it('names the command and the key that fail, and goes on when that key is skipped', async () => {
+  it('copies the key of a command that fails, names it without its value, and goes on', async () => {
     const errorOf = (line: string): string | undefined => (line.includes('bad') ? 'WRONGTYPE no' : undefined);
     const scene = new Scene({
       stream: streamOf('SELECT 3', 'INCR a', 'SET bad\n secret', 'INCR b'),
       errorOf,
     });
-    expect(await whyOf(scene)).to.equal('Piazza refuses SET of "bad\\n" in database 3: WRONGTYPE no');
-    expect(await linesAfter(scene, ['bad*'])).to.deep.equal(['3 INCR a', '3 INCR b']);
+    expect(await linesAfter(scene)).to.deep.equal(['3 INCR a', '3 INCR b']);
+    expect([[...scene.copied], scene.refusals]).to.deep.equal([
+      ['bad\n'],
+      ['Piazza refuses SET of "bad\\n" in database 3: WRONGTYPE no'],
+    ]);
   });
 
-  it('stops at a transaction that is too large', async () => {
+  it('copies keys of a transaction that is too large, until the rest fits', async () => {
     const scene = new Scene({ stream: streamOf('MULTI', 'INCR a', 'INCR b', 'EXEC'), commandsMax: 1 });
-    expect(await whyOf(scene)).to.equal('Piazza refuses INCR of "a": it is too large');
+    expect([await linesAfter(scene), [...scene.copied]]).to.deep.equal([['0 INCR b'], ['a']]);
   });
 
   describe('with a dump', () => {
@@ -285,12 +288,26 @@ describe('the applier', () => {
       expect(await linesAfter(scene, ['x:*'])).to.deep.equal(['0 MSET a 2']);
     });
 
-    const stops: readonly (readonly [readonly string[], RegExp])[] = [
+    const copies: readonly (readonly [readonly string[], readonly string[]])[] = [
+      [['RENAME a b'], ['a', 'b']],
+      [['RENAME x:1 a'], ['a']],
+      [['XNACK a g FAIL IDS 1 1-1'], ['a']],
+      [['GEOSEARCHSTORE b f FROMLONLAT 0 0 BYRADIUS 9 km STOREDIST'], ['b']],
+      [['GEORADIUS f 0 0 9 km STORE b'], ['b']],
+      [['SORT f BY w* STORE b'], ['b']],
       [
-        ['RENAME a b'],
-        /^RENAME of "a" has keys in several partitions: move into a piazza-server, or .*\{tag\}$/,
+        ['MULTI', 'XNACK f g FAIL IDS 1 1-1', 'COPY f b', 'DEL f', 'EXEC'],
+        ['b', 'f'],
       ],
-      [['RENAME x:1 a'], /^RENAME of "x:1" has skipped keys and others/],
+    ];
+    for (const [lines, keys] of copies)
+      it(`copies ${keys.join(' and ')} instead of ${lines.join(', ')}`, async () => {
+        const scene = ring(...lines, 'INCR d');
+        expect(await linesAfter(scene, ['x:*'])).to.deep.equal(['0 INCR d']);
+        expect([...scene.copied]).to.have.members(keys);
+      });
+
+    const stops: readonly (readonly [readonly string[], RegExp])[] = [
       [
         ['json.set doc $ 1'],
         /^Piazza cannot apply "JSON.SET" of "doc": JSON, .* not supported; --skip leaves keys out$/,
